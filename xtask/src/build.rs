@@ -3,7 +3,7 @@
 use anyhow::Result;
 use std::path::PathBuf;
 use std::process::{Command, Stdio};
-use xtask::shell::{EVERYTHING, command, root, run};
+use xtask::shell::{build_pictures, command, root, run};
 use xtask::tools::{self, WASM_TARGET};
 
 /// How Cargo is asked for the program that makes the page.
@@ -62,10 +62,7 @@ pub(crate) fn begin_small() {
 /// Begins to compile the program that draws the still pictures of the chapters. The page keeps one core busy
 /// meanwhile.
 fn begin_pictures() {
-    let mut cargo = command("cargo", &["build", "--locked", "--quiet"]);
-    cargo
-        .args(EVERYTHING)
-        .args(["--bin", "quorumscope-picture"]);
+    let mut cargo = build_pictures();
     // Without it the program is compiled later.
     let _ = cargo.stdout(Stdio::null()).stderr(Stdio::null()).spawn();
 }

@@ -67,6 +67,15 @@ pub const EVERYTHING: [&str; 5] = [
 pub const FEATURES: &str =
     "quorumscope-tests/browser,quorumscope-tests/cross-check,quorumscope/picture";
 
+/// The command that compiles the program which draws still pictures. It asks for that program's test, too. Without a test,
+/// Cargo ignores the features that tests need, and compiles the core a second time.
+pub fn build_pictures() -> Command {
+    let mut cargo = command("cargo", &["build", "--locked", "--quiet"]);
+    cargo.args(EVERYTHING);
+    cargo.args(["--bin", "quorumscope-picture", "--test", "pictures"]);
+    cargo
+}
+
 /// Shows the command line and runs it; an error if it fails.
 pub fn run(command: &mut Command) -> Result<()> {
     announce(command);

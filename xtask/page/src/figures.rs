@@ -9,7 +9,7 @@ use std::fmt::Write as _;
 use std::fs;
 use std::io::Write as _;
 use std::process::{Command, Stdio};
-use xtask::shell::{EVERYTHING, command, run, target};
+use xtask::shell::{build_pictures, run, target};
 
 /// The options of a figure that a block may begin with.
 const OPTIONS: [&str; 10] = [
@@ -227,10 +227,7 @@ pub(crate) fn html(blocks: &[Block], draws: bool) -> Result<Vec<String>> {
 /// components.
 fn draw(wanted: &[Wanted]) -> Result<Vec<Picture>> {
     println!("Drawing the still pictures of the chapters");
-    let mut cargo = command("cargo", &["build", "--locked", "--quiet"]);
-    run(cargo
-        .args(EVERYTHING)
-        .args(["--bin", "quorumscope-picture"]))?;
+    run(&mut build_pictures())?;
     let program = target().join(format!("debug/quorumscope-picture{EXE_SUFFIX}"));
     let mut program = Command::new(program);
     let program = program.stdin(Stdio::piped()).stdout(Stdio::piped());
