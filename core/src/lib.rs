@@ -10,7 +10,7 @@
 //!
 //! | module | what it is |
 //! |---|---|
-//! | [`time`], [`ids`], [`random`], [`digest`], [`explain`], [`sentence`], [`rules`], [`message_kinds`] | the vocabulary everyone shares |
+//! | [`time`], [`ids`], [`random`], [`digest`], [`explain`], [`sentence`], [`rules`], [`message_kinds`], [`traits`] | the vocabulary everyone shares |
 //! | [`quorum`] | majorities, pure |
 //! | [`raft`] | the Raft replica, a pure state machine |
 //! | [`zab`] | the Zab replica, a pure state machine |
@@ -52,6 +52,7 @@ pub mod server;
 pub mod sim;
 pub mod systems;
 pub mod time;
+pub mod traits;
 pub mod view;
 pub mod zab;
 pub mod zookeeper;

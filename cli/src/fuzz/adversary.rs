@@ -149,8 +149,8 @@ impl Adversary {
             }),
             at_new_leaders: dice.one(&[0, 0, 20, 80]),
             at_learners: match protocol {
-                Protocol::Raft => 0,
-                _ => dice.one(&[0, 0, 30, 150, 400]),
+                Protocol::Raft | Protocol::Of(_) => 0,
+                Protocol::Zab => dice.one(&[0, 0, 30, 150, 400]),
             },
             glimpses: Vec::new(),
             rivals_until: Time::ZERO,
@@ -397,10 +397,9 @@ impl Adversary {
         let id = any_server(&trial.world, dice);
         let server = ServerRef::from(id);
         let (from, to) = (server_end(id), any_end(&trial.world, dice));
-        let is_zab = trial.world.settings().protocol == Protocol::Zab;
+        let traits = trial.world.settings().protocol.traits();
         let (fault, remedy) = match dice.weighted(&FAULTS) {
-            // Servers that run Zab have no election timers.
-            Fault::TimeOut | Fault::AlignTimers if is_zab => {
+            Fault::TimeOut | Fault::AlignTimers if !traits.election_timers => {
                 let leader = leader_of(&trial.world);
                 let plan = leader.map(|leader| returner::plan(&trial.world, leader, now, dice));
                 return self.plan_in_peace(plan.unwrap_or_default());

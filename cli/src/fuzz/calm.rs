@@ -6,7 +6,7 @@ use quorumscope_core::raft::Transition;
 use quorumscope_core::script::{
     ClientAction, Command, Condition, Disk, Percent, Quality, Step, holds, parse_line,
 };
-use quorumscope_core::server::Protocol;
+use quorumscope_core::server::{Protocol, Server};
 use quorumscope_core::sim::World;
 use quorumscope_core::time::Duration;
 use quorumscope_core::view::leader_of;
@@ -44,8 +44,8 @@ pub(super) fn recover(trial: &mut Trial) -> Result<(), Failed> {
     }] {
         if step(trial).is_err() {
             dismiss_clients(trial);
-            // Under Zab, nothing that a client has asked for outlives a connection between servers.
-            if trial.world.settings().protocol == Protocol::Raft {
+            // A forwarded request dies with its connection. Without connections, a server repeats it until it restarts.
+            if !trial.world.settings().protocol.traits().connections {
                 restart_servers(trial);
             }
             step(trial)?;
@@ -171,14 +171,15 @@ fn are_voters(everyone: &[ServerId], world: &World) -> bool {
     is_committed && everyone.iter().all(goes_by_it)
 }
 
-/// How many members the leader's configuration has, and what all of them have committed.
-fn progress(world: &World) -> Option<(usize, u64)> {
+/// How many members the leader's configuration has, what all of them have committed, and where the shortest log ends.
+/// The log counts, too: a leader of Raft commits nothing until a majority has caught up with an entry of its own term.
+fn progress(world: &World) -> Option<(usize, (u64, u64))> {
     let configuration = world.configuration_of(leader_of(world)?)?;
-    let commits = configuration
-        .members()
-        .iter()
-        .map(|member| world.server(*member).map_or(0, |it| it.outline().committed));
-    Some((configuration.members().len(), commits.min()?))
+    let places = configuration.members().iter().map(|member| {
+        let outline = world.server(*member).map(Server::outline);
+        outline.map_or((0, 0), |it| (it.committed, it.last))
+    });
+    Some((configuration.members().len(), places.min()?))
 }
 
 /// Asks for as many of them as can become voters at once, or for any one of them. Or else, under Zab,
@@ -193,7 +194,10 @@ fn ask_for_voters(everyone: &[ServerId], trial: &mut Trial) {
     let now = now.map_or_else(Vec::new, |now| now.voters().to_vec());
     let first = (1..=everyone.len()).rev().map(|more| &everyone[..more]);
     let any = everyone.chunks(1);
-    let none = (trial.world.settings().protocol == Protocol::Zab).then_some(&everyone[..0]);
+    let none = match trial.world.settings().protocol {
+        Protocol::Zab => Some(&everyone[..0]),
+        Protocol::Raft | Protocol::Of(_) => None,
+    };
     for more in first.chain(any).chain(none) {
         let voters = everyone
             .iter()
@@ -214,12 +218,12 @@ fn ask_for_voters(everyone: &[ServerId], trial: &mut Trial) {
 /// (dissertation §4.2.3): it stays switched off until it is a member again. Under Zab it follows, and
 /// has to, or nobody could make it a member.
 fn switch_by_membership(trial: &mut Trial) {
-    if trial.world.settings().protocol == Protocol::Zab {
-        trial.command(&Command::RestartAll);
-        return;
-    }
-    let Some(leader) = leader_of(&trial.world) else {
-        // Perhaps those that are off are needed for one.
+    let removed_servers_disturb = match trial.world.settings().protocol {
+        Protocol::Raft => true,
+        Protocol::Zab | Protocol::Of(_) => false,
+    };
+    let Some(leader) = leader_of(&trial.world).filter(|_| removed_servers_disturb) else {
+        // An election may need the servers that are switched off.
         trial.command(&Command::RestartAll);
         return;
     };

@@ -47,8 +47,9 @@ pub(super) fn endure(trial: &mut Trial, seed: u64) -> Result<(), Failed> {
     if trial.world.servers() > 2 {
         burdens.extend([Burden::ServerLost, Burden::LeaderSleeps]);
     }
-    if trial.world.settings().protocol == Protocol::Zab {
-        burdens.push(Burden::SlowDisks);
+    match trial.world.settings().protocol {
+        Protocol::Zab => burdens.push(Burden::SlowDisks),
+        Protocol::Raft | Protocol::Of(_) => {}
     }
     match dice.one(&burdens) {
         Burden::ClockSetBack => clock_set_back(trial, &mut dice),

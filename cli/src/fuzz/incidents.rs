@@ -134,10 +134,10 @@ fn list(servers: &[ServerId]) -> String {
 
 /// A client that is served, with its server.
 fn any_client(world: &World, dice: &mut Dice) -> Option<(ClientId, ServerId)> {
-    let is_served = |node: &ClientNode| {
+    let is_served = |node: ClientNode<'_>| {
         !node.is_killed() && node.process().state() == State::Connected && !node.is_paused()
     };
-    let clients = world.clients().filter(|(_, node)| is_served(node));
+    let clients = world.clients().filter(|(_, node)| is_served(*node));
     let clients: Vec<_> = clients
         .map(|(id, node)| (id, node.process().server()))
         .collect();
@@ -245,8 +245,8 @@ fn clock_set(world: &World, dice: &mut Dice) -> String {
 /// less than Zab's limits.
 fn slow_disks(world: &World, dice: &mut Dice) -> String {
     let most = match world.settings().protocol {
-        Protocol::Raft => 100_000,
-        _ => 400_000,
+        Protocol::Raft | Protocol::Of(_) => 100_000,
+        Protocol::Zab => 400_000,
     };
     let (latency, end) = (dice.span(20_000, most), dice.span(200_000, 2_000_000));
     let servers = world.nodes().iter().map(Node::id);

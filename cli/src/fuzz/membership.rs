@@ -3,7 +3,6 @@
 use quorumscope_core::ids::ServerId;
 use quorumscope_core::raft::Transition;
 use quorumscope_core::script::{Command, ServerRef};
-use quorumscope_core::server::Protocol;
 use quorumscope_core::sim::World;
 
 use super::dice::Dice;
@@ -56,9 +55,11 @@ pub(super) fn change(world: &World, via: ServerId, dice: &mut Dice) -> Option<Co
         (15, Transition::Joint),
         (15, Transition::Explicit),
     ];
-    let transition = match (world.settings().protocol, dice.weighted(&transitions)) {
-        (Protocol::Raft, drawn) => drawn,
-        _ => Transition::AsNeeded,
+    let drawn = dice.weighted(&transitions);
+    let transition = if world.settings().protocol.traits().joint_configurations {
+        drawn
+    } else {
+        Transition::AsNeeded
     };
     let named = |servers: Vec<ServerId>| servers.into_iter().map(ServerRef::from).collect();
     Some(Command::Reconfigure {

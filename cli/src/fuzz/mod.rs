@@ -110,6 +110,9 @@ pub struct Tally {
     pub reads: u64,
     /// How many recipes came to have what they are for, or to their end.
     pub recipes: u64,
+    /// In how many runs the check of linearizability gave up.
+    #[serde(default)]
+    pub undecided: u64,
 }
 
 impl Tally {
@@ -124,6 +127,7 @@ impl Tally {
         self.answers += other.answers;
         self.reads += other.reads;
         self.recipes += other.recipes;
+        self.undecided += other.undecided;
     }
 }
 

@@ -87,8 +87,9 @@ pub(super) fn header(seed: u64, options: &Options, dice: &mut Dice) -> Header {
     membership(&mut settings, dice);
     elections(&mut settings, dice);
     logs(&mut settings, dice);
-    if options.protocol == Protocol::Zab {
-        histories(&mut settings, dice);
+    match options.protocol {
+        Protocol::Zab => histories(&mut settings, dice),
+        Protocol::Raft | Protocol::Of(_) => {}
     }
     hardware(&mut settings, &mut Beside::Settings.dice(seed));
     settings.retain(|setting| setting.known().under(options.protocol));

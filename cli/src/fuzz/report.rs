@@ -197,6 +197,12 @@ fn print_summary(report: &Report) {
         "{} recipes at their goal at the end of a run",
         count(tally.recipes)
     ));
+    if tally.undecided > 0 {
+        print_line(&format!(
+            "the check of linearizability gave up in {} of the runs",
+            count(tally.undecided)
+        ));
+    }
     print_findings(report);
 }
 

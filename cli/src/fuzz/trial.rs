@@ -159,6 +159,7 @@ impl Trial {
             self.monitor.at_end(&self.world);
         }
         self.tally.runs = 1;
+        self.tally.undecided = self.monitor.is_undecided().into();
         self.tally.simulated = self.world.now().since(Time::ZERO);
         let servers = self.world.nodes().iter().filter_map(|node| node.server());
         self.tally.entries = servers

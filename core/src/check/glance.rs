@@ -1,7 +1,7 @@
 //! What an invariant may look at after an event.
 
 use super::Pasts;
-use super::history::Call;
+use super::clients::history::Call;
 use super::past::Past;
 use super::zab::ZabPast;
 use crate::ids::{ClientId, ServerId};

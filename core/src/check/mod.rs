@@ -9,29 +9,20 @@
 //! |---|---|
 //! | `raft`, `zab` | what must hold where servers run one of these protocols, one property a file |
 //! | `service` | what the service promises, whichever protocol carries it |
-//! | `clients` | what clients may expect of answers and events, and of each other |
+//! | `clients` | the history of ZooKeeper's clients, and what they may expect of answers, of events and of each other |
 //! | `systems` | lets the invariants of small systems look; they stand in the folder of their system |
 //! | `glance`, `past` | what an invariant may look at: the present, and what was seen before |
-//! | `history`, `freshness`, `verdict` | what clients asked and were told, and what is to be thought of it |
-//! | `notices`, `recipes` | what clients are told of the znodes that they watch, and what their recipes have come to |
 //! | `lost` | which properties are violated without each rule that can be switched off |
-//! | `linearizability` | whether one order of the operations explains all answers: judged once, at the end of a run |
 
 mod clients;
-mod freshness;
 mod glance;
-mod history;
-mod linearizability;
 mod lost;
-mod notices;
 mod past;
 mod raft;
-mod recipes;
 mod service;
 mod systems;
 #[cfg(test)]
 mod tests;
-mod verdict;
 mod zab;
 
 use crate::explain::Clash;
@@ -43,20 +34,20 @@ use crate::sim::World;
 use crate::systems::{Memory, System};
 use crate::time::Time;
 
+use clients::linearizability::Linearizability;
+use clients::notices::{Heard, Notices};
+use clients::recipes::{Recipes, Scene};
 use clients::{
     ExpectedEvents, FifoClientOrder, LinearizableWrites, LockHolders, MonotonicReads, OneDecision,
     QueueElements, SyncThenRead, WatchBeforeState,
 };
 use glance::{Answer, Glance, Outline};
-use linearizability::Linearizability;
-use notices::{Heard, Notices};
 use past::Past;
 use raft::{
     CommittedStaysCommitted, ElectionSafety, LeaderAppendOnly, LeaderCompleteness,
     LinearizableReads, LogMatching, OneUncommittedConfiguration, OneVotePerTerm, QuorumCommits,
     QuorumsOverlap, ReplicasAgree, SnapshotsAgree, StateMachineSafety,
 };
-use recipes::{Recipes, Scene};
 use service::{
     AcknowledgedWrites, EphemeralOwners, ExactlyOnce, FailedWrites, MovedSessions, SequentialNames,
 };
@@ -66,9 +57,9 @@ use zab::{
     TotalOrder, ZabGlance, ZabOutline, ZabPast,
 };
 
-pub use history::{Call, CallId, Ending, History, REMEMBERED_CALLS, Told};
+pub use clients::history::{Call, CallId, Ending, History, REMEMBERED_CALLS, Told};
+pub use clients::verdict::Verdict;
 pub use lost::lost_without;
-pub use verdict::Verdict;
 
 /// A property that did not hold: two facts that cannot both be.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -151,10 +142,10 @@ enum About {
 
 impl About {
     const fn concerns(self, protocol: Protocol) -> bool {
-        match self {
-            Self::Raft => matches!(protocol, Protocol::Raft),
-            Self::Zab => matches!(protocol, Protocol::Zab),
-            Self::Both => protocol.system().is_none(),
+        match protocol {
+            Protocol::Raft => matches!(self, Self::Raft | Self::Both),
+            Protocol::Zab => matches!(self, Self::Zab | Self::Both),
+            Protocol::Of(_) => false,
         }
     }
 }
@@ -500,6 +491,12 @@ impl Monitor {
             what,
             facts,
         });
+    }
+
+    /// Whether [`Monitor::at_end`] gave up on linearizability, because the history was too long or had too many orders.
+    /// Such a run is not known to be right, and not known to be wrong.
+    pub const fn is_undecided(&self) -> bool {
+        self.invariants.linearizability.is_undecided
     }
 
     /// What clients asked and were told.

@@ -8,6 +8,7 @@
 
 mod application;
 mod fact;
+mod io;
 mod notice;
 mod operations;
 pub mod recipes;
@@ -30,6 +31,7 @@ use search::Search;
 use watches::Watches;
 
 pub use fact::{ClientFact, ConnectionEnd};
+pub use io::{Input, Output, Timer};
 pub use notice::{Notice, REMEMBERED_NOTICES};
 pub use operations::Operation;
 
@@ -48,79 +50,6 @@ const LONGEST_REST: Duration = Duration::from_secs(1);
 /// too (`zookeeper_interest`).
 pub const fn silence_limit(timeout: Duration) -> Duration {
     timeout.fraction(2, 3)
-}
-
-/// A client's timers.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub enum Timer {
-    /// Try to connect again.
-    Retry,
-    /// Say "still here".
-    Ping,
-    /// Give up on the server.
-    Silence,
-    /// Ask another server whether it takes writes.
-    Search,
-}
-
-/// What can happen to a client.
-#[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub enum Input {
-    /// A frame arrived.
-    Frame {
-        /// The connection.
-        connection: ConnectionId,
-        /// The frame.
-        frame: ToClient,
-    },
-    /// A connection was refused, closed by the server, or broke.
-    Disconnected(ConnectionId),
-    /// A timer ran down.
-    Timer(Timer),
-    /// The application wants an operation done.
-    Request(Request),
-    /// The application wants to go on at this server.
-    MoveTo(ServerId),
-    /// The application knows of these servers from now on, and of no other; at least one.
-    Servers(Vec<ServerId>),
-    /// The application begins a recipe.
-    Recipe(recipes::Call),
-    /// The application lets go of what its recipes about a znode hold, or wait for.
-    Release(Arc<str>),
-    /// The application is done with the session.
-    Close,
-}
-
-/// What a client wants done.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Output {
-    /// Open a connection; frames may follow at once.
-    Open {
-        /// Its name, chosen by the client.
-        connection: ConnectionId,
-        /// The server.
-        server: ServerId,
-    },
-    /// Send a frame.
-    Frame {
-        /// The connection.
-        connection: ConnectionId,
-        /// The frame.
-        frame: ToServer,
-    },
-    /// Close a connection.
-    Close(ConnectionId),
-    /// Set a timer, replacing an earlier one of its kind.
-    SetTimer {
-        /// The timer.
-        timer: Timer,
-        /// When it runs down.
-        at: Time,
-    },
-    /// Stop a timer.
-    CancelTimer(Timer),
-    /// Say what happened.
-    Fact(ClientFact),
 }
 
 /// What a client is told when it starts.

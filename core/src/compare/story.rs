@@ -30,10 +30,12 @@ pub(super) fn tell(ledger: &Ledger, protocol: Protocol, now: EventId) -> Vec<Dif
         .map(|(place, leadership)| Difference {
             protocol,
             time: leadership.from.time,
-            title: match protocol {
-                Protocol::Raft => format!("{} leads term {}", leadership.leader, leadership.term),
-                _ => format!("{} leads epoch {}", leadership.leader, leadership.term),
-            },
+            title: format!(
+                "{} leads {} {}",
+                leadership.leader,
+                protocol.traits().term,
+                leadership.term
+            ),
             text: [
                 came(ledger, place, protocol),
                 kept(ledger, leadership, protocol, now),
@@ -50,7 +52,7 @@ fn came(ledger: &Ledger, place: usize, protocol: Protocol) -> String {
     let by = list(&leadership.by);
     let how = match protocol {
         Protocol::Raft => format!("Elected by {by}"),
-        _ => format!("{by} took over its history"),
+        Protocol::Zab | Protocol::Of(_) => format!("{by} took over its history"),
     };
     if place == 0 {
         let since = leadership.from.time.since(Time::ZERO);
@@ -99,7 +101,7 @@ fn kept(ledger: &Ledger, leadership: &Leadership, protocol: Protocol, now: Event
             };
             format!(" {what} {was} uncommitted and {is} in {leader}'s log: {it} {stays}, {fate}.")
         }
-        _ => format!(
+        Protocol::Zab | Protocol::Of(_) => format!(
             " {what} {was} uncommitted and {is} in {leader}'s history: {}{it} {is} committed, \
              before anything new is broadcast.",
             taken_over(ledger, leadership)
@@ -139,7 +141,7 @@ fn lost(ledger: &Ledger, leadership: &Leadership, protocol: Protocol, now: Event
     };
     let (holdings, goes, gone) = match protocol {
         Protocol::Raft => ("log", "overwritten", "overwritten"),
-        _ => ("history", "cut off", "cut off by TRUNC"),
+        Protocol::Zab | Protocol::Of(_) => ("history", "cut off", "cut off by TRUNC"),
     };
     let fate = match first.loss(ledger, leadership, now) {
         Loss::Gone => "in no log any more".to_owned(),
@@ -172,7 +174,7 @@ fn named(entries: &[&Uncommitted], protocol: Protocol) -> String {
     };
     let (one, many) = match protocol {
         Protocol::Raft => ("Entry", "Entries"),
-        _ => ("Transaction", "Transactions"),
+        Protocol::Zab | Protocol::Of(_) => ("Transaction", "Transactions"),
     };
     if entries.len() == 1 {
         return format!("{one} {} ({})", place(first), first.label);

@@ -592,7 +592,7 @@ fn the_view_of_a_fresh_cluster_says_what_it_is() {
     player.run("until leader").unwrap();
     let view = player.view(&Scope::default());
     assert_eq!(
-        (view.version, view.protocol, view.servers.len()),
+        (view.version, view.protocol.name(), view.servers.len()),
         (VIEW_VERSION, "raft", 5)
     );
     let leaders: Vec<_> = view

@@ -3,6 +3,7 @@
 //! A program gets one [`Input`] at a time and answers with [`Output`]s. That holds for the servers of ZooKeeper's service and for
 //! those of small systems. What each of them has of its own has a variant here, so that the world can carry it without knowing it.
 
+mod client;
 mod protocol;
 
 use crate::ids::{ClientId, ConnectionId, ServerId};
@@ -11,10 +12,12 @@ use crate::server::{Forward, ServerFact, ZabTxn};
 use crate::systems;
 use crate::time::Time;
 use crate::zab::{self, Channel};
-use crate::zookeeper::frame::{ToClient, ToServer};
 use crate::zookeeper::{Command, SessionId};
 
 pub use crate::systems::Protocol;
+pub use crate::zookeeper::FrameKind;
+pub use crate::zookeeper::frame::{ToClient, ToServer};
+pub(crate) use client::{ClientInput, ClientOutput, ClientProgram};
 pub(crate) use protocol::clone_apart;
 pub use protocol::{ByProtocol, Durable, Known, Token, Write};
 

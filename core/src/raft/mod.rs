@@ -44,6 +44,7 @@ mod settings;
 mod snapshot;
 #[cfg(test)]
 mod tests;
+pub(crate) mod traits;
 
 pub use crate::explain::RuleInfo;
 pub use election::fact::CampaignFact;

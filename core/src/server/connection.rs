@@ -494,8 +494,10 @@ impl Server {
                 touched.extend(connection.session);
             }
         }
-        if self.zab().is_some() {
-            return;
+        match self.protocol {
+            ByProtocol::Raft(_) => {}
+            // The replica reports the sessions when it answers the leader's ping.
+            ByProtocol::Zab(_) => return,
         }
         match self.protocol.leader() {
             Some(leader) if leader != self.protocol.id() && !touched.is_empty() => {

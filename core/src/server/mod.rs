@@ -12,6 +12,7 @@
 mod connection;
 mod fact;
 mod leading;
+mod message;
 mod on_raft;
 mod on_zab;
 mod outline;
@@ -173,12 +174,14 @@ impl Server {
                 message: PeerMessage::Touch(sessions),
                 ..
             } => self.touch_all(now, &sessions),
-            Input::Operator(Operator::Reconfigure(change)) if self.zab().is_some() => {
-                self.reconfigure(now, random, &change);
-            }
             input => match &mut self.protocol {
                 ByProtocol::Raft(side) => side.take(now, random, input),
-                ByProtocol::Zab(side) => side.take(now, random, input),
+                ByProtocol::Zab(side) => match input {
+                    Input::Operator(Operator::Reconfigure(change)) => {
+                        self.reconfigure(now, random, &change);
+                    }
+                    input => side.take(now, random, input),
+                },
             },
         }
         if let ByProtocol::Raft(side) = &mut self.protocol {
@@ -345,6 +348,14 @@ impl Server {
         }
     }
 
+    /// The protocol that its replica runs.
+    pub const fn protocol(&self) -> Protocol {
+        match self.protocol {
+            ByProtocol::Raft(_) => Protocol::Raft,
+            ByProtocol::Zab(_) => Protocol::Zab,
+        }
+    }
+
     /// Its replica, if it runs Raft.
     pub const fn raft(&self) -> Option<&Replica<Command>> {
         match &self.protocol {
@@ -398,9 +409,9 @@ impl Server {
     /// Whether this server has heard from a session's client, and its leader does not know yet.
     pub fn will_report(&self, session: SessionId) -> bool {
         let waits = |connection: &Connection| connection.will_report(session);
-        match self.zab() {
-            Some(replica) => replica.will_report(session),
-            None => !self.leads() && self.connections.values().any(waits),
+        match &self.protocol {
+            ByProtocol::Zab(side) => side.replica().will_report(session),
+            ByProtocol::Raft(_) => !self.leads() && self.connections.values().any(waits),
         }
     }
 

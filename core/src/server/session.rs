@@ -97,7 +97,7 @@ impl Server {
                     password: Password::from_bits(random.0),
                 },
             ),
-            Some(session) if self.zab().is_some() => {
+            Some(session) if !self.protocol().traits().logs_session_moves => {
                 return self.ask_for_session(session, timeout, id, out);
             }
             Some(Credentials { session, password }) => (
@@ -117,7 +117,8 @@ impl Server {
     /// its session is served here. ZooKeeper's clients do not number their connections.
     fn is_late(&self, session: SessionId, handshake: ConnectionId) -> bool {
         let mut serving = self.serving.of(session);
-        self.raft().is_some() && serving.any(|served| served.is_later_than(handshake))
+        self.protocol().traits().logs_session_moves
+            && serving.any(|served| served.is_later_than(handshake))
     }
 
     /// How often a session has moved, as far as this server knows.

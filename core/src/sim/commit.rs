@@ -1,8 +1,8 @@
 //! The moment in which a majority makes an entry permanent.
 
 use crate::ids::ServerId;
+use crate::machine::Fact;
 use crate::raft::RaftFact;
-use crate::server::Fact;
 use crate::time::Time;
 use crate::zab::ZabFact;
 

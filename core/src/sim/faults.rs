@@ -101,7 +101,7 @@ pub enum Impossible {
     #[error("there is no client {0}; `client {0}` starts it")]
     NoSuchClient(ClientId),
     #[error("this system has no client {0}")]
-    NoSuchGuest(ClientId),
+    NoSuchClientInSystem(ClientId),
     #[error("client {0} runs already")]
     ClientRuns(ClientId),
     #[error(
@@ -513,7 +513,7 @@ impl World {
                 let clients = self.clients.keys().copied();
                 self.server_ends()
                     .filter(|other| *other != end)
-                    .chain(clients.chain(self.guests.ids()).map(Endpoint::Client))
+                    .chain(clients.map(Endpoint::Client))
                     .collect()
             }
             Endpoint::Client(_) => self.server_ends().collect(),

@@ -5,13 +5,10 @@
 //! break, as TCP does. Both kinds fly along links, and a cut link stops both at its middle, where
 //! the wall stands.
 
-pub(super) mod cargo;
 pub(super) mod client_wires;
 pub(super) mod in_flight;
 pub(super) mod messages;
 pub(super) mod peer_wires;
-pub(super) mod size;
-pub(super) mod sockets;
 pub(super) mod traffic;
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -22,7 +19,6 @@ use slab::Slab;
 use super::network::in_flight::{
     DeadMessage, Death, Doom, Fate, InFlight, Lane, Parcel, Tag, run_into_wall,
 };
-use super::network::size::bytes_of;
 use super::network::traffic::Traffic;
 use super::queue::{Due, Queue};
 use super::settings::{LinkSettings, Settings};
@@ -200,7 +196,7 @@ impl Network {
         let before = self.busy.get(&ends);
         let free = before.filter(|(last, at)| *at > now && self.message(*last).is_some());
         let free = free.map_or(now, |(_, at)| *at);
-        let leaves = free + bandwidth.time_for(bytes_of(&parcel.body));
+        let leaves = free + bandwidth.time_for(parcel.body.bytes());
         self.busy.insert(ends, (self.next_id, leaves));
         leaves
     }

@@ -57,6 +57,12 @@ impl PartialOrd for Entry {
     fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
         Some(self.cmp(other))
     }
+
+    /// The heap asks this several times for each event, and a processor cannot predict the answer. So it has no branch.
+    fn le(&self, other: &Self) -> bool {
+        let key = |entry: &Self| u128::from(entry.at.as_micros()) << 64 | u128::from(entry.asked);
+        key(other) <= key(self)
+    }
 }
 
 impl PartialEq for Entry {

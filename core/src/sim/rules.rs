@@ -4,7 +4,7 @@ use thiserror::Error;
 
 use super::Settings;
 use crate::explain::RuleInfo;
-use crate::server::Protocol;
+use crate::machine::Protocol;
 use crate::zookeeper;
 
 /// A name that is no rule's.

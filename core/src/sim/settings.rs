@@ -179,7 +179,7 @@ impl Settings {
     pub(super) fn ensemble(&self) -> Ensemble {
         let observers = match self.protocol {
             Protocol::Zab => self.observers.min(self.servers),
-            _ => 0,
+            Protocol::Raft | Protocol::Of(_) => 0,
         };
         let voters = self.servers - observers;
         let ids = |numbers: RangeInclusive<u16>| numbers.map(ServerId::new);

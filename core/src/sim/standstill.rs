@@ -8,18 +8,14 @@
 
 use std::collections::VecDeque;
 
-use super::clients::{ClientNode, place_of, timer_at};
+use super::clients::ClientMachine;
 use super::fact::WorldFact;
 use super::faults::Impossible;
 use super::queue::Due;
 use super::world::World;
-use crate::client::{Input, Timer};
 use crate::ids::{ClientId, EventId};
+use crate::machine::ClientInput;
 use crate::time::Time;
-
-/// In which order a client sees that its timers have run down: one that gives up its server has no
-/// need to tell it "still here".
-const AS_SEEN: [Timer; 4] = [Timer::Silence, Timer::Retry, Timer::Ping, Timer::Search];
 
 /// Whether a client's process gets anything done.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
@@ -32,7 +28,7 @@ enum Pace {
 }
 
 /// An input, and the event that it came from.
-type Waiting = (Input, Option<EventId>);
+type Waiting = (ClientInput, Option<EventId>);
 
 /// What waits for a client that stands still. Both queues are empty while it runs.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
@@ -56,9 +52,9 @@ impl Standstill {
     }
 }
 
-impl ClientNode {
+impl ClientMachine {
     /// Whether its process stands still.
-    pub fn is_paused(&self) -> bool {
+    pub(super) fn is_paused(&self) -> bool {
         self.standstill.pace == Pace::StandsStill
     }
 
@@ -67,11 +63,12 @@ impl ClientNode {
         if let Some(asked) = self.standstill.asked.pop_front() {
             return Some(asked);
         }
-        for timer in AS_SEEN {
-            let alarm = &mut self.alarms[place_of(timer)];
+        for nth in 0..self.alarms.len() as u8 {
+            let place = self.program.timer_after_pause(nth);
+            let alarm = &mut self.alarms[usize::from(place)];
             let cause = alarm.cause();
             if alarm.rings_late(now) {
-                return Some((Input::Timer(timer), cause));
+                return Some((self.program.timer(place), cause));
             }
         }
         self.standstill.received.pop_front()
@@ -81,9 +78,6 @@ impl ClientNode {
 impl World {
     /// A client's process stands still: it does nothing, and notices nothing.
     pub fn pause_client(&mut self, id: ClientId) -> Result<(), Impossible> {
-        if self.settings.protocol.system().is_some() {
-            return self.pause_guest(id, true);
-        }
         if self.check_client(id)?.is_paused() {
             return Err(Impossible::AlreadyPaused(id.into()));
         }
@@ -97,9 +91,6 @@ impl World {
 
     /// A client's process goes on.
     pub fn resume_client(&mut self, id: ClientId) -> Result<(), Impossible> {
-        if self.settings.protocol.system().is_some() {
-            return self.pause_guest(id, false);
-        }
         if !self.check_client(id)?.is_paused() {
             return Err(Impossible::NotPaused(id.into()));
         }
@@ -116,7 +107,7 @@ impl World {
     }
 
     /// Something that a client's application wants: done at once, or when the process goes on.
-    pub(super) fn ask_process(&mut self, id: ClientId, input: Input) {
+    pub(super) fn ask_process(&mut self, id: ClientId, input: ClientInput) {
         let cause = self.cause;
         match self.clients.get_mut(&id) {
             Some(node) if node.standstill.holds_up() => {
@@ -128,7 +119,7 @@ impl World {
     }
 
     /// Something arrives at a client: read at once, or when the process goes on.
-    pub(super) fn reach_process(&mut self, id: ClientId, input: Input) {
+    pub(super) fn reach_process(&mut self, id: ClientId, input: ClientInput) {
         let cause = self.cause;
         match self.clients.get_mut(&id) {
             Some(node) if node.standstill.holds_up() => {
@@ -141,7 +132,7 @@ impl World {
     /// A timer of a client came up in the queue; whether it rings now.
     pub(super) fn client_timer(&mut self, at: Time, id: ClientId, place: u8, due: Due) -> bool {
         let Some(node) = self.clients.get_mut(&id) else {
-            return self.guest_timer(at, id, place, due);
+            return false;
         };
         let is_held_up = node.standstill.holds_up();
         let alarm = &mut node.alarms[usize::from(place)];
@@ -153,15 +144,16 @@ impl World {
         if !alarm.rings(at, due, &mut self.queue) {
             return false;
         }
+        let input = node.program.timer(place);
         self.begin(at, cause);
-        self.step_client(id, Input::Timer(timer_at(place)));
+        self.step_client(id, input);
         true
     }
 
     /// A client that goes on takes in one more thing; whether there was one.
     pub(super) fn catch_up(&mut self, at: Time, id: ClientId) -> bool {
         let Some(node) = self.clients.get_mut(&id) else {
-            return self.guest_catches_up(at, id);
+            return false;
         };
         if node.standstill.pace != Pace::CatchesUp {
             return false;

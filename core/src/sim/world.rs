@@ -5,27 +5,23 @@ mod digest;
 
 use std::collections::BTreeMap;
 
-use super::clients::ClientNode;
+use super::clients::ClientMachine;
 use super::commit::Commit;
 use super::fact::{Fact, Record, WorldFact};
-use super::guests::Guests;
 use super::network::Network;
 use super::network::client_wires::Wire;
 use super::network::in_flight::{Body, Death, Fate, InFlight, Parcel, Tag};
 use super::network::messages::BodyKind;
 use super::network::peer_wires::{PeerEnd, PeerWires};
-use super::network::sockets::Socket;
 use super::node::{Node, Occupant, Waiting, place_of, timer_at};
 use super::queue::{Due, Queue};
+use super::service::sockets::Socket;
 use super::settings::Settings;
 use crate::ids::{ClientId, ConnectionId, Endpoint, EventId, ServerId};
-use crate::raft::{self, Index};
-use crate::random::{Bits, Random, Stream};
-use crate::server::{
-    self, Durable, Input, Operator, Output, Protocol, RaftStart, Server, Start, Timer, Write,
-    ZabStart,
-};
-use crate::systems::{Boot, Running};
+use crate::machine::{self, Input, Output, Protocol, Timer};
+use crate::raft::Index;
+use crate::random::Bits;
+use crate::server::Server;
 use crate::time::Time;
 
 /// The server that the last event happened at, and what it did to its log.
@@ -43,8 +39,7 @@ pub struct World {
     pub(super) settings: Settings,
     pub(super) now: Time,
     pub(super) nodes: Vec<Node>,
-    pub(super) clients: BTreeMap<ClientId, ClientNode>,
-    pub(super) guests: Guests,
+    pub(super) clients: BTreeMap<ClientId, ClientMachine>,
     pub(super) wires: BTreeMap<ConnectionId, Wire>,
     pub(super) sockets: BTreeMap<ConnectionId, Socket>,
     pub(super) peer_wires: PeerWires,
@@ -56,13 +51,13 @@ pub struct World {
     pub(super) cause: Option<EventId>,
     /// Whether it has a record.
     recorded: bool,
-    touched: Option<Touched>,
+    pub(super) touched: Option<Touched>,
     /// The message that the event brought.
     pub(super) arrived: Option<Tag>,
     observed: bool,
     commit: Option<Commit>,
     records: Vec<Record>,
-    outputs: Vec<Output>,
+    pub(super) outputs: Vec<Output>,
     /// What servers took in, while a test wants to know.
     #[cfg(test)]
     pub(super) taken_in: Option<Vec<(ServerId, Input)>>,
@@ -81,7 +76,6 @@ impl World {
             now: Time::ZERO,
             nodes: ids.clone().map(|id| new_node(id, &settings)).collect(),
             clients: BTreeMap::new(),
-            guests: Guests::default(),
             wires: BTreeMap::new(),
             sockets: BTreeMap::new(),
             peer_wires: PeerWires::default(),
@@ -112,22 +106,9 @@ impl World {
         match world.settings.protocol {
             Protocol::Raft => world.hasten_first_timers(),
             Protocol::Zab => {}
-            Protocol::Of(_) => world.guests = Guests::of(&world.settings),
+            Protocol::Of(system) => world.start_system_clients(system),
         }
         world
-    }
-
-    /// Lets the first election timers be mostly over.
-    fn hasten_first_timers(&mut self) {
-        let timer = Timer::Raft(crate::raft::Timer::Election);
-        for position in 0..self.nodes.len() {
-            let rings = self.nodes[position].alarms[place_of(timer)].local();
-            let at = self.settings.hastened(rings);
-            self.step_server(
-                ServerId::from_position(position),
-                Input::Operator(Operator::SetElectionTimer(at)),
-            );
-        }
     }
 
     /// Stops or starts keeping records. A run is the same either way.
@@ -180,8 +161,7 @@ impl World {
 
     /// Handles what came up in the queue; whether it was an event.
     fn handle(&mut self, at: Time, due: Due) -> bool {
-        // A frame that was due while it was held, or waited behind another, is planned anew when it
-        // is let go or that other is gone: what was to become of it becomes of it then.
+        // A frame can be overdue, because it was held or waited behind another frame. It arrives or dies now.
         let at = at.max(self.now);
         match due {
             Due::Message { slot, plan } => match self.network.take_due(at, slot, plan) {
@@ -287,7 +267,7 @@ impl World {
         self.arrived = Some(message.tag());
         let (Endpoint::Server(from), Endpoint::Server(to)) = (message.from, message.to) else {
             return match message.body {
-                Body::Peer(_) => self.arrive_by_guest(message),
+                Body::Peer(_) => self.arrive_beside(message),
                 _ => self.arrive_over_connection(message),
             };
         };
@@ -380,96 +360,8 @@ impl World {
         self.outputs = outputs;
     }
 
-    /// Lets a server take a snapshot, if it has anything to take one of.
-    pub(super) fn snapshot_server(&mut self, id: ServerId) {
-        let node = &mut self.nodes[id.position()];
-        let Some(Occupant::Server(server)) = &mut node.occupant else {
-            return;
-        };
-        // A snapshot of Raft's draws nothing.
-        let random = match self.settings.protocol {
-            Protocol::Zab => Bits(node.random.draw()),
-            _ => Bits(0),
-        };
-        let clocks = node.clock.read(self.now);
-        let mut outputs = std::mem::take(&mut self.outputs);
-        let taken = server.take_snapshot(clocks, random, &mut outputs);
-        debug_assert_eq!(taken, Ok(()), "asked for only where there is something");
-        self.touch(id);
-        self.carry_out(id, &mut outputs);
-        self.outputs = outputs;
-    }
-
-    /// What a server of ZooKeeper's service would start from. None where the machines run a small system.
-    fn start_of(&self, id: ServerId) -> Option<Start> {
-        Some(match self.nodes[id.position()].disk.image().clone() {
-            Durable::Raft(durable) => Start::Raft(RaftStart {
-                configuration: self.configuration_at_birth(id),
-                ensemble: self.settings.ensemble(),
-                rules: self.settings.rules,
-                durable,
-            }),
-            Durable::Zab(durable) => Start::Zab(ZabStart {
-                rules: self.settings.zab_rules,
-                durable,
-            }),
-            Durable::System(_) => return None,
-        })
-    }
-
-    /// Boots the server on a machine from what its disk holds. If it will not start with that, it
-    /// stays down.
-    pub(super) fn boot(&mut self, id: ServerId) {
-        let Node { disk, file, .. } = &mut self.nodes[id.position()];
-        if let Some(file) = file {
-            disk.read_configuration(file);
-        }
-        let Some(start) = self.start_of(id) else {
-            return self.boot_system(id);
-        };
-        let settings = self.settings.server();
-        let node = &mut self.nodes[id.position()];
-        let random = Bits(node.random.draw());
-        let mut outputs = std::mem::take(&mut self.outputs);
-        let clocks = node.clock.read(self.now);
-        let booted = Server::boot(id, settings, start, clocks, random, &mut outputs);
-        self.touch(id);
-        match booted {
-            Ok(server) => self.nodes[id.position()].occupant = Some(Occupant::Server(server)),
-            Err(why) => self.tell(None, WorldFact::RestartRefused { server: id, why }),
-        }
-        self.carry_out(id, &mut outputs);
-        self.outputs = outputs;
-        let priority = self.nodes[id.position()].priority;
-        if priority > 0 {
-            self.step_server(id, Input::Operator(Operator::SetPriority(priority)));
-        }
-    }
-
-    /// Boots the server of a small system.
-    #[inline(never)] // Apart: a page that runs Raft need not fetch it.
-    fn boot_system(&mut self, id: ServerId) {
-        let node = &mut self.nodes[id.position()];
-        let Durable::System(log) = node.disk.image() else {
-            return;
-        };
-        let boot = Boot {
-            id,
-            servers: self.settings.servers,
-            off: &self.settings.system_rules_off,
-            now: node.clock.read(self.now).elapsed,
-            random: Bits(node.random.draw()),
-        };
-        let mut outputs = std::mem::take(&mut self.outputs);
-        let running = Running::boot(log, &boot, &mut outputs);
-        node.occupant = Some(Occupant::System(Box::new(running)));
-        self.touch(id);
-        self.carry_out(id, &mut outputs);
-        self.outputs = outputs;
-    }
-
     /// Does what a server asked for.
-    fn carry_out(&mut self, id: ServerId, outputs: &mut Vec<Output>) {
+    pub(super) fn carry_out(&mut self, id: ServerId, outputs: &mut Vec<Output>) {
         self.recorded |= outputs
             .iter()
             .any(|output| matches!(output, Output::Fact(_)));
@@ -529,10 +421,10 @@ impl World {
                     self.record(
                         Some(from),
                         match fact {
-                            server::Fact::Raft(fact) => Fact::Raft(fact),
-                            server::Fact::Zab(fact) => Fact::Zab(fact),
-                            server::Fact::Server(fact) => Fact::Server(fact),
-                            server::Fact::System(fact) => Fact::System(fact),
+                            machine::Fact::Raft(fact) => Fact::Raft(fact),
+                            machine::Fact::Zab(fact) => Fact::Zab(fact),
+                            machine::Fact::Server(fact) => Fact::Server(fact),
+                            machine::Fact::System(fact) => Fact::System(fact),
                         },
                     );
                 }
@@ -556,7 +448,7 @@ impl World {
     fn forget_ring(&mut self, id: ServerId, timer: Timer) {
         let node = &mut self.nodes[id.position()];
         // One that is set has not rung since.
-        if !node.alarms[place_of(timer)].is_set() {
+        if !node.backlog.is_empty() && !node.alarms[place_of(timer)].is_set() {
             node.backlog
                 .retain(|(waiting, _)| !waiting.is_ring_of(timer));
         }
@@ -569,27 +461,6 @@ impl World {
             if alarm.is_set() {
                 self.set_server_timer(id, timer_at(place as u8), alarm.local());
             }
-        }
-    }
-
-    /// Remembers the lowest index of a log of Raft's that this event changes.
-    fn note_write(&mut self, write: &Write) {
-        let Write::Raft(write) = write else {
-            return;
-        };
-        let from = match write {
-            raft::Write::HardState(_)
-            | raft::Write::Snapshot { .. }
-            | raft::Write::Chunk { .. } => return,
-            raft::Write::Append { entries } => match entries.first() {
-                Some(entry) => entry.index,
-                None => return,
-            },
-            raft::Write::Truncate { from } => *from,
-            raft::Write::Install { .. } => Index::new(1),
-        };
-        if let Some(touched) = &mut self.touched {
-            touched.log_from = Some(touched.log_from.map_or(from, |lowest| lowest.min(from)));
         }
     }
 
@@ -638,16 +509,6 @@ impl World {
         self.node(id)?.server()
     }
 
-    /// The clients, A first.
-    pub fn clients(&self) -> impl Iterator<Item = (ClientId, &ClientNode)> {
-        self.clients.iter().map(|(id, node)| (*id, node))
-    }
-
-    /// A client.
-    pub fn client(&self, id: ClientId) -> Option<&ClientNode> {
-        self.clients.get(&id)
-    }
-
     /// The network.
     pub fn network(&self) -> &Network {
         &self.network
@@ -658,9 +519,4 @@ impl World {
 fn new_node(id: ServerId, settings: &Settings) -> Node {
     let blank = settings.blank_disk(id);
     Node::new(id, blank, settings)
-}
-
-/// The stream that a client's choices are drawn from.
-pub(super) fn client_stream(settings: &Settings, client: ClientId) -> Random {
-    Random::new(settings.seed, Stream::Client(client.position() as u8))
 }

@@ -44,6 +44,14 @@ macro_rules! systems {
                 }
             }
 
+            /// Its words and mechanisms.
+            pub const fn traits(self) -> &'static $crate::traits::Traits {
+                match self {
+                    $(Self::$Service => &$crate::$protocol::traits::TRAITS,)*
+                    Self::Of(_) => &$crate::traits::Traits::OF_SMALL_SYSTEMS,
+                }
+            }
+
             /// Its rules that can be switched off, without those of ZooKeeper's service.
             pub const fn rules(self) -> &'static [$crate::explain::RuleInfo] {
                 match self {

@@ -23,7 +23,7 @@ pub trait Program: Clone + Eq + Hash + Debug + Sized + 'static {
     type Record: Clone + Eq + Hash + Debug + Display;
     /// What a reader can ask a server to do.
     type Request: Named;
-    /// The timers of a server. The first one is drawn in the space-time diagram.
+    /// The timers of a server. The first one is drawn, and its meaning completes the sentence "It runs while …".
     type Timer: Named;
     /// What can be said of a server in a word.
     type State: Named;

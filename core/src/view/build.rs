@@ -4,21 +4,19 @@ use std::collections::BTreeSet;
 
 use super::{
     BallotView, ClientView, ClockView, CommitView, ConfigurationView, DeathView, DiskView,
-    EntryView, Family, LinkView, MessageView, OperationView, PeerView, RecipeView, ServerView,
-    SnapshotView, TimerView, TransferView, VIEW_VERSION, VerdictView, View, Vote,
+    EntryView, Family, LinkView, MessageView, PeerView, ServerView, SnapshotView, TimerView,
+    TransferView, VIEW_VERSION, View, Vote,
 };
 use crate::bandwidth::Bandwidth;
-use crate::client::recipes::{Progress, Running};
-use crate::client::{self, Operation};
 use crate::ids::{ClientId, Endpoint, ServerId};
 use crate::quorum::Quorum;
 use crate::raft::{self, Ballot, Configuration, Content, Index, ProgressState, Replica, Role};
 use crate::server::{Durable, PeerMessage, ServerRole};
-use crate::sim::{Body, ClientNode, Commit, DeadMessage, InFlight, Node, Packet, World};
+use crate::sim::{Body, Commit, DeadMessage, InFlight, Node, Packet, World};
 use crate::time::Duration;
-use crate::zookeeper::frame::ToClient;
-use crate::zookeeper::{Command, ErrorCode, Reply, Request};
+use crate::zookeeper::Command;
 
+use super::client::client;
 use super::tree::znodes;
 
 /// How long a dead message stays in view.
@@ -50,17 +48,17 @@ impl View {
     pub fn of(world: &World, scope: &Scope) -> Self {
         let mut messages: Vec<MessageView> = world.network().flying().map(message).collect();
         messages.sort_unstable_by_key(|message| message.id);
-        let mut clients: Vec<ClientView> = world
-            .clients()
-            .map(|(id, node)| client(world, id, node))
-            .collect();
-        if world.has_guests() {
-            clients = super::system::clients(world);
-        }
+        let clients = match world.settings().protocol.system() {
+            Some(system) => super::system::clients(world, system),
+            None => world
+                .clients()
+                .map(|(id, node)| client(world, id, node))
+                .collect(),
+        };
         Self {
             version: VIEW_VERSION,
             time: world.now(),
-            protocol: world.settings().protocol.name(),
+            protocol: world.settings().protocol,
             seed: world.settings().seed,
             event: Some(world.event()),
             servers: world
@@ -105,6 +103,7 @@ fn server(world: &World, node: &Node, scope: &Scope) -> ServerView {
         return crashed(world, node, image, (disk, clock), scope);
     };
     ServerView {
+        protocol: world.settings().protocol,
         id: node.id(),
         up: true,
         paused: node.is_paused(),
@@ -191,6 +190,7 @@ fn crashed(
 ) -> ServerView {
     let last = image.log.last_index();
     ServerView {
+        protocol: world.settings().protocol,
         id: node.id(),
         up: false,
         paused: false,
@@ -399,109 +399,6 @@ fn peers(replica: &Replica<Command>) -> Vec<PeerView> {
         .collect()
 }
 
-fn client(world: &World, id: ClientId, node: &ClientNode) -> ClientView {
-    let process = node.process();
-    let state = match process.state() {
-        _ if node.is_killed() => "killed",
-        client::State::Disconnected => "disconnected",
-        client::State::Connecting => "connecting",
-        client::State::Connected => "connected",
-        client::State::Expired => "expired",
-        client::State::Closed => "closed",
-        client::State::AuthFailed => "denied",
-    };
-    let reaches = matches!(state, "connecting" | "connected");
-    ClientView {
-        id,
-        state,
-        paused: node.is_paused(),
-        server: reaches.then(|| process.server()),
-        session: process
-            .session()
-            .map(|credentials| credentials.session.to_string()),
-        timeout: process.timeout(),
-        timer: process
-            .deadline()
-            .filter(|_| reaches)
-            .map(|deadline| TimerView {
-                remaining: deadline.since(world.now()),
-                total: process.silence_limit(),
-            }),
-        last_zxid: process.last_zxid().to_string(),
-        told: process.notices().next_back().map_or(0, |last| last.number),
-        operations: process
-            .operations()
-            .map(|known| operation(known, node.is_killed()))
-            .collect(),
-        recipes: process.recipes().map(recipe).collect(),
-        system: None,
-    }
-}
-
-fn recipe(running: &Running) -> RecipeView {
-    let call = running.call();
-    let progress = running.progress();
-    RecipeView {
-        text: call.to_string(),
-        kind: call.kind.name(),
-        path: call.path.to_string(),
-        state: match progress {
-            Progress::Running => "running",
-            Progress::Holds => "holds",
-            Progress::Unsure => "unsure",
-            Progress::Done => "done",
-            Progress::Failed(_) => "failed",
-        },
-        error: match progress {
-            Progress::Failed(code) => Some(code.name()),
-            _ => None,
-        },
-        held: call.kind.held(),
-        steps: running.steps(),
-        step: running.step(),
-        own: running.own().map(|own| own.to_string()),
-        token: running.token().map(|token| token.to_string()),
-        found: running.found(),
-        doubtful: running.doubtful(),
-    }
-}
-
-fn operation(operation: &Operation, killed: bool) -> OperationView {
-    let unanswered = || {
-        if killed {
-            VerdictView::unknown()
-        } else {
-            VerdictView::pending()
-        }
-    };
-    let answer = operation.answer.as_ref();
-    OperationView {
-        number: operation.number,
-        text: operation.request.as_ref().map_or("close".into(), asked),
-        invoked: operation.invoked,
-        answered: answer.map(|(at, _)| *at),
-        ok: answer.map(|(_, reply)| ErrorCode::reported(reply).is_none()),
-        outcome: answer.map(|(_, reply)| outcome(reply)),
-        verdict: answer.is_none().then(unanswered),
-    }
-}
-
-/// What was asked for, with the version that it demands: what keeps out who comes too late.
-fn asked(request: &Request) -> String {
-    match request.demanded_version() {
-        Some(version) => format!("{request} version {version}"),
-        None => request.to_string(),
-    }
-}
-
-/// An answer in a few words.
-pub(super) fn outcome(reply: &Reply) -> String {
-    match reply {
-        Ok(response) => response.to_string(),
-        Err(code) => code.name().into(),
-    }
-}
-
 fn message(message: &InFlight) -> MessageView {
     let Kind {
         reply,
@@ -559,15 +456,7 @@ pub(super) fn kind(body: &Body) -> Kind {
         }
         Body::Wire(_, Packet::Accepted) => plain(true, Some(true)),
         Body::Closed(_) | Body::Wire(_, Packet::Closed) => plain(true, Some(false)),
-        Body::ToClient(_, frame) => match &**frame {
-            ToClient::Connected { .. } => plain(true, Some(true)),
-            ToClient::Expired => plain(true, Some(false)),
-            ToClient::Reply { reply, .. } => {
-                plain(true, Some(ErrorCode::reported(reply).is_none()))
-            }
-            ToClient::Pong => plain(true, None),
-            ToClient::Event { .. } => plain(false, None),
-        },
+        Body::ToClient(_, frame) => plain(frame.kind().row().is_reply, frame.says_yes()),
     }
 }
 
@@ -613,8 +502,8 @@ fn links(world: &World) -> Vec<LinkView> {
         let reach = world.reach_of(client)?;
         Some((Endpoint::from(client), Endpoint::from(reach.server)))
     });
-    let beside = world.guests().map(|(client, guest)| {
-        let server = super::system::server_of(world, client, guest);
+    let beside = world.system_clients().map(|(client, seen)| {
+        let server = super::system::server_of(world, client, seen);
         (Endpoint::from(client), Endpoint::from(server))
     });
     let cut = network.cuts().filter_map(|(a, b)| match (a, b) {

@@ -3,8 +3,12 @@
 use serde::Serialize;
 
 use super::{SystemView, TimerView};
+use crate::client::recipes::{Progress, Running};
+use crate::client::{self, Operation};
 use crate::ids::{ClientId, ServerId};
+use crate::sim::{ClientNode, World};
 use crate::time::{Duration, Time};
+use crate::zookeeper::{ErrorCode, Reply, Request};
 
 /// A client process at one instant, as it sees itself.
 #[derive(Clone, PartialEq, Debug, Serialize)]
@@ -91,4 +95,108 @@ pub struct VerdictView {
     pub word: &'static str,
     /// The same as a sentence with its reason, without its full stop.
     pub text: String,
+}
+
+/// A client of ZooKeeper's service.
+pub(super) fn client(world: &World, id: ClientId, node: ClientNode<'_>) -> ClientView {
+    let process = node.process();
+    let state = match process.state() {
+        _ if node.is_killed() => "killed",
+        client::State::Disconnected => "disconnected",
+        client::State::Connecting => "connecting",
+        client::State::Connected => "connected",
+        client::State::Expired => "expired",
+        client::State::Closed => "closed",
+        client::State::AuthFailed => "denied",
+    };
+    let reaches = matches!(state, "connecting" | "connected");
+    ClientView {
+        id,
+        state,
+        paused: node.is_paused(),
+        server: reaches.then(|| process.server()),
+        session: process
+            .session()
+            .map(|credentials| credentials.session.to_string()),
+        timeout: process.timeout(),
+        timer: process
+            .deadline()
+            .filter(|_| reaches)
+            .map(|deadline| TimerView {
+                remaining: deadline.since(world.now()),
+                total: process.silence_limit(),
+            }),
+        last_zxid: process.last_zxid().to_string(),
+        told: process.notices().next_back().map_or(0, |last| last.number),
+        operations: process
+            .operations()
+            .map(|known| operation(known, node.is_killed()))
+            .collect(),
+        recipes: process.recipes().map(recipe).collect(),
+        system: None,
+    }
+}
+
+fn recipe(running: &Running) -> RecipeView {
+    let call = running.call();
+    let progress = running.progress();
+    RecipeView {
+        text: call.to_string(),
+        kind: call.kind.name(),
+        path: call.path.to_string(),
+        state: match progress {
+            Progress::Running => "running",
+            Progress::Holds => "holds",
+            Progress::Unsure => "unsure",
+            Progress::Done => "done",
+            Progress::Failed(_) => "failed",
+        },
+        error: match progress {
+            Progress::Failed(code) => Some(code.name()),
+            _ => None,
+        },
+        held: call.kind.held(),
+        steps: running.steps(),
+        step: running.step(),
+        own: running.own().map(|own| own.to_string()),
+        token: running.token().map(|token| token.to_string()),
+        found: running.found(),
+        doubtful: running.doubtful(),
+    }
+}
+
+fn operation(operation: &Operation, killed: bool) -> OperationView {
+    let unanswered = || {
+        if killed {
+            VerdictView::unknown()
+        } else {
+            VerdictView::pending()
+        }
+    };
+    let answer = operation.answer.as_ref();
+    OperationView {
+        number: operation.number,
+        text: operation.request.as_ref().map_or("close".into(), asked),
+        invoked: operation.invoked,
+        answered: answer.map(|(at, _)| *at),
+        ok: answer.map(|(_, reply)| ErrorCode::reported(reply).is_none()),
+        outcome: answer.map(|(_, reply)| outcome(reply)),
+        verdict: answer.is_none().then(unanswered),
+    }
+}
+
+/// What was asked for, with the version that it demands: what keeps out who comes too late.
+fn asked(request: &Request) -> String {
+    match request.demanded_version() {
+        Some(version) => format!("{request} version {version}"),
+        None => request.to_string(),
+    }
+}
+
+/// An answer in a few words.
+pub(super) fn outcome(reply: &Reply) -> String {
+    match reply {
+        Ok(response) => response.to_string(),
+        Err(code) => code.name().into(),
+    }
 }

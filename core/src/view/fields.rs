@@ -1,6 +1,7 @@
 //! What a message says, field by field, for a reader who opens it.
 
-use super::build::{label, outcome};
+use super::build::label;
+use super::client::outcome;
 use crate::ids::MessageId;
 use crate::raft::{AppendOutcome, InstallOutcome, Message};
 use crate::server::PeerMessage;

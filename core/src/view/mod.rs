@@ -34,6 +34,7 @@ use serde::Serialize;
 use crate::bandwidth::Bandwidth;
 use crate::explain::Rule;
 use crate::ids::{Endpoint, EventId, ServerId};
+use crate::machine::Protocol;
 use crate::time::{Duration, Time};
 
 pub use crate::message_kinds::Family;
@@ -69,8 +70,8 @@ pub struct View {
     pub version: u32,
     /// The instant.
     pub time: Time,
-    /// What the servers run, by the name in the header of a script: `raft`, `zab`, `2pc`.
-    pub protocol: &'static str,
+    /// What the servers run. In JSON it is the name in the header of a script: `raft`, `zab`, `2pc`.
+    pub protocol: Protocol,
     /// The seed of the run.
     pub seed: u64,
     /// The last event that has happened.

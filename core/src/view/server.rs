@@ -4,6 +4,7 @@ use serde::Serialize;
 
 use super::{SystemView, ZabView};
 use crate::ids::{ClientId, ServerId};
+use crate::machine::Protocol;
 use crate::quorum::Quorum;
 use crate::time::Duration;
 use crate::zookeeper::Zxid;
@@ -11,6 +12,9 @@ use crate::zookeeper::Zxid;
 /// A server at one instant.
 #[derive(Clone, PartialEq, Debug, Serialize)]
 pub struct ServerView {
+    /// What it runs. The JSON says this once, for the whole cluster.
+    #[serde(skip)]
+    pub protocol: Protocol,
     /// Its name.
     pub id: ServerId,
     /// Whether it runs; a paused server does.

@@ -9,8 +9,8 @@ use super::{
 use crate::ids::{ClientId, Endpoint, ServerId};
 use crate::quorum::Quorum;
 use crate::server::Timer;
-use crate::sim::{Guest, Node, World};
-use crate::systems::{Hosted, Listed, Named, Operation, Program, Visitor};
+use crate::sim::{Node, SystemClient, World};
+use crate::systems::{Hosted, Listed, Named, Operation, Program, System, Visitor};
 use crate::time::Duration;
 
 /// What a server or client of a small system has beside what all of them have. A server's `role` is the name of its first
@@ -25,6 +25,8 @@ pub struct SystemView {
     pub states: Vec<&'static str>,
     /// What it can be asked to do: each name, and what it means.
     pub requests: Vec<(&'static str, &'static str)>,
+    /// What it is doing while its first timer runs.
+    pub timer: &'static str,
     /// A few letters that are drawn inside the server.
     pub badge: String,
 }
@@ -38,6 +40,7 @@ pub(super) fn server(
     scope: &Scope,
 ) -> ServerView {
     let empty = ServerView {
+        protocol: world.settings().protocol,
         id: node.id(),
         up: node.is_up(),
         paused: node.is_paused(),
@@ -149,15 +152,15 @@ fn of_program<P: Program>(program: &P) -> SystemView {
         meaning: outline.states.first().map_or("", |state| state.meaning()),
         states: outline.states.iter().map(|state| state.name()).collect(),
         requests: requests.map(|it| (it.name(), it.meaning())).collect(),
+        timer: P::Timer::ALL.first().map_or("", |timer| timer.meaning()),
         badge: outline.badge,
     }
 }
 
 /// The clients, and what became of what they were asked for.
 #[inline(never)] // Apart: a page that runs Raft need not fetch it.
-pub(super) fn clients(world: &World) -> Vec<ClientView> {
-    let system = world.settings().protocol.system();
-    system.map_or_else(Vec::new, |system| system.visit(Clients(world)))
+pub(super) fn clients(world: &World, system: System) -> Vec<ClientView> {
+    system.visit(Clients(world))
 }
 
 struct Clients<'a>(&'a World);
@@ -167,17 +170,17 @@ impl Visitor for Clients<'_> {
 
     fn visit<P: Listed>(self) -> Vec<ClientView> {
         let now = self.0.now();
-        let view = |(id, guest): (ClientId, &Guest)| {
-            let hosted = P::of(guest.running())?;
+        let view = |(id, client): (ClientId, SystemClient<'_>)| {
+            let hosted = P::of(client.running)?;
             let system = of_program(hosted.program());
             Some(ClientView {
                 id,
                 state: system.states.first().copied().unwrap_or_default(),
-                paused: guest.is_paused(),
-                server: Some(server_of(self.0, id, guest)),
+                paused: client.is_paused(),
+                server: Some(server_of(self.0, id, client)),
                 session: None,
                 timeout: Duration::ZERO,
-                timer: guest
+                timer: client
                     .patience(now)
                     .map(|(remaining, total)| TimerView { remaining, total }),
                 last_zxid: String::new(),
@@ -187,19 +190,19 @@ impl Visitor for Clients<'_> {
                 system: Some(system),
             })
         };
-        self.0.guests().filter_map(view).collect()
+        self.0.system_clients().filter_map(view).collect()
     }
 }
 
 /// The server that a client is drawn with: the one that answered it last, or else the first that it can reach. One that reaches none stands by S1.
-pub(super) fn server_of(world: &World, client: ClientId, guest: &Guest) -> ServerId {
+pub(super) fn server_of(world: &World, client: ClientId, seen: SystemClient<'_>) -> ServerId {
     let network = world.network();
     let reaches = |server: &ServerId| {
         let ends = [Endpoint::from(client), Endpoint::from(*server)];
         !network.is_cut(ends[0], ends[1]) && !network.is_cut(ends[1], ends[0])
     };
     let mut servers = world.nodes().iter().map(Node::id);
-    let nearest = guest.heard().or_else(|| servers.find(reaches));
+    let nearest = seen.heard.or_else(|| servers.find(reaches));
     nearest.unwrap_or(ServerId::new(1))
 }
 

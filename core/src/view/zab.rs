@@ -97,6 +97,7 @@ pub(super) fn server(
     let members = Configuration::new(active.voters().map(|(id, _)| id), observers);
     let version = places.at(active.version());
     ServerView {
+        protocol: world.settings().protocol,
         id: node.id(),
         up: server.is_some(),
         paused: node.is_paused(),

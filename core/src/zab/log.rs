@@ -98,13 +98,18 @@ impl<T: Clone> TxnLog<T> {
 
     /// Its transactions after `zxid`, in order.
     pub fn after(&self, zxid: Zxid) -> impl Iterator<Item = &Entry<T>> {
-        self.entries.iter().skip(self.place_after(zxid))
+        self.starting_at(self.place_after(zxid))
     }
 
     /// Its transactions from the first for which `is_wanted` holds; it holds for all after that.
     pub fn iter_from(&self, is_wanted: impl Fn(Zxid) -> bool) -> impl Iterator<Item = &Entry<T>> {
         let first = self.place_where(|entry| !is_wanted(entry.zxid));
-        self.entries.iter().skip(first)
+        self.starting_at(first)
+    }
+
+    /// Its transactions from a place on. The vector's own iterator would walk there from the beginning.
+    fn starting_at(&self, place: usize) -> impl Iterator<Item = &Entry<T>> {
+        (place..self.entries.len()).filter_map(|place| self.entries.get(place))
     }
 
     /// Whether it holds the transaction, or has held it.

@@ -56,6 +56,7 @@ mod settings;
 mod synchronisation;
 #[cfg(test)]
 mod tests;
+pub(crate) mod traits;
 mod transition;
 
 pub use broadcast::ProposeError;

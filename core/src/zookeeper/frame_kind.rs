@@ -1,5 +1,6 @@
 //! The kinds of frames between clients and servers.
 
+use super::ErrorCode;
 use super::frame::{ToClient, ToServer};
 use crate::message_kinds::message_kinds;
 
@@ -49,6 +50,14 @@ impl FrameKind {
 }
 
 impl ToServer {
+    /// The words that follow the name of the frame in a sentence.
+    pub(crate) fn cargo(&self) -> Option<String> {
+        match self {
+            Self::Request { request, .. } => Some(format!("with `{request}`")),
+            Self::Connect { .. } | Self::Ping | Self::Close { .. } => None,
+        }
+    }
+
     /// Its kind.
     pub const fn kind(&self) -> FrameKind {
         match self {
@@ -61,6 +70,28 @@ impl ToServer {
 }
 
 impl ToClient {
+    /// The words that follow the name of the frame in a sentence.
+    pub(crate) fn cargo(&self) -> Option<String> {
+        match self {
+            Self::Reply { reply, .. } => Some(match reply {
+                Ok(response) => format!("with the answer {response}"),
+                Err(code) => format!("with the answer {code}"),
+            }),
+            Self::Event { event, .. } => Some(format!("with {event}")),
+            Self::Connected { .. } | Self::Expired | Self::Pong => None,
+        }
+    }
+
+    /// Whether the frame says yes or no, if it says either.
+    pub(crate) fn says_yes(&self) -> Option<bool> {
+        match self {
+            Self::Connected { .. } => Some(true),
+            Self::Expired => Some(false),
+            Self::Reply { reply, .. } => Some(ErrorCode::reported(reply).is_none()),
+            Self::Event { .. } | Self::Pong => None,
+        }
+    }
+
     /// Its kind.
     pub const fn kind(&self) -> FrameKind {
         match self {

@@ -294,6 +294,7 @@ impl Cluster {
     }
 
     /// Hashes the parts by all they hold, where the derived hash goes by their digests.
+    #[cfg_attr(not(feature = "cross-check"), expect(dead_code))]
     pub(crate) fn hash_whole(&self, state: &mut impl Hasher) {
         let machines = self.machines.each_ref().map(Deref::deref);
         machines.hash(state);

@@ -26,6 +26,14 @@ fn in_a_thousand_random_runs_every_promise_is_kept() {
     assert!(tally.leaders > 5_000, "{tally:?}");
     assert!(tally.entries > 20_000, "{tally:?}");
     assert!(tally.recipes > 1_000, "{tally:?}");
+    assert!(tally.undecided < 5, "{tally:?}");
+}
+
+/// In this run, followers need more than 20 s to catch up, and the leader can commit nothing until they have.
+#[test]
+fn a_cluster_whose_followers_are_still_catching_up_is_not_called_stuck() {
+    let outcome = quorumscope_cli::fuzz::run_seed(500_349, &Options::default());
+    assert_eq!(outcome.finding.map(|finding| finding.what), None);
 }
 
 #[test]

@@ -1,5 +1,6 @@
 //! Tests of the whole that need no set-up, in one program: linking one is faster than linking eight.
 
+mod architecture;
 mod conform;
 mod digests;
 mod fuzz;

@@ -22,7 +22,7 @@ use crate::panels::tape::Scrubber;
 use crate::panels::transport::{PAUSE, PLAY};
 use crate::panels::znodes::Znodes;
 use crate::stage::{LogGrid, Stage};
-use crate::time::{Runs, TimeDiagram};
+use crate::time::TimeDiagram;
 
 /// The whole figure.
 pub(crate) fn figure(app: &App, parts: Parts, shell: &Rc<Shell>) -> Html {
@@ -85,7 +85,7 @@ fn below(app: &App, parts: Parts) -> Html {
         <>
             if let Some(diagram) = app.scribe.diagram.clone().filter(|_| parts.time) {
                 <section class="room-time" aria-label="Time">
-                    <TimeDiagram {diagram} now={app.view.time} runs={Runs::of(app.view.protocol)} lit={desk.light.clone()} on={on.clone()} />
+                    <TimeDiagram {diagram} now={app.view.time} runs={app.view.protocol} lit={desk.light.clone()} on={on.clone()} />
                 </section>
             }
             if parts.log {

@@ -25,7 +25,7 @@ use crate::panels::znodes::Znodes;
 use crate::panels::{members, scenarios, settings};
 use crate::said::offers;
 use crate::stage::{LogGrid, Stage};
-use crate::time::{Runs, TimeDiagram};
+use crate::time::TimeDiagram;
 
 /// The whole element.
 pub(crate) fn page(app: &App, shell: &Shell) -> Html {
@@ -95,7 +95,7 @@ fn rooms(app: &App, playing: bool) -> Html {
             </section>
             if let Some(diagram) = app.scribe.diagram.clone() {
                 <section class="room-time" aria-label="Time">
-                    <TimeDiagram {diagram} now={app.view.time} runs={Runs::of(app.view.protocol)} lit={desk.light.clone()} pitch=25.0 on={app.on.clone()} />
+                    <TimeDiagram {diagram} now={app.view.time} runs={app.view.protocol} lit={desk.light.clone()} pitch=25.0 on={app.on.clone()} />
                 </section>
             }
             <section class="room-logs" aria-label="Replicated log">

@@ -19,7 +19,7 @@ use crate::panels::parts::clock;
 use crate::run::model::Model;
 use crate::run::snapshot::foremost;
 use crate::stage::{LogGrid, LogWindow, Size, Stage, columns_of, end_of};
-use crate::time::{Runs, TimeDiagram, height_of};
+use crate::time::{TimeDiagram, height_of};
 
 /// From lane to lane in a space-time diagram, in pixels.
 const PITCH: f64 = 27.0;
@@ -78,7 +78,7 @@ impl Still {
             Rc::default(),
             Callback::noop(),
         );
-        let runs = Runs::of(self.view.protocol);
+        let runs = self.view.protocol;
         let part = html! { <TimeDiagram {diagram} now={self.view.time} {runs} {lit} {on} /> };
         Some((drawn(part, Size { width, height }), height))
     }

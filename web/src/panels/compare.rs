@@ -16,7 +16,7 @@ use crate::page::app::App;
 use crate::page::intent::{Intent, Target};
 use crate::run::beside::{Beside, Compared, in_the_other};
 use crate::stage::{LogGrid, LogWindow, Stage};
-use crate::time::{Runs, TimeDiagram};
+use crate::time::TimeDiagram;
 
 /// What is drawn of one of the two runs.
 struct Half {
@@ -70,9 +70,8 @@ pub(crate) fn rooms(app: &App, beside: &Beside, playing: bool) -> Html {
             }
         }
     };
-    let is_raft = |half: &Half| half.view.protocol == "raft";
     let mut halves = [half(false), half(true)];
-    if !is_raft(&halves[0]) {
+    if halves[0].view.protocol > halves[1].view.protocol {
         halves.reverse();
     }
     html! {
@@ -87,7 +86,7 @@ pub(crate) fn rooms(app: &App, beside: &Beside, playing: bool) -> Html {
 fn diagrams(app: &App, beside: &Beside) -> Option<Html> {
     let own = (app.view.protocol, app.scribe.diagram.clone()?);
     let twins = (beside.view.protocol, beside.scribe.diagram.clone()?);
-    let both = if own.0 == "raft" {
+    let both = if own.0 < twins.0 {
         [own, twins]
     } else {
         [twins, own]
@@ -97,8 +96,8 @@ fn diagrams(app: &App, beside: &Beside) -> Option<Html> {
     Some(html! {
         <div class="times">
             { for diagrams.map(|((protocol, diagram), other)| html! {
-                <section class="room-time" key={protocol} aria-label={format!("Time under {protocol}")}>
-                    <TimeDiagram {diagram} {other} now={app.view.time} runs={Runs::of(protocol)}
+                <section class="room-time" key={protocol.name()} aria-label={format!("Time under {protocol}")}>
+                    <TimeDiagram {diagram} {other} now={app.view.time} runs={protocol}
                         lit={in_the_other(&app.desk.light)} pitch=15.0 on={app.on.clone()} />
                 </section>
             }) }
@@ -109,9 +108,9 @@ fn diagrams(app: &App, beside: &Beside) -> Option<Html> {
 /// One of the two: its ring, and its logs below.
 fn run(half: Half, playing: bool) -> Html {
     let protocol = half.view.protocol;
-    let name = Protocol::of_name(protocol).map_or(protocol, Protocol::title);
+    let name = protocol.title();
     html! {
-        <section class="half" key={protocol} data-half={protocol} aria-label={name}>
+        <section class="half" key={protocol.name()} data-half={protocol.name()} aria-label={name}>
             <div class="which"><h2>{ name }</h2>{ half.state }</div>
             <section class="room-stage" aria-label={format!("Cluster under {name}")}>
                 <Stage view={half.view.clone()} selected={half.selected.clone()} lit={half.lit.clone()} {playing} on={half.on_intent.clone()} />
@@ -237,7 +236,7 @@ fn left(shown: &Compared) -> Html {
 
 /// Whose panels are shown, where there are two runs.
 pub(crate) fn side(app: &App) -> Html {
-    let own = Protocol::of_name(app.view.protocol).unwrap_or_default();
+    let own = app.view.protocol;
     let on = &app.on;
     let one = |(name, protocol): (&'static str, Protocol)| {
         let of_twin = protocol != own;

@@ -13,7 +13,7 @@ pub struct HeaderProps {
     /// The folder that holds the element's files, with a slash at its end.
     pub folder: AttrValue,
     /// What the servers run: `raft` or `zab`.
-    pub protocol: &'static str,
+    pub protocol: Protocol,
     /// Whether both are watched side by side.
     pub beside: bool,
     /// How many servers there are.
@@ -66,8 +66,8 @@ const fn sign(theme: Theme) -> &'static str {
 }
 
 /// What the servers run; the other begins a new run with the same work.
-fn protocols(current: &str, beside: bool, on: &Callback<Action>) -> Html {
-    if let Some(Protocol::Of(system)) = Protocol::of_name(current) {
+fn protocols(current: Protocol, beside: bool, on: &Callback<Action>) -> Html {
+    if let Protocol::Of(system) = current {
         let manual = system.manual();
         return html! { <span class="protocol"><b title={manual.about}>{ manual.title }</b></span> };
     }
@@ -77,7 +77,7 @@ fn protocols(current: &str, beside: bool, on: &Callback<Action>) -> Html {
         let says =
             format!("{title}: the same servers, seed, faults and operations, from the beginning");
         html! {
-            <button key={name} type="button" data-protocol={name} aria-pressed={(!beside && name == current).to_string()} title={says} {onclick}>{ title }</button>
+            <button key={name} type="button" data-protocol={name} aria-pressed={(!beside && protocol == current).to_string()} title={says} {onclick}>{ title }</button>
         }
     };
     html! {

@@ -29,17 +29,21 @@ pub fn dialog(
         }
     };
     let now = members::configuration(view);
-    let is_zab = view.protocol == "zab";
+    let protocol = view.protocol;
     let says = match now {
         None => "Nobody leads, so nobody can change the members.".to_owned(),
         Some(now) if now.outgoing.is_some() => {
             format!(
                 "Joint, of entry {}: {}",
                 now.index,
-                members::written(now, is_zab)
+                members::written(now, protocol)
             )
         }
-        Some(now) => format!("Of entry {}: {}", now.index, members::written(now, is_zab)),
+        Some(now) => format!(
+            "Of entry {}: {}",
+            now.index,
+            members::written(now, protocol)
+        ),
     };
     // While nothing is changed there is nothing to object to.
     let fresh = *draft == Members::of(view);
@@ -51,12 +55,12 @@ pub fn dialog(
                     { for operators::cluster(view).iter().map(|offer| offer::button(offer, None, on, html! { &offer.label })) }
                 </div>
                 { for view.servers.iter().map(|server| row(view, server, draft, on)) }
-                if view.protocol == "raft" {
+                if protocol.traits().joint_configurations {
                     { ways(draft, on) }
                 }
                 <p class="command"><code>{ &line }</code></p>
                 <p class="refusal" role="status">{ objection.filter(|_| !fresh).or(refused.map(|refused| &refused.text)).map(|text| worded(text)) }</p>
-                if is_zab {
+                if protocol.traits().configuration_files {
                     { files(view, draft, on) }
                 }
                 <p class="done"><button type="submit" class="primary" disabled={objection.is_some()} data-command={line.clone()}>{ "Change the members" }</button></p>
@@ -99,8 +103,8 @@ fn ways(draft: &Members, on: &Callback<Action>) -> Html {
 
 fn row(view: &View, server: &ServerView, draft: &Members, on: &Callback<Action>) -> Html {
     let id = server.id;
-    let is_zab = server.zab.is_some();
-    let standing = members::word(members::standing(view, server).word, is_zab);
+    let protocol = view.protocol;
+    let standing = members::word(members::standing(view, server).word, protocol);
     let state = if server.up { server.role } else { "crashed" };
     let says = if standing == "voter" || standing == state {
         state.to_owned()
@@ -111,7 +115,7 @@ fn row(view: &View, server: &ServerView, draft: &Members, on: &Callback<Action>)
         <fieldset key={id.number()} class="choice">
             <legend>{ id.to_string() }</legend>
             { for Part::ALL.iter().map(|(part, word)| {
-                choice(&id.to_string(), members::word(word, is_zab), "", draft.part(id) == *part, draft.with(id, *part), on)
+                choice(&id.to_string(), members::word(word, protocol), "", draft.part(id) == *part, draft.with(id, *part), on)
             }) }
             <span class="hint">{ says }</span>
         </fieldset>

@@ -1,7 +1,6 @@
 //! The scrubber: terms as bands, what happened as ticks, branches as lanes under it.
 
 use quorumscope_core::history::{BranchView, MarkKind};
-use quorumscope_core::script::Protocol;
 use quorumscope_core::time::Time;
 use web_sys::HtmlElement;
 use yew::prelude::*;
@@ -12,7 +11,6 @@ use crate::number::fine;
 use crate::page::action::Action;
 use crate::page::frames::millis as milliseconds;
 use crate::run::snapshot::{Marked, Snapshot};
-use crate::said::facts::era;
 use crate::stage::term_class;
 
 /// An arrow key on the scrubber goes this part of the way.
@@ -138,7 +136,7 @@ fn Paint(props: &PaintProps) -> Html {
 
 fn paint(Marked { protocol, tape }: &Marked, end: Time, scale: Time) -> Html {
     let ends = tape.bands.iter().skip(1).map(|band| band.from);
-    let era = era(*protocol == Protocol::Zab);
+    let era = protocol.traits().term;
     let bands = tape.bands.iter().zip(ends.chain([end])).map(|(band, end)| {
         let (from, to) = (share(band.from, scale), share(end, scale));
         let style = format!("left:{}%;width:{}%", fine(from), fine((to - from).max(0.0)));

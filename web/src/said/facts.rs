@@ -1,5 +1,6 @@
 //! What the inspector says of a thing: its facts, and which of them the last event changed.
 
+use quorumscope_core::script::Protocol;
 use quorumscope_core::time::Duration;
 use quorumscope_core::view::{
     ClientView, LinkView, MessageView, OperationView, RecipeView, ServerView, SessionView,
@@ -95,18 +96,19 @@ pub fn runs_down(name: &str) -> bool {
 }
 
 fn of_server(server: &ServerView) -> Vec<Fact> {
-    if let Some(system) = &server.system {
-        return of_program(server, system);
-    }
-    let mut facts = match &server.zab {
-        Some(zab) => zab_facts::of_server(server, zab),
-        None => of_replica(server),
+    let mut facts = match server.protocol {
+        Protocol::Raft => of_replica(server),
+        Protocol::Zab => server
+            .zab
+            .as_ref()
+            .map_or_else(Vec::new, |zab| zab_facts::of_server(server, zab)),
+        Protocol::Of(_) => return of_program(server),
     };
     facts.extend([
         fact("snapshot", snapshot(server)),
         fact(
             "configuration",
-            members::written(&server.configuration, server.zab.is_some()),
+            members::written(&server.configuration, server.protocol),
         ),
         fact("takes part as", part(server)),
     ]);
@@ -145,8 +147,11 @@ fn of_machine(server: &ServerView) -> [Fact; 3] {
 }
 
 /// What is said of a server of a small system.
-fn of_program(server: &ServerView, system: &SystemView) -> Vec<Fact> {
-    let mut facts = of_system(system, server.timer);
+fn of_program(server: &ServerView) -> Vec<Fact> {
+    let mut facts = match &server.system {
+        Some(system) => of_system(system, server.timer),
+        None => vec![fact("state", server.role)],
+    };
     facts.push(fact("records on disk", server.durable));
     facts.extend(of_machine(server));
     facts
@@ -219,11 +224,6 @@ fn of_replica(server: &ServerView) -> Vec<Fact> {
     facts
 }
 
-/// What a leader's time is called.
-pub const fn era(is_zab: bool) -> &'static str {
-    if is_zab { "epoch" } else { "term" }
-}
-
 /// What its snapshot stands for.
 fn snapshot(server: &ServerView) -> String {
     let taken = server.snapshot;
@@ -231,7 +231,7 @@ fn snapshot(server: &ServerView) -> String {
         0 => "none".to_owned(),
         index => format!(
             "to entry {index} of {} {}, {} bytes",
-            era(server.zab.is_some()),
+            server.protocol.traits().term,
             taken.term,
             taken.bytes
         ),
@@ -254,7 +254,7 @@ fn part(server: &ServerView) -> String {
     } else {
         ", not committed"
     };
-    let word = members::word(known.part, server.zab.is_some());
+    let word = members::word(known.part, server.protocol);
     match known.index {
         0 => format!("{word}, from the beginning"),
         index => format!("{word}, by entry {index}{settled}"),
@@ -420,6 +420,13 @@ fn of_entry(view: &View, server: quorumscope_core::ids::ServerId, index: u64) ->
     }
     let entry = server.log.iter().find(|entry| entry.index == index)?;
     let yes = |holds: bool| if holds { "yes" } else { "no" };
+    // Each server of a small system has a log of its own, which is not a copy of another one.
+    if offers::is_system(view) {
+        return Some(vec![
+            fact("holds", &entry.label),
+            fact("on disk", yes(entry.durable)),
+        ]);
+    }
     let holders: Vec<_> = view
         .servers
         .iter()
@@ -434,7 +441,7 @@ fn of_entry(view: &View, server: quorumscope_core::ids::ServerId, index: u64) ->
     let mut facts = vec![fact("holds", &entry.label)];
     facts.extend(entry.zxid.map(|zxid| fact("zxid", Pair(zxid))));
     facts.extend([
-        fact(era(entry.zxid.is_some()), entry.term),
+        fact(view.protocol.traits().term, entry.term),
         fact("durable here", yes(entry.durable)),
         fact("committed, as it knows", yes(entry.committed)),
         fact("applied here", yes(entry.applied)),

@@ -1,6 +1,7 @@
 //! Who takes part in the cluster, and a change of that which is being put together.
 
 use quorumscope_core::ids::ServerId;
+use quorumscope_core::script::Protocol;
 use quorumscope_core::view::{ConfigurationView, ServerView, View};
 
 use crate::said::offers;
@@ -137,7 +138,7 @@ fn latest(view: &View) -> Option<&ConfigurationView> {
 
 /// A configuration as a person would write it: `S1 S2 S3 learner S4`, the old half first while
 /// it is joint; under Zab, `observer S4`.
-pub fn written(configuration: &ConfigurationView, is_zab: bool) -> String {
+pub fn written(configuration: &ConfigurationView, protocol: Protocol) -> String {
     let list = |servers: &[ServerId]| {
         let names: Vec<_> = servers.iter().map(ToString::to_string).collect();
         names.join(" ")
@@ -149,7 +150,7 @@ pub fn written(configuration: &ConfigurationView, is_zab: bool) -> String {
     text += &list(&configuration.voters);
     if !configuration.learners.is_empty() {
         text += " ";
-        text += word("learner", is_zab);
+        text += protocol.traits().non_voter;
         text += " ";
         text += &list(&configuration.learners);
     }
@@ -168,11 +169,10 @@ pub struct Standing {
     pub halves: Option<(bool, bool)>,
 }
 
-/// A word for what a server is, in the protocol's own terms: who learns without a voice is an
-/// observer under Zab, where followers learn, too.
-pub fn word(word: &'static str, is_zab: bool) -> &'static str {
+/// A server's part in the protocol's own words: Zab calls a member without a vote an observer.
+pub fn word(word: &'static str, protocol: Protocol) -> &'static str {
     match word {
-        "learner" if is_zab => "observer",
+        "learner" => protocol.traits().non_voter,
         _ => word,
     }
 }
@@ -219,8 +219,8 @@ mod tests {
             newcomers: Vec::new(),
             quorum: Quorum::Majority,
         };
-        assert_eq!(written(&known, false), "S1 learner S2");
-        assert_eq!(written(&known, true), "S1 observer S2");
+        assert_eq!(written(&known, Protocol::Raft), "S1 learner S2");
+        assert_eq!(written(&known, Protocol::Zab), "S1 observer S2");
     }
 
     #[test]

@@ -4,6 +4,7 @@
 //! says why it is refused.
 
 use quorumscope_core::ids::{ClientId, Endpoint, MessageId, ServerId};
+use quorumscope_core::script::Protocol;
 use quorumscope_core::view::{ClientView, LinkView, MessageView, ServerView, SystemView, View};
 
 use crate::page::action::Favourite;
@@ -352,20 +353,21 @@ fn for_znode(view: &View, path: &str) -> Vec<Offer> {
 
 /// Whether the servers run a small system, which has no sessions, znodes or members that change.
 pub fn is_system(view: &View) -> bool {
-    !matches!(view.protocol, "raft" | "zab")
+    view.protocol.system().is_some()
 }
 
 /// Why what a lecturer does under Raft cannot be done here.
 pub fn has_no_meaning(view: &View, wanted: Favourite) -> Option<&'static str> {
     let of_timers = matches!(wanted, Favourite::SpreadTimers | Favourite::AlignTimers);
-    if is_system(view) && wanted != Favourite::BringBack {
-        return Some(
+    match view.protocol {
+        Protocol::Raft => None,
+        Protocol::Zab => of_timers.then_some(
+            "Under Zab a vote is compared and not granted: the best history wins, whoever begins, and no vote is split.",
+        ),
+        Protocol::Of(_) => (wanted != Favourite::BringBack).then_some(
             "These servers have no leader and no znodes. Click a server or client to see what you can ask it for.",
-        );
+        ),
     }
-    (of_timers && view.protocol == "zab").then_some(
-        "Under Zab a vote is compared and not granted: the best history wins, whoever begins, and no vote is split.",
-    )
 }
 
 /// The lines that do what a lecturer does all the time.

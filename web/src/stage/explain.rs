@@ -1,9 +1,10 @@
 //! One sentence about each thing, arc and mark on the stage: what it is at this very instant.
 
 use quorumscope_core::ids::{Endpoint, ServerId};
+use quorumscope_core::script::Protocol;
 use quorumscope_core::time::Duration;
 use quorumscope_core::view::{
-    ClientView, DeathView, LinkView, MessageView, ServerView, TimerView, View,
+    ClientView, DeathView, LinkView, MessageView, ServerView, SystemView, TimerView, View,
 };
 use quorumscope_core::zab::Phase;
 
@@ -12,7 +13,7 @@ use super::poll::{Answer, answers, quorums};
 use super::subject::Subject;
 use super::{link, phrase};
 use crate::page::intent::Target;
-use crate::said::facts::{self, era};
+use crate::said::facts;
 use crate::said::offers;
 
 /// What is to be said of `subject`; nothing when it is gone.
@@ -71,10 +72,10 @@ pub(crate) fn thing(view: &View, target: &Target) -> Option<String> {
     }
 }
 
-/// A server as a whole. Whoever came by keyboard cannot point at its timer: that is told here, too.
+/// A server as a whole. A reader who uses the keyboard cannot point at the timer, so this explains the timer, too.
 fn of_server(server: &ServerView) -> String {
     let (id, term) = (server.id, server.term);
-    let era = era(server.zab.is_some());
+    let era = server.protocol.traits().term;
     if let (true, Some(system)) = (server.up && !server.paused, &server.system) {
         return format!("{id} is {}: {}.", server.role, system.meaning);
     }
@@ -146,14 +147,15 @@ fn timer(server: &ServerView) -> Option<String> {
     let id = server.id;
     if let Some(timer) = server.timer {
         let left = left(timer);
-        return Some(match (server.zab.is_some(), server.role) {
-            (true, _) => {
+        return Some(match (server.protocol, server.role) {
+            (Protocol::Of(_), _) => system_timer(id.into(), &left, server.system.as_ref()?),
+            (Protocol::Zab, _) => {
                 format!("If {id} hears nothing from its leader for {left}, it looks for a new one.")
             }
-            (_, "candidate") => format!(
+            (Protocol::Raft, "candidate") => format!(
                 "{id}'s election timer: {left} left. When it runs out, {id} tries again in the next term."
             ),
-            _ => format!(
+            (Protocol::Raft, _) => format!(
                 "{id}'s election timer: {left} left. When it runs out, {id} asks for votes."
             ),
         });
@@ -164,8 +166,19 @@ fn timer(server: &ServerView) -> Option<String> {
     ))
 }
 
+/// A timer of a small system, in the words of that system.
+fn system_timer(owner: Endpoint, left: &str, system: &SystemView) -> String {
+    format!(
+        "{owner}'s timer: {left} left. It runs while {}.",
+        system.timer
+    )
+}
+
 fn client_timer(client: &ClientView) -> Option<String> {
     let (id, left) = (client.id, left(client.timer?));
+    if let Some(system) = &client.system {
+        return Some(system_timer(id.into(), &left, system));
+    }
     let server = client.server?;
     Some(format!(
         "If {server} stays silent for {left}, {id} tries another server."
@@ -298,7 +311,7 @@ fn decimal(units: u64, places: usize) -> String {
 
 fn of_message(view: &View, message: &MessageView) -> String {
     let what = phrase::of(message);
-    let era = era(view.protocol == "zab");
+    let era = view.protocol.traits().term;
     let term = message
         .term
         .filter(|_| !offers::is_system(view))

@@ -170,10 +170,9 @@ fn settled(view: &View, server: &ServerView) -> u64 {
 
 /// Under Zab: the zxids of the places that any log shown holds.
 fn zxids(view: &View) -> Option<BTreeMap<u64, Zxid>> {
-    let is_zab = view.protocol == "zab";
     let entries = view.servers.iter().flat_map(|server| &server.log);
     let known = entries.filter_map(|entry| Some((entry.index, entry.zxid?)));
-    is_zab.then(|| known.collect())
+    view.protocol.traits().zxids.then(|| known.collect())
 }
 
 /// The grid.

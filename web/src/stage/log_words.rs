@@ -5,7 +5,7 @@ use quorumscope_core::view::{EntryView, PeerView, ServerView, View, meaning_of};
 use quorumscope_core::zab::Pair;
 
 use crate::page::intent::Target;
-use crate::said::facts::era;
+use crate::said::offers;
 
 /// An explanation beside a pointer.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -29,6 +29,7 @@ pub(crate) fn hint(
     };
     let server = view.servers.get(server.position())?;
     match index {
+        None if offers::is_system(view) => Some(of_records(server)),
         None => Some(of_log(server, known)),
         Some(index) if index <= server.snapshot.base => Some(of_snapshot(server)),
         Some(index) => {
@@ -62,7 +63,7 @@ fn of_log(server: &ServerView, known: Option<(ServerId, PeerView)>) -> Hint {
         1 => "1 entry".to_owned(),
         many => format!("{many} entries"),
     };
-    let known = known.map(|(leader, known)| match (server.zab.is_some(), known.snapshot) {
+    let known = known.map(|(leader, known)| match (server.protocol.traits().zxids, known.snapshot) {
         (_, Some(way)) => format!(
             "{leader} is sending it a snapshot: {} of {} bytes have arrived.",
             way.stored, way.bytes
@@ -91,6 +92,19 @@ fn of_log(server: &ServerView, known: Option<(ServerId, PeerView)>) -> Hint {
     }
 }
 
+/// The log of a server in a small system.
+fn of_records(server: &ServerView) -> Hint {
+    let id = server.id;
+    Hint {
+        title: match server.durable {
+            0 => format!("{id} has no record on its disk."),
+            1 => format!("{id} has 1 record on its disk."),
+            many => format!("{id} has {many} records on its disk."),
+        },
+        text: format!("After a crash, {id} remembers only the records on its disk."),
+    }
+}
+
 fn of_snapshot(server: &ServerView) -> Hint {
     let taken = server.snapshot;
     Hint {
@@ -99,7 +113,7 @@ fn of_snapshot(server: &ServerView) -> Hint {
             "{} keeps the state after entry {} ({} {}) in {} bytes, so its log can begin at entry {}.",
             server.id,
             taken.index,
-            era(server.zab.is_some()),
+            server.protocol.traits().term,
             taken.term,
             taken.bytes,
             taken.base + 1

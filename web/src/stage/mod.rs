@@ -33,6 +33,8 @@ mod poll;
 mod server;
 mod signs;
 mod size;
+#[cfg(test)]
+mod small_system_tests;
 mod subject;
 mod timer;
 mod tip;
@@ -41,6 +43,7 @@ mod zab;
 use std::rc::Rc;
 
 use quorumscope_core::ids::{ClientId, Endpoint, ServerId};
+use quorumscope_core::script::Protocol;
 use quorumscope_core::view::{About, View};
 use yew::prelude::*;
 
@@ -55,7 +58,6 @@ use self::message::{MessageMark, MessageMarkProps};
 use self::server::{Face, ServerNode};
 use crate::number::num;
 use crate::page::intent::{Intent, Target};
-use crate::said::facts::era;
 use crate::said::offers;
 
 pub(crate) use explain::thing as explained;
@@ -150,7 +152,7 @@ pub fn Stage(props: &StageProps) -> Html {
             if let Some(size) = size {
                 <Ring stage={props.clone()} {size} />
                 if legend(size) {
-                    <Legend key={props.view.protocol} view={Rc::clone(&props.view)} signs={signs::shown(&props.view)} most={((size.height - LEGEND_TOP) / LEGEND_ROW) as usize} />
+                    <Legend key={props.view.protocol.name()} view={Rc::clone(&props.view)} signs={signs::shown(&props.view)} most={((size.height - LEGEND_TOP) / LEGEND_ROW) as usize} />
                 }
             }
         </div>
@@ -212,10 +214,10 @@ fn Ring(RingProps { stage: props, size }: &RingProps) -> Html {
             <Links view={Rc::clone(view)} layout={Rc::clone(&layout)} marks={Rc::clone(&marks)} />
             { commit::commit(view, &layout) }
             { transfers(view, &layout) }
-            if view.protocol == "zab" {
-                { zab::votes(view, &layout) }
-                { zab::synchronisation(view, &layout) }
-            }
+            { match view.protocol {
+                Protocol::Zab => html! { <>{ zab::votes(view, &layout) }{ zab::synchronisation(view, &layout) }</> },
+                Protocol::Raft | Protocol::Of(_) => Html::default(),
+            } }
             { deaths(view, &layout) }
             { messages(view, &layout, &marks) }
             { timer::arcs(view, &layout) }
@@ -241,7 +243,7 @@ fn summary(view: &View) -> String {
         .max_by_key(|server| server.term);
     match leader {
         Some(leader) => {
-            let era = era(leader.zab.is_some());
+            let era = leader.protocol.traits().term;
             format!("{count} servers; {} leads {era} {}", leader.id, leader.term)
         }
         None if offers::is_system(view) => format!("{count} servers"),
@@ -278,7 +280,7 @@ fn transfer(from: ServerId, to: ServerId, layout: &Layout) -> Option<Html> {
 
 /// Messages in flight. Only the outer group changes from frame to frame.
 fn messages(view: &View, layout: &Layout, marks: &Marks) -> Html {
-    let era = (!offers::is_system(view)).then(|| era(view.protocol == "zab"));
+    let era = (!offers::is_system(view)).then(|| view.protocol.traits().term);
     let flying = view.messages.iter().filter_map(|message| {
         let at = message::whereabouts(message, view.time, layout)?;
         let mark = MessageMarkProps {

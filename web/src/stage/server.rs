@@ -4,6 +4,7 @@
 use std::borrow::Cow;
 
 use quorumscope_core::ids::ServerId;
+use quorumscope_core::script::Protocol;
 use quorumscope_core::view::{ServerView, View};
 use quorumscope_core::zab::Phase;
 use yew::prelude::*;
@@ -14,11 +15,10 @@ use super::marks::Mark;
 use super::poll::{Answer, answers, quorums};
 use super::term_class;
 use crate::number::{fine, num};
-use crate::said::facts::era;
 use crate::said::members::{self, Standing};
 use crate::said::zab_facts;
 
-/// The radius of a server without a voice.
+/// The radius of a server that does not vote.
 const MUTE: f64 = 24.0;
 /// The least size of a term's digits and of a mark on the rim, in units of the picture.
 const LEGIBLE: f64 = 13.0;
@@ -28,6 +28,7 @@ const VISIBLE: f64 = 3.3;
 #[expect(clippy::struct_excessive_bools, reason = "each is a mark of its own")]
 #[derive(Clone, PartialEq, Debug)]
 pub(crate) struct Face {
+    protocol: Protocol,
     id: ServerId,
     up: bool,
     paused: bool,
@@ -63,6 +64,7 @@ impl Face {
         });
         let leader = server.leader.filter(|leader| *leader != server.id);
         Self {
+            protocol: server.protocol,
             id: server.id,
             up: server.up,
             paused: server.paused,
@@ -141,7 +143,7 @@ impl Face {
         let mut parts = vec![self.id.to_string(), self.role.to_owned()];
         parts.push(match &self.system {
             Some((part, badge)) => format!("{part} {badge}"),
-            None => format!("{} {}", era(self.zab.is_some()), self.term),
+            None => format!("{} {}", self.protocol.traits().term, self.term),
         });
         parts.extend(self.zab.into_iter().flat_map(Course::names));
         match self.standing.halves {
@@ -149,7 +151,7 @@ impl Face {
             Some((true, false)) => parts.push("votes in the old half".to_owned()),
             Some((false, _)) => parts.push("votes in the new half".to_owned()),
             None if self.standing.word == "voter" => {}
-            None => parts.push(members::word(self.standing.word, self.zab.is_some()).to_owned()),
+            None => parts.push(members::word(self.standing.word, self.protocol).to_owned()),
         }
         if self.paused {
             parts.push("paused".to_owned());

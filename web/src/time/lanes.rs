@@ -3,12 +3,13 @@
 use std::fmt::Write;
 
 use quorumscope_core::ids::Endpoint;
+use quorumscope_core::script::Protocol;
 use quorumscope_core::time::{Duration, Time};
 use quorumscope_core::view::{Past, State};
 use yew::prelude::*;
 
 use super::chart::Chart;
-use super::words::{Runs, name_of_timer};
+use super::words::name_of_timer;
 use crate::lettering;
 use crate::number::num;
 use crate::stage::{client_class, term_class};
@@ -85,7 +86,7 @@ pub(crate) fn lanes(chart: &Chart, past: Option<&Past>) -> Html {
 }
 
 /// The timers of servers that wait for their leader: each is a wedge below its lane that ends when the timer does.
-pub(crate) fn timers(chart: &Chart, runs: Runs) -> Html {
+pub(crate) fn timers(chart: &Chart, runs: Protocol) -> Html {
     let deep = chart.depth();
     let mut d = String::new();
     for wedge in chart.wedges() {
@@ -105,7 +106,7 @@ pub(crate) fn timers(chart: &Chart, runs: Runs) -> Html {
 }
 
 /// What the wedges are, beside the first of those that still run, where nothing else is drawn.
-fn timer_name(chart: &Chart, runs: Runs) -> Option<Html> {
+fn timer_name(chart: &Chart, runs: Protocol) -> Option<Html> {
     let name = name_of_timer(runs);
     let server = chart.diagram.running.iter().map(|it| it.server).min()?;
     let size = SMALL * chart.scale;
@@ -215,10 +216,12 @@ pub(crate) fn marks(chart: &Chart, now: Time) -> Html {
 }
 
 /// What the cluster was busy with: a band above the lanes for each phase.
-pub(crate) fn phases(chart: &Chart, runs: Runs) -> Html {
-    if runs == Runs::System {
-        return Html::default();
-    }
+pub(crate) fn phases(chart: &Chart, runs: Protocol) -> Html {
+    let names_broadcast = match runs {
+        Protocol::Raft => false,
+        Protocol::Zab => true,
+        Protocol::Of(_) => return Html::default(),
+    };
     let (top, foot) = chart.edges();
     let phases = chart.diagram.phases();
     let lengths = lengths(chart);
@@ -226,7 +229,7 @@ pub(crate) fn phases(chart: &Chart, runs: Runs) -> Html {
     let ends = ends.chain([chart.diagram.to]);
     let bands = phases.iter().zip(ends).map(|((from, state), until)| {
         let name = match state {
-            State::Leads if runs == Runs::Zab => "broadcast",
+            State::Leads if names_broadcast => "broadcast",
             State::Leads => "normal operation",
             State::Synchronises => "synchronisation",
             State::Discovers => "discovery",

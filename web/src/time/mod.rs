@@ -15,6 +15,7 @@ mod words;
 
 use std::rc::Rc;
 
+use quorumscope_core::script::Protocol;
 use quorumscope_core::time::Time;
 use quorumscope_core::view::{About, Diagram, Past};
 use yew::prelude::*;
@@ -22,7 +23,6 @@ use yew::prelude::*;
 use self::arrows::Messages;
 use self::chart::Chart;
 use self::hands::{Grip, Hands, Pointing};
-pub use words::Runs;
 
 use crate::fixed::Fixed;
 use crate::number::num;
@@ -53,7 +53,7 @@ pub struct TimeDiagramProps {
     /// The instant that is watched.
     pub now: Time,
     /// What these servers run.
-    pub runs: Runs,
+    pub runs: Protocol,
     /// Another run whose diagram shares the axis.
     #[prop_or_default]
     pub other: Option<Fixed<Rc<Diagram>>>,
@@ -228,7 +228,7 @@ fn now(props: &TimeDiagramProps, hands: &Hands) -> Html {
 }
 
 /// Explains what is pointed at, beside the pointer.
-fn explain(pointing: &Pointing, chart: &Chart, runs: Runs) -> Option<Html> {
+fn explain(pointing: &Pointing, chart: &Chart, runs: Protocol) -> Option<Html> {
     let (title, text) = words::explain(&chart.diagram, pointing.thing, runs)?;
     let (x, y) = pointing.at;
     let left = (x + 12.0).min(chart.head + chart.width - WIDEST).max(0.0);

@@ -1,46 +1,24 @@
 //! What the diagram says of a thing in it.
 
 use quorumscope_core::ids::Endpoint;
+use quorumscope_core::script::Protocol;
 use quorumscope_core::time::Time;
 use quorumscope_core::view::{About, Arrow, Diagram, Fate, State, Wedge};
 
 use super::chart::Thing;
 use crate::panels::parts::clock;
-use crate::said::facts::era;
-
-/// What the servers of a diagram run, as far as its words depend on it.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Runs {
-    /// They elect leaders by Raft.
-    Raft,
-    /// They elect leaders by Zab.
-    Zab,
-    /// They run a small system, and elect nobody.
-    System,
-}
-
-impl Runs {
-    /// By the protocol's name.
-    pub fn of(protocol: &str) -> Self {
-        match protocol {
-            "raft" => Self::Raft,
-            "zab" => Self::Zab,
-            _ => Self::System,
-        }
-    }
-}
 
 /// What a wedge is called. Zab has no election timers.
-pub(crate) const fn name_of_timer(runs: Runs) -> &'static str {
+pub(crate) const fn name_of_timer(runs: Protocol) -> &'static str {
     match runs {
-        Runs::Raft => "election timer",
-        Runs::Zab => "timer for its leader",
-        Runs::System => "waits for an answer",
+        Protocol::Raft => "election timer",
+        Protocol::Zab => "timer for its leader",
+        Protocol::Of(_) => "waits for an answer",
     }
 }
 
 /// A title and what there is to say, for a reader who points at a thing.
-pub(crate) fn explain(diagram: &Diagram, thing: Thing, runs: Runs) -> Option<(String, String)> {
+pub(crate) fn explain(diagram: &Diagram, thing: Thing, runs: Protocol) -> Option<(String, String)> {
     match thing {
         Thing::Arrow(id) => diagram.arrow(id).map(of_message),
         Thing::Commit(place) => {
@@ -61,7 +39,7 @@ pub(crate) fn explain(diagram: &Diagram, thing: Thing, runs: Runs) -> Option<(St
             let timer = timers.find(|it| (it.server, it.set) == (server, set))?;
             Some((
                 match runs {
-                    Runs::System => format!("{server} waits for an answer"),
+                    Protocol::Of(_) => format!("{server} waits for an answer"),
                     _ => format!("{server}'s {}", name_of_timer(runs)),
                 },
                 of_timer(timer, diagram.to, runs),
@@ -72,9 +50,9 @@ pub(crate) fn explain(diagram: &Diagram, thing: Thing, runs: Runs) -> Option<(St
             let span = lane.spans.iter().rev().find(|span| span.from <= at)?;
             let what = match (lane.end, span.state) {
                 (Endpoint::Server(_), State::Down) => "is down".to_owned(),
-                (_, State::Waits) if runs == Runs::System => "cannot go on by itself".to_owned(),
-                (_, State::Stands) if runs == Runs::System => "waits for others".to_owned(),
-                (_, _) if runs == Runs::System => "is up".to_owned(),
+                (_, State::Waits) if runs.system().is_some() => "cannot go on by itself".to_owned(),
+                (_, State::Stands) if runs.system().is_some() => "waits for others".to_owned(),
+                (_, _) if runs.system().is_some() => "is up".to_owned(),
                 (Endpoint::Client(_), State::Follows) => "is connected".to_owned(),
                 (Endpoint::Client(_), State::Down) => "was killed".to_owned(),
                 (Endpoint::Client(_), _) => "has no connection".to_owned(),
@@ -82,13 +60,13 @@ pub(crate) fn explain(diagram: &Diagram, thing: Thing, runs: Runs) -> Option<(St
                 (_, state) => {
                     let does = match state {
                         State::Leads => "leads",
-                        State::Stands if runs == Runs::Zab => "looks for a leader in",
-                        State::Stands => "stands for election in",
+                        State::Stands if runs.traits().election_timers => "stands for election in",
+                        State::Stands => "looks for a leader in",
                         State::Discovers => "agrees on a new epoch after",
                         State::Synchronises => "shares the leader's history in",
                         _ => "follows in",
                     };
-                    format!("{does} {} {}", era(runs == Runs::Zab), span.term)
+                    format!("{does} {} {}", runs.traits().term, span.term)
                 }
             };
             Some((
@@ -100,12 +78,12 @@ pub(crate) fn explain(diagram: &Diagram, thing: Thing, runs: Runs) -> Option<(St
 }
 
 /// What a timer is for, and what came of it.
-fn of_timer(timer: &Wedge, now: Time, runs: Runs) -> String {
+fn of_timer(timer: &Wedge, now: Time, runs: Protocol) -> String {
     let (set, rings) = (clock(timer.set), clock(timer.rings));
     let then = match runs {
-        Runs::Raft => "stands for election",
-        Runs::Zab => "looks for a new leader",
-        Runs::System => {
+        Protocol::Raft => "stands for election",
+        Protocol::Zab => "looks for a new leader",
+        Protocol::Of(_) => {
             return format!(
                 "From {set} to {rings}. If no answer has come by then, it acts by itself."
             );

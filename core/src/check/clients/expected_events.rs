@@ -1,6 +1,6 @@
 //! A client is told of what it watches, and once for a watch that a read has set.
 
-use crate::check::notices::Heard;
+use crate::check::clients::notices::Heard;
 use crate::check::{Clash, Invariant, Property};
 use crate::explain::Rule;
 

@@ -2,8 +2,8 @@
 
 use imbl::OrdMap;
 
+use crate::check::clients::history::{Call, History, Told};
 use crate::check::clients::linearizable_writes::{told_at, told_of};
-use crate::check::history::{Call, History, Told};
 use crate::check::{Clash, Invariant, Property};
 use crate::explain::Rule;
 use crate::ids::ClientId;

@@ -1,6 +1,6 @@
 //! The order of writes agrees with real time.
 
-use crate::check::history::{Call, History};
+use crate::check::clients::history::{Call, History};
 use crate::check::{Clash, Invariant, Property};
 use crate::explain::Rule;
 use crate::zookeeper::{Request, Zxid};

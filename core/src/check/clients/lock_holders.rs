@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use imbl::OrdMap;
 
-use crate::check::recipes::{Part, Scene};
+use super::recipes::{Part, Scene};
 use crate::check::{Clash, Invariant, Property};
 use crate::client::recipes::Kind;
 use crate::explain::Rule;

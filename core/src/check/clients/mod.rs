@@ -1,13 +1,25 @@
 //! What clients may expect of answers and events, and of each other, one property a file.
+//!
+//! | file | what it is |
+//! |---|---|
+//! | `history`, `freshness`, `verdict` | what clients asked and were told, and what is to be thought of it |
+//! | `notices`, `recipes` | what clients are told of the znodes that they watch, and what their recipes have come to |
+//! | `linearizability` | whether one order of the operations explains all answers: judged once, at the end of a run |
 
 mod expected_events;
 mod fifo_client_order;
+pub(super) mod freshness;
+pub(super) mod history;
+pub(super) mod linearizability;
 pub(super) mod linearizable_writes;
 mod lock_holders;
 mod monotonic_reads;
+pub(super) mod notices;
 mod one_decision;
 mod queue_elements;
+pub(super) mod recipes;
 mod sync_then_read;
+pub(super) mod verdict;
 mod watch_before_state;
 
 pub(super) use expected_events::ExpectedEvents;

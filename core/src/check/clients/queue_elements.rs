@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use imbl::{OrdMap, OrdSet};
 
-use crate::check::history::{Call, History};
-use crate::check::recipes::{Part, Scene};
+use super::history::{Call, History};
+use super::recipes::{Part, Scene};
 use crate::check::{Clash, Invariant, Property};
 use crate::client::recipes::{Kind, Progress};
 use crate::explain::Rule;

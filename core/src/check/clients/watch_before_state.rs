@@ -1,6 +1,6 @@
 //! A client learns of a change before it sees it.
 
-use crate::check::notices::Heard;
+use crate::check::clients::notices::Heard;
 use crate::check::{Clash, Invariant, Property};
 use crate::explain::Rule;
 

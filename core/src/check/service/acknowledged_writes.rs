@@ -74,8 +74,10 @@ impl Invariant for AcknowledgedWrites {
     }
 
     fn hear(&mut self, answer: &Answer<'_>) -> Result<(), Clash> {
-        if answer.world.settings().protocol == Protocol::Zab {
-            return self.hear_zab(answer);
+        match answer.world.settings().protocol {
+            Protocol::Raft => {}
+            Protocol::Zab => return self.hear_zab(answer),
+            Protocol::Of(_) => return Ok(()),
         }
         // Where commands are replicated as such, a write's zxid is its place in the log.
         let index = Index::new(answer.zxid.counter().into());

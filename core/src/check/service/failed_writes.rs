@@ -1,7 +1,7 @@
 //! A write that fails changes nothing.
 
+use crate::check::clients::history::Call;
 use crate::check::clients::linearizable_writes::told_at;
-use crate::check::history::Call;
 use crate::check::{Clash, Invariant, Property};
 use crate::explain::Rule;
 use crate::sim::World;

@@ -2,7 +2,7 @@
 
 use imbl::OrdMap;
 
-use crate::check::history::Call;
+use crate::check::clients::history::Call;
 use crate::check::{Clash, Glance, Invariant, Property, ZabGlance};
 use crate::client::State;
 use crate::explain::Rule;

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use imbl::OrdMap;
 
-use crate::check::history::Call;
+use crate::check::clients::history::Call;
 use crate::check::{Clash, Invariant, Property};
 use crate::explain::Rule;
 use crate::ids::ServerId;

@@ -3,8 +3,8 @@
 // Answers are made as servers give them.
 #![allow(clippy::unnecessary_wraps)]
 
-use crate::check::history::{Call, CallId, Ending};
-use crate::check::notices::Heard;
+use crate::check::clients::history::{Call, CallId, Ending};
+use crate::check::clients::notices::Heard;
 use crate::check::{Monitor, Verdict};
 use crate::client::Notice;
 use crate::ids::{ClientId, EventId, ServerId};

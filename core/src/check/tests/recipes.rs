@@ -1,7 +1,7 @@
 //! What clients that follow recipes together may not come to.
 
-use crate::check::history::History;
-use crate::check::recipes::{Part, Scene};
+use crate::check::clients::history::History;
+use crate::check::clients::recipes::{Part, Scene};
 use crate::check::{Invariant, Monitor, OneDecision, QueueElements};
 use crate::client::Input;
 use crate::client::recipes::{Call, Kind, Running};

@@ -130,6 +130,9 @@ impl Storage {
     /// The write that term, vote and the entries up to `through` wait for; `None` when they are
     /// on disk.
     pub(in crate::raft) fn awaits_entries(&self, through: Index) -> Option<Token> {
+        if self.unsynced.is_empty() {
+            return None;
+        }
         let entries = self.first_with_entries(through);
         // Only a later write of term and vote would be waited for longer.
         let latest_first = self.unsynced.iter().rev();

@@ -112,8 +112,10 @@ impl<P: Payload> Replica<P> {
             ..
         } = offer;
         let agreeing = self.truncate_conflicting(leader, prev.index, &entries, out);
-        entries.drain(..agreeing);
-        self.append_from_leader(leader, entries, out);
+        if agreeing < entries.len() {
+            entries.drain(..agreeing);
+            self.append_from_leader(leader, entries, out);
+        }
         self.learn_commit(leader, commit, last_new, out);
         AppendOutcome::Accepted {
             match_index: last_new,

@@ -129,7 +129,7 @@ fn fact(c: &mut Cursor<'_>) -> Parsed<Fact> {
     if c.word("violated") {
         return c.invariant().map(Fact::Violated);
     }
-    if let Some(who) = guest(c)? {
+    if let Some(who) = system_client(c)? {
         let who = EndpointRef::Client(who);
         let state = needed(state_of_system(c))?;
         return Ok(Fact::System { who, state });
@@ -168,7 +168,7 @@ fn about_server(c: &mut Cursor<'_>, server: ServerRef) -> Parsed<Fact> {
 
 /// A client of a small system: those of ZooKeeper's service have the word `client` before them.
 #[inline(never)] // Apart: it is needed seldom, and fetched when it is.
-fn guest(c: &mut Cursor<'_>) -> Parsed<Option<ClientId>> {
+fn system_client(c: &mut Cursor<'_>) -> Parsed<Option<ClientId>> {
     let has_clients = |system: System| system.clients() > 0;
     if c.names().systems().any(has_clients) {
         c.try_client()

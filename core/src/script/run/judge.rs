@@ -302,7 +302,7 @@ fn count(server: &Server, counter: Counter) -> u64 {
         Counter::Log => outline.last,
         Counter::Snapshot => outline.snapshot,
     };
-    if server.zab().is_none() {
+    if !server.protocol().traits().zxids {
         return place;
     }
     // Under Zab a place is counted in transactions of the last epoch that the server took part in.

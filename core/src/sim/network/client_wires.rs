@@ -1,9 +1,8 @@
 //! The connections between clients and their servers: frames arrive in order, until one is lost or an end closes.
 
 use super::in_flight::{Body, Death, InFlight, Parcel};
-use crate::client::Input;
 use crate::ids::{ClientId, ConnectionId, Endpoint, EventId, ServerId};
-use crate::server;
+use crate::machine::{ClientInput, Input};
 use crate::sim::world::World;
 
 /// A connection, as the network knows it. Each end is open until it closes or learns that the other
@@ -167,12 +166,12 @@ impl World {
             Body::ToServer(..) if !wire.server_open => self.refuse_frame(&message),
             Body::ToServer(connection, frame) => {
                 let frame = *frame;
-                self.input(server, server::Input::Frame { connection, frame });
+                self.input(server, Input::Frame { connection, frame });
             }
             Body::Closed(connection) => {
                 self.forget_connection(connection);
                 if up && wire.server_open {
-                    self.input(server, server::Input::Disconnected(connection));
+                    self.input(server, Input::Disconnected(connection));
                 }
             }
             _ => {}
@@ -187,12 +186,12 @@ impl World {
             Body::ToClient(..) if !wire.client_open => self.refuse_frame(&message),
             Body::ToClient(connection, frame) => {
                 let frame = *frame;
-                self.reach_process(client, Input::Frame { connection, frame });
+                self.reach_process(client, ClientInput::frame(connection, frame));
             }
             Body::Closed(connection) => {
                 self.forget_connection(connection);
                 if wire.client_open {
-                    self.reach_process(client, Input::Disconnected(connection));
+                    self.reach_process(client, ClientInput::disconnected(connection));
                 }
             }
             _ => {}

@@ -3,9 +3,8 @@
 use super::messages::BodyKind;
 use super::peer_wires::{Packet, PeerWire};
 use crate::ids::{ConnectionId, Endpoint, EventId, MessageId};
-use crate::server::PeerMessage;
+use crate::machine::{PeerMessage, ToClient, ToServer};
 use crate::time::Time;
-use crate::zookeeper::frame::{ToClient, ToServer};
 
 /// What a message carries. What few messages carry is boxed: a simulation's time goes by moving them.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]

@@ -3,16 +3,15 @@
 use super::in_flight::{Body, Death, InFlight};
 use super::peer_wires::Packet;
 use crate::ids::MessageId;
+use crate::machine::{self, FrameKind, PeerMessage, Protocol};
 use crate::message_kinds::{Row, goes_by_its_name, message_kinds};
 use crate::raft::{self, RaftFact};
-use crate::server::{self, PeerMessage, Protocol};
 use crate::sim::fact::WorldFact;
 use crate::sim::faults::Impossible;
 use crate::sim::world::World;
 use crate::systems;
 use crate::time::Duration;
 use crate::zab;
-use crate::zookeeper::FrameKind;
 
 message_kinds! {
     /// The kind of what servers send each other beside the messages of their protocol.
@@ -97,7 +96,41 @@ fn row_of_zab(kind: zab::MessageKind) -> &'static Row {
     kind.row()
 }
 
+/// The bytes of a message that carries nothing: the headers of the network and of the protocol.
+const HEADER_BYTES: u64 = 80;
+
+impl Packet {
+    /// The words that follow the name of the packet in a sentence.
+    pub fn cargo(&self) -> Option<String> {
+        match self {
+            Self::Frame(message) => message.cargo(),
+            Self::Open | Self::Accepted | Self::Closed => None,
+        }
+    }
+}
+
 impl Body {
+    /// The words that follow the name of the message in a sentence: `with entry 5`, `for term 2`.
+    pub fn cargo(&self) -> Option<String> {
+        match self {
+            Self::Peer(message) => message.cargo(),
+            Self::Wire(_, packet) => packet.cargo(),
+            Self::ToServer(_, frame) => frame.cargo(),
+            Self::ToClient(_, frame) => frame.cargo(),
+            Self::Closed(_) => None,
+        }
+    }
+
+    /// The size of a message between servers.
+    pub(super) fn bytes(&self) -> u64 {
+        match self {
+            Self::Peer(message) | Self::Wire(_, Packet::Frame(message)) => {
+                HEADER_BYTES + message.payload_bytes()
+            }
+            _ => HEADER_BYTES,
+        }
+    }
+
     /// What it is.
     pub fn kind(&self) -> BodyKind {
         match self {
@@ -239,8 +272,8 @@ impl World {
     }
 
     /// A message that was ignored because its term is over is seen to die where it arrived.
-    pub(in crate::sim) fn note_stale(&mut self, fact: &server::Fact) {
-        let server::Fact::Raft(RaftFact::IgnoredStaleTerm { .. }) = fact else {
+    pub(in crate::sim) fn note_stale(&mut self, fact: &machine::Fact) {
+        let machine::Fact::Raft(RaftFact::IgnoredStaleTerm { .. }) = fact else {
             return;
         };
         if let Some(message) = self.arrived {

@@ -14,7 +14,7 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use super::in_flight::{Body, Death, InFlight, Parcel};
 use crate::ids::{ConnectionId, Endpoint, EventId, ServerId};
-use crate::server::{Input, PeerMessage};
+use crate::machine::{Input, PeerMessage};
 use crate::sim::node::Waiting;
 use crate::sim::world::World;
 use crate::zab::Channel;

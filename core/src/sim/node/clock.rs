@@ -1,6 +1,6 @@
 //! A server's own clocks: one that may drift, and the time of day, which may be set as well.
 
-use crate::server::Clocks;
+use crate::machine::Clocks;
 use crate::time::{Duration, Time};
 
 /// Parts in a million.

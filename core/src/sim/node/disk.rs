@@ -4,11 +4,10 @@ use std::collections::VecDeque;
 use std::hash::{Hash, Hasher};
 
 use crate::bandwidth::Bandwidth;
-use crate::ids::EventId;
-use crate::server::{Durable, Token, Write};
+use crate::ids::{EventId, Zxid};
+use crate::machine::{Durable, Token, Write};
 use crate::time::{Duration, Time};
 use crate::zab;
-use crate::zookeeper::Zxid;
 
 /// A write that is not durable yet.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]

@@ -4,7 +4,6 @@ use std::hash::{Hash, Hasher};
 
 use super::World;
 use crate::digest::Digest;
-use crate::sim::Guest;
 use crate::sim::queue::Due;
 use crate::time::Time;
 
@@ -24,20 +23,16 @@ impl World {
             }
             Due::Stored(server) => self.nodes[server.position()].disk.is_due(at),
             Due::ClientTimer { client, timer } => {
-                let node = self.clients.get(&client).map(|node| &node.alarms[..]);
-                let guest = || Some(&self.guests.get(client)?.alarms[..]);
-                let alarms = node.or_else(guest);
-                alarms.is_some_and(|alarms| alarms[usize::from(timer)].is_queued_at(at))
+                let machine = self.clients.get(&client);
+                machine.is_some_and(|it| it.alarms[usize::from(timer)].is_queued_at(at))
             }
             Due::Backlog(server) => {
                 let node = &self.nodes[server.position()];
                 !node.paused && !node.backlog.is_empty()
             }
             Due::CatchUp(client) => {
-                let node = self.clients.get(&client);
-                let guest = self.guests.get(client);
-                node.is_some_and(|node| node.standstill.catches_up())
-                    || guest.is_some_and(Guest::catches_up)
+                let machine = self.clients.get(&client);
+                machine.is_some_and(|it| it.standstill.catches_up())
             }
         }
     }
@@ -52,7 +47,6 @@ impl Hash for World {
             now,
             nodes,
             clients,
-            guests,
             wires,
             sockets,
             peer_wires,
@@ -75,10 +69,6 @@ impl Hash for World {
         } = self;
         (settings, now, event).hash(state);
         (nodes, clients, wires, sockets, peer_wires, network).hash(state);
-        // Only small systems have them.
-        if self.has_guests() {
-            guests.hash(state);
-        }
         // The queue decides what comes first of what is due at the same time.
         for (at, due) in queue.in_order().filter(|(at, due)| self.is_live(*at, *due)) {
             (at, due).hash(state);

@@ -64,7 +64,7 @@ named! {
 named! {
     /// The timers.
     Timer {
-        Patience "patience" "the server waits for an answer";
+        Patience "patience" "a server or client waits for a message";
         Beat "beat" "the server says that it is alive, or asks again";
     }
 }

@@ -128,8 +128,8 @@ impl Diagram {
             .clients()
             .map(|(id, node)| (Endpoint::from(id), 0, client_now(node)));
         let mut all: Vec<_> = servers.chain(clients).collect();
-        if world.has_guests() {
-            all.extend(guests_now(world));
+        if world.settings().protocol.system().is_some() {
+            all.extend(system_clients_now(world));
         }
         let mut changed = false;
         for (place, (end, term, state)) in all.into_iter().enumerate() {
@@ -372,12 +372,12 @@ fn server_now(node: &Node) -> (u64, State) {
 
 /// The clients of a small system.
 #[inline(never)] // Apart: a page that runs Raft need not fetch it.
-fn guests_now(world: &World) -> Vec<(Endpoint, u64, State)> {
-    let guests = world.guests().map(|(id, guest)| {
-        let (number, state) = of_system(guest.is_paused(), guest.running());
+fn system_clients_now(world: &World) -> Vec<(Endpoint, u64, State)> {
+    let clients = world.system_clients().map(|(id, client)| {
+        let (number, state) = of_system(client.is_paused(), client.running);
         (Endpoint::from(id), number, state)
     });
-    guests.collect()
+    clients.collect()
 }
 
 #[inline(never)] // Apart: a page that runs Raft need not fetch it.
@@ -393,7 +393,7 @@ fn of_system(is_paused: bool, running: &Running) -> (u64, State) {
     (number, state)
 }
 
-fn client_now(node: &ClientNode) -> State {
+fn client_now(node: ClientNode<'_>) -> State {
     if node.is_killed() {
         State::Down
     } else if node.process().connection().is_some() && !node.is_paused() {

@@ -137,7 +137,7 @@ fn session(
     ground: Ground<'_>,
     leader: ServerId,
     id: ClientId,
-    node: &ClientNode,
+    node: ClientNode<'_>,
 ) -> Option<(Urgency, Vec<Part>)> {
     let client = node.process();
     let own = client.session().filter(|_| !client.has_local_session())?;
@@ -167,7 +167,7 @@ fn expiry(
     ground: Ground<'_>,
     leader: ServerId,
     id: ClientId,
-    node: &ClientNode,
+    node: ClientNode<'_>,
     session: &Session,
 ) -> Option<(Urgency, Vec<Part>)> {
     let deadline = ground.server(leader)?.session_deadline(session.id())?;

@@ -4,6 +4,7 @@ use super::ground::{Count, Ground, Obstacle, hindrances};
 use super::leadership::stands;
 use super::zab_election;
 use crate::ids::ServerId;
+use crate::machine::Protocol;
 use crate::raft::{Ballot, Message, Replica, Role};
 use crate::sentence::{Part, Sentence, Topic, Urgency, join, verb, words};
 use crate::server::PeerMessage;
@@ -11,10 +12,10 @@ use crate::sim::Node;
 use crate::time::{Duration, Time};
 
 pub(super) fn tell(ground: Ground<'_>, out: &mut Vec<Sentence>) {
-    let under_way = if ground.is_zab() {
-        zab_election::under_way(ground)
-    } else {
-        voting(ground)
+    let under_way = match ground.protocol() {
+        Protocol::Raft => voting(ground),
+        Protocol::Zab => zab_election::under_way(ground),
+        Protocol::Of(_) => return,
     };
     let (urgency, parts) = if let Some(parts) = under_way {
         (Urgency::Deciding, parts)

@@ -60,16 +60,20 @@ impl Count {
 }
 
 impl<'a> Ground<'a> {
-    pub(super) fn is_zab(self) -> bool {
-        self.world.settings().protocol == Protocol::Zab
+    pub(super) fn protocol(self) -> Protocol {
+        self.world.settings().protocol
+    }
+
+    /// Whether servers talk over connections.
+    pub(super) fn has_connections(self) -> bool {
+        self.protocol().traits().connections
     }
 
     /// How many voters decide.
     pub(super) fn quorum(self) -> Quorum {
-        if self.is_zab() {
-            Quorum::Majority
-        } else {
-            self.world.settings().rules.quorum()
+        match self.protocol() {
+            Protocol::Raft => self.world.settings().rules.quorum(),
+            Protocol::Zab | Protocol::Of(_) => Quorum::Majority,
         }
     }
 
@@ -83,7 +87,7 @@ impl<'a> Ground<'a> {
 
     /// What the time of one leader is called.
     pub(super) fn term_word(self) -> &'static str {
-        if self.is_zab() { "epoch" } else { "term" }
+        self.protocol().traits().term
     }
 
     pub(super) fn server(self, id: ServerId) -> Option<&'a Server> {
@@ -123,10 +127,10 @@ impl<'a> Ground<'a> {
     pub(super) fn carries(self, from: impl Into<Endpoint>, to: impl Into<Endpoint>) -> bool {
         let (from, to) = (from.into(), to.into());
         let network = self.world.network();
-        // Under Zab, what a link loses is sent again underneath.
+        // A connection resends the packets that a link loses.
         let loses_all = match (from, to) {
             (Endpoint::Server(_), Endpoint::Server(_)) => {
-                !self.is_zab() && network.link(from, to).loss_ppm >= ALL
+                !self.has_connections() && network.link(from, to).loss_ppm >= ALL
             }
             _ => false,
         };
@@ -147,7 +151,7 @@ impl<'a> Ground<'a> {
         let link = || match (self.carries(from, to), self.carries(to, from)) {
             (true, true) => None,
             // A connection needs both ways.
-            _ if self.is_zab() => Some(Obstacle::Cut),
+            _ if self.has_connections() => Some(Obstacle::Cut),
             (false, false) => Some(Obstacle::Cut),
             (false, true) => Some(Obstacle::Deaf),
             (true, false) => Some(Obstacle::Mute),

@@ -38,11 +38,7 @@ pub(super) fn tell(ground: Ground<'_>, out: &mut Vec<Sentence>) {
 }
 
 fn calm(ground: Ground<'_>, leader: ServerId) -> Sentence {
-    let what = if ground.is_zab() {
-        "transaction"
-    } else {
-        "entry"
-    };
+    let what = ground.protocol().traits().entry;
     Sentence {
         topic: Topic::Leadership,
         urgency: Urgency::Calm,
@@ -176,7 +172,7 @@ fn left_out(ground: Ground<'_>, leader: ServerId) -> Option<Sentence> {
     let walled_off = |id: &ServerId| {
         let gets_out = others.iter().any(|other| ground.talk(*id, *other));
         let elects = ground.decide(*id, |peer| lost.contains(&peer));
-        voters.contains(id) && !elects && (ground.is_zab() || !gets_out)
+        voters.contains(id) && !elects && (ground.has_connections() || !gets_out)
     };
     let cut_off: Vec<ServerId> = lost.iter().copied().filter(walled_off).collect();
     if cut_off.is_empty() {
@@ -204,7 +200,7 @@ fn is_lost(ground: Ground<'_>, leader: ServerId, id: ServerId) -> bool {
     if id == leader || ground.server(id).is_some_and(Server::leads) {
         return false;
     }
-    if ground.is_zab() {
+    if ground.has_connections() {
         !ground.talk(leader, id)
     } else {
         !ground.carries(leader, id) && !ground.hears_leader(id)

@@ -3,16 +3,17 @@
 use super::commit::transaction;
 use super::ground::Ground;
 use crate::ids::ServerId;
+use crate::machine::Protocol;
 use crate::sentence::{Part, Sentence, Topic, Urgency, verb, words};
 
 pub(super) fn tell(ground: Ground<'_>, out: &mut Vec<Sentence>) {
     let Some(leader) = ground.leaders().last().copied() else {
         return;
     };
-    let change = if ground.is_zab() {
-        ensemble(ground, leader)
-    } else {
-        configuration(ground, leader)
+    let change = match ground.protocol() {
+        Protocol::Raft => configuration(ground, leader),
+        Protocol::Zab => ensemble(ground, leader),
+        Protocol::Of(_) => return,
     };
     let change = change.into_iter().chain(transfer(ground, leader));
     out.extend(change.map(|parts| Sentence {

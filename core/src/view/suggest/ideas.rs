@@ -251,23 +251,32 @@ fn cut_off(world: &World, leader: ServerId) -> String {
 
 /// What may come between a cluster and its leader.
 fn elections(world: &World) -> Vec<Suggestion> {
-    if world.settings().protocol == Protocol::Zab {
-        let replicas = world.nodes().iter().filter_map(|node| node.server()?.zab());
-        let Some(best) = replicas.filter_map(zab::Replica::vote).max() else {
-            return Vec::new();
-        };
-        let leader = best.leader;
-        return vec![
-            idea(
-                format!("crash {leader} before it leads"),
-                format!("crash {leader}"),
-            ),
-            idea(
-                format!("cut off {leader} before it leads"),
-                format!("isolate {leader}"),
-            ),
-        ];
+    match world.settings().protocol {
+        Protocol::Raft => raft_elections(world),
+        Protocol::Zab => zab_elections(world),
+        Protocol::Of(_) => Vec::new(),
     }
+}
+
+fn zab_elections(world: &World) -> Vec<Suggestion> {
+    let replicas = world.nodes().iter().filter_map(|node| node.server()?.zab());
+    let Some(best) = replicas.filter_map(zab::Replica::vote).max() else {
+        return Vec::new();
+    };
+    let leader = best.leader;
+    vec![
+        idea(
+            format!("crash {leader} before it leads"),
+            format!("crash {leader}"),
+        ),
+        idea(
+            format!("cut off {leader} before it leads"),
+            format!("isolate {leader}"),
+        ),
+    ]
+}
+
+fn raft_elections(world: &World) -> Vec<Suggestion> {
     let running = ids(world, |node| node.server().is_some() && !node.is_paused());
     let stands = |node: &Node| {
         let server = node.server();

@@ -8,24 +8,24 @@ use crate::sim::World;
 
 /// An event that a client was told of.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(super) struct Heard {
+pub(in crate::check) struct Heard {
     /// The client.
-    pub(super) client: ClientId,
+    pub(in crate::check) client: ClientId,
     /// The server that told it.
-    pub(super) server: ServerId,
+    pub(in crate::check) server: ServerId,
     /// What it was told.
-    pub(super) notice: Notice,
+    pub(in crate::check) notice: Notice,
 }
 
 /// The number of the last event that each client was told of.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Notices {
+pub(in crate::check) struct Notices {
     last: OrdMap<ClientId, u64>,
 }
 
 impl Notices {
     /// What clients were told since the last time.
-    pub(super) fn follow(&mut self, world: &World) -> Vec<Heard> {
+    pub(in crate::check) fn follow(&mut self, world: &World) -> Vec<Heard> {
         let mut heard = Vec::new();
         for (client, node) in world.clients() {
             let process = node.process();
@@ -51,7 +51,7 @@ impl Notices {
 
 impl Heard {
     /// What the server did.
-    pub(super) fn told(&self) -> (ServerId, String) {
+    pub(in crate::check) fn told(&self) -> (ServerId, String) {
         let Self { client, notice, .. } = self;
         let what = match notice.zxid {
             Some(zxid) => format!("told client {client} of {} at {zxid}", notice.event),

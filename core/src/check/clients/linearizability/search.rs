@@ -47,6 +47,20 @@ pub(super) enum Outcome {
     Undecided,
 }
 
+/// The operations that are placed, one bit for each.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+struct Placed(Vec<u64>);
+
+impl Placed {
+    fn contains(&self, place: usize) -> bool {
+        self.0[place / 64] >> (place % 64) & 1 == 1
+    }
+
+    fn toggle(&mut self, place: usize) {
+        self.0[place / 64] ^= 1 << (place % 64);
+    }
+}
+
 /// What an attempt has placed, and what it has led to.
 struct Attempt<'a, O: Object> {
     calls: &'a [Interval<O::Step>],
@@ -54,12 +68,12 @@ struct Attempt<'a, O: Object> {
     answered: Vec<usize>,
     /// Positions of the others, as they were asked for.
     open: Vec<usize>,
-    placed: Vec<bool>,
+    placed: Placed,
     /// How many operations without answer and hint may follow each other.
     row: usize,
     /// Whether anything was left out because a row would have been longer.
     cut_short: bool,
-    tried: BTreeSet<(Vec<u64>, O, usize)>,
+    tried: BTreeSet<(Placed, O, usize)>,
     longest: Vec<usize>,
     budget: usize,
 }
@@ -86,7 +100,7 @@ pub(super) fn search<O: Object>(object: &O, calls: &[Interval<O::Step>], budget:
         calls,
         answered: by_question(true),
         open: by_question(false),
-        placed: vec![false; calls.len()],
+        placed: Placed(vec![0; calls.len().div_ceil(64)]),
         row: 0,
         cut_short: false,
         tried: BTreeSet::new(),
@@ -108,7 +122,7 @@ pub(super) fn search<O: Object>(object: &O, calls: &[Interval<O::Step>], budget:
 impl<O: Object> Attempt<'_, O> {
     /// Tries everything within the length of a row. `None` when the budget is used up.
     fn run(&mut self, object: &O) -> Option<bool> {
-        self.placed.fill(false);
+        self.placed.0.fill(0);
         let mut order = Vec::new();
         let mut frames = vec![self.frame(object.clone(), None, 0)];
         while let Some(frame) = frames.last_mut() {
@@ -118,7 +132,7 @@ impl<O: Object> Attempt<'_, O> {
             }
             let Some(next) = frame.candidates.next() else {
                 if let Some(by) = frame.by {
-                    self.placed[by] = false;
+                    self.placed.toggle(by);
                     order.pop();
                 }
                 frames.pop();
@@ -139,9 +153,9 @@ impl<O: Object> Attempt<'_, O> {
                 self.cut_short = true;
                 continue;
             }
-            self.placed[next] = true;
-            if !self.tried.insert((self.signature(), state.clone(), row)) {
-                self.placed[next] = false;
+            self.placed.toggle(next);
+            if !self.tried.insert((self.placed.clone(), state.clone(), row)) {
+                self.placed.toggle(next);
                 continue;
             }
             self.budget = self.budget.checked_sub(1)?;
@@ -156,12 +170,16 @@ impl<O: Object> Attempt<'_, O> {
 
     /// Whether nothing is left that must be placed.
     fn is_done(&self, placed: usize) -> bool {
-        placed >= self.answered.len() && self.answered.iter().all(|place| self.placed[*place])
+        placed >= self.answered.len()
+            && self
+                .answered
+                .iter()
+                .all(|place| self.placed.contains(*place))
     }
 
     /// A place with all that could come next, as their hints say: nothing unplaced precedes them.
     fn frame(&self, state: O, by: Option<usize>, row: usize) -> Frame<O> {
-        let unplaced = |place: &&usize| !self.placed[**place];
+        let unplaced = |place: &&usize| !self.placed.contains(**place);
         let mut bound = u64::MAX;
         let mut candidates: Vec<usize> = Vec::new();
         for place in self.answered.iter().filter(unplaced) {
@@ -187,15 +205,6 @@ impl<O: Object> Attempt<'_, O> {
             row,
             candidates: candidates.into_iter(),
         }
-    }
-
-    /// Which operations are placed, as bits.
-    fn signature(&self) -> Vec<u64> {
-        let word = |bits: &[bool]| {
-            let bits = bits.iter().rev();
-            bits.fold(0, |word, bit| word << 1 | u64::from(*bit))
-        };
-        self.placed.chunks(64).map(word).collect()
     }
 
     fn order(self) -> Vec<usize> {

@@ -13,52 +13,52 @@ use crate::zookeeper::{DataTree, Service, Zxid};
 
 /// The recipes of every client as they were last seen. While there are none, nothing is kept.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Recipes {
+pub(in crate::check) struct Recipes {
     latest: Option<Service>,
     known: OrdMap<ClientId, Arc<[Running]>>,
 }
 
 /// A recipe of a client.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Part<'a> {
+pub(in crate::check) struct Part<'a> {
     /// The client.
-    pub(super) client: ClientId,
+    pub(in crate::check) client: ClientId,
     /// The server that it is connected with, or was.
-    pub(super) server: ServerId,
+    pub(in crate::check) server: ServerId,
     /// The last transaction that the client knows of.
-    pub(super) told: Zxid,
+    pub(in crate::check) told: Zxid,
     /// Whether its process runs.
-    pub(super) alive: bool,
+    pub(in crate::check) alive: bool,
     /// The recipe.
-    pub(super) running: &'a Running,
+    pub(in crate::check) running: &'a Running,
     /// The same before the last event, if it was there and has come further.
-    pub(super) before: Option<&'a Running>,
+    pub(in crate::check) before: Option<&'a Running>,
     /// Whether the last event brought it further.
-    pub(super) changed: bool,
+    pub(in crate::check) changed: bool,
 }
 
 /// All recipes at one moment.
 #[derive(Clone, Debug)]
-pub(super) struct Scene<'a> {
+pub(in crate::check) struct Scene<'a> {
     /// The newest state of the tree that any server has had.
-    pub(super) tree: &'a DataTree,
+    pub(in crate::check) tree: &'a DataTree,
     /// The last transaction in it.
-    pub(super) last: Zxid,
+    pub(in crate::check) last: Zxid,
     /// The recipes.
-    pub(super) parts: Vec<Part<'a>>,
+    pub(in crate::check) parts: Vec<Part<'a>>,
     /// What clients asked and were told.
-    pub(super) history: &'a History,
+    pub(in crate::check) history: &'a History,
 }
 
 impl Recipes {
     /// Whether any client has followed a recipe.
-    pub(super) fn is_empty(&self) -> bool {
+    pub(in crate::check) fn is_empty(&self) -> bool {
         self.known.is_empty()
     }
 
     /// A server may have applied something. Under Zab the state of one that does not serve may hold
     /// what was never committed.
-    pub(super) fn take_in(&mut self, server: &Server) {
+    pub(in crate::check) fn take_in(&mut self, server: &Server) {
         if server.zab().is_some_and(|replica| !replica.is_serving()) {
             return;
         }
@@ -70,7 +70,7 @@ impl Recipes {
     }
 
     /// What the recipes were like before, if any has come further.
-    pub(super) fn follow(&mut self, world: &World) -> Option<Self> {
+    pub(in crate::check) fn follow(&mut self, world: &World) -> Option<Self> {
         let mut before = None;
         for (client, node) in world.clients() {
             let recipes = node.process().recipes();
@@ -93,7 +93,7 @@ impl Recipes {
     }
 
     /// The recipes as they are; `before` says what they were like.
-    pub(super) fn scene<'a>(
+    pub(in crate::check) fn scene<'a>(
         &'a self,
         before: &'a Self,
         world: &World,
@@ -131,12 +131,12 @@ impl Recipes {
 
 impl Part<'_> {
     /// Whether it has what its recipe is for, as far as it knows.
-    pub(super) fn holds(&self) -> bool {
+    pub(in crate::check) fn holds(&self) -> bool {
         self.alive && self.running.progress() == Progress::Holds
     }
 
     /// The path of the znode that it has made for itself.
-    pub(super) fn own(&self) -> Option<String> {
+    pub(in crate::check) fn own(&self) -> Option<String> {
         let own = self.running.own()?;
         Some(match &*self.running.call().path {
             "/" => format!("/{own}"),
@@ -145,7 +145,7 @@ impl Part<'_> {
     }
 
     /// Whether that znode is there: of one whose session is over, it is not, whatever it believes.
-    pub(super) fn stands(&self, tree: &DataTree) -> Option<Zxid> {
+    pub(in crate::check) fn stands(&self, tree: &DataTree) -> Option<Zxid> {
         let created = tree.get(&self.own()?)?.stat().czxid;
         let token = self.running.token();
         token

@@ -22,8 +22,8 @@ mod znode;
 use std::sync::Arc;
 
 use super::history::{CallId, History};
-use super::{Clash, Invariant, Pasts, Property};
 use crate::check::clients::linearizable_writes::told_of;
+use crate::check::{Clash, Invariant, Pasts, Property};
 use crate::explain::Rule;
 
 use hints::Hints;
@@ -34,9 +34,12 @@ use search::{Outcome, search};
 /// more is not called a violation.
 const BUDGET: usize = 20_000;
 
-/// Nothing to remember: the history does.
+/// The history remembers the run. This remembers only how the last check ended.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Linearizability;
+pub(in crate::check) struct Linearizability {
+    /// The check gave up, for the whole history or for one znode.
+    pub(in crate::check) is_undecided: bool,
+}
 
 impl Invariant for Linearizability {
     const PROPERTY: Property = Property {
@@ -50,11 +53,13 @@ impl Invariant for Linearizability {
 
     fn conclude(&mut self, history: &History, pasts: Pasts<'_>) -> Result<(), Clash> {
         // Of a history without its beginning nobody knows what the znodes were like.
-        if !history.is_complete() {
+        self.is_undecided = !history.is_complete();
+        if self.is_undecided {
             return Ok(());
         }
         for (path, part) in &Parts::of(history, &Hints::new(history, pasts)).0 {
             let outcome = search(&at_first(path), &part.intervals, BUDGET);
+            self.is_undecided |= outcome == Outcome::Undecided;
             if let Outcome::None { placed, stuck } = outcome {
                 return clash(history, path, part, &placed, stuck);
             }

@@ -28,7 +28,7 @@ pub enum Verdict {
 impl Verdict {
     /// Judges an operation by itself; whether it keeps what is promised to its client, the
     /// invariants say.
-    pub(super) fn of(call: &Call) -> Self {
+    pub(in crate::check) fn of(call: &Call) -> Self {
         match call.ending {
             Ending::Open => Self::Pending,
             Ending::Unknown => Self::Unknown,
@@ -55,8 +55,8 @@ impl Verdict {
 
 #[cfg(test)]
 mod tests {
-    use super::super::tests::fixture::*;
     use super::*;
+    use crate::check::tests::fixture::*;
     use crate::zookeeper::Reply;
     use crate::zookeeper::Request;
 

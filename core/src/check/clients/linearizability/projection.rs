@@ -18,8 +18,8 @@ use super::effects::{
 use super::hints::{Hint, Hints};
 use super::search::Interval;
 use super::znode::{Life, Node, Process, Step, Znode};
-use crate::check::history::{Call, CallId, Ending, History, Lifetime};
-use crate::check::verdict::Verdict;
+use crate::check::clients::history::{Call, CallId, Ending, History, Lifetime};
+use crate::check::clients::verdict::Verdict;
 use crate::ids::EventId;
 use crate::zookeeper::{Request, Service, path};
 
@@ -92,8 +92,13 @@ impl Parts {
         hints: &Hints<'_>,
         sweeps: &mut Sweeps,
     ) {
-        let mut paths = self.named_after(Some(created));
-        paths.push(created.clone());
+        let mut paths = BTreeSet::from([created.clone()]);
+        if call.answer.is_none() {
+            paths.extend(self.named_after(Some(created)));
+            // A sequential znode can come and go although no operation ever names it.
+            let made = hints.created_by(call.call).iter();
+            paths.extend(made.filter(|path| may_become(created, path)).cloned());
+        }
         for path in paths {
             let count = sweeps.entry(path.clone()).or_default();
             let hint = hints.of_sweep(&path, *count);

@@ -1,59 +1,36 @@
-//! What a message carries, in a few words, for the line that tells that it is lost.
+//! What the network may know of a message between servers: its size, and a few words about its content.
 
-use super::in_flight::Body;
-use super::peer_wires::Packet;
+use super::{PeerMessage, ZabTxn};
 use crate::raft::{self, AppendOutcome};
-use crate::server::{PeerMessage, ZabTxn};
-use crate::zab::{self, Pair, ToLeader, ToLearner};
-use crate::zookeeper::frame::{ToClient, ToServer};
+use crate::zab::{self, Pair, Payload, ToLeader, ToLearner};
 use crate::zookeeper::{Command, Update};
 
-impl Body {
-    /// What follows the name of the message in a sentence: `with entry 5`, `for term 2`.
-    pub fn cargo(&self) -> Option<String> {
+impl PeerMessage {
+    /// The words that follow the name of the message in a sentence: `with entry 5`, `for term 2`.
+    pub(crate) fn cargo(&self) -> Option<String> {
         match self {
-            Self::Peer(message) => between_servers(message),
-            Self::Wire(_, packet) => packet.cargo(),
-            Self::ToServer(_, frame) => match &**frame {
-                ToServer::Request { request, .. } => Some(format!("with `{request}`")),
-                _ => None,
+            Self::Raft(message) => of_raft(message),
+            Self::Zab(message) => of_zab(message),
+            Self::Forward(forward) => match &forward.commands[..] {
+                [only] => Some(of_command(only)),
+                commands => Some(format!("with {} commands", commands.len())),
             },
-            Self::ToClient(_, frame) => match &**frame {
-                ToClient::Reply { reply, .. } => Some(match reply {
-                    Ok(response) => format!("with the answer {response}"),
-                    Err(code) => format!("with the answer {code}"),
-                }),
-                ToClient::Event { event, .. } => Some(format!("with {event}")),
-                _ => None,
-            },
-            Self::Closed(_) => None,
+            Self::System(message) => message
+                .fields()
+                .first()
+                .map(|(name, value)| format!("({name} {value})")),
+            Self::Touch(_) => None,
         }
     }
-}
 
-impl Packet {
-    /// The same for a packet between servers.
-    pub fn cargo(&self) -> Option<String> {
+    /// The bytes that the message carries, without headers.
+    pub(crate) fn payload_bytes(&self) -> u64 {
         match self {
-            Self::Frame(message) => between_servers(message),
-            _ => None,
+            Self::Raft(message) => bytes_of_raft(message),
+            Self::Zab(message) => bytes_of_zab(message),
+            Self::Forward(forward) => forward.commands.iter().map(|it| it.size() as u64).sum(),
+            Self::Touch(_) | Self::System(_) => 0,
         }
-    }
-}
-
-fn between_servers(message: &PeerMessage) -> Option<String> {
-    match message {
-        PeerMessage::Raft(message) => of_raft(message),
-        PeerMessage::Zab(message) => of_zab(message),
-        PeerMessage::Forward(forward) => match &forward.commands[..] {
-            [only] => Some(of_command(only)),
-            commands => Some(format!("with {} commands", commands.len())),
-        },
-        PeerMessage::System(message) => message
-            .fields()
-            .first()
-            .map(|(name, value)| format!("({name} {value})")),
-        PeerMessage::Touch(_) => None,
     }
 }
 
@@ -116,4 +93,27 @@ fn of_zab(message: &zab::Message<ZabTxn>) -> Option<String> {
         _ => return None,
     };
     Some(format!("of {}", Pair(zxid)))
+}
+
+fn bytes_of_raft(message: &raft::Message<Command>) -> u64 {
+    match message {
+        raft::Message::AppendEntries { entries, .. } => {
+            entries.iter().map(|entry| entry.size() as u64).sum()
+        }
+        raft::Message::InstallSnapshot { length, .. } => *length,
+        _ => 0,
+    }
+}
+
+fn bytes_of_zab(message: &zab::Message<ZabTxn>) -> u64 {
+    let zab::Message::ToLearner(message) = message else {
+        return 0;
+    };
+    match message {
+        ToLearner::SnapBody { state } => state.size(),
+        ToLearner::Proposal { entry }
+        | ToLearner::Inform { entry }
+        | ToLearner::InformAndActivate { entry, .. } => entry.txn.size() as u64,
+        _ => 0,
+    }
 }

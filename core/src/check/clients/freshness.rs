@@ -19,7 +19,7 @@ use crate::zookeeper::{ErrorCode, Request, Response, Stat, Zxid, path};
 
 /// What clients have been told of a znode: the newest of each kind, with the answer that told it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub(super) struct Floor {
+pub(in crate::check) struct Floor {
     /// That it was created, or its data set, in this transaction.
     changed: Option<Told>,
     /// That its list of children changed in this transaction.
@@ -32,19 +32,19 @@ pub(super) struct Floor {
 
 /// The floors of all znodes that anything was told of.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Freshness {
+pub(in crate::check) struct Freshness {
     floors: OrdMap<Arc<str>, Floor>,
 }
 
 impl Freshness {
     /// What was told of the znode that a request names.
-    pub(super) fn floor(&self, request: &Request) -> Floor {
+    pub(in crate::check) fn floor(&self, request: &Request) -> Floor {
         let floor = request.path().and_then(|path| self.floors.get(path));
         floor.copied().unwrap_or_default()
     }
 
     /// Takes in what an answer tells.
-    pub(super) fn learn(&mut self, call: &Call) {
+    pub(in crate::check) fn learn(&mut self, call: &Call) {
         if let (Some(request), Some(reply), Some(zxid)) = (&call.request, call.reply(), call.zxid())
         {
             let answer = reply.as_ref().map_err(|code| *code);
@@ -145,7 +145,7 @@ impl Floor {
     }
 
     /// What the answer to a read misses of what had been told before.
-    pub(super) fn missed_by(&self, call: &Call) -> Option<Told> {
+    pub(in crate::check) fn missed_by(&self, call: &Call) -> Option<Told> {
         let newer = |told: Option<Told>, than: Zxid| told.filter(|told| told.zxid > than);
         // What was gone after the transaction that the answer shows cannot be what the answer shows.
         let gone = |since: Zxid| self.absent.filter(|told| told.zxid >= since);

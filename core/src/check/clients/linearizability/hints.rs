@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::check::Pasts;
-use crate::check::history::{Call, History};
+use crate::check::clients::history::{Call, History};
 use crate::check::past::Past;
 use crate::check::zab::ZabPast;
 use crate::raft::{Content, Index};
@@ -135,10 +135,14 @@ impl<'a> Hints<'a> {
         is_it.then_some(place.at)
     }
 
+    /// The znodes that an operation has created, if the servers are right.
+    pub(super) fn created_by(&self, call: &Call) -> &[Arc<str>] {
+        self.place_of(call).map_or(&[], |place| &place.created)
+    }
+
     fn place_of(&self, call: &Call) -> Option<&Place> {
         let session = self.history.session_of(call.id)?;
-        let xid = Xid::new(i32::try_from(call.id.number).ok()?);
-        self.writes.get(&(session, xid))
+        self.writes.get(&(session, call.xid?))
     }
 
     /// The place of a znode's sweep, of those in their order.

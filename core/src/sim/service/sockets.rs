@@ -5,10 +5,10 @@
 
 use std::collections::VecDeque;
 
-use super::client_wires::Wire;
-use super::in_flight::Body;
 use crate::ids::{ClientId, ConnectionId, ServerId};
 use crate::sim::faults::Impossible;
+use crate::sim::network::client_wires::Wire;
+use crate::sim::network::in_flight::Body;
 use crate::sim::world::World;
 use crate::zookeeper::frame::{ToClient, ToServer};
 

@@ -15,7 +15,7 @@ use crate::ids::{ClientId, EventId, ServerId};
 use crate::server::Protocol;
 use crate::sim::{ClientNode, World};
 use crate::time::Time;
-use crate::zookeeper::{ErrorCode, Reply, Request, SessionId, Zxid};
+use crate::zookeeper::{ErrorCode, Reply, Request, SessionId, Xid, Zxid};
 
 /// How many operations a history remembers. The oldest is forgotten first, and from then on the
 /// history no longer begins with the ensemble.
@@ -46,10 +46,12 @@ pub struct Call {
     pub linearizable: bool,
     /// Whether the answer may show what was never committed: under Zab, a server that stands alone
     /// lets clients read all that its log holds.
-    pub(super) unconfirmed: bool,
+    pub(in crate::check) unconfirmed: bool,
     /// The server that its client was connected with: when it was answered, or else when it was
     /// asked for.
     pub server: ServerId,
+    /// Its number within the session, once it is known.
+    pub(in crate::check) xid: Option<Xid>,
     /// The event at which it was asked for.
     pub event: EventId,
     /// The newest state that any client had been told of before it was asked for.
@@ -59,7 +61,7 @@ pub struct Call {
     /// What is to be thought of it.
     pub verdict: Verdict,
     /// For a read: what clients had been told of its znode before it was asked for.
-    pub(super) floor: Floor,
+    pub(in crate::check) floor: Floor,
 }
 
 /// A state of the service, and the answer that told of it.
@@ -110,13 +112,41 @@ struct Outline {
 
 /// The time during which a process could own znodes.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) struct Lifetime {
+pub(in crate::check) struct Lifetime {
     /// The event since which it has existed.
-    pub(super) since: EventId,
+    pub(in crate::check) since: EventId,
     /// The event at which it knew that its session is over.
-    pub(super) until: Option<EventId>,
+    pub(in crate::check) until: Option<EventId>,
     /// Its session, once it has one.
-    pub(super) session: Option<SessionId>,
+    pub(in crate::check) session: Option<SessionId>,
+}
+
+/// The promises to clients that depend on the protocol.
+struct Promises {
+    sync_is_linearizable: bool,
+    /// A client is told that its session has expired only after the expiry is committed.
+    expiry_is_committed: bool,
+    /// A read-only server shows only committed writes.
+    read_only_is_committed: bool,
+}
+
+impl Promises {
+    fn of(world: &World) -> Self {
+        let settings = world.settings();
+        match settings.protocol {
+            Protocol::Raft | Protocol::Of(_) => Self {
+                sync_is_linearizable: true,
+                expiry_is_committed: true,
+                read_only_is_committed: true,
+            },
+            Protocol::Zab => Self {
+                // The leader answers a sync alone, even if it has been replaced (ZOOKEEPER-1675).
+                sync_is_linearizable: settings.zab.quorum_sync,
+                expiry_is_committed: false,
+                read_only_is_committed: false,
+            },
+        }
+    }
 }
 
 /// The operations of all clients. `order` lists them as they were asked for.
@@ -133,7 +163,7 @@ pub struct History {
 
 impl History {
     /// A history that begins here. What was answered earlier is no part of it.
-    pub(super) fn new(world: &World) -> Self {
+    pub(in crate::check) fn new(world: &World) -> Self {
         let mut history = Self {
             complete: world.clients().next().is_none(),
             ..Self::default()
@@ -150,7 +180,7 @@ impl History {
 
     /// Takes in what clients asked for and were told since the last time. The operations that have
     /// ended since.
-    pub(super) fn follow(&mut self, world: &World) -> Vec<CallId> {
+    pub(in crate::check) fn follow(&mut self, world: &World) -> Vec<CallId> {
         let mut ended = Vec::new();
         for (place, (id, node)) in world.clients().enumerate() {
             match self.processes.get(place) {
@@ -192,7 +222,7 @@ impl History {
         &mut self,
         world: &World,
         place: usize,
-        node: &ClientNode,
+        node: ClientNode<'_>,
         ended: &mut Vec<CallId>,
     ) {
         let mut process = self.processes[place].clone();
@@ -208,10 +238,7 @@ impl History {
             let id = process.call(operation);
             let server = node.process().server();
             self.open(id, operation.request.clone(), server, world.event());
-            // A leader answers a sync by itself, and may be one that is over (ZOOKEEPER-1675).
-            let settings = world.settings();
-            if settings.protocol == Protocol::Zab
-                && !settings.zab.quorum_sync
+            if !Promises::of(world).sync_is_linearizable
                 && matches!(operation.request, Some(Request::Sync { .. }))
                 && let Some(call) = self.calls.get_mut(&id)
             {
@@ -227,8 +254,7 @@ impl History {
         let whose = (process.client, process.number);
         if let Some(life) = self.lifetimes.get_mut(&whose) {
             life.session = node.process().session().map(|known| known.session);
-            // A leader of Zab tells that a session is over as soon as it proposes its end.
-            let told_before = world.settings().protocol == Protocol::Zab
+            let told_before = !Promises::of(world).expiry_is_committed
                 && node.process().state() == State::Expired;
             let lives_on = node.is_killed() || node.process().has_left_session();
             if process.outline.over && !lives_on && !told_before {
@@ -239,7 +265,7 @@ impl History {
     }
 
     /// An operation was asked for.
-    pub(super) fn open(
+    pub(in crate::check) fn open(
         &mut self,
         id: CallId,
         request: Option<Request>,
@@ -253,6 +279,7 @@ impl History {
             id,
             linearizable: request.as_ref().is_none_or(is_strict),
             unconfirmed: false,
+            xid: None,
             request,
             server,
             event,
@@ -272,7 +299,7 @@ impl History {
     }
 
     /// An operation has ended.
-    pub(super) fn close(&mut self, id: CallId, server: ServerId, ending: Ending) {
+    pub(in crate::check) fn close(&mut self, id: CallId, server: ServerId, ending: Ending) {
         let Some(call) = self.calls.get_mut(&id) else {
             return;
         };
@@ -290,12 +317,15 @@ impl History {
     }
 
     /// Closes an operation if it has ended; whether it has.
-    fn close_if_over(&mut self, world: &World, id: CallId, node: &ClientNode) -> bool {
+    fn close_if_over(&mut self, world: &World, id: CallId, node: ClientNode<'_>) -> bool {
         let client = node.process();
         let mut operations = client.operations();
         let operation = operations.find(|operation| operation.number == id.number);
         let answer = operation.and_then(|operation| operation.answer.as_ref());
         let zxid = operation.and_then(|operation| operation.zxid);
+        if let Some(call) = self.calls.get_mut(&id) {
+            call.xid = node.xid_of(id.number);
+        }
         let ending = match (answer, zxid) {
             (Some((time, reply)), Some(zxid)) if is_known(reply) => Ending::Answered {
                 event: world.event(),
@@ -308,8 +338,7 @@ impl History {
         };
         // What a server that stands alone answers has no place in the order of the ensemble.
         if let Some(call) = self.calls.get_mut(&id) {
-            let is_zab = world.settings().protocol == Protocol::Zab;
-            call.unconfirmed = is_zab && client.is_read_only();
+            call.unconfirmed = !Promises::of(world).read_only_is_committed && client.is_read_only();
             call.linearizable &= !client.has_local_session();
         }
         self.close(id, client.server(), ending);
@@ -317,7 +346,7 @@ impl History {
     }
 
     /// An invariant objects to the answer that an operation had.
-    pub(super) fn condemn(&mut self, id: CallId, invariant: &'static str) {
+    pub(in crate::check) fn condemn(&mut self, id: CallId, invariant: &'static str) {
         if let Some(call) = self.calls.get_mut(&id) {
             call.verdict = Verdict::Violation { invariant };
         }
@@ -360,12 +389,12 @@ impl History {
     }
 
     /// The session of an operation's process.
-    pub(super) fn session_of(&self, id: CallId) -> Option<SessionId> {
+    pub(in crate::check) fn session_of(&self, id: CallId) -> Option<SessionId> {
         self.lifetimes.get(&(id.client, id.process))?.session
     }
 
     /// Every process, and how long it could own znodes.
-    pub(super) fn lifetimes(&self) -> impl Iterator<Item = ((ClientId, u32), Lifetime)> {
+    pub(in crate::check) fn lifetimes(&self) -> impl Iterator<Item = ((ClientId, u32), Lifetime)> {
         self.lifetimes.iter().map(|(whose, life)| (*whose, *life))
     }
 }
@@ -395,7 +424,7 @@ impl Process {
 }
 
 impl Outline {
-    fn of(node: &ClientNode) -> Self {
+    fn of(node: ClientNode<'_>) -> Self {
         let client = node.process();
         Self {
             last: client
@@ -424,7 +453,7 @@ impl Call {
     }
 
     /// Whether a server that can only be read from has turned it away: the ensemble never had it.
-    pub(super) fn was_turned_away(&self) -> bool {
+    pub(in crate::check) fn was_turned_away(&self) -> bool {
         matches!(self.reply(), Some(Err(ErrorCode::NotReadOnly)))
     }
 

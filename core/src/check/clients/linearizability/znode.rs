@@ -224,14 +224,13 @@ impl Node {
         if self.life == Life::Session(process) {
             return Znode(None);
         }
-        let stays = |(_, life): &(&Arc<str>, &Life)| **life != Life::Session(process);
-        let children = self.children.iter().filter(stays);
-        let children = children.map(|(name, life)| (name.clone(), *life)).collect();
-        Self {
-            children,
-            ..self.clone()
+        let mut rest = self.clone();
+        for (name, life) in &self.children {
+            if *life == Life::Session(process) {
+                rest.children.remove(name);
+            }
         }
-        .into()
+        rest.into()
     }
 
     /// With one child more, if it can be the one that was answered.

@@ -1,0 +1,5 @@
+//! ZooKeeper's service in the world. Only this folder of `sim` looks into the service's clients, frames and operations.
+
+pub(super) mod clients;
+mod servers;
+pub(super) mod sockets;

@@ -1,0 +1,87 @@
+//! Rules of `ARCHITECTURE.md` that the compiler does not enforce.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+/// The Rust files in a folder and below it, without tests.
+fn sources(path: &Path) -> Vec<PathBuf> {
+    if path.file_stem().is_some_and(|name| name == "tests") {
+        Vec::new()
+    } else if path.is_dir() {
+        let entries = fs::read_dir(path).unwrap();
+        entries
+            .flat_map(|entry| sources(&entry.unwrap().path()))
+            .collect()
+    } else {
+        let is_rust = path.extension().is_some_and(|it| it == "rs");
+        is_rust.then(|| path.to_owned()).into_iter().collect()
+    }
+}
+
+/// Fails with every line of code in `folders` that has one of the `forbidden` texts. `exempt` lists paths within the folders.
+#[track_caller]
+fn assert_absent(folders: &[&str], exempt: &[&str], forbidden: &[&str]) {
+    let mut found = Vec::new();
+    for folder in folders {
+        let folder = Path::new(env!("CARGO_MANIFEST_DIR"))
+            .join("..")
+            .join(folder);
+        let mut files = sources(&folder);
+        files.retain(|file| !exempt.iter().any(|it| file.starts_with(folder.join(it))));
+        assert!(!files.is_empty(), "{} has no code", folder.display());
+        for file in files {
+            let text = fs::read_to_string(&file).unwrap();
+            let code = text.lines().take_while(|line| *line != "mod tests {");
+            for (number, line) in (1..).zip(code.map(str::trim)) {
+                if !line.starts_with("//") && forbidden.iter().any(|it| line.contains(it)) {
+                    found.push(format!("{}:{number}: {line}", file.display()));
+                }
+            }
+        }
+    }
+    assert!(found.is_empty(), "\n{}", found.join("\n"));
+}
+
+#[test]
+fn a_protocol_imports_no_service_and_no_simulation() {
+    let outside = [
+        "crate::zookeeper",
+        "crate::server",
+        "crate::client",
+        "crate::sim",
+    ];
+    assert_absent(&["core/src/raft", "core/src/zab"], &[], &outside);
+}
+
+#[test]
+fn the_world_carries_clients_and_frames_without_looking_into_them() {
+    // These three files only list the settings, rules and facts of all rooms.
+    let exempt = ["service", "settings.rs", "rules.rs", "fact.rs"];
+    let of_service = [
+        "crate::zookeeper",
+        "crate::client",
+        "ToServer::",
+        "ToClient::",
+        "::Service",
+    ];
+    assert_absent(&["core/src/sim"], &exempt, &of_service);
+}
+
+/// Ask `Protocol::traits`, or match every protocol by name. After "is this Zab?", a new protocol would pass for Raft.
+#[test]
+fn no_code_takes_one_protocol_to_be_the_opposite_of_another() {
+    let questions = [
+        "== Protocol::Raft",
+        "!= Protocol::Raft",
+        "== Protocol::Zab",
+        "!= Protocol::Zab",
+        "== \"raft\"",
+        "== \"zab\"",
+        "zab.is_some()",
+        "zab().is_some()",
+        "zab().is_none()",
+        "raft().is_some()",
+        "raft().is_none()",
+    ];
+    assert_absent(&["core/src", "cli/src", "web/src"], &[], &questions);
+}
