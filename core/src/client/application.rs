@@ -7,7 +7,7 @@ use super::{Client, ClientFact, Output, State};
 use crate::time::Time;
 use crate::zookeeper::{ErrorCode, Reply, Request, WatchEvent};
 
-/// How many recipes that have ended a client remembers for whoever watches it.
+/// How many finished recipes a client remembers for display.
 const REMEMBERED_RECIPES: usize = 8;
 
 impl Client {

@@ -35,7 +35,7 @@ pub use io::{Input, Output, Timer};
 pub use notice::{Notice, REMEMBERED_NOTICES};
 pub use operations::Operation;
 
-/// How many operations a client remembers for whoever watches it, unless more are unanswered.
+/// How many operations a client remembers for display, unless more are unanswered.
 pub const REMEMBERED_OPERATIONS: usize = 50;
 
 /// The number of what the library itself asks for when it shows a credential again.
@@ -63,7 +63,7 @@ pub struct Settings {
     pub timeout: Duration,
     /// The servers' tick: it bounds what they grant.
     pub tick: Duration,
-    /// Whether it is content with a server that can only be read from.
+    /// Whether the client accepts a read-only server.
     pub read_only: bool,
     /// How many connections earlier processes of its name have opened: no name of a connection is
     /// used twice.

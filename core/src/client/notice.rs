@@ -1,11 +1,11 @@
-//! What a client was told of the znodes that it watches, remembered for whoever watches it.
+//! The watch events that a client has received, remembered for display.
 
 use std::collections::VecDeque;
 
 use crate::time::Time;
 use crate::zookeeper::{WatchEvent, Zxid};
 
-/// How many events a client remembers for whoever watches it.
+/// How many events a client remembers for display.
 pub const REMEMBERED_NOTICES: usize = 50;
 
 /// An event that a client was told of.

@@ -1,8 +1,8 @@
 //! A client whose server can only be read from looks for one that takes writes, too.
 //!
-//! Both official libraries do it, with longer and longer rests between two servers
-//! (`ClientCnxn.pingRwServer`, `ping_rw_server`). They ask whether a server takes writes and connect
-//! anew if it does; here the handshake is the question, and who takes no writes refuses it.
+//! Both official libraries do this, with growing pauses between attempts (`ClientCnxn.pingRwServer`,
+//! `ping_rw_server`). They ask whether a server accepts writes and reconnect if it does. Here the
+//! client simply sends a handshake, which a read-only server refuses.
 
 use super::{Client, ClientFact, Output, Timer};
 use crate::ids::{ConnectionId, ServerId};

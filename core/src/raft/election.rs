@@ -323,10 +323,10 @@ impl<P: Payload> Replica<P> {
         self.start_heartbeat_timer(turn);
     }
 
-    /// "If one server's current term is smaller than the other's, then it updates its current
-    /// term to the larger value. If a candidate or leader discovers that its term is out of date,
-    /// it immediately reverts to follower state" (Raft §5.1). Whom it took for the leader led an
-    /// earlier term.
+    /// "If one server's current term is smaller than the other's, then it updates its current term to
+    /// the larger value. If a candidate or leader discovers that its term is out of date, it
+    /// immediately reverts to follower state" (Raft §5.1). The server forgets its leader, which
+    /// belongs to an earlier term.
     pub(super) fn adopt_term(&mut self, from: ServerId, term: Term, out: &mut Vec<Output<P>>) {
         let previous = self.hard.term;
         self.enter_term(term, None);

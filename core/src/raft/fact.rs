@@ -42,7 +42,7 @@ pub enum RaftFact {
         to: ServerId,
         /// The candidate's term.
         term: Term,
-        /// Why.
+        /// Why the vote was denied.
         reason: VoteRefusal,
     },
     /// A candidate counts an answer.
@@ -60,7 +60,7 @@ pub enum RaftFact {
     BecameLeader {
         /// The term it leads.
         term: Term,
-        /// Who voted for it.
+        /// The servers that voted for the new leader.
         votes: Vec<ServerId>,
         /// How many they are of those who decide.
         shares: Shares,
@@ -76,12 +76,12 @@ pub enum RaftFact {
     SteppedDown {
         /// What it was.
         role: Role,
-        /// Why.
+        /// Why the server stepped down.
         reason: StepDownReason,
     },
     /// A follower moved on to a later term.
     TermAdopted {
-        /// Who told it of the term.
+        /// The server whose message carried the later term.
         from: ServerId,
         /// The new term.
         term: Term,
@@ -121,7 +121,7 @@ pub enum RaftFact {
     AppendRejected {
         /// The leader.
         from: ServerId,
-        /// Why.
+        /// Why the request was rejected.
         refusal: AppendRefusal,
     },
     /// A leader learned that a follower stores more.
@@ -184,7 +184,7 @@ pub enum RaftFact {
     },
     /// It did something with a snapshot.
     Snapshot(SnapshotFact),
-    /// Something that concerns who takes part.
+    /// An event that concerns the cluster's membership.
     Membership(MembershipFact),
     /// A step towards a change of leader, or one that prevents it.
     Campaign(CampaignFact),

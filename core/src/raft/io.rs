@@ -39,7 +39,7 @@ pub enum Input<P: Payload> {
     LeaveJoint,
     /// The leader shall hand over; anyone else ignores it, and what is not possible is ignored.
     Transfer {
-        /// To whom.
+        /// The server that is to take over.
         to: ServerId,
     },
     /// A follower shall not hold on to its leader any longer.
@@ -69,14 +69,14 @@ pub enum Output<P: Payload> {
     },
     /// Start a timer, in place of an earlier one of the same kind.
     SetTimer {
-        /// Which.
+        /// The timer to start.
         timer: Timer,
         /// When it runs down.
         at: Time,
     },
     /// Stop a timer.
     CancelTimer {
-        /// Which.
+        /// The timer to stop.
         timer: Timer,
     },
     /// Write to the disk, after everything handed over before, and say [`Input::Stored`].

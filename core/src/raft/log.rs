@@ -43,7 +43,7 @@ pub enum Content<P> {
     Noop,
     /// Something for the state machine.
     Command(P),
-    /// Who takes part from here on (Raft §6).
+    /// The members of the cluster from this entry on (Raft §6).
     Configuration(Configuration),
 }
 

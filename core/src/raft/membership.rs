@@ -3,8 +3,8 @@
 //! A configuration is an entry of the log, and a server goes by the latest one that its log holds,
 //! committed or not; when that entry is deleted, by the one before it. A change that moves at most
 //! one voter is a single entry; any other passes through a *joint* configuration, in which the old
-//! voters and the new ones decide by separate majorities. Newcomers get the log as learners, who
-//! have no voice, before they become voters.
+//! voters and the new ones decide by separate majorities. New servers receive the log as non-voting
+//! learners before they become voters.
 
 pub(super) mod configuration;
 pub(super) mod fact;
@@ -94,9 +94,9 @@ impl<P: Payload> Replica<P> {
         }
     }
 
-    /// What a leader owes to the membership after every step. Whoever leads does it, so a change
-    /// that its leader did not live to finish is finished by the next; and what could not be done
-    /// in one step is tried again in the next.
+    /// Advances membership changes on a leader after every step. Every leader does this, so a new
+    /// leader finishes a change that its predecessor left in the log. Work that cannot be done in one
+    /// step is retried in the next.
     pub(super) fn attend_to_membership(&mut self, turn: &mut Turn<'_, P>) {
         if self.role() != Role::Leader {
             self.staged = None;
@@ -108,9 +108,9 @@ impl<P: Payload> Replica<P> {
         self.step_down_when_removed(turn.out);
     }
 
-    /// Voters to be that lack some of the log: with them, the cluster might be unable to commit
-    /// anything for a while (dissertation §4.2.1). A leader without a voice that shall have one
-    /// lacks nothing.
+    /// The future voters that lack committed entries. Adding them now might keep the cluster from
+    /// committing for a while (dissertation §4.2.1). A non-voting leader that is to become a voter
+    /// never counts as behind.
     fn newcomers(&self, target: &Configuration) -> Vec<ServerId> {
         let is_behind = |server: &ServerId| {
             let stores = self.progress(*server).map(Progress::match_index);
@@ -306,14 +306,14 @@ impl<P: Payload> Replica<P> {
         self.configured_at
     }
 
-    /// The change that waits for its newcomers, on a leader: what the cluster is to become, and
-    /// who has to catch up.
+    /// The change that a leader is holding back: the target configuration, and the new voters that
+    /// have to catch up first.
     pub fn staged_change(&self) -> Option<(&Configuration, &[ServerId])> {
         let staged = self.staged.as_ref()?;
         Some((&staged.target, &staged.newcomers))
     }
 
-    /// Who decides, with every majority that is needed.
+    /// The configuration whose majorities are needed for a decision.
     pub(super) fn deciders(&self) -> Cow<'_, Configuration> {
         if self.rules.joint_majorities {
             Cow::Borrowed(&self.configuration)
@@ -400,9 +400,9 @@ impl<P: Payload> Replica<P> {
         followers.eq(progress.iter().map(|(id, _)| id))
     }
 
-    /// The last message to a server that has left: what it lacks, and that it is committed. Nothing
-    /// depends on its arrival; but whoever does not know that it has left stands for election and
-    /// disturbs the others (dissertation §4.2.3).
+    /// Sends a removed server one last message, with missing entries and the commit index. Safety
+    /// does not depend on its arrival. However, a server that is unaware of its removal stands for
+    /// election and disrupts the others (dissertation §4.2.3).
     fn bid_farewell(&mut self, position: usize, out: &mut Vec<Output<P>>) {
         let Some(progress) = self.follower(position) else {
             return;

@@ -13,9 +13,9 @@
 //! |---|---|
 //! | `message`, `io`, `role` | the vocabulary |
 //! | `log` | entries, and where they are: in memory, on disk |
-//! | `election` | terms, votes, leaders (§5.1, §5.2, §5.4.1); who may ask for votes, and who may not yet (dissertation §9.6, §4.2.3, §3.10) |
+//! | `election` | terms, votes, leaders (§5.1, §5.2, §5.4.1); when to campaign (dissertation §9.6, §4.2.3, §3.10) |
 //! | `replication` | the leader's side, the follower's side, and what is committed (§5.3, §5.4.2) |
-//! | `membership` | who takes part, what decides, and how that changes (§6) |
+//! | `membership` | members, quorums, and how they change (§6) |
 //! | `snapshot` | snapshots taken, and sent in place of entries (§7) |
 //! | `reads` | reads without entries (dissertation §6.4) |
 //! | `fact`, `reasons`, `narrate` | how it all speaks for itself |
@@ -173,7 +173,7 @@ impl<P: Payload> Replica<P> {
             election_timeout: Duration::ZERO,
             held: Vec::new(),
             reads: Reads::booted(random),
-            // Whom it promised its loyalty before a crash, it cannot know.
+            // After a restart, the server cannot know whether a leader's lease still relies on it.
             heard: settings.lease_reads.then_some(now),
             priority: 0,
         };
@@ -391,7 +391,7 @@ impl<P: Payload> Replica<P> {
         }
         let before = self.storage.saved();
         if !self.rules.term_and_vote_together && record.term != before.term {
-            // The vote's record goes first: whoever reads it takes it for one of the old term.
+            // The vote is written first, so after a crash it may be read as a vote in the old term.
             let vote = HardState {
                 term: before.term,
                 voted_for: record.voted_for,
@@ -450,7 +450,7 @@ impl<P: Payload> Replica<P> {
         self.hard.term
     }
 
-    /// Who has its vote in the current term.
+    /// The candidate that this server voted for in the current term.
     pub const fn voted_for(&self) -> Option<ServerId> {
         self.hard.voted_for
     }
@@ -460,7 +460,7 @@ impl<P: Payload> Replica<P> {
         self.standing.role()
     }
 
-    /// Whom it believes to lead the current term.
+    /// The leader of the current term, as far as this server knows.
     pub const fn leader(&self) -> Option<ServerId> {
         match &self.standing {
             Standing::Follower { leader } => *leader,

@@ -79,7 +79,7 @@ pub enum VoteRefusal {
 pub enum StepDownReason {
     /// Someone is in a later term.
     HigherTerm {
-        /// Who.
+        /// The server whose message carried the later term.
         from: ServerId,
         /// That term.
         term: Term,

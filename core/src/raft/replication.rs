@@ -343,7 +343,7 @@ impl<P: Payload> Replica<P> {
         }
     }
 
-    /// A leader's record of the follower at `position`, and who that is.
+    /// The ID of the follower at `position`, and the leader's record of its progress.
     pub(super) fn follower_at(&mut self, position: usize) -> Option<(ServerId, &mut Progress)> {
         match &mut self.standing {
             Standing::Leader { progress, .. } => {

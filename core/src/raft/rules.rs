@@ -31,7 +31,7 @@ rules! {
     "a leader commits by counting replicas only entries of its own term",
     "Raft §5.4.2, Figure 8";
 
-    /// A promise must outlive the crash of the one who gave it.
+    /// A promise must survive a crash of the server that made it.
     sync_before_reply SYNC_BEFORE_REPLY
     "term, vote and entries are on stable storage before a server answers for them",
     "Raft §5.1, Figure 2";
@@ -56,7 +56,7 @@ rules! {
     "term and vote are one record, so that no crash leaves one of a term and one of another",
     "Raft Figure 2; hashicorp/raft issue 661";
 
-    /// A leader is one of those who may crash.
+    /// A leader can crash like any other server.
     count_own_entries_when_durable COUNT_OWN_ENTRIES_WHEN_DURABLE
     "a leader counts itself among those who store an entry only once its own disk has confirmed it",
     "dissertation §10.2.1";
@@ -71,7 +71,7 @@ rules! {
     "a command that was carried out before, and is in the log again, is not carried out again",
     "Raft §8, dissertation §6.3";
 
-    /// The entries that said who takes part are gone with the rest.
+    /// Compaction discards configuration entries along with the others.
     snapshot_carries_configuration SNAPSHOT_CARRIES_CONFIGURATION
     "a snapshot carries the configuration as of its last entry",
     "Raft §7";
@@ -91,7 +91,7 @@ rules! {
     "a configuration is changed only when the one before it is committed",
     "dissertation §4.1, Raft §6";
 
-    /// Whoever waits for the commit goes by a configuration that others have left behind.
+    /// A server that waits for the commit keeps using a configuration that others have replaced.
     configuration_at_append CONFIGURATION_AT_APPEND
     "a server goes by a configuration from the moment at which its log holds it",
     "Raft §6";
@@ -101,7 +101,7 @@ rules! {
     "a leader takes up a read only after it has committed an entry of its own term",
     "dissertation §6.4, step 1";
 
-    /// An earlier answer says nothing of who leads now.
+    /// An earlier answer does not prove that this server is still the leader.
     read_fresh_acks READ_FRESH_ACKS
     "a leader serves a read only after a majority has answered to a round of heartbeats that \
      began after the read arrived",

@@ -46,8 +46,8 @@ defaults! {
         pub membership: Membership = Membership::JointWhenNeeded,
         /// Whether new voters get the log as learners first (dissertation §4.2.1).
         pub catch_up_first: bool = true,
-        /// Whether a leader steps down when it has committed a configuration in which it has no voice
-        /// (Raft §6); otherwise it goes on leading.
+        /// Whether a leader steps down after committing a configuration in which it is not a voter
+        /// (Raft §6). Otherwise it continues to lead.
         pub step_down_on_removal: bool = true,
         /// Whether a server asks who would vote for it before it raises its term (dissertation §9.6).
         pub pre_vote: PreVote = PreVote::Off,
@@ -62,7 +62,7 @@ defaults! {
     }
 }
 
-/// Whether a server asks for pre-votes before it raises its term, and who grants them.
+/// Whether a server asks for pre-votes before it raises its term, and which servers grant them.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum PreVote {

@@ -22,8 +22,8 @@ use super::membership::configuration::Configuration;
 
 /// The state machine's state after the entry `last`, and what else the entries up to there said.
 ///
-/// State machines are deterministic, so whoever takes a snapshot at an entry takes the same one,
-/// byte for byte: a transfer that one leader began may be finished by another.
+/// State machines are deterministic, so all servers produce byte-identical snapshots at a given
+/// entry. One leader can therefore finish a transfer that another began.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Snapshot<P: Payload> {
     /// The last entry that it stands for.

@@ -52,7 +52,7 @@ impl Waiting {
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Connection {
     session: Option<SessionId>,
-    /// Who its client has proved to be.
+    /// The identities that the client has proved on this connection.
     identities: Identities,
     /// What this server may do for it while it knows no leader.
     access: Access,

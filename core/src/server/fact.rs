@@ -44,7 +44,7 @@ pub enum ServerFact {
     ClosedConnection {
         /// The connection.
         connection: ConnectionId,
-        /// Why.
+        /// Why the server closed the connection.
         reason: CloseReason,
     },
 }

@@ -146,7 +146,8 @@ impl Server {
         let Some(leading) = &mut self.leading else {
             return;
         };
-        // Nothing can be proposed meanwhile; whoever leads then watches the sessions anew.
+        // Nothing can be proposed during a leadership transfer. Afterwards, the leader checks the
+        // sessions again.
         if self.protocol.hands_over() {
             return;
         }

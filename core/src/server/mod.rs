@@ -61,7 +61,7 @@ pub struct Settings {
     pub tick: Duration,
     /// How often the leader looks for containers and znodes that nothing keeps any more.
     pub sweep: Duration,
-    /// The credential, `user:password`, of the one who is above all access control lists.
+    /// The credential, `user:password`, of the superuser, which bypasses all access control lists.
     pub superuser: Option<&'static str>,
     /// The rules of the service that are in force.
     pub service_rules: zookeeper::Rules,
@@ -153,7 +153,7 @@ impl Server {
             .zab()
             .is_some_and(|zab| on_zab::side::lets_apply(zab.rules(), &input))
         {
-            // One transaction at a time: whoever reads here sees every state.
+            // Apply one transaction at a time, so that reads on this server can see every intermediate state.
             while let ByProtocol::Zab(side) = &mut self.protocol
                 && side.apply_one(now, random)
             {
@@ -272,8 +272,8 @@ impl Server {
         }
         let (leader, looks) = (self.protocol.leader(), self.protocol.is_looking());
         if leader != self.leader || looks != self.looking_since.is_some() {
-            // What it would answer may be long overtaken; and whom it served without a leader is
-            // to be served by the ensemble now.
+            // Without a leader, this server's answers may be stale. Once it finds a leader, its
+            // read-only clients must reconnect to be served by the ensemble.
             let reason = match self.leader {
                 Some(_) => CloseReason::NoLeader,
                 None => CloseReason::LeaderFound,
@@ -308,8 +308,7 @@ impl Server {
         }
     }
 
-    /// Tells whoever waits for a transaction that it has been applied, and whoever watches what it
-    /// changed.
+    /// Answers the client that waits for an applied transaction, and fires the watches on its changes.
     fn publish(&mut self, now: Time, mut applied: Applied, out: &mut Vec<Output>) {
         let (changes, zxid) = (std::mem::take(&mut applied.changes), applied.zxid);
         if self.protocol.service().rules().event_before_reply {

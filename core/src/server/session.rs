@@ -79,8 +79,8 @@ impl Server {
             if self.is_late(session, id) {
                 return self.refuse(id, CloseReason::SessionMoved, out);
             }
-            // Whoever knows the session's name takes its connection away, password or not
-            // (ZooKeeper, `processConnectRequest`).
+            // A handshake with a session's ID closes that session's old connection, even if the
+            // password is wrong (ZooKeeper, `processConnectRequest`).
             self.close_session_connections(session, None, CloseReason::SessionMoved, out);
         }
         self.connections.insert(id, Connection::new(id));
@@ -140,8 +140,8 @@ impl Server {
         id
     }
 
-    /// Whether this server has known no leader for so long that it lets itself be read from by
-    /// those who are content with what it last saw (ZooKeeper, `ReadOnlyZooKeeperServer`).
+    /// Whether this server has been without a leader long enough to serve read-only clients, which
+    /// accept stale data (ZooKeeper, `ReadOnlyZooKeeperServer`).
     pub fn is_read_only(&self, now: Time) -> bool {
         let looking = self.looking_since.map(|since| now.since(since));
         looking.is_some_and(|looking| looking >= self.settings.tick)
@@ -245,8 +245,8 @@ impl Server {
         }
     }
 
-    /// A session was opened or goes on: whoever served it here before stops, and the one who asked
-    /// is welcome.
+    /// Answers a request to open or resume a session. On success, the server that took the request
+    /// first closes its other connections for that session.
     fn after_open(&mut self, applied: &Applied, out: &mut Vec<Output>) {
         let Applied {
             session,
@@ -279,7 +279,8 @@ impl Server {
         }
     }
 
-    /// A session is over: whoever still serves it stops; the one who asked is answered first.
+    /// Closes this server's connections for a session that has ended. The connection `origin`, which
+    /// asked to end the session, stays open to receive its answer.
     fn after_close(
         &mut self,
         session: SessionId,

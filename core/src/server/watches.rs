@@ -65,7 +65,7 @@ impl Server {
         self.watches.watch_once(id, path, half);
     }
 
-    /// Tells whoever watches of what a transaction has done, change by change.
+    /// Notifies the watching clients of a transaction's changes, one change at a time.
     pub(super) fn fire_watches(&mut self, changes: &[Change], zxid: Zxid, out: &mut Vec<Output>) {
         let keep = !self.protocol.service().rules().one_shot_watches;
         for change in changes {

@@ -1,4 +1,4 @@
-//! Who belongs to the ensemble, and what a quorum of it is.
+//! The members of the ensemble, and which sets of them form a quorum.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;

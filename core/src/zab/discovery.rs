@@ -15,7 +15,8 @@ use super::role::{HandlerStage, LeaderStage, Learner, LearnerStage};
 use crate::ids::{ServerId, Zxid};
 
 impl<T: Payload> Replica<T> {
-    /// Someone connects who takes this server for its leader. Who does not lead does not listen.
+    /// Handles a connection from a peer that regards this server as its leader. If this server is not
+    /// leading, it closes the connection.
     pub(super) fn admit(&mut self, peer: ServerId, turn: &mut Turn<'_, T>) {
         let limits = u64::from(self.settings.init_limit + self.settings.sync_limit);
         let Some(leading) = self.leading_mut() else {

@@ -19,9 +19,9 @@ use crate::ids::ServerId;
 pub(super) struct Election {
     /// The round it is in, or in which it found its leader (`logicalclock`).
     pub(super) round: u64,
-    /// Whom it proposes, or whom it has found (`currentVote`).
+    /// The vote for the leader that this server proposes or has found (`currentVote`).
     pub(super) vote: Option<Vote>,
-    /// To whom notifications can be sent.
+    /// The servers that notifications can be sent to.
     pub(super) connected: BTreeSet<ServerId>,
     /// The last notification for each server; it is sent again on a new connection, for the old
     /// one may have lost it (`QuorumCnxManager.lastMessageSent`).
@@ -50,7 +50,7 @@ impl<T: Payload> Replica<T> {
         self.check_quorum(turn);
     }
 
-    /// A voter proposes itself; who has no vote proposes nobody, and anybody is better
+    /// A voter proposes itself. A non-voter proposes no candidate, so any vote beats its own
     /// (`getInitId`, `getInitLastLoggedZxid`, `getPeerEpoch`).
     pub(super) fn initial_vote(&self) -> Option<Vote> {
         let votes = self.membership.active.is_voter(self.id);

@@ -17,14 +17,14 @@ pub enum ZabFact {
     ElectionStarted {
         /// The new round.
         round: u64,
-        /// Whom it proposes; nobody if it has no vote.
+        /// The server's initial vote, or `None` if it is not a voter.
         vote: Option<Vote>,
-        /// Why.
+        /// Why the server began to look for a leader.
         reason: LookingReason,
     },
     /// It moved on to a later round and forgot the votes of its own.
     RoundAdopted {
-        /// Who is in that round.
+        /// The server whose notification carried the later round.
         from: ServerId,
         /// The new round.
         round: u64,
@@ -33,7 +33,7 @@ pub enum ZabFact {
     },
     /// It took over a better vote.
     VoteAdopted {
-        /// Who proposed it.
+        /// The server that sent the better vote.
         from: ServerId,
         /// The vote.
         vote: Vote,
@@ -44,7 +44,7 @@ pub enum ZabFact {
     },
     /// It compared a vote and kept its own.
     VoteKept {
-        /// Who proposed the other.
+        /// The server that sent the other vote.
         from: ServerId,
         /// The other.
         theirs: Option<Vote>,
@@ -57,7 +57,7 @@ pub enum ZabFact {
     NotificationIgnored {
         /// The sender.
         from: ServerId,
-        /// Why.
+        /// Why the notification was ignored.
         reason: IgnoreReason,
     },
     /// It told a looking server what it knows.
@@ -78,7 +78,7 @@ pub enum ZabFact {
     QuorumForVote {
         /// The vote.
         vote: Vote,
-        /// Who supports it.
+        /// The servers that support the vote.
         supporters: Vec<ServerId>,
         /// How long it waits.
         wait: Duration,
@@ -101,13 +101,13 @@ pub enum ZabFact {
         /// The how many-th time.
         attempt: u32,
     },
-    /// A leader counts who has told its accepted epoch.
+    /// A leader counts the servers that have reported their accepted epochs.
     EpochHeard {
-        /// Who.
+        /// The server that reported its accepted epoch.
         from: ServerId,
         /// Its accepted epoch.
         accepted: Epoch,
-        /// Who has, by now.
+        /// The servers that have reported their accepted epochs so far.
         heard: Vec<ServerId>,
     },
     /// A leader chose its epoch.
@@ -128,9 +128,9 @@ pub enum ZabFact {
     },
     /// A leader counts a promise to follow in its epoch.
     PromiseCounted {
-        /// Who gave it.
+        /// The server that made the promise.
         from: ServerId,
-        /// Who has, by now.
+        /// The servers that have promised so far.
         promised: Vec<ServerId>,
     },
     /// A leader has the promises of a quorum and begins its epoch.
@@ -142,9 +142,9 @@ pub enum ZabFact {
     SyncChosen {
         /// The learner.
         learner: ServerId,
-        /// How.
+        /// How the learner will be brought up to date.
         plan: SyncPlan,
-        /// Why.
+        /// Why the leader chose this plan.
         reason: SyncReason,
     },
     /// A learner cut its log.
@@ -168,11 +168,11 @@ pub enum ZabFact {
         /// By what it was brought.
         mode: SyncMode,
     },
-    /// A leader counts who has taken over its history.
+    /// A leader counts the servers that have acknowledged its history.
     HistoryAcked {
-        /// Who.
+        /// The server that acknowledged the history.
         by: ServerId,
-        /// Who has, by now.
+        /// The servers that have acknowledged the history so far.
         synced: Vec<ServerId>,
     },
     /// A quorum has taken over a leader's history: it is established.
@@ -203,20 +203,20 @@ pub enum ZabFact {
         /// Its zxid.
         zxid: Zxid,
     },
-    /// A leader counts who has a transaction on disk.
+    /// A leader counts the servers that have a transaction on disk.
     AckCounted {
         /// Its zxid.
         zxid: Zxid,
-        /// Who says so.
+        /// The server that acknowledged the transaction.
         from: ServerId,
-        /// Who does, by now.
+        /// The servers that have acknowledged the transaction so far.
         acks: Vec<ServerId>,
     },
     /// A leader committed a transaction.
     Committed {
         /// Its zxid.
         zxid: Zxid,
-        /// Who has it on disk.
+        /// The servers that have the transaction on disk.
         acks: Vec<ServerId>,
         /// It needed a quorum of the members before a reconfiguration and one of those after.
         joint: bool,
@@ -236,7 +236,7 @@ pub enum ZabFact {
         voters: Vec<ServerId>,
         /// Its observers.
         observers: Vec<ServerId>,
-        /// Who is to lead it.
+        /// The designated leader of the new configuration.
         designated: ServerId,
     },
     /// It learned of a newer configuration from another server.
@@ -250,7 +250,7 @@ pub enum ZabFact {
     LearnerDropped {
         /// The learner.
         learner: ServerId,
-        /// Why.
+        /// Why the learner was dropped.
         reason: DropReason,
     },
     /// Its state in memory was brought to the end of its log before an election.
@@ -312,9 +312,9 @@ pub enum LookingReason {
     IllegalMessage {
         /// The leader.
         leader: ServerId,
-        /// What.
+        /// The kind of message that the leader sent.
         kind: MessageKind,
-        /// Of which transaction.
+        /// The zxid that the message refers to.
         zxid: Zxid,
         /// The transaction that it expected, or has last.
         expected: Zxid,
@@ -326,17 +326,17 @@ pub enum LookingReason {
     },
     /// It led, and too many voters were looking for another leader.
     VotersLeft {
-        /// Who.
+        /// The voters that are looking for another leader.
         looking: Vec<ServerId>,
     },
     /// It led, and no longer hears from a quorum.
     QuorumLost {
-        /// From whom it hears.
+        /// The servers that the leader still hears from.
         synced: Vec<ServerId>,
     },
     /// It was to lead, and someone has a longer history.
     FollowerAhead {
-        /// Who.
+        /// The follower whose history is ahead of this server's.
         follower: ServerId,
         /// That one's current epoch.
         epoch: Epoch,
@@ -345,7 +345,7 @@ pub enum LookingReason {
     },
     /// It led, and a voter or an observer has accepted a higher epoch.
     HigherEpochAccepted {
-        /// Who.
+        /// The server that accepted the higher epoch.
         by: ServerId,
         /// That epoch.
         accepted: Epoch,
@@ -400,7 +400,7 @@ pub enum IgnoreReason {
     },
     /// The sender or the candidate has no vote.
     NotVoter {
-        /// Which.
+        /// The server that is not a voter.
         server: ServerId,
     },
     /// The sender observes.

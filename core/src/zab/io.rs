@@ -24,14 +24,14 @@ pub enum Input<T: Payload> {
     },
     /// A connection is up.
     ConnectionUp {
-        /// Who is at the other end.
+        /// The server at the other end.
         peer: ServerId,
         /// What it is for.
         channel: Channel,
     },
     /// A connection broke, was closed at the other end, or could not be opened.
     ConnectionDown {
-        /// Who is, or was to be, at the other end.
+        /// The server at the other end, or the server that could not be reached.
         peer: ServerId,
         /// What it was for.
         channel: Channel,
@@ -55,28 +55,28 @@ pub enum Output<T: Payload> {
     /// Open a connection, unless it is up or being opened; [`Input::ConnectionUp`] or
     /// [`Input::ConnectionDown`] answers.
     Connect {
-        /// Who is to be at the other end.
+        /// The server to connect to.
         to: ServerId,
         /// What it is for.
         channel: Channel,
     },
     /// Close a connection, or stop opening it. What was sent before may still arrive.
     Close {
-        /// Who is at the other end.
+        /// The server at the other end.
         peer: ServerId,
         /// What it is for.
         channel: Channel,
     },
     /// Start a timer, in place of an earlier one of the same kind.
     SetTimer {
-        /// Which.
+        /// The timer to start.
         timer: Timer,
         /// When it runs down.
         at: Time,
     },
     /// Stop a timer.
     CancelTimer {
-        /// Which.
+        /// The timer to stop.
         timer: Timer,
     },
     /// Write to the disk, after everything handed over before, and say [`Input::Stored`].

@@ -56,7 +56,7 @@ impl Learner {
 }
 
 impl<T: Payload> Replica<T> {
-    /// A message of someone who learns from this leader.
+    /// Handles a message from one of this leader's learners.
     pub(super) fn receive_from_learner(
         &mut self,
         from: ServerId,
@@ -141,7 +141,7 @@ impl<T: Payload> Replica<T> {
         self.ping(turn);
     }
 
-    /// Pings whoever keeps up; who owes an acknowledgement for too long is dropped.
+    /// Pings the learners that the leader forwards to, but drops those with an overdue acknowledgement.
     fn ping(&mut self, turn: &mut Turn<'_, T>) {
         let limit = self.settings.sync_time();
         let Some(leading) = self.leading() else {

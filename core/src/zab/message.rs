@@ -38,7 +38,7 @@ pub enum Message<T: Payload> {
     ToLearner(ToLearner<T>),
 }
 
-/// Whom a server proposes as leader, or whom it has.
+/// An election message that names the leader that its sender proposes or has already found.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Notification {
     /// The vote; none from a server that has no vote and has not heard of one.
@@ -139,7 +139,7 @@ pub enum ToLearner<T: Payload> {
     },
     /// `UPTODATE`: the leader has its quorum, the learner may serve.
     UpToDate {
-        /// Who is to lead under the configuration that came with `NEWLEADER`.
+        /// The designated leader of the configuration that came with `NEWLEADER`.
         designated: ServerId,
     },
     /// `PROPOSAL`.
@@ -156,7 +156,7 @@ pub enum ToLearner<T: Payload> {
     CommitAndActivate {
         /// Of the transaction.
         zxid: Zxid,
-        /// Who is to lead under the new configuration.
+        /// The designated leader of the new configuration.
         designated: ServerId,
     },
     /// `INFORM`: proposal and commit in one, for observers.
@@ -168,7 +168,7 @@ pub enum ToLearner<T: Payload> {
     InformAndActivate {
         /// The transaction.
         entry: Entry<T>,
-        /// Who is to lead under the new configuration.
+        /// The designated leader of the new configuration.
         designated: ServerId,
     },
     /// `PING`.

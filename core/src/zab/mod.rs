@@ -437,7 +437,7 @@ impl<T: Payload> Replica<T> {
         })
     }
 
-    /// A leader's transactions that are not committed yet, in order, and who has each on disk.
+    /// A leader's uncommitted transactions, in order, each with the servers that have it on disk.
     pub fn outstanding(&self) -> impl Iterator<Item = (Zxid, &BTreeSet<ServerId>)> {
         let outstanding = self.leading().map(|leading| &leading.outstanding);
         let proposals = outstanding.into_iter().flatten();
@@ -461,8 +461,7 @@ impl<T: Payload> Replica<T> {
         pending.into_iter().flatten().map(|entry| entry.zxid)
     }
 
-    /// Who has a connection for elections with this server, and the last notification meant for
-    /// each server.
+    /// The latest election notification addressed to each server.
     pub fn notifications(&self) -> &BTreeMap<ServerId, Notification> {
         &self.election.latest
     }

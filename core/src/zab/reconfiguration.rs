@@ -36,9 +36,9 @@ impl<T: Payload> Replica<T> {
         self.check_reconfiguration(configuration)
     }
 
-    /// One reconfiguration at a time, and only to members of whom a quorum is here and follows: who
-    /// observes is told when all is decided, and acknowledges nothing (`PrepRequestProcessor`,
-    /// `Leader.isQuorumSynced`).
+    /// Allows a reconfiguration only if no other is pending and a quorum of the new voters is in sync
+    /// with this leader. Observers do not count: they receive only committed transactions and
+    /// acknowledge no proposals (`PrepRequestProcessor`, `Leader.isQuorumSynced`).
     pub(super) fn check_reconfiguration(
         &self,
         configuration: &Configuration,
@@ -60,9 +60,9 @@ impl<T: Payload> Replica<T> {
         }
     }
 
-    /// Who leads the new configuration: this server if it still votes; else, of those who
-    /// acknowledged the reconfiguration, one that has acknowledged most of what came after it, so
-    /// that as little as possible of that is lost.
+    /// Chooses the leader of the new configuration: this server, if it is still a voter. Otherwise it
+    /// chooses the voter that acknowledged the reconfiguration and the longest run of later
+    /// proposals. That way, as few proposals as possible are lost.
     pub(super) fn designated_leader(
         &self,
         configuration: &Configuration,
@@ -84,8 +84,8 @@ impl<T: Payload> Replica<T> {
         candidates.first().copied().unwrap_or(self.id)
     }
 
-    /// The configuration is committed. Who gets another part by it, or another leader, leaves the
-    /// present one; a leader that is replaced commits nothing more, and will find itself alone.
+    /// Activates a committed configuration. A learner whose role or leader changes starts looking for
+    /// a leader. A leader that is replaced commits nothing more, and its learners will leave it.
     pub(super) fn put_in_force(
         &mut self,
         configuration: Arc<Configuration>,

@@ -19,7 +19,7 @@ use crate::time::{Duration, Time};
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Phase {
-    /// Phase 0: who should lead?
+    /// Phase 0: the servers elect a prospective leader.
     Election,
     /// Phase 1: which epoch?
     Discovery,
@@ -67,11 +67,11 @@ pub(super) struct Looking {
 /// A message that a learner could not take, in the state that it was in.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Refused {
-    /// Whose.
+    /// The leader that sent the message.
     pub leader: ServerId,
-    /// What.
+    /// The kind of message that the leader sent.
     pub kind: MessageKind,
-    /// Of which transaction.
+    /// The zxid that the message refers to.
     pub zxid: Zxid,
     /// The transaction that it expected, or has last.
     pub expected: Zxid,
@@ -146,11 +146,11 @@ pub(super) struct Staging<T: Payload> {
 pub(super) struct Leading<T: Payload> {
     pub(super) stage: LeaderStage,
     pub(super) epoch: Epoch,
-    /// Who has told its accepted epoch (`connectingFollowers`).
+    /// The servers that have reported their accepted epochs (`connectingFollowers`).
     pub(super) connecting: BTreeSet<ServerId>,
-    /// Who has accepted the epoch (`electingFollowers`).
+    /// The servers that have accepted the epoch (`electingFollowers`).
     pub(super) electing: BTreeSet<ServerId>,
-    /// Who has acknowledged NEWLEADER.
+    /// The servers that have acknowledged NEWLEADER.
     pub(super) synced: BTreeSet<ServerId>,
     /// Voters that look for another leader while this one waits for an epoch.
     pub(super) looking: BTreeSet<ServerId>,
@@ -186,7 +186,7 @@ pub(super) enum LeaderStage {
     Broadcasting,
 }
 
-/// What a leader knows of someone who learns from it (`LearnerHandler`).
+/// A leader's record of one learner (`LearnerHandler`).
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Learner {
     pub(super) observes: bool,
@@ -221,7 +221,7 @@ pub(super) enum HandlerStage {
     UpToDate,
 }
 
-/// A transaction that is not committed yet, and who has it on disk.
+/// An uncommitted transaction, and the servers that have it on disk.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Proposal<T: Payload> {
     pub(super) entry: Entry<T>,

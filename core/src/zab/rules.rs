@@ -4,12 +4,12 @@
 use crate::rules::rules;
 
 rules! {
-    /// A leader never fetches history: whoever is ahead of it must lead instead.
+    /// A leader never fetches history: a follower that is ahead of it must lead instead.
     abort_when_behind ABORT_WHEN_BEHIND
     "a leader gives up if anyone whose promise it needs has a later current epoch or a longer history",
     "Leader.waitForEpochAck; Zab §4.1";
 
-    /// A promise must outlive the crash of the one who gave it.
+    /// A promise must survive a crash of the server that made it.
     accepted_epoch_first ACCEPTED_EPOCH_FIRST
     "the accepted epoch is on disk before a server answers for it",
     "Zab §4.1, Phase 1; Learner.registerWithLeader";
@@ -44,7 +44,7 @@ rules! {
     "a server whose synchronisation by TRUNC broke off starts again from its disk",
     "ZOOKEEPER-5094";
 
-    /// Who gets NEWLEADER takes what it has for the whole history.
+    /// A learner that receives NEWLEADER assumes that it now has the leader's whole history.
     newleader_after_payload NEWLEADER_AFTER_PAYLOAD
     "NEWLEADER is sent after all that the learner lacks",
     "ZOOKEEPER-3104";
@@ -69,7 +69,7 @@ rules! {
     "a learner that acknowledges NEWLEADER applies only what is committed and keeps the rest for its COMMIT",
     "ZOOKEEPER-4394";
 
-    /// A hole in one server's committed log becomes a hole in the history of whoever learns from it.
+    /// A hole in one server's committed log spreads to every learner that synchronises from that log.
     contiguous_committed_log CONTIGUOUS_COMMITTED_LOG
     "a committed log has no holes, and no learner takes a transaction that does not follow its last",
     "ZOOKEEPER-4925";

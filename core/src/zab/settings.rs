@@ -53,7 +53,7 @@ pub enum SettingsError {
     /// Something must be more than zero.
     #[error("{setting} is zero")]
     Zero {
-        /// What.
+        /// The name of the setting that is zero.
         setting: &'static str,
     },
     /// A leader would give up before anyone has finished electing it.

@@ -1,9 +1,9 @@
-//! Who may do what: access control lists, and the identities that a connection has proved.
+//! Access control lists, and the identities that a connection has proved.
 //!
-//! A list is a znode's own; it is not inherited. Each entry grants permissions to an identity,
-//! which a scheme gives its meaning: `world:anyone` is everybody, `digest` a user who has shown a
-//! password, `ip` an address or a range of them, `auth` stands for whoever sets the list, and
-//! `super` is above all lists (ZooKeeper, Programmer's Guide, "ACLs").
+//! A list is a znode's own; it is not inherited. Each entry grants permissions to an identity, which
+//! a scheme gives its meaning: `world:anyone` is everybody, `digest` a user who has shown a password,
+//! `ip` an address or a range of them, `auth` stands for the client that sets the list, and `super`
+//! is above all lists (ZooKeeper, Programmer's Guide, "ACLs").
 
 use std::fmt;
 use std::hash::{Hash, Hasher};
@@ -25,7 +25,7 @@ pub struct Perms(i32);
 pub struct Identity {
     /// How it is proved: `world`, `digest`, `ip`, `auth`, `super`.
     pub scheme: Arc<str>,
-    /// Who it is, in the scheme's own form.
+    /// The user or address, in the format that the scheme defines.
     pub id: Arc<str>,
 }
 
@@ -34,7 +34,7 @@ pub struct Identity {
 pub struct AclEntry {
     /// What is granted.
     pub perms: Perms,
-    /// To whom.
+    /// The identity that receives the permissions.
     pub identity: Identity,
 }
 
@@ -163,7 +163,7 @@ impl Identity {
         (hash ^ hash >> 16) % 16
     }
 
-    /// Whether the one who proved to be `proved` is meant by it.
+    /// Whether this identity matches the identity that a client has `proved`.
     fn means(&self, proved: &Self) -> bool {
         self.scheme == proved.scheme
             && match &*self.scheme {
@@ -404,7 +404,7 @@ impl Identities {
         self.0.iter()
     }
 
-    /// Who the caller is, as it is told itself: of a user with a password, the name alone.
+    /// The caller's identities as they are reported back to it. A `digest` identity shows only the user name.
     pub fn known_as(&self) -> Vec<Identity> {
         self.0
             .iter()

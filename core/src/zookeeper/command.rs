@@ -23,8 +23,8 @@ pub struct Command {
     pub connection: ConnectionId,
     /// The identities that the client had proved on that connection.
     pub identities: Identities,
-    /// Where the command asks for another ensemble: who follows the leader's log, which like the
-    /// time nobody but the leader can tell.
+    /// For a reconfiguration: the servers that are keeping up with the leader's log. Like the time,
+    /// this is a value that only the leader can supply.
     pub in_step: Vec<ServerId>,
     /// What shall change.
     pub update: Update,
@@ -53,7 +53,7 @@ pub enum Update {
     CloseSession(Ending),
     /// Deletes a container that is empty again, or a znode whose life is over, if that is still so.
     Sweep {
-        /// Which.
+        /// The path of the znode to delete.
         path: Arc<str>,
     },
     /// A request that goes through the log: a write, a check, or a sync.

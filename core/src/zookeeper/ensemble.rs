@@ -1,9 +1,8 @@
-//! Who belongs to the ensemble, as the replicated state has it, and what comes of a client's wish
-//! for another.
+//! The ensemble's membership in the replicated state, and how a client's request changes it.
 //!
-//! Under Zab the change of the ensemble is the transaction that was asked for. Under Raft it is an
-//! entry of the replica's own, perhaps the last of several: what a client asked for is a *wish*
-//! until then, which every server knows, and which whoever leads sees to.
+//! Under Zab, the requested transaction itself changes the ensemble. Under Raft, a configuration
+//! entry does, perhaps the last of several. Until then the client's request is a *wish*: every server
+//! records it, and the current leader carries it out.
 
 use super::reconfig::{Members, Reconfig};
 use super::{Command, ErrorCode, SessionId, Xid, Zxid};
@@ -15,7 +14,7 @@ use crate::time::Time;
 /// another program (`standaloneEnabled`).
 const FEWEST_VOTERS: usize = 2;
 
-/// Who belongs to the ensemble, since when, and who is to.
+/// The members of the ensemble, the version of that membership, and any pending change.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Ensemble {
     /// Whether clients may ask for another (`reconfigEnabled`).
@@ -38,14 +37,14 @@ pub struct Wish {
     pub session: SessionId,
     /// The number of its request.
     pub xid: Xid,
-    /// Who is to belong to the ensemble.
+    /// The requested members of the ensemble.
     pub members: Members,
 }
 
 /// What a wish for another ensemble is judged by.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Standing {
-    /// Who belongs to the ensemble.
+    /// The current members of the ensemble.
     pub members: Members,
     /// The transaction that made it so.
     pub version: Zxid,
@@ -54,10 +53,10 @@ pub struct Standing {
 }
 
 impl Standing {
-    /// Who belongs to the ensemble after a change; or the first check that it fails: standing
-    /// alone, a change under way, version, members, and whether a quorum of them is in step
-    /// (`PrepRequestProcessor`, `reconfig`). Session and setting were looked at before; the right
-    /// to change anything comes last of all.
+    /// Returns the members after a change, or the error of the first check that fails. The checks
+    /// are, in order: standalone mode, a change in progress, the version, the new members, and
+    /// whether a quorum of them is in sync (`PrepRequestProcessor`, `reconfig`). The session and the
+    /// setting are checked earlier, and the client's permission is checked last.
     pub fn decide(
         &self,
         change: &Reconfig,
@@ -98,7 +97,7 @@ impl Ensemble {
         self.is_open
     }
 
-    /// Who belongs to it.
+    /// The current members of the ensemble.
     pub const fn members(&self) -> &Members {
         &self.members
     }

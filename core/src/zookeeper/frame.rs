@@ -26,7 +26,7 @@ pub enum ToServer {
         timeout: Duration,
         /// The highest zxid that the client has seen.
         last_zxid: Zxid,
-        /// Whether it would be content with a server that can only be read from.
+        /// Whether the client accepts a read-only server.
         read_only: bool,
     },
     /// An operation.

@@ -5,10 +5,10 @@
 //! outcome in it: absolute versions, the resolved name of a sequential znode, or the error.
 //! [`Service::apply`] installs a transaction, and may do so again without harm.
 //!
-//! Whoever replicates chooses what travels. Under Zab the leader prepares once and everybody
-//! applies; under Raft the [`Command`] itself is the log entry and every server runs both steps
-//! when it is committed ([`Service::execute`]). Raft replicates computation, ZooKeeper replicates
-//! state.
+//! The replication protocol determines what is sent. Under Zab the leader prepares a transaction once
+//! and every server applies it. Under Raft the [`Command`] itself is the log entry and every server
+//! runs both steps when it is committed ([`Service::execute`]). Raft replicates computation,
+//! ZooKeeper replicates state.
 //!
 //! What holds everywhere in this room:
 //!

@@ -1,4 +1,4 @@
-//! The names of znodes: which are legal, and who checks what.
+//! Znode paths: which are legal, and how clients and servers check them.
 //!
 //! A client checks a path in full before it sends ([`validate`], [`validate_prefix`]). The server
 //! checks again, but less for some operations: create and set in full (a sequential create after

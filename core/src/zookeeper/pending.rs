@@ -51,7 +51,7 @@ pub struct Outline {
     pub children: u32,
     /// Whose life it depends on.
     pub owner: Owner,
-    /// Who may do what with it.
+    /// The znode's access control list.
     pub acl: Acl,
     /// How often its access control list was set.
     pub aversion: Version,
@@ -120,8 +120,8 @@ impl Outline {
 }
 
 impl Pending {
-    /// Nothing is outstanding, and at which server each session's client is will stand in no
-    /// transaction: whoever leads knows it by itself, and the next leader not at all
+    /// Creates an empty pending state that also tracks which server owns each session. No transaction
+    /// records the owners, so only the current leader knows them and the next leader does not
     /// (`SessionTrackerImpl.SessionImpl`).
     pub fn with_owners() -> Self {
         Self {

@@ -14,7 +14,7 @@ use super::{
 };
 use crate::time::{Duration, Time};
 
-/// Who asks, and when.
+/// The origin and the time of a request.
 #[derive(Clone, Copy)]
 struct Caller<'a> {
     session: SessionId,
@@ -71,9 +71,9 @@ impl Ahead<'_> {
         }
     }
 
-    /// A wrong password is answered exactly like a session that has ended: who does not know it
-    /// learns nothing about it. One who has moved on since gets nothing either: the wish may have
-    /// waited long at a server that was cut off.
+    /// A wrong password gets the same answer as an ended session, so a client without the password
+    /// learns nothing about the session. The request is also refused if the client has since moved to
+    /// another connection: it may have been delayed at a server that was cut off.
     fn prepare_attach(
         self,
         session: SessionId,

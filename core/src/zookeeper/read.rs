@@ -66,7 +66,7 @@ impl Service {
         Ok(node)
     }
 
-    /// Only who may set a list sees the hashes of passwords in it.
+    /// Only a client that may set a list sees the password hashes in it.
     fn read_acl(&self, path: &str, caller: &Identities) -> Reply {
         let node = self.node(path)?;
         let acl = node.acl();

@@ -1,4 +1,4 @@
-//! What a client can ask of the ensemble itself: who belongs to it.
+//! A client's requests to change the ensemble's membership.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -15,24 +15,24 @@ const LONG: usize = 8;
 
 /// A change of the ensemble, as a client asks for it (ZooKeeper, `ZooKeeperAdmin.reconfigure`).
 ///
-/// It says who comes and who goes, or else who is to be there afterwards. When it says both, the
-/// members alone count.
+/// The request lists either the servers that join and leave, or the complete new membership. If
+/// `members` is not empty, `joining` and `leaving` are ignored.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Reconfig {
-    /// Who is to vote, whether it takes part already or not.
+    /// The servers that are to be voters, whether or not they are already members.
     pub joining: Vec<ServerId>,
-    /// Who is to observe, whether it takes part already or not.
+    /// The servers that are to be observers, whether or not they are already members.
     pub observing: Vec<ServerId>,
-    /// Who is to go.
+    /// The servers to remove.
     pub leaving: Vec<ServerId>,
-    /// All who are to vote afterwards; with `observing`, the whole ensemble.
+    /// All voters after the change. Together with `observing`, they form the whole ensemble.
     pub members: Vec<ServerId>,
     /// The version that the configuration must be at, if it must be at one.
     pub from: Option<Zxid>,
 }
 
 impl Reconfig {
-    /// Every server that is to be there; who leaves need not be.
+    /// The servers that the change names as voters or observers. `leaving` is not consulted.
     pub fn coming(&self) -> impl Iterator<Item = ServerId> + '_ {
         let come = self.joining.iter().chain(&self.observing);
         come.chain(&self.members).copied()
@@ -59,7 +59,7 @@ impl Reconfig {
     }
 }
 
-/// Who belongs to an ensemble, and how.
+/// The members of an ensemble, each a voter or an observer.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Members(BTreeMap<ServerId, Part>);
 
@@ -71,7 +71,7 @@ enum Part {
 }
 
 impl Members {
-    /// These voters and these observers; who is named as both observes.
+    /// Creates a membership from voters and observers. A server listed as both becomes an observer.
     pub fn new(
         voters: impl IntoIterator<Item = ServerId>,
         observers: impl IntoIterator<Item = ServerId>,
@@ -86,12 +86,12 @@ impl Members {
         of_part.map(|(id, _)| *id)
     }
 
-    /// Who votes, in ascending order.
+    /// The voters, in ascending order.
     pub fn voters(&self) -> impl Iterator<Item = ServerId> + '_ {
         self.with_part(Part::Votes)
     }
 
-    /// Who observes, in ascending order.
+    /// The observers, in ascending order.
     pub fn observers(&self) -> impl Iterator<Item = ServerId> + '_ {
         self.with_part(Part::Observes)
     }
@@ -101,8 +101,8 @@ impl Members {
         self.0.contains_key(&server)
     }
 
-    /// What these members become by a change: who leaves goes first, so that a server can leave and
-    /// join at once; to leave without being there is nothing (`PrepRequestProcessor`).
+    /// The members after a change. Removals come first, so a server can leave and rejoin in one
+    /// change. Removing a server that is not a member has no effect (`PrepRequestProcessor`).
     #[must_use]
     pub fn after(&self, change: &Reconfig) -> Self {
         let Reconfig {

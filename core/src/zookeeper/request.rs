@@ -33,21 +33,21 @@ pub enum Request {
         path: Arc<str>,
         /// What it holds.
         data: Option<Data>,
-        /// Who may do what with it.
+        /// The access control list of the new znode.
         acl: Acl,
         /// What kind of znode it is.
         mode: CreateMode,
     },
     /// Deletes a znode that has no children.
     Delete {
-        /// Which.
+        /// The path of the znode to delete.
         path: Arc<str>,
         /// The version it must be at, or [`ANY_VERSION`](super::ANY_VERSION).
         version: Version,
     },
     /// Replaces a znode's data.
     Set {
-        /// Which.
+        /// The path of the znode to change.
         path: Arc<str>,
         /// What it shall hold.
         data: Option<Data>,
@@ -56,16 +56,16 @@ pub enum Request {
     },
     /// Replaces a znode's access control list.
     SetAcl {
-        /// Which.
+        /// The path of the znode to change.
         path: Arc<str>,
-        /// Who may do what with it.
+        /// The new access control list.
         acl: Acl,
         /// The version that its list must be at, or [`ANY_VERSION`](super::ANY_VERSION).
         version: Version,
     },
     /// Asks that a znode is there and at a version; made for a [`Multi`](Self::Multi).
     Check {
-        /// Which.
+        /// The path of the znode to check.
         path: Arc<str>,
         /// The version it must be at, or [`ANY_VERSION`](super::ANY_VERSION).
         version: Version,
@@ -74,28 +74,28 @@ pub enum Request {
     Multi(Arc<[Request]>),
     /// Asks for a znode's stat.
     Exists {
-        /// Which.
+        /// The path of the znode to read.
         path: Arc<str>,
         /// Whether to tell once when it is created, deleted or its data are set.
         watch: bool,
     },
     /// Asks for a znode's data and stat.
     Get {
-        /// Which.
+        /// The path of the znode to read.
         path: Arc<str>,
         /// Whether to tell once when it is deleted or its data are set.
         watch: bool,
     },
     /// Asks for the names of a znode's children and its stat.
     Children {
-        /// Which.
+        /// The path of the parent znode.
         path: Arc<str>,
         /// Whether to tell once when it is deleted or a child of it created or deleted.
         watch: bool,
     },
     /// Asks how many znodes there are below one.
     AllChildrenNumber {
-        /// Which.
+        /// The path of the znode whose descendants are counted.
         path: Arc<str>,
     },
     /// Asks for the session's own ephemerals.
@@ -105,7 +105,7 @@ pub enum Request {
     },
     /// Asks for a znode's access control list and stat.
     GetAcl {
-        /// Which.
+        /// The path of the znode to read.
         path: Arc<str>,
     },
     /// Several reads at once, each answered for itself.
@@ -125,7 +125,7 @@ pub enum Request {
         /// With what.
         credential: Arc<str>,
     },
-    /// Asks who the connection has proved to be.
+    /// Asks for the identities that the client has proved on this connection.
     WhoAmI,
     /// Asks to be told of changes until the watch is removed.
     AddWatch {
@@ -151,7 +151,7 @@ pub enum Request {
     /// Registers anew, after a reconnection, the watches of the connection that was lost; what
     /// happened in between is told at once.
     SetWatches(Arc<WatchLists>),
-    /// Changes who belongs to the ensemble.
+    /// Changes the ensemble's membership.
     Reconfig(Arc<Reconfig>),
 }
 

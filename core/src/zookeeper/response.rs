@@ -58,7 +58,7 @@ pub enum Response {
         /// The path that was given.
         path: Arc<str>,
     },
-    /// Who the connection has proved to be.
+    /// The identities that the client has proved on this connection.
     Identities(Vec<Identity>),
     /// What was asked of the connection is so: an identity is proved, a watch is set, is there, or
     /// is taken away.

@@ -22,7 +22,7 @@ rules! {
     "the end of a session deletes its ephemeral znodes in the same transaction",
     "ZooKeeper, Programmer's Guide, Ephemeral Nodes";
 
-    /// Who is refused must have changed nothing.
+    /// A rejected write must change nothing.
     check_before_apply CHECK_BEFORE_APPLY
     "the version that a write demands is compared before anything of the write is applied",
     "Hunt et al., ZooKeeper, 2010, §2.2, §4.1";

@@ -41,8 +41,9 @@ impl Service {
         Self::of(Ensemble::default(), Rules::default())
     }
 
-    /// The state that an ensemble begins with, under rules that may be switched off. Who belongs to
-    /// it is written down where there are several (ZooKeeper, `initConfigInZKDatabase`).
+    /// The state that an ensemble begins with, under rules that may be switched off. If there are
+    /// several members, they are recorded in `/zookeeper/config` (ZooKeeper,
+    /// `initConfigInZKDatabase`).
     pub fn of(ensemble: Ensemble, rules: Rules) -> Self {
         let mut tree = DataTree::new();
         if ensemble.is_of_several() {
@@ -60,7 +61,7 @@ impl Service {
         }
     }
 
-    /// Who belongs to the ensemble.
+    /// The ensemble's membership.
     pub const fn ensemble(&self) -> &Ensemble {
         &self.ensemble
     }
@@ -123,8 +124,8 @@ impl Service {
         pending.ahead_of(self).session(session).is_some()
     }
 
-    /// Installs a transaction, appends to `changes` what it did to the tree, and answers the one
-    /// who asked for it. To install again what the state already holds changes nothing.
+    /// Installs a transaction, appends its changes of the tree to `changes`, and returns the reply
+    /// for the client. Installing a transaction that the state already reflects changes nothing.
     pub fn apply(&mut self, header: &TxnHeader, txn: &Txn, changes: &mut Vec<Change>) -> Reply {
         let reply = self.install(header, txn, changes);
         self.last_zxid = self.last_zxid.max(header.zxid);

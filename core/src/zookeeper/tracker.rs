@@ -1,4 +1,4 @@
-//! When sessions expire: the leader's watch over who has been heard of.
+//! Session expiry: the leader tracks which sessions it has heard from.
 //!
 //! Only the leader expires sessions, and only by proposing that they be closed. What it keeps for
 //! that is volatile: a new leader gives every session a full fresh timeout.

@@ -103,7 +103,7 @@ impl Znode {
         self.data.as_ref()
     }
 
-    /// Who may do what with it.
+    /// The znode's access control list.
     pub fn acl(&self) -> &Acl {
         &self.acl
     }

@@ -7,7 +7,7 @@ use super::response::{MultiFailure, write_path};
 use super::{Acl, Data, ErrorCode, Members, Owner, Password, Seat, SessionId, Version, Xid, Zxid};
 use crate::time::{Duration, Time};
 
-/// Who asked for a transaction, and its place and time.
+/// Identifies the request behind a transaction, and gives the transaction's zxid and time.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct TxnHeader {
     /// The session it came from.
@@ -30,23 +30,23 @@ pub enum Txn {
         path: Arc<str>,
         /// What it holds.
         data: Option<Data>,
-        /// Who may do what with it.
+        /// The access control list of the new znode.
         acl: Acl,
         /// What its life depends on.
         owner: Owner,
         /// The parent's count of creates afterwards.
         parent_creates: Version,
-        /// Whether whoever asked is told the stat.
+        /// Whether the reply to the client includes the stat.
         answers_stat: bool,
     },
     /// A znode goes.
     Delete {
-        /// Which.
+        /// The path of the znode to delete.
         path: Arc<str>,
     },
     /// A znode holds other data.
     SetData {
-        /// Which.
+        /// The path of the znode to change.
         path: Arc<str>,
         /// What it holds afterwards.
         data: Option<Data>,
@@ -55,16 +55,16 @@ pub enum Txn {
     },
     /// A znode has another access control list.
     SetAcl {
-        /// Which.
+        /// The path of the znode to change.
         path: Arc<str>,
-        /// Who may do what with it afterwards.
+        /// The new access control list.
         acl: Acl,
         /// The list's version afterwards.
         version: Version,
     },
     /// Nothing changes: a znode is there and at the version asked for.
     Check {
-        /// Which.
+        /// The path of the znode that was checked.
         path: Arc<str>,
     },
     /// Several changes that are one.
@@ -89,7 +89,7 @@ pub enum Txn {
         /// How often it has moved with that, so that a replay counts nothing twice.
         moves: u32,
     },
-    /// Nothing changes: who asked has now seen everything before it.
+    /// Nothing changes. Once the client has the reply, its reads reflect all earlier transactions.
     Sync {
         /// The path that was given.
         path: Arc<str>,

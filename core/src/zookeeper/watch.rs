@@ -1,4 +1,4 @@
-//! Watches: who is told of which changes.
+//! Watches: which connections are notified of which changes.
 //!
 //! A server keeps the watches of its own connections, and they die with the connection. Two
 //! halves are kept apart, as in ZooKeeper: what `get` and `exists` register on, told of the znode
@@ -179,10 +179,9 @@ impl Kinds {
 
 /// The watches of a server's connections.
 ///
-/// `exact` has, by path, who watches it; `above` those of them that watch everything below, so
-/// that a change looks at its ancestors without passing by all who watch these alone.
-/// `by_connection` says the same the other way round, and `sum` stands for all of it when it is
-/// hashed.
+/// `exact` maps each path to the connections that watch it. `above` holds only the recursive
+/// watchers, so a change can check its ancestors without scanning their other watchers.
+/// `by_connection` is the reverse index, and `sum` stands for the whole table when it is hashed.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct WatchTable {
     exact: OrdMap<Arc<str>, OrdMap<ConnectionId, Kinds>>,
@@ -265,7 +264,7 @@ impl WatchTable {
         missed
     }
 
-    /// Whether any connection has such a watch on the path. Who asks is not told of its own alone
+    /// Whether any connection, not just the requesting one, has such a watch on the path
     /// (`WatchManager.containsWatcher`, up to 3.8).
     pub fn is_watched(&self, path: &str, kind: WatchKind) -> bool {
         let watchers = self.exact.get(path).into_iter();
@@ -291,8 +290,9 @@ impl WatchTable {
         }
     }
 
-    /// A change has happened: whom to tell what, in order. First what happened to the znode, then
-    /// that its parent's children changed; nobody is told twice that a znode is gone.
+    /// Returns the events that a change triggers, each with the connection to notify. Events for the
+    /// znode come before events for its parent's children. No connection is told twice that a znode
+    /// was deleted.
     pub fn fire(&mut self, change: &Change, keep: bool) -> Vec<(ConnectionId, WatchEvent)> {
         let (kind, path) = match change {
             Change::Created { path } => (EventKind::NodeCreated, path),
@@ -322,8 +322,8 @@ impl WatchTable {
         told
     }
 
-    /// Who is to be told that `kind` happened to `path`; one-shot watches are used up by it,
-    /// unless they are to be kept.
+    /// Returns the connections to notify that `kind` happened to `path`. Removes their one-shot
+    /// watches unless `keep` is set.
     fn take(
         &mut self,
         half: Half,

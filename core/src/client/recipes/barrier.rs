@@ -3,7 +3,7 @@
 use super::{Automaton, Move, Role, ask, unexpected};
 use crate::zookeeper::{ErrorCode, Reply, WatchEvent};
 
-/// One who stands before the barrier.
+/// A client at the barrier.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Barrier {
     waits: bool,

@@ -1,4 +1,4 @@
-//! Consensus: the value of whoever was first in line is decided.
+//! Consensus: the value proposed by the first client in line is decided.
 
 use std::sync::Arc;
 
@@ -58,8 +58,8 @@ impl Consensus {
 }
 
 impl Automaton for Consensus {
-    /// Sequence numbers are given in the one order of all writes, and a znode that stays keeps its
-    /// place: whoever looks finds the same first.
+    /// Sequence numbers follow the total order of writes, and a persistent znode keeps its place.
+    /// Every client therefore finds the same first znode.
     fn steps(&self) -> &'static [&'static str] {
         &[
             "propose: create a sequential znode with the value",

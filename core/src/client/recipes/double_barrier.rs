@@ -22,7 +22,7 @@ enum DoubleBarrierStage {
     WaitingFor(Arc<str>),
 }
 
-/// One of `size` who enter and leave together.
+/// One of `size` clients that enter and leave together.
 // Each says of one thing whether it has happened.
 #[allow(clippy::struct_excessive_bools)]
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -53,7 +53,7 @@ impl DoubleBarrier {
         Move::Wait
     }
 
-    /// Those who are in; `ready` stands beside them and is none of them.
+    /// Counts the clients that have entered. The `ready` znode does not count.
     fn counted(&mut self, role: &Role, names: &[Arc<str>]) -> Move {
         let present = names.iter().filter(|name| ***name != *READY).count();
         if present < self.size as usize {

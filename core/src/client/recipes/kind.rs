@@ -10,13 +10,13 @@ use crate::zookeeper::Data;
 pub enum Kind {
     /// A lock whose holders follow each other without a herd.
     Lock,
-    /// A lock that is one znode, for which all run who wait.
+    /// A lock that is one znode, which all waiting clients race to create.
     SimpleLock,
     /// A lock without a herd, given up by its holder when it is asked to.
     RevocableLock,
-    /// A lock that can be held by many who read.
+    /// A lock that many readers can hold at once.
     ReadLock,
-    /// The same for one who writes.
+    /// The exclusive counterpart of the read lock, for a writer.
     WriteLock,
     /// Of several candidates one leads.
     Election,
@@ -44,9 +44,9 @@ pub enum Kind {
     Publish,
     /// They are read under it.
     Follow,
-    /// The lock of one who reads, given up when it is asked for.
+    /// A read lock that its holder releases on request.
     RevocableReadLock,
-    /// The same for one who writes.
+    /// A write lock that its holder releases on request.
     RevocableWriteLock,
 }
 

@@ -1,6 +1,6 @@
-//! A place in a line: an ephemeral sequential znode below the one that the recipe is about. Whoever
-//! stands in line watches the one that it has to wait for, and nobody else, so that one who leaves
-//! wakes one (Hunt et al., "ZooKeeper", 2010, §2.4, locks without herd effect).
+//! A place in a line: an ephemeral sequential znode below the recipe's znode. Each waiting client
+//! watches only the znode that it has to wait for, so a client that leaves does not wake the whole
+//! line (Hunt et al., "ZooKeeper", 2010, §2.4, locks without herd effect).
 
 use std::sync::Arc;
 
@@ -116,7 +116,7 @@ impl Line {
         Move::Ask(Request::children(&role.path))
     }
 
-    /// The list is there: the own place, and who has to leave first.
+    /// Handles the list of children: finds this client's znode and the znode that it has to wait for.
     fn listed(&mut self, role: &Role, names: &[Arc<str>]) -> Move {
         // The mark to its end: `A1x1` is not `A1x10`.
         let mark = format!("{}-", role.guid);
@@ -205,7 +205,7 @@ impl Automaton for Line {
                 if event.kind == EventKind::NodeDeleted {
                     return self.list(role);
                 }
-                // The watch is used up, and who is in front is still there.
+                // The watch has fired, but the znode ahead still exists, so the watch is set again.
                 let path = ahead.clone();
                 self.stage = LineStage::Watching(path.clone());
                 Move::Ask(Request::Exists { path, watch: true })

@@ -1,6 +1,6 @@
-//! A lock without a herd: fair, and whoever lets go wakes one.
+//! A fair lock without the herd effect: releasing the lock wakes only the next client in line.
 
-/// What stands in the names of those who want the lock.
+/// The marker in the name of each contender's znode.
 pub(super) const WORD: &str = "-lock-";
 
 /// The recipe (ZooKeeper, Recipes, Locks).

@@ -60,7 +60,7 @@ pub struct Call {
     pub number: Option<u32>,
 }
 
-/// How far a recipe has come, for whoever watches it.
+/// How far a recipe has progressed.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Progress {
     /// It works or waits.
@@ -153,7 +153,7 @@ trait Automaton {
         None
     }
 
-    /// The transaction that gave it its place: who gets a lock later has a higher one.
+    /// The zxid that gave this client its place. A later holder of the lock has a higher zxid.
     fn token(&self) -> Option<Zxid> {
         None
     }
@@ -455,8 +455,8 @@ impl Running {
         &self.role.guid
     }
 
-    /// The transaction that gave it its place: whoever holds a lock later has a higher one, so that
-    /// what the lock protects can refuse those who come too late.
+    /// The zxid that gave this client its place. A later holder of the lock has a higher zxid, so the
+    /// protected resource can reject requests from earlier holders.
     pub fn token(&self) -> Option<Zxid> {
         whichever!(&self.recipe, it => it.token())
     }

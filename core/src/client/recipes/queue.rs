@@ -1,4 +1,4 @@
-//! A queue: elements are sequential znodes, and who deletes one has it.
+//! A queue: elements are sequential znodes, and the client that deletes an element has taken it.
 
 use std::sync::Arc;
 
@@ -13,7 +13,7 @@ const ELEMENT: &str = "queue-";
 const REMEMBERED: usize = 50;
 
 /// One that puts an element into the queue. The lower its priority's number, the sooner an element
-/// is taken by who takes the most urgent first.
+/// is taken by a consumer that takes elements in order of priority.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Producer {
     element: Option<Data>,
@@ -121,7 +121,7 @@ pub(super) struct Consumer {
     stale: bool,
     leaving: bool,
     taken: Vec<String>,
-    /// Elements of which nobody can tell who has them: the answer to the claim was lost.
+    /// Elements that this client may or may not have taken: the answer to its claim was lost.
     doubtful: Vec<String>,
 }
 

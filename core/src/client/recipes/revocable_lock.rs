@@ -1,6 +1,6 @@
 //! A lock that its holder gives up when it is asked to.
 
-/// What somebody writes into the holder's znode who wants the lock.
+/// The data that a client writes into the holder's znode to ask for the lock.
 pub(super) const WISH: &str = "unlock";
 
 /// The recipe (ZooKeeper, Recipes, Revocable Shared Locks): its holder need not consent; this one
@@ -14,7 +14,7 @@ pub(super) const STEPS: [&str; 6] = [
     "unlock, or \"unlock\" is written into the own znode: delete it",
 ];
 
-/// The recipe for who reads.
+/// The steps that a reader takes.
 pub(super) const READ_STEPS: [&str; 6] = [
     "create an ephemeral sequential znode with `read-` in its name below the lock",
     "list the children of the lock, without a watch",
@@ -24,7 +24,7 @@ pub(super) const READ_STEPS: [&str; 6] = [
     "unlock, or \"unlock\" is written into the own znode: delete it",
 ];
 
-/// The recipe for who writes.
+/// The steps that a writer takes.
 pub(super) const WRITE_STEPS: [&str; 6] = [
     "create an ephemeral sequential znode with `write-` in its name below the lock",
     "list the children of the lock, without a watch",

@@ -1,17 +1,17 @@
 //! A lock that many can hold to read, and one to write.
 
-/// What stands in the names of those who read.
+/// The marker in the name of a reader's znode.
 pub(super) const READ: &str = "-read-";
 
-/// What stands in the names of those who write.
+/// The marker in the name of a writer's znode.
 pub(super) const WRITE: &str = "-write-";
 
-/// Whether a name is of one who writes.
+/// Whether a znode's name belongs to a writer.
 pub(super) fn writes(name: &str) -> bool {
     name.contains(WRITE)
 }
 
-/// The recipe for who reads (ZooKeeper, Recipes, Shared Locks).
+/// The steps that a reader takes (ZooKeeper, Recipes, Shared Locks).
 pub(super) const READ_STEPS: [&str; 6] = [
     "create an ephemeral sequential znode with `read-` in its name below the lock",
     "list the children of the lock, without a watch",
@@ -21,7 +21,7 @@ pub(super) const READ_STEPS: [&str; 6] = [
     "unlock: delete the own znode",
 ];
 
-/// The recipe for who writes.
+/// The steps that a writer takes.
 pub(super) const WRITE_STEPS: [&str; 6] = [
     "create an ephemeral sequential znode with `write-` in its name below the lock",
     "list the children of the lock, without a watch",

@@ -1,5 +1,5 @@
-//! A lock that is one znode: whoever creates it holds it, and when it is gone, everybody who waits
-//! is told and tries at once.
+//! A lock that is a single znode: the client that creates the znode holds the lock. When the znode is
+//! deleted, all waiting clients are notified and retry at once.
 
 use std::sync::Arc;
 
@@ -18,7 +18,7 @@ enum SimpleLockStage {
     Leaving,
 }
 
-/// One who wants the lock. What it creates holds its mark, so that it knows its own again.
+/// A client that wants the lock. It stores its mark in the znode, so that it can recognise the znode later.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct SimpleLock {
     stage: SimpleLockStage,

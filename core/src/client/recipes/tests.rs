@@ -95,7 +95,7 @@ impl Town {
         })
     }
 
-    /// Whoever holds what its recipe is for, as far as it knows.
+    /// The clients whose recipes report `Progress::Holds`, each with that recipe.
     pub(super) fn holders(&self, clients: usize) -> Vec<(ClientId, Running)> {
         let all = (0..clients).map(client);
         all.flat_map(|who| self.recipes(who).into_iter().map(move |it| (who, it)))
@@ -198,7 +198,7 @@ fn crowd(seed: u64, kinds: &[Kind], mut judge: impl FnMut(&Town)) -> usize {
     turns.len()
 }
 
-/// Who holds either is first in line, or has lost its session and does not know it yet.
+/// A holder is either first in line, or has lost its session and does not know it yet.
 fn is_first(town: &Town, running: &Running) -> bool {
     let line = town.line();
     let own = running.own().unwrap();

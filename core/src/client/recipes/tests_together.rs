@@ -343,7 +343,7 @@ fn who_follows_the_ready_flag_never_goes_by_half_a_configuration() {
                 seen += usize::from(!parts.is_empty());
             }
         };
-        // One change follows the other, so that it often overtakes who reads the one before.
+        // Changes come in quick succession, often while a client is still reading the previous one.
         for number in 0..120 {
             if town.is_over(client(0)) {
                 town.open(client(0));

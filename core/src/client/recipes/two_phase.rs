@@ -125,7 +125,7 @@ impl Automaton for Coordinator {
         Move::Wait
     }
 
-    /// Who gives up before all have voted decides against.
+    /// A coordinator that gives up before all sites have voted decides to abort.
     fn release(&mut self, role: &Role) -> Move {
         self.decide(role, false)
     }

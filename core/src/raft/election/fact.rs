@@ -14,11 +14,11 @@ use crate::raft::rules;
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize)]
 #[serde(tag = "step", rename_all = "snake_case")]
 pub enum CampaignFact {
-    /// It asks who would vote for it.
+    /// A server asks for pre-votes.
     AsksForPreVotes {
         /// The term that it would stand in.
         term: Term,
-        /// Why.
+        /// Why the server wants an election.
         reason: ElectionReason,
     },
     /// It would vote for a candidate.
@@ -28,18 +28,18 @@ pub enum CampaignFact {
         /// The term that the candidate would stand in.
         term: Term,
     },
-    /// It would not.
+    /// A server denies a candidate its pre-vote.
     PreVoteDenied {
         /// The candidate.
         to: ServerId,
         /// The term that the candidate would stand in.
         term: Term,
-        /// Why.
+        /// Why the pre-vote was denied.
         reason: VoteRefusal,
     },
     /// It counts an answer to that question.
     PreVoteReceived {
-        /// Who answers.
+        /// The server that answered.
         from: ServerId,
         /// The answer is its own.
         own: bool,
@@ -52,17 +52,17 @@ pub enum CampaignFact {
     Ignored {
         /// The candidate.
         candidate: ServerId,
-        /// Whom the voter is loyal to; it may have forgotten by a restart.
+        /// The leader that the voter follows. The voter may have forgotten it in a restart.
         leader: Option<ServerId>,
     },
     /// A loyal voter whose timer ran down too early does not stand for election.
     PutOff {
-        /// Whom it is loyal to.
+        /// The leader that the voter follows, if known.
         leader: Option<ServerId>,
     },
     /// A leader shall hand over.
     TransferBegun {
-        /// To whom.
+        /// The server that is to take over.
         to: ServerId,
         /// That server lacks entries.
         behind: bool,
@@ -74,7 +74,7 @@ pub enum CampaignFact {
     },
     /// A leader goes on after all.
     TransferAborted {
-        /// Who did not take over.
+        /// The server that failed to take over.
         to: ServerId,
     },
     /// A follower no longer holds on to its leader.

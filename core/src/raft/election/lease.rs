@@ -97,9 +97,10 @@ impl<P: Payload> Replica<P> {
             .is_quorum(quorum, |server| server == self.id)
     }
 
-    /// Until when, by its own clock, nobody else can have been elected. `None` for who has no
-    /// lease. A leader that has told another to stand for election gives its lease up for good:
-    /// that message may be late, and voters listen to the candidate that it makes.
+    /// The time, on this server's clock, before which no other leader can be elected. `None` if the
+    /// server has no lease. A leader that has told another server to stand for election gives up its
+    /// lease for good. That message may arrive late, and voters do not ignore the resulting
+    /// candidate.
     pub fn lease_end(&self) -> Option<Time> {
         let Standing::Leader {
             rounds, transfer, ..

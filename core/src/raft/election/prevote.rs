@@ -1,9 +1,9 @@
-//! Pre-vote: who would not win does not raise its term (dissertation §9.6).
+//! Pre-vote: a server that would not win an election does not raise its term (dissertation §9.6).
 //!
-//! A question for a pre-vote names the term that its sender *would* stand in, so nobody takes that
-//! term over. A promise repeats it. A refusal brings the refuser's own term instead, and whoever
-//! hears of a later term that way takes it over: otherwise servers with the longer log and servers
-//! of the later term could refuse each other for ever (etcd #8501, openraft #1796).
+//! A pre-vote request names the term that its sender *would* stand in, so no server adopts that term.
+//! A granted pre-vote repeats the term. A refusal carries the refusing server's own term, which the
+//! receiver adopts if it is later. Otherwise, servers with the longer log and servers in the later
+//! term could refuse each other for ever (etcd #8501, openraft #1796).
 
 use super::Candidacy;
 use super::fact::CampaignFact;
@@ -20,8 +20,7 @@ use crate::raft::settings::PreVote;
 use crate::time::Time;
 
 impl<P: Payload> Replica<P> {
-    /// It asks who would vote for it. Whom it followed does not matter any more; its term and its
-    /// vote stay.
+    /// Asks the voters for pre-votes. The server forgets its leader but keeps its term and its vote.
     pub(in crate::raft) fn ask_for_pre_votes(
         &mut self,
         reason: ElectionReason,

@@ -41,7 +41,7 @@ pub enum TransferError {
     /// Only a leader can hand over.
     #[error("{from} does not lead{}", .leader.map(|leader| format!("; {leader} is believed to")).unwrap_or_default())]
     NotLeader {
-        /// Who was to hand over.
+        /// The server that was asked to hand over leadership.
         from: ServerId,
         /// The leader it knows of.
         leader: Option<ServerId>,
@@ -52,15 +52,15 @@ pub enum TransferError {
     /// Only a voter can lead.
     #[error("{to} is no voter, and only a voter can lead: the configuration is {configuration}")]
     NotAVoter {
-        /// Who was to take over.
+        /// The server that was proposed as the new leader.
         to: ServerId,
-        /// Who could.
+        /// The configuration, whose voters are the eligible servers.
         configuration: Configuration,
     },
     /// One at a time.
     #[error("a transfer to {to} is going on; it is done or given up within {within}")]
     GoingOn {
-        /// Who is to take over.
+        /// The target of the transfer in progress.
         to: ServerId,
         /// How long it may still take.
         within: Duration,
@@ -92,7 +92,7 @@ impl Transfer {
 }
 
 impl<P: Payload> Replica<P> {
-    /// To whom this leader is handing over.
+    /// The server that this leader is transferring leadership to.
     pub fn transfer_target(&self) -> Option<ServerId> {
         match &self.standing {
             Standing::Leader { transfer, .. } => transfer.going_on.map(|going_on| going_on.to),

@@ -13,7 +13,7 @@ use crate::raft::snapshot::{PartialSnapshot, Snapshot};
 pub struct HardState {
     /// The latest term the server has seen.
     pub term: Term,
-    /// Who got its vote in that term.
+    /// The candidate that this server voted for in that term.
     pub voted_for: Option<ServerId>,
 }
 

@@ -1,4 +1,4 @@
-//! Who takes part: voters, learners, and the two halves of a joint configuration.
+//! A cluster's members: voters, learners, and the two halves of a joint configuration.
 
 use std::fmt;
 use std::sync::Arc;
@@ -34,7 +34,7 @@ fn ascending(servers: impl IntoIterator<Item = ServerId>) -> Arc<[ServerId]> {
 }
 
 impl Configuration {
-    /// A configuration that is not joint. Who is named both a voter and a learner is a voter.
+    /// A configuration that is not joint. A server listed as both voter and learner becomes a voter.
     pub fn new(
         voters: impl IntoIterator<Item = ServerId>,
         learners: impl IntoIterator<Item = ServerId>,
@@ -87,12 +87,12 @@ impl Configuration {
         self.outgoing.as_deref()
     }
 
-    /// Who gets the log and has no voice.
+    /// The servers that receive the log but do not vote.
     pub fn learners(&self) -> &[ServerId] {
         &self.learners
     }
 
-    /// Everybody who gets the log, in ascending order.
+    /// All servers that receive the log, in ascending order.
     pub fn members(&self) -> &[ServerId] {
         &self.members
     }
@@ -136,12 +136,12 @@ impl Configuration {
         self.members.contains(&server)
     }
 
-    /// Whether `server` has a voice, in either half.
+    /// Whether `server` is a voter. In a joint configuration, either half counts.
     pub fn is_voter(&self, server: ServerId) -> bool {
         self.halves().any(|half| half.contains(&server))
     }
 
-    /// Everybody who has a voice, in ascending order.
+    /// All voters, old and new, in ascending order.
     pub fn electorate(&self) -> impl Iterator<Item = ServerId> + '_ {
         let voters = self.members.iter().copied();
         voters.filter(|server| self.is_voter(*server))

@@ -10,7 +10,7 @@ use crate::raft::log::position::Index;
 use crate::raft::narrate::Servers;
 use crate::raft::rules;
 
-/// Something that concerns who takes part.
+/// An event that concerns the cluster's membership.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize)]
 #[serde(tag = "change", rename_all = "snake_case")]
 pub enum MembershipFact {
@@ -20,7 +20,7 @@ pub enum MembershipFact {
         index: Index,
         /// What it says.
         configuration: Configuration,
-        /// Why.
+        /// Why the leader appended the configuration.
         cause: Cause,
     },
     /// A follower goes by a new configuration.
@@ -46,7 +46,7 @@ pub enum MembershipFact {
     },
     /// A change waits until its new voters have the log.
     WaitsForNewcomers {
-        /// Who has to catch up.
+        /// The servers that have to catch up.
         newcomers: Vec<ServerId>,
         /// How far.
         through: Index,
@@ -55,14 +55,14 @@ pub enum MembershipFact {
     },
     /// The new voters have the log.
     NewcomersCaughtUp {
-        /// Who caught up.
+        /// The servers that caught up.
         newcomers: Vec<ServerId>,
         /// The round in which they did.
         round: u32,
     },
     /// The new voters did not catch up; they stay learners.
     NewcomersTooSlow {
-        /// Who is too slow.
+        /// The servers that did not catch up in time.
         newcomers: Vec<ServerId>,
         /// The last round.
         round: u32,
@@ -74,7 +74,7 @@ pub enum MembershipFact {
     },
     /// What an operator asked for has become impossible.
     Refused {
-        /// Why.
+        /// Why the change was refused.
         error: ReconfigureError,
     },
 }

@@ -90,8 +90,8 @@ fn gotcha_1_a_leader_that_has_committed_nothing_of_its_own_term_may_not_change_t
     assert!(violation.starts_with("state machine safety"), "{violation}");
 }
 
-/// Gotcha 2 (etcd #12359): S1 and S2 with the learner S3, who becomes a voter. The leader commits
-/// that with S3 and dies. Who goes by a configuration only when it is committed waits for ever.
+/// Gotcha 2 (etcd #12359): S1 and S2 are voters, and the learner S3 is promoted. The leader commits
+/// the change with S3 and crashes. Servers that use only committed configurations then wait for ever.
 #[test]
 fn gotcha_2_a_configuration_taken_up_at_append_lets_a_new_voter_be_elected() {
     let story = |rules: Rules| {
@@ -139,7 +139,7 @@ fn gotcha_2_of_two_servers_the_leader_can_be_removed() {
     );
 }
 
-/// Gotcha 3: whoever leads ends the joint phase, not only who began it.
+/// Gotcha 3: the current leader ends the joint phase, even if another leader began it.
 #[test]
 fn gotcha_3_a_new_leader_leaves_the_joint_configuration_that_its_predecessor_began() {
     let mut bench = led(3, 2, Rules::default());
@@ -522,7 +522,7 @@ fn a_removed_server_is_told_before_it_is_forgotten() {
     assert_eq!(bench.at(s(4)).leader(), None);
 }
 
-/// A newcomer that never answers holds nothing up: it has no voice, and the change is given up.
+/// A new server that never answers blocks nothing: it is not a voter yet, and the change is abandoned.
 #[test]
 fn a_change_whose_newcomer_never_answers_is_given_up() {
     let mut bench = led(3, 1, Rules::default());

@@ -88,11 +88,11 @@ pub(in crate::raft) struct Bench {
     pub(in crate::raft) cut: BTreeSet<(ServerId, ServerId)>,
     /// What some server reported committed at each index.
     pub(in crate::raft) committed: BTreeMap<Index, Entry<u64>>,
-    /// Who was first at each index, and in which state.
+    /// The first server to reach each index, and its state there.
     pub(in crate::raft) states: BTreeMap<Index, (ServerId, Vec<u64>)>,
-    /// To whom each server has given its vote of a term.
+    /// The candidate that each server voted for in each term.
     pub(in crate::raft) votes: BTreeMap<(ServerId, Term), ServerId>,
-    /// Who led each term.
+    /// The leader of each term.
     pub(in crate::raft) leaders: BTreeMap<Term, ServerId>,
     /// The reads that were asked for: how far each must see.
     pub(in crate::raft) asked_reads: BTreeMap<u64, Index>,
@@ -108,7 +108,7 @@ pub(in crate::raft) struct Bench {
     members: Vec<ServerId>,
     /// How many of them, S1 first, are the cluster that the others may join.
     founders: usize,
-    /// The configuration by which whoever takes a step begins it.
+    /// The configuration that the server now taking a step had at the start of that step.
     goes_by: Configuration,
     draws: u64,
 }
@@ -546,7 +546,7 @@ impl Bench {
         }
     }
 
-    /// State Machine Safety again: who stands at one index is in one state.
+    /// Checks State Machine Safety again: servers at the same applied index have the same state.
     fn note_state(&mut self, id: ServerId) {
         let machine = &self.machines[id.position()];
         let (index, state) = (machine.applied, &machine.state);

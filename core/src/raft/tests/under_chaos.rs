@@ -132,7 +132,7 @@ fn no_change_of_membership_breaks_safety() {
 
 #[test]
 fn each_rule_switched_off_is_missed_within_a_thousand_runs() {
-    // No command is met twice on this bench; who would, is a client (`check::testing`).
+    // No command occurs twice on this bench. Only clients resend commands (`check::testing`).
     for name in Rules::NAMES
         .into_iter()
         .filter(|name| *name != "deduplicate")

@@ -9,8 +9,8 @@ use crate::time::Time;
 use crate::zookeeper::{Members, Response, SessionId, Xid};
 
 impl RaftSide {
-    /// The log says who belongs to the ensemble: every server writes it down, and whoever was
-    /// promised just that is answered.
+    /// Records a configuration from the log in the replicated state, as every server does. If a
+    /// client is waiting for exactly this configuration, that client is answered.
     pub(in crate::server) fn apply_configuration(
         &mut self,
         configuration: &Configuration,
@@ -40,13 +40,13 @@ impl RaftSide {
         })
     }
 
-    /// As leader: who follows its log.
+    /// On a leader: the servers that are keeping up with its log.
     pub(in crate::server) fn in_step(&self) -> Vec<ServerId> {
         self.replica().in_step().collect()
     }
 
-    /// As leader: sees to it that the ensemble becomes what a client was promised, whoever led
-    /// when it was. What cannot be done now is tried again at the next step.
+    /// On a leader: moves the ensemble towards the membership that a client requested, even if an
+    /// earlier leader accepted the request. Work that cannot be done now is retried at the next step.
     pub(in crate::server) fn pursue_wish(&mut self, now: Time, random: Bits) {
         let Some(wish) = self.service.ensemble().wish().filter(|_| self.leads()) else {
             return;
@@ -72,8 +72,8 @@ impl RaftSide {
     }
 }
 
-/// The first step of a change where voters come and go one at a time: whoever is to come comes
-/// first, so that no majority gets smaller before it must; the leader goes last.
+/// The first step of a change that adds or removes one voter at a time. New voters are added first,
+/// so that no majority shrinks earlier than necessary. The leader is removed last.
 fn one_voter_on(from: &Configuration, to: &Reconfiguration, leader: ServerId) -> Reconfiguration {
     let mut voters = from.voters().to_vec();
     let comes = to.voters.iter().find(|id| !voters.contains(id));

@@ -43,7 +43,7 @@ pub(in crate::server) struct RaftSide {
 /// What a server that runs Raft starts from.
 #[derive(Clone, Debug)]
 pub struct RaftStart {
-    /// Who takes part, where neither log nor snapshot says so.
+    /// The configuration to use if neither the log nor the snapshot holds one.
     pub configuration: Configuration,
     /// What the service knows of the ensemble where there is no snapshot: the same for everybody.
     pub ensemble: Ensemble,

@@ -75,7 +75,8 @@ impl Server {
         }
     }
 
-    /// A transaction is committed and applied: who asked for it here is answered.
+    /// Handles a committed and applied transaction. If a client requested it through this server,
+    /// that client is answered.
     fn delivered(
         &mut self,
         now: Time,

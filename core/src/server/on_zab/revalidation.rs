@@ -1,5 +1,5 @@
-//! Sessions that move, under Zab: whoever a client comes to with a session asks the leader whether
-//! it may go on there (`LearnerZooKeeperServer.revalidateSession`, `LearnerHandler`,
+//! Moving a session under Zab: when a client reconnects, its new server asks the leader whether the
+//! session may continue there (`LearnerZooKeeperServer.revalidateSession`, `LearnerHandler`,
 //! `SessionTrackerImpl`).
 //!
 //! A move is no transaction. At which server a session is, the leader alone knows, and the next

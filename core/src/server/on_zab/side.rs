@@ -48,7 +48,7 @@ pub struct Asked {
 /// What a transaction has done.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Effect {
-    /// The answer to the one who asked.
+    /// The reply for the requesting client.
     pub reply: Reply,
     /// What has changed, in order.
     pub changes: Arc<[Change]>,
@@ -74,7 +74,7 @@ impl Payload for ZabTxn {
 }
 
 impl ZabTxn {
-    /// Who asked for it, and its place and time.
+    /// The transaction's header: the requesting session, the xid, the zxid and the time.
     pub(in crate::server) const fn header(&self, zxid: Zxid) -> TxnHeader {
         TxnHeader {
             session: self.session,

@@ -142,9 +142,10 @@ impl<T: Payload> Replica<T> {
         turn.tell(ZabFact::NotificationIgnored { from, reason });
     }
 
-    /// Who votes in a newer configuration only has no vote of its own before that is in force, and
-    /// its quorum is needed for it to come into force. If its round were ignored along with the vote
-    /// that is missing, as `ZooKeeper` does, both could look in two rounds for ever.
+    /// A server that votes only in a newer configuration has no vote until that configuration is
+    /// active. Yet activation needs a quorum of the new voters. `ZooKeeper` ignores such a server's
+    /// round along with its missing vote. Doing so here could leave two servers looking in different
+    /// rounds for ever.
     fn brings_round(&self, from: ServerId, notification: &Notification) -> bool {
         notification.state == ServerState::Looking
             && notification.round > self.election.round

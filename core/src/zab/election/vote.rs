@@ -7,7 +7,7 @@ use serde::Serialize;
 use crate::ids::{ServerId, Zxid};
 use crate::zab::epoch::{Epoch, Pair};
 
-/// Who should lead, and the history that speaks for it.
+/// A proposed leader, and how recent its history is.
 ///
 /// Ordered as votes are compared: the later epoch wins, then the longer history, then the higher
 /// id (`FastLeaderElection.totalOrderPredicate`). So the fields stand in this order.

@@ -174,8 +174,8 @@ impl<T: Payload> Durable<T> {
     /// What a server does with its disk before it starts (`QuorumPeer.loadDataBase`): the epoch
     /// to finish, if a crash came between a new history and its epoch.
     ///
-    /// The history of an epoch is written from its beginning, so who has a transaction of an epoch
-    /// has that epoch's whole initial history.
+    /// The history of an epoch is written in order. A server that has a transaction of an epoch
+    /// therefore has that epoch's whole initial history.
     pub fn check_restart(&self) -> Result<Option<Epoch>, RestartError> {
         let (accepted, current, last) = (self.accepted_epoch, self.current_epoch, self.last_zxid());
         let of_last = Epoch::of(last);

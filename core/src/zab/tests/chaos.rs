@@ -10,7 +10,7 @@ use crate::random::{Random, Stream};
 use crate::time::Duration;
 use crate::zab::*;
 
-/// One kind of run: who takes part, by which rules, and for how long.
+/// One kind of run: its servers, its rules and its length.
 #[derive(Clone)]
 struct Run {
     configuration: Configuration,
@@ -49,7 +49,7 @@ impl Run {
         self
     }
 
-    /// Who takes part, for a reader.
+    /// A readable summary of how many servers vote.
     fn ensemble(&self) -> String {
         let voters = (1..=self.servers).filter(|n| self.configuration.is_voter(s(*n)));
         format!("{} of {} servers vote", voters.count(), self.servers)

@@ -21,7 +21,7 @@ pub(in crate::zab) struct Invariants {
     pub(in crate::zab) proposed: BTreeMap<Zxid, u64>,
     /// What the next proposal says.
     pub(in crate::zab) proposing: u64,
-    /// Who led each epoch.
+    /// The leader of each epoch.
     pub(in crate::zab) leaders: BTreeMap<Epoch, ServerId>,
     pub(in crate::zab) violation: Option<String>,
     /// How often learners were brought up to date, by the first word of the plan.

@@ -303,7 +303,7 @@ fn an_observer_is_not_here_for_a_configuration_that_has_no_quorum_without_its_ac
         bench.reconfigure(s(1), &voters(2)),
         Err(ProposeError::NoQuorumOfNewConfiguration)
     );
-    // Who is no member follows, and may become one.
+    // A server that is not a member still follows the leader, and may become a member.
     bench.reconfigure(s(1), &voters(1)).unwrap();
     bench.run_for(ms(3_000));
     let version = bench.reconfigure(s(1), &voters(2)).unwrap();

@@ -22,7 +22,7 @@ pub(in crate::zab) enum Item {
 /// A connection: for each end, whether it is up there and what is on the way to it.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub(in crate::zab) struct Wire {
-    /// Who is opening it.
+    /// The end that is opening the connection.
     pub(in crate::zab) dialer: Option<usize>,
     pub(in crate::zab) up: [bool; 2],
     pub(in crate::zab) under_way: [VecDeque<Item>; 2],

@@ -75,7 +75,7 @@ impl Service {
         self.last_zxid = self.last_zxid.max(zxid);
     }
 
-    /// Who asked is answered what `/zookeeper/config` holds now.
+    /// Installs the new members. The reply carries the new content of `/zookeeper/config`.
     pub(super) fn install_members(
         &mut self,
         header: &TxnHeader,
@@ -114,7 +114,7 @@ mod tests {
         Members::new(servers(numbers), [])
     }
 
-    /// Servers 1 to 3, whom clients may change, and all of whom are in step.
+    /// An ensemble of servers 1 to 3, all in sync, with reconfiguration enabled.
     fn rig() -> Rig {
         let ensemble = Ensemble::founded(voters(&[1, 2, 3]), true);
         Rig::on(Service::of(ensemble, Rules::default()))
@@ -145,7 +145,7 @@ mod tests {
         let first = wish(&mut rig, A, &[3]);
         assert_eq!(execute(&mut rig, &first), None);
         assert_eq!(rig.service.last_zxid(), Rig::zxid(&first));
-        // Whoever met it twice in the log waits, and who comes next is refused.
+        // A duplicate of the request keeps waiting, and a different reconfiguration is refused.
         assert_eq!(execute(&mut rig, &first), None);
         let second = wish(&mut rig, B, &[2]);
         let refused = Some(Err(ErrorCode::ReconfigInProgress));

@@ -233,7 +233,7 @@ fn gotcha_11_a_heartbeat_that_overtakes_entries_is_accepted_and_commits_only_wha
     assert_eq!(bench.logs(), vec![vec![1, 1]; 3]);
 }
 
-/// etcd's `lagging_commit`: who was away when a commit was announced hears of it.
+/// etcd's `lagging_commit`: a follower that missed a commit learns of it later.
 #[test]
 fn a_follower_that_missed_a_commit_hears_of_it_with_the_next_heartbeat() {
     let mut bench = Bench::new(3);

@@ -1,4 +1,4 @@
-//! What a snapshot and who takes part, who leads, and what is read have to do with each other.
+//! How snapshots interact with membership, leadership and reads.
 
 use super::*;
 
@@ -40,7 +40,7 @@ fn gotcha_21_the_configuration_survives_two_compactions_a_crash_and_an_install()
     bench.propose(s(1), 2).unwrap();
     bench.settle();
     bench.compact(s(1)).unwrap();
-    // S4 has never seen an entry that says who takes part.
+    // S4 has never seen a configuration entry.
     change(&mut bench, &[1, 2, 4]);
     assert_eq!(installed(&bench, s(4)), 1);
     assert_eq!(bench.goes_by(s(4)), "S1 S2 S4");
