@@ -67,7 +67,7 @@ pub fn main() -> ExitCode {
     verdict.into()
 }
 
-/// Prints a line on the standard output. Whoever reads it may have seen enough and gone.
+/// Prints a line on the standard output. Errors are ignored, because the reader may have closed the pipe.
 fn print_line(line: &str) {
     let _ = writeln!(std::io::stdout(), "{line}");
 }

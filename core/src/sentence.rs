@@ -51,7 +51,7 @@ pub enum Topic {
     Session,
     /// A read of an old state.
     Read,
-    /// A lock, and who waits for it.
+    /// A lock and the clients that wait for it.
     Lock,
     /// A small system. The glossary explains the words of Raft and ZooKeeper, and not those of this sentence.
     System,

@@ -192,7 +192,7 @@ impl Sheet {
         }
     }
 
-    /// Each znode in a row as in the page: its name and data, and at the right whose it is and who watches it.
+    /// Draws one row per znode, as the page does: its name and data, then its owner and watchers on the right.
     fn tree(&mut self, still: &Still) {
         let (edge, watches) = (self.edge(), still.watches());
         let is_wide = self.paper.width > PHONE;

@@ -51,8 +51,8 @@ pub(crate) fn package_with(program: &[&str]) -> Result<()> {
     page(program, "package")
 }
 
-/// Begins to compile the small page, which keeps one core busy for minutes, while something else goes on.
-/// Whoever needs the page asks Cargo for it again, and hears then what is wrong.
+/// Begins to compile the small page, which keeps one core busy for minutes, while something else goes on. Errors are
+/// ignored here: the step that needs the page runs Cargo again and reports them.
 pub(crate) fn begin_small() {
     let mut cargo = compile(&["--profile", "web", "--quiet"]);
     // Without it the page is compiled later.

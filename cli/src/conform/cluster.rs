@@ -15,11 +15,11 @@ use super::trace::Cluster;
 /// How long anything may take before it counts as never happening.
 pub(super) const PATIENCE: Duration = Duration::from_secs(60);
 
-/// The servers, and who is who.
+/// Maps the server numbers of a trace to the simulated servers.
 pub(super) struct Seats {
     /// By the number that the trace gives them.
     numbers: BTreeMap<u64, ServerId>,
-    /// Where those go who say nothing.
+    /// The server to use when the trace names none, or an unknown one.
     home: ServerId,
 }
 
@@ -80,8 +80,7 @@ fn settings(cluster: Cluster, servers: Option<u16>) -> Settings {
     }
 }
 
-/// Who leads with a log that is committed up to its own term; under Zab, every established leader's
-/// is.
+/// The leader, once it has committed an entry of its own term. Under Zab, any established leader qualifies.
 pub(super) fn leader(world: &World) -> Option<ServerId> {
     let leader = leader_of(world)?;
     let is_settled = |it: &Replica<Command>| it.log().term_at(it.commit_index()) == Some(it.term());

@@ -466,7 +466,7 @@ impl Driver {
         self.pass(give_up, is_so);
     }
 
-    /// Lets time pass; whoever sends anything says every now and then that it is there.
+    /// Lets time pass. Every connection that is not stalled sends a ping at regular intervals.
     fn pass(&mut self, until: Time, mut is_enough: impl FnMut(&mut Self) -> bool) {
         loop {
             self.receive();

@@ -56,7 +56,7 @@ pub struct Choice {
     pub text: Passage,
     /// When it is right; none if the line does not say.
     pub condition: Option<Passage>,
-    /// Why.
+    /// The explanation of why this answer is right or wrong.
     pub because: Passage,
 }
 

@@ -1,6 +1,6 @@
-//! Whoever breaks the cluster. Some faults come at random; the worst come at the worst moment: just
-//! after a server wrote what it has not stored, just after a leader was elected, appended or
-//! committed. Every fault ends after a while.
+//! The adversary, which injects faults into the cluster. Some faults come at random. Others come at the worst moment:
+//! before a server's write reaches its disk, or just after a leader is elected, appends or commits. Every fault ends
+//! after a while.
 
 use quorumscope_core::ids::{Endpoint, MessageId, ServerId};
 use quorumscope_core::script::{

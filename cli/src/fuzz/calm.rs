@@ -182,11 +182,12 @@ fn progress(world: &World) -> Option<(usize, (u64, u64))> {
     Some((configuration.members().len(), places.min()?))
 }
 
-/// Asks for as many of them as can become voters at once, or for any one of them. Or else, under Zab,
-/// for the voters that there are: that none observe, because who observes acknowledges nothing that
-/// a new configuration needs, and must leave before it can vote; and because a newer configuration
-/// frees those who remember one that was proposed and is lost, and who join no leader that a quorum
-/// of it does not follow (`FastLeaderElection.getVoteTracker`).
+/// Asks the leader to make as many servers of `everyone` voters as it can at once, or else any one of them.
+///
+/// Under Zab, the last resort is to ask for the current voters again, which helps in two ways. First, it removes the
+/// observers: their acknowledgements do not count for a new configuration, so they must leave before they can vote.
+/// Second, a newer configuration frees the servers that remember one that was proposed and then lost. Those servers
+/// join a leader only if a quorum of the lost configuration follows it (`FastLeaderElection.getVoteTracker`).
 fn ask_for_voters(everyone: &[ServerId], trial: &mut Trial) {
     trial.command(&Command::LeaveJoint { via: None });
     let leader = leader_of(&trial.world);

@@ -70,7 +70,7 @@ pub struct Finding {
     pub seed: u64,
     /// The property that was violated.
     pub property: String,
-    /// When.
+    /// The simulated time of the violation.
     #[serde(with = "result::millis")]
     pub time: Time,
     /// What happened, in one sentence without its full stop.

@@ -171,7 +171,8 @@ fn access(dice: &mut Dice) -> Operation {
     }
 }
 
-/// Who belongs to the ensemble, and who shall; nobody may say that but who is above all lists.
+/// An operation that reads the configuration, changes it, or authenticates as the superuser. A change needs the
+/// superuser, who bypasses all ACLs.
 fn ensemble(dice: &mut Dice) -> Operation {
     let mut some = |percent: u64| -> Vec<ServerId> {
         let one = ServerId::new(1 + dice.below(5) as u16);

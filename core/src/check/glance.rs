@@ -37,7 +37,7 @@ pub(super) struct Outline {
     pub(super) leads: bool,
     /// Its term.
     pub(super) term: Term,
-    /// Who has its vote in that term.
+    /// The candidate that it voted for in that term.
     pub(super) vote: Option<ServerId>,
     /// What its service has applied.
     pub(super) applied: Index,

@@ -1,7 +1,7 @@
 //! What is written down of a run as it is told, each thing with the event that it happened in.
 //!
-//! Nothing is ever summed up here: a reader may look at any instant of the run, and a branch keeps
-//! what happened before it left. Whoever asks says at which event.
+//! The ledger keeps no totals, because a reader may look at any instant, and a branch keeps only the events before
+//! its fork. Instead, the caller names the event up to which to count.
 
 use crate::client::ClientFact;
 use crate::history::Player;
@@ -36,7 +36,7 @@ pub(super) struct Leadership {
     pub(super) leader: ServerId,
     /// The term or epoch.
     pub(super) term: u64,
-    /// Who made it the leader.
+    /// The servers that made it the leader.
     pub(super) by: Vec<ServerId>,
     /// When it was found: under Zab, before its epoch was agreed on.
     pub(super) found: Moment,
@@ -100,7 +100,7 @@ pub struct Ledger {
     heard: Option<EventId>,
     /// The terms that somebody stood in, or the rounds of elections, as they came up.
     pub(super) attempts: Vec<(Moment, u64)>,
-    /// Under Zab: who was found to lead, and not established since.
+    /// Under Zab: the servers that were elected but have not established their epoch since.
     found: Vec<(Moment, ServerId)>,
     pub(super) leaderships: Vec<Leadership>,
     /// Of each leader the first few.
@@ -324,7 +324,8 @@ impl Ledger {
         (all, longest)
     }
 
-    /// When the leadership of the leader before this one ended, if it had by then.
+    /// How long the cluster had no leader before this leadership began; none if it is the first, or if an earlier
+    /// leadership had not ended by then.
     pub(super) fn gap_before(&self, place: usize) -> Option<Duration> {
         let from = self.leaderships[place].from;
         let earlier = &self.leaderships[..place];

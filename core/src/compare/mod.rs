@@ -1,10 +1,9 @@
 //! The same work under Raft and under Zab: same seed, same faults, same requests of clients.
 //!
-//! A [`Comparison`] stands beside a run that is being watched. Its *twin* is a run of the other
-//! protocol to which everything is done that is done to the first, at the same time and in the
-//! words in which it was asked for: `crash S3` is the same server in both, `crash leader` whoever
-//! leads there. Of both runs a [`Ledger`] is kept, from what they tell; all figures and sentences
-//! come from there and from the two worlds, and are those of the instant that is watched.
+//! A [`Comparison`] accompanies the run that is being watched. Its *twin* is a run of the other protocol that
+//! receives the same commands, at the same times and in their original wording. So `crash S3` crashes the same server
+//! in both runs, while `crash leader` crashes each run's own leader. A [`Ledger`] records the events of each run. All
+//! figures and sentences come from the ledgers and the two worlds, and describe the instant that is being watched.
 //!
 //! | file | what it is |
 //! |---|---|

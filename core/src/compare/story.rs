@@ -12,11 +12,11 @@ use crate::zab::{Pair, SyncPlan};
 /// found.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Difference {
-    /// In which of the two.
+    /// The protocol of the run in which the leader was elected.
     pub protocol: Protocol,
-    /// When.
+    /// The time at which the new leader took office.
     pub time: Time,
-    /// Who leads now: `S4 leads term 2`.
+    /// A title that names the new leader: `S4 leads term 2`.
     pub title: String,
     /// How it came to that, and what became of the uncommitted tail.
     pub text: String,

@@ -26,7 +26,7 @@ pub(super) struct Uncommitted {
     pub(super) label: String,
     /// Whether the new leader has it.
     pub(super) kept: bool,
-    /// Who has it then, on disk or in its log.
+    /// The servers that have the entry at that moment, on disk or in their logs.
     pub(super) on: Vec<ServerId>,
 }
 

@@ -12,7 +12,7 @@ use crate::history::{Player, Stop};
 use crate::script::{Errors, Protocol, Script};
 use crate::time::{Duration, Time};
 
-/// Two runs on one clock: the one that is watched, which belongs to whoever calls, and its twin.
+/// Two runs on one clock: the watched run, which the caller owns, and its twin.
 #[derive(Clone, Debug)]
 pub struct Comparison {
     twin: Player,

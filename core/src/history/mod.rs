@@ -1,8 +1,8 @@
 //! A run as something to look at: recorded, replayed, rewound, branched.
 //!
-//! History is replay. A [`Recording`] is a script: header and timed commands. Clones of the world,
-//! kept at intervals and thinned as they age, make any instant of a run a short replay away,
-//! however long it ran. Whoever acts in the past opens a branch; the other future stays.
+//! History is replay. A [`Recording`] is a script: header and timed commands. Clones of the world, kept at intervals
+//! and thinned as they age, make any instant of a run a short replay away, however long it ran. A command given in
+//! the past opens a new branch, and the original branch is kept.
 
 mod attempt;
 mod branch;

@@ -148,8 +148,8 @@ impl Player {
         self.revision
     }
 
-    /// Carries out a line of the language, now. Answers what was done, every server by its number.
-    /// Whoever acts in the past, or while a script has more to do, opens a branch.
+    /// Runs one line of the command language now. Returns the executed command, with every server named by its
+    /// number. A command given in the past, or before a script has finished, opens a new branch.
     pub fn run(&mut self, line: &str) -> Result<String, RunError> {
         let names = Names {
             servers: Some(self.world().servers()),

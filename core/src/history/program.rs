@@ -13,7 +13,7 @@ use crate::time::{Duration, Time};
 pub struct Failure {
     /// The line, from 1.
     pub line: u32,
-    /// When.
+    /// The simulated time at which the line failed.
     pub time: Time,
     /// What is wrong, as a sentence without its full stop.
     pub what: String,
@@ -22,13 +22,13 @@ pub struct Failure {
 /// Something that a lesson tells its reader.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Note {
-    /// When.
+    /// The simulated time at which the note appears.
     pub time: Time,
     /// Whether it is the title of what follows.
     pub is_title: bool,
     /// Whether it is a [part](Lesson) of the lesson; otherwise it is a title, or was said by hand.
     pub is_part: bool,
-    /// What.
+    /// The words shown to the reader.
     pub text: String,
 }
 

@@ -10,9 +10,9 @@ pub const BEHAVIOUR: u32 = 9;
 /// A command and its time: it runs after every event at or before it.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Timed {
-    /// When.
+    /// The simulated time at which the command runs.
     pub at: Time,
-    /// What; every server by its number.
+    /// The command, with every server named by its number.
     pub command: Command,
 }
 

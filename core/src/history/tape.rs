@@ -37,9 +37,9 @@ pub struct Band {
 /// Something that mattered.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize)]
 pub struct Mark {
-    /// When.
+    /// The simulated time of the marked event.
     pub at: Time,
-    /// What.
+    /// The kind of event that is marked.
     pub kind: MarkKind,
 }
 

@@ -64,9 +64,9 @@ pub enum Step {
     /// Something is done to the cluster: at that time, after every event at or before it, or,
     /// without a time, as soon as the step before is finished.
     Command {
-        /// When.
+        /// The simulated time at which the command runs, if the line gives one.
         at: Option<Time>,
-        /// What.
+        /// The command to run.
         command: Command,
     },
     /// Simulated time passes.
@@ -101,7 +101,7 @@ pub enum Step {
     },
     /// The run ends.
     End {
-        /// When.
+        /// The simulated time at which the run ends.
         at: Time,
         /// The digest of the state then.
         digest: Option<Digest>,

@@ -10,7 +10,7 @@ use crate::zab::ZabFact;
 /// instants after it can show the majority, also when a reader jumps there.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Commit {
-    /// When.
+    /// The simulated time of the commit.
     pub at: Time,
     /// The leader that counted.
     pub leader: ServerId,

@@ -18,13 +18,13 @@ use crate::zab::{RestartError, ZabFact};
 pub struct Record {
     /// The event that it belongs to.
     pub event: EventId,
-    /// When.
+    /// The simulated time of the event.
     pub time: Time,
-    /// Who did it; none for the network and for the reader.
+    /// The server or client that acted; none if the network or the reader did.
     pub who: Option<Endpoint>,
     /// The latest event with a record that led to this one.
     pub cause: Option<EventId>,
-    /// What.
+    /// The fact that is recorded.
     pub fact: Fact,
 }
 

@@ -1,4 +1,4 @@
-//! Servers that come, and changes of who takes part.
+//! Adding servers and changing the membership of the cluster.
 
 use super::fact::WorldFact;
 use super::faults::Impossible;

@@ -1,8 +1,8 @@
 //! The simulated world: servers and clients, the network between them, disks, clocks, and faults.
 //!
-//! A [`World`] is a value. The same [`Settings`] and the same commands at the same times give the
-//! same run to the bit, on every platform; [`World::digest`] tells two states apart. What happens
-//! is kept as [`Record`]s for whoever wants to tell the story.
+//! A [`World`] is a value. The same [`Settings`] and the same commands at the same times give the same run to the
+//! bit, on every platform; [`World::digest`] tells two states apart. Events are kept as [`Record`]s, from which the
+//! story is written.
 
 mod clients;
 mod commit;

@@ -26,7 +26,7 @@ use crate::ids::{ConnectionId, Endpoint, MessageId};
 use crate::random::{Bits, Random, Stream};
 use crate::time::{Duration, Time};
 
-/// How many dead messages are remembered for whoever draws them.
+/// How many dead messages are kept so that the view can draw them.
 const REMEMBERED_DEATHS: usize = 64;
 
 /// Links and what flies along them.

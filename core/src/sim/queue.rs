@@ -73,8 +73,8 @@ impl PartialEq for Entry {
 
 impl Eq for Entry {}
 
-/// The queue. Entries are never removed before their time: whoever set one checks, when it comes
-/// up, whether it still means anything.
+/// The event queue. Entries are never removed early. When an entry is due, the code that scheduled it checks whether
+/// it still applies.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Queue {
     heap: BinaryHeap<Entry>,

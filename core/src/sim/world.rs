@@ -1,5 +1,5 @@
-//! The world and its loop: take what is due next, hand it to whom it concerns, carry out what they
-//! ask for.
+//! The world and its event loop. The loop takes the next event that is due, hands it to its recipient, and carries
+//! out the effects that the recipient asks for.
 
 mod digest;
 

@@ -11,7 +11,7 @@ use crate::rules::Switches;
 use crate::server::{self, Operator, PeerMessage, Timer, Token, Write};
 use crate::time::{Duration, Time};
 
-/// How many requests a client remembers for whoever watches it, unless more are open.
+/// How many requests a client keeps for display, unless more are open.
 const REMEMBERED: usize = 50;
 
 /// Something that a reader asked a client for.

@@ -18,9 +18,9 @@ use crate::zookeeper::Request;
 pub struct LineView {
     /// The event it belongs to; several lines may share one.
     pub event: EventId,
-    /// When.
+    /// The simulated time of the event.
     pub time: Time,
-    /// Who: a server, a client, or none for the network and the reader.
+    /// The server or client that acted; none if the network or the reader did.
     pub who: Option<Endpoint>,
     /// The palette: that of a message family, or `commit`, `fault`.
     pub tone: Tone,

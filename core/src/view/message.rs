@@ -60,7 +60,7 @@ pub struct DeathView {
 /// A commit, a short while ago.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize)]
 pub struct CommitView {
-    /// When.
+    /// The simulated time of the commit.
     pub at: Time,
     /// The leader that counted.
     pub leader: ServerId,

@@ -146,7 +146,7 @@ pub struct InvariantView {
 pub struct ViolationView {
     /// The invariant's name.
     pub invariant: &'static str,
-    /// When.
+    /// The simulated time of the violation.
     pub time: Time,
     /// At which event.
     pub event: EventId,

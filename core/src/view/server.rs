@@ -25,9 +25,9 @@ pub struct ServerView {
     pub role: &'static str,
     /// Its term; of a crashed server, the one on its disk.
     pub term: u64,
-    /// Whom it voted for in this term.
+    /// The candidate that it voted for in this term.
     pub voted_for: Option<ServerId>,
-    /// Whom it believes to lead.
+    /// The server that it believes to be the leader.
     pub leader: Option<ServerId>,
     /// The highest index it knows to be committed.
     pub commit: u64,
@@ -45,13 +45,13 @@ pub struct ServerView {
     pub ballots: Vec<BallotView>,
     /// As leader: what it believes of each peer's log.
     pub peers: Vec<PeerView>,
-    /// Who takes part, as this server knows it.
+    /// The membership of the cluster, as this server knows it.
     pub configuration: ConfigurationView,
     /// Entries of its log, those inside the scope that was asked for.
     pub log: Vec<EntryView>,
     /// As leader: its lease, while it has one.
     pub lease: Option<TimerView>,
-    /// As leader: to whom it is handing over.
+    /// As leader: the server to which it is transferring leadership.
     pub transfer: Option<ServerId>,
     /// Linearizable reads of its clients that wait.
     pub pending_reads: usize,
@@ -84,7 +84,7 @@ pub struct ConfigurationView {
     pub voters: Vec<ServerId>,
     /// The voters of the old half of a joint configuration.
     pub outgoing: Option<Vec<ServerId>>,
-    /// Who gets the log and has no voice.
+    /// The servers that receive the log but do not vote.
     pub learners: Vec<ServerId>,
     /// What this server is in it: `voter`, `learner` or `outsider`.
     pub part: &'static str,

@@ -201,7 +201,7 @@ fn a_tree_says_of_each_znode_how_it_differs_from_the_leaders() {
     assert_eq!(differences, expected);
     let own = tree_of(&world, leader);
     assert!(own.iter().all(|it| it.difference.is_none()));
-    // All together: as the most advanced has it, and who has it at all.
+    // The merged tree shows each znode as the most advanced server has it, and lists the servers that have it.
     let znodes = tree::znodes(&world);
     let on = |path: &str| {
         let znode = znodes.iter().find(|it| it.path == path).unwrap();

@@ -276,7 +276,7 @@ fn ballots(world: &World, replica: &Replica<ZabTxn>) -> Vec<BallotView> {
         .collect()
 }
 
-/// What a leader knows of who learns from it.
+/// The progress of each learner, as its leader knows it.
 fn peers(world: &World, replica: &Replica<ZabTxn>, places: &Places) -> Vec<PeerView> {
     let last = replica.outstanding().map(|(zxid, _)| zxid).last();
     let last = last.unwrap_or_else(|| replica.log().last());

@@ -33,21 +33,21 @@ pub struct ZabView {
     pub durable: Zxid,
     /// and the last that it knows to be committed.
     pub committed: Zxid,
-    /// As leader that does not broadcast yet: from whom it has what it waits for, which is first the
-    /// accepted epochs, then the promises, then the acknowledgements of its history.
+    /// As a leader that does not broadcast yet: the servers that have answered in the current step. The leader
+    /// collects accepted epochs, then promises, then acknowledgements of its history.
     pub gathered: Vec<ServerId>,
     /// As leader: what is proposed and not committed, in order.
     pub outstanding: Vec<ProposalView>,
     /// As learner: what waits for its commit, in order.
     pub pending: Vec<Zxid>,
-    /// As leader: who learns from it.
+    /// As leader: its learners.
     pub learners: Vec<LearnerView>,
 }
 
 /// A vote that a looking server has heard of.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize)]
 pub struct ZabVoteView {
-    /// Whose.
+    /// The server that cast the vote.
     pub from: ServerId,
     /// It, with its round and what its sender was doing.
     pub ballot: Ballot,
@@ -60,14 +60,14 @@ pub struct ZabVoteView {
 pub struct ProposalView {
     /// Its zxid.
     pub zxid: Zxid,
-    /// Who has acknowledged it.
+    /// The servers that have acknowledged the proposal.
     pub acks: Vec<ServerId>,
 }
 
-/// Who learns from a leader.
+/// A learner, as its leader sees it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize)]
 pub struct LearnerView {
-    /// Who.
+    /// The ID of the learner.
     pub server: ServerId,
     /// How it is being brought up to date, while it is.
     pub mode: Option<SyncMode>,

@@ -53,7 +53,7 @@ pub enum Difference {
 pub struct WatchView {
     /// What is watched.
     pub path: String,
-    /// Who is told; none when that client is not there any more.
+    /// The client to notify; none if that client no longer exists.
     pub client: Option<ClientId>,
     /// `data`, `children`, `persistent` and `recursive`, those that apply.
     pub kinds: Vec<&'static str>,
@@ -62,11 +62,11 @@ pub struct WatchView {
 /// An event that a client was told of.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize)]
 pub struct ToldView {
-    /// Who was told.
+    /// The client that was notified.
     pub client: ClientId,
     /// The number of the event among those that this client was told of.
     pub number: u64,
-    /// When.
+    /// The simulated time of the notification.
     pub time: Time,
     /// `NodeDataChanged`.
     pub kind: &'static str,

@@ -148,7 +148,7 @@ struct Turn {
     zab: Round,
 }
 
-/// A turn; who comes first changes with its number.
+/// Runs one round of each implementation. The turn's `number` decides which implementation goes first.
 fn turn(number: usize, batch: u64) -> Turn {
     let mut rounds = [None, None, None];
     for step in 0..rounds.len() {

@@ -14,7 +14,8 @@ pub(super) struct Kept {
     folder: TempDir,
 }
 
-/// Waits for the end of its input, which is the end of whoever holds the other end of the pipe.
+/// A script that waits until its input closes, which happens when the process at the other end of the pipe exits. It
+/// then kills the process group and removes the folder.
 const KEEPER: &str = r#"read -r _; kill -s KILL -- "-$1"; rm -rf -- "$2""#;
 
 impl Kept {

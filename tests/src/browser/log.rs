@@ -59,8 +59,8 @@ impl Browser {
             .collect()
     }
 
-    /// The addresses that were requested since they were last asked for, whoever answered.
-    /// Addresses that hold their own content (`data:`, `blob:`) are not requests.
+    /// The addresses requested from any host since the last call. Addresses that hold their own content (`data:`,
+    /// `blob:`) are not requests.
     #[track_caller]
     pub fn requests(&self) -> Vec<String> {
         let log = self.extension(Extension::take_log("performance"));

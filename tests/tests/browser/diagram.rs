@@ -78,7 +78,7 @@ fn what_led_to_now_can_be_asked_for_by_keyboard() {
         now.contains(" s, S2: S2's election timer. Set at "),
         "{now}"
     );
-    // Whoever sees it reads the same beside the line.
+    // A sighted reader finds the same text beside the line.
     assert!(
         page.text(".time-room .pointer-note")
             .contains("election timer")

@@ -5,7 +5,7 @@ use crate::page::Page;
 use quorumscope_tests::browser::{Scheme, Screen};
 use serde_json::{Value, json};
 
-/// A page whose client A has asked for something; and who leads.
+/// Returns a page on which client A has created `/app`, and the name of the leader.
 fn with_client() -> (Page, String) {
     let (page, leader) = Page::led();
     page.run(&format!("client A open {leader}"));

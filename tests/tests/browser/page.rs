@@ -78,7 +78,7 @@ impl Page {
         Self::at("laboratory.html?paused&seed=1")
     }
 
-    /// The default cluster with a leader, standing still; and who leads.
+    /// Returns a paused page whose default cluster has elected a leader, and the name of that leader.
     #[track_caller]
     pub(crate) fn led() -> (Self, String) {
         let page = Self::still();
@@ -274,7 +274,7 @@ pub(crate) fn one<'a>(view: &'a Value, list: &str, key: &str, name: &str) -> &'a
         .unwrap_or_else(|| panic!("there is no {name} among the {list}"))
 }
 
-/// Whom all servers that are up hold for their leader.
+/// The leader, if all servers that are up agree on it and on its term.
 pub(crate) fn leader(view: &Value) -> Option<String> {
     let servers = view["servers"].as_array()?;
     let up = || servers.iter().filter(|server| server["up"] == true);

@@ -117,7 +117,7 @@ pub(crate) struct Cluster {
     left: Left,
     /// So many servers, from the first on, may be told apart by what happened to them.
     told_apart: usize,
-    /// Who led which term.
+    /// The leader of each term.
     pub(crate) leaders: BTreeSet<(Term, ServerId)>,
     /// What was committed first at each index.
     pub(crate) committed: BTreeMap<Index, Commitment>,

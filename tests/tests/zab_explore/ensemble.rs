@@ -1,10 +1,10 @@
 //! Three replicas of Zab with their disks and the connections between them, as one state, and what
 //! may happen to it.
 //!
-//! What makes the states few enough to visit them all:
-//! - An election is one event. Whoever is chosen to take part exchanges notifications until
-//!   nobody has anything to say, and then connects with whom it found; what elections may do when
-//!   notifications are lost or late is what elections among fewer do. (The published model checks
+//! These simplifications make the states few enough to visit them all:
+//! - An election is one event. The chosen servers exchange notifications until none is left to send,
+//!   and then each connects to the leader that it found. Elections among fewer servers cover the
+//!   outcomes of lost or late notifications. (The published model checks
 //!   of the implementation coarsen the election in the same way.)
 //! - No time passes and random bits are always the same. Of the timers, only those matter by
 //!   which a leader applies what it has committed or notices that nobody follows it.
@@ -358,7 +358,7 @@ impl Ensemble {
         }
     }
 
-    /// Elections among two or all three, of whom one at least looks for a leader.
+    /// Visits every election among two or three servers in which at least one server is looking for a leader.
     fn elections(&self, mut visit: impl FnMut(Event)) {
         let [one, two, three] = members();
         for voters in [

@@ -32,7 +32,7 @@ fn bounds(start: Start, left: Left) -> Bounds {
     Bounds {
         rules: Rules::default(),
         settings: Settings {
-            // Who cannot connect at once looks for another leader.
+            // A learner whose first attempt to connect fails looks for another leader.
             connect_attempts: 1,
             ..Settings::default()
         },

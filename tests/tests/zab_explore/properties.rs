@@ -23,7 +23,7 @@ pub(crate) struct Past {
     proposed: Ledger,
     /// What the next proposal says.
     pub(crate) proposing: Txn,
-    /// Who led each epoch.
+    /// The leader of each epoch.
     pub(crate) leaders: BTreeMap<Epoch, ServerId>,
     /// The first property that was broken.
     pub(crate) violation: Option<Violation>,

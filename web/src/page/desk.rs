@@ -59,7 +59,7 @@ pub struct Desk {
 /// A menu, where it was asked for.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Menu {
-    /// Whose.
+    /// The object that the menu was opened for.
     pub target: Target,
     /// Pixels from the left of the window.
     pub x: f64,
@@ -72,7 +72,7 @@ pub struct Menu {
 pub struct Refusal {
     /// The line.
     pub line: String,
-    /// Why.
+    /// The reason why the line was refused.
     pub text: String,
 }
 

@@ -93,7 +93,7 @@ impl Target {
     }
 }
 
-/// What a line of the command language speaks of; `leader` is whoever leads in `view`.
+/// The things that a line of the command language mentions. The word `leader` means the leader in `view`.
 pub fn spoken_of(line: &str, view: &View) -> About {
     let mut about = About::default();
     for word in line.split(|letter: char| letter.is_whitespace() || "|(),".contains(letter)) {

@@ -54,7 +54,7 @@ pub fn Lamps(props: &LampsProps) -> Html {
     }
 }
 
-/// An invariant, what it demands and who says so.
+/// The row for one invariant: its state, its rule and the source of that rule.
 fn line(lamp: &InvariantView) -> Html {
     let (sign, state) = if lamp.holds {
         ("✓", "holds")

@@ -222,7 +222,7 @@ fn kind(znode: &ZnodeView) -> Html {
         .collect()
 }
 
-/// Who has a tripwire on a path, and of which kind.
+/// One marker for each watch on `path`, showing the client and the kinds of watch.
 fn watches(props: &ZnodesProps, path: &str) -> impl Iterator<Item = Html> {
     let watches = &props.shown.watches;
     let here = watches.iter().filter(move |watch| watch.path == path);

@@ -1,4 +1,4 @@
-//! Who takes part in the cluster, and a change of that which is being put together.
+//! The membership of the cluster, and the membership change that the reader is preparing.
 
 use quorumscope_core::ids::ServerId;
 use quorumscope_core::script::Protocol;
@@ -9,9 +9,9 @@ use crate::said::offers;
 /// What a server is to the cluster.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Part {
-    /// It has a voice.
+    /// The server votes.
     Voter,
-    /// It gets the log and has no voice.
+    /// The server receives the log but does not vote.
     Learner,
     /// It is in no configuration.
     Out,

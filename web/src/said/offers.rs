@@ -123,7 +123,7 @@ pub fn message(view: &View, id: MessageId) -> Option<&MessageView> {
     view.messages.iter().find(|message| message.id == id)
 }
 
-/// Whoever leads in the highest term.
+/// The leader with the highest term, among the servers that are up.
 pub fn leader(view: &View) -> Option<&ServerView> {
     let leaders = view
         .servers
@@ -388,7 +388,7 @@ pub fn favourite(view: &View, wanted: Favourite) -> Vec<String> {
     }
 }
 
-/// The same where two runs are watched: the leader is whoever leads in each.
+/// Like `favourite`, but for two compared runs. The commands say `leader`, so each run uses its own leader.
 pub fn favourite_of_both(view: &View, wanted: Favourite) -> Vec<String> {
     match wanted {
         Favourite::RestartLeader => vec!["crash leader".to_owned(), "restart all".to_owned()],

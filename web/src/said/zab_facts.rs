@@ -25,8 +25,7 @@ pub const fn mode(mode: SyncMode) -> &'static str {
     }
 }
 
-/// What comes first: what the server does, whom it wants to lead, and what it has promised and
-/// holds.
+/// The facts shown first: the server's state, its vote, and what it has promised and stored.
 pub fn of_server(server: &ServerView, zab: &ZabView) -> Vec<Fact> {
     let state = zab.state.map_or("crashed", state);
     let mut facts = vec![

@@ -138,7 +138,7 @@ fn shortened(text: &str, most: usize) -> String {
 pub(crate) struct ClientNodeProps {
     /// What to draw.
     pub(crate) guest: Guest,
-    /// Where.
+    /// The client's position on the stage.
     pub(crate) at: Point,
     /// Whether room is scarce.
     pub(crate) terse: bool,

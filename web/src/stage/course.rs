@@ -12,7 +12,7 @@ use crate::said::zab_facts;
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) struct Course {
     pub(super) phase: Option<Phase>,
-    /// While it looks for a leader: who it votes for.
+    /// While the server looks for a leader: the candidate that it votes for.
     vote: Option<ServerId>,
     /// While it is brought up to date: how.
     transfer: Option<SyncMode>,
@@ -45,8 +45,8 @@ impl Course {
         }
     }
 
-    /// The same where there is hardly room: an arrow says that it votes, and a packet that it is sent
-    /// what it lacks.
+    /// A shorter label for tight spaces: an arrow to the candidate during an election, and only the mode during
+    /// synchronisation.
     pub(super) fn says_briefly(self, role: &'static str) -> Cow<'static, str> {
         match (self.phase, self.vote, self.transfer) {
             (Some(Phase::Election), Some(leader), _) => format!("→ {leader}").into(),
@@ -55,7 +55,7 @@ impl Course {
         }
     }
 
-    /// The same for who cannot see it.
+    /// The phase, vote and synchronisation mode as phrases for screen readers.
     pub(super) fn names(self) -> impl Iterator<Item = String> {
         let phase = self.phase.filter(|phase| *phase != Phase::Election);
         let phase = phase.map(|phase| format!("phase {}", zab_facts::phase(phase)));

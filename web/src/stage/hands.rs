@@ -49,7 +49,7 @@ pub(crate) struct Hands {
     pub(crate) layout: Rc<Layout>,
     /// The picture.
     pub(crate) picture: NodeRef,
-    /// Whom to tell.
+    /// The callback that receives the reader's intents.
     pub(crate) on: Callback<Intent>,
     /// Whether a click opens the menu of a thing, and not the inspector.
     pub(crate) menus: bool,

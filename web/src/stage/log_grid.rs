@@ -1,8 +1,8 @@
 //! The replicated log: a row a server, a column an index.
 //!
-//! Only a window of columns exists at any time, so the log may be of any length. The grid asks
-//! for the window it wants; whoever owns the view gives it one with those entries. It is drawn anew
-//! only when something in it changed, so a frame in which only messages move costs a comparison.
+//! Only a window of columns exists at any time, so the log may be of any length. The grid asks for a window, and the
+//! owner of the view supplies a view with those entries. The grid is redrawn only when its content changes, so a
+//! frame in which only messages move costs one comparison.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;

@@ -137,7 +137,7 @@ impl MessageMarkProps {
     }
 }
 
-/// A message. It is drawn round the origin: whoever shows it moves it.
+/// A message, drawn around the origin. The parent component moves it into place.
 #[function_component]
 pub(crate) fn MessageMark(props: &MessageMarkProps) -> Html {
     let class = classes!(

@@ -251,7 +251,7 @@ fn summary(view: &View) -> String {
     }
 }
 
-/// Leadership on its way: an arrow from who gives it to who takes it, with a crown on it.
+/// Draws each leadership transfer as an arrow with a crown, from the leader to its successor.
 fn transfers(view: &View, layout: &Layout) -> Html {
     let handing_over = view
         .servers

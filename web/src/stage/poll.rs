@@ -33,9 +33,9 @@ pub(crate) fn counts(server: &ServerView) -> bool {
     server.up && counts
 }
 
-/// The answers that `server` counts now, its own among them: the votes of a candidate; as leader, who
-/// has its last entry, until that is committed; under Zab before that, who has promised to follow it
-/// and who has its history. None while there is nothing to count.
+/// The answers that `server` is counting now, including its own; empty if there is nothing to count. A candidate
+/// counts votes. A leader counts the voters that have its last entry, until that entry is committed. A prospective
+/// Zab leader counts accepted epochs, then promises, then acknowledgements of its history.
 pub(crate) fn answers(server: &ServerView) -> Vec<(ServerId, Answer)> {
     if !counts(server) {
         return Vec::new();

@@ -103,8 +103,8 @@ impl Face {
         Some(counts.join(" + "))
     }
 
-    /// The role, or under Zab the phase of an election; of a follower that has no voice, what it is
-    /// instead.
+    /// The server's label: its role, or under Zab its phase until broadcast begins. A follower that is not a voter is
+    /// labelled with its standing instead, such as `learner`.
     fn says(&self, words: Words) -> Cow<'static, str> {
         if !self.up {
             return "crashed".into();
@@ -195,7 +195,7 @@ impl Face {
 pub(crate) struct ServerNodeProps {
     /// What to draw.
     pub(crate) face: Face,
-    /// Where.
+    /// The server's position on the stage.
     pub(crate) spot: Spot,
     /// How large.
     pub(crate) scale: f64,

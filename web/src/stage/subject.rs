@@ -17,16 +17,16 @@ pub(crate) enum Subject {
     Timer(Endpoint),
     /// What `by` has answered to `to`, on the rim of `to`.
     Answer {
-        /// Who counts.
+        /// The server that counts the answers.
         to: ServerId,
-        /// Who answers.
+        /// The server that answers.
         by: ServerId,
     },
     /// The crown of a leader.
     Crown(ServerId),
     /// The sign for a priority in elections.
     Priority(ServerId),
-    /// The sign for a voice in one half or both of a joint configuration.
+    /// The sign that a server votes in one or both halves of a joint configuration.
     Halves(ServerId),
     /// Leadership on its way.
     Handover(ServerId),

@@ -1,5 +1,5 @@
-//! What servers that run Zab do to each other, as arrows along their links: whom each of them votes
-//! for while it looks for a leader, and how a leader brings each learner up to date.
+//! Arrows along the links between Zab servers. They show each server's vote while it looks for a leader, and how a
+//! leader brings each learner up to date.
 
 use quorumscope_core::ids::ServerId;
 use quorumscope_core::view::{ServerView, View, ZabView};
@@ -40,7 +40,7 @@ pub(super) fn proposals(view: &View) -> Vec<Proposal> {
     votes.filter(|vote| vote.from != vote.to).collect()
 }
 
-/// Votes as arrows from who gives them to who gets them.
+/// Draws each vote as an arrow from the voter to its candidate.
 #[inline(never)] // Apart: a page that runs Raft need not fetch it.
 pub(super) fn votes(view: &View, layout: &Layout) -> Html {
     let arrows = proposals(view).into_iter().filter_map(|vote| {
@@ -56,7 +56,7 @@ pub(super) fn votes(view: &View, layout: &Layout) -> Html {
     html! { <g class="votes" aria-hidden="true">{ for arrows }</g> }
 }
 
-/// Who is being brought up to date: by whom, whom, and how.
+/// The synchronisations in progress, each as the leader, the learner and the mode.
 pub(super) fn transfers(view: &View) -> Vec<(ServerId, ServerId, SyncMode)> {
     let leading = running(view).filter(|(_, zab)| zab.state == Some(ServerState::Leading));
     let of_leader = |(server, zab): (&ServerView, &ZabView)| {

@@ -1,5 +1,5 @@
-//! The element's script in one file, with its styles: whoever embeds a figure waits for one answer
-//! instead of ten, and no host can keep the styles from it.
+//! The element's script and styles in one file. A page that embeds a figure waits for one response instead of ten,
+//! and no host can block the styles separately.
 //!
 //! There are three versions, which differ in where the other files are (the module `files`): beside the
 //! script, inside it, or in a module of their own that a bundler takes along.

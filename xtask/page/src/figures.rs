@@ -1,5 +1,5 @@
-//! The figures and questions of a chapter as still pictures and text. The element hides them when it brings
-//! their blocks to life; who has no JavaScript, or prints the page, reads them.
+//! The figures and questions of a chapter as still pictures and text. The element hides them when it makes their
+//! blocks interactive. Readers see them when JavaScript is off or when they print the page.
 
 use anyhow::{Context, Result, ensure};
 use serde::{Deserialize, Serialize};

@@ -75,7 +75,7 @@ fn manifest() -> serde_json::Value {
     })
 }
 
-/// A folder as an archive that holds one folder: whoever unpacks it gets one, too.
+/// Zips a folder into an archive that unpacks into a single top-level folder.
 fn zipped(folder: &Path) -> Result<Vec<u8>> {
     let mut archive = ZipWriter::new(std::io::Cursor::new(Vec::new()));
     add(&mut archive, folder, NAME)?;

@@ -80,7 +80,7 @@ pub(crate) fn split(
     })
 }
 
-/// Who goes where. The numbers are those of any parse of the same module.
+/// How the module is divided in two. The indices are valid for any parse of the same module.
 struct Plan {
     /// Functions whose body is in the second module only.
     rest: BTreeSet<usize>,

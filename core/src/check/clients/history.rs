@@ -24,7 +24,7 @@ pub const REMEMBERED_CALLS: usize = 20_000;
 /// Which operation of a run.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub struct CallId {
-    /// Whose.
+    /// The client that issued the operation.
     pub client: ClientId,
     /// When it was asked for.
     pub invoked: Time,
@@ -37,7 +37,7 @@ pub struct CallId {
 /// An operation of a client, as an onlooker knows it.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Call {
-    /// Which.
+    /// Identifies the operation within the run.
     pub id: CallId,
     /// What was asked; none for the closing of the session.
     pub request: Option<Request>,

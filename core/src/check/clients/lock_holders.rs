@@ -1,4 +1,4 @@
-//! Who holds a lock holds it alone, and in turn.
+//! Clients hold an exclusive lock one at a time, and acquire it in order.
 
 use std::sync::Arc;
 
@@ -13,14 +13,14 @@ use crate::zookeeper::{Zxid, path};
 /// How many digits a sequential znode's name ends with.
 const DIGITS: usize = 10;
 
-/// The highest token that gave each lock to one alone. One whose session is over may believe that
-/// it holds; its znode is gone, and what the lock protects knows better by the token.
+/// The highest token with which each lock was granted exclusively. A client whose session has ended may believe that
+/// it still holds the lock. Its znode is gone, and the protected resource can detect its stale token.
 #[derive(Clone, Debug, Default)]
 pub(in crate::check) struct LockHolders {
     tokens: OrdMap<(Arc<str>, Queueing), Zxid>,
 }
 
-/// Recipes that give one thing to one after the other.
+/// Recipes that grant something to one client at a time.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 enum Queueing {
     /// In a line of sequential znodes.

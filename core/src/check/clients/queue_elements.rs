@@ -12,8 +12,8 @@ use crate::explain::Rule;
 use crate::ids::{ClientId, ServerId};
 use crate::zookeeper::{Request, Zxid};
 
-/// Who has each element, those that somebody has tried to take, and those that were put in for
-/// certain and that nobody has tried to take yet.
+/// Records which client took each element, and which elements a client has tried to take. Also records the elements
+/// that were certainly enqueued and that no client has tried to take yet.
 #[derive(Clone, Debug, Default)]
 pub(in crate::check) struct QueueElements {
     taken: OrdMap<Arc<str>, (ClientId, ServerId)>,

@@ -7,7 +7,7 @@ use crate::explain::Rule;
 use crate::ids::ServerId;
 use crate::raft::Term;
 
-/// Who led which term.
+/// The leader of each term.
 #[derive(Clone, Debug, Default)]
 pub(in crate::check) struct ElectionSafety {
     leaders: OrdMap<Term, ServerId>,

@@ -1,4 +1,4 @@
-//! Whoever is elected has everything that was committed.
+//! A newly elected leader has every entry that was committed in an earlier term.
 
 use crate::check::glance::{leaders, log_of};
 use crate::check::past::describe;

@@ -38,8 +38,8 @@ impl Invariant for OneVotePerTerm {
         }
         let given = &mut self.given[position];
         if !glance.before.up && !glance.now.up {
-            // An emptied disk is a fault that Raft does not promise to survive: whoever boots from
-            // it is another server under an old name.
+            // Raft does not promise to survive a wiped disk. A server that boots from one counts as a new server with
+            // an old name.
             *given = Word::default();
             return Ok(());
         }
@@ -99,7 +99,7 @@ impl Word {
             let Body::Peer(PeerMessage::Raft(message)) = &message.body else {
                 continue;
             };
-            // Whoever asks for a pre-vote, or promises one, names a term that it is not in yet.
+            // A server that requests or grants a pre-vote names a term that it is not in yet.
             let hypothetical = matches!(
                 message,
                 Message::PreVote { .. } | Message::PreVoteReply { granted: true, .. }

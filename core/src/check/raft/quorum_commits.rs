@@ -1,4 +1,4 @@
-//! Who commits has counted right.
+//! A leader commits an entry only when a quorum stores it.
 
 use crate::check::glance::log_of;
 use crate::check::past::describe;

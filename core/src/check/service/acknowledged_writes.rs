@@ -12,8 +12,8 @@ use crate::sim::World;
 use crate::zab::{self, Epoch, Pair};
 use crate::zookeeper::{Command, Request, Txn, Update, Zxid};
 
-/// The acknowledged write with the highest index. Whoever has it has, by Log Matching, those that
-/// were acknowledged before it; those acknowledged later are looked for then.
+/// The acknowledged write with the highest index. By Log Matching, a log that has this write also has the writes
+/// acknowledged before it. Later writes are checked when they are acknowledged.
 #[derive(Clone, Debug, Default)]
 pub(in crate::check) struct AcknowledgedWrites {
     latest: Option<Acknowledged>,
@@ -27,7 +27,7 @@ struct Done {
     zxid: Zxid,
     request: Request,
     client: ClientId,
-    /// Who told it.
+    /// The server that acknowledged the write.
     server: ServerId,
 }
 
@@ -36,7 +36,7 @@ struct Done {
 struct Acknowledged {
     write: Committed,
     client: ClientId,
-    /// Who told it.
+    /// The server that acknowledged the write.
     server: ServerId,
 }
 

@@ -209,7 +209,7 @@ fn an_element_that_is_gone_though_nobody_took_it_is_found() {
     gone.last = there.last;
     let clash = invariant.attend(&gone).unwrap_err();
     assert!(clash.what.ends_with("which client A has put in, is lost"));
-    // Whoever deletes it by hand loses nothing.
+    // An element that a client deletes by hand does not count as lost.
     let element = format!("{PLACE}/{}", running.own().unwrap());
     let delete = Request::Delete {
         path: element.as_str().into(),

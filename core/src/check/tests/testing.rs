@@ -68,8 +68,7 @@ impl Storm {
         }
     }
 
-    /// The same, with changes of membership; every other one with newcomers that have a voice
-    /// before they have the log.
+    /// A storm with membership changes. With an odd seed, new servers become voters before they have caught up.
     fn with_changes(seed: u64, rules: Rules) -> Self {
         let mut storm = Self::new(seed, rules);
         let mut settings = storm.world.settings().clone();

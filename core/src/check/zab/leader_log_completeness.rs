@@ -1,4 +1,4 @@
-//! Whoever brings others up to date has everything that is committed.
+//! A leader that synchronises its learners has every transaction that was committed in an earlier epoch.
 
 use super::ZabGlance;
 use super::glance::holds;

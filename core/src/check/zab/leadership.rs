@@ -8,7 +8,7 @@ use crate::explain::Rule;
 use crate::ids::ServerId;
 use crate::zab::Epoch;
 
-/// Who led which epoch.
+/// The leader of each epoch.
 #[derive(Clone, Debug, Default)]
 pub(in crate::check) struct Leadership {
     leaders: OrdMap<Epoch, ServerId>,

@@ -5,7 +5,7 @@ use crate::check::{Clash, Invariant, Property};
 use crate::explain::Rule;
 use crate::zab::{Pair, Refused};
 
-/// Nothing to remember: who was told what it could not take gives its leader up, and knows why.
+/// This check needs no state: a learner that receives an illegal message leaves its leader and records the reason.
 #[derive(Clone, Debug, Default)]
 pub(in crate::check) struct LegalMessages;
 

@@ -1,4 +1,4 @@
-//! Whoever serves is in the state that the history up to its last zxid makes.
+//! A server that serves clients has the state that results from applying the history up to its last zxid.
 
 use imbl::OrdMap;
 

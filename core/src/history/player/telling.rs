@@ -160,8 +160,8 @@ impl Player {
             .to_string()
     }
 
-    /// The same, where what named the leader still does: under another protocol, or in another
-    /// run, it is done to whoever leads there.
+    /// The run as a script in which commands keep the word `leader`. Under another protocol, or in another run, such
+    /// a command applies to the leader of that run.
     pub fn script_as_asked(&mut self) -> String {
         let branch = self.branch_mut();
         branch.settle();

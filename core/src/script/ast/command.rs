@@ -18,8 +18,7 @@ use crate::time::Duration;
 pub enum ServerRef {
     /// By its number.
     Id(ServerId),
-    /// Whoever leads when the line runs: of the servers that are up and lead, the one with the
-    /// highest term.
+    /// The leader at the time the line runs. If several servers are up and lead, the one with the highest term.
     Leader,
 }
 
@@ -38,60 +37,60 @@ pub enum Command {
     /// Crashes a server. Of what it wrote and the disk has not confirmed, the first `keep` writes
     /// survive (none when it is not said).
     Crash {
-        /// Which.
+        /// The server to crash.
         server: ServerRef,
         /// How many unconfirmed writes survive.
         keep: Option<u32>,
     },
     /// Boots a crashed server from its disk.
     Restart {
-        /// Which.
+        /// The server to restart.
         server: ServerRef,
     },
     /// Brings all servers back: boots the crashed ones, resumes the paused ones.
     RestartAll,
     /// Stops a server or client as a long garbage collection does: what arrives waits.
     Pause {
-        /// Which.
+        /// The server or client to pause.
         endpoint: EndpointRef,
     },
     /// Lets a paused server or client go on.
     Resume {
-        /// Which.
+        /// The server or client to resume.
         endpoint: EndpointRef,
     },
     /// Makes a server's election timer run down now.
     TimeOut {
-        /// Which.
+        /// The server whose timer expires.
         server: ServerRef,
     },
     /// Makes a server take a snapshot and drop what of its log that stands for.
     Snapshot {
-        /// Which.
+        /// The server that takes the snapshot.
         server: ServerRef,
     },
     /// Makes a leader hand over.
     Transfer {
         /// The leader.
         from: ServerRef,
-        /// Who is to take over.
+        /// The server that is to become the leader.
         to: ServerRef,
     },
     /// Makes a follower forget its leader.
     ForgetLeader {
-        /// Which.
+        /// The follower that forgets its leader.
         server: ServerRef,
     },
     /// Gives a server a priority in elections.
     Priority {
-        /// Which.
+        /// The server whose priority is set.
         server: ServerRef,
         /// The higher is preferred; 0 is what everyone has.
         priority: u8,
     },
     /// Cuts every link of a server or client, both ways.
     Isolate {
-        /// Which.
+        /// The server or client to isolate.
         endpoint: EndpointRef,
     },
     /// Cuts a link.
@@ -114,7 +113,7 @@ pub enum Command {
     },
     /// Heals every link of a server or client, both ways.
     HealEndpoint {
-        /// Which.
+        /// The server or client whose links are healed.
         endpoint: EndpointRef,
     },
     /// Heals every link.
@@ -126,7 +125,7 @@ pub enum Command {
     },
     /// Erases the disk of a crashed server.
     Wipe {
-        /// Which.
+        /// The server whose disk is erased.
         server: ServerRef,
     },
     /// Starts one more server, with an empty disk and knowing of no cluster.
@@ -136,7 +135,7 @@ pub enum Command {
     },
     /// Writes a server a configuration file, which it reads when it starts.
     Configure {
-        /// Which.
+        /// The server that gets the file.
         server: ServerRef,
         /// The voters, nobody twice.
         voters: Vec<ServerRef>,
@@ -151,12 +150,12 @@ pub enum Command {
         learners: Vec<ServerRef>,
         /// How the cluster gets there.
         transition: Transition,
-        /// Who is asked; whoever leads when it is not said.
+        /// The server that receives the request; by default, the leader.
         via: Option<ServerRef>,
     },
     /// Asks a leader to end a joint configuration.
     LeaveJoint {
-        /// Who is asked; whoever leads when it is not said.
+        /// The server that receives the request; by default, the leader.
         via: Option<ServerRef>,
     },
     /// Changes how a server's disk behaves.
@@ -193,34 +192,34 @@ pub enum Command {
     },
     /// Loses a message on its way.
     Drop {
-        /// Which.
+        /// The message to drop.
         message: MessageId,
     },
     /// Stops a message on its way, until it is released.
     Hold {
-        /// Which.
+        /// The message to hold.
         message: MessageId,
     },
     /// Lets a held message go on.
     Release {
-        /// Which.
+        /// The message to release.
         message: MessageId,
     },
     /// Makes a message arrive later than it would.
     Delay {
-        /// Which.
+        /// The message to delay.
         message: MessageId,
         /// By how much.
         by: Duration,
     },
     /// Sends a second copy of a message on its way.
     Duplicate {
-        /// Which.
+        /// The message to copy.
         message: MessageId,
     },
     /// Makes a message arrive now.
     Deliver {
-        /// Which.
+        /// The message to deliver.
         message: MessageId,
     },
     /// Does something to a message where the servers run `protocol`, and nothing elsewhere: of two
@@ -235,16 +234,16 @@ pub enum Command {
     Timers(Timers),
     /// Asks a server or client of a small system to do something.
     Request {
-        /// Which.
+        /// The server or client that receives the request.
         who: EndpointRef,
         /// What, by its name in the system's table.
         name: &'static str,
     },
     /// Something that a client does.
     Client {
-        /// Which.
+        /// The client that acts.
         client: ClientId,
-        /// What.
+        /// The action that the client performs.
         action: ClientAction,
     },
 }
@@ -305,7 +304,7 @@ pub enum ClientAction {
     Kill,
     /// Leaves the server it is connected to and connects to this one.
     Connect {
-        /// Which.
+        /// The server to connect to.
         server: ServerRef,
     },
     /// Knows these servers from now on, and connects to no other.

@@ -1,7 +1,7 @@
 //! What `until`, `expect` and `choice … if` ask about a cluster.
 //!
-//! A condition is made of facts. What each fact means is said here; whether it holds is for whoever sees
-//! the cluster.
+//! A condition is made of facts. This module defines what each fact means. Code that has access to the cluster
+//! decides whether the fact holds.
 
 use super::command::{EndpointRef, ServerRef};
 use crate::ids::ClientId;

@@ -22,7 +22,7 @@ pub enum Operation {
         data: Option<String>,
         /// Its kind, and whether its name ends with a counter that the service adds.
         mode: CreateMode,
-        /// Who may do what with it; everybody everything when it is not said.
+        /// Its access control list. By default, every client has every permission.
         acl: Option<Acl>,
     },
     /// Deletes a znode without children.
@@ -79,11 +79,11 @@ pub enum Operation {
     Sync { path: String },
     /// Proves an identity.
     AddAuth { scheme: String, credential: String },
-    /// Who the client has proved to be.
+    /// Lists the identities that the client has authenticated as.
     WhoAmI,
-    /// Who belongs to the ensemble.
+    /// Reads the membership of the ensemble.
     Config { watch: bool },
-    /// Changes who belongs to the ensemble.
+    /// Changes the membership of the ensemble.
     Reconfig(Reconfig),
     /// Asks to be told of every change of a znode, or of all below it, too.
     AddWatch { path: String, recursive: bool },

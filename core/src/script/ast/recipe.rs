@@ -11,7 +11,7 @@ use crate::zookeeper::Data;
 /// A recipe, and what it is about. Which arguments it has, its kind says.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Recipe {
-    /// Which.
+    /// The recipe to run.
     pub kind: Kind,
     /// The znode that it is about.
     pub path: String,

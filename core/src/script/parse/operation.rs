@@ -322,12 +322,12 @@ fn set(c: &mut Cursor<'_>) -> Parsed<Operation> {
     })
 }
 
-/// Who comes, who goes, or who is to be there, each list after its word.
+/// Parses the arguments of a `reconfig`. Each list of servers follows its keyword, such as `joining` or `leaving`.
 fn reconfig(c: &mut Cursor<'_>) -> Parsed<Reconfig> {
     Ok(Reconfig {
         joining: servers(c, "joining", Cursor::try_numbered_server)?,
         observing: servers(c, "observing", Cursor::try_numbered_server)?,
-        // Whoever is not there may leave: that is no error of the service's.
+        // A leaving server need not exist: the service does not treat that as an error.
         leaving: servers(c, "leaving", Cursor::try_new_server)?,
         members: servers(c, "members", Cursor::try_numbered_server)?,
         from: from(c)?,

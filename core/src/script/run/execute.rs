@@ -143,7 +143,7 @@ fn ids(servers: &[ServerRef]) -> Vec<ServerId> {
     servers.iter().copied().map(id).collect()
 }
 
-/// Who a resolved command asks.
+/// The server to which a resolved command is sent.
 fn asked(via: Option<ServerRef>) -> ServerId {
     id(via.expect("a resolved command says who is asked"))
 }

@@ -26,7 +26,7 @@ pub enum Group {
     Time,
     /// What a lesson says and asks.
     Lesson,
-    /// Who takes part.
+    /// Changes to the membership of the cluster.
     Membership,
     /// Faults of servers.
     Servers,

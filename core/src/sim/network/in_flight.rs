@@ -156,7 +156,7 @@ pub struct DeadMessage {
     pub at: Time,
     /// How far it had come, in thousandths of its way.
     pub place: u16,
-    /// Why.
+    /// The reason why the message was lost.
     pub why: Death,
 }
 

@@ -34,7 +34,7 @@ message_kinds! {
     }
 }
 
-/// The kind of a message, whoever sends it.
+/// The kind of a message, for any type of sender.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum BodyKind {
     /// Between replicas of Raft.

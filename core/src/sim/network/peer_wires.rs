@@ -300,7 +300,7 @@ impl World {
             return;
         };
         let dialler = match packet {
-            // Nobody speaks to who only dials, and so nobody would tell it again.
+            // A server that is still dialling receives nothing else, so the lost `Closed` must be repeated.
             Packet::Closed if self.peer_wires.is_dialling(end, connection) => end,
             Packet::Closed => return,
             Packet::Frame(_) => {

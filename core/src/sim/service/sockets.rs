@@ -1,5 +1,5 @@
-//! Connections that are driven by hand: nobody pings, reconnects or registers watches again unless
-//! whoever holds them says so. With them the servers can be asked what no client library asks.
+//! Connections that are driven by hand: the caller must ping, reconnect and register watches again itself. They can
+//! send the servers requests that no client library sends.
 //!
 //! All of them come from the machine of client A, and count from where a client's own never get.
 

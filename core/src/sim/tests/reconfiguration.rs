@@ -188,7 +188,7 @@ fn the_first_check_that_fails_names_the_error_of_a_reconfig() {
             (stale, ErrorCode::BadVersion),
             (members(&[leader]), ErrorCode::BadArguments),
             (members(&away), ErrorCode::NewConfigNoQuorum),
-            // Who may not is told so last of all.
+            // Permission is checked last.
             (change(&[], &[]), ErrorCode::NoAuth),
         ] {
             let refused = ask_for(&mut world, change.clone());
@@ -341,7 +341,7 @@ fn a_change_that_a_dead_leader_left_behind_is_brought_about_by_the_next_and_its_
     let origin = follower(leader);
     open(&mut world, a(), origin);
     prove(&mut world);
-    // Who shall vote does not answer yet, so that the change takes its time.
+    // The new voter, S5, is paused, so the change stays pending for a while.
     world.pause(s(5)).unwrap();
     let wish = Request::Reconfig(change(&[5], &[]).into());
     world.tell_client(a(), Input::Request(wish)).unwrap();

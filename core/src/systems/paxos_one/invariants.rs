@@ -7,7 +7,7 @@ use crate::explain::{Clash, Property, Rule};
 use crate::ids::ServerId;
 use crate::systems::{Cluster, Invariant};
 
-/// What was seen so far: who has accepted what, and the first value that was chosen.
+/// The acceptors that have accepted each proposal so far, and the first value that was chosen.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Memory {
     accepted: BTreeMap<(Ballot, Value), BTreeSet<ServerId>>,

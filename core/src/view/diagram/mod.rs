@@ -141,7 +141,7 @@ pub enum Fate {
 /// A timer that ran: that of an election, or how long a learner waits for its leader.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Wedge {
-    /// Whose.
+    /// The server that ran the timer.
     pub server: ServerId,
     /// When it was set.
     pub set: Time,
@@ -154,7 +154,7 @@ pub struct Wedge {
 /// An entry that a leader found to be stored by a majority.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Commit {
-    /// When.
+    /// The simulated time of the commit.
     pub at: Time,
     /// By whom.
     pub leader: ServerId,
@@ -167,7 +167,7 @@ pub struct Commit {
 /// Something that was done to the cluster.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Act {
-    /// When.
+    /// The simulated time of the action.
     pub at: Time,
     /// To whom, where it concerned one server or client.
     pub to: Option<Endpoint>,
@@ -204,8 +204,8 @@ impl Diagram {
         self.timers.focus().narrow(first..).into_iter()
     }
 
-    /// What the whole cluster was busy with, and since when, in order: the phase of whoever has come
-    /// furthest.
+    /// The phases of the whole cluster, in order, each with its start time. The cluster's phase is that of its most
+    /// advanced server.
     pub fn phases(&self) -> Vec<(Time, State)> {
         let servers = || {
             let is_server = |lane: &&Lane| matches!(lane.end, Endpoint::Server(_));

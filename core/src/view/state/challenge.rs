@@ -1,4 +1,4 @@
-//! Under Raft: who stands for election though somebody leads, or will soon.
+//! Under Raft: servers that stand for election, or soon will, although there is a leader.
 
 use super::election::{next_try, outlook};
 use super::ground::Ground;

@@ -1,4 +1,4 @@
-//! Nobody leads: who is trying to, who will next, and whether anybody can.
+//! A cluster without a leader: which servers are candidates, which will stand next, and whether any can win.
 
 use super::ground::{Count, Ground, Obstacle, hindrances};
 use super::leadership::stands;

@@ -1,5 +1,5 @@
-//! What can get where at one instant, and who decides: the ground that every sentence stands on.
-//! Both protocols are asked in the same words.
+//! The facts behind every sentence about one instant: which servers can reach each other, and which servers vote. The
+//! interface is the same for both protocols.
 
 use std::collections::BTreeSet;
 

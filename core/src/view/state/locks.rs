@@ -1,4 +1,4 @@
-//! Locks and elections that clients hold, and who waits for them.
+//! Locks and elections that clients hold, and the clients that wait for them.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,4 @@
-//! Changes of who takes part, and of the leader on request.
+//! Membership changes and leadership transfers.
 
 use super::commit::transaction;
 use super::ground::Ground;

@@ -24,7 +24,7 @@ pub(super) enum Alike {
     Echo { what: String },
     /// One leader commits one after the other.
     Commits { who: Option<Endpoint>, span: Span },
-    /// One server tries again and again, or several at once, who are nobody in particular then.
+    /// One server stands for election repeatedly, or several stand at once. With several, `who` is `None`.
     Again {
         who: Option<Endpoint>,
         what: String,

@@ -223,7 +223,7 @@ fn failures(world: &World, leader: ServerId) -> Vec<Suggestion> {
         format!("cut off {leader}, the leader"),
         cut_off(world, leader),
     );
-    // Who has seen an election after a crash has not yet seen two leaders at once.
+    // A reader who has seen an election after a crash has not yet seen two leaders at once.
     let is_first = world
         .server(leader)
         .is_some_and(|it| it.outline().term <= 1);

@@ -47,7 +47,7 @@ pub(crate) struct Spot {
 /// Where a client stands.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub(crate) struct Place {
-    /// Who.
+    /// The client that stands here.
     pub(crate) client: ClientId,
     /// The centre of its box.
     pub(crate) at: Point,
@@ -106,7 +106,7 @@ impl Layout {
         self.node / FACE
     }
 
-    /// Where a server or a client stands; none for who is not on the stage.
+    /// The position of a server or client; none if it is not on the stage.
     pub(crate) fn place(&self, endpoint: Endpoint) -> Option<Point> {
         match endpoint {
             Endpoint::Server(server) => self.spot_of(server).map(|spot| spot.at),

@@ -14,7 +14,7 @@ use super::{Layout, Place, ring};
 /// A client and the server it is connected with or trying.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) struct Seat {
-    /// Who.
+    /// The client to be placed.
     pub(crate) client: ClientId,
     /// Where its session is.
     pub(crate) server: Option<ServerId>,
@@ -141,7 +141,8 @@ impl<'a> Search<'a> {
         })
     }
 
-    /// The best place in the whole picture, for who cares how `far` it is.
+    /// The cheapest place in the whole picture, and its cost. `far` gives the part of the cost that is due to
+    /// distance.
     fn anywhere(&self, home: Point, far: impl Fn(Point) -> f64) -> (f64, Point) {
         const STEP: f64 = 7.0;
         let size = self.layout.size;

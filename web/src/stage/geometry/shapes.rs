@@ -114,7 +114,7 @@ impl Segment {
         (self.to - self.from) * (1.0 / length)
     }
 
-    /// The step of length one to its right, for who goes along it.
+    /// The unit vector that points to the right of the direction of travel.
     pub(crate) fn right(self) -> Point {
         let along = self.along();
         Point::new(-along.y, along.x)

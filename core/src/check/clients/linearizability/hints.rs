@@ -1,9 +1,8 @@
 //! Where a search begins.
 //!
-//! There are as many orders as there are ways to shuffle the operations, and the order in which the
-//! servers have carried them out is the likeliest. It is tried first, and nothing more: a history
-//! passes with an order that explains every answer, whoever suggested it, and fails only when
-//! there is none.
+//! There are as many orders as there are ways to shuffle the operations, and the order in which the servers have
+//! carried them out is the likeliest. That order is only tried first. A history passes if any order explains every
+//! answer, and fails only if no order does.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -77,7 +76,7 @@ impl<'a> Hints<'a> {
             Txn::CloseSession { .. } => {
                 self.ends.entry(session).or_insert(place);
             }
-            // Whoever asked has a ticket; what the leader deletes by itself, it sweeps.
+            // A delete that a client requested has a ticket. A delete without one is a sweep by the leader.
             Txn::Delete { path } if txn.ticket.is_none() => {
                 self.sweeps.entry(path.clone()).or_default().push(place);
             }

@@ -1,13 +1,12 @@
 //! What a history says of one znode.
 //!
-//! A history of independent objects is linearizable if and only if its part on each object is
-//! (Herlihy and Wing, 1990, §3.2), so the operations are told apart by the znodes that they
-//! concern. Znodes are not quite independent: a `create` and a `delete` also change the list of
-//! children of the parent, and depend on it. They are therefore an operation on the parent, too,
-//! and each of the two says what its znode must have been like at that moment. Whoever finds an
-//! order for the whole has one for every part, so a part without an order convicts the whole. The
-//! converse does not hold: that the two halves of a `create`, or the parts of a `multi`, happen at
-//! one moment is not demanded, and a history that fails only there passes.
+//! A history of independent objects is linearizable if and only if its part on each object is (Herlihy and Wing,
+//! 1990, §3.2), so the operations are told apart by the znodes that they concern. Znodes are not quite independent: a
+//! `create` and a `delete` also change the list of children of the parent, and depend on it. They are therefore an
+//! operation on the parent, too, and each of the two says what its znode must have been like at that moment. An order
+//! for the whole history gives an order for every part, so if one part has no order, the whole is not linearizable.
+//! The converse does not hold. The check does not require the two halves of a `create`, or the parts of a `multi`, to
+//! happen at one moment. A history that fails only in that way passes.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
