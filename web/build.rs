@@ -32,10 +32,12 @@ fn main() -> io::Result<()> {
         let title = title.trim().trim_matches('"');
         let about = text.lines().nth(1).and_then(|line| line.strip_prefix("# "));
         let about = about.ok_or_else(|| wrong(&name, "does not say in line 2 what it shows"))?;
+        let protocol = text.lines().find_map(|line| line.strip_prefix("protocol "));
+        let protocol = protocol.map(str::trim);
         let script = path.display().to_string();
         let _ = write!(
             list,
-            "Scenario {{ group: {group:?}, title: {title:?}, about: {about:?}, file: {name:?}, #[cfg(test)] script: include_str!({script:?}) }},"
+            "Scenario {{ group: {group:?}, title: {title:?}, about: {about:?}, file: {name:?}, protocol: {protocol:?}, #[cfg(test)] script: include_str!({script:?}) }},"
         );
     }
     if let Some(left) = scripts.first() {

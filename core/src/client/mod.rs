@@ -537,9 +537,20 @@ impl Client {
         self.session.is_some() && !self.session_is_known
     }
 
-    /// Whether it is done and its session may live on: no server has confirmed that it ends.
+    /// Whether it is done and its session may live on: the ensemble has not confirmed the end.
     pub fn has_left_session(&self) -> bool {
-        self.state == State::AuthFailed || self.state == State::Closed && self.is_closing
+        match self.state {
+            State::AuthFailed => true,
+            State::Closed => self.is_closing,
+            // A read-only server calls a session expired if it has not heard of it.
+            State::Expired => self.accepts_read_only,
+            State::Disconnected | State::Connecting | State::Connected => false,
+        }
+    }
+
+    /// Whether its latest answer came from a read-only server, even if that answer ended the connection.
+    pub const fn was_served_read_only(&self) -> bool {
+        self.read_only
     }
 
     /// The session timeout that it was granted, or expects to be.

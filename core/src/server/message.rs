@@ -62,6 +62,9 @@ fn of_raft(message: &raft::Message<Command>) -> Option<String> {
             AppendOutcome::Accepted { match_index } => format!("up to entry {match_index}"),
             AppendOutcome::Rejected { .. } | AppendOutcome::StaleTerm => "with a refusal".into(),
         },
+        raft::Message::InstallSnapshot { length: 0, .. } => {
+            "with a question about an overdue chunk".into()
+        }
         raft::Message::InstallSnapshot { snapshot, .. } => {
             format!(
                 "with a part of the snapshot at entry {}",

@@ -131,6 +131,8 @@ fn numbers(manual: &Manual) -> String {
     let (fewest, most) = manual.servers.clone().into_inner();
     if fewest == most {
         format!("{fewest} servers")
+    } else if most < MAX_SERVERS {
+        format!("{fewest} to {most} servers")
     } else {
         format!("{fewest} or more servers")
     }

@@ -33,6 +33,12 @@ pub(super) fn every_rule_is_needed<P: Program>(plan: impl Fn(Option<&str>) -> Pl
         let (violated, way) = found
             .violation
             .unwrap_or_else(|| panic!("nobody misses {} in {} states", rule.name, found.states));
+        // The plan for a rule may have more faults than the first one. With the rule, they must do no harm.
+        let control = explore(&Plan {
+            most: found.states,
+            ..plan(Some(rule.name))
+        });
+        assert_eq!(control.violation, None, "with {}", rule.name);
         println!(
             "without {}: {violated} after {} steps, {} states",
             rule.name,

@@ -294,6 +294,11 @@ pub enum LookingReason {
         /// The leader.
         leader: ServerId,
     },
+    /// It waited for `initLimit` and did not get the leader's history.
+    NoHistoryInTime {
+        /// The leader.
+        leader: ServerId,
+    },
     /// It heard nothing from the leader for too long.
     LeaderSilent {
         /// The leader.

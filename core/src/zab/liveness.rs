@@ -220,7 +220,12 @@ impl<T: Payload> Replica<T> {
     /// A learner has heard nothing for as long as it waits.
     pub(super) fn leader_silent(&mut self, turn: &mut Turn<'_, T>) {
         if let Some(leader) = self.learning().map(|learning| learning.leader) {
-            self.look_for_leader(LookingReason::LeaderSilent { leader }, turn);
+            let reason = if self.has_leaders_history() {
+                LookingReason::LeaderSilent { leader }
+            } else {
+                LookingReason::NoHistoryInTime { leader }
+            };
+            self.look_for_leader(reason, turn);
         }
     }
 }

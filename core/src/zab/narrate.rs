@@ -255,6 +255,9 @@ pub(super) fn why_looking(reason: &LookingReason) -> String {
         LookingReason::Started => "it has just started".into(),
         LookingReason::LeaderLost { leader } => format!("its connection to {leader} broke"),
         LookingReason::LeaderUnreachable { leader } => format!("it cannot reach {leader}"),
+        LookingReason::NoHistoryInTime { leader } => {
+            format!("{leader}'s history did not arrive within init-limit")
+        }
         LookingReason::LeaderSilent { leader } => format!("it heard nothing from {leader}"),
         LookingReason::LeaderInPast {
             leader,

@@ -277,7 +277,9 @@ fn looking_rule(reason: &LookingReason) -> Rule {
         LookingReason::Started
         | LookingReason::LeaderLost { .. }
         | LookingReason::LeaderUnreachable { .. } => LOOK,
-        LookingReason::LeaderSilent { .. } | LookingReason::NoQuorumInTime { .. } => LIMITS,
+        LookingReason::LeaderSilent { .. }
+        | LookingReason::NoHistoryInTime { .. }
+        | LookingReason::NoQuorumInTime { .. } => LIMITS,
         LookingReason::LeaderInPast { .. } => PROMISE,
         LookingReason::IllegalMessage { .. } => rules::CONTIGUOUS_COMMITTED_LOG.rule(),
         LookingReason::VotersLeft { .. } | LookingReason::QuorumLost { .. } => STEP_DOWN,

@@ -26,6 +26,7 @@ mod recipes;
 mod ring;
 mod settings;
 mod share;
+mod small_systems;
 mod smoke;
 mod time;
 mod zab;

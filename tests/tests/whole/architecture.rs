@@ -62,7 +62,8 @@ fn the_world_carries_clients_and_frames_without_looking_into_them() {
         "crate::client",
         "ToServer::",
         "ToClient::",
-        "::Service",
+        "ClientInput::Service",
+        "ClientProgram::Service",
     ];
     assert_absent(&["core/src/sim"], &exempt, &of_service);
 }

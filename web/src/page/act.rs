@@ -237,7 +237,12 @@ impl App {
 
     fn favour(&mut self, model: &mut Model, favourite: Favourite) {
         if let Some(errors) = offers::has_no_meaning(&self.view, favourite) {
-            let title = "These servers have no election timers to move.".to_owned();
+            let title = if offers::is_system(&self.view) {
+                "This key does nothing here."
+            } else {
+                "These servers have no election timers to move."
+            }
+            .to_owned();
             let errors = vec![errors.to_owned()];
             return model.notify(Notice { title, errors });
         }

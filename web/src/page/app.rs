@@ -21,6 +21,7 @@ use crate::page::hands::Hands;
 use crate::page::intent::Intent;
 use crate::page::layout;
 use crate::page::shell::Shell;
+use crate::panels::words;
 use crate::run::beside::{self, Beside};
 use crate::run::model::Model;
 use crate::run::narrator::Narrator;
@@ -168,9 +169,16 @@ impl Component for App {
     }
 
     fn view(&self, ctx: &Context<Self>) -> Html {
+        let (shell, protocol) = (&ctx.props().shell, self.view.protocol);
         match self.desk.face {
-            Face::Laboratory => layout::page(self, &ctx.props().shell),
-            Face::Figure(parts) => figure::figure(self, parts, &ctx.props().shell),
+            Face::Laboratory => words::under(protocol, layout::page(self, shell)),
+            Face::Figure(parts) => {
+                let figure = figure::figure(self, parts, shell);
+                match protocol.system() {
+                    Some(_) => words::under(protocol, figure),
+                    None => figure,
+                }
+            }
         }
     }
 

@@ -158,12 +158,12 @@ fn dialog(app: &App, shell: &Shell) -> Html {
     let objection = app.snapshot.objection.as_ref();
     match &app.desk.dialog {
         None => Html::default(),
-        Some(Dialog::Help) => html! { <Help {on} /> },
+        Some(Dialog::Help) => html! { <Help system={app.view.protocol.system()} {on} /> },
         Some(Dialog::Share) => {
             let (script, fragment) = app.snapshot.shared.clone().unwrap_or_default();
             html! { <Share {script} {fragment} branches={app.snapshot.branches.clone()} beside={app.beside.is_some()} root={app.root.clone()} folder={shell.folder()} now={app.snapshot.now} {on} /> }
         }
-        Some(Dialog::Scenarios) => scenarios::dialog(app.desk.scenario, &on),
+        Some(Dialog::Scenarios) => scenarios::dialog(app.desk.scenario, app.view.protocol, &on),
         Some(Dialog::Members(draft)) => members::dialog(
             &app.snapshot.view,
             draft,

@@ -1,5 +1,6 @@
 //! The help: what one can do and what one sees. All marks, the keys and the glossary are folded away.
 
+use quorumscope_core::systems::System;
 use quorumscope_core::view::glossary;
 use yew::prelude::*;
 
@@ -12,6 +13,8 @@ use crate::stage::{SIGNS, Sign};
 /// Properties of [`Help`].
 #[derive(Properties, PartialEq)]
 pub struct HelpProps {
+    /// The small system that the servers run, if they run one.
+    pub system: Option<System>,
     /// What the reader wants.
     pub on: Callback<Action>,
 }
@@ -45,6 +48,33 @@ const HANDS: [Row; 6] = [
     ),
 ];
 
+const STOPPED: Row = ("Cross, two bars", "a crashed server, a paused one");
+const MESSAGES: Row = (
+    "Full and hollow messages",
+    "requests, and replies to them: + for yes, − for no",
+);
+
+const PICTURE_OF_SYSTEM: [Row; 6] = [
+    (
+        "Words beside a server",
+        "its state. Point at the server to read what the state means",
+    ),
+    (
+        "Dark arc",
+        "a timer. When it runs out, the server acts, for example by asking again",
+    ),
+    STOPPED,
+    MESSAGES,
+    (
+        "Dashed and full records",
+        "still being written, and safe on the server's disk",
+    ),
+    (
+        "Slanted line in the diagram",
+        "a message on its way through time. A star marks a lost message",
+    ),
+];
+
 const PICTURE: [Row; 7] = [
     (
         "Number and colour",
@@ -55,15 +85,12 @@ const PICTURE: [Row; 7] = [
         "the election timer. When it runs out, the server asks the others for their votes",
     ),
     ("Crown", "the leader"),
-    ("Cross, two bars", "a crashed server, a paused one"),
+    STOPPED,
     (
         "Dots on the rim",
         "what the others have answered: a full dot is a yes, an empty one no answer yet",
     ),
-    (
-        "Full and hollow messages",
-        "requests, and replies to them: + for yes, − for no",
-    ),
+    MESSAGES,
     (
         "Dashed and full entries",
         "not committed yet, and committed",
@@ -109,6 +136,9 @@ const OTHERS: [Row; 9] = [
 /// The help.
 #[function_component]
 pub fn Help(props: &HelpProps) -> Html {
+    if let Some(system) = props.system {
+        return of_system(system, &props.on);
+    }
     let words = glossary().map(|word| (word.name, word.text));
     html! {
         <Modal title="Help" on={props.on.clone()}>
@@ -121,6 +151,23 @@ pub fn Help(props: &HelpProps) -> Html {
             <details class="more"><summary>{ "All marks of the ring" }</summary>{ signs() }</details>
             { folded("Marks of the log and the diagram", OTHERS) }
             { folded("Words", words) }
+        </Modal>
+    }
+}
+
+/// The help for a small system. The glossary, most marks and some keys belong to Raft and Zab.
+fn of_system(system: System, on: &Callback<Action>) -> Html {
+    let keys = HELP
+        .into_iter()
+        .filter(|(key, _)| !matches!(*key, "C" | "R" | "T" | "A"));
+    html! {
+        <Modal title="Help" on={on.clone()}>
+            <p>{ system.manual().about }{ ". Break something, and watch what the servers do." }</p>
+            <div class="columns">
+                <section><h3>{ "What you can do" }</h3>{ table(HANDS, &mut Words::default()) }</section>
+                <section><h3>{ "What you see" }</h3>{ table(PICTURE_OF_SYSTEM, &mut Words::default()) }</section>
+            </div>
+            { folded("Keys", keys) }
         </Modal>
     }
 }

@@ -30,7 +30,14 @@ pub struct InspectorProps {
 #[function_component]
 pub fn Inspector(props: &InspectorProps) -> Html {
     let Some(target) = &props.selected else {
-        return html! { <p class="empty">{ worded("Click a server, a client, a message, an entry of the log or a znode to see what it knows and what you can do with it. Time stands still until you act or close it.") }</p> };
+        let things = match props.shown.view.protocol.system() {
+            Some(_) => "a server, a message or a record of the log",
+            None => "a server, a client, a message, an entry of the log or a znode",
+        };
+        let text = format!(
+            "Click {things} to see what it knows and what you can do with it. Time stands still until you act or close it."
+        );
+        return html! { <p class="empty">{ worded(&text) }</p> };
     };
     let close = props.on.reform(|_: MouseEvent| Action::Close);
     let shown = &props.shown;

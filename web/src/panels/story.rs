@@ -58,7 +58,7 @@ pub fn Story(props: &StoryProps) -> Html {
     html! {
         <div class="happened">
             if !props.brief {
-                <StoryFilter filter={props.filter.clone()} on={props.on.clone()} />
+                <StoryFilter of_system={shown.view.protocol.system().is_some()} filter={props.filter.clone()} on={props.on.clone()} />
             }
             // The newest row is at the end, and stays in sight there until the reader scrolls.
             <div class="feed" tabindex="0" role="region" aria-label="What happened">
@@ -208,6 +208,8 @@ fn rule(rule: &Rule) -> Html {
 
 #[derive(Properties, PartialEq)]
 struct StoryFilterProps {
+    /// Whether the servers run a small system, whose own events are not sorted into kinds.
+    of_system: bool,
     filter: Filter,
     on: Callback<Action>,
 }
@@ -254,6 +256,8 @@ fn StoryFilter(props: &StoryFilterProps) -> Html {
             .find(|(name, ..)| *name == value)
             .map(|(.., tone)| *tone);
     });
+    let is_offered =
+        |tone| !props.of_system || tone == Tone::Fault || Some(tone) == props.filter.tone;
     let search = change(|filter, value| filter.words = value);
     let onsearch = search
         .reform(|event: InputEvent| event.target_unchecked_into::<HtmlInputElement>().value());
@@ -265,7 +269,7 @@ fn StoryFilter(props: &StoryFilterProps) -> Html {
                 <search>
                 <select aria-label="About what" onchange={tint.reform(|event: Event| typed(&event))}>
                     <option value="" selected={props.filter.tone.is_none()}>{ "All kinds" }</option>
-                    { for TONES.iter().map(|(name, title, tone)| html! { <option value={*name} selected={Some(*tone) == props.filter.tone}>{ *title }</option> }) }
+                    { for TONES.iter().filter(|(.., tone)| is_offered(*tone)).map(|(name, title, tone)| html! { <option value={*name} selected={Some(*tone) == props.filter.tone}>{ *title }</option> }) }
                 </select>
                 <input type="search" placeholder="Search" aria-label="Search the story" value={props.filter.words.clone()} oninput={onsearch} />
                 </search>

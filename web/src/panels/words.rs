@@ -1,6 +1,7 @@
 //! Texts with the words of the field in them, which explain themselves: under a pointer, a resting
 //! finger and the focus.
 
+use quorumscope_core::script::Protocol;
 use quorumscope_core::view::{Piece, Reader};
 use web_sys::HtmlElement;
 use yew::prelude::*;
@@ -37,7 +38,7 @@ impl Words {
             let pieces = self.reader.read(part).into_iter().map(|piece| match piece {
                 Piece::Plain(text) => html! { { text } },
                 Piece::Word(word, meaning) => html! {
-                    <Term word={word.to_owned()} {meaning} in_button={self.in_button} />
+                    <GlossaryTerm word={word.to_owned()} {meaning} in_button={self.in_button} />
                 },
             });
             pieces.collect::<Html>()
@@ -52,7 +53,7 @@ pub(crate) fn worded(text: &str) -> Html {
 }
 
 /// Properties of [`Term`].
-#[derive(Properties, PartialEq)]
+#[derive(Clone, Properties, PartialEq)]
 pub(crate) struct TermProps {
     /// The word, as it stands in its text.
     pub(crate) word: AttrValue,
@@ -61,6 +62,24 @@ pub(crate) struct TermProps {
     /// Whether it is part of a button.
     #[prop_or_default]
     pub(crate) in_button: bool,
+}
+
+/// Tells all texts in `content` what the servers run. Without this, the texts are about ZooKeeper's service.
+#[inline(never)] // Apart: a figure that runs Raft need not fetch it.
+pub(crate) fn under(protocol: Protocol, content: Html) -> Html {
+    html! { <ContextProvider<Protocol> context={protocol}>{ content }</ContextProvider<Protocol>> }
+}
+
+/// A word of the glossary. Small systems use words such as "commit" in another sense, so there it is plain text.
+#[function_component]
+fn GlossaryTerm(props: &TermProps) -> Html {
+    if use_context::<Protocol>()
+        .and_then(Protocol::system)
+        .is_some()
+    {
+        return html! { { &props.word } };
+    }
+    html! { <Term ..props.clone() /> }
 }
 
 /// A word that explains itself.

@@ -21,6 +21,8 @@ pub struct Scenario {
     pub about: &'static str,
     /// The name of its file, without the ending.
     pub file: &'static str,
+    /// The protocol that its header names, if it names one.
+    pub protocol: Option<&'static str>,
     /// The script.
     #[cfg(test)]
     pub script: &'static str,

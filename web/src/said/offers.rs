@@ -365,7 +365,7 @@ pub fn has_no_meaning(view: &View, wanted: Favourite) -> Option<&'static str> {
             "Under Zab a vote is compared and not granted: the best history wins, whoever begins, and no vote is split.",
         ),
         Protocol::Of(_) => (wanted != Favourite::BringBack).then_some(
-            "These servers have no leader and no znodes. Click a server or client to see what you can ask it for.",
+            "It is meant for Raft and Zab. Click a server or client to see what you can ask it for.",
         ),
     }
 }

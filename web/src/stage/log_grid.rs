@@ -184,7 +184,10 @@ pub fn LogGrid(props: &LogGridProps) -> Html {
     let grip = use_mut_ref(Grip::default);
     let pointing = use_hover(props.on.reform(|()| Intent::Hover(None)));
     let (window, end) = (props.window(), props.end());
-    let count = size.map_or(window.count, |size| Sheet::columns(size.width, end));
+    let count = size.map_or(window.count, |size| match props.view.protocol.system() {
+        Some(_) => Sheet::worded_columns(size.width, end),
+        None => Sheet::columns(size.width, end),
+    });
     use_asking(window, window.fitted(count, end), &props.on_scroll);
     use_focus_at_last(&host, &grip);
     let rows = rows(&props.view);

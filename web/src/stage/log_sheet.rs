@@ -85,6 +85,11 @@ impl Sheet {
         if end < worded { worded } else { fit(BARE) }
     }
 
+    /// The same for a small system, whose records mean nothing without their words.
+    pub(crate) fn worded_columns(width: f64, end: u64) -> u64 {
+        Self::columns(width, if width >= NARROW { end } else { 0 })
+    }
+
     /// The height of a picture with so many rows.
     pub(crate) fn height(&self, rows: usize) -> f64 {
         self.top + rows as f64 * self.pitch

@@ -338,7 +338,8 @@ impl History {
         };
         // What a server that stands alone answers has no place in the order of the ensemble.
         if let Some(call) = self.calls.get_mut(&id) {
-            call.unconfirmed = !Promises::of(world).read_only_is_committed && client.is_read_only();
+            call.unconfirmed =
+                !Promises::of(world).read_only_is_committed && client.was_served_read_only();
             call.linearizable &= !client.has_local_session();
         }
         self.close(id, client.server(), ending);

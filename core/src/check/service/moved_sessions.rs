@@ -82,7 +82,8 @@ impl Invariant for MovedSessions {
         let Some(node) = world.client(call.id.client) else {
             return Ok(());
         };
-        if node.process().is_read_only() || call.was_turned_away() || call.zxid().is_none() {
+        if node.process().was_served_read_only() || call.was_turned_away() || call.zxid().is_none()
+        {
             return Ok(());
         }
         if let (Some(xid), Some(known)) = (node.xid_of(call.id.number), node.process().session()) {

@@ -100,6 +100,9 @@ pub struct Transfer {
     pub unanswered: u32,
 }
 
+/// After how many heartbeats a chunk is overdue. The first heartbeat may come just after the chunk has left.
+const OVERDUE: u32 = 2;
+
 /// How many heartbeats a leader goes on sending a snapshot to a follower that does not answer.
 /// After that it waits until it hears of the follower, and sends the snapshot it has then.
 const PATIENCE: u32 = 10;
@@ -282,6 +285,10 @@ impl Progress {
     pub(in crate::raft) fn chunk_answered(&mut self, last: Index, offset: u64, bytes: u64) -> bool {
         match &mut self.mode {
             Mode::Snapshot(transfer) if transfer.last == last && transfer.stored == offset => {
+                // Several questions about one lost chunk can be answered in a row. Only the first answer counts.
+                if bytes == offset && transfer.unanswered < OVERDUE {
+                    return false;
+                }
                 transfer.stored = bytes;
                 transfer.unanswered = 0;
                 true
@@ -299,8 +306,8 @@ impl Progress {
         transfer.unanswered += 1;
         let beats = transfer.unanswered;
         match beats {
-            1 => Overdue::No,
-            2..PATIENCE => Overdue::Chunk,
+            ..OVERDUE => Overdue::No,
+            OVERDUE..PATIENCE => Overdue::Chunk,
             _ => {
                 self.next_index = self.match_index.next();
                 self.mode = Mode::Probe { waiting: true };

@@ -62,6 +62,13 @@ pub enum SnapshotFact {
         /// The byte after the last chunk it sent.
         sent: u64,
     },
+    /// A leader asks whether a chunk has arrived.
+    ChunkOverdue {
+        /// The follower.
+        to: ServerId,
+        /// Where the chunk begins.
+        offset: u64,
+    },
     /// A leader sends a chunk again.
     ChunkRepeated {
         /// The follower.
@@ -146,6 +153,9 @@ impl Explain for SnapshotFact {
             Self::Resumed { to, offset, .. } => {
                 format!("continues the snapshot for {to} at byte {offset}")
             }
+            Self::ChunkOverdue { to, offset } => {
+                format!("asks {to} whether the chunk at byte {offset} has arrived")
+            }
             Self::ChunkRepeated { to, offset } => {
                 format!("sends {to} the chunk at byte {offset} again")
             }
@@ -177,7 +187,8 @@ impl Explain for SnapshotFact {
             Self::Resumed { to, sent, .. } => {
                 format!("{to} has stored that much already, and the leader was at byte {sent}")
             }
-            Self::ChunkRepeated { .. } => "no answer came for a heartbeat interval".into(),
+            Self::ChunkRepeated { to, .. } => format!("{to} has not received it"),
+            Self::ChunkOverdue { .. } => "no answer came for a heartbeat interval".into(),
             Self::Abandoned { beats, .. } => {
                 format!("no answer came for {beats} heartbeats")
             }
@@ -203,7 +214,9 @@ impl Explain for SnapshotFact {
             Self::ChunkStored { .. } | Self::ChunkMissing { .. } | Self::Resumed { .. } => {
                 IN_CHUNKS
             }
-            Self::ChunkRepeated { .. } | Self::Abandoned { .. } => RETRY,
+            Self::ChunkOverdue { .. } | Self::ChunkRepeated { .. } | Self::Abandoned { .. } => {
+                RETRY
+            }
             Self::Installed { .. } => REPLACE_STATE,
             Self::NotNeeded { .. } => RETAIN,
             Self::TooMuchUncommitted { .. } => BOUNDED,
@@ -218,7 +231,9 @@ impl Explain for SnapshotFact {
             | Self::Abandoned { .. }
             | Self::NotNeeded { .. }
             | Self::TooMuchUncommitted { .. } => Weight::Step,
-            Self::ChunkMissing { .. } | Self::ChunkRepeated { .. } => Weight::Quiet,
+            Self::ChunkMissing { .. } | Self::ChunkOverdue { .. } | Self::ChunkRepeated { .. } => {
+                Weight::Quiet
+            }
         }
     }
 }
@@ -229,6 +244,7 @@ impl SnapshotFact {
         match self {
             Self::Offered { to, .. }
             | Self::Resumed { to, .. }
+            | Self::ChunkOverdue { to, .. }
             | Self::ChunkRepeated { to, .. }
             | Self::Abandoned { to, .. } => Some(*to),
             Self::ChunkStored { from, .. }

@@ -90,12 +90,12 @@ impl<P: Payload> Replica<P> {
         tell(out, fact.into());
         self.transfers.retain(|(other, _)| *other != to);
         self.transfers.push((to, snapshot));
-        self.send_chunk(position, out);
+        self.send_chunk(position, self.settings.snapshot_chunk, out);
     }
 
-    /// Sends the chunk that the follower lacks next.
-    fn send_chunk(&mut self, position: usize, out: &mut Vec<Output<P>>) {
-        let (term, longest) = (self.hard.term, self.settings.snapshot_chunk);
+    /// Sends the chunk that the follower lacks next, with at most `longest` bytes.
+    fn send_chunk(&mut self, position: usize, longest: u64, out: &mut Vec<Output<P>>) {
+        let term = self.hard.term;
         let Some((to, progress)) = self.follower_at(position) else {
             return;
         };
@@ -139,7 +139,9 @@ impl<P: Payload> Replica<P> {
                     return;
                 }
                 let sent = offset + longest;
-                if bytes != sent {
+                if bytes == offset {
+                    tell(out, SnapshotFact::ChunkRepeated { to: from, offset }.into());
+                } else if bytes != sent {
                     let fact = SnapshotFact::Resumed {
                         to: from,
                         offset: bytes,
@@ -147,14 +149,14 @@ impl<P: Payload> Replica<P> {
                     };
                     tell(out, fact.into());
                 }
-                self.send_chunk(position, out);
+                self.send_chunk(position, longest, out);
             }
             InstallOutcome::StaleTerm => {}
         }
     }
 
-    /// With each heartbeat: a chunk that was lost is sent again, and a follower that does not
-    /// answer is given up for now.
+    /// With each heartbeat, the leader asks about an overdue chunk, or gives up on a silent follower for now.
+    /// It asks with an empty chunk, because copies of the whole chunk would clog a link that is only slow.
     pub(in crate::raft) fn look_after_snapshot(
         &mut self,
         position: usize,
@@ -170,8 +172,8 @@ impl<P: Payload> Replica<P> {
             Overdue::No => {}
             Overdue::Chunk => {
                 let offset = transfer.stored;
-                tell(out, SnapshotFact::ChunkRepeated { to, offset }.into());
-                self.send_chunk(position, out);
+                tell(out, SnapshotFact::ChunkOverdue { to, offset }.into());
+                self.send_chunk(position, 0, out);
             }
             Overdue::Follower { beats } => {
                 let last = transfer.last;

@@ -32,6 +32,9 @@ const MAX_ENTRIES: u32 = 1_000_000;
 /// The most ticks, attempts or snapshots.
 const MAX_TICKS: u32 = 1_000;
 
+/// What errors call the value of `observers`.
+pub(in crate::script) const OBSERVERS: &str = "the number of observers";
+
 /// Makes all that is known of a setting from its row: `Variant "name" under Protocol: Kind(bounds) in field, "text";`.
 /// `under Service` is a setting of ZooKeeper's service, which small systems do not have. A setting that every system has
 /// says nothing.
@@ -149,7 +152,7 @@ settings! {
         "Whether a leader answers linearizable reads under a lease; it needs check-quorum";
     MaxDrift "max-drift" under Raft: Percent in raft.max_drift_ppm,
         "How much faster or slower than true time a lease allows clocks to run";
-    Observers "observers" under Zab: Count("a number of servers", 0, 98) in observers,
+    Observers "observers" under Zab: Count(OBSERVERS, 0, 98) in observers,
         "How many of the servers, the last ones, only observe";
     InitLimit "init-limit" under Zab: Count("a number of ticks", 1, MAX_TICKS) in zab.init_limit,
         "How many ticks finding an epoch, and then bringing a quorum up to date, may take";

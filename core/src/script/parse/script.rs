@@ -6,9 +6,9 @@ use super::command::command;
 use super::cursor::{Cursor, Parsed};
 use super::error::{Error, Errors, Problem};
 use super::expected::nearest;
-use super::step::{HEADER, HeaderLine, header_line, step};
+use super::step::{HEADER, HeaderLine, SERVERS, header_line, step};
 use crate::script::ast::command::Command;
-use crate::script::ast::setting::Setting;
+use crate::script::ast::setting::{OBSERVERS, Setting};
 use crate::script::ast::{Header, Located, Script, Step};
 use crate::script::limits::{MAX_ERRORS, MAX_LINE, MAX_SCRIPT_BYTES, MAX_STEPS, MAX_TIME};
 use crate::script::names::Names;
@@ -364,8 +364,34 @@ impl Reader {
         }
     }
 
-    fn finish(self) -> Result<Script, Errors> {
+    /// Some ranges depend on other lines of the header, which may come later. This puts those ranges into the errors.
+    #[inline(never)] // Apart: the page fetches it only when something is wrong.
+    fn narrow_ranges(&mut self) {
+        for Error { problem, .. } in &mut self.errors.errors {
+            let Problem::OutOfRange {
+                what, least, most, ..
+            } = problem
+            else {
+                continue;
+            };
+            if *what == OBSERVERS && self.names.servers.is_some() {
+                *most = (self.header.servers - 1).to_string();
+            } else if *what == SERVERS
+                && let Some(system) = self.header.protocol.system()
+            {
+                let servers = &system.manual().servers;
+                *least = servers.start().to_string();
+                *most = servers.end().min(&sim::MAX_SERVERS).to_string();
+                if least == most {
+                    *problem = Problem::Settings(sim::SettingsError::Servers { system });
+                }
+            }
+        }
+    }
+
+    fn finish(mut self) -> Result<Script, Errors> {
         if !self.errors.errors.is_empty() {
+            self.narrow_ranges();
             return Err(self.errors);
         }
         Ok(Script {

@@ -50,6 +50,9 @@ impl HeaderLine {
     }
 }
 
+/// What errors call the value of `servers`.
+pub(super) const SERVERS: &str = "the number of servers";
+
 /// A header line, if one begins here.
 pub(in crate::script) fn header_line(c: &mut Cursor<'_>) -> Parsed<Option<HeaderLine>> {
     let line = if c.word("quorumscope") {
@@ -57,7 +60,7 @@ pub(in crate::script) fn header_line(c: &mut Cursor<'_>) -> Parsed<Option<Header
     } else if c.word("protocol") {
         HeaderLine::Protocol(protocol(c)?)
     } else if c.word("servers") {
-        let servers = c.count("the number of servers", 1, MAX_SERVERS.into())?;
+        let servers = c.count(SERVERS, 1, MAX_SERVERS.into())?;
         HeaderLine::Servers(servers as u16)
     } else if c.word("seed") {
         HeaderLine::Seed(c.count("a seed", 0, u64::MAX)?)

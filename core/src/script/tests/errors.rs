@@ -538,3 +538,14 @@ fn a_change_of_the_ensemble_names_servers_by_their_numbers_and_a_version_in_hexa
         "client A reconfig joining S4 S5 leaving S1 from 10000000a"
     );
 }
+
+#[test]
+fn an_error_names_the_range_that_the_rest_of_the_header_allows() {
+    for (header, range) in [
+        ("protocol zab\nset observers 200\nservers 3", "from 0 to 2,"),
+        ("servers 200\nprotocol primary-backup", "has 3 servers"),
+        ("protocol 2pc\nservers 0", "from 2 to 99,"),
+    ] {
+        assert!(errors(header).contains(range), "{}", errors(header));
+    }
+}

@@ -127,13 +127,18 @@ impl Disk {
 
     /// A server that starts reads its configuration file. It stands for the version that the server knew when
     /// it was read first: one that is agreed on later is written over it.
-    pub(in crate::sim) fn read_configuration(&mut self, file: &mut zab::Configuration) {
+    /// The file is never older than `founded`, the version that the first leader gave to its own file.
+    pub(in crate::sim) fn read_configuration(
+        &mut self,
+        file: &mut zab::Configuration,
+        founded: Zxid,
+    ) {
         let Durable::Zab(image) = &mut self.image else {
             return;
         };
         let known = image.membership.active.version();
         if file.version() == Zxid::ZERO {
-            *file = file.at_version(known);
+            *file = file.at_version(known.max(founded));
         }
         if known <= file.version() {
             image.membership = zab::Membership::of(file.clone());

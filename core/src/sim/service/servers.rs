@@ -59,12 +59,29 @@ impl World {
         })
     }
 
+    /// A server reads its configuration file. The first leader's file must not replace it: without dynamic
+    /// reconfiguration, each server keeps its own (`QuorumPeer.processReconfig`).
+    #[inline(never)] // Apart: a page that runs Raft need not fetch it.
+    fn read_configuration(&mut self, id: ServerId) {
+        let images = self.nodes.iter().filter_map(|node| node.disk.image().zab());
+        let versions = images.map(|image| image.membership.last_seen.version());
+        // A reconfiguration is a transaction, so its counter is above zero.
+        let founded = versions.filter(|version| version.counter() == 0).max();
+        if let Node {
+            disk,
+            file: Some(file),
+            ..
+        } = &mut self.nodes[id.position()]
+        {
+            disk.read_configuration(file, founded.unwrap_or_default());
+        }
+    }
+
     /// Boots the server on a machine from what its disk holds. If it will not start with that, it
     /// stays down.
     pub(in crate::sim) fn boot(&mut self, id: ServerId) {
-        let Node { disk, file, .. } = &mut self.nodes[id.position()];
-        if let Some(file) = file {
-            disk.read_configuration(file);
+        if self.nodes[id.position()].file.is_some() {
+            self.read_configuration(id);
         }
         let Some(start) = self.start_of(id) else {
             return self.boot_system(id);

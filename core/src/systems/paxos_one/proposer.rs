@@ -40,6 +40,14 @@ impl Proposer {
         self.tried.map_or(0, |ballot| ballot.round)
     }
 
+    /// While it proposes another server's value: its own value, and the one that it proposes.
+    pub(super) fn adoption(&self) -> Option<(Value, Value)> {
+        match (self.wanted?, &self.phase) {
+            (wanted, Phase::Accepting(value, _)) if *value != wanted => Some((wanted, *value)),
+            _ => None,
+        }
+    }
+
     pub(super) fn recall(&mut self, ballot: Ballot) {
         self.tried = Some(ballot);
         self.heard = self.heard.max(ballot.round);

@@ -27,11 +27,22 @@ fn majority(cluster: &Servers<'_>) -> usize {
 }
 
 pub(super) fn tell(cluster: &Servers<'_>) -> Vec<Sentence> {
-    let mut sentences = vec![decision(cluster)];
+    let mut sentences = Vec::from_iter(cluster.seats.iter().find_map(adoption));
+    sentences.push(decision(cluster));
     sentences.extend(no_majority(cluster));
     sentences.extend(duel(cluster));
     sentences.sort_by_key(|sentence| sentence.urgency);
     sentences
+}
+
+/// A proposer has given up its own value.
+fn adoption(seat: &Seat<'_, Server>) -> Option<Sentence> {
+    let (wanted, value) = seat.program?.proposer.adoption()?;
+    let (wanted, value) = (wanted.word(), value.word());
+    let what = format!(
+        " proposes {value} instead of {wanted}, because a server that promised had already accepted {value}."
+    );
+    Some(Sentence::of_system(Urgency::Notable, words![seat.id, what]))
 }
 
 fn decision(cluster: &Servers<'_>) -> Sentence {

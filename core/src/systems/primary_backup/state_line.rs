@@ -53,9 +53,14 @@ fn copies(cluster: &Servers<'_>) -> Sentence {
     if !cluster.talk(primary, other) {
         let parts = words![
             primary,
-            " no longer hears ",
+            " has lost contact with ",
             other,
-            ", so it holds back every ticket until the shared disk lets it go on alone."
+            match (cluster.rules.output_rule, cluster.rules.test_and_set) {
+                (false, _) => ", but it still hands over tickets.",
+                (true, false) => ", so it will soon go on alone.",
+                (true, true) =>
+                    ", so it holds back every ticket until the shared disk lets it go on alone.",
+            }
         ];
         return Sentence::of_system(Urgency::Deciding, parts);
     }

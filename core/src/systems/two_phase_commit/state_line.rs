@@ -182,7 +182,12 @@ fn progress(cluster: &Servers<'_>, txn: Txn) -> Sentence {
     ] {
         let agree = cluster.servers(|seat| decided(seat, txn) == Some(commit));
         if agree.len() == all {
-            let parts = words!["All ", all, " servers have", done, name, "."];
+            let all = if all == 2 {
+                "Both".to_owned()
+            } else {
+                format!("All {all}")
+            };
+            let parts = words![all, " servers have", done, name, "."];
             return Sentence::of_system(Urgency::Calm, parts);
         }
         if !agree.is_empty() {

@@ -55,15 +55,19 @@ impl<T: Payload> Replica<T> {
         }
     }
 
-    /// From now on the learner reads: its leader may be silent for `initLimit` until the learner has
-    /// acknowledged NEWLEADER, and for `syncLimit` after that.
-    fn await_leader(&self, turn: &mut Turn<'_, T>) {
-        let is_in_step = self.learning().is_some_and(|it| match &it.stage {
+    /// Whether this learner has received everything up to NEWLEADER.
+    pub(in crate::zab) fn has_leaders_history(&self) -> bool {
+        self.learning().is_some_and(|it| match &it.stage {
             LearnerStage::UpToDate { .. } => true,
             LearnerStage::Syncing(staging) => staging.new_leader.is_some(),
             _ => false,
-        });
-        let limit = if is_in_step {
+        })
+    }
+
+    /// From now on the learner reads: its leader may be silent for `initLimit` until the learner has
+    /// acknowledged NEWLEADER, and for `syncLimit` after that.
+    fn await_leader(&self, turn: &mut Turn<'_, T>) {
+        let limit = if self.has_leaders_history() {
             self.settings.sync_time()
         } else {
             self.settings.init_time()

@@ -91,8 +91,33 @@ pub(super) fn may_become(prefix: &str, path: &str) -> bool {
     count.is_some_and(|count| path::sequential(prefix, count) == path)
 }
 
+/// What an unanswered operation does to the znode at `path`, if its `sequential` create gets that name.
+pub(super) fn naming(
+    request: &Request,
+    sequential: &Request,
+    path: &str,
+    process: Process,
+) -> Step {
+    let Request::Multi(requests) = request else {
+        return create(sequential, process);
+    };
+    let mut steps = Vec::new();
+    for request in requests.iter() {
+        if std::ptr::eq(request, sequential) {
+            steps.push(create(request, process));
+        }
+        let effects = effects(request, None, process).into_iter();
+        steps.extend(
+            effects
+                .filter(|(znode, _)| **znode == *path)
+                .map(|(_, step)| step),
+        );
+    }
+    Step::Row(steps)
+}
+
 /// The creation of the znode that a request asks for, wherever it came to be.
-pub(super) fn create(request: &Request, process: Process) -> Step {
+fn create(request: &Request, process: Process) -> Step {
     match request {
         Request::Create { data, mode, .. } => Step::Create {
             data: bytes(data.as_ref()),
@@ -208,7 +233,9 @@ fn own_effect(request: &Request, answer: Answer<'_>, process: Process) -> Option
 fn parents_effect(request: &Request, answer: Answer<'_>, process: Process) -> Option<Effect> {
     use ErrorCode::{BadVersion, NoChildrenForEphemerals, NoNode, NodeExists, NotEmpty};
     let path = request.path()?;
-    let parent = path::parent(path).filter(|_| &**path != path::ROOT)?;
+    // The root has no parent, but a sequential create of `/` makes a child of the root.
+    let has_parent = &**path != path::ROOT || !unnamed(request).is_empty();
+    let parent = path::parent(path).filter(|_| has_parent)?;
     let name: Arc<str> = path::name(path).into();
     let step = match (request, answer) {
         (Request::Create { mode, .. }, None | Some(Ok(_))) => Step::AddChild {

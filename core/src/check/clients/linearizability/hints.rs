@@ -3,6 +3,8 @@
 //! There are as many orders as there are ways to shuffle the operations, and the order in which the servers have
 //! carried them out is the likeliest. That order is only tried first. A history passes if any order explains every
 //! answer, and fails only if no order does.
+//!
+//! The log also suggests the names of sequential znodes that were swept before any client learned of them.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -134,9 +136,9 @@ impl<'a> Hints<'a> {
         is_it.then_some(place.at)
     }
 
-    /// The znodes that an operation has created, if the servers are right.
-    pub(super) fn created_by(&self, call: &Call) -> &[Arc<str>] {
-        self.place_of(call).map_or(&[], |place| &place.created)
+    /// The znodes that a leader has swept, if the servers are right.
+    pub(super) fn swept(&self) -> impl Iterator<Item = &Arc<str>> {
+        self.sweeps.keys()
     }
 
     fn place_of(&self, call: &Call) -> Option<&Place> {

@@ -12,7 +12,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use super::effects::{
-    Answer, Effect, answer_of, bytes, create, effects, may_become, swept_later, unnamed,
+    Answer, Effect, answer_of, bytes, effects, may_become, naming, swept_later, unnamed,
 };
 use super::hints::{Hint, Hints};
 use super::search::Interval;
@@ -77,7 +77,8 @@ impl Parts {
         for request in unnamed(call.request) {
             for path in self.named_after(request.path()) {
                 let hint = hints.of_creation(call.call, &path);
-                self.add(call, (path, create(request, call.process())), hint);
+                let step = naming(call.request, request, &path, call.process());
+                self.add(call, (path, step), hint);
             }
         }
     }
@@ -95,8 +96,8 @@ impl Parts {
         if call.answer.is_none() {
             paths.extend(self.named_after(Some(created)));
             // A sequential znode can come and go although no operation ever names it.
-            let made = hints.created_by(call.call).iter();
-            paths.extend(made.filter(|path| may_become(created, path)).cloned());
+            let swept = hints.swept();
+            paths.extend(swept.filter(|path| may_become(created, path)).cloned());
         }
         for path in paths {
             let count = sweeps.entry(path.clone()).or_default();
