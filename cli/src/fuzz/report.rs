@@ -177,9 +177,15 @@ fn print_summary(report: &Report) {
         count(simulated / 1_000_000),
         count(a_second(simulated) / 1_000_000),
     ));
-    if report.is_of_small_system() {
+    if let Some(system) = report.system() {
         // It has no leaders, entries or sessions to count.
         print_line(&format!("{} faults and requests", count(tally.commands)));
+        if system.clients() > 0 {
+            print_line(&format!(
+                "{} requests of clients answered",
+                count(tally.answers)
+            ));
+        }
         return print_findings(report);
     }
     print_line(&format!(

@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use quorumscope_core::digest::Digest;
 use quorumscope_core::server::Protocol;
+use quorumscope_core::systems::System;
 use quorumscope_core::time;
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
@@ -139,10 +140,9 @@ impl Report {
         Ok(std::fs::rename(&beside, file)?)
     }
 
-    /// Whether the servers ran a small system.
-    pub(super) fn is_of_small_system(&self) -> bool {
-        let protocol = Protocol::of_name(&self.runs.protocol);
-        protocol.is_some_and(|protocol| protocol.system().is_some())
+    /// The small system that the servers ran, if they ran one.
+    pub(super) fn system(&self) -> Option<System> {
+        Protocol::of_name(&self.runs.protocol)?.system()
     }
 
     pub(super) fn to_json(&self) -> String {

@@ -9,6 +9,7 @@ use quorumscope_core::search::storm;
 use quorumscope_core::server::Server;
 use quorumscope_core::sim::World;
 use quorumscope_core::time::{Duration, Time};
+use quorumscope_core::view::{Scope, View};
 use quorumscope_core::zookeeper::Request;
 
 use super::adversary::Adversary;
@@ -176,6 +177,13 @@ impl Trial {
             self.tally.answers += u64::from(is_answered);
             self.tally.reads += u64::from(is_answered && is_read);
         }
+        if self.world.settings().protocol.system().is_some() {
+            // These clients finish their requests in order, so the number of the last answered one is the count.
+            for client in View::of(&self.world, &Scope::default()).clients {
+                let last = client.operations.iter().rfind(|it| it.answered.is_some());
+                self.tally.answers += last.map_or(0, |it| it.number);
+            }
+        }
         self.tally.recipes = self.count_recipes();
         let tally = self.tally;
         let violation = self.monitor.violations().first().cloned();
@@ -225,7 +233,7 @@ pub(super) fn shows(finding: &Finding) -> bool {
         return false;
     };
     crate::run_to_end(&mut player, None, |_| {});
-    let view = player.view(&quorumscope_core::view::Scope {
+    let view = player.view(&Scope {
         log: (1, 0),
         details: false,
     });
@@ -263,6 +271,15 @@ mod tests {
             execute(&mut world, command).unwrap();
         }
         refused
+    }
+
+    #[test]
+    fn answers_to_the_clients_of_a_small_system_are_counted() {
+        let options = Options {
+            protocol: Protocol::of_name("primary-backup").unwrap(),
+            ..Options::default()
+        };
+        assert!((0..5).any(|seed| run_seed(seed, &options).tally.answers > 0));
     }
 
     #[test]

@@ -542,7 +542,7 @@ impl Client {
         match self.state {
             State::AuthFailed => true,
             State::Closed => self.is_closing,
-            // A read-only server calls a session expired if it has not heard of it.
+            // A read-only server reports every unknown session as expired.
             State::Expired => self.accepts_read_only,
             State::Disconnected | State::Connecting | State::Connected => false,
         }

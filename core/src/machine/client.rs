@@ -164,7 +164,9 @@ impl From<Output> for ClientOutput {
             } => Self::SetTimer(place, at),
             Output::CancelTimer(Timer::System(place)) => Self::CancelTimer(place),
             Output::Fact(Fact::System(fact)) => Self::SystemFact(fact),
-            _ => unreachable!("a client has no disk and talks to servers only"),
+            _ => {
+                panic!("a client has no disk and talks to servers only, but this one asks for more")
+            }
         }
     }
 }

@@ -153,6 +153,9 @@ pub(super) fn why_denied(to: ServerId, term: Term, reason: VoteRefusal) -> Strin
         VoteRefusal::AlreadyVoted { for_, .. } => {
             format!("it has already voted for {for_} in this term")
         }
+        VoteRefusal::LogNotUpToDate { mine, theirs } if theirs.index == Index::ZERO => {
+            format!("{to}'s log is empty, and its own ends with {mine}")
+        }
         VoteRefusal::LogNotUpToDate { mine, theirs } => {
             format!("{to}'s log ends with {theirs}, its own with {mine}")
         }

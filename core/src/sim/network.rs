@@ -454,6 +454,10 @@ impl Network {
         let (Endpoint::Server(from), Endpoint::Server(to)) = (from, to) else {
             unreachable!("only a link between servers has settings of its own")
         };
+        debug_assert!(
+            to.position() < self.servers,
+            "{from} sends to {to}, but there is no such server"
+        );
         &self.links[from.position() * self.servers + to.position()]
     }
 

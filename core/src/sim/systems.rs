@@ -81,7 +81,8 @@ impl World {
     /// Starts all clients that a small system has.
     #[inline(never)] // Apart: a page that runs Raft need not fetch it.
     pub(super) fn start_system_clients(&mut self, system: System) {
-        for (id, running) in Running::clients(system) {
+        let (servers, off) = (self.settings.servers, &self.settings.system_rules_off);
+        for (id, running) in Running::clients(system, servers, off) {
             let program = ClientProgram::System {
                 running: Box::new(running),
                 heard: None,

@@ -6,7 +6,7 @@
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
-use super::{Clients, Cluster, Input, Named, Output, Program, Seat, Start, Turn};
+use super::{Cluster, Input, Named, Output, Program, Seat, Start, Turn};
 use crate::digest::Digest;
 use crate::ids::{ClientId, Endpoint, ServerId};
 use crate::random::Bits;
@@ -114,7 +114,9 @@ pub fn explore<P: Program>(plan: &Plan<P>) -> Found {
         timers: BTreeSet::new(),
     };
     let servers = (0..plan.servers).map(|_| machine(None));
-    let clients = P::CLIENTS.iter().flat_map(Clients::all);
+    let clients = P::CLIENTS
+        .into_iter()
+        .flat_map(|it| it.all(plan.servers, plan.rules));
     let clients = clients.map(|(_, client)| machine(Some(client)));
     first.machines.extend(servers.chain(clients));
     for number in 1..=plan.servers {

@@ -4,7 +4,7 @@
 
 use std::collections::VecDeque;
 
-use super::{Clients, Input, Listed, Named, Output, Program, Start, Turn};
+use super::{Input, Listed, Named, Output, Program, Start, Turn};
 use crate::ids::{ClientId, Endpoint, ServerId};
 use crate::random::Bits;
 use crate::rules::Switches;
@@ -66,8 +66,14 @@ impl<P: Listed> Hosted<P> {
     }
 
     /// All clients, as they start.
-    pub(super) fn clients() -> impl Iterator<Item = (ClientId, Self)> {
-        let clients = P::CLIENTS.iter().flat_map(Clients::all);
+    pub(super) fn clients(
+        servers: u16,
+        off: &[&'static str],
+    ) -> impl Iterator<Item = (ClientId, Self)> {
+        let rules = P::Rules::without(off);
+        let clients = P::CLIENTS
+            .into_iter()
+            .flat_map(move |it| it.all(servers, rules));
         clients.map(|(id, client)| (id, Self::new(client)))
     }
 
@@ -172,6 +178,10 @@ impl<P: Listed> Hosted<P> {
                 }
                 Output::Done(outcome) => {
                     let open = self.operations.iter_mut().find(|it| it.done.is_none());
+                    debug_assert!(
+                        open.is_some(),
+                        "`done` was called, but no request of this client is open"
+                    );
                     open?.done = Some((now, outcome));
                     return None;
                 }

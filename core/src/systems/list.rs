@@ -381,7 +381,7 @@ macro_rules! systems {
 
         impl System {
             /// How many clients there are beside the servers.
-            pub(crate) fn clients(self) -> usize {
+            pub fn clients(self) -> usize {
                 let clients = match self {
                     $(Self::$Name => <$room::Server as Program>::CLIENTS.map(|clients| clients.count),)*
                 };
@@ -404,10 +404,14 @@ macro_rules! systems {
 
             /// All clients of a system, as they start.
             #[inline(never)]
-            pub(crate) fn clients(system: System) -> Vec<($crate::ids::ClientId, Self)> {
+            pub(crate) fn clients(
+                system: System,
+                servers: u16,
+                off: &[&'static str],
+            ) -> Vec<($crate::ids::ClientId, Self)> {
                 match system {
                     $(System::$Name => {
-                        let clients = Hosted::clients();
+                        let clients = Hosted::clients(servers, off);
                         clients.map(|(id, client)| (id, Self::$Name(client))).collect()
                     })*
                 }

@@ -65,18 +65,18 @@ pub trait Program: Clone + Eq + Hash + Debug + Sized + 'static {
 pub struct Clients<P: Program> {
     /// How many there are. They are called A, B and so on.
     pub count: usize,
-    /// One of them starts.
-    pub start: fn(ClientId) -> P,
+    /// Starts one of them with its name, the number of servers, and the rules that are in force.
+    pub start: fn(ClientId, u16, P::Rules) -> P,
     /// A server takes in what one of them says.
     pub serve: fn(&mut P, ClientId, P::Message, &mut Turn<'_, P>),
 }
 
 impl<P: Program> Clients<P> {
     /// All of them, as they start.
-    pub(super) fn all(&self) -> impl Iterator<Item = (ClientId, P)> + use<P> {
+    pub(super) fn all(self, servers: u16, rules: P::Rules) -> impl Iterator<Item = (ClientId, P)> {
         let start = self.start;
         let ids = (0..self.count).filter_map(ClientId::from_position);
-        ids.map(move |id| (id, start(id)))
+        ids.map(move |id| (id, start(id, servers, rules)))
     }
 }
 

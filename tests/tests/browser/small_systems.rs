@@ -2,19 +2,17 @@
 
 use crate::page::Page;
 
-const TWO_PHASE_COMMIT: &str = "laboratory.html?paused&protocol=2pc";
-
 #[test]
 fn the_glossary_explains_no_word_of_a_small_system() {
-    let page = Page::at(TWO_PHASE_COMMIT);
-    assert_eq!(page.eval("$$('.lamps dfn').length"), 0);
-    page.ask("cluster.load('protocol raft')");
+    let page = Page::still();
     page.wait_until("$$('.lamps dfn').length > 0");
+    page.ask("cluster.load('protocol 2pc')");
+    page.wait_until("$('.lamps').textContent.includes('commits') && !$('.lamps dfn')");
 }
 
 #[test]
 fn the_help_is_about_the_system_that_runs() {
-    let page = Page::at(TWO_PHASE_COMMIT);
+    let page = Page::at("laboratory.html?paused&protocol=2pc");
     page.press("?");
     page.see("dialog[open][aria-label=Help]");
     let help = page.eval("$('dialog').textContent").to_string();

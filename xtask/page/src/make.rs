@@ -123,7 +123,13 @@ fn shrink(folder: &Path) -> Result<()> {
         order(part, can_rewrite)?;
         println!("  {} {}", size(part)?, part.display());
     }
-    for script in [element::SCRIPT, SCRIPT] {
+    for script in [
+        element::SCRIPT,
+        SCRIPT,
+        "disk.js",
+        "forward.js",
+        "progress.js",
+    ] {
         squeeze(&folder.join(script))?;
     }
     Ok(())

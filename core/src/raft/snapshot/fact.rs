@@ -127,7 +127,7 @@ const RETAIN: Rule = Rule {
     source: "Raft §7, Figure 13",
 };
 const RETRY: Rule = Rule {
-    text: "a message that is not answered in time is sent again",
+    text: "a server tries again when a message is not answered in time",
     source: "Raft §5.1",
 };
 const BOUNDED: Rule = Rule {

@@ -129,7 +129,7 @@ impl Program for Server {
     };
     const CLIENTS: Option<Clients<Self>> = Some(Clients {
         count: 2,
-        start: |_| Self::Client(Client::start()),
+        start: |_, _, _| Self::Client(Client::start()),
         serve: Self::serve,
     });
     const INVARIANTS: &'static [Invariant<Self>] = &invariants::ALL;

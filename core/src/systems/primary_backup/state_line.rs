@@ -56,7 +56,7 @@ fn copies(cluster: &Servers<'_>) -> Sentence {
             " has lost contact with ",
             other,
             match (cluster.rules.output_rule, cluster.rules.test_and_set) {
-                (false, _) => ", but it still hands over tickets.",
+                (false, _) => ", but it does not hold back any tickets.",
                 (true, false) => ", so it will soon go on alone.",
                 (true, true) =>
                     ", so it holds back every ticket until the shared disk lets it go on alone.",
