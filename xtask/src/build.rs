@@ -51,14 +51,6 @@ pub(crate) fn package_with(program: &[&str]) -> Result<()> {
     page(program, "package")
 }
 
-/// Begins to compile the small page, which keeps one core busy for minutes, while something else goes on. Errors are
-/// ignored here: the step that needs the page runs Cargo again and reports them.
-pub(crate) fn begin_small() {
-    let mut cargo = compile(&["--profile", "web", "--quiet"]);
-    // Without it the page is compiled later.
-    let _ = cargo.stdout(Stdio::null()).stderr(Stdio::null()).spawn();
-}
-
 /// Begins to compile the program that draws the still pictures of the chapters. The page keeps one core busy
 /// meanwhile.
 fn begin_pictures() {

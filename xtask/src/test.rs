@@ -3,6 +3,7 @@
 use crate::{browser, build, hosts};
 use anyhow::{Result, bail};
 use std::env::consts::EXE_SUFFIX;
+use std::thread::{self, JoinHandle};
 use std::time::{Duration, Instant};
 use std::{fmt, fs};
 use xtask::shell::{EVERYTHING, FEATURES, command, run, run_and_read, target};
@@ -75,13 +76,22 @@ pub(crate) fn run_steps(only: &[String]) -> Result<()> {
         asked || (only.is_empty() && step.name != HOSTS)
     };
     let steps: Vec<_> = STEPS.iter().filter(chosen).collect();
-    let needs_page = steps.iter().any(|step| step.name == "page");
+    let named = |name| steps.iter().copied().find(|step| step.name == name);
     let mut outcomes = Vec::new();
-    for step in steps {
-        if step.name == "native" && needs_page {
-            build::begin_small();
+    let mut page: Option<JoinHandle<Outcome>> = None;
+    for step in &steps {
+        // The page keeps only one core busy, so it is built beside the native tests. The set-up comes first, because
+        // two steps must not install the same thing at once. If it fails, a later step says why.
+        if step.name == "native"
+            && let Some(later) = named("page")
+            && tools::install_target().and(browser::install()).is_ok()
+        {
+            page = Some(thread::spawn(|| later.run()));
         }
-        outcomes.push(step.run());
+        outcomes.push(match page.take_if(|_| step.name == "page") {
+            Some(page) => page.join().expect("a step returns its errors"),
+            None => step.run(),
+        });
     }
     summarise(&outcomes)
 }
