@@ -39,9 +39,7 @@ pub(super) struct Failed {
 /// Ends all faults and waits until the cluster lives. What did not come about is the error.
 pub(super) fn recover(trial: &mut Trial) -> Result<(), Failed> {
     end_faults(trial);
-    for step in [gather, |trial: &mut Trial| {
-        wait_until(trial, ALIVE, PATIENCE)
-    }] {
+    for step in [gather, catch_up] {
         if step(trial).is_err() {
             dismiss_clients(trial);
             // A forwarded request dies with its connection. Without connections, a server repeats it until it restarts.
@@ -51,7 +49,32 @@ pub(super) fn recover(trial: &mut Trial) -> Result<(), Failed> {
             step(trial)?;
         }
     }
-    serve(trial, &["client Z open".to_owned()])
+    let visit = ["client Z open".to_owned()];
+    let served = serve(trial, &visit);
+    let everyone: Vec<ServerId> = (1..=trial.world.servers()).map(ServerId::new).collect();
+    let misses_a_voter = |server: &ServerId| {
+        let known = trial.world.configuration_of(*server);
+        known.is_some_and(|known| known.voters() != everyone)
+    };
+    if served.is_ok() || !everyone.iter().any(misses_a_voter) {
+        return served;
+    }
+    // A client's old request has removed a server since. That server may depose every leader (dissertation §4.2.3).
+    gather(trial)?;
+    serve(trial, &visit)
+}
+
+/// Waits for a leader that every server has caught up with. With one entry a message, that can take longer than
+/// [`PATIENCE`], so the wait is repeated a few times while the server that is furthest behind makes progress.
+fn catch_up(trial: &mut Trial) -> Result<(), Failed> {
+    for _ in 1..ATTEMPTS {
+        let before = progress(&trial.world);
+        let outcome = wait_until(trial, ALIVE, PATIENCE);
+        if outcome.is_ok() || progress(&trial.world) <= before {
+            return outcome;
+        }
+    }
+    wait_until(trial, ALIVE, PATIENCE)
 }
 
 /// A visitor comes by the commands of `visit` and writes until it is served.

@@ -164,9 +164,11 @@ fn leader_sleeps(trial: &mut Trial) -> Result<(), Failed> {
         &format!("{} leader", others.join(" leader or ")),
         PATIENCE,
     )?;
-    wait_until(trial, "client Y idle", PATIENCE)?;
+    // Y may try the paused leader, and wait there until its session has expired.
+    let settled = "client Y idle or client Y expired";
+    wait_until(trial, settled, PATIENCE)?;
     trial.order("client Y create /news sequential");
-    wait_until(trial, "client Y idle", PATIENCE)?;
+    wait_until(trial, settled, PATIENCE)?;
     trial.order("client Z sync /");
     trial.order("client Z children /");
     pass(trial, Duration::from_millis(10));

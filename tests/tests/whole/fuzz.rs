@@ -29,11 +29,20 @@ fn in_a_thousand_random_runs_every_promise_is_kept() {
     assert!(tally.undecided < 5, "{tally:?}");
 }
 
-/// In this run, followers need more than 20 s to catch up, and the leader can commit nothing until they have.
 #[test]
-fn a_cluster_whose_followers_are_still_catching_up_is_not_called_stuck() {
-    let outcome = quorumscope_cli::fuzz::run_seed(500_349, &Options::default());
-    assert_eq!(outcome.finding.map(|finding| finding.what), None);
+fn a_cluster_that_recovers_slowly_for_a_good_reason_is_not_called_stuck() {
+    for (seed, reason) in [
+        (
+            500_349,
+            "nothing is committed until the followers have caught up",
+        ),
+        (2_005_331, "a late request removes a server"),
+        (2_013_207, "followers catch up by one entry a message"),
+        (2_014_035, "a session expires at a paused leader"),
+    ] {
+        let outcome = quorumscope_cli::fuzz::run_seed(seed, &Options::default());
+        assert_eq!(outcome.finding.map(|it| it.what), None, "{reason}");
+    }
 }
 
 #[test]

@@ -89,7 +89,7 @@ fn below(app: &App, parts: Parts) -> Html {
                 </section>
             }
             if parts.log {
-                <section class={classes!("room-logs", parts.yields.then_some("yields"))} aria-label="Replicated log">
+                <section class={classes!("room-logs", parts.yields.then_some("yields"))} aria-label="Logs">
                     <LogGrid
                         view={app.view.clone()}
                         selected={desk.selected.clone()}

@@ -98,7 +98,7 @@ fn rooms(app: &App, playing: bool) -> Html {
                     <TimeDiagram {diagram} now={app.view.time} runs={app.view.protocol} lit={desk.light.clone()} pitch=25.0 on={app.on.clone()} />
                 </section>
             }
-            <section class="room-logs" aria-label="Replicated log">
+            <section class="room-logs" aria-label="Logs">
                 <LogGrid
                     view={app.view.clone()}
                     selected={desk.selected.clone()}

@@ -138,13 +138,14 @@ impl Face {
         self.role == "leader" && !self.zab.is_none_or(begun)
     }
 
-    /// For who cannot see it.
+    /// Its description for a screen reader.
     fn name(&self) -> String {
         let mut parts = vec![self.id.to_string(), self.role.to_owned()];
-        parts.push(match &self.system {
-            Some((part, badge)) => format!("{part} {badge}"),
-            None => format!("{} {}", self.protocol.traits().term, self.term),
-        });
+        match &self.system {
+            Some((part, badge)) => parts.push(format!("{part} {badge}")),
+            None if self.protocol.system().is_some() => {}
+            None => parts.push(format!("{} {}", self.protocol.traits().term, self.term)),
+        }
         parts.extend(self.zab.into_iter().flat_map(Course::names));
         match self.standing.halves {
             Some((true, true)) => parts.push("votes in the old and the new half".to_owned()),

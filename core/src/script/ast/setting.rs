@@ -137,7 +137,7 @@ settings! {
     SnapshotKeep "snapshot-keep" under Raft: Count("a number of entries", 0, MAX_ENTRIES) in raft.snapshot_keep,
         "How many entries stay in a log though a snapshot stands for them";
     SnapshotChunk "snapshot-chunk" under Service: Count("a number of bytes", 1, MAX_BYTES) in snapshot_chunk,
-        "How many bytes of a snapshot go in one message, and in one write to a disk";
+        "How many bytes of a snapshot go in one message, and in one write to a disk whose bandwidth is unlimited";
     Membership "membership" under Raft: Membership in raft.membership,
         "When a change of members goes through a joint configuration: joint-when-needed, always-joint, or single-server for never";
     CatchUpFirst "catch-up-first" under Raft: Switch in raft.catch_up_first,
@@ -185,7 +185,7 @@ settings! {
     Bandwidth "bandwidth": Bandwidth in link.bandwidth,
         "How many bytes a link between servers carries in a second, each way";
     DiskBandwidth "disk-bandwidth": Bandwidth in disk_bandwidth,
-        "How many bytes a disk writes in a second; unless it is unlimited, snapshot-chunk does not matter to disks";
+        "How many bytes a disk writes in a second";
 }
 
 #[derive(Clone, Copy)]

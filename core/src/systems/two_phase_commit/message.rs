@@ -29,7 +29,7 @@ message_kinds! {
             "F asks whether T can commit the transaction." as "asks for a vote";
         /// A participant votes.
         Vote = answers("Vote", Family::Vote, Purpose::Election),
-            "F votes yes. T may count on it." as "votes yes",
+            "F votes yes, and T may count on it." as "votes yes",
             or "F votes no, so T has to abort the transaction." as "votes no";
         /// The transaction is committed.
         GlobalCommit = asks("GlobalCommit", "C", Family::Append, Purpose::Replication),

@@ -85,14 +85,13 @@ pub(super) fn steps_down(ground: Ground<'_>, leader: ServerId) -> bool {
 fn several(ground: Ground<'_>, leaders: &[ServerId]) -> Sentence {
     let number = NUMBERS.get(leaders.len()).copied().unwrap_or("Many");
     let mut parts = words![number, " leaders:"];
-    for (place, leader) in leaders.iter().copied().enumerate() {
+    for &leader in leaders {
         let term = ground
             .server(leader)
             .map_or(0, |server| server.outline().term);
         let named = words![" ", leader, format!(" ({} {term})", ground.term_word())];
         if ground.can_commit(leader) {
-            let commit = if place > 0 { "" } else { " commit" };
-            let can = format!(" has {} and can{commit}.", ground.quorum_word());
+            let can = format!(" has {} and can commit.", ground.quorum_word());
             words![named, can].say(&mut parts);
         } else if !ground.is_awake(leader) {
             words![named, " is paused."].say(&mut parts);

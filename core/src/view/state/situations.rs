@@ -137,7 +137,7 @@ fn of_two_leaders_it_says_which_can_commit() {
         "partition S3 S4 | S1 S2 S5",
         "until leader term 2 within 2s",
     ];
-    let two = "Two leaders: S3 (term 1) reaches only S4, so it cannot commit anything. S5 (term 2) has a majority and can.";
+    let two = "Two leaders: S3 (term 1) reaches only S4, so it cannot commit anything. S5 (term 2) has a majority and can commit.";
     first(RAFT, &with(&parted), two);
     // The next sentence is about the other leader, too.
     let old = "S3 has not heard of S5 yet. When it does, it steps down.";
