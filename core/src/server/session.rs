@@ -22,6 +22,8 @@ pub(super) struct Handshake {
 /// A client that came with a session, while it waits to hear whether it may go on.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Arrival {
+    /// How many answers the leader still owes about earlier connections of the session. They arrive first.
+    pub(super) earlier_answers: u32,
     pub(super) connection: ConnectionId,
     pub(super) password: Password,
     pub(super) timeout: Duration,

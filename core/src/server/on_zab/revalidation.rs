@@ -63,7 +63,9 @@ impl Server {
         if !side.revalidate(session, timeout) {
             return self.refuse(connection, CloseReason::NoLeader, out);
         }
+        let earlier = side.arrivals.asked.get(&session);
         let arrival = Arrival {
+            earlier_answers: earlier.map_or(0, |it| it.earlier_answers + 1),
             connection,
             password,
             timeout,
@@ -106,6 +108,14 @@ impl Server {
         let ByProtocol::Zab(side) = &mut self.protocol else {
             return;
         };
+        // An answer about an earlier connection admits no client. Otherwise the client could write and move on while
+        // this server's latest question is still on its way, and that question would take the session back.
+        if let Some(arrival) = side.arrivals.asked.get_mut(&session)
+            && arrival.earlier_answers > 0
+        {
+            arrival.earlier_answers -= 1;
+            return;
+        }
         let Some(arrival) = side.arrivals.asked.remove(&session) else {
             return;
         };
@@ -113,6 +123,7 @@ impl Server {
             connection,
             password,
             timeout,
+            ..
         } = arrival;
         if !self.connections.contains_key(&connection) {
             return;
