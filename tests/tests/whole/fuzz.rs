@@ -129,7 +129,7 @@ const MISSED_UNDER_ZAB: [(&str, u64); 13] = [
     ("newleader_after_payload", 20),
     ("log_before_newleader_ack", 20),
     ("keep_uncommitted_staged", 20),
-    ("full_stop_on_step_down", 20),
+    ("full_stop_on_step_down", 50),
     ("accept_epoch_once", 20),
     ("replay_log_before_election", 50),
     ("cut_only_uncommitted", 50),
