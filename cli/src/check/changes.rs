@@ -1,19 +1,21 @@
 //! How figures ran when they were written, to be compared with how a later release runs them.
 
 use std::collections::BTreeMap;
+use std::hash::Hasher;
 use std::path::Path;
 
-use quorumscope_core::digest::Digest;
-use quorumscope_core::history::{BEHAVIOUR, Player};
+use quorumscope_core::digest::{Digest, PortableHasher};
+use quorumscope_core::history::{BEHAVIOUR, Player, RELEASE, Replay, release_of};
+use quorumscope_core::sim::World;
 use quorumscope_core::time::Duration;
-use quorumscope_core::view::state_of;
+use quorumscope_core::view::{digest_of, state_of};
 use serde::{Deserialize, Serialize};
 
 /// How long a run goes on behind its script: a reader presses play there.
 const AFTERWARDS: Duration = Duration::from_secs(5);
 
 /// How a figure or a script ran.
-#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub(super) struct Ran {
     /// The digest of what it was made of. An author who changes it expects another run.
     script: String,
@@ -23,10 +25,13 @@ pub(super) struct Ran {
     state: String,
     /// The right answers of its questions.
     answers: Vec<String>,
+    /// The cluster at the end, for a saved digest of any version to be compared with.
+    #[serde(skip)]
+    world: Option<World>,
 }
 
 /// How all figures ran, by page and name.
-#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub(super) struct Record {
     behaviour: u32,
     figures: BTreeMap<String, Ran>,
@@ -40,12 +45,21 @@ impl Ran {
         run.advance(AFTERWARDS);
         let state = state_of(run.world()).into_iter().next();
         Self {
-            script: Digest::of(source).to_string(),
-            digest: run.world().digest().to_string(),
+            script: source_digest(source).to_string(),
+            digest: digest_of(run.world()).to_string(),
             state: state.map_or_else(String::new, |sentence| sentence.to_string()),
             answers,
+            world: Some(run.world().clone()),
         }
     }
+}
+
+/// The digest of a script. The bytes are spelled out, because another compiler may hash a `str` differently.
+fn source_digest(source: &str) -> Digest {
+    let mut hasher = PortableHasher::default();
+    hasher.write(source.as_bytes());
+    hasher.write_u8(0xff);
+    Digest(hasher.finish())
 }
 
 impl Record {
@@ -72,18 +86,24 @@ impl Record {
     }
 
     pub(super) fn add(&mut self, name: String, ran: Ran) {
-        self.figures.insert(name, ran);
+        self.figures.insert(name, Ran { world: None, ..ran });
     }
 
     /// In what a run differs from the one that was recorded under its name. Nothing if its author has changed it.
     pub(super) fn difference(&self, name: &str, now: &Ran) -> Option<String> {
         let then = self.figures.get(name)?;
-        if then.script != now.script || then == now {
+        let saved = Digest(u64::from_str_radix(&then.digest, 16).unwrap_or_default());
+        let is_same = match Replay::compare(self.behaviour, saved, now.world.as_ref()?) {
+            // The state line may have been reworded, so it counts only when the digest cannot decide.
+            Replay::Unverified => then.state == now.state,
+            replay => replay == Replay::Same,
+        };
+        if then.script != now.script || (is_same && then.answers == now.answers) {
             return None;
         }
         let mut what = format!(
-            "This runs differently than when it was saved (behaviour {} then, {BEHAVIOUR} now).",
-            self.behaviour
+            "This runs differently than when it was saved ({} then, release {RELEASE} now).",
+            release_of(self.behaviour)
         );
         if then.answers != now.answers {
             let [then, now] = [then, now].map(|ran| ran.answers.join(", "));
@@ -120,7 +140,7 @@ mod tests {
             None
         );
         let differs = Ran {
-            digest: "0".to_owned(),
+            world: ran("servers 3\nseed 4").world,
             state: "No leader.".to_owned(),
             ..now.clone()
         };

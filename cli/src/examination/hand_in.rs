@@ -72,7 +72,7 @@ impl HandIn {
         let text = decode(code).map_err(|error| error.to_string())?;
         let read: Self = serde_json::from_str(&text)
             .map_err(|error| format!("the link holds no answers: {error}"))?;
-        if read.edition != edition(TEXT) || read.behaviour != BEHAVIOUR {
+        if read.edition != edition(TEXT) || read.behaviour > BEHAVIOUR {
             return Err("the link comes from another release of the examination. Use the `quorumscope` of the same release as the page".to_owned());
         }
         if read.answers.len() != QUESTIONS {

@@ -3,7 +3,7 @@
 use std::sync::LazyLock;
 
 use quorumscope_core::figure;
-use quorumscope_core::history::Player;
+use quorumscope_core::history::{BEHAVIOUR, Player};
 use quorumscope_core::time::Duration;
 
 use super::{Answer, Drawn, TEXT};
@@ -115,7 +115,11 @@ impl Situation {
             return false;
         };
         run.advance(LONGEST);
-        recording.starts_with(begun)
+        let recorded = format!(
+            "behaviour {}\n",
+            run.header().behaviour.unwrap_or(BEHAVIOUR)
+        );
+        recording.starts_with(&begun.replace(&format!("behaviour {BEHAVIOUR}\n"), &recorded))
             && run.failures().is_empty()
             && holds(&mut run, self.question.until.as_ref())
     }

@@ -9,6 +9,7 @@ use quorumscope_core::search::storm;
 use quorumscope_core::server::Server;
 use quorumscope_core::sim::World;
 use quorumscope_core::time::{Duration, Time};
+use quorumscope_core::view::digest_of;
 use quorumscope_core::view::{Scope, View};
 use quorumscope_core::zookeeper::Request;
 
@@ -217,7 +218,9 @@ impl Trial {
 
     /// The run as a script, with what it demands before its end.
     fn script(&mut self, demand: Option<Step>) -> String {
-        let mut script: Script = self.recording.script(self.world.now(), self.world.digest());
+        let mut script: Script = self
+            .recording
+            .script(self.world.now(), digest_of(&self.world));
         let end = script.steps.pop();
         script
             .steps

@@ -8,13 +8,16 @@ use super::cursor::{Cursor, Frontier};
 use super::journal::Journal;
 use super::keyframes::Keyframes;
 use super::program::{Note, Program, Waiting, Want};
-use super::recording::{Recording, Timed};
+use super::recording::{BEHAVIOUR, Recording, Timed};
+use super::release::Replay;
 use super::tape::{MarkKind, Tape};
 use crate::check::Violation;
+use crate::digest::Digest;
 use crate::ids::EventId;
 use crate::script::{Command, Header, Refused, Step};
 use crate::sim::{Record, World};
 use crate::time::Time;
+use crate::view::digest_of;
 
 /// A branch, for a list of them.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize)]
@@ -66,6 +69,8 @@ pub(super) struct Branch {
     pub(super) program: Program,
     /// What the script waits for.
     pub(super) waiting: Option<Waiting>,
+    /// How the run compared with the digest at the end of its script.
+    pub(super) replay: Option<Replay>,
     /// The invariants for whose violation the run did not halt.
     pub(super) expected: Vec<&'static str>,
 }
@@ -94,6 +99,7 @@ impl Branch {
             notes: Vec::new(),
             program,
             waiting: None,
+            replay: None,
             expected: Vec::new(),
         }
     }
@@ -133,6 +139,7 @@ impl Branch {
                 .collect(),
             program: Program::empty(),
             waiting: None,
+            replay: None,
             expected: self
                 .expected
                 .iter()
@@ -180,18 +187,29 @@ impl Branch {
                     return Moved::Waits;
                 }
                 Want::End(digest) => {
-                    let here = self.frontier.cursor.world.digest();
-                    if let Some(expected) = digest.filter(|expected| *expected != here) {
-                        let what = format!(
-                            "the run ends in another state ({here}) than when it was recorded \
-                             ({expected}): it was recorded by another release"
-                        );
-                        self.program.fail(now, what);
+                    if let Some(recorded) = digest {
+                        self.verify(recorded);
                     }
                     self.program.done(now);
                     return self.conclude();
                 }
             }
+        }
+    }
+
+    /// Compares the end of a recording with its digest. A mismatch is a failure only if no other release explains it.
+    fn verify(&mut self, recorded: Digest) {
+        let world = &self.frontier.cursor.world;
+        let behaviour = self.recording.header.behaviour.unwrap_or(BEHAVIOUR);
+        let replay = Replay::compare(behaviour, recorded, world);
+        self.replay = Some(replay);
+        if replay == Replay::Changed && behaviour == BEHAVIOUR {
+            let what = format!(
+                "the run ends in another state ({}) than when it was recorded ({recorded}). \
+                 If you have edited the recording, remove its digest",
+                digest_of(world)
+            );
+            self.program.fail(world.now(), what);
         }
     }
 

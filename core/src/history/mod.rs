@@ -12,6 +12,7 @@ mod keyframes;
 mod player;
 mod program;
 mod recording;
+mod release;
 mod tape;
 #[cfg(test)]
 mod tests;
@@ -21,4 +22,5 @@ pub use branch::BranchView;
 pub use player::{Advanced, MAX_COMMANDS, Player, RunError, Stop, Tracer};
 pub use program::{Failure, Lesson, Note, Prediction, Verdict, Waiting};
 pub use recording::{BEHAVIOUR, Recording, Timed};
+pub use release::{RELEASE, Replay, release_of};
 pub use tape::{Band, Mark, MarkKind, Tape};

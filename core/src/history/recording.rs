@@ -5,7 +5,7 @@ use crate::script::{Command, Header, Script, Step};
 use crate::time::Time;
 
 /// Raised when a change makes recordings of an earlier release run differently.
-pub const BEHAVIOUR: u32 = 9;
+pub const BEHAVIOUR: u32 = 10;
 
 /// A command and its time: it runs after every event at or before it.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -27,6 +27,7 @@ pub struct Recording {
 
 impl Recording {
     /// The recording as a script that ends at `end`, where the state has this digest.
+    /// Later releases can verify the digest if it comes from [`digest_of`](crate::view::digest_of).
     pub fn script(&self, end: Time, digest: Digest) -> Script {
         self.script_with(end, digest, Vec::new(), |_, done| done)
     }

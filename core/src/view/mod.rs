@@ -11,6 +11,7 @@
 mod build;
 mod client;
 mod diagram;
+mod digest;
 mod fields;
 mod glossary;
 mod lines;
@@ -42,6 +43,7 @@ pub use crate::sentence::{About, Part, Sentence, Topic, Urgency};
 pub use build::Scope;
 pub use client::{ClientView, OperationView, RecipeView, VerdictView};
 pub use diagram::{Act, Arrow, Commit, Diagram, Fate, Fold, Lane, Past, Span, State, Wedge};
+pub use digest::digest_of;
 pub use fields::details_of_message;
 pub use glossary::{Piece, Reader, Word, glossary, meaning_of};
 pub use lines::{LineView, Tone, line_of};

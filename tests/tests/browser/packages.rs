@@ -125,7 +125,11 @@ fn run(folder: &Path, program: &str, arguments: &[&str]) {
 
 #[test]
 fn the_npm_package_works_in_a_project_that_vite_serves_and_builds() {
-    let packed = workspace().join("target/package/quorum-scope-0.1.0.tgz");
+    let packed = workspace().join(concat!(
+        "target/package/quorum-scope-",
+        env!("CARGO_PKG_VERSION"),
+        ".tgz"
+    ));
     if !packed.exists() {
         eprintln!("there is no npm package to try: cargo xtask package");
         return;

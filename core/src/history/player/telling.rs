@@ -7,11 +7,12 @@ use crate::ids::EventId;
 use crate::script::{Command, Header};
 use crate::sim::{Record, World};
 use crate::view::{
-    InvariantView, LineView, RowView, Scope, VerdictView, View, ViolationView, WholeView, is_heard,
-    line_of, state_of, story_of, suggestions_of,
+    InvariantView, LineView, RowView, Scope, VerdictView, View, ViolationView, WholeView,
+    digest_of, is_heard, line_of, state_of, story_of, suggestions_of,
 };
 
 use super::super::recording::Timed;
+use super::super::release::{self, Replay};
 
 /// The longest causal past that is told.
 const MAX_CAUSES: usize = 32;
@@ -148,7 +149,7 @@ impl Player {
     pub fn script(&mut self) -> String {
         let branch = self.branch_mut();
         branch.settle();
-        let digest = branch.frontier.cursor.world.digest();
+        let digest = digest_of(&branch.frontier.cursor.world);
         branch
             .recording
             .script_with(
@@ -165,12 +166,23 @@ impl Player {
     pub fn script_as_asked(&mut self) -> String {
         let branch = self.branch_mut();
         branch.settle();
-        let digest = branch.frontier.cursor.world.digest();
+        let digest = digest_of(&branch.frontier.cursor.world);
         let word = |place, done| branch.asked(place).unwrap_or(done);
         branch
             .recording
             .script_with(branch.frontier.now(), digest, branch.expectations(), word)
             .to_string()
+    }
+
+    /// How the opened recording compares with its digest; `None` before its end, or if it has no digest.
+    pub fn replay(&self) -> Option<Replay> {
+        self.branches[0].replay
+    }
+
+    /// One line that names the release of the opened recording, if the run has changed since or cannot be verified.
+    /// A change is known only at the end of the recording.
+    pub fn release_notice(&self) -> Option<String> {
+        release::notice(self.header().behaviour?, self.replay())
     }
 
     /// The header of the run.

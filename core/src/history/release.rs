@@ -1,0 +1,81 @@
+//! Releases, and how the recording of one release is verified by another.
+
+use super::recording::BEHAVIOUR;
+use crate::digest::Digest;
+use crate::sim::{Settings, World};
+use crate::view::digest_of;
+
+/// The name of this release.
+pub const RELEASE: &str = env!("CARGO_PKG_VERSION");
+
+/// The first release of each behaviour. Two releases shared the version 0.1.0, so their commits name them.
+const RELEASES: [(u32, &str); 3] = [(3, "709ade7"), (9, "ac2cf1b"), (10, "0.1.1")];
+
+/// The last behaviour whose recordings end with [`World::digest`]. Later recordings end with [`digest_of`].
+const LAST_INTERNAL_DIGEST: u32 = 9;
+
+/// [`World::digest`] of a new default cluster under that behaviour. A build that computes another value hashes its
+/// fields differently, so a mismatch says nothing about the run.
+const INTERNAL_DIGEST_SAMPLE: Digest = Digest(0x89a0_b6bd_f280_888f);
+
+/// How the replay of a recording compares with the run that was recorded.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub enum Replay {
+    /// The replay ends in the recorded state.
+    Same,
+    /// This release cannot compute the kind of digest that the recording has.
+    Unverified,
+    /// The replay ends in another state.
+    Changed,
+}
+
+impl Replay {
+    /// Compares a world with a digest that was recorded under `behaviour`.
+    pub fn compare(behaviour: u32, recorded: Digest, world: &World) -> Self {
+        // Callers of `Recording::script` may pass the internal digest under any behaviour.
+        if recorded == digest_of(world) || recorded == world.digest() {
+            Self::Same
+        } else if is_comparable(behaviour) {
+            Self::Changed
+        } else {
+            Self::Unverified
+        }
+    }
+}
+
+/// Whether this build computes the digests of a behaviour as its release did.
+fn is_comparable(behaviour: u32) -> bool {
+    if behaviour == LAST_INTERNAL_DIGEST {
+        return World::new(Settings::default()).digest() == INTERNAL_DIGEST_SAMPLE;
+    }
+    (LAST_INTERNAL_DIGEST..=BEHAVIOUR).contains(&behaviour)
+}
+
+/// The release that has a behaviour, as words for a sentence: `release ac2cf1b`.
+pub fn release_of(behaviour: u32) -> String {
+    match RELEASES.iter().find(|(known, _)| *known == behaviour) {
+        Some((_, name)) => format!("release {name}"),
+        None if behaviour > BEHAVIOUR => format!("a later release (behaviour {behaviour})"),
+        None => format!("an earlier release (behaviour {behaviour})"),
+    }
+}
+
+/// One line for the reader of a recording from another release. `replay` is `None` until the recording has ended.
+pub(super) fn notice(behaviour: u32, replay: Option<Replay>) -> Option<String> {
+    let outcome = match replay {
+        _ if behaviour == BEHAVIOUR => return None,
+        Some(Replay::Same) => return None,
+        None if is_comparable(behaviour) => return None,
+        Some(Replay::Changed) => {
+            "corrects a fault that this run meets, so the same commands end in another state"
+        }
+        Some(Replay::Unverified) | None => {
+            "runs the same commands, but cannot check that the result is the same"
+        }
+    };
+    let recorded = release_of(behaviour);
+    Some(format!(
+        "This run was recorded with {recorded}. Release {RELEASE} {outcome}."
+    ))
+}
