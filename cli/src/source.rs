@@ -1,11 +1,15 @@
 //! Scripts from files, and what is wrong with them, each with its place.
 
+mod decode;
+
 use std::fmt::Display;
-use std::io::Read;
+use std::path::Path;
 
 use quorumscope_core::history::Player;
 use quorumscope_core::script::limits::MAX_SCRIPT_BYTES;
 use quorumscope_core::script::{self, Errors, Script, Step};
+
+pub(crate) use decode::{Decoded, MAX_FILE_BYTES, ReadError};
 
 /// A script that was read, with the name under which errors speak of it.
 pub(crate) struct Source {
@@ -16,23 +20,26 @@ pub(crate) struct Source {
 
 /// The name of a file in messages, and its text; `-` is the standard input.
 pub(crate) fn read(file: &str) -> Result<(&str, String), String> {
-    let (name, bytes) = if file == "-" {
-        let mut bytes = Vec::new();
-        // One byte more than the longest script is enough to see that it is too long.
-        let limit = MAX_SCRIPT_BYTES as u64 + 1;
-        let read = std::io::stdin().lock().take(limit).read_to_end(&mut bytes);
-        ("<stdin>", read.map(|_| bytes))
+    read_with_limit(file, MAX_SCRIPT_BYTES)
+}
+
+/// Like [`read`], for input of at most `limit` bytes.
+pub(crate) fn read_with_limit(file: &str, limit: usize) -> Result<(&str, String), String> {
+    let (name, decoded) = if file == "-" {
+        (
+            "<stdin>",
+            Decoded::from_reader(std::io::stdin().lock(), limit),
+        )
     } else {
-        (file, std::fs::read(file))
+        (file, Decoded::from_path(Path::new(file), limit))
     };
-    let bytes = bytes.map_err(|error| format!("{name}: {error}"))?;
-    let text = String::from_utf8(bytes).map_err(|error| {
-        let valid = error.utf8_error().valid_up_to();
-        let before = error.as_bytes()[..valid].split(|byte| *byte == b'\n');
-        let line = before.count();
-        format!("{name}:{line}: this is not text in UTF-8")
-    })?;
-    Ok((name, text))
+    let decoded = decoded.map_err(|error| format!("{name}: {error}"))?;
+    Ok((name, decoded.report(name)))
+}
+
+/// The text of a file of at most `limit` bytes.
+pub(crate) fn read_path(path: &Path, limit: usize) -> Result<String, ReadError> {
+    Ok(Decoded::from_path(path, limit)?.report(path.display()))
 }
 
 impl Source {

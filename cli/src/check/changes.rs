@@ -11,6 +11,8 @@ use quorumscope_core::time::Duration;
 use quorumscope_core::view::{digest_of, state_of};
 use serde::{Deserialize, Serialize};
 
+use crate::source::{MAX_FILE_BYTES, read_path};
+
 /// How long a run goes on behind its script: a reader presses play there.
 const AFTERWARDS: Duration = Duration::from_secs(5);
 
@@ -28,6 +30,9 @@ pub(super) struct Ran {
     /// The cluster at the end, for a saved digest of any version to be compared with.
     #[serde(skip)]
     world: Option<World>,
+    /// The digests that an earlier release may have saved for the same script.
+    #[serde(skip)]
+    script_variants: Vec<String>,
 }
 
 /// How all figures ran, by page and name.
@@ -50,6 +55,7 @@ impl Ran {
             state: state.map_or_else(String::new, |sentence| sentence.to_string()),
             answers,
             world: Some(run.world().clone()),
+            script_variants: variant_digests(source),
         }
     }
 }
@@ -62,6 +68,15 @@ fn source_digest(source: &str) -> Digest {
     Digest(hasher.finish())
 }
 
+/// The digests of a script with either line end, with and without a byte-order mark. Release ac2cf1b hashed files as
+/// they were saved.
+fn variant_digests(source: &str) -> Vec<String> {
+    let crlf = source.replace('\n', "\r\n");
+    let texts = ["", "\u{feff}"].map(|bom| [format!("{bom}{source}"), format!("{bom}{crlf}")]);
+    let texts = texts.iter().flatten();
+    texts.map(|text| source_digest(text).to_string()).collect()
+}
+
 impl Record {
     /// A record of nothing yet, by this release.
     pub(super) const fn new() -> Self {
@@ -72,7 +87,7 @@ impl Record {
     }
 
     pub(super) fn read(file: &Path) -> Result<Self, String> {
-        let text = std::fs::read_to_string(file);
+        let text = read_path(file, MAX_FILE_BYTES);
         let text = text.map_err(|error| format!("{}: {error}", file.display()))?;
         serde_json::from_str(&text).map_err(|error| {
             let what = "this is no file that `quorumscope check --save` has written";
@@ -98,7 +113,7 @@ impl Record {
             Replay::Unverified => then.state == now.state,
             replay => replay == Replay::Same,
         };
-        if then.script != now.script || (is_same && then.answers == now.answers) {
+        if !now.script_variants.contains(&then.script) || (is_same && then.answers == now.answers) {
             return None;
         }
         let mut what = format!(

@@ -4,6 +4,7 @@ use std::path::Path;
 
 use quorumscope_core::figure::{self, PARTS};
 use quorumscope_core::history::Player;
+use quorumscope_core::script::limits::MAX_SCRIPT_BYTES;
 use quorumscope_core::script::{self, Errors, Names, Protocol, Step, nearest};
 
 use super::condition::{sentence, told};
@@ -11,6 +12,7 @@ use crate::document::passage::Passage;
 use crate::document::settings::{self, SHOWN};
 use crate::document::{Attribute, Figure, Mistake};
 use crate::run::{run_to_end, violations};
+use crate::source::read_path;
 
 /// The lowest figure, in pixels, as `static/element/element.js` has it.
 const LOWEST: f64 = 200.0;
@@ -167,7 +169,7 @@ fn fetched(src: &Passage, folder: &Path, mistakes: &mut Vec<Mistake>) -> Option<
     if src.text().contains("://") {
         return None;
     }
-    match std::fs::read_to_string(folder.join(src.text())) {
+    match read_path(&folder.join(src.text()), MAX_SCRIPT_BYTES) {
         Ok(text) => {
             let mut script = Passage::new("", src.start());
             script.push_for(&text, src.start());

@@ -10,6 +10,7 @@ use super::condition::{self, sentence};
 use super::question::told;
 use crate::document::passage::Passage;
 use crate::document::{Document, Link, Mistake, chapter};
+use crate::source::{Decoded, MAX_FILE_BYTES};
 
 /// How long a figure may have to play until a link can be carried out, in simulated time, and how often it is tried.
 const PATIENCE: Duration = Duration::from_secs(10);
@@ -236,7 +237,7 @@ pub(super) fn lead(
         }
     };
     let format = super::format_of(file.to_str()?).filter(|_| !name.is_empty())?;
-    let text = std::fs::read_to_string(&file).ok()?;
+    let text = Decoded::from_path(&file, MAX_FILE_BYTES).ok()?.text;
     let other = Document::read(&text, 0, format);
     let is_known = has_name(&other, name, is_chapter);
     (!is_known).then(|| {

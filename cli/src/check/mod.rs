@@ -15,7 +15,7 @@ use changes::{Ran, Record};
 use crate::args::Check;
 use crate::document::Format;
 use crate::run::{complaints, run_to_end, verdict};
-use crate::source::{self, Source};
+use crate::source::{self, MAX_FILE_BYTES, Source};
 use crate::{Verdict, print_line};
 
 /// What was found in a file.
@@ -109,7 +109,7 @@ fn check_script(file: &str) -> Found {
 }
 
 fn check_page(file: &str, format: Format) -> Found {
-    let text = match source::read(file) {
+    let text = match source::read_with_limit(file, MAX_FILE_BYTES) {
         Ok((_, text)) => text,
         Err(error) => return unreadable(&error),
     };

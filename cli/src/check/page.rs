@@ -12,6 +12,7 @@ use super::number;
 use super::question::{self, Judged};
 use crate::document::passage::Passage;
 use crate::document::{Document, Format, Mistake, chapter};
+use crate::source::{Decoded, MAX_FILE_BYTES};
 
 /// What was found on a page.
 pub(super) struct Checked {
@@ -103,7 +104,8 @@ fn is_of_a_course(folder: &Path, text: &str) -> bool {
     has_head(text)
         || beside()
             .filter(|file| file.extension().is_some_and(|ending| ending == "md"))
-            .any(|file| std::fs::read_to_string(file).is_ok_and(|text| has_head(&text)))
+            .filter_map(|file| Decoded::from_path(&file, MAX_FILE_BYTES).ok())
+            .any(|page| has_head(&page.text))
 }
 
 /// Links and questions find the first of two elements with the same name only.

@@ -17,6 +17,7 @@ use std::fs;
 use serde_json::Value;
 
 use crate::args::Conform;
+use crate::source::{self, MAX_FILE_BYTES};
 use crate::{Verdict, print_line};
 use compare::Difference;
 pub use driver::replay;
@@ -84,7 +85,7 @@ pub(crate) fn conform(task: &Conform) -> Verdict {
 }
 
 fn read(file: &str, only: Option<&str>) -> Result<Vec<Scenario>, String> {
-    let text = fs::read_to_string(file).map_err(|error| format!("{file}: {error}"))?;
+    let (file, text) = source::read_with_limit(file, MAX_FILE_BYTES)?;
     let mut scenarios = parse(&text).map_err(|error| format!("{file}:{error}"))?;
     if let Some(only) = only {
         scenarios.retain(|scenario| scenario.name == only);

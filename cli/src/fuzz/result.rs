@@ -13,6 +13,7 @@ use thiserror::Error;
 
 use super::seeds::Seeds;
 use super::{Finding, Options, Outcome, Tally, run_seed};
+use crate::source::{self, MAX_FILE_BYTES, ReadError};
 
 /// Raised when a field changes its meaning or goes away.
 const VERSION: u32 = 1;
@@ -59,7 +60,10 @@ pub(super) struct Part {
 /// Why a result cannot be read, or is of no use here.
 #[derive(Debug, Error)]
 pub(super) enum ResultError {
-    /// The file cannot be read or written.
+    /// The file cannot be read as text.
+    #[error(transparent)]
+    Read(#[from] ReadError),
+    /// The file cannot be written.
     #[error(transparent)]
     File(#[from] std::io::Error),
     /// The file holds something else.
@@ -100,12 +104,12 @@ impl Report {
         struct Versioned {
             version: u32,
         }
-        let text = std::fs::read(file)?;
-        let Versioned { version } = serde_json::from_slice(&text)?;
+        let text = source::read_path(file, MAX_FILE_BYTES)?;
+        let Versioned { version } = serde_json::from_str(&text)?;
         if version != VERSION {
             return Err(ResultError::Version(version));
         }
-        Ok(serde_json::from_slice(&text)?)
+        Ok(serde_json::from_str(&text)?)
     }
 
     /// What a file holds of the same runs as this, or this if there is no file yet or nothing in it.
