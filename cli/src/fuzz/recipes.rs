@@ -1,5 +1,6 @@
 //! Clients that follow recipes in a random run, beside those that ask for whatever there is.
 
+use quorumscope_core::client::State;
 use quorumscope_core::client::recipes::{Kind, Progress, Running};
 use quorumscope_core::ids::{ClientId, ServerId};
 use quorumscope_core::script::{ClientAction, Command, Operation, Recipe};
@@ -12,8 +13,10 @@ use super::dice::Dice;
 const FIRST: u64 = 3;
 const CLIENTS: u64 = 4;
 
+type Place = (&'static str, &'static [Kind]);
+
 /// What recipes are about, and those that go together there. Nobody else touches these znodes.
-const PLACES: [(&str, &[Kind]); 7] = [
+const PLACES: [Place; 12] = [
     ("/r/lock", &[Kind::Lock, Kind::Lock, Kind::RevocableLock]),
     ("/r/lead", &[Kind::Election]),
     ("/r/door", &[Kind::SimpleLock]),
@@ -37,6 +40,12 @@ const PLACES: [(&str, &[Kind]); 7] = [
     ),
     ("/r/choice", &[Kind::Consensus]),
     ("/r/group", &[Kind::Group]),
+    ("/r/rounds", &[Kind::DoubleBarrier]),
+    ("/r/tx", &[Kind::Coordinate, Kind::Vote, Kind::Vote]),
+    ("/r/settings", &[Kind::Publish, Kind::Follow]),
+    // These two only read, so they watch znodes that other recipes change.
+    ("/r/settings/part-1", &[Kind::Configuration]),
+    ("/r/door/lock", &[Kind::Barrier]),
 ];
 
 /// How many recipes a client follows at a time.
@@ -48,6 +57,8 @@ pub(super) struct Followers {
     dice: Dice,
     /// How often, of a hundred, an act of clients is theirs.
     share: u64,
+    /// Half of the acts are about this place, so that clients meet there and use it again.
+    favourite: Place,
 }
 
 impl Followers {
@@ -55,7 +66,12 @@ impl Followers {
     pub(super) fn new(seed: u64) -> Self {
         let mut dice = Dice::new(!seed);
         let share = dice.weighted(&[(75, 0), (10, 15), (15, 50)]);
-        Self { dice, share }
+        let favourite = dice.one(&PLACES[..PLACES.len() - 2]);
+        Self {
+            dice,
+            share,
+            favourite,
+        }
     }
 
     /// Their next act, if the next act is theirs.
@@ -68,12 +84,12 @@ impl Followers {
         let client = ClientId::from_position(place as usize)?;
         Some(Command::Client {
             client,
-            action: action(world, client, dice),
+            action: action(world, client, self.favourite, dice),
         })
     }
 }
 
-fn action(world: &World, client: ClientId, dice: &mut Dice) -> ClientAction {
+fn action(world: &World, client: ClientId, favourite: Place, dice: &mut Dice) -> ClientAction {
     let servers = u64::from(world.servers());
     let server = ServerId::new(1 + dice.below(servers) as u16).into();
     let is_over = world
@@ -88,21 +104,32 @@ fn action(world: &World, client: ClientId, dice: &mut Dice) -> ClientAction {
             read_only: false,
         };
     }
+    // A move is hardest on a recipe while its request is in flight.
+    let is_busy = world.client(client).is_some_and(|node| {
+        node.process().state() == State::Connected && node.process().waiting() > 0
+    });
+    if is_busy && dice.percent(30) {
+        return ClientAction::Connect { server };
+    }
+    let place = if dice.percent(50) {
+        favourite
+    } else {
+        dice.one(&PLACES)
+    };
     match dice.below(100) {
         0..4 => ClientAction::Kill,
         4..6 => ClientAction::Close,
         6..14 => ClientAction::Connect { server },
         14..20 => wish(world, dice).unwrap_or(ClientAction::Connect { server }),
         20..50 => ClientAction::Release {
-            path: dice.one(&PLACES).0.to_owned(),
+            path: place.0.to_owned(),
         },
-        _ => begin(world, client, dice),
+        _ => begin(world, client, place, dice),
     }
 }
 
 /// Another recipe; or one lets go, if the client follows enough of them.
-fn begin(world: &World, client: ClientId, dice: &mut Dice) -> ClientAction {
-    let (path, kinds) = dice.one(&PLACES);
+fn begin(world: &World, client: ClientId, (path, kinds): Place, dice: &mut Dice) -> ClientAction {
     let kind = dice.one(kinds);
     let path = path.to_owned();
     let goes_on = |it: &&Running| !matches!(it.progress(), Progress::Done | Progress::Failed(_));
@@ -111,12 +138,21 @@ fn begin(world: &World, client: ClientId, dice: &mut Dice) -> ClientAction {
     if at_once >= AT_ONCE {
         return ClientAction::Release { path };
     }
-    let number = kind.number().filter(|_| dice.percent(50));
+    let number = match kind {
+        Kind::DoubleBarrier | Kind::Coordinate => Some(2),
+        Kind::Vote => Some(1 + dice.below(2) as u32),
+        Kind::Produce => dice.percent(50).then(|| dice.below(10) as u32),
+        _ => None,
+    };
+    let data = match kind {
+        Kind::Vote => dice.one(&["commit", "commit", "abort"]).to_owned(),
+        _ => dice.below(1_000).to_string(),
+    };
     ClientAction::Recipe(Recipe {
         kind,
         path,
-        data: kind.takes_data().then(|| format!("{}", dice.below(1_000))),
-        number: number.map(|number| number.least + dice.below(10) as u32),
+        data: kind.takes_data().then_some(data),
+        number,
     })
 }
 

@@ -39,7 +39,7 @@ use clients::notices::{Heard, Notices};
 use clients::recipes::{Recipes, Scene};
 use clients::{
     ExpectedEvents, FifoClientOrder, LinearizableWrites, LockHolders, MonotonicReads, OneDecision,
-    QueueElements, SyncThenRead, WatchBeforeState,
+    QueueElements, RecipeDuplicates, RecipeOrphans, SyncThenRead, WatchBeforeState,
 };
 use glance::{Answer, Glance, Outline};
 use past::Past;
@@ -284,6 +284,8 @@ invariants! {
     Both lock_holders: LockHolders,
     Both queue_elements: QueueElements,
     Both one_decision: OneDecision,
+    Both recipe_orphans: RecipeOrphans,
+    Both recipe_duplicates: RecipeDuplicates,
     Both linearizability: Linearizability,
 }
 

@@ -6,7 +6,9 @@
 //! 1990, §2). An operation that no server has answered may have happened or not, at any time after
 //! it was asked for: so has one whose connection broke, and one whose process was killed.
 
-use imbl::{OrdMap, Vector};
+use std::sync::Arc;
+
+use imbl::{OrdMap, OrdSet, Vector};
 
 use super::freshness::{Floor, Freshness};
 use super::verdict::Verdict;
@@ -15,7 +17,7 @@ use crate::ids::{ClientId, EventId, ServerId};
 use crate::server::Protocol;
 use crate::sim::{ClientNode, World};
 use crate::time::Time;
-use crate::zookeeper::{ErrorCode, Reply, Request, SessionId, Xid, Zxid};
+use crate::zookeeper::{ErrorCode, Reply, Request, SessionId, Xid, Zxid, path};
 
 /// How many operations a history remembers. The oldest is forgotten first, and from then on the
 /// history no longer begins with the ensemble.
@@ -159,6 +161,8 @@ pub struct History {
     known: Option<Told>,
     freshness: Freshness,
     complete: bool,
+    /// The znodes below which a client has asked for a create or a delete outside any recipe.
+    pub(super) edited: OrdSet<Arc<str>>,
 }
 
 impl History {
@@ -244,6 +248,11 @@ impl History {
             {
                 call.linearizable = false;
             }
+            if let Some(request) = &operation.request
+                && !node.process().recipes().any(|it| it.waits_for(id.number))
+            {
+                self.record_edit(request);
+            }
             process.waiting.push_back(id);
         }
         process.waiting.retain(|id| {
@@ -262,6 +271,17 @@ impl History {
             }
         }
         self.processes[place] = process;
+    }
+
+    fn record_edit(&mut self, request: &Request) {
+        match request {
+            Request::Multi(parts) => parts.iter().for_each(|part| self.record_edit(part)),
+            Request::Create { path, .. } | Request::Delete { path, .. } => {
+                let parent = path::parent(path).filter(|it| !self.edited.contains(*it));
+                self.edited.extend(parent);
+            }
+            _ => {}
+        }
     }
 
     /// An operation was asked for.

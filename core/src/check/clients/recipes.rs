@@ -130,6 +130,23 @@ impl Recipes {
 }
 
 impl Part<'_> {
+    /// Whether a stray znode may have a cause that the recipe cannot control: an edit by hand, an
+    /// uncommitted state shown by a read-only server, or a second process in the session, which lets
+    /// old writes take effect late. This searches the history, so ask only about a stray znode.
+    pub(in crate::check) fn is_exempt(&self, history: &History) -> bool {
+        let sessions = || {
+            history
+                .lifetimes()
+                .filter_map(|((client, _), life)| Some((client, life.session?)))
+        };
+        let is_shared = |session| sessions().filter(|it| it.1 == session).count() > 1;
+        history.edited.contains(&self.running.call().path)
+            || sessions().any(|(client, session)| client == self.client && is_shared(session))
+            || history
+                .calls()
+                .any(|it| it.id.client == self.client && it.unconfirmed)
+    }
+
     /// Whether it has what its recipe is for, as far as it knows.
     pub(in crate::check) fn holds(&self) -> bool {
         self.alive && self.running.progress() == Progress::Holds

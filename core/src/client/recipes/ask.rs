@@ -26,6 +26,14 @@ pub(super) fn replace(path: Arc<str>, data: Option<Data>, version: Version) -> M
     })
 }
 
+/// A write that changes nothing. Once it is answered, every earlier write of the session is visible
+/// or will never take effect (Hunt et al., "ZooKeeper", 2010, §2.3, FIFO client order). A `sync` is
+/// not enough: a deposed leader answers it without a quorum (ZOOKEEPER-1675).
+pub(super) fn flush(path: Arc<str>) -> Move {
+    let version = ANY_VERSION;
+    Move::Ask(Request::Multi([Request::Check { path, version }].into()))
+}
+
 /// With a watch, as everything here whose name does not say otherwise.
 pub(super) fn exists(path: Arc<str>) -> Move {
     Move::Ask(Request::Exists { path, watch: true })

@@ -11,6 +11,9 @@ enum ConsensusStage {
     Proposing,
     Listing,
     Reading,
+    /// The proposal was not answered, and the list is empty.
+    Flushing,
+    Relisting,
 }
 
 /// One that proposes a value and learns which is decided.
@@ -50,7 +53,11 @@ impl Consensus {
 
     fn listed(&mut self, role: &Role, names: &[Arc<str>]) -> Move {
         let Some(first) = names.iter().min_by_key(|name| number(name)) else {
-            return self.propose(role);
+            if self.stage == ConsensusStage::Relisting {
+                return self.propose(role);
+            }
+            self.stage = ConsensusStage::Flushing;
+            return ask::flush(role.path.clone());
         };
         self.stage = ConsensusStage::Reading;
         ask::get_once(role.child(first))
@@ -79,9 +86,14 @@ impl Automaton for Consensus {
     fn answered(&mut self, role: &Role, reply: &Reply) -> Move {
         match (self.stage, reply) {
             (ConsensusStage::Proposing, Ok(_)) => self.list(role),
-            (ConsensusStage::Listing, Ok(Response::Children { names, .. })) => {
-                self.listed(role, names)
+            (ConsensusStage::Flushing, Ok(_)) => {
+                self.stage = ConsensusStage::Relisting;
+                ask::children(&role.path)
             }
+            (
+                ConsensusStage::Listing | ConsensusStage::Relisting,
+                Ok(Response::Children { names, .. }),
+            ) => self.listed(role, names),
             (ConsensusStage::Reading, Ok(Response::Data { data, .. })) => {
                 let text = data.as_ref().and_then(Data::text);
                 self.decided = Some(text.unwrap_or_default().to_owned());
@@ -102,7 +114,7 @@ impl Automaton for Consensus {
     fn step(&self) -> usize {
         match self.stage {
             ConsensusStage::Proposing => 0,
-            ConsensusStage::Listing => 1,
+            ConsensusStage::Listing | ConsensusStage::Flushing | ConsensusStage::Relisting => 1,
             ConsensusStage::Reading => 2,
         }
     }

@@ -48,6 +48,9 @@ impl Automaton for Group {
     }
 
     fn begin(&mut self, role: &Role) -> Move {
+        if self.stage == GroupStage::Leaving {
+            return self.release(role);
+        }
         self.stage = GroupStage::Joining;
         ask::create(&role.child(&role.guid), None, CreateMode::Ephemeral)
     }

@@ -4,7 +4,7 @@
 
 use std::sync::Arc;
 
-use super::{Automaton, Move, Role, election, lock, revocable_lock, shared_lock};
+use super::{Automaton, Move, Role, ask, election, lock, revocable_lock, shared_lock};
 use crate::zookeeper::{
     ANY_VERSION, CreateMode, Data, ErrorCode, EventKind, Reply, Request, Response, WatchEvent,
     Zxid, path,
@@ -36,6 +36,10 @@ enum LineStage {
     Guarding,
     Front,
     Leaving,
+    /// The create was not answered, and the list does not show the znode.
+    Flushing,
+    /// Lists after the flush: a znode that is missing now was never created.
+    Relisting,
 }
 
 /// A place in a line. `own` is the name of its znode, once that is known to exist.
@@ -123,6 +127,10 @@ impl Line {
         let found = names.iter().find(|name| name.starts_with(&mark));
         let (own, known) = match (found, &self.own) {
             (Some(own), known) => (own.clone(), known.is_some()),
+            (None, None) if self.stage == LineStage::Listing => {
+                self.stage = LineStage::Flushing;
+                return ask::flush(role.path.clone());
+            }
             (None, _) if self.leaving => return Move::Done,
             // The znode was there and is not: somebody has deleted it.
             (None, Some(_)) => return Move::Fail(ErrorCode::NoNode),
@@ -178,7 +186,14 @@ impl Automaton for Line {
                 self.token = stat.map(|stat| stat.czxid);
                 self.list(role)
             }
-            (LineStage::Listing, Ok(Response::Children { names, .. })) => self.listed(role, names),
+            (LineStage::Flushing, Ok(_)) => {
+                self.stage = LineStage::Relisting;
+                ask::children(&role.path)
+            }
+            (LineStage::Guarding, Err(ErrorCode::NoNode)) if self.leaving => Move::Done,
+            (LineStage::Listing | LineStage::Relisting, Ok(Response::Children { names, .. })) => {
+                self.listed(role, names)
+            }
             (LineStage::Watching(ahead), Ok(_)) => {
                 self.stage = LineStage::Waiting(ahead.clone());
                 Move::Wait
@@ -225,10 +240,15 @@ impl Automaton for Line {
         self.leaving = true;
     }
 
+    fn is_leaving(&self) -> bool {
+        self.leaving
+    }
+
     fn release(&mut self, role: &Role) -> Move {
         self.leaving = true;
         let Some(own) = &self.own else {
-            return Move::Done;
+            // The znode may exist. The next connection finds out.
+            return Move::Wait;
         };
         self.stage = LineStage::Leaving;
         Move::Ask(Request::Delete {
@@ -240,7 +260,7 @@ impl Automaton for Line {
     fn step(&self) -> usize {
         match self.stage {
             LineStage::Creating => 0,
-            LineStage::Listing => 1,
+            LineStage::Listing | LineStage::Flushing | LineStage::Relisting => 1,
             LineStage::Guarding | LineStage::Front => 2,
             LineStage::Watching(_) => 3,
             LineStage::Waiting(_) => 4,

@@ -7,6 +7,10 @@
 //! the next connection it *begins* again, and each recipe finds out from the tree how far it had
 //! come. So a recipe can be interrupted anywhere. With its session it ends.
 //!
+//! A read can show that an unanswered write has happened, but not that it has failed: under Zab the
+//! write may still wait for its quorum. So a recipe flushes (`ask::flush`) and reads again before it
+//! repeats a write that must not happen twice, or gives up a znode that it may have created.
+//!
 //! What it creates bears a name that nobody else gives, so that it knows its own again.
 
 mod ask;
@@ -19,6 +23,7 @@ mod group;
 mod kind;
 mod line;
 mod lock;
+mod ownership;
 mod queue;
 mod ready;
 mod revocable_lock;
@@ -26,6 +31,8 @@ mod shared_lock;
 mod simple_lock;
 #[cfg(test)]
 mod tests;
+#[cfg(test)]
+mod tests_recovery;
 #[cfg(test)]
 mod tests_together;
 mod two_phase;
@@ -123,6 +130,11 @@ trait Automaton {
 
     /// It is to let go as soon as it can.
     fn wish_to_leave(&mut self) {}
+
+    /// Whether the recipe has begun to leave. A revoked lock does so without a `release`.
+    fn is_leaving(&self) -> bool {
+        false
+    }
 
     /// It is to let go while it waits, or holds what it is for.
     fn release(&mut self, role: &Role) -> Move;
@@ -315,7 +327,7 @@ impl Running {
     }
 
     /// Whether it waits for this operation.
-    pub(super) fn waits_for(&self, number: u64) -> bool {
+    pub(crate) fn waits_for(&self, number: u64) -> bool {
         self.under_way == Some(number)
     }
 
@@ -381,7 +393,8 @@ impl Running {
     /// Does what the recipe wants next; one that would wait hears first what it has missed.
     fn follow(&mut self, mut next: Move) -> Option<Request> {
         while next == Move::Wait {
-            if self.leaving && !self.told_to_leave {
+            let leaves = self.leaving || whichever!(&self.recipe, it => it.is_leaving());
+            if leaves && !self.told_to_leave {
                 self.told_to_leave = true;
                 next = whichever!(&mut self.recipe, it => it.release(&self.role));
             } else if let Some(event) = self.missed.pop_front() {

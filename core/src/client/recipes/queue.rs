@@ -1,10 +1,13 @@
 //! A queue: elements are sequential znodes, and the client that deletes an element has taken it.
 
+use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
 use super::line::number;
 use super::{Automaton, Move, Role, ask, unexpected};
-use crate::zookeeper::{CreateMode, Data, ErrorCode, EventKind, Reply, Response, WatchEvent, path};
+use crate::zookeeper::{
+    CreateMode, Data, ErrorCode, EventKind, Reply, Response, Stat, WatchEvent, path,
+};
 
 /// How the names of elements begin.
 const ELEMENT: &str = "queue-";
@@ -14,7 +17,7 @@ const REMEMBERED: usize = 50;
 
 /// One that puts an element into the queue. The lower its priority's number, the sooner an element
 /// is taken by a consumer that takes elements in order of priority.
-#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) struct Producer {
     element: Option<Data>,
     priority: u32,
@@ -22,6 +25,26 @@ pub(super) struct Producer {
     looks: bool,
     /// The element's name, once it is known to be in.
     own: Option<Arc<str>>,
+    /// Whether this connection has flushed the unanswered create.
+    flushed: bool,
+}
+
+/// The state of a recovery counts only during one, so that recorded digests of other runs stay valid.
+impl Hash for Producer {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        let Self {
+            element,
+            priority,
+            asked,
+            looks,
+            own,
+            flushed,
+        } = self;
+        (element, priority, asked, looks, own).hash(state);
+        if *flushed {
+            flushed.hash(state);
+        }
+    }
 }
 
 impl Producer {
@@ -32,11 +55,28 @@ impl Producer {
             asked: false,
             looks: false,
             own: None,
+            flushed: false,
         }
     }
 
+    /// Handles a list that lacks the element, after a create that was not answered.
+    fn handle_missing(&mut self, role: &Role, queue: &Stat) -> Move {
+        if !self.flushed {
+            self.flushed = true;
+            return ask::flush(role.path.clone());
+        }
+        // `cversion` counts creates and deletes, except at the root, where it starts at -1.
+        let had_deletes =
+            i64::from(queue.cversion) != i64::from(queue.num_children) || *role.path == *path::ROOT;
+        // A consumed element leaves no trace. Only the application can decide to risk a duplicate.
+        if had_deletes {
+            return Move::Fail(ErrorCode::ConnectionLoss);
+        }
+        self.create(role)
+    }
+
     fn create(&mut self, role: &Role) -> Move {
-        (self.asked, self.looks) = (true, false);
+        (self.asked, self.looks, self.flushed) = (true, false, false);
         let name = format!("{ELEMENT}{:02}-{}-", self.priority, role.guid);
         let prefix = role.child(&name);
         let element = self.element.clone();
@@ -55,25 +95,25 @@ impl Automaton for Producer {
 
     fn begin(&mut self, role: &Role) -> Move {
         if self.asked {
-            self.looks = true;
+            (self.looks, self.flushed) = (true, false);
             return ask::children(&role.path);
         }
         self.create(role)
     }
 
-    /// One that is not there may have been taken already: rather twice than not at all.
     fn answered(&mut self, role: &Role, reply: &Reply) -> Move {
         match reply {
             Ok(Response::Created { path, .. }) => {
                 self.own = Some(path::name(path).into());
                 Move::Done
             }
-            Ok(Response::Children { names, .. }) => {
+            Ok(Response::Multi(_) | Response::MultiFailed(_)) => ask::children(&role.path),
+            Ok(Response::Children { names, stat }) => {
                 let mark = format!("-{}-", role.guid);
                 self.own = names.iter().find(|name| name.contains(&mark)).cloned();
                 match self.own {
                     Some(_) => Move::Done,
-                    None => self.create(role),
+                    None => self.handle_missing(role, stat),
                 }
             }
             reply => unexpected(reply),
@@ -109,6 +149,20 @@ enum QueueStage {
     Waiting,
 }
 
+/// An element whose delete was not answered.
+#[derive(Clone, PartialEq, Eq, Debug)]
+struct Doubt {
+    path: Arc<str>,
+    text: String,
+}
+
+/// Recorded digests cover only the text. The path has no effect on any request.
+impl Hash for Doubt {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        self.text.hash(state);
+    }
+}
+
 /// One that takes elements out of the queue, until it is to stop.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Consumer {
@@ -122,7 +176,7 @@ pub(super) struct Consumer {
     leaving: bool,
     taken: Vec<String>,
     /// Elements that this client may or may not have taken: the answer to its claim was lost.
-    doubtful: Vec<String>,
+    doubtful: Vec<Doubt>,
 }
 
 impl Consumer {
@@ -206,8 +260,11 @@ impl Automaton for Consumer {
 
     fn begin(&mut self, role: &Role) -> Move {
         if let QueueStage::Claiming(path, data) = &self.stage {
-            // Only if it is still there, it was not this consumer's.
-            self.doubtful.push(text(path, data.as_ref()));
+            self.doubtful.retain(|it| it.path != *path);
+            self.doubtful.push(Doubt {
+                path: path.clone(),
+                text: text(path, data.as_ref()),
+            });
         }
         self.fetch(role)
     }
@@ -221,6 +278,7 @@ impl Automaton for Consumer {
                 ask::delete(path)
             }
             (QueueStage::Claiming(path, data), Ok(_)) => {
+                self.doubtful.retain(|it| it.path != *path);
                 let element = text(path, data.as_ref());
                 if self.taken.len() == REMEMBERED {
                     self.taken.remove(0);
@@ -281,7 +339,12 @@ impl Automaton for Consumer {
     }
 
     fn doubtful(&self) -> Vec<String> {
-        let mut doubtful = self.doubtful.clone();
+        let claimed = self.claims();
+        let earlier = self
+            .doubtful
+            .iter()
+            .filter(|it| Some(&it.path) != claimed.as_ref());
+        let mut doubtful: Vec<_> = earlier.map(|it| it.text.clone()).collect();
         if let QueueStage::Claiming(path, data) = &self.stage {
             doubtful.push(text(path, data.as_ref()));
         }

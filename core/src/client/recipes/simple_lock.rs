@@ -7,7 +7,7 @@ use super::{Automaton, Move, Role, ask, unexpected};
 use crate::zookeeper::{CreateMode, Data, ErrorCode, Reply, Response, WatchEvent, Zxid};
 
 /// The name of the znode that is the lock.
-const LOCK: &str = "lock";
+pub(super) const LOCK: &str = "lock";
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 enum SimpleLockStage {
@@ -16,6 +16,12 @@ enum SimpleLockStage {
     Waiting,
     Held,
     Leaving,
+    /// Reads the lock after a create that was not answered.
+    CheckingCreate,
+    /// Reads the lock after a delete that was not answered.
+    CheckingDelete,
+    /// That read did not show the write, which may still be in flight.
+    Flushing,
 }
 
 /// A client that wants the lock. It stores its mark in the znode, so that it can recognise the znode later.
@@ -47,6 +53,11 @@ impl SimpleLock {
         ask::create(&role.child(LOCK), mark, CreateMode::Ephemeral)
     }
 
+    fn flush(&mut self, role: &Role) -> Move {
+        self.stage = SimpleLockStage::Flushing;
+        ask::flush(role.path.clone())
+    }
+
     fn look(&mut self, role: &Role) -> Move {
         self.stage = SimpleLockStage::Looking;
         ask::get(role.child(LOCK))
@@ -66,11 +77,22 @@ impl Automaton for SimpleLock {
     }
 
     fn begin(&mut self, role: &Role) -> Move {
-        if self.asked {
-            self.look(role)
-        } else {
-            self.create(role)
+        if !self.asked {
+            return self.create(role);
         }
+        self.stage = match self.stage {
+            SimpleLockStage::Creating | SimpleLockStage::CheckingCreate => {
+                SimpleLockStage::CheckingCreate
+            }
+            SimpleLockStage::Leaving | SimpleLockStage::CheckingDelete => {
+                SimpleLockStage::CheckingDelete
+            }
+            SimpleLockStage::Flushing => return self.flush(role),
+            SimpleLockStage::Looking | SimpleLockStage::Waiting | SimpleLockStage::Held => {
+                SimpleLockStage::Looking
+            }
+        };
+        ask::get(role.child(LOCK))
     }
 
     fn answered(&mut self, role: &Role, reply: &Reply) -> Move {
@@ -80,9 +102,19 @@ impl Automaton for SimpleLock {
                 self.stage = SimpleLockStage::Held;
                 Move::Wait
             }
-            (SimpleLockStage::Creating, Err(ErrorCode::NodeExists)) => self.look(role),
-            (SimpleLockStage::Looking, Ok(Response::Data { data, stat })) => {
-                let is_own = data.as_ref().and_then(Data::text) == Some(&*role.guid);
+            (SimpleLockStage::Creating, Err(ErrorCode::NodeExists))
+            | (SimpleLockStage::Flushing, Ok(_)) => self.look(role),
+            (stage, Ok(Response::Data { data, stat })) => {
+                let is_own = data.as_ref().and_then(Data::text) == Some(&*role.guid)
+                    || self.token == Some(stat.czxid);
+                // A late create would leave an orphan. A second delete could remove the next holder's lock.
+                if matches!(
+                    (stage, is_own),
+                    (SimpleLockStage::CheckingCreate, false)
+                        | (SimpleLockStage::CheckingDelete, true)
+                ) {
+                    return self.flush(role);
+                }
                 self.token = is_own.then_some(stat.czxid);
                 self.stage = if is_own {
                     SimpleLockStage::Held
@@ -91,7 +123,18 @@ impl Automaton for SimpleLock {
                 };
                 Move::Wait
             }
-            (SimpleLockStage::Looking, Err(ErrorCode::NoNode)) => self.create(role),
+            (SimpleLockStage::CheckingCreate, Err(ErrorCode::NoNode)) if self.leaving => {
+                self.flush(role)
+            }
+            (
+                SimpleLockStage::Looking
+                | SimpleLockStage::CheckingCreate
+                | SimpleLockStage::CheckingDelete,
+                Err(ErrorCode::NoNode),
+            ) => {
+                self.stage = SimpleLockStage::Looking;
+                self.create(role)
+            }
             (SimpleLockStage::Leaving, Ok(_) | Err(ErrorCode::NoNode)) => Move::Done,
             (_, reply) => unexpected(reply),
         }
@@ -110,17 +153,24 @@ impl Automaton for SimpleLock {
 
     fn release(&mut self, role: &Role) -> Move {
         self.leaving = true;
-        if self.stage != SimpleLockStage::Held {
-            return Move::Done;
+        match self.stage {
+            SimpleLockStage::Waiting => Move::Done,
+            SimpleLockStage::Held => {
+                self.stage = SimpleLockStage::Leaving;
+                ask::delete(role.child(LOCK))
+            }
+            // The lock may be this client's. The next connection finds out.
+            _ => Move::Wait,
         }
-        self.stage = SimpleLockStage::Leaving;
-        ask::delete(role.child(LOCK))
     }
 
     fn step(&self) -> usize {
         match self.stage {
             SimpleLockStage::Creating => 0,
-            SimpleLockStage::Looking => 1,
+            SimpleLockStage::Looking
+            | SimpleLockStage::CheckingCreate
+            | SimpleLockStage::CheckingDelete
+            | SimpleLockStage::Flushing => 1,
             SimpleLockStage::Waiting => 2,
             SimpleLockStage::Held => 3,
             SimpleLockStage::Leaving => 4,

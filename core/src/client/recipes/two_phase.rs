@@ -1,4 +1,6 @@
 //! Two-phase commit: a coordinator asks all sites to vote, and all go by the same decision.
+//!
+//! A path names one transaction. Its decision is final, so that a restarted site can learn it.
 
 use super::{Automaton, Move, Role, ask, unexpected};
 use crate::zookeeper::{CreateMode, Data, ErrorCode, EventKind, Reply, Response, WatchEvent};
@@ -212,6 +214,10 @@ impl Automaton for Site {
             (SiteStage::Voting, Ok(_) | Err(ErrorCode::BadVersion)) => self.read(role),
             (SiteStage::Reading, Ok(Response::Data { data, .. })) => {
                 self.decision = text(data.as_ref()).map(str::to_owned);
+                // An earlier process has voted for this site, so this vote against did not count.
+                if !self.commits && self.decision.as_deref() == Some(COMMIT) {
+                    return Move::Fail(ErrorCode::BadVersion);
+                }
                 if self.decision.is_some() {
                     return Move::Done;
                 }
