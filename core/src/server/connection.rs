@@ -68,10 +68,9 @@ pub(super) struct Connection {
 pub(super) enum Access {
     /// Everything can be asked.
     Full,
-    /// Nothing can be changed; the session is one that the ensemble knows.
-    ReadOnly,
-    /// Nothing can be changed, and no other server knows the session.
-    ReadOnlyLocal,
+    /// Nothing can be changed, and no other server knows the session. The digests of stored
+    /// recordings include the discriminant.
+    ReadOnlyLocal = 2,
 }
 
 /// The connections that serve each session: what they say themselves, the other way round, so that
@@ -276,11 +275,6 @@ impl Server {
                 let holds = false;
                 connection.waiting.push_back(Waiting::Write { xid, holds });
                 self.submit_for(now, id, session, xid, update, out);
-            }
-            Access::ReadOnly => {
-                let refused = Waiting::Decided(xid, Err(ErrorCode::NotReadOnly));
-                connection.waiting.push_back(refused);
-                self.answer_ready(now, id, out);
             }
             Access::ReadOnlyLocal => {
                 let closed = Waiting::Decided(xid, Ok(Response::SessionClosed));

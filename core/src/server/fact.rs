@@ -47,6 +47,16 @@ pub enum ServerFact {
         /// Why the server closed the connection.
         reason: CloseReason,
     },
+    /// A watch was triggered, but its client may not read the znode.
+    EventWithheld {
+        /// The event that was not sent.
+        event: WatchEvent,
+    },
+    /// A read-only server was asked to resume a session that the ensemble knows.
+    GlobalSessionRefused {
+        /// The session that the client came with.
+        session: SessionId,
+    },
 }
 
 /// Why a server closes a client connection.
@@ -95,6 +105,12 @@ impl Explain for ServerFact {
                 format!("tells {told} clients with watches: {event}")
             }
             Self::ClosedConnection { .. } => "closes a client's connection".into(),
+            Self::EventWithheld { event } => {
+                format!("does not send {event} to a client with a watch")
+            }
+            Self::GlobalSessionRefused { session } => {
+                format!("refuses to resume session {session}")
+            }
         }
     }
 
@@ -110,6 +126,11 @@ impl Explain for ServerFact {
             Self::SessionExpired { .. } => "its expiry is committed".into(),
             Self::Sweeps { .. } => "it is an empty container, or its time to live is over".into(),
             Self::WatchesFired { .. } => "the change has been applied here".into(),
+            Self::EventWithheld { .. } => "the client has no permission to read that znode".into(),
+            Self::GlobalSessionRefused { .. } => {
+                "a read-only server has no leader, and only the leader can keep the session alive"
+                    .into()
+            }
             Self::ClosedConnection { reason, .. } => match reason {
                 CloseReason::NoLeader => "it knows no leader, so it cannot serve clients".into(),
                 CloseReason::ClientIsAhead => {
@@ -163,6 +184,14 @@ impl Explain for ServerFact {
                 text: "A client sees the event of a watch before it sees the new state",
                 source: "ZooKeeper, Programmer's Guide, Watches",
             },
+            Self::EventWithheld { .. } => Rule {
+                text: "A client receives events only for znodes that it may read",
+                source: "ZooKeeper, ZOOKEEPER-4799",
+            },
+            Self::GlobalSessionRefused { .. } => Rule {
+                text: "A read-only server does not resume a session that the ensemble has opened",
+                source: "ZooKeeper, ReadOnlyZooKeeperServer.validateSession",
+            },
             Self::ClosedConnection { .. } => return None,
         })
     }
@@ -172,6 +201,8 @@ impl Explain for ServerFact {
             Self::SessionExpired { .. } | Self::SessionSilent { .. } => Weight::Turn,
             Self::ClosedConnection { .. }
             | Self::Revalidated { .. }
+            | Self::EventWithheld { .. }
+            | Self::GlobalSessionRefused { .. }
             | Self::Sweeps { .. }
             | Self::WatchesFired { .. } => Weight::Step,
         }

@@ -149,7 +149,8 @@ impl Server {
         looking.is_some_and(|looking| looking >= self.settings.tick)
     }
 
-    /// Opens a session that nobody else knows of, or goes on with one that this server knows.
+    /// Opens a local session, which no other server knows. A session of the ensemble is refused, so its
+    /// client tries another server (`ReadOnlyZooKeeperServer.validateSession`).
     fn serve_read_only(
         &mut self,
         id: ConnectionId,
@@ -158,25 +159,21 @@ impl Server {
         random: Bits,
         out: &mut Vec<Output>,
     ) {
-        let (session, access) = match session {
-            None => (
-                Credentials {
+        match session.map(|credentials| credentials.session) {
+            None => {
+                let local = Credentials {
                     session: self.new_session_id(),
                     password: Password::from_bits(random.0),
-                },
-                Access::ReadOnlyLocal,
-            ),
-            Some(known) => (known, Access::ReadOnly),
-        };
-        let password = self
-            .protocol
-            .service()
-            .session(session.session)
-            .map(Session::password);
-        if access == Access::ReadOnly && password != Some(session.password) {
-            return self.tell_expired(id, out);
+                };
+                self.welcome(id, local, timeout, Access::ReadOnlyLocal, out);
+            }
+            Some(session) if self.protocol.service().session(session).is_some() => {
+                let fact = ServerFact::GlobalSessionRefused { session };
+                out.push(Output::Fact(Fact::Server(fact)));
+                self.refuse(id, CloseReason::NoLeader, out);
+            }
+            Some(_) => self.tell_expired(id, out),
         }
-        self.welcome(id, session, timeout, access, out);
     }
 
     /// The ensemble serves the client.

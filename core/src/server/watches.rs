@@ -7,7 +7,9 @@
 use super::{Fact, Output, Server, ServerFact};
 use crate::ids::ConnectionId;
 use crate::zookeeper::frame::ToClient;
-use crate::zookeeper::{Change, ErrorCode, Half, Reply, Request, Response, WatchEvent, Zxid};
+use crate::zookeeper::{
+    Acl, Change, ErrorCode, Half, Perms, Reply, Request, Response, WatchEvent, Znode, Zxid,
+};
 
 impl Server {
     /// Answers a read and sets the watch that it asks for; what a set of watches has missed goes
@@ -27,10 +29,15 @@ impl Server {
             Request::RemoveWatches { path, kind } => found(self.watches.unwatch(id, path, *kind)),
             Request::Sync { path } => Ok(Response::Synced { path: path.clone() }),
             Request::SetWatches(lists) => {
-                let missed = self
-                    .watches
-                    .watch_again(id, lists, self.protocol.service().tree());
-                out.extend(missed.into_iter().map(|event| tell(id, event, None)));
+                let tree = self.protocol.service().tree();
+                for event in self.watches.watch_again(id, lists, tree) {
+                    let acl = tree.get(&event.path).map(Znode::acl);
+                    out.push(if self.may_read(id, acl) {
+                        tell(id, event, None)
+                    } else {
+                        withheld(event)
+                    });
+                }
                 Ok(Response::Done)
             }
             _ => {
@@ -65,11 +72,20 @@ impl Server {
         self.watches.watch_once(id, path, half);
     }
 
-    /// Notifies the watching clients of a transaction's changes, one change at a time.
+    /// Notifies the watching clients of a transaction's changes, one change at a time. The transaction
+    /// must be the latest that the service has applied.
+    ///
+    /// An event is sent only if the client may read the znode that it names. A one-shot watch is used up
+    /// either way (ZOOKEEPER-4799, `NIOServerCnxn.process`).
     pub(super) fn fire_watches(&mut self, changes: &[Change], zxid: Zxid, out: &mut Vec<Output>) {
-        let keep = !self.protocol.service().rules().one_shot_watches;
-        for change in changes {
-            let told = self.watches.fire(change, keep);
+        let service = self.protocol.service();
+        let keep = !service.rules().one_shot_watches;
+        for (position, change) in changes.iter().enumerate() {
+            let mut told = self.watches.fire(change, keep);
+            let denied = told.extract_if(.., |(id, event)| {
+                !self.may_read(*id, service.acl_at_change(&event.path, position))
+            });
+            out.extend(denied.map(|(_, event)| withheld(event)));
             if let Some((_, first)) = told.first() {
                 out.push(Output::Fact(Fact::Server(ServerFact::WatchesFired {
                     event: first.clone(),
@@ -82,6 +98,18 @@ impl Server {
             );
         }
     }
+
+    /// Whether a connection has READ permission. A znode that was deleted while the client was away has
+    /// no list any more, and any client may learn that it is missing.
+    fn may_read(&self, id: ConnectionId, acl: Option<&Acl>) -> bool {
+        self.connections.get(&id).is_some_and(|connection| {
+            acl.is_none_or(|acl| acl.allows(Perms::READ, connection.identities()))
+        })
+    }
+}
+
+fn withheld(event: WatchEvent) -> Output {
+    Output::Fact(Fact::Server(ServerFact::EventWithheld { event }))
 }
 
 fn found(is_there: bool) -> Reply {

@@ -193,7 +193,9 @@ fn about(record: &Record) -> About {
         Fact::Server(fact) => {
             about.znode = match fact {
                 ServerFact::Sweeps { path } => Some(path.to_string()),
-                ServerFact::WatchesFired { event, .. } => Some(event.path.to_string()),
+                ServerFact::WatchesFired { event, .. } | ServerFact::EventWithheld { event } => {
+                    Some(event.path.to_string())
+                }
                 _ => None,
             };
         }

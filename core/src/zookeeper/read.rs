@@ -12,7 +12,7 @@ impl Service {
     /// Watches are for the server of the connection to set.
     pub fn read(&self, request: &Request, session: SessionId, caller: &Identities) -> Reply {
         match request {
-            // ZooKeeper asks for no right to learn of a znode's existence.
+            // ZooKeeper 3.8.0 requires no permission here. From 3.8.4 on it requires READ (ZOOKEEPER-2590).
             Request::Exists { path, .. } => {
                 if path.contains('\0') {
                     return Err(ErrorCode::BadArguments);

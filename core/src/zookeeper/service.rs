@@ -8,6 +8,7 @@ use super::{
     Session, SessionId, Stat, Txn, TxnHeader, Update, Wish, Zxid, path,
 };
 use crate::time::{Duration, Time};
+use deleted_acls::DeletedAcls;
 
 /// Bytes that a znode takes besides its path and data: its stat.
 const ZNODE_HEADER: usize = 68;
@@ -27,6 +28,7 @@ pub struct Service {
     last_zxid: Zxid,
     ensemble: Ensemble,
     rules: Rules,
+    deleted_acls: DeletedAcls,
 }
 
 impl Default for Service {
@@ -58,6 +60,7 @@ impl Service {
             last_zxid: Zxid::ZERO,
             ensemble,
             rules,
+            deleted_acls: DeletedAcls::default(),
         }
     }
 
@@ -127,6 +130,7 @@ impl Service {
     /// Installs a transaction, appends its changes of the tree to `changes`, and returns the reply
     /// for the client. Installing a transaction that the state already reflects changes nothing.
     pub fn apply(&mut self, header: &TxnHeader, txn: &Txn, changes: &mut Vec<Change>) -> Reply {
+        self.deleted_acls.clear();
         let reply = self.install(header, txn, changes);
         self.last_zxid = self.last_zxid.max(header.zxid);
         reply
@@ -271,9 +275,7 @@ impl Service {
                 })
             }
             Txn::Delete { path } => {
-                if self.tree.delete(path, header.zxid) {
-                    changes.push(Change::Deleted { path: path.clone() });
-                }
+                self.delete_node(path, header.zxid, changes);
                 Ok(Response::Deleted)
             }
             Txn::SetData {
@@ -323,9 +325,7 @@ impl Service {
             }
             Txn::CloseSession { ephemerals } => {
                 for path in ephemerals {
-                    if self.tree.delete(path, header.zxid) {
-                        changes.push(Change::Deleted { path: path.clone() });
-                    }
+                    self.delete_node(path, header.zxid, changes);
                 }
                 self.sessions.remove(&header.session);
                 Ok(Response::SessionClosed)
@@ -365,6 +365,7 @@ pub(super) fn fuzzy(sessions: Service, tree: DataTree, last_zxid: Zxid) -> Servi
     }
 }
 
+mod deleted_acls;
 mod membership;
 #[cfg(test)]
 mod tests;

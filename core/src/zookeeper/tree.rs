@@ -279,12 +279,12 @@ impl DataTree {
         Some(true)
     }
 
-    /// Deletes a znode and tells its parent; answers whether it was there to delete.
-    pub(super) fn delete(&mut self, path: &str, zxid: Zxid) -> bool {
+    /// Deletes a znode and tells its parent; returns its access control list if it was there to delete.
+    pub(super) fn delete(&mut self, path: &str, zxid: Zxid) -> Option<Acl> {
         // One created later under the same name is not the one that this transaction deleted.
         let node = self.nodes.get(path);
         let is_newer = node.is_some_and(|node| node.czxid > zxid);
-        let existed = node.is_some() && !is_newer;
+        let acl = node.filter(|_| !is_newer).map(|node| node.acl.clone());
         if let Some(parent) = path::parent(path) {
             self.nodes.update(parent, |parent| {
                 if !is_newer {
@@ -293,10 +293,10 @@ impl DataTree {
                 parent.pzxid = parent.pzxid.max(zxid);
             });
         }
-        if existed {
+        if acl.is_some() {
             self.remove(path);
         }
-        existed
+        acl
     }
 
     /// Replaces a znode's data; answers whether it was there and at an older state.
@@ -450,7 +450,7 @@ mod tests {
         create(&mut tree, "/t", 1, 1);
         create(&mut tree, "/t/a", 1, 2);
         create(&mut tree, "/t/b", 2, 3);
-        assert!(tree.delete("/t/a", zxid(4)));
+        assert!(tree.delete("/t/a", zxid(4)).is_some());
         let node = tree.get("/t").unwrap();
         assert_eq!((node.creates(), node.stat().cversion), (2, 3));
         assert_eq!(node.stat().pzxid, zxid(4));
