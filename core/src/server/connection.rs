@@ -35,6 +35,8 @@ enum Waiting {
     /// To be handed to the leader when its turn comes: it must not take effect before what holds
     /// the line in front of it.
     Held(Xid, Update),
+    /// A ping that is answered after the requests in front of it.
+    Ping,
 }
 
 impl Waiting {
@@ -143,6 +145,13 @@ const fn address_of(id: ConnectionId) -> [u8; 4] {
     [127, 0, 0, id.client_position() as u8 + 1]
 }
 
+const fn pong(connection: ConnectionId) -> Output {
+    Output::Frame {
+        connection,
+        frame: ToClient::Pong,
+    }
+}
+
 impl Server {
     #[inline(never)] // Apart: it is needed later, and fetched then.
     pub(super) fn on_frame(
@@ -178,10 +187,10 @@ impl Server {
         connection.touched = true;
         match frame {
             ToServer::Connect { .. } => {}
-            ToServer::Ping => out.push(Output::Frame {
-                connection: id,
-                frame: ToClient::Pong,
-            }),
+            ToServer::Ping if self.protocol.queues_pings() && !connection.waiting.is_empty() => {
+                connection.waiting.push_back(Waiting::Ping);
+            }
+            ToServer::Ping => out.push(pong(id)),
             ToServer::Close { xid } => self.on_close(now, id, session, xid, out),
             ToServer::Request { xid, request } => {
                 self.on_request(now, id, session, (xid, request), out);
@@ -350,7 +359,7 @@ impl Server {
     pub(super) fn answer_ready(&mut self, now: Time, id: ConnectionId, out: &mut Vec<Output>) {
         let zxid = self.protocol.service().last_zxid();
         let is_next = |waiting: &mut Waiting| match waiting {
-            Waiting::Decided(..) | Waiting::Read(..) => true,
+            Waiting::Decided(..) | Waiting::Read(..) | Waiting::Ping => true,
             Waiting::Linearizable { ready, .. } => *ready,
             Waiting::Write { .. } | Waiting::Held(..) => false,
         };
@@ -363,6 +372,10 @@ impl Server {
                     (xid, self.read(id, &request, out))
                 }
                 Waiting::Write { .. } | Waiting::Held(..) => continue,
+                Waiting::Ping => {
+                    out.push(pong(id));
+                    continue;
+                }
             };
             self.reply(id, xid, zxid, reply, out);
         }

@@ -81,6 +81,13 @@ impl ByProtocol<RaftSide, ZabSide> {
         matches!((self, request), (Self::Raft(_), Request::Reconfig(_)))
     }
 
+    /// Whether a ping waits behind the unanswered requests of its connection, so that a client with a
+    /// stuck write times out (ZooKeeper, `CommitProcessor`). Under Raft the server repeats a write until
+    /// it is committed, so the client may keep waiting.
+    pub(super) const fn queues_pings(&self) -> bool {
+        matches!(self, Self::Zab(_))
+    }
+
     /// How long a session's client may be silent, where it is connected with this server.
     pub(super) fn session_timeout(&self, session: SessionId) -> Option<Duration> {
         let granted = match self {
