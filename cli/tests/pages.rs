@@ -117,7 +117,7 @@ id two
 start until leader
 
 servers 3
-client A create /x “hello”
+client A create /x “hello
 ```
 
 ```quorumscope
@@ -150,7 +150,7 @@ servers 3
             ("11:6", "did you mean \"crash\"?"),
             ("15:4", "The id `one` is taken: line 6"),
             ("16:7", "S1 crashed did not come about in 10s"),
-            ("27:20", "straight quotation marks"),
+            ("27:20", "no closing quote"),
             ("36:1", "expected S1 crashed, and it is not so"),
             ("39:7", "write `to`"),
             ("39:39", "Put its target between `<` and `>`"),

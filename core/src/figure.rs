@@ -4,7 +4,7 @@
 //! The page shows figures, and the command-line tool checks them. Both read them here.
 
 use crate::history::{Player, RunError};
-use crate::script::{self, Errors, Located, Step};
+use crate::script::{self, Errors, Located, Normalized, Step};
 use crate::time::{Duration, Time};
 
 /// The most servers that a figure draws.
@@ -74,6 +74,7 @@ pub fn apply(text: &str, attributes: &[Attribute]) -> Result<String, Notice> {
         return Ok(text.to_owned());
     }
     let is_said = |own: &str| {
+        let own = Normalized::new(own).text;
         let mut words = own.split_whitespace();
         let subject = match words.next() {
             Some("set") => words.next(),
@@ -181,7 +182,11 @@ pub fn show_what_waits(player: &mut Player) {
 
 /// The step that takes a run to its start.
 fn read_start(start: &str) -> Result<Step, String> {
-    let line = if start.starts_with("until ") {
+    let line = if Normalized::new(start)
+        .text
+        .trim_start()
+        .starts_with("until ")
+    {
         start.to_owned()
     } else if script::parse_duration(start).is_ok() {
         format!("wait {start}")

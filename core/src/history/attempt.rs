@@ -3,7 +3,7 @@
 use super::cursor::Frontier;
 use super::program::{Program, Want};
 use crate::check::Violation;
-use crate::script::Script;
+use crate::script::{Script, settings_warnings};
 use crate::sim::World;
 use crate::time::Time;
 
@@ -29,10 +29,10 @@ pub enum Ended {
 
 impl Attempt {
     /// A run of this script that lasts until `limit` at most; [`Time::MAX`] is the end of the script.
-    /// `None` if no cluster can run with its settings.
+    /// `None` if no servers can be built with its settings.
     pub fn new(script: Script, limit: Time) -> Option<Self> {
         let settings = script.header.world().ok()?;
-        settings.validate().ok()?;
+        settings_warnings(&settings).ok()?;
         let mut world = World::new(settings);
         world.observe(false);
         Some(Self {

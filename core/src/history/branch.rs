@@ -14,7 +14,7 @@ use super::tape::{MarkKind, Tape};
 use crate::check::Violation;
 use crate::digest::Digest;
 use crate::ids::EventId;
-use crate::script::{Command, Header, Refused, Step};
+use crate::script::{Command, Header, Located, Refused, Step, warning};
 use crate::sim::{Record, World};
 use crate::time::Time;
 use crate::view::digest_of;
@@ -66,6 +66,7 @@ pub(super) struct Branch {
     pub(super) journal: Journal,
     pub(super) tape: Tape,
     pub(super) notes: Vec<Note>,
+    pub(super) warnings: Vec<Located<String>>,
     pub(super) program: Program,
     /// What the script waits for.
     pub(super) waiting: Option<Waiting>,
@@ -97,6 +98,7 @@ impl Branch {
             journal,
             tape: Tape::default(),
             notes: Vec::new(),
+            warnings: Vec::new(),
             program,
             waiting: None,
             replay: None,
@@ -138,6 +140,7 @@ impl Branch {
                 .cloned()
                 .collect(),
             program: Program::empty(),
+            warnings: self.warnings.clone(),
             waiting: None,
             replay: None,
             expected: self
@@ -244,10 +247,18 @@ impl Branch {
         }
     }
 
+    /// Keeps warnings about a line of the script, or about a command of the reader if `line` is 0.
+    pub(super) fn warn(&mut self, line: u32, warnings: impl IntoIterator<Item = String>) {
+        let warnings = warnings.into_iter().map(|value| Located { line, value });
+        self.warnings.extend(warnings);
+    }
+
     fn do_step(&mut self, now: Time, command: &Command) -> Moved {
+        let warning = warning(&self.frontier.cursor.world, command);
         let done = self.act(command);
-        if let Err(refused) = &done {
-            self.program.fail(now, refused.to_string());
+        match &done {
+            Ok(_) => self.warn(self.program.line(), warning),
+            Err(refused) => self.program.fail(now, refused.to_string()),
         }
         self.program.done(now);
         if done.is_ok() && self.halts() {

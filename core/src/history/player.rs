@@ -2,6 +2,7 @@
 
 mod telling;
 mod tracing;
+mod warnings;
 
 use thiserror::Error;
 
@@ -14,7 +15,8 @@ use super::tape::Tape;
 use crate::explain::{Explain, Weight};
 use crate::ids::EventId;
 use crate::script::{
-    self, Command, Condition, Errors, Names, Patience, Refused, Seen, Step, holds, parse_line_with,
+    self, Command, Condition, Errors, Names, Patience, Refused, Seen, Step, holds,
+    parse_line_with_warnings,
 };
 use crate::sim::{Record, World};
 use crate::time::{Duration, Time};
@@ -99,15 +101,22 @@ pub struct Player {
 impl Player {
     /// Opens a script; an empty text is the default cluster. Nothing has happened yet.
     pub fn open(text: &str) -> Result<Self, Errors> {
-        let (script, settings) = script::read(text)?;
+        let (script, settings, warnings) = script::read_with_warnings(text)?;
         let header = script.header.clone();
-        let branch = Branch::new(header, World::new(settings), Program::new(script));
+        let mut branch = Branch::new(header, World::new(settings), Program::new(script));
+        branch.warnings = warnings;
         Ok(Self {
             branches: vec![branch],
             current: 0,
             past: None,
             revision: 0,
         })
+    }
+
+    /// Appends a `pause` to a script that has no `end`, so that [`Self::advance`] stops exactly when its steps are
+    /// done. The pause does not count against the limits of a script.
+    pub fn pause_at_end(&mut self) {
+        self.branch_mut().program.pause_at_end();
     }
 
     fn branch(&self) -> &Branch {
@@ -156,11 +165,15 @@ impl Player {
             protocol: Some(self.world().settings().protocol),
             ..Names::default()
         };
-        let Some(step) = parse_line_with(line, 1, &names)? else {
+        let Some((step, warnings)) = parse_line_with_warnings(line, 1, &names)? else {
             return Ok(String::new());
         };
         match step {
-            Step::Command { command, .. } => self.act(&command),
+            Step::Command { command, .. } => {
+                let done = self.act(&command)?;
+                self.branch_mut().warn(0, warnings);
+                Ok(done)
+            }
             Step::Wait(_) | Step::Until { .. } => {
                 self.pass(&step)?;
                 Ok(step.to_string())
@@ -240,7 +253,9 @@ impl Player {
         if self.past.is_some() || !self.branch().program.is_finished() {
             self.fork(command.to_string())?;
         }
+        let warning = script::warning(self.world(), command);
         let done = self.branch_mut().act(command)?;
+        self.branch_mut().warn(0, warning);
         Ok(done.to_string())
     }
 

@@ -146,6 +146,15 @@ impl Program {
         }
     }
 
+    /// Appends a `pause`, unless the script has an `end`.
+    pub(super) fn pause_at_end(&mut self) {
+        if self.end().is_none() {
+            let line = self.steps.last().map_or(1, |step| step.line + 1);
+            let value = Step::Pause(None);
+            self.steps.push(Located { line, value });
+        }
+    }
+
     /// A program that has nothing to do.
     pub(super) fn empty() -> Self {
         Self {
@@ -195,7 +204,7 @@ impl Program {
     }
 
     /// The line of the present step.
-    fn line(&self) -> u32 {
+    pub(super) fn line(&self) -> u32 {
         self.steps.get(self.position).map_or(0, |step| step.line)
     }
 

@@ -498,35 +498,6 @@ fn a_violation_that_no_line_expects_halts_the_run_and_one_that_does_not_come_is_
 }
 
 #[test]
-fn settings_that_cannot_work_together_are_refused_with_the_reason_under_either_protocol() {
-    for (header, reason) in [
-        (
-            "set heartbeat 400ms\n",
-            "the heartbeat interval 400ms is not shorter than the least election timeout 150ms",
-        ),
-        (
-            "protocol zab\nset tick 2ms\nset finalize-wait 1ms\n",
-            "an answer between servers takes 21ms or more, and init-limit gives a new leader 20ms",
-        ),
-        (
-            "set storage 200ms\n",
-            "a vote takes 420ms or more to come back, and the longest election timeout is 300ms",
-        ),
-        (
-            "protocol zab\nset storage 2s\n",
-            "an answer between servers takes 2.02s or more",
-        ),
-        (
-            "protocol zab\nservers 3\nset observers 3\n",
-            "nobody could be elected",
-        ),
-    ] {
-        let error = Player::open(header).unwrap_err().to_string();
-        assert!(error.contains(reason), "{error}");
-    }
-}
-
-#[test]
 fn lost_messages_say_what_they_carried_and_one_line_is_enough_for_a_cut() {
     let text = "servers 3
 timeout S1

@@ -52,6 +52,11 @@ pub use parse::script::{
     parse, parse_command, parse_command_with, parse_duration, parse_line, parse_line_with,
     parse_with, read,
 };
+pub(crate) use parse::script::{parse_line_with_warnings, read_with_warnings};
+pub(crate) use parse::settings::settings_warnings;
+pub(crate) use parse::typography::Normalized;
+pub use parse::typography::is_invisible;
+pub(crate) use run::execute::warning;
 pub use run::execute::{Refused, execute};
 pub use run::judge::{Patience, Seen, holds};
 pub use words::complete::{Completion, complete};

@@ -190,10 +190,6 @@ fn refused_by_zab(script: &str) -> String {
 fn settings_with_which_zab_cannot_work_are_refused() {
     for (settings, expected) in [
         (
-            "set finalize-wait 2s",
-            "these settings cannot work: finalizeWait is 2s, beyond initLimit of 1s",
-        ),
-        (
             "set observers 3",
             "these settings cannot work: no voter carries any weight: nobody could be elected",
         ),

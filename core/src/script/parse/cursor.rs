@@ -7,6 +7,8 @@
 use super::error::{Error, Found, Problem, Unexpected};
 use super::expected::{Expected, is_slip, nearest};
 use super::lexer::{self, Broken, Kind, Token};
+use super::quantity;
+use super::typography::{Normalized, is_invisible};
 use crate::script::ast::value::Reading;
 use crate::script::names::Names;
 use crate::server::Known;
@@ -29,6 +31,8 @@ pub(in crate::script) struct Cursor<'a> {
     at: usize,
     /// What was looked for at `at` and not found.
     expected: Vec<Expected>,
+    /// The tokens that were read as data although they look like options, each with its warning.
+    doubtful: Vec<(usize, Problem)>,
 }
 
 impl<'a> Cursor<'a> {
@@ -38,24 +42,67 @@ impl<'a> Cursor<'a> {
             tokens,
             at: 0,
             expected: Vec::new(),
+            doubtful: Vec::new(),
         }
     }
 
-    /// Reads the whole of `text`, which stands on line `line`, with `parse`.
+    /// Reads the whole of `text`, which stands on line `line`, with `parse`. Typography is undone only if the line
+    /// cannot be read as it is, so a valid line never changes its meaning.
     pub(in crate::script) fn read_line<T>(
         text: &str,
         line: u32,
         names: &Names,
+        parse: impl Fn(&mut Cursor<'_>) -> Parsed<T>,
+    ) -> Result<T, Error> {
+        let mut normalized = None;
+        loop {
+            let place = Place {
+                text,
+                line,
+                normalized: normalized.as_ref(),
+            };
+            let parsed = Self::read_place(place, names, &parse);
+            if parsed.is_ok() || normalized.is_some() {
+                return parsed;
+            }
+            normalized = Some(Normalized::new(text));
+        }
+    }
+
+    fn read_place<T>(
+        place: Place<'_>,
+        names: &Names,
         parse: impl FnOnce(&mut Cursor<'_>) -> Parsed<T>,
     ) -> Result<T, Error> {
-        let place = Place { text, line };
+        let text = place.normalized.map_or(place.text, |plain| &plain.text);
         let tokens = lexer::tokens(text).map_err(|broken| place.broken(broken))?;
         let mut cursor = Cursor::new(&tokens, names);
         let parsed = parse(&mut cursor).and_then(|value| cursor.end().map(|()| value));
         parsed.map_err(|stop| match stop {
             Stop::Refused(at, problem) => place.error(&tokens, at, problem),
-            Stop::Unexpected => place.error(&tokens, cursor.at, cursor.problem()),
+            Stop::Unexpected => match cursor.doubtful.pop() {
+                // In `set /app verison 3`, the mistyped option is the cause, not the number after it.
+                Some((at, problem)) if at + 1 == cursor.at => place.error(&tokens, at, problem),
+                _ => place.error(&tokens, cursor.at, cursor.problem()),
+            },
         })
+    }
+
+    /// The warnings about the line that has been read.
+    pub(in crate::script) fn warnings(&self) -> Vec<String> {
+        let invisible = self.tokens.iter().find_map(|token| match token.kind {
+            Kind::Word(word) => word.chars().find(|c| is_invisible(*c)),
+            Kind::Symbol(_) | Kind::Text(_) => None,
+        });
+        let invisible = invisible.map(|character| {
+            format!(
+                "a name on this line contains the invisible character U+{:04X}. Type the name again, or put it in \
+                 quotes if the character belongs to it",
+                u32::from(character)
+            )
+        });
+        let doubtful = self.doubtful.iter().map(|(_, problem)| problem.to_string());
+        doubtful.chain(invisible).collect()
     }
 
     /// What could follow `tokens`, if `parse` gets through all of them.
@@ -130,23 +177,21 @@ impl<'a> Cursor<'a> {
         Err(Stop::Refused(self.at, problem))
     }
 
-    /// Refuses a bare word that is nearly one that could stand here: what was meant as that word must not be
-    /// taken for data.
-    pub(in crate::script) fn refuse_slip(&self) -> Parsed<()> {
-        let Some(found) = self.first_word() else {
-            return Ok(());
-        };
-        let meant = self.expected.iter().find_map(|expected| match expected {
-            Expected::Word(word) if is_slip(found, word) => Some(*word),
-            _ => None,
-        });
-        match meant {
-            Some(word) => self.refuse_here(Problem::NearlyAWord {
+    /// Notes that the word here is read as data, although its author may have meant an option.
+    pub(in crate::script) fn warn_here(&mut self, problem: Problem) {
+        self.doubtful.push((self.at, problem));
+    }
+
+    /// The problem of a bare word that is nearly a keyword that could stand here.
+    pub(in crate::script) fn typo(&self) -> Option<Problem> {
+        let found = self.first_word()?;
+        self.expected.iter().find_map(|expected| match expected {
+            Expected::Word(word) if is_slip(found, word) => Some(Problem::NearlyAWord {
                 found: found.to_owned(),
                 word,
             }),
-            None => Ok(()),
-        }
+            _ => None,
+        })
     }
 
     /// What names mean something here.
@@ -215,6 +260,22 @@ impl<'a> Cursor<'a> {
             Kind::Word(word) => read(word),
             Kind::Symbol(_) | Kind::Text(_) => Ok(None),
         })
+    }
+
+    /// Reads a quantity, which may be typed as several words, if `read` makes something of it.
+    pub(in crate::script) fn read_quantity<T>(
+        &mut self,
+        expected: Expected,
+        read: impl FnOnce(&str) -> Reading<T>,
+    ) -> Parsed<Option<T>> {
+        let (word, count) = quantity::join(&self.tokens[self.at..]).unwrap_or_default();
+        let value = self.read_word(expected, |_| {
+            quantity::refuse_comma(&word).and_then(|()| read(&word))
+        })?;
+        if value.is_some() {
+            self.at += count - 1;
+        }
+        Ok(value)
     }
 
     /// Reads this word or symbol, if it stands here.
@@ -292,6 +353,8 @@ pub(in crate::script) fn needed<T>(found: Option<T>) -> Parsed<T> {
 struct Place<'a> {
     text: &'a str,
     line: u32,
+    /// The text that the tokens come from, if that is not the line as it was typed.
+    normalized: Option<&'a Normalized>,
 }
 
 impl Place<'_> {
@@ -307,6 +370,10 @@ impl Place<'_> {
     }
 
     fn located(self, start: usize, end: usize, problem: Problem) -> Error {
+        let [start, end] = [start, end].map(|at| match self.normalized {
+            Some(plain) => plain.origin(at).unwrap_or(self.text.len()),
+            None => at,
+        });
         Error {
             line: self.line,
             column: self.text[..start].chars().count() as u32 + 1,

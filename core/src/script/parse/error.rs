@@ -166,7 +166,9 @@ pub enum Problem {
     )]
     LastsAtOneMoment,
     /// Data that look like a word which could stand in their place.
-    #[error("\"{found}\" would be data here; did you mean \"{word}\"? Data like this need quotes")]
+    #[error(
+        "\"{found}\" is read as data here; did you mean \"{word}\"? If you mean it as data, put it in quotes"
+    )]
     NearlyAWord {
         /// What was found.
         found: String,
@@ -175,7 +177,7 @@ pub enum Problem {
     },
     /// Data that look like an option of another operation.
     #[error(
-        "\"{found}\" is not an option of this operation. If you mean it as data, put it in quotes"
+        "\"{found}\" is not an option of this operation, so it is read as data. If you mean it as data, put it in quotes"
     )]
     OptionAsData {
         /// What was found.

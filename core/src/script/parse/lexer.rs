@@ -67,7 +67,7 @@ pub(in crate::script) fn tokens(line: &str) -> Result<Vec<Token<'_>>, Broken> {
             }
             (Kind::Symbol(symbol), symbol.len())
         } else {
-            let mut length = word_length(rest);
+            let mut length = word_length(rest, open > 0);
             if rest.starts_with('/') {
                 let closing = rest[..length]
                     .bytes()
@@ -88,11 +88,17 @@ pub(in crate::script) fn tokens(line: &str) -> Result<Vec<Token<'_>>, Broken> {
 }
 
 /// How many bytes the word at the beginning of `rest` has; at least one character.
-fn word_length(rest: &str) -> usize {
+fn word_length(rest: &str, in_brackets: bool) -> usize {
+    let mut is_acl = false;
     let is_path = rest.starts_with('/');
     rest.char_indices()
         .skip(1)
         .find(|&(at, c)| {
+            // An identity may contain brackets: `digest:bob(admin):HASH:r`.
+            is_acl |= c == ':' && !in_brackets;
+            if is_acl && matches!(c, '(' | ')') {
+                return false;
+            }
             c.is_whitespace()
                 || c == '"'
                 || !is_path && SYMBOLS.iter().any(|symbol| rest[at..].starts_with(symbol))

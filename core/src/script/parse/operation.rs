@@ -223,7 +223,7 @@ fn create(c: &mut Cursor<'_>) -> Parsed<Operation> {
     let mut acl = acl(c)?;
     if acl.is_none() {
         if flags.kind.is_none() && !flags.sequential {
-            refuse_option(c)?;
+            warn_of_option(c);
             data = c.try_data()?;
         }
         if data.is_some() {
@@ -291,16 +291,14 @@ const fn mode(kind: Option<CreateMode>, sequential: bool) -> CreateMode {
 }
 
 /// Data that look like an option, of this or another operation or as `zkCli.sh` has it, are hardly meant as data.
-fn refuse_option(c: &Cursor<'_>) -> Parsed<()> {
+fn warn_of_option(c: &mut Cursor<'_>) {
     let is_option = |word: &&str| {
         OPTIONS.contains(word) || word.starts_with('-') && word.ends_with(char::is_alphabetic)
     };
-    match c.first_word().filter(is_option) {
-        Some(found) => {
-            let found = found.to_owned();
-            c.refuse_here(Problem::OptionAsData { found })
-        }
-        None => c.refuse_slip(),
+    let option = c.first_word().filter(is_option).map(str::to_owned);
+    let problem = option.map(|found| Problem::OptionAsData { found });
+    if let Some(problem) = problem.or_else(|| c.typo()) {
+        c.warn_here(problem);
     }
 }
 
@@ -309,7 +307,7 @@ fn set(c: &mut Cursor<'_>) -> Parsed<Operation> {
     let mut version = version(c)?;
     let mut data = None;
     if version.is_none() {
-        refuse_option(c)?;
+        warn_of_option(c);
         data = c.try_data()?;
         if data.is_some() {
             version = self::version(c)?;

@@ -6,9 +6,11 @@ use super::command::command;
 use super::cursor::{Cursor, Parsed};
 use super::error::{Error, Errors, Problem};
 use super::expected::nearest;
+use super::settings::{cause, settings_warnings};
 use super::step::{HEADER, HeaderLine, SERVERS, header_line, step};
+use super::typography::is_invisible;
 use crate::script::ast::command::Command;
-use crate::script::ast::setting::{OBSERVERS, Setting};
+use crate::script::ast::setting::OBSERVERS;
 use crate::script::ast::{Header, Located, Script, Step};
 use crate::script::limits::{MAX_ERRORS, MAX_LINE, MAX_SCRIPT_BYTES, MAX_STEPS, MAX_TIME};
 use crate::script::names::Names;
@@ -23,16 +25,24 @@ pub fn parse(text: &str) -> Result<Script, Errors> {
 }
 
 /// Reads a script that a cluster is to run, and what the cluster is made of. Beside what [`parse`] refuses, every rule that
-/// is switched off must exist, and the settings must work together.
+/// is switched off must exist, and it must be possible to build servers with the settings.
 pub fn read(text: &str) -> Result<(Script, sim::Settings), Errors> {
+    read_with_warnings(text).map(|(script, settings, _)| (script, settings))
+}
+
+/// Like [`read`], with the warnings in the order of their lines.
+pub(crate) fn read_with_warnings(
+    text: &str,
+) -> Result<(Script, sim::Settings, Vec<Located<String>>), Errors> {
     let mut reader = Reader::new(&Names {
         rules: Some(Protocol::default()),
         ..Names::default()
     });
     reader.lines(text);
     let settings = reader.settings();
+    let warnings = std::mem::take(&mut reader.warnings);
     let script = reader.finish()?;
-    Ok((script, settings.expect("a header without errors")))
+    Ok((script, settings.expect("a header without errors"), warnings))
 }
 
 /// Reads a script and refuses rules that `names` does not know. How many servers there are is
@@ -50,6 +60,15 @@ pub fn parse_line(text: &str, line: u32) -> Result<Option<Step>, Error> {
 
 /// Reads one line as [`parse_line`] does, and refuses servers that `names` does not know.
 pub fn parse_line_with(text: &str, line: u32, names: &Names) -> Result<Option<Step>, Error> {
+    Ok(parse_line_with_warnings(text, line, names)?.map(|(step, _)| step))
+}
+
+/// Like [`parse_line_with`], with the warnings about the line.
+pub(crate) fn parse_line_with_warnings(
+    text: &str,
+    line: u32,
+    names: &Names,
+) -> Result<Option<(Step, Vec<String>)>, Error> {
     if let Some(error) = too_long(text, line) {
         return Err(error);
     }
@@ -58,7 +77,7 @@ pub fn parse_line_with(text: &str, line: u32, names: &Names) -> Result<Option<St
             return Ok(None);
         }
         refuse_header_line(c)?;
-        step(c, Time::ZERO).map(Some)
+        Ok(Some((step(c, Time::ZERO)?, c.warnings())))
     })
 }
 
@@ -133,12 +152,14 @@ struct Reader {
     /// The line of `end`.
     ended: Option<u32>,
     errors: Errors,
+    warnings: Vec<Located<String>>,
 }
 
 /// One line, read.
 enum Line {
     Header(HeaderLine),
-    Step(Step),
+    /// A step and the warnings about it.
+    Step(Step, Vec<String>),
 }
 
 impl Reader {
@@ -158,6 +179,7 @@ impl Reader {
             in_steps: false,
             now: Time::ZERO,
             ended: None,
+            warnings: Vec::new(),
             errors: Errors {
                 errors: Vec::new(),
                 left_out: 0,
@@ -183,31 +205,32 @@ impl Reader {
             return None;
         }
         let settings = self.header.world().ok()?;
-        if let Err(error) = settings.validate() {
-            self.error_at(self.line_at_odds(), Problem::Settings(error));
-            self.errors.errors.sort_by_key(|error| error.line);
-            return None;
+        match settings_warnings(&settings) {
+            Ok(faults) => {
+                for fault in faults {
+                    self.warn(self.line_of(&fault), Problem::Settings(fault).to_string());
+                }
+                Some(settings)
+            }
+            Err(fault) => {
+                self.error_at(self.line_of(&fault), Problem::Settings(fault));
+                self.errors.errors.sort_by_key(|error| error.line);
+                None
+            }
         }
-        Some(settings)
     }
 
-    /// The header line with which the settings stop working together.
-    #[inline(never)] // Apart: the page fetches it only when something is wrong.
-    fn line_at_odds(&self) -> u32 {
-        let works = |first: &[Setting]| {
-            let header = Header {
-                settings: first.to_vec(),
-                ..self.header.clone()
-            };
-            let world = header.world();
-            world.is_ok_and(|world| world.validate().is_ok())
-        };
-        let settings = &self.header.settings;
-        let most = (0..=settings.len())
-            .rev()
-            .find(|most| works(&settings[..*most]));
-        let subject = match most.and_then(|most| settings.get(most)) {
-            Some(setting) => HeaderLine::Set(*setting).subject(),
+    fn warn(&mut self, line: u32, value: String) {
+        let place = self
+            .warnings
+            .partition_point(|warning| warning.line <= line);
+        self.warnings.insert(place, Located { line, value });
+    }
+
+    /// The header line that causes a fault of the settings.
+    fn line_of(&self, fault: &sim::SettingsError) -> u32 {
+        let subject = match cause(&self.header, fault) {
+            Some(setting) => HeaderLine::Set(setting).subject(),
             None => "servers".to_owned(),
         };
         self.given.get(&subject).copied().unwrap_or(1)
@@ -219,7 +242,8 @@ impl Reader {
             self.error(error);
             return true;
         }
-        let text_or_comment = text.trim_start();
+        let text_or_comment =
+            text.trim_start_matches(|c: char| c.is_whitespace() || is_invisible(c));
         if text_or_comment.is_empty() || text_or_comment.starts_with('#') {
             return true;
         }
@@ -230,7 +254,10 @@ impl Reader {
         self.first.get_or_insert(line);
         match self.read(line, text) {
             Ok(Line::Header(read)) => self.header_line(line, read),
-            Ok(Line::Step(read)) => {
+            Ok(Line::Step(read, warnings)) => {
+                for warning in warnings {
+                    self.warn(line, warning);
+                }
                 self.in_steps = true;
                 return self.step(line, read);
             }
@@ -276,7 +303,7 @@ impl Reader {
             {
                 return Ok(Line::Header(read));
             }
-            step(c, self.now).map(Line::Step)
+            Ok(Line::Step(step(c, self.now)?, c.warnings()))
         })
     }
 

@@ -274,3 +274,23 @@ fn tell_client(world: &mut World, client: ClientId, action: &ClientAction) -> Re
     }
     Ok(())
 }
+
+/// The warning about a command that is about to start a client whose session timeout is too short for the network.
+pub(crate) fn warning(world: &World, command: &Command) -> Option<String> {
+    let Command::Client { client, action } = command else {
+        return None;
+    };
+    let settings = world.settings();
+    let timeout = match action {
+        ClientAction::Open {
+            read_only: true, ..
+        } => return None,
+        ClientAction::Open { timeout, .. } => *timeout,
+        ClientAction::TakeOver { .. } if settings.protocol.traits().logs_session_moves => None,
+        ClientAction::TakeOver { .. } => return None,
+        _ if world.client(*client).is_none() => None,
+        _ => return None,
+    };
+    let timeout = timeout.unwrap_or(settings.session_timeout);
+    Some(world.check_patience(*client, timeout).err()?.to_string())
+}

@@ -3,7 +3,7 @@
 use super::super::limits::{MAX_DATA, MAX_ERRORS, MAX_LINE, MAX_SCRIPT_BYTES, MAX_STEPS};
 use super::super::{
     EndpointRef, Header, Names, Protocol, ServerRef, Setting, Step, parse, parse_command,
-    parse_command_with, parse_line, parse_with, read,
+    parse_command_with, parse_line, parse_with, read, read_with_warnings,
 };
 use crate::ids::ServerId;
 use crate::sim;
@@ -155,37 +155,25 @@ fn a_slip_in_the_header_is_explained_there_and_calls_nothing_else_wrong() {
 
 #[test]
 fn data_that_are_nearly_a_flag_are_pointed_out_and_quotes_make_them_data() {
-    assert_eq!(
-        problem("client A create /app ephemral"),
-        "\"ephemral\" would be data here; did you mean \"ephemeral\"? Data like this need quotes"
-    );
     assert!(problem("client A set /app verison 3").contains("did you mean \"version\"?"));
-    for (line, option) in [
-        ("client A set /app ephemeral", "ephemeral"),
-        ("client A create /app watch", "watch"),
-        ("client A create /app --ephemeral", "--ephemeral"),
-    ] {
-        let said = format!("\"{option}\" is not an option of this operation");
-        assert!(problem(line).starts_with(&said), "{line}");
-    }
     for line in [
         "client A create /app \"ephemral\"",
         "client A create /app all",
         "client A set /app session",
         "client A set /app -5",
     ] {
-        assert!(parse_line(line, 1).is_ok(), "{line}");
+        assert_eq!(read_with_warnings(line).unwrap().2, [], "{line}");
     }
 }
 
 #[test]
 fn settings_that_cannot_work_together_are_told_at_their_line_and_hide_nothing() {
-    let text = "servers 3\nset heartbeat 400ms\nset storage 2ms\ncrash S9\n";
+    let text = "protocol zab\nset observers 5\nset storage 2ms\ncrash S9\n";
     let errors = read(text).unwrap_err().errors;
     let lines: Vec<u32> = errors.iter().map(|error| error.line).collect();
     assert_eq!(lines, [2, 4]);
     let shorter = "set heartbeat 400ms\nset election-timeout 500ms..900ms\n";
-    assert!(read(shorter).is_ok());
+    assert_eq!(read_with_warnings(shorter).unwrap().2, []);
 }
 
 #[test]

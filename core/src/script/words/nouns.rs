@@ -14,6 +14,7 @@ use crate::script::parse::cursor::{Cursor, Parsed, needed};
 use crate::script::parse::error::Problem;
 use crate::script::parse::expected::Expected;
 use crate::script::parse::lexer::Kind;
+use crate::script::parse::quantity::refuse_comma;
 use crate::server::Known;
 use crate::time::{Duration, Time};
 use crate::zookeeper::{Acl, ErrorCode, Zxid};
@@ -140,7 +141,7 @@ impl Cursor<'_> {
         least: Duration,
         most: Duration,
     ) -> Parsed<Option<Duration>> {
-        self.read_word(Expected::Duration, |word| {
+        self.read_quantity(Expected::Duration, |word| {
             let Some(duration) = value::duration(word)? else {
                 return Ok(None);
             };
@@ -159,7 +160,7 @@ impl Cursor<'_> {
     }
 
     pub(in crate::script) fn time(&mut self) -> Parsed<Time> {
-        let time = self.read_word(Expected::Time, |word| {
+        let time = self.read_quantity(Expected::Time, |word| {
             let Some(since) = value::duration(word)? else {
                 return Ok(None);
             };
@@ -174,7 +175,7 @@ impl Cursor<'_> {
         &mut self,
         check: impl FnOnce(&str, Span) -> Result<(), Problem>,
     ) -> Parsed<Span> {
-        self.read_word(Expected::Span, |word| {
+        self.read_quantity(Expected::Span, |word| {
             let Some(span) = value::span(word)? else {
                 return Ok(None);
             };
@@ -185,21 +186,21 @@ impl Cursor<'_> {
     }
 
     pub(in crate::script) fn percent(&mut self) -> Parsed<Percent> {
-        self.read_word(Expected::Percent, value::percent)
+        self.read_quantity(Expected::Percent, value::percent)
             .and_then(needed)
     }
 
     pub(in crate::script) fn bandwidth(&mut self) -> Parsed<Bandwidth> {
-        self.read_word(Expected::Bandwidth, value::bandwidth)
+        self.read_quantity(Expected::Bandwidth, value::bandwidth)
             .and_then(needed)
     }
 
     pub(in crate::script) fn try_offset(&mut self) -> Parsed<Option<Offset>> {
-        self.read_word(Expected::Offset, value::offset)
+        self.read_quantity(Expected::Offset, value::offset)
     }
 
     pub(in crate::script) fn drift(&mut self) -> Parsed<i32> {
-        self.read_word(Expected::Drift, value::drift)
+        self.read_quantity(Expected::Drift, value::drift)
             .and_then(needed)
     }
 
@@ -211,6 +212,7 @@ impl Cursor<'_> {
         most: u64,
     ) -> Parsed<u64> {
         self.read_word(Expected::Count(what), |word| {
+            refuse_comma(word)?;
             value::count(what, word, least, most)
         })
         .and_then(needed)

@@ -156,10 +156,6 @@ impl World {
         }
         let session = session_of.map(|other| self.session_of(other)).transpose()?;
         let timeout = timeout.unwrap_or(self.settings.session_timeout);
-        let goes_through_log = session.is_none() || protocol.traits().logs_session_moves;
-        if goes_through_log && !read_only {
-            self.check_patience(id, timeout)?;
-        }
         self.begin_act();
         self.tell(
             None,
@@ -203,7 +199,11 @@ impl World {
     }
 
     /// A client that can live to see its session opened.
-    fn check_patience(&self, client: ClientId, timeout: Duration) -> Result<(), Impossible> {
+    pub(crate) fn check_patience(
+        &self,
+        client: ClientId,
+        timeout: Duration,
+    ) -> Result<(), Impossible> {
         let patience = client::silence_limit(negotiate(timeout, self.settings.tick));
         let answer = self.least_handshake();
         if answer < patience {
