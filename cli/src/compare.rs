@@ -12,9 +12,9 @@ pub(crate) fn compare(task: &Compare) -> Verdict {
         let player = source.open()?;
         let comparison = Comparison::beside(&player);
         let comparison = comparison.map_err(|error| format!("{}: {error}", source.name))?;
-        Ok((player, comparison))
+        Ok((source, player, comparison))
     });
-    let (mut player, mut comparison) = match opened {
+    let (source, mut player, mut comparison) = match opened {
         Ok(opened) => opened,
         Err(error) => {
             eprintln!("{error}");
@@ -25,6 +25,17 @@ pub(crate) fn compare(task: &Compare) -> Verdict {
     run_to_end(&mut player, task.until, |player| {
         violated |= comparison.meet(player) == Standing::Violated;
     });
+    for line in source.warnings(&player) {
+        eprintln!("{line}");
+    }
+    let twin = comparison.twin();
+    for warning in twin.located_warnings() {
+        let protocol = twin.header().protocol.title();
+        eprintln!(
+            "{}: warning: under {protocol}, {}",
+            source.name, warning.value
+        );
+    }
     let Some(figures) = comparison.figures(&player) else {
         return Verdict::Unusable;
     };

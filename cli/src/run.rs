@@ -1,6 +1,6 @@
 //! Scripts that run without a screen.
 
-use quorumscope_core::history::{Player, Stop};
+use quorumscope_core::history::{BEHAVIOUR, Player, Stop};
 use quorumscope_core::time::{Duration, Time};
 use quorumscope_core::view::{Scope, ViolationView, state_of, suggestions_of};
 
@@ -51,6 +51,25 @@ pub fn run_to_end(
     }
 }
 
+/// The line that names the release of a recording, if the run has changed since or cannot be verified. A change shows
+/// only at the `end`, so a copy of the player runs there, past any violation.
+pub(crate) fn release_notice(player: &Player) -> Option<String> {
+    player
+        .header()
+        .behaviour
+        .filter(|behaviour| *behaviour != BEHAVIOUR)?;
+    let mut copy = player.clone();
+    while copy.release_notice().is_none() && copy.script_end().is_some() {
+        let (done, steps) = copy.progress();
+        if done == steps {
+            break;
+        }
+        copy.go_on();
+        copy.advance(STRIDE);
+    }
+    copy.release_notice()
+}
+
 pub(crate) fn run(task: &Run) -> Verdict {
     let opened = Source::read(&task.file).and_then(|source| Ok((source.open()?, source)));
     let (mut player, source) = match opened {
@@ -60,6 +79,13 @@ pub(crate) fn run(task: &Run) -> Verdict {
             return Verdict::Unusable;
         }
     };
+    if let Some(notice) = release_notice(&player) {
+        eprintln!("{}: {notice}", source.name);
+    }
+    let warnings = source.warnings(&player);
+    for line in &warnings {
+        eprintln!("{line}");
+    }
     let mut narration = Narration::new();
     let finished = run_to_end(&mut player, task.until, |player| {
         if !task.json && !task.state {
@@ -86,7 +112,12 @@ pub(crate) fn run(task: &Run) -> Verdict {
         );
     }
     let complaints = complaints(&source, &player);
-    for line in &complaints {
+    for line in source
+        .warnings(&player)
+        .iter()
+        .skip(warnings.len())
+        .chain(&complaints)
+    {
         eprintln!("{line}");
     }
     verdict(&complaints)

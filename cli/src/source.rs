@@ -78,8 +78,17 @@ impl Source {
     /// so that its run is over exactly when its steps are done.
     pub(crate) fn open(&self) -> Result<Player, String> {
         self.script.as_ref().map_err(|errors| self.place(errors))?;
-        let stop = if self.ends_itself() { "" } else { "\npause\n" };
-        Player::open(&format!("{}{stop}", self.text)).map_err(|errors| self.place(&errors))
+        let mut player = Player::open(&self.text).map_err(|errors| self.place(&errors))?;
+        player.pause_at_end();
+        Ok(player)
+    }
+
+    /// The warnings of a run of this script so far, each after its place.
+    pub(crate) fn warnings(&self, player: &Player) -> Vec<String> {
+        let warnings = player.located_warnings().iter();
+        warnings
+            .map(|warning| self.at(warning.line, format!("warning: {}", warning.value)))
+            .collect()
     }
 
     /// Every error on a line of its own, after its place.

@@ -2,9 +2,7 @@
 
 use quorumscope_core::figure::MAX_SERVERS;
 use quorumscope_core::history::{Player, RunError};
-use quorumscope_core::script::{
-    Condition, Error, Found, Names, Problem, Step, Unexpected, parse_line_with,
-};
+use quorumscope_core::script::{Condition, Error, Names, Step, parse_line_with};
 
 use crate::document::Mistake;
 use crate::document::passage::Passage;
@@ -46,17 +44,6 @@ pub(super) fn condition(written: &Passage, names: &Names) -> Result<Condition, M
 
 /// What is wrong with a line of the language.
 pub(super) fn told(error: &Error) -> String {
-    let is_curly = |text: &str| text.contains(['“', '”', '„']);
-    let has_curly_quotes = match &error.problem {
-        Problem::Unexpected(Unexpected { found, .. }) => {
-            matches!(found, Some(Found::Word(word)) if is_curly(word))
-        }
-        _ => false,
-    };
-    if has_curly_quotes {
-        return "The language knows straight quotation marks only. Write \" in place of “ and ”."
-            .to_owned();
-    }
     sentence(&error.problem.to_string())
 }
 

@@ -5,13 +5,13 @@ use std::path::Path;
 use quorumscope_core::figure::{self, PARTS};
 use quorumscope_core::history::Player;
 use quorumscope_core::script::limits::MAX_SCRIPT_BYTES;
-use quorumscope_core::script::{self, Errors, Names, Protocol, Step, nearest};
+use quorumscope_core::script::{self, Errors, Names, Protocol, nearest};
 
 use super::condition::{sentence, told};
 use crate::document::passage::Passage;
 use crate::document::settings::{self, SHOWN};
 use crate::document::{Attribute, Figure, Mistake};
-use crate::run::{run_to_end, violations};
+use crate::run::{release_notice, run_to_end, violations};
 use crate::source::read_path;
 
 /// The lowest figure, in pixels, as `static/element/element.js` has it.
@@ -45,8 +45,37 @@ pub(super) struct Runs {
     pub(super) source: String,
 }
 
+/// Messages about figures that do not make the check fail.
+#[derive(Default)]
+pub(super) struct Remarks {
+    /// One for each recording of another release.
+    pub(super) notices: Vec<Mistake>,
+    pub(super) warnings: Vec<Mistake>,
+}
+
+impl Remarks {
+    /// Adds the messages about a finished run. The other arguments are those of [`run_script`].
+    fn add(&mut self, run: &Player, script: &Passage, shift: usize, at: usize) {
+        self.notices
+            .extend(release_notice(run).map(|notice| Mistake::new(at, notice)));
+        for warning in run.located_warnings() {
+            let place = match warning.line.saturating_sub(shift as u32) {
+                0 => at,
+                line => script.origin_of(line, 1),
+            };
+            self.warnings
+                .push(Mistake::new(place, format!("warning: {}", warning.value)));
+        }
+    }
+}
+
 /// Runs a figure of a page in `folder`; none if it cannot run.
-pub(super) fn run(figure: &Figure, folder: &Path, mistakes: &mut Vec<Mistake>) -> Option<Runs> {
+pub(super) fn run(
+    figure: &Figure,
+    folder: &Path,
+    mistakes: &mut Vec<Mistake>,
+    remarks: &mut Remarks,
+) -> Option<Runs> {
     let fetched = figure
         .setting("src")
         .map(|src| fetched(src, folder, mistakes));
@@ -106,6 +135,7 @@ pub(super) fn run(figure: &Figure, folder: &Path, mistakes: &mut Vec<Mistake>) -
     };
     let shift = source.lines().count() - script.text().lines().count();
     let end = run_script(&source, script, shift, figure.at, mistakes)?;
+    remarks.add(&end, script, shift, figure.at);
     let start = meet(figure, &source, mistakes)?;
     Some(Runs { start, end, source })
 }
@@ -118,18 +148,14 @@ fn run_script(
     at: usize,
     mistakes: &mut Vec<Mistake>,
 ) -> Option<Player> {
-    let steps = script::parse(source).map(|read| read.steps);
-    let ends = steps.is_ok_and(
-        |steps| matches!(steps.last(), Some(last) if matches!(last.value, Step::End { .. })),
-    );
-    let stop = if ends { "" } else { "\npause\n" };
-    let mut run = match Player::open(&format!("{source}{stop}")) {
+    let mut run = match Player::open(source) {
         Ok(run) => run,
         Err(errors) => {
             mistakes.extend(script_mistakes(script, &errors, shift, at));
             return None;
         }
     };
+    run.pause_at_end();
     run_to_end(&mut run, None, |_| {});
     for failure in run.failures() {
         let line = failure.line.saturating_sub(shift as u32);

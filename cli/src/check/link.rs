@@ -9,7 +9,8 @@ use quorumscope_core::time::Duration;
 use super::condition::{self, sentence};
 use super::question::told;
 use crate::document::passage::Passage;
-use crate::document::{Document, Link, Mistake, chapter};
+use crate::document::typography::normalize;
+use crate::document::{Document, Format, Link, Mistake, chapter};
 use crate::source::{Decoded, MAX_FILE_BYTES};
 
 /// How long a figure may have to play until a link can be carried out, in simulated time, and how often it is tried.
@@ -39,7 +40,7 @@ pub(super) fn act_of(link: &Link) -> Option<Act> {
         let line = line.clone();
         return Some(Act { name, line });
     }
-    let name = decoded(&name);
+    let name = normalize(&decoded(&name));
     let colon = name.text().find([':', ' '])?;
     if !name.text()[colon..].starts_with(':') {
         return None;
@@ -58,12 +59,9 @@ fn decoded(name: &Passage) -> Passage {
     let mut from = 0;
     while let Some(at) = text[from..].find('%').map(|at| from + at) {
         decoded.push_part(name, from..at);
-        let code = text
-            .get(at + 1..at + 3)
-            .and_then(|digits| u8::from_str_radix(digits, 16).ok());
-        if let Some(code) = code.filter(u8::is_ascii) {
-            decoded.push_for(&char::from(code).to_string(), name.origin(at));
-            from = at + 3;
+        if let Some(character) = percent_encoded(&text[at..]) {
+            decoded.push_for(&character, name.origin(at));
+            from = at + 3 * character.len();
         } else {
             decoded.push_part(name, at..at + 1);
             from = at + 1;
@@ -71,6 +69,18 @@ fn decoded(name: &Passage) -> Passage {
     }
     decoded.push_part(name, from..text.len());
     decoded
+}
+
+/// The character whose percent-encoded bytes begin `text`.
+fn percent_encoded(text: &str) -> Option<String> {
+    let mut bytes = Vec::new();
+    for at in [0, 3, 6, 9] {
+        bytes.push(u8::from_str_radix(text.get(at..at + 3)?.strip_prefix('%')?, 16).ok()?);
+        if let Ok(character) = str::from_utf8(&bytes) {
+            return Some(character.to_owned());
+        }
+    }
+    None
 }
 
 /// An arrow would end such a link in Markdown, so `S1 to S2` stands for `S1 -> S2`.
@@ -269,7 +279,7 @@ fn file_of(
         .flatten()
         .filter_map(|entry| Some(entry.ok()?.path()));
     let mut pages: Vec<_> = beside
-        .filter(|file| file.extension().is_some_and(|ending| ending == "md"))
+        .filter(|file| file.to_str().and_then(super::format_of) == Some(Format::Markdown))
         .collect();
     pages.sort();
     let address = |file: &Path| {

@@ -14,7 +14,7 @@ use changes::{Ran, Record};
 
 use crate::args::Check;
 use crate::document::Format;
-use crate::run::{complaints, run_to_end, verdict};
+use crate::run::{complaints, release_notice, run_to_end, verdict};
 use crate::source::{self, MAX_FILE_BYTES, Source};
 use crate::{Verdict, print_line};
 
@@ -22,6 +22,8 @@ use crate::{Verdict, print_line};
 struct Found {
     /// Whether the file can be read, and whether all in it holds.
     verdict: Verdict,
+    /// The recordings of other releases. They come first, because they may explain the complaints.
+    notices: Vec<String>,
     /// What is wrong, each with its place.
     complaints: Vec<String>,
     /// What an author wants to know of a page that holds.
@@ -59,7 +61,12 @@ pub(crate) fn check(task: &Check) -> Verdict {
             "failed"
         };
         print_line(&format!("{word:<6}  {file}"));
-        for line in found.complaints.iter().chain(&found.notes) {
+        for line in found
+            .notices
+            .iter()
+            .chain(&found.complaints)
+            .chain(&found.notes)
+        {
             print_line(&format!("        {line}"));
         }
         worst = worst.max(found.verdict);
@@ -75,8 +82,8 @@ pub(crate) fn check(task: &Check) -> Verdict {
 fn format_of(file: &str) -> Option<Format> {
     let ending = Path::new(file).extension()?.to_str()?;
     match ending.to_ascii_lowercase().as_str() {
-        "md" | "markdown" => Some(Format::Markdown),
-        "html" | "htm" => Some(Format::Html),
+        "md" | "markdown" | "mdown" | "mkd" | "mdx" | "qmd" | "rmd" => Some(Format::Markdown),
+        "html" | "htm" | "xhtml" => Some(Format::Html),
         _ => None,
     }
 }
@@ -84,23 +91,50 @@ fn format_of(file: &str) -> Option<Format> {
 fn unreadable(error: &str) -> Found {
     Found {
         verdict: Verdict::Unusable,
+        notices: Vec::new(),
         complaints: error.lines().map(str::to_owned).collect(),
         notes: Vec::new(),
         ran: Vec::new(),
     }
 }
 
+/// Explains that a file which is no valid script looks like a page. One line helps more than an error for each line.
+fn misnamed_page(source: &Source) -> Option<String> {
+    const MARKUP: [&str; 6] = [
+        "```",
+        "~~~",
+        "<quorum-scope",
+        ".. code",
+        "[source,",
+        "\"cells\":",
+    ];
+    let is_markup = |line: &str| {
+        MARKUP
+            .iter()
+            .any(|start| line.trim_start().starts_with(start))
+    };
+    let line = source.text.lines().position(is_markup)? + 1;
+    let what = "this looks like a page, but the file's ending makes it a script. The name of a page ends in .md, .qmd, \
+                .Rmd, .mdx or .html. For another format, check the HTML that your site builds";
+    Some(source.at(line as u32, what))
+}
+
 fn check_script(file: &str) -> Found {
-    let opened = Source::read(file).and_then(|source| Ok((source.open()?, source)));
+    let opened = Source::read(file).and_then(|source| match source.open() {
+        Ok(player) => Ok((player, source)),
+        Err(errors) => Err(misnamed_page(&source).unwrap_or(errors)),
+    });
     match opened {
         Ok((mut player, source)) => {
             run_to_end(&mut player, None, |_| {});
             let complaints = complaints(&source, &player);
+            let notice = release_notice(&player).map(|notice| format!("{}: {notice}", source.name));
             let ran = Ran::of(&source.text, &player, Vec::new());
             Found {
                 verdict: verdict(&complaints),
+                notices: notice.into_iter().collect(),
                 complaints,
-                notes: Vec::new(),
+                notes: source.warnings(&player),
                 ran: vec![(source.name, file.to_owned(), ran)],
             }
         }
@@ -121,11 +155,12 @@ fn check_page(file: &str, format: Format) -> Found {
     let mut mistakes = checked.mistakes;
     mistakes.sort();
     mistakes.dedup();
-    let complaints: Vec<_> = mistakes
-        .iter()
-        .map(|mistake| format!("{}: {}", place(mistake.at), mistake.what))
-        .collect();
-    let notes = checked.notes.iter();
+    let [notices, complaints, notes] = [checked.notices, mistakes, checked.notes].map(|messages| {
+        let lines = messages
+            .iter()
+            .map(|message| format!("{}: {}", place(message.at), message.what));
+        lines.collect::<Vec<_>>()
+    });
     let ran = checked.ran.into_iter();
     let ran = ran.map(|(at, name, ran)| {
         (
@@ -137,10 +172,9 @@ fn check_page(file: &str, format: Format) -> Found {
     let ran = ran.collect();
     Found {
         verdict: verdict(&complaints),
+        notices,
         complaints,
-        notes: notes
-            .map(|note| format!("{}: {}", place(note.at), note.what))
-            .collect(),
+        notes,
         ran,
     }
 }

@@ -6,7 +6,7 @@ use std::path::Path;
 use quorumscope_core::script::nearest;
 
 use super::changes::Ran;
-use super::figure::{self, Runs};
+use super::figure::{self, Remarks, Runs};
 use super::link::{self, Moments};
 use super::number;
 use super::question::{self, Judged};
@@ -17,7 +17,9 @@ use crate::source::{Decoded, MAX_FILE_BYTES};
 /// What was found on a page.
 pub(super) struct Checked {
     pub(super) mistakes: Vec<Mistake>,
-    /// Which answers are right.
+    /// Which figures are recordings of other releases.
+    pub(super) notices: Vec<Mistake>,
+    /// Warnings, and which answers are right.
     pub(super) notes: Vec<Mistake>,
     /// How the figures ran, each with its place and its name.
     pub(super) ran: Vec<(usize, String, Ran)>,
@@ -42,15 +44,16 @@ pub(super) fn check(file: &Path, text: &str, format: Format) -> Checked {
     mistakes.extend(document.mistakes.iter().cloned());
     mistakes.extend(repeated_names(&document, text));
     let mut runs = Vec::new();
+    let mut remarks = Remarks::default();
     for figure in &document.figures {
-        runs.push(figure::run(figure, folder, &mut mistakes));
+        runs.push(figure::run(figure, folder, &mut mistakes, &mut remarks));
     }
     let mut judged = judge_questions(&document, &runs, &mut mistakes);
     let notes = judged.iter().map(|(_, judged)| {
         let Judged { at, right, .. } = judged;
         Mistake::new(*at, format!("right is {right}"))
     });
-    let notes = notes.collect();
+    let notes = remarks.warnings.into_iter().chain(notes).collect();
     let ran = record(&document, &runs, &judged);
     let moments = runs.iter().enumerate().map(|(place, runs)| {
         let own = judged.extract_if(.., |(figure, _)| *figure == place);
@@ -61,6 +64,7 @@ pub(super) fn check(file: &Path, text: &str, format: Format) -> Checked {
     follow_links(&document, moments, folder, is_chapter, &mut mistakes);
     Checked {
         mistakes,
+        notices: remarks.notices,
         notes,
         ran,
     }

@@ -251,7 +251,7 @@ fn lasting(until: &Passage) -> (Passage, Option<Duration>) {
         let span = span.trim();
         let (digits, unit) = span.split_at(span.find(|c: char| !c.is_ascii_digit())?);
         let number: u64 = digits.parse().ok()?;
-        let span = match unit {
+        let span = match unit.trim_start() {
             "s" => Duration::from_secs(number),
             "ms" => Duration::from_millis(number),
             _ => return None,

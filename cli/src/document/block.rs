@@ -7,6 +7,7 @@ use quorumscope_core::script;
 
 use super::passage::Passage;
 use super::settings::{SHOWN, header};
+use super::typography::{is_quote, normalize, unquoted};
 
 /// The words that begin a line of a question.
 pub const WORDS: [&str; 7] = ["ask", "task", "choice", "in", "run", "until", "hint"];
@@ -36,7 +37,8 @@ pub struct Block {
 /// Reads a block. Its head ends at its first empty line: settings of the figure, and the lines of a question.
 /// The script is the rest.
 pub fn read(block: &Passage) -> Block {
-    let lines = block.lines();
+    let written = block.lines();
+    let lines: Vec<_> = written.iter().map(normalize).collect();
     let is_empty = |line: &Passage| line.text().trim().is_empty();
     let is_comment = |line: &Passage| line.text().trim().starts_with('#');
     let first = lines
@@ -82,7 +84,7 @@ pub fn read(block: &Passage) -> Block {
         }
         is_taken[place] = true;
     }
-    for (place, line) in lines.iter().enumerate() {
+    for (place, line) in written.iter().enumerate() {
         if place > 0 {
             read.script.push_for("\n", line.start());
         }
@@ -118,26 +120,6 @@ fn parted(line: &Passage) -> Line {
             .part(text.len() - goes_on.len() + sign..text.len())
             .trimmed(),
     }
-}
-
-/// Whether a quotation mark, straight or made curly by a word processor, stands here.
-pub(super) fn is_quote(letter: char) -> bool {
-    matches!(letter, '"' | '“' | '”')
-}
-
-/// Without its quotation marks.
-fn unquoted(value: &Passage) -> Passage {
-    let text = value.text();
-    let inner = text
-        .strip_prefix(is_quote)
-        .and_then(|rest| rest.strip_suffix(is_quote));
-    let Some(inner) = inner else {
-        return value.without_escapes("\\\"");
-    };
-    let start = text.len() - text.strip_prefix(is_quote).unwrap_or_default().len();
-    value
-        .part(start..start + inner.len())
-        .without_escapes("\\\"")
 }
 
 /// Whether the answers of a question stand on its own line, as in the language of scripts.

@@ -3,9 +3,10 @@
 use std::collections::HashMap;
 
 use pulldown_cmark::{CodeBlockKind, Event, Options, Parser, Tag, TagEnd};
+use quorumscope_core::script::nearest;
 
-use super::Mistake;
 use super::passage::Passage;
+use super::{LANGUAGE, Mistake};
 
 /// The HTML of a Markdown text whose first byte is the byte `from` of its file. An attribute `data-heading` has the
 /// name by which links on most sites lead to a heading.
@@ -51,6 +52,28 @@ fn is_closed(block: &str) -> bool {
     last.len() >= count && last.chars().all(|c| c == fence)
 }
 
+/// The opening tags of a code block, from the text after its fence.
+///
+/// Sites differ in how they name the language: `lang`, `lang{1,3}`, `lang:line-numbers`, `lang,ignore`,
+/// `{#id .lang}` (pandoc) and `{code-block} lang` (`MyST`).
+fn code_tags(info: &str) -> String {
+    let directives = ["{code-block}", "{code}", "{sourcecode}"];
+    let rest = directives.iter().find_map(|name| info.strip_prefix(name));
+    let info = rest.unwrap_or(info).trim_start();
+    let ends_word = |c: char| c.is_whitespace() || matches!(c, '{' | '}' | ',' | ':');
+    let classes = info
+        .split(ends_word)
+        .filter_map(|word| word.strip_prefix('.'));
+    let mut classes = classes.filter(|class| nearest(class, [LANGUAGE.to_owned()]).is_some());
+    let first = if info.starts_with('{') {
+        info.split_whitespace().next()
+    } else {
+        info.split(ends_word).next()
+    };
+    let language = escaped(classes.next().or(first).unwrap_or_default());
+    format!("<pre><code class=\"language-{language}\">")
+}
+
 struct Writer<'a> {
     html: Passage,
     source: &'a str,
@@ -82,13 +105,11 @@ impl Writer<'_> {
             }
             Event::SoftBreak | Event::HardBreak => self.html.push_for("\n", at),
             Event::Start(Tag::CodeBlock(kind)) => {
-                let language = match &kind {
-                    CodeBlockKind::Fenced(info) => info.split_whitespace().next(),
-                    CodeBlockKind::Indented => None,
+                let tags = match &kind {
+                    CodeBlockKind::Fenced(info) => code_tags(info),
+                    CodeBlockKind::Indented => code_tags(""),
                 };
-                let language = escaped(language.unwrap_or_default());
-                self.html
-                    .push_for(&format!("<pre><code class=\"language-{language}\">"), at);
+                self.html.push_for(&tags, at);
             }
             Event::End(TagEnd::CodeBlock) => self.html.push_for("</code></pre>", at),
             Event::Start(Tag::Link { dest_url, .. }) => self.link(&dest_url, start, end),

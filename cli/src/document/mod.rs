@@ -10,6 +10,7 @@ mod markdown;
 pub mod passage;
 pub mod question;
 pub mod settings;
+pub(crate) mod typography;
 
 use std::collections::VecDeque;
 
@@ -17,7 +18,7 @@ pub use html::Attribute;
 use html::Token;
 use passage::Passage;
 use question::Question;
-use quorumscope_core::script::nearest;
+use quorumscope_core::script::{FORMS, is_invisible, nearest};
 
 /// The language of a fenced block that becomes a figure.
 const LANGUAGE: &str = "quorumscope";
@@ -176,7 +177,7 @@ impl Document {
             .split_whitespace()
             .any(|class| CLASSES.contains(&class))
         {
-            let text = text_within(name, rest);
+            let text = code_within(name, rest);
             self.block(at, &text);
         } else if name == "code" {
             self.other_language(at, classes);
@@ -203,7 +204,15 @@ impl Document {
 
     fn other_language(&mut self, at: usize, classes: &str) {
         let language = classes.strip_prefix("language-").unwrap_or_default();
-        if nearest(language, [LANGUAGE.to_owned()]).is_some() {
+        if let Some(invisible) = language.chars().find(|c| is_invisible(*c))
+            && language.replace(is_invisible, "") == LANGUAGE
+        {
+            let what = format!(
+                "This block stays code, because its language contains the invisible character U+{:04X}. Type this line again.",
+                u32::from(invisible)
+            );
+            self.mistakes.push(Mistake::new(at, what));
+        } else if nearest(language, [LANGUAGE.to_owned()]).is_some() {
             let what = format!(
                 "A block in the language `{language}` stays code. For a figure, write ```{LANGUAGE}."
             );
@@ -215,7 +224,13 @@ impl Document {
     fn block(&mut self, at: usize, text: &Passage) {
         let block = block::read(text);
         let question = question::read(&block.question);
-        let has_script = !block.script.text().trim().is_empty();
+        self.mistakes
+            .extend(block.question.iter().filter_map(question::ambiguous_delay));
+        let has_script = !block
+            .script
+            .text()
+            .chars()
+            .all(|c| c.is_whitespace() || is_invisible(c));
         let is_about_another = question.as_ref().is_some_and(|question| {
             !has_script && (question.figure.is_some() || block.options.is_empty())
         });
@@ -275,6 +290,9 @@ impl Document {
                         text_within(&name, rest);
                     }
                 }
+                Token::Start { name, .. } if is_placeholder(&name, rest) => {
+                    take_content(&name, rest);
+                }
                 // A paragraph round a script does no harm; round words it does.
                 Token::Start { .. } => {
                     if let Some(Token::Text(text)) = rest.front()
@@ -301,31 +319,60 @@ impl Document {
     }
 }
 
+/// Whether an element such as `<p>Loading…</p>` only stands in for its figure, and holds no line of the script.
+fn is_placeholder(element: &str, rest: &VecDeque<Token>) -> bool {
+    let (Some(Token::Text(text)), Some(Token::End { name })) = (rest.front(), rest.get(1)) else {
+        return false;
+    };
+    let mut words = text
+        .text()
+        .lines()
+        .filter_map(|line| line.split_whitespace().next());
+    let begins_line = |word| settings::header(word) || FORMS.iter().any(|form| form.word() == word);
+    name == element && matches!(element, "p" | "div" | "span") && !words.any(begins_line)
+}
+
 fn begins_with_tag(line: &str) -> bool {
     let name = line.trim_start().strip_prefix('<');
     let name = name.map(|name| name.strip_prefix('/').unwrap_or(name));
     name.is_some_and(|name| name.starts_with(|c: char| c.is_ascii_alphabetic()))
 }
 
-/// The text up to the end of the element that has just begun.
-fn text_within(element: &str, rest: &mut VecDeque<Token>) -> Passage {
-    let mut text: Option<Passage> = None;
-    let mut depth = 1;
-    while let Some(token) = rest.pop_front() {
-        match token {
-            Token::Start { name, .. } if name == element => depth += 1,
-            Token::End { name } if name == element => {
-                depth -= 1;
-                if depth == 0 {
-                    break;
-                }
-            }
-            Token::Text(more) => match &mut text {
-                Some(text) => text.push_part(&more, 0..more.text().len()),
-                None => text = Some(more),
-            },
-            _ => {}
+/// The text of a code block that has just begun. Sites put labels and buttons beside its `<code>` or `<pre>`.
+fn code_within(element: &str, rest: &mut VecDeque<Token>) -> Passage {
+    let mut content = take_content(element, rest);
+    for inner in ["code", "pre"] {
+        let is_start = |token: &Token| matches!(token, Token::Start { name, .. } if name == inner);
+        if let Some(start) = content.iter().position(is_start) {
+            return text_within(inner, &mut content.split_off(start + 1));
         }
     }
-    text.unwrap_or_default()
+    text_within(element, &mut content)
+}
+
+/// The text up to the end of the element that has just begun.
+fn text_within(element: &str, rest: &mut VecDeque<Token>) -> Passage {
+    let mut text = Passage::default();
+    for token in take_content(element, rest) {
+        if let Token::Text(more) = token {
+            text.push_part(&more, 0..more.text().len());
+        }
+    }
+    text
+}
+
+/// Takes the tokens up to the end of the element that has just begun.
+fn take_content(element: &str, rest: &mut VecDeque<Token>) -> VecDeque<Token> {
+    let mut depth = 1;
+    let is_inside = |token: &Token| {
+        match token {
+            Token::Start { name, .. } if name == element => depth += 1,
+            Token::End { name } if name == element => depth -= 1,
+            _ => {}
+        }
+        depth > 0
+    };
+    std::iter::from_fn(|| rest.pop_front())
+        .take_while(is_inside)
+        .collect()
 }

@@ -1,7 +1,9 @@
 //! The lines of a question or a task beside a figure, as `static/element/questions.js` reads them.
 
-use super::block::{Line, is_quote};
+use super::Mistake;
+use super::block::Line;
 use super::passage::Passage;
+use super::typography::quoted;
 
 /// How long a hint waits that does not say so, in seconds.
 const HINT_AFTER: u32 = 45;
@@ -144,30 +146,18 @@ fn reasoned(rest: &Passage) -> (Passage, Passage) {
     (rest.part(0..at).trimmed(), quoted(&said).0)
 }
 
-/// A text in quotation marks, and what follows it. Without them, all is the text.
-fn quoted(value: &Passage) -> (Passage, Passage) {
-    let text = value.text();
-    let whole = || (value.clone(), Passage::default());
-    let Some(inner) = text.strip_prefix(is_quote) else {
-        return whole();
-    };
-    let start = text.len() - inner.len();
-    let mut is_escaped = false;
-    let end = inner.find(|letter| {
-        let ends = !is_escaped && is_quote(letter);
-        is_escaped = !is_escaped && letter == '\\';
-        ends
-    });
-    let Some(end) = end else { return whole() };
-    let after = inner[end..].chars().next().map_or(0, char::len_utf8);
-    let rest = value.part(start + end + after..text.len()).trimmed();
-    (value.part(start..start + end).without_escapes("\\"), rest)
+/// Points out a comma in the delay of a hint, which would otherwise fall back to the default delay.
+pub(super) fn ambiguous_delay(line: &Line) -> Option<Mistake> {
+    let (_, rest) = quoted(&line.value);
+    let delay = rest.text().strip_prefix("after")?.split('s').next()?;
+    let what = "The delay of a hint is a whole number of seconds without a comma: `after 40s`.";
+    (line.word == "hint" && delay.contains(',')).then(|| Mistake::new(rest.start(), what))
 }
 
 /// The seconds of `after 40s`.
 fn seconds(rest: &str) -> u32 {
     let after = rest.split_once("after").map(|(_, after)| after.trim());
     let number = after.and_then(|after| after.split_once('s'));
-    let number = number.and_then(|(number, _)| number.parse().ok());
+    let number = number.and_then(|(number, _)| number.trim_end().parse().ok());
     number.unwrap_or(HINT_AFTER)
 }
