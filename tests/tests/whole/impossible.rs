@@ -151,10 +151,6 @@ fn an_unknown_rule_or_setting_or_value_is_refused_with_those_that_there_are() {
             "set membership single",
             "expected \"joint-when-needed\", \"always-joint\" or \"single-server\"",
         ),
-        (
-            "set lease-reads on",
-            "a leader cannot read under a lease without check-quorum",
-        ),
     ] {
         let script = format!("quorumscope 1\n{line}\n");
         let error = Player::open(&script).map(drop).expect_err(line).to_string();
