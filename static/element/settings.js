@@ -9,6 +9,8 @@ export const HEADER = [
   "observers", "init-limit", "sync-limit", "finalize-wait", "resend", "connect-retry", "connect-attempts",
   "max-time-to-wait-for-epoch", "committed-log", "log-sync-limit", "snap-count", "snapshots-kept", "counter-limit", "reconfig",
   "bandwidth", "disk-bandwidth", "quorum-sync",
+  "vote-timeout", "decision-timeout", "decision-resend", "primary-heartbeat", "failover-timeout", "client-retry",
+  "ballot-timeout", "max-backoff", "token-hold", "token-resend",
 ];
 
 // The other words that begin a line of a script.

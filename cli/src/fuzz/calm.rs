@@ -320,7 +320,7 @@ fn missing(condition: &Condition, patience: Duration, trial: &Trial) -> String {
     format!("faults have ended, and for {patience} {missing} has not come about")
 }
 
-fn end_faults(trial: &mut Trial) {
+pub(super) fn end_faults(trial: &mut Trial) {
     let network = Command::Network {
         quality: Quality {
             loss: Some(Percent::NONE),

@@ -23,6 +23,7 @@ mod report;
 mod result;
 mod returner;
 mod seeds;
+mod small;
 mod trial;
 mod usurper;
 mod workload;

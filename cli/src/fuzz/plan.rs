@@ -4,6 +4,7 @@ use quorumscope_core::bandwidth::Bandwidth;
 use quorumscope_core::raft::{Membership, PreVote};
 use quorumscope_core::script::{Header, Percent, Setting, Span};
 use quorumscope_core::server::Protocol;
+use quorumscope_core::sim::Settings;
 use quorumscope_core::time::Duration;
 
 use super::Options;
@@ -89,10 +90,11 @@ pub(super) fn header(seed: u64, options: &Options, dice: &mut Dice) -> Header {
     logs(&mut settings, dice);
     match options.protocol {
         Protocol::Zab => histories(&mut settings, dice),
-        Protocol::Raft | Protocol::Of(_) => {}
+        Protocol::Of(_) => timeouts(&mut settings, dice),
+        Protocol::Raft => {}
     }
     hardware(&mut settings, &mut Beside::Settings.dice(seed));
-    settings.retain(|setting| setting.known().under(options.protocol));
+    settings.retain(|setting| setting.applies_to(options.protocol));
     Header {
         protocol: options.protocol,
         servers: options.servers.unwrap_or(size),
@@ -179,6 +181,28 @@ fn histories(settings: &mut Vec<Setting>, dice: &mut Dice) {
     settings.push(Setting::SnapshotsKept(dice.one(&[1, 3])));
     settings.push(Setting::CounterLimit(dice.one(&[20, u32::MAX, u32::MAX])));
     settings.push(Setting::SyncLimit(dice.one(&[2, 3, 5])));
+}
+
+/// For small systems: long links in some runs, and timeouts that leave time for an answer. Paxos keeps its default,
+/// because a proposer must find the right timeout by backing off.
+fn timeouts(settings: &mut Vec<Setting>, dice: &mut Dice) {
+    if dice.percent(15) {
+        let [least, most] = [80, 100].map(Duration::from_millis);
+        settings.retain(|setting| !matches!(setting, Setting::Latency(_)));
+        settings.push(Setting::Latency(Span::new(least, most)));
+    }
+    let mut world = Settings::default();
+    for setting in &*settings {
+        setting.apply(&mut world);
+    }
+    let answer = (world.link.latency.1 + world.storage) * 2 + world.timeouts.heartbeat;
+    let timeouts = [
+        Setting::VoteTimeout,
+        Setting::DecisionTimeout,
+        Setting::DecisionResend,
+        Setting::FailoverTimeout,
+    ];
+    settings.extend(timeouts.map(|timeout| timeout(answer * dice.one(&[1, 2, 3]))));
 }
 
 /// Links and disks with a bandwidth, in some runs, and what else can be set without changing the rest.

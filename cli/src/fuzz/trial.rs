@@ -5,10 +5,9 @@ use quorumscope_core::client::Client;
 use quorumscope_core::client::recipes::{Progress, Running};
 use quorumscope_core::history::{Player, Recording, Timed};
 use quorumscope_core::script::{Command, Header, Located, Script, Step, execute, parse_command};
-use quorumscope_core::search::storm;
 use quorumscope_core::server::Server;
 use quorumscope_core::sim::World;
-use quorumscope_core::time::{Duration, Time};
+use quorumscope_core::time::Time;
 use quorumscope_core::view::digest_of;
 use quorumscope_core::view::{Scope, View};
 use quorumscope_core::zookeeper::Request;
@@ -19,7 +18,7 @@ use super::dice::Dice;
 use super::endurance;
 use super::incidents::Incidents;
 use super::recipes::Followers;
-use super::{Finding, Options, Outcome, Tally, plan};
+use super::{Finding, Options, Outcome, Tally, plan, small};
 
 /// A run while it is made: the world, what watches it, and what was done to it.
 pub(super) struct Trial {
@@ -44,7 +43,7 @@ fn run(seed: u64, options: &Options) -> (Trial, Result<(), calm::Failed>) {
     let mut dice = Dice::new(seed);
     let header = plan::header(seed, options, &mut dice);
     if header.protocol.system().is_some() {
-        return (blindly(seed, header, options.duration), Ok(()));
+        return small::run(header, options.duration);
     }
     let clocks = plan::Clocks::of(&header);
     let mut trial = Trial::new(header);
@@ -62,29 +61,8 @@ fn run(seed: u64, options: &Options) -> (Trial, Result<(), calm::Failed>) {
     (trial, end)
 }
 
-/// A run of a small system. Nobody knows its worst moments, so the faults do not wait for them.
-fn blindly(seed: u64, header: Header, duration: Duration) -> Trial {
-    let script = storm(&header, seed, duration);
-    let mut trial = Trial::new(header);
-    for step in script.steps {
-        if let Step::Command {
-            at: Some(at),
-            command,
-        } = step.value
-        {
-            while trial.is_safe() && trial.event(at) {}
-            if !trial.is_safe() {
-                break;
-            }
-            trial.command(&command);
-        }
-    }
-    while trial.is_safe() && trial.event(Time::ZERO + duration) {}
-    trial
-}
-
 impl Trial {
-    fn new(header: Header) -> Self {
+    pub(super) fn new(header: Header) -> Self {
         let settings = header
             .world()
             .expect("the names of rules were checked before");
@@ -155,7 +133,7 @@ impl Trial {
         self.command(&parse_command(line).expect("the line is well formed"))
     }
 
-    fn outcome(mut self, seed: u64, failed: Option<calm::Failed>) -> Outcome {
+    pub(super) fn outcome(mut self, seed: u64, failed: Option<calm::Failed>) -> Outcome {
         self.settle();
         if self.is_safe() {
             self.monitor.at_end(&self.world);
@@ -250,6 +228,7 @@ pub(super) fn shows(finding: &Finding) -> bool {
 mod tests {
     use super::*;
     use quorumscope_core::server::Protocol;
+    use quorumscope_core::time::Duration;
 
     /// Tries a random command at each of many random moments. Returns how many were refused.
     fn refused(protocol: Protocol, seed: u64) -> usize {
@@ -274,15 +253,6 @@ mod tests {
             execute(&mut world, command).unwrap();
         }
         refused
-    }
-
-    #[test]
-    fn answers_to_the_clients_of_a_small_system_are_counted() {
-        let options = Options {
-            protocol: Protocol::of_name("primary-backup").unwrap(),
-            ..Options::default()
-        };
-        assert!((0..5).any(|seed| run_seed(seed, &options).tally.answers > 0));
     }
 
     #[test]

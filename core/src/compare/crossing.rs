@@ -52,7 +52,7 @@ pub(super) fn header(protocol: Protocol, mut header: Header, left: &mut Vec<Stri
         return header;
     }
     header.protocol = protocol;
-    let is_known = |setting: &Setting| setting.known().under(protocol);
+    let is_known = |setting: &Setting| setting.applies_to(protocol);
     header.settings.retain(|setting| {
         let stays = is_known(setting);
         if !stays {

@@ -4,14 +4,18 @@
 //! worst moment. In return the whole run is known before it begins, as lines that a person could
 //! have typed.
 
+mod small;
+
 use super::dice::Dice;
-use crate::ids::Endpoint;
 use crate::script::{Header, Script, Step, parse_command};
 use crate::systems::System;
 use crate::time::{Duration, Time};
 
 /// By then most clusters have elected their first leader.
 const ELECTED: u64 = 200;
+
+/// How many milliseconds a power failure lasts.
+const OUTAGE: u64 = 20;
 
 /// The client that only reads. A client's read waits for what it wrote before, so a client that writes
 /// is not told anything by a server that is cut off.
@@ -72,10 +76,10 @@ pub fn storm(header: &Header, seed: u64, length: Duration) -> Script {
         length,
         lines: Vec::new(),
     };
-    storm.strike();
     match storm.system {
-        Some(system) => storm.ask(system),
+        Some(system) => storm.exercise(system, &header),
         None => {
+            storm.strike(&FAULTS, &[40, 150, 500]);
             for client in ["A", "B", READER] {
                 storm.work(client);
             }
@@ -116,20 +120,20 @@ impl Storm {
 
     /// Faults, one after the other. Some runs have many and elect leaders all the time; in the
     /// others clients get their answers.
-    fn strike(&mut self) {
-        let gap = self.dice.one(&[40, 150, 500]);
+    fn strike(&mut self, faults: &[(u64, Fault)], gaps: &[u64]) {
+        let gap = self.dice.one(gaps);
         let length = self.dice.one(&[60, 300, 1_000]);
         let mut at = self.span(1, 400);
         while Duration::from_millis(at) < self.length {
             let end = at + self.span(1, length);
-            at = self.fault(at, end) + self.span(5, gap);
+            let fault = self.dice.weighted(faults);
+            at = self.fault(fault, at, end) + self.span(5, gap);
         }
     }
 
     /// One fault, from `at` to about `end`. Says from when on there may be another.
-    fn fault(&mut self, at: u64, end: u64) -> u64 {
-        match self.dice.weighted(&FAULTS) {
-            Fault::Depose | Fault::Elections if self.system.is_some() => {}
+    fn fault(&mut self, fault: Fault, at: u64, end: u64) -> u64 {
+        match fault {
             Fault::Crash => {
                 let victim = self.victim();
                 self.add(at, format!("crash {victim}"));
@@ -141,7 +145,7 @@ impl Storm {
                     self.add(end, format!("crash S{number}"));
                     self.add(end, format!("disk S{number} ok"));
                 }
-                self.add(end + 20, "restart all");
+                self.add(end + OUTAGE, "restart all");
             }
             Fault::Isolate => {
                 let victim = self.victim();
@@ -203,20 +207,6 @@ impl Storm {
             }
         }
         Some(groups.map(|group| group.join(" ")).join(" | "))
-    }
-
-    /// What a small system is asked for. A server or client that cannot do it refuses.
-    fn ask(&mut self, system: System) {
-        let (gap, requests) = (self.dice.one(&[20, 100, 400]), system.requests());
-        let mut at = self.span(1, 100);
-        let machines = usize::from(self.servers) + system.clients();
-        while Duration::from_millis(at) < self.length {
-            let (request, _) = self.dice.one(&requests);
-            let place = self.dice.below(machines as u64) as usize;
-            let who = Endpoint::at(place, self.servers);
-            self.add(at, format!("request {who} {request}"));
-            at += self.span(2, gap);
-        }
     }
 
     /// What a client does.

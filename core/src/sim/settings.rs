@@ -8,7 +8,7 @@ use crate::bandwidth::Bandwidth;
 use crate::defaults::defaults;
 use crate::ids::ServerId;
 use crate::server::{self, ByProtocol, Durable, Protocol};
-use crate::systems::{Log, Manual, System};
+use crate::systems::{Log, Manual, System, Timeouts};
 use crate::time::{Duration, Time};
 use crate::zookeeper::{self, Ensemble, Members, Service};
 use crate::{raft, zab};
@@ -64,6 +64,8 @@ defaults! {
         pub zab_rules: zab::Rules = zab::Rules::default(),
         /// The rules of a small system that are switched off.
         pub system_rules_off: Vec<&'static str> = Vec::new(),
+        /// The timeouts of small systems.
+        pub timeouts: Timeouts = Timeouts::default(),
     }
 }
 

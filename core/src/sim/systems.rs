@@ -10,7 +10,7 @@ use crate::ids::{ClientId, Endpoint, ServerId};
 use crate::machine::{ClientInput, ClientProgram, Durable, Input, Operator, PeerMessage};
 use crate::random::Bits;
 use crate::rules::Switches;
-use crate::systems::{Boot, Cluster, Hosted, Listed, Running, Seat, System};
+use crate::systems::{Boot, Cluster, Hosted, Listed, Running, Seat, System, Visitor};
 use crate::time::{Duration, Time};
 
 /// A client of a small system on its machine, as an onlooker sees it.
@@ -67,6 +67,7 @@ impl World {
             id,
             servers: self.settings.servers,
             off: &self.settings.system_rules_off,
+            timeouts: self.settings.timeouts,
             now: node.clock.read(self.now).elapsed,
             random: Bits(node.random.draw()),
         };
@@ -82,7 +83,7 @@ impl World {
     #[inline(never)] // Apart: a page that runs Raft need not fetch it.
     pub(super) fn start_system_clients(&mut self, system: System) {
         let (servers, off) = (self.settings.servers, &self.settings.system_rules_off);
-        for (id, running) in Running::clients(system, servers, off) {
+        for (id, running) in Running::clients(system, servers, off, self.settings.timeouts) {
             let program = ClientProgram::System {
                 running: Box::new(running),
                 heard: None,
@@ -165,6 +166,22 @@ impl World {
             cause: self.origin(),
         };
         self.network.send_beside(self.now, parcel, &mut self.queue);
+    }
+
+    /// The lines that check whether a small system has recovered: see [`crate::systems::Program::recovery_check`].
+    pub fn recovery_check(&self) -> Vec<String> {
+        struct Check<'a>(&'a World);
+
+        impl Visitor for Check<'_> {
+            type Seen = Vec<String>;
+
+            fn visit<P: Listed>(self) -> Vec<String> {
+                P::recovery_check(&self.0.cluster())
+            }
+        }
+
+        let system = self.settings.protocol.system();
+        system.map_or_else(Vec::new, |system| system.visit(Check(self)))
     }
 
     /// All servers of a small system, as an onlooker sees them.

@@ -6,7 +6,7 @@
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
-use super::{Cluster, Input, Named, Output, Program, Seat, Start, Turn};
+use super::{Cluster, Input, Named, Output, Program, Seat, Start, Timeouts, Turn};
 use crate::digest::Digest;
 use crate::ids::{ClientId, Endpoint, ServerId};
 use crate::random::Bits;
@@ -341,6 +341,7 @@ fn turn<P: Program>(outputs: &mut Vec<Output<P>>) -> Turn<'_, P> {
     Turn {
         now,
         random,
+        timeouts: Timeouts::default(),
         outputs,
     }
 }

@@ -4,7 +4,7 @@
 
 use std::collections::VecDeque;
 
-use super::{Input, Listed, Named, Output, Program, Start, Turn};
+use super::{Input, Listed, Named, Output, Program, Start, Timeouts, Turn};
 use crate::ids::{ClientId, Endpoint, ServerId};
 use crate::random::Bits;
 use crate::rules::Switches;
@@ -39,6 +39,7 @@ pub struct Hosted<P: Program> {
     patience: Duration,
     /// What a client was asked for, the oldest first.
     operations: VecDeque<Operation>,
+    timeouts: Timeouts,
 }
 
 impl<P: Listed> Hosted<P> {
@@ -58,9 +59,10 @@ impl<P: Listed> Hosted<P> {
         let mut turn = Turn {
             now: boot.now,
             random: boot.random,
+            timeouts: boot.timeouts,
             outputs: &mut wanted,
         };
-        let mut hosted = Self::new(P::boot(start, &mut turn));
+        let mut hosted = Self::new(P::boot(start, &mut turn), boot.timeouts);
         hosted.ask_for(boot.now, wanted, outputs);
         hosted
     }
@@ -69,21 +71,23 @@ impl<P: Listed> Hosted<P> {
     pub(super) fn clients(
         servers: u16,
         off: &[&'static str],
+        timeouts: Timeouts,
     ) -> impl Iterator<Item = (ClientId, Self)> {
         let rules = P::Rules::without(off);
         let clients = P::CLIENTS
             .into_iter()
             .flat_map(move |it| it.all(servers, rules));
-        clients.map(|(id, client)| (id, Self::new(client)))
+        clients.map(move |(id, client)| (id, Self::new(client, timeouts)))
     }
 
-    fn new(program: P) -> Self {
+    fn new(program: P, timeouts: Timeouts) -> Self {
         Self {
             program,
             unsaved: VecDeque::new(),
             written: 0,
             patience: Duration::ZERO,
             operations: VecDeque::new(),
+            timeouts,
         }
     }
 
@@ -132,6 +136,7 @@ impl<P: Listed> Hosted<P> {
         let mut turn = Turn {
             now,
             random,
+            timeouts: self.timeouts,
             outputs: &mut wanted,
         };
         if let server::Input::Client { client, message } = input {
@@ -219,6 +224,7 @@ pub(crate) struct Boot<'a> {
     pub(crate) servers: u16,
     /// The rules that are switched off.
     pub(crate) off: &'a [&'static str],
+    pub(crate) timeouts: Timeouts,
     pub(crate) now: Time,
     pub(crate) random: Bits,
 }

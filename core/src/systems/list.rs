@@ -408,10 +408,11 @@ macro_rules! systems {
                 system: System,
                 servers: u16,
                 off: &[&'static str],
+                timeouts: Timeouts,
             ) -> Vec<($crate::ids::ClientId, Self)> {
                 match system {
                     $(System::$Name => {
-                        let clients = Hosted::clients(servers, off);
+                        let clients = Hosted::clients(servers, off, timeouts);
                         clients.map(|(id, client)| (id, Self::$Name(client))).collect()
                     })*
                 }

@@ -8,6 +8,7 @@
 //! |---|---|
 //! | `program` | what a system has to say of itself |
 //! | `named` | tables of names |
+//! | `timeouts` | the settings of small systems |
 //! | `list` | makes one type of each kind out of the list |
 //! | `hosted` | a program on a machine of the world |
 //! | `explore` | visits every state that a small cluster can get into |
@@ -18,7 +19,16 @@ mod list;
 mod named;
 mod program;
 #[cfg(test)]
+mod sentence_tests;
+#[cfg(test)]
 mod tests;
+#[cfg(test)]
+mod timeout_tests;
+mod timeouts;
+// The tutorial's program as release ac2cf1b printed it. Readers have copied it, so it must compile without an edit.
+#[cfg(test)]
+#[allow(dead_code, unreachable_pub, clippy::pedantic)]
+mod token_ring_ac2cf1b;
 
 pub use explore::{Found, Plan, explore};
 pub(crate) use hosted::{Boot, Hosted, Operation};
@@ -28,6 +38,7 @@ pub use program::{
     Clients, Cluster, Idea, Input, Invariant, Manual, Outline, Output, Program, Seat, Speech,
     Stance, Start, Turn,
 };
+pub use timeouts::Timeouts;
 
 list::systems! {
     service {

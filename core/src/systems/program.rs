@@ -7,7 +7,7 @@ use std::fmt::{Debug, Display};
 use std::hash::Hash;
 use std::ops::RangeInclusive;
 
-use super::Named;
+use super::{Named, Timeouts};
 use crate::explain::{Clash, Explain, Property};
 use crate::ids::{ClientId, Endpoint, ServerId};
 use crate::random::Bits;
@@ -58,6 +58,11 @@ pub trait Program: Clone + Eq + Hash + Debug + Sized + 'static {
     fn tell(cluster: &Cluster<'_, Self>) -> Vec<Sentence>;
     /// What a reader could try next, the most instructive first.
     fn ideas(cluster: &Cluster<'_, Self>) -> Vec<Idea>;
+    /// How a random run checks that the cluster works after its faults have ended: lines of the language, each a
+    /// command or `until CONDITION`. All servers are up, and all links work.
+    fn recovery_check(_cluster: &Cluster<'_, Self>) -> Vec<String> {
+        Vec::new()
+    }
 }
 
 /// The clients of a system: programs on machines without a disk, which hear from servers only.
@@ -173,6 +178,8 @@ pub struct Turn<'a, P: Program> {
     pub now: Time,
     /// A random number for this turn.
     pub random: Bits,
+    /// The timeouts that the settings of the run prescribe.
+    pub timeouts: Timeouts,
     pub(super) outputs: &'a mut Vec<Output<P>>,
 }
 

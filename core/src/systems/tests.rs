@@ -1,7 +1,7 @@
 //! What every small system must have. Its folder has its own tests.
 
 use super::*;
-use crate::history::{Attempt, Ended};
+use crate::history::{Attempt, Ended, Player};
 use crate::ids::{ClientId, Endpoint, ServerId};
 use crate::rules::Switches;
 use crate::script::{Header, Script, parse};
@@ -82,6 +82,17 @@ fn the_tutorial_shows_the_whole_example() {
     let blocks = blocks.filter_map(|block| Some(block.split_once("```")?.0));
     let shown: Vec<&str> = blocks.collect();
     assert_eq!(shown.join("\n"), include_str!("token_ring.rs"));
+}
+
+/// Runs lines that are separated by semicolons. Each must succeed.
+pub(super) fn play(header: &str, lines: &str) -> Player {
+    let mut player = Player::open(&header.replace("; ", "\n")).unwrap();
+    for line in lines.split("; ") {
+        player
+            .run(line)
+            .unwrap_or_else(|error| panic!("{header}: {line}: {error}"));
+    }
+    player
 }
 
 /// Runs a script for so long.

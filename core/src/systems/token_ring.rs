@@ -10,7 +10,6 @@ use crate::ids::ServerId;
 use crate::message_kinds::message_kinds;
 use crate::rules::rules;
 use crate::sentence::{Sentence, Urgency, words};
-use crate::time::Duration;
 
 /// The only message: the token, with the number of times that it was passed on.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -142,7 +141,7 @@ impl Server {
         if std::mem::take(&mut self.wants) {
             turn.tell(Fact::Printed);
         }
-        turn.set(Timer::Pass, Duration::from_millis(40));
+        turn.set(Timer::Pass, turn.timeouts.token_hold);
     }
 
     /// The message may be lost, so it is sent again until the token has come round.
@@ -151,7 +150,7 @@ impl Server {
             turn.tell(Fact::Passed { to: self.next });
         }
         turn.send(self.next, Message(self.passes + 1));
-        turn.set(Timer::Pass, Duration::from_millis(200));
+        turn.set(Timer::Pass, turn.timeouts.token_resend);
     }
 }
 
@@ -254,6 +253,11 @@ impl Program for Server {
         let ids = cluster.seats.iter().map(|seat| seat.id);
         ids.map(|id| Idea::new(format!("crash {id}"), format!("crash {id}")))
             .collect()
+    }
+
+    fn recovery_check(cluster: &Cluster<'_, Self>) -> Vec<String> {
+        let ids = cluster.seats.iter().map(|seat| seat.id);
+        ids.map(|id| format!("until {id} holds")).collect()
     }
 }
 

@@ -15,6 +15,7 @@ use crate::script::parse::cursor::{Cursor, Parsed};
 use crate::script::parse::error::Error;
 use crate::server::{Known, Protocol};
 use crate::sim;
+use crate::systems::System;
 use crate::time::Duration;
 
 const INSTANT: Duration = Duration::ZERO;
@@ -31,6 +32,8 @@ const MAX_BYTES: u32 = 1 << 30;
 const MAX_ENTRIES: u32 = 1_000_000;
 /// The most ticks, attempts or snapshots.
 const MAX_TICKS: u32 = 1_000;
+/// The largest factor of a backoff: ten doublings.
+const MAX_BACKOFF: u32 = 1_024;
 
 /// What errors call the value of `observers`.
 pub(in crate::script) const OBSERVERS: &str = "the number of observers";
@@ -39,7 +42,7 @@ pub(in crate::script) const OBSERVERS: &str = "the number of observers";
 /// `under Service` is a setting of ZooKeeper's service, which small systems do not have. A setting that every system has
 /// says nothing.
 macro_rules! settings {
-    ($($variant:ident $name:literal $(under $protocol:ident)?:
+    ($($variant:ident $name:literal $(under $protocol:ident $(($system:ident))?)?:
         $kind:ident $(($($bound:expr),+))? in $($field:ident).+, $text:literal;)*) => {
         /// One setting and its value.
         #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -50,7 +53,7 @@ macro_rules! settings {
         /// How each setting is read.
         static ROWS: [(&str, Row); Setting::NAMES.len()] = [$(($name, Row {
             name: $name,
-            known: known(&[$(Whose::$protocol)?]),
+            whose: &[$(Whose::$protocol $((System::$system))?)?],
             kind: Kind::$kind(Setting::$variant $($(, $bound)+)?),
         }),)*];
 
@@ -77,10 +80,9 @@ macro_rules! settings {
                 }
             }
 
-            /// The servers that know it.
-            pub const fn known(&self) -> Known {
+            const fn whose(&self) -> &'static [Whose] {
                 match self {
-                    $(Self::$variant(_) => known(&[$(Whose::$protocol)?]),)*
+                    $(Self::$variant(_) => &[$(Whose::$protocol $((System::$system))?)?],)*
                 }
             }
 
@@ -112,9 +114,9 @@ settings! {
         "How long a disk takes to confirm a write";
     Loss "loss": Percent in link.loss_ppm,
         "How likely a message between servers is lost";
-    Duplicate "duplicate" under Raft: Percent in link.duplicate_ppm,
+    Duplicate "duplicate" under Datagrams: Percent in link.duplicate_ppm,
         "How likely a message between servers arrives twice";
-    Reorder "reorder" under Raft: Percent in link.reorder_ppm,
+    Reorder "reorder" under Datagrams: Percent in link.reorder_ppm,
         "How likely a message between servers is overtaken";
     SessionTimeout "session-timeout" under Service: Duration(MILLISECOND, MINUTE) in session_timeout,
         "The session timeout that clients ask for";
@@ -122,7 +124,7 @@ settings! {
         "Session timeouts are granted between 2 and 20 ticks";
     FirstTimers "first-timers" under Raft: Percent in first_timers_ppm,
         "How much of the first election timers has run down at the start";
-    ClientLatency "client-latency" under Service: Span(MICROSECOND, MINUTE) in client_latency,
+    ClientLatency "client-latency" under Clients: Span(MICROSECOND, MINUTE) in client_latency,
         "How long a message between a client and a server takes";
     Batch "batch" under Raft: Count("a number of entries", 1, MAX_BATCH) in raft.max_entries_per_message,
         "How many entries go in one message between servers, at most";
@@ -186,13 +188,33 @@ settings! {
         "How many bytes a link between servers carries in a second, each way";
     DiskBandwidth "disk-bandwidth": Bandwidth in disk_bandwidth,
         "How many bytes a disk writes in a second";
+    VoteTimeout "vote-timeout" under System(TwoPhaseCommit): Duration(MILLISECOND, MINUTE) in timeouts.vote,
+        "How long the coordinator waits for votes before it aborts";
+    DecisionTimeout "decision-timeout" under System(TwoPhaseCommit): Duration(MILLISECOND, MINUTE) in timeouts.decision,
+        "How long a participant waits for the decision before it asks the other servers";
+    DecisionResend "decision-resend" under System(TwoPhaseCommit): Duration(MILLISECOND, MINUTE) in timeouts.decision_resend,
+        "How long the coordinator waits for acknowledgements before it repeats its decision";
+    PrimaryHeartbeat "primary-heartbeat" under System(PrimaryBackup): Duration(MILLISECOND, MINUTE) in timeouts.heartbeat,
+        "How often the primary sends heartbeats, and a copy repeats an unanswered question";
+    FailoverTimeout "failover-timeout" under System(PrimaryBackup): Duration(MILLISECOND, MINUTE) in timeouts.failover,
+        "How long a copy waits for the other copy before it tries to go on alone";
+    ClientRetry "client-retry" under System(PrimaryBackup): Duration(MILLISECOND, MINUTE) in timeouts.client_retry,
+        "How long a client waits for its ticket before it asks again";
+    BallotTimeout "ballot-timeout" under System(PaxosOne): Span(MILLISECOND, MINUTE) in timeouts.ballot,
+        "How long a proposer waits for a majority before it tries a higher ballot";
+    MaxBackoff "max-backoff" under System(PaxosOne): Count("a factor", 1, MAX_BACKOFF) in timeouts.max_backoff,
+        "The largest factor by which repeated timeouts lengthen ballot-timeout; 1 for no backoff";
+    TokenHold "token-hold" under System(TokenRing): Duration(MILLISECOND, MINUTE) in timeouts.token_hold,
+        "How long a server keeps the token";
+    TokenResend "token-resend" under System(TokenRing): Duration(MILLISECOND, MINUTE) in timeouts.token_resend,
+        "How long a server waits for the token to come round before it sends the token again";
 }
 
 #[derive(Clone, Copy)]
 struct Row {
     name: &'static str,
     /// The servers that know the setting.
-    known: Known,
+    whose: &'static [Whose],
     kind: Kind,
 }
 
@@ -202,21 +224,50 @@ enum Whose {
     Raft,
     Zab,
     Service,
+    System(System),
+    /// Raft and the small systems: their servers send messages without connections.
+    Datagrams,
+    /// ZooKeeper's service and the small systems that have clients.
+    Clients,
 }
 
 const fn known(whose: &[Whose]) -> Known {
     match whose {
-        [Whose::Raft, ..] => Known::Under(Protocol::Raft),
+        [Whose::Raft | Whose::Datagrams, ..] => Known::Under(Protocol::Raft),
         [Whose::Zab, ..] => Known::Under(Protocol::Zab),
-        [Whose::Service, ..] => Known::ToService,
+        [Whose::Service | Whose::Clients, ..] => Known::ToService,
+        [Whose::System(system), ..] => Known::Under(Protocol::Of(*system)),
         [] => Known::Everywhere,
     }
 }
 
+fn applies_to(whose: &[Whose], protocol: Protocol) -> bool {
+    match (whose, protocol.system()) {
+        ([Whose::Datagrams], Some(_)) => true,
+        ([Whose::Clients], Some(system)) => system.clients() > 0,
+        _ => known(whose).under(protocol),
+    }
+}
+
 impl Setting {
+    /// The servers that the setting mainly belongs to. Small systems share some settings: see [`Self::applies_to`].
+    pub const fn known(&self) -> Known {
+        known(self.whose())
+    }
+
+    /// Whether a script of this protocol may have the setting.
+    pub fn applies_to(&self, protocol: Protocol) -> bool {
+        applies_to(self.whose(), protocol)
+    }
+
     /// Reads a name and a value.
     pub(in crate::script) fn parse(cursor: &mut Cursor<'_>) -> Parsed<Self> {
-        match cursor.one_known(&ROWS, |(_, row)| row.known)? {
+        let protocol = cursor.names().protocol;
+        let known_here = |(_, row): &(&str, Row)| match protocol {
+            Some(protocol) if applies_to(row.whose, protocol) => Known::Under(protocol),
+            _ => known(row.whose),
+        };
+        match cursor.one_known(&ROWS, known_here)? {
             Some(row) => row.kind.read(row.name, cursor),
             None => cursor.unexpected(),
         }
@@ -327,10 +378,16 @@ mod tests {
                 Kind::Bandwidth(_) => "1B/s to 1000GB/s, `unlimited`".to_owned(),
                 Kind::Switch(_) | Kind::Membership(_) | Kind::PreVote(_) => words(name),
             };
-            let protocol = match row.known {
-                Known::Under(protocol) => protocol.to_string(),
-                Known::ToService => "both".to_owned(),
-                _ => "all".to_owned(),
+            let protocols = Protocol::NAMES
+                .into_iter()
+                .filter(|(_, it)| setting.applies_to(*it));
+            let protocol = match row.whose {
+                [] => "all".to_owned(),
+                [Whose::Datagrams] => "all but zab".to_owned(),
+                _ => protocols
+                    .map(|(name, _)| name)
+                    .collect::<Vec<_>>()
+                    .join(", "),
             };
             let (value, text) = (setting.value(), setting.text());
             format!("| `{name}` | `{value}` | {values} | {protocol} | {text}. |\n")
@@ -338,6 +395,34 @@ mod tests {
         let table: String = rows.collect();
         let page = include_str!("../../../../docs/language.md");
         assert!(page.contains(&table), "docs/language.md needs:\n{table}");
+    }
+
+    #[test]
+    fn a_setting_is_accepted_exactly_where_it_has_an_effect() {
+        for (setting, expected) in [
+            (
+                "duplicate 10%",
+                "raft 2pc primary-backup paxos-one token-ring",
+            ),
+            (
+                "reorder 10%",
+                "raft 2pc primary-backup paxos-one token-ring",
+            ),
+            ("client-latency 9ms", "raft zab primary-backup"),
+            ("vote-timeout 1s", "2pc"),
+        ] {
+            for name in [
+                "raft",
+                "zab",
+                "2pc",
+                "primary-backup",
+                "paxos-one",
+                "token-ring",
+            ] {
+                let script = crate::script::parse(&format!("protocol {name}\nset {setting}\n"));
+                assert_eq!(script.is_ok(), expected.contains(name), "{name}: {setting}");
+            }
+        }
     }
 
     #[test]

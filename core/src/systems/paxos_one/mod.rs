@@ -7,10 +7,12 @@
 //! | file | what it is |
 //! |---|---|
 //! | `acceptor`, `proposer` | the two parts that every server plays |
+//! | `backoff` | how much longer a proposer waits after timeouts |
 //! | `ballot`, `message`, `record`, `fact`, `rules`, `invariants` | the tables and words of the system |
 //! | `state_line` | what there is to say of a cluster, and what to try next |
 
 mod acceptor;
+mod backoff;
 mod ballot;
 mod fact;
 mod invariants;
@@ -111,6 +113,11 @@ impl Server {
         } else {
             servers / 2
         }
+    }
+
+    /// Whether the server was asked to propose and has not learned the chosen value yet.
+    fn is_proposer(&self) -> bool {
+        self.learned.is_none() && self.proposer.wanted.is_some()
     }
 
     /// How many values a proposer has tried: explorations stop somewhere.
@@ -236,4 +243,15 @@ impl Program for Server {
     fn ideas(cluster: &Cluster<'_, Self>) -> Vec<Idea> {
         state_line::ideas(cluster)
     }
+
+    /// Proposers finish by themselves. Every other server learns the value when it is asked to propose.
+    fn recovery_check(cluster: &Cluster<'_, Self>) -> Vec<String> {
+let proposers = cluster.servers(|seat| seat.program.is_some_and(Self::is_proposer));
+let mut lines: Vec<_> = proposers.iter().map(|id| format!("until {id} learned")).collect();
+for seat in &cluster.seats {
+ lines.push(format!("request {} propose-blue", seat.id));
+ lines.push(format!("until {} learned", seat.id));
+}
+lines
+}
 }

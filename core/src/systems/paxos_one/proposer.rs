@@ -2,26 +2,23 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use super::backoff::Backoff;
 use super::fact::Fact;
 use super::{Ballot, Message, Record, Server, State, Timer, Value};
 use crate::ids::ServerId;
 use crate::systems::Turn;
-use crate::time::Duration;
-
-/// How long a proposer waits for a majority: longer than question, write and answer take. No two wait the same time,
-/// so that two proposers do not outbid each other for ever.
-const PATIENCE: (Duration, Duration) = (Duration::from_millis(60), Duration::from_millis(160));
 
 /// What a proposer is busy with.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub(super) struct Proposer {
     /// The value that it was asked to propose.
-    wanted: Option<Value>,
+    pub(super) wanted: Option<Value>,
     /// The highest ballot that it has tried.
     tried: Option<Ballot>,
     /// The highest round that it has heard of.
     heard: u32,
     phase: Phase,
+    backoff: Backoff,
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
@@ -47,6 +44,11 @@ impl Proposer {
             _ => None,
         }
     }
+
+    /// In phase 2: the ballot, and the value that is proposed in it.
+pub(super) fn proposal(&self) -> Option<(Ballot, Value)> {
+match self.phase { Phase::Accepting(value, _) => Some((self.tried?, value)), _ => None, }
+}
 
     pub(super) fn recall(&mut self, ballot: Ballot) {
         self.tried = Some(ballot);
@@ -77,14 +79,27 @@ impl Server {
             return turn.tell(Fact::KnowsAlready { value });
         }
         self.proposer.wanted = Some(value);
+self.proposer.backoff.is_retry = false;
         self.begin_ballot(turn);
     }
 
     pub(super) fn try_again(&mut self, turn: &mut Turn<'_, Self>) {
-        if self.learned.is_none() && self.proposer.wanted.is_some() {
+        if self.is_proposer() {
+let backoff = &mut self.proposer.backoff;
+let before = backoff.factor(turn.timeouts.max_backoff);
+backoff.timeouts = backoff.timeouts.saturating_add(1);
+backoff.is_retry = true;
+let factor = backoff.factor(turn.timeouts.max_backoff);
+if factor > before { turn.tell(Fact::BacksOff { factor, timeouts: backoff.timeouts }); }
             self.begin_ballot(turn);
         }
     }
+
+    fn start_timer(&self, turn: &mut Turn<'_, Self>) {
+let (least, most) = turn.timeouts.ballot;
+let factor = self.proposer.backoff.factor(turn.timeouts.max_backoff);
+turn.set(Timer::Patience, turn.random.between(least, most) * u64::from(factor));
+}
 
     fn begin_ballot(&mut self, turn: &mut Turn<'_, Self>) {
         let promised = self.acceptor.promised.map_or(0, |ballot| ballot.round);
@@ -105,13 +120,13 @@ impl Server {
         if self.proposer.tried != Some(ballot) || self.learned.is_some() {
             return;
         }
-        let again = ballot.round > 1;
+        let again = self.proposer.backoff.is_retry;
         turn.tell(Fact::Tries { ballot, again });
         self.proposer.phase = Phase::Preparing(BTreeMap::new());
         for server in self.everybody() {
             turn.send(server, Message::Prepare(ballot));
         }
-        turn.set(Timer::Patience, turn.random.between(PATIENCE.0, PATIENCE.1));
+        self.start_timer(turn);
     }
 
     pub(super) fn count_promise(
@@ -134,21 +149,20 @@ impl Server {
         if promises.len() < needed {
             return;
         }
-        let highest = promises.values().flatten().max().copied();
-        let highest = highest.filter(|_| self.rules.adopt_accepted_value);
+        let reported = promises.values().flatten().max().copied();
+        let highest = reported.filter(|_| self.rules.adopt_accepted_value);
         let value = highest.map_or(wanted, |(_, value)| value);
         let adopted = highest.map(|(before, _)| before);
-        turn.tell(Fact::Proposes {
-            ballot,
-            value,
-            wanted,
-            adopted,
-        });
+        turn.tell(match reported {
+Some(ignored) if adopted.is_none() => Fact::IgnoresAccepted { ballot, value, ignored },
+None if !self.rules.ballot_majority => Fact::ProposesWithoutMajority { ballot, value },
+_ => Fact::Proposes { ballot, value, wanted, adopted },
+});
         self.proposer.phase = Phase::Accepting(value, BTreeSet::new());
         for server in self.everybody() {
             turn.send(server, Message::Accept(ballot, value));
         }
-        turn.set(Timer::Patience, turn.random.between(PATIENCE.0, PATIENCE.1));
+        self.start_timer(turn);
     }
 
     pub(super) fn count_accepted(
@@ -172,7 +186,7 @@ impl Server {
             return;
         }
         self.proposer.rest();
-        turn.tell(Fact::Chosen { ballot, value });
+        turn.tell(if self.rules.ballot_majority { Fact::Chosen { ballot, value } } else { Fact::AssumesChosen { value } });
         turn.stop(Timer::Patience);
         self.learned = Some(value);
         for server in self.everybody().filter(|server| *server != self.id) {

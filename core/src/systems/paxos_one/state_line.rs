@@ -9,6 +9,8 @@ use crate::systems::{Cluster, Idea, Program, Seat};
 
 type Servers<'a> = Cluster<'a, Server>;
 
+const NONE_STORED: &str = "No server has stored an accepted value yet.";
+
 /// What each ballot's value was accepted by, as the disks say.
 fn accepted(cluster: &Servers<'_>) -> BTreeMap<(Ballot, Value), BTreeSet<ServerId>> {
     let mut accepted: BTreeMap<_, BTreeSet<ServerId>> = BTreeMap::new();
@@ -29,7 +31,10 @@ fn majority(cluster: &Servers<'_>) -> usize {
 pub(super) fn tell(cluster: &Servers<'_>) -> Vec<Sentence> {
     let mut sentences = Vec::from_iter(cluster.seats.iter().find_map(adoption));
     sentences.push(decision(cluster));
-    sentences.extend(no_majority(cluster));
+    match no_majority(cluster) {
+Some(sentence) => sentences.push(sentence),
+None => sentences.extend(cluster.seats.iter().find_map(|seat| cut_off(cluster, seat))),
+}
     sentences.extend(duel(cluster));
     sentences.sort_by_key(|sentence| sentence.urgency);
     sentences
@@ -122,12 +127,14 @@ fn undecided(
         ];
         return Sentence::of_system(Urgency::Deciding, parts);
     }
-    let proposers = cluster.servers(|seat| {
-        seat.program
-            .is_some_and(|it| it.proposer.current().is_some())
-    });
+let proposals = cluster.seats.iter().filter_map(|seat| seat.program?.proposer.proposal());
+if let Some((ballot, value)) = proposals.max() {
+let what = format!(" has proposed {} in ballot {ballot}. ", value.word());
+return Sentence::of_system(Urgency::Deciding, words![ballot.by, what, NONE_STORED]);
+}
+let proposers = cluster.servers(|seat| seat.program.is_some_and(Server::is_proposer));
     if proposers.is_empty() {
-        return Sentence::of_system(Urgency::Calm, words!["No value has been proposed yet."]);
+        return no_proposer(cluster);
     }
     let parts = words![
         &proposers[..],
@@ -141,6 +148,34 @@ fn undecided(
         " may propose a value."
     ];
     Sentence::of_system(Urgency::Deciding, parts)
+}
+
+/// No disk holds a value, and no server is trying to change that.
+fn no_proposer(cluster: &Servers<'_>) -> Sentence {
+    let records = cluster.seats.iter().flat_map(|seat| seat.records);
+    let Some(ballot) = records.map(|record| record.ballot()).max() else {
+        return Sentence::of_system(Urgency::Calm, words!["No value has been proposed yet."]);
+    };
+    // Without `log_before_answer`, a proposer can finish before any disk does.
+    let parts = if cluster.program(ballot.by).is_some_and(|it| it.learned.is_some()) {
+        words![NONE_STORED]
+    } else {
+        words![ballot.by, format!(" began ballot {ballot} and then crashed. "), NONE_STORED]
+    };
+    Sentence::of_system(Urgency::Notable, parts)
+}
+
+/// A proposer that reaches neither enough acceptors nor a server that knows the chosen value.
+fn cut_off(cluster: &Servers<'_>, seat: &Seat<'_, Server>) -> Option<Sentence> {
+    let proposer = seat.program.filter(|it| seat.is_awake() && it.is_proposer())?;
+    let reached = cluster.servers(|peer| cluster.talk(seat.id, peer.id));
+    let knows = |id: &ServerId| cluster.program(*id).is_some_and(|it| it.learned.is_some());
+    if reached.len() >= proposer.quorum() || reached.iter().any(knows) {
+        return None;
+    }
+    let needs = format!(" cannot reach a majority: it needs {} of {} servers, and only ", proposer.quorum(), cluster.seats.len());
+    let parts = words![seat.id, needs, &reached[..], " can answer it."];
+    Some(Sentence::of_system(Urgency::Stuck, parts))
 }
 
 fn no_majority(cluster: &Servers<'_>) -> Option<Sentence> {
@@ -167,7 +202,7 @@ fn no_majority(cluster: &Servers<'_>) -> Option<Sentence> {
 fn duel(cluster: &Servers<'_>) -> Option<Sentence> {
     let proposers = cluster.servers(|seat| {
         seat.program
-            .is_some_and(|it| it.learned.is_none() && it.proposer.current().is_some())
+            .is_some_and(|it| it.learned.is_none() && it.proposer.current().is_some()) && seat.is_awake() && cut_off(cluster, seat).is_none()
     });
     if proposers.len() < 2 {
         return None;

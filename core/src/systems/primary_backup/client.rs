@@ -1,7 +1,7 @@
 //! A client: it buys tickets, one after the other, and keeps them.
 
 use super::fact::Fact;
-use super::{COPIES, Message, PATIENCE, Request, Server, State, Timer};
+use super::{COPIES, Message, Request, Server, State, Timer};
 use crate::ids::ServerId;
 use crate::systems::{Input, Outline, Stance, Turn};
 
@@ -74,7 +74,7 @@ impl Client {
         for copy in COPIES {
             turn.send(copy, Message::Buy(self.order()));
         }
-        turn.set(Timer::Patience, PATIENCE);
+        turn.set(Timer::Patience, turn.timeouts.client_retry);
     }
 
     pub(super) fn outline(&self) -> Outline<State> {

@@ -2,7 +2,7 @@
 
 use super::fact::Fact;
 use super::{
-    BEAT, COPIES, DISK, Message, Order, Owner, PATIENCE, Record, Rules, Server, State, Timer,
+    COPIES, DISK, Message, Order, Owner, Record, Rules, Server, State, Timer,
 };
 use crate::ids::ServerId;
 use crate::systems::{Input, Outline, Stance, Start, Turn};
@@ -36,8 +36,8 @@ enum Part {
     Asking,
     /// It asks the other copy for its state, of this view or a later one.
     Joining(u32),
-    /// It had the latest state, and nobody else has.
-    Lost,
+    /// It owned this view and crashed. If it had a backup by then, the backup will begin a later view.
+    Lost(u32),
 }
 
 impl Copy {
@@ -59,7 +59,7 @@ impl Copy {
         if !is_first {
             turn.send(DISK, Message::Query);
         }
-        turn.set(Timer::Beat, BEAT);
+        turn.set(Timer::Beat, turn.timeouts.heartbeat);
         copy
     }
 
@@ -73,7 +73,7 @@ impl Copy {
             Part::Backup
         };
         self.view = 1;
-        turn.set(Timer::Patience, PATIENCE);
+        turn.set(Timer::Patience, turn.timeouts.failover);
     }
 
     fn other(&self) -> ServerId {
@@ -89,6 +89,8 @@ impl Copy {
         self.view
     }
 
+    pub(super) const fn has_restarted(&self) -> bool { self.start > 1 }
+
     /// How many tickets it knows of.
     pub(super) fn tickets(&self) -> usize {
         self.inputs.len()
@@ -102,7 +104,7 @@ impl Copy {
             Part::Claiming => State::Claiming,
             Part::Starting => State::Starting,
             Part::Asking | Part::Joining(_) => State::Joining,
-            Part::Lost => State::Lost,
+            Part::Lost(_) => State::Lost,
         }
     }
 
@@ -139,7 +141,7 @@ impl Copy {
                 let inputs = self.inputs.len();
                 turn.tell(Fact::HasState { inputs });
                 turn.send(from, Message::Ack { view, inputs });
-                turn.set(Timer::Patience, PATIENCE);
+                turn.set(Timer::Patience, turn.timeouts.failover);
             }
             _ => {}
         }
@@ -179,11 +181,10 @@ impl Copy {
         let (client, order) = self.inputs[place];
         let ticket = place as u32 + 1;
         let alone = self.part == Part::Alone;
-        turn.tell(Fact::GivesTicket {
-            client,
-            ticket,
-            alone,
-        });
+turn.tell(match self.part {
+Part::Primary { acked } if place >= acked => Fact::GivesTicketEarly { client, ticket },
+_ => Fact::GivesTicket { client, ticket, alone },
+});
         turn.send(client, Message::Ticket { order, ticket });
     }
 
@@ -207,7 +208,7 @@ impl Copy {
         orders: &[Order],
         turn: &mut Turn<'_, Server>,
     ) {
-        turn.set(Timer::Patience, PATIENCE);
+        turn.set(Timer::Patience, turn.timeouts.failover);
         let known = self.inputs.len();
         if after <= known && after + orders.len() > known {
             self.inputs.extend(&orders[known - after..]);
@@ -223,7 +224,7 @@ impl Copy {
         let Part::Primary { acked } = self.part else {
             return;
         };
-        turn.set(Timer::Patience, PATIENCE);
+        turn.set(Timer::Patience, turn.timeouts.failover);
         self.part = Part::Primary {
             acked: inputs.max(acked),
         };
@@ -236,11 +237,11 @@ impl Copy {
         match self.part {
             Part::Primary { .. } => self.send_inputs(turn),
             Part::Joining(_) => turn.send(self.other(), Message::Join(self.start)),
-            Part::Asking => turn.send(DISK, Message::Query),
+            Part::Asking | Part::Lost(_) => turn.send(DISK, Message::Query),
             Part::Claiming => turn.send(DISK, Message::Claim(self.view + 1, self.start)),
-            Part::Alone | Part::Backup | Part::Starting | Part::Lost => {}
+            Part::Alone | Part::Backup | Part::Starting => {}
         }
-        turn.set(Timer::Beat, BEAT);
+        turn.set(Timer::Beat, turn.timeouts.heartbeat);
     }
 
     /// The other copy is silent.
@@ -271,9 +272,11 @@ impl Copy {
                     self.join(view, owner.0, turn);
                 } else {
                     turn.tell(Fact::GoesOnAnyway { owner: owner.0 });
-                    self.go_alone(view, true, turn);
+ (self.part, self.view) = (Part::Alone, view);
+ turn.stop(Timer::Patience);
                 }
             }
+(Part::Lost(own), Some((owner, _))) if view > own => self.join(view, owner, turn),
             (Part::Asking, owner) => self.join(view, owner.map_or(other, |(owner, _)| owner), turn),
             _ => {}
         }
@@ -283,7 +286,7 @@ impl Copy {
     /// older one must not come back.
     fn join(&mut self, view: u32, latest: ServerId, turn: &mut Turn<'_, Server>) {
         if latest == self.id {
-            self.part = Part::Lost;
+            self.part = Part::Lost(view);
             return turn.tell(Fact::LostState);
         }
         self.part = Part::Joining(view);
@@ -302,7 +305,7 @@ impl Copy {
     fn take_in(&mut self, from: ServerId, start: usize, turn: &mut Turn<'_, Server>) {
         if self.part == Part::Alone {
             self.part = Part::Primary { acked: 0 };
-            turn.set(Timer::Patience, PATIENCE);
+            turn.set(Timer::Patience, turn.timeouts.failover);
             let inputs = self.inputs.len();
             turn.tell(Fact::SendsState { to: from, inputs });
         }
@@ -320,7 +323,7 @@ impl Copy {
             part: "copy",
             states: vec![state],
             badge: match self.part {
-                Part::Starting | Part::Asking | Part::Joining(_) | Part::Lost => "–".into(),
+                Part::Starting | Part::Asking | Part::Joining(_) | Part::Lost(_) => "–".into(),
                 _ => format!("#{}", self.inputs.len()),
             },
             number: self.view.into(),

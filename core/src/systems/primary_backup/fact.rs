@@ -59,6 +59,7 @@ pub enum Fact {
     HasState {
         inputs: usize,
     },
+GivesTicketEarly { client: ClientId, ticket: u32 },
 }
 
 impl Explain for Fact {
@@ -74,7 +75,7 @@ impl Explain for Fact {
                 format!("{does} ticket {ticket} for {client}")
             }
             Self::Follows { inputs } => format!("has followed the primary up to input {inputs}"),
-            Self::GivesTicket { client, ticket, .. } => {
+            Self::GivesTicket { client, ticket, .. } | Self::GivesTicketEarly { client, ticket } => {
                 format!("gives ticket {ticket} to {client}")
             }
             Self::Got { ticket } => format!("has ticket {ticket}"),
@@ -85,7 +86,7 @@ impl Explain for Fact {
             Self::Denied { to, .. } => format!("does not let {to} go on"),
             Self::GoesAlone { .. } => "goes on alone".into(),
             Self::Halts { .. } => "halts and starts anew".into(),
-            Self::GoesOnAnyway { .. } => "goes on though it may not".into(),
+            Self::GoesOnAnyway { .. } => "goes on alone though it may not".into(),
             Self::Joins { other } => format!("asks {other} for the whole state"),
             Self::LostState => "has lost the latest state".into(),
             Self::SendsState { to, inputs } => {
@@ -103,6 +104,7 @@ impl Explain for Fact {
             Self::GivesTicket { alone: false, .. } => {
                 "the backup has the request that led to it".into()
             }
+Self::GivesTicketEarly { .. } => "without the output rule it does not wait for the backup".into(),
             Self::GivesTicket { alone: true, .. } => {
                 "there is no backup that it must wait for".into()
             }

@@ -29,7 +29,6 @@ use super::{
 };
 use crate::ids::{ClientId, ServerId};
 use crate::sentence::Sentence;
-use crate::time::Duration;
 
 use client::Client;
 use copy::Copy;
@@ -44,10 +43,6 @@ use shared_disk::SharedDisk;
 const COPIES: [ServerId; 2] = [ServerId::new(1), ServerId::new(2)];
 /// The machine that decides which copy goes on alone.
 const DISK: ServerId = ServerId::new(3);
-/// How often the copies say that they are alive.
-const BEAT: Duration = Duration::from_millis(30);
-/// How long a copy waits for the other one before it believes that it is gone.
-const PATIENCE: Duration = Duration::from_millis(100);
 
 /// A copy, and which of its starts is meant.
 pub(crate) type Owner = (ServerId, usize);
@@ -78,7 +73,7 @@ named! {
         Claiming "claiming" "the copy no longer hears the other one and asks the shared disk whether it may go on alone";
         Starting "starting" "the copy writes down that it has started";
         Joining "joining" "the copy has started anew and waits for the state of the other one";
-        Lost "lost" "the copy went on alone and then crashed: nobody has the latest state any more";
+        Lost "lost" "the copy went on alone and then crashed: it can rejoin only if the other copy takes over";
         Waiting "waiting" "the client waits for a ticket";
         Idle "idle" "there is nothing to do";
     }
@@ -110,6 +105,11 @@ impl Server {
             copy.serve((client, order), turn);
         }
     }
+}
+
+/// Whether a copy is down, or has lost its memory in an earlier crash.
+fn has_crashed(cluster: &Cluster<'_, Server>, id: ServerId) -> bool {
+    !matches!(cluster.program(id), Some(Server::Copy(copy)) if !copy.has_restarted())
 }
 
 impl Program for Server {
@@ -178,4 +178,18 @@ impl Program for Server {
     fn ideas(cluster: &Cluster<'_, Self>) -> Vec<Idea> {
         state_line::ideas(cluster)
     }
+
+    /// There are two copies again, and every client is served. Only the crash of a copy excuses a lost state.
+    fn recovery_check(cluster: &Cluster<'_, Self>) -> Vec<String> {
+let excuse = if COPIES.into_iter().any(|id| has_crashed(cluster, id)) {
+ " or ((S1 lost or S1 joining) and (S2 lost or S2 joining))"
+} else { "" };
+let mut lines = Vec::new();
+for (client, _) in &cluster.clients {
+ lines.push(format!("request {client} buy"));
+ lines.push(format!("until {client} idle{excuse}"));
+}
+lines.push(format!("until (S1 primary and S2 backup) or (S2 primary and S1 backup){excuse}"));
+lines
+}
 }

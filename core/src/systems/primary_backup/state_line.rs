@@ -1,6 +1,6 @@
 //! What there is to say of the two copies, and what to try next.
 
-use super::{COPIES, DISK, Server, State};
+use super::{COPIES, DISK, Server, State, has_crashed};
 use crate::ids::{ClientId, ServerId};
 use crate::sentence::{Sentence, Urgency, verb, words};
 use crate::systems::{Cluster, Idea, Seat};
@@ -64,6 +64,10 @@ fn copies(cluster: &Servers<'_>) -> Sentence {
         ];
         return Sentence::of_system(Urgency::Deciding, parts);
     }
+    if state(cluster, other) != Some(State::Backup) {
+        let parts = words![primary, " acts as the primary, but ", other, " is not its backup now."];
+        return Sentence::of_system(Urgency::Deciding, parts);
+    }
     let parts = words![
         primary,
         " is the primary, and ",
@@ -103,7 +107,7 @@ fn nobody_serves(cluster: &Servers<'_>, claiming: &[ServerId]) -> Sentence {
         .any(|id| state(cluster, id) == Some(State::Backup))
     {
         let parts =
-            words!["The primary is gone. The backup notices when it has heard nothing for 100 ms."];
+            words!["The primary is gone. The backup notices when its failover timeout runs out."];
         return Sentence::of_system(Urgency::Deciding, parts);
     }
     if COPIES
@@ -112,9 +116,10 @@ fn nobody_serves(cluster: &Servers<'_>, claiming: &[ServerId]) -> Sentence {
     {
         return Sentence::of_system(Urgency::Passing, words!["The two copies start."]);
     }
-    let parts = words![
-        "No copy has the state any more: both had it in memory only, and both have crashed."
-    ];
+    let parts = match COPIES.into_iter().position(|id| !has_crashed(cluster, id)) {
+        Some(halted) => words!["No copy has the state any more: ", COPIES[1 - halted], " was allowed to go on alone and then crashed. ", COPIES[halted], " dropped its own state when it halted."],
+        None => words!["No copy has the state any more: both had it in memory only, and both have crashed."],
+    };
     Sentence::of_system(Urgency::Stuck, parts)
 }
 

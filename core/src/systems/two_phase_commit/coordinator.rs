@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use super::fact::{Fact, Reason};
-use super::{Message, PATIENCE, Phase, Record, Server, Timer, Txn};
+use super::{Message, Phase, Record, Server, Timer, Txn};
 use crate::ids::ServerId;
 use crate::systems::{Input, Turn};
 
@@ -45,7 +45,7 @@ impl Server {
         for participant in self.others() {
             turn.send(participant, Message::Prepare(txn));
         }
-        turn.set(Timer::Patience, PATIENCE);
+        turn.set(Timer::Patience, turn.timeouts.vote);
     }
 
     fn count_vote(&mut self, txn: Txn, from: ServerId, yes: bool, turn: &mut Turn<'_, Self>) {
@@ -109,7 +109,7 @@ impl Server {
             }
         }
         if waits {
-            turn.set(Timer::Resend, PATIENCE);
+            turn.set(Timer::Resend, turn.timeouts.decision_resend);
         }
     }
 

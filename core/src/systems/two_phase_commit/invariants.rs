@@ -1,6 +1,7 @@
 //! What must hold, judged by what the disks of the servers say.
 
 use std::collections::BTreeMap;
+use std::hash::{Hash, Hasher};
 
 use super::{Record, Server, Txn};
 use crate::explain::{Clash, Property, Rule};
@@ -8,18 +9,29 @@ use crate::ids::ServerId;
 use crate::systems::{Cluster, Invariant};
 
 /// What was seen of each transaction so far.
-#[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Memory {
     /// The first server that wrote down each decision.
     decided: BTreeMap<(Txn, bool), ServerId>,
     /// The first server that refused.
     refused: BTreeMap<Txn, ServerId>,
+    /// How many records of each log have been read.
+    read: BTreeMap<ServerId, usize>,
+}
+
+/// `read` only saves work, so it must not make two states of an exhaustive search differ.
+impl Hash for Memory {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        (&self.decided, &self.refused).hash(state);
+    }
 }
 
 impl Memory {
     fn take_in(&mut self, cluster: &Cluster<'_, Server>) {
         for seat in &cluster.seats {
-            for record in seat.records {
+            let read = self.read.insert(seat.id, seat.records.len()).unwrap_or(0);
+// A log is shorter than before if its disk was wiped.
+for record in seat.records.get(read..).unwrap_or(seat.records) {
                 match *record {
                     Record::Decided(txn, commit) => {
                         self.decided.entry((txn, commit)).or_insert(seat.id);

@@ -30,17 +30,12 @@ use super::{
 };
 use crate::ids::ServerId;
 use crate::sentence::Sentence;
-use crate::time::Duration;
 
 pub use fact::Fact;
 pub use invariants::Memory;
 pub use message::{Message, MessageKind};
 pub use record::{Record, Txn};
 pub use rules::Rules;
-
-/// How long a server waits for an answer before it acts by itself: longer than a question, a write and the answer
-/// take.
-const PATIENCE: Duration = Duration::from_millis(80);
 
 /// The server that coordinates.
 const COORDINATOR: ServerId = ServerId::new(1);
@@ -90,6 +85,8 @@ enum Phase {
     Deciding(bool),
     /// It is decided. At the coordinator, these participants have acknowledged that.
     Decided(bool, BTreeSet<ServerId>),
+    /// A participant that has not voted writes down that it aborts. These participants wait for its answer.
+    Aborting(BTreeSet<ServerId>),
 }
 
 /// A server. S1 coordinates, all others take part.
@@ -140,7 +137,7 @@ impl Server {
             Some(Phase::Prepares) => State::Preparing,
             Some(Phase::Prepared { in_vain: false }) => State::Prepared,
             Some(Phase::Prepared { in_vain: true }) => State::Blocked,
-            Some(Phase::Deciding(_)) => State::Deciding,
+            Some(Phase::Deciding(_) | Phase::Aborting(_)) => State::Deciding,
             Some(Phase::Decided(true, _)) => State::Committed,
             Some(Phase::Decided(false, _)) => State::Aborted,
         }
@@ -238,4 +235,18 @@ impl Program for Server {
     fn ideas(cluster: &Cluster<'_, Self>) -> Vec<Idea> {
         state_line::ideas(cluster)
     }
+
+    /// No server stays blocked. One transaction uses up the pending refusals, and the next one must commit.
+    fn recovery_check(cluster: &Cluster<'_, Self>) -> Vec<String> {
+let mut lines = Vec::new();
+let stages: [&[&str]; 3] = [&["committed", "aborted", "idle"], &["committed", "aborted"], &["committed"]];
+for states in stages {
+    if !lines.is_empty() { lines.push(format!("request {COORDINATOR} commit")); }
+    for seat in &cluster.seats {
+        let any: Vec<_> = states.iter().map(|state| format!("{} {state}", seat.id)).collect();
+        lines.push(format!("until {}", any.join(" or ")));
+    }
+}
+lines
+}
 }

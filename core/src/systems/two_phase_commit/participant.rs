@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use super::fact::Fact;
-use super::{Message, PATIENCE, Phase, Record, Server, Timer, Txn};
+use super::{Message, Phase, Record, Server, Timer, Txn};
 use crate::ids::ServerId;
 use crate::systems::{Input, Turn};
 
@@ -20,7 +20,13 @@ impl Server {
                     self.promise(txn, turn);
                 }
             }
-            Input::Stored(Record::Refused(txn)) => self.end(txn, false),
+            Input::Stored(Record::Refused(txn)) => {
+ // An earlier answer would be unsafe: after a crash, the participant could still vote yes.
+ if let Some(Phase::Aborting(waiting)) = self.transactions.get(&txn) {
+   for peer in waiting { turn.send(*peer, Message::Decision(txn, false)); }
+ }
+ self.end(txn, false);
+}
             Input::Stored(Record::Decided(txn, commit)) => {
                 self.end(txn, commit);
                 turn.send(super::COORDINATOR, Message::Ack(txn));
@@ -64,7 +70,7 @@ impl Server {
         self.transactions.insert(txn, Phase::Prepared { in_vain });
         turn.tell(Fact::VotedYes { txn });
         turn.send(super::COORDINATOR, Message::Vote(txn, true));
-        turn.set(Timer::Patience, PATIENCE);
+        turn.set(Timer::Patience, turn.timeouts.decision);
     }
 
     /// It has not voted yes and never will.
@@ -76,7 +82,7 @@ impl Server {
     fn obey(&mut self, txn: Txn, commit: bool, from: ServerId, turn: &mut Turn<'_, Self>) {
         match self.transactions.get(&txn) {
             Some(Phase::Decided(..)) => turn.send(super::COORDINATOR, Message::Ack(txn)),
-            Some(Phase::Deciding(_)) => {}
+            Some(Phase::Deciding(_) | Phase::Aborting(_)) => {}
             // Nobody can commit what it has not prepared. It happens only if a server forgets its promises.
             None if commit => {
                 turn.tell(Fact::Forgot { txn });
@@ -119,19 +125,21 @@ impl Server {
             for other in self.others() {
                 turn.send(other, Message::Question(txn));
             }
-            turn.set(Timer::Patience, PATIENCE);
+            turn.set(Timer::Patience, turn.timeouts.decision);
         }
     }
 
     /// Another participant asks what was decided (Bernstein, Hadzilacos and Goodman 1987, §7.4).
     fn help(&mut self, txn: Txn, from: ServerId, turn: &mut Turn<'_, Self>) {
-        match self.transactions.get(&txn) {
+        match self.transactions.get_mut(&txn) {
             Some(Phase::Decided(commit, _)) => turn.send(from, Message::Decision(txn, *commit)),
             // It has not voted: as long as it never votes yes, nobody can commit.
             None => {
                 turn.tell(Fact::AbortsUnasked { txn, from });
-                self.refuse(txn, turn);
-            }
+ self.transactions.insert(txn, Phase::Aborting(BTreeSet::from([from])));
+ turn.write(Record::Refused(txn));
+}
+Some(Phase::Aborting(waiting)) => { waiting.insert(from); }
             Some(Phase::Prepared { .. }) => {
                 turn.tell(Fact::CannotAnswer { txn, to: from });
                 turn.send(from, Message::InDoubt(txn));
@@ -144,7 +152,7 @@ impl Server {
     pub(super) fn go_on_taking_part(&mut self, turn: &mut Turn<'_, Self>) {
         let waits = |phase: &Phase| matches!(phase, Phase::Prepared { .. });
         if self.transactions.values().any(waits) {
-            turn.set(Timer::Patience, PATIENCE);
+            turn.set(Timer::Patience, turn.timeouts.decision);
         }
     }
 }

@@ -17,7 +17,9 @@ pub(super) fn tell(ground: Ground<'_>, out: &mut Vec<Sentence>) {
         Protocol::Zab => zab_election::under_way(ground),
         Protocol::Of(_) => return,
     };
-    let (urgency, parts) = if let Some(parts) = under_way {
+    let (urgency, parts) = if let Some(why) = votes_too_late(ground) {
+        (Urgency::Stuck, why)
+    } else if let Some(parts) = under_way {
         (Urgency::Deciding, parts)
     } else if let Some(why) = impossible(ground) {
         (Urgency::Stuck, why)
@@ -161,6 +163,42 @@ fn is_up_to_date(ground: Ground<'_>, candidate: ServerId, voter: ServerId) -> bo
 fn could_ask(ground: Ground<'_>, candidate: ServerId, voter: ServerId) -> bool {
     let obstacle = ground.obstacle(candidate, voter);
     obstacle.is_none_or(|obstacle| obstacle == Obstacle::Later)
+}
+
+/// Under Raft: servers reach a majority, but links and disks are too slow for any of them to collect its votes in time.
+fn votes_too_late(ground: Ground<'_>) -> Option<Vec<Part>> {
+    let world = ground.world;
+    let timeout = world.settings().raft.election_timeout.1;
+    // Candidate and voter each write to their disk before they send.
+    let one_way = |from: ServerId, to: ServerId| {
+        let link = world.network().link(from.into(), to.into());
+        world
+            .node(from)
+            .map_or(Duration::ZERO, |it| it.disk().latency())
+            + link.latency.0
+    };
+    let is_in_time = |candidate: &Node, voter| {
+        let (id, clock) = (candidate.id(), candidate.clock());
+        let deadline = clock.true_time(clock.local(world.now()) + timeout);
+        id == voter || world.now() + one_way(id, voter) + one_way(voter, id) <= deadline
+    };
+    let mut able = ground
+        .nodes()
+        .filter(|node| {
+            let id = node.id();
+            ground.raft(id).is_some()
+                && ground.is_awake(id)
+                && ground.decide(id, |voter| could_ask(ground, id, voter))
+        })
+        .peekable();
+    able.peek()?;
+    let can_win = |node: &Node| {
+        ground.decide(node.id(), |voter| {
+            could_ask(ground, node.id(), voter) && is_in_time(node, voter)
+        })
+    };
+    let why = "No leader: links or disks are too slow. The votes of a majority cannot come back within the longest election timeout, ";
+    (!able.any(can_win)).then(|| words![why, format!("{} ms.", timeout.as_millis())])
 }
 
 /// Whether no server can find a majority, and why.

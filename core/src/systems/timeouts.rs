@@ -1,0 +1,58 @@
+//! The timeouts of all small systems. `script/ast/setting.rs` gives each its name in the language.
+
+use std::hash::{Hash, Hasher};
+
+use crate::defaults::defaults;
+use crate::time::Duration;
+
+defaults! {
+    /// How long the programs of small systems wait. The defaults suit the default latency of 10 to 15 ms.
+    #[derive(Clone, Copy, PartialEq, Eq, Debug)]
+    #[non_exhaustive]
+    pub struct Timeouts {
+        /// Two-phase commit: the coordinator's wait for votes.
+        pub vote: Duration = Duration::from_millis(80),
+        /// Two-phase commit: a participant's wait for the decision.
+        pub decision: Duration = Duration::from_millis(80),
+        /// Two-phase commit: the coordinator's wait for acknowledgements.
+        pub decision_resend: Duration = Duration::from_millis(80),
+        /// Primary and backup: the interval between heartbeats.
+        pub heartbeat: Duration = Duration::from_millis(30),
+        /// Primary and backup: the silence after which a copy suspects the other copy.
+        pub failover: Duration = Duration::from_millis(100),
+        /// Primary and backup: a client's wait for its ticket.
+        pub client_retry: Duration = Duration::from_millis(100),
+        /// Paxos: the range of a proposer's wait for a majority. A random wait lets one of two rivals get ahead.
+        pub ballot: (Duration, Duration) = (Duration::from_millis(60), Duration::from_millis(160)),
+        /// Paxos: the largest factor by which a proposer lengthens that wait.
+        pub max_backoff: u32 = 32,
+        /// Token ring: how long a server keeps the token.
+        pub token_hold: Duration = Duration::from_millis(40),
+        /// Token ring: a server's wait for the token to come round.
+        pub token_resend: Duration = Duration::from_millis(200),
+    }
+}
+
+/// The defaults add nothing to a digest, so recordings from releases without these settings stay valid.
+impl Hash for Timeouts {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        if *self == Self::default() {
+            return;
+        }
+        let Self {
+            vote,
+            decision,
+            decision_resend,
+            heartbeat,
+            failover,
+            client_retry,
+            ballot,
+            max_backoff,
+            token_hold,
+            token_resend,
+        } = self;
+        (vote, decision, decision_resend).hash(state);
+        (heartbeat, failover, client_retry).hash(state);
+        (ballot, max_backoff, token_hold, token_resend).hash(state);
+    }
+}
