@@ -8,9 +8,9 @@ use quorumscope_core::script::Protocol;
 
 use crate::page::action::{Action, Favourite, Tab};
 use crate::page::app::App;
+use crate::page::clipboard;
 use crate::page::desk::{Closed, Dialog, Menu, Refusal};
 use crate::page::face::Face;
-use crate::page::frames::window;
 use crate::page::intent::{Intent, Target};
 use crate::page::shell::Shell;
 use crate::run::crossing;
@@ -66,10 +66,7 @@ impl App {
                 self.desk.dialog = None;
                 model.notify(notice);
             }
-            Action::CopyScript => {
-                // Where copying is not allowed, the share dialog shows the script to be marked.
-                let _ = window().navigator().clipboard().write_text(&model.script());
-            }
+            Action::CopyScript => clipboard::copy_script(model.script(), shell, self.on.clone()),
             Action::Dismiss => model.dismiss(),
             Action::Disaster(wish) => self.attend_to_disaster(shell, model, wish),
             Action::Answer(chosen) => model.answer(chosen),

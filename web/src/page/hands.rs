@@ -31,12 +31,15 @@ impl Hands {
         let pressed = by_pointer.clone();
         let on_press = Closure::new(move || pressed.set(true));
         let on_key = Closure::new(move |event: KeyboardEvent| {
-            if event.default_prevented()
-                || event.ctrl_key()
-                || event.meta_key()
-                || event.alt_key()
-                || is_from_elsewhere(&event)
-            {
+            if is_from_elsewhere(&event) {
+                return;
+            }
+            // A part of the element, such as a menu, has handled the key already.
+            if event.default_prevented() {
+                event.stop_propagation();
+                return;
+            }
+            if event.ctrl_key() || event.meta_key() || event.alt_key() {
                 return;
             }
             let press = Press {
@@ -46,6 +49,9 @@ impl Hands {
             };
             if press.key == "Tab" || press.key.starts_with("Arrow") {
                 by_pointer.set(false);
+            }
+            if keys::is_for_control(press) {
+                event.stop_propagation();
             }
             let action =
                 keys::action(press).filter(|action| is_page || keys::is_for_figures(action));

@@ -70,6 +70,19 @@ pub fn action(press: Press<'_>) -> Option<Action> {
     }
 }
 
+/// Whether the focused control needs the key. The host page cannot see controls in a shadow root, so it
+/// would take the key for one of its shortcuts.
+pub(crate) fn is_for_control(press: Press<'_>) -> bool {
+    let is_arrow = press.key.starts_with("Arrow");
+    match press.focus {
+        Focus::Text => !matches!(press.key, "Tab" | "PageUp" | "PageDown"),
+        Focus::Control => is_arrow || matches!(press.key, " " | "Enter"),
+        Focus::Slider => is_arrow || matches!(press.key, "Home" | "End"),
+        // Enter presses a button again that was clicked before.
+        Focus::Page => press.key == "Enter",
+    }
+}
+
 /// What a key means that nothing needs for itself.
 fn free(key: &str, shift: bool) -> Option<Action> {
     Some(match key {

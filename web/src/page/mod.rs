@@ -3,6 +3,7 @@
 pub(crate) mod act;
 pub mod action;
 pub mod app;
+pub(crate) mod clipboard;
 pub mod desk;
 pub mod element;
 pub mod face;

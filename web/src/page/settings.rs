@@ -35,7 +35,9 @@ pub fn fragment(script: &str, at: Option<Time>) -> String {
 /// What a shared link carries.
 pub fn from_fragment(fragment: &str) -> Option<Result<Shared, Notice>> {
     let run = fragment.trim_start_matches('#').strip_prefix(RUN)?;
-    let (encoded, at) = run.split_once(AT).unwrap_or((run, ""));
+    // Some mail programs append their tracking parameters to the fragment.
+    let at = run.split_once(AT).map_or("", |(_, at)| at);
+    let [encoded, at] = [run, at].map(|text| text.split(['?', '&']).next().unwrap_or(text));
     let at = script::parse_duration(at).ok().map(|at| Time::ZERO + at);
     let script = script::link::decode(encoded).map_err(|error| Notice {
         title: "The link cannot be used.".to_owned(),

@@ -1,5 +1,6 @@
 //! The menu of a thing: what can be done to it, beside where it was asked for.
 
+use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
 
@@ -166,6 +167,9 @@ fn keep_inside(list: &HtmlElement, menu: &Menu) {
     let y = (menu.y - space.top())
         .min(space.height() - size.height() - EDGE)
         .max(EDGE);
+    // Slides are scaled to fit the window, but `left` and `top` count unscaled pixels.
+    let scale = space.width() / f64::from(element.unchecked_ref::<HtmlElement>().offset_width());
+    let (x, y) = (x / scale, y / scale);
     let style = list.style();
     // These are valid values of these properties.
     let _ = style.set_property("left", &format!("{x}px"));

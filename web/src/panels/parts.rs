@@ -3,9 +3,10 @@
 use quorumscope_core::ids::ClientId;
 use quorumscope_core::time::Time;
 use quorumscope_core::view::{About, Tone};
-use web_sys::{HtmlInputElement, HtmlSelectElement};
+use web_sys::{Element, HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
+use crate::page::clipboard;
 use crate::stage::client_class;
 
 /// A time on the run's clock: seconds with three decimals, so that its width stays the same.
@@ -76,26 +77,33 @@ pub(super) struct CopyProps {
     pub(super) text: AttrValue,
 }
 
-/// A button that copies a text and says that it did.
+/// A button that copies a text and says whether it could.
 #[function_component]
 pub(super) fn Copy(props: &CopyProps) -> Html {
-    let copied = use_state(|| false);
+    let copied = use_state(|| None);
     let onclick = {
         let (text, copied) = (props.text.clone(), copied.clone());
-        move |_: MouseEvent| {
-            let done = crate::page::frames::window()
-                .navigator()
-                .clipboard()
-                .write_text(&text);
-            let copied = copied.clone();
+        move |event: MouseEvent| {
+            let (text, copied) = (text.clone(), copied.clone());
+            let Ok(Some(dialog)) = event
+                .target_unchecked_into::<Element>()
+                .closest("dialog, .run")
+            else {
+                return;
+            };
             yew::platform::spawn_local(async move {
-                copied.set(wasm_bindgen_futures::JsFuture::from(done).await.is_ok());
+                copied.set(Some(clipboard::copy(&text, &dialog).await));
             });
         }
     };
+    let label = match *copied {
+        None => props.label.clone(),
+        Some(true) => "Copied".into(),
+        Some(false) => "Not copied: select the text and copy it yourself".into(),
+    };
     html! {
         <button type="button" class="copy" {onclick}>
-            <span aria-live="polite">{ if *copied { "Copied".into() } else { props.label.clone() } }</span>
+            <span aria-live="polite">{ label }</span>
         </button>
     }
 }
