@@ -4,7 +4,7 @@
 const main = document.querySelector("main");
 // The letters that a beat holds, unless one paragraph alone has more.
 const ROOM = 420;
-const ADDRESS = /^#present-(\d+)$/;
+const ADDRESS = /^#present-(\d+)(?:$|[?&])/;
 
 let beats;
 let place = 0;

@@ -4,20 +4,24 @@
 import { figureFor, namedBy } from "./links.js";
 import { WORDS, readQuestion } from "./questions.js";
 import { HEADER, LINES, SHOWN } from "./settings.js";
+import { normalize } from "./typography.js";
 
 // As renderers mark the language of a block, on the code or on something around it.
 const BLOCK = ["language-quorumscope", "lang-quorumscope", "highlight-quorumscope", "quorumscope"].map((name) => `.${name}:not(quorum-scope *)`).join();
 const OPTIONS = ["id", ...SHOWN];
-const IN_ONE_LINE = /["“”]\s+choice\s+["“”]/;
+const IN_ONE_LINE = /["“”«»]\s+choice\s+["“”„«»]/;
+// How often a page that is not hydrated yet is checked again, in milliseconds.
+const HYDRATION_POLL = 50;
 
 // Without its quotation marks, straight or made curly by a renderer.
-const unquoted = (text) => text.replace(/^["“”](.*)["“”]$/s, "$1").replaceAll('\\"', '"');
+const unquoted = (text) => text.replace(/^["“”](.*)["“”]$|^[„«»]([^„«»]*)["“”«»]$/s, "$1$2").replaceAll('\\"', '"');
 
 // The head of a block, which ends at its first empty line: options of the figure, and the lines of a
 // question. The script is the rest. What was read leaves empty lines, so that errors name the lines that
 // the author sees.
 export function read(text) {
-  const lines = text.split("\n");
+  const script = text.split("\n");
+  const lines = script.map(normalize);
   const [options, question] = [[], []];
   const parts = lines.map((line) => {
     // `height: 300` is as good as `height 300`.
@@ -28,6 +32,8 @@ export function read(text) {
   const first = lines.findIndex((line) => !isEmpty(line) && !line.trim().startsWith("#"));
   const end = lines.findIndex((line, place) => place > first && isEmpty(line));
   const head = parts.slice(0, end < 0 ? lines.length : end);
+  // The line that ends the head may hold invisible characters.
+  if (end >= 0) script[end] = "";
   const last = head.findLastIndex(([word]) => OPTIONS.includes(word));
   for (const [place, [word, value]] of head.entries()) {
     if (place < first || lines[place].trim().startsWith("#") || (word === "quorumscope" && place < last)) continue;
@@ -39,20 +45,21 @@ export function read(text) {
     if (asks) question.push([word, value]);
     else if (isOption) options.push([word, unquoted(value)]);
     else break;
-    lines[place] = "";
+    script[place] = "";
   }
-  return { options, question, script: lines.join("\n") };
+  return { options, question, script: script.join("\n") };
 }
 
 function bringToLife(marked, aboutOthers) {
   const code = marked.matches("code") ? marked : (marked.querySelector("code") ?? marked.querySelector("pre") ?? marked);
-  let block = marked.closest("pre") ?? marked;
+  // Marp replaces <pre> with an element of its own, which shrinks to fit its content.
+  let block = marked.closest("pre, marp-pre") ?? marked;
   // The frame that a highlighter put round it goes, too.
   while (block.parentElement?.children.length === 1 && /highlight|code|quorumscope/.test(block.parentElement.className)) block = block.parentElement;
   if (block.dataset.quorumLives !== undefined) return;
   const { options, question, script } = read(code.textContent);
   const asked = question.length > 0 ? readQuestion(question) : undefined;
-  const isAboutAnother = Boolean(asked) && !script.trim() && (Boolean(asked.in) || options.length === 0);
+  const isAboutAnother = Boolean(asked) && !normalize(script).trim() && (Boolean(asked.in) || options.length === 0);
   if (isAboutAnother !== aboutOthers) return;
   // A question without a script or options of its own is about a figure that is there.
   const figure = isAboutAnother ? figureFor(block, asked.in) : document.createElement("quorum-scope");
@@ -66,7 +73,7 @@ function bringToLife(marked, aboutOthers) {
     figure.misread = options.map(([name]) => name).filter((name) => !OPTIONS.includes(name) && !HEADER.includes(name));
     // The still picture that the page has in this place.
     figure.append(...block.querySelectorAll("[slot=picture]"));
-    figure.append(Object.assign(document.createElement("script"), { type: "text/plain", textContent: script }));
+    figure.append(Object.assign(document.createElement("script"), { type: "text/plain", textContent: script, className: "verbatim" }));
     added.push(figure);
   }
   if (asked) added.push(Object.assign(document.createElement("quorum-question"), { question: asked, figure }));
@@ -76,7 +83,7 @@ function bringToLife(marked, aboutOthers) {
 // `#fig-1: crash leader`. An arrow would end such a link in Markdown, so `to` stands for it.
 function makeAct(link) {
   const leadsHere = link.href.split("#", 1)[0] === location.href.split("#", 1)[0];
-  const [, id, line] = /^([^\s:]*):\s*(\S.*)$/s.exec(namedBy(link)) ?? [];
+  const [, id, line] = /^([^\s:]*):\s*(\S.*)$/s.exec(normalize(namedBy(link))) ?? [];
   if (!leadsHere || !line) return;
   link.dataset.quorum = line.replace(/\b([A-Z]\d*|leader) to ([A-Z]\d*|leader)\b/g, "$1 -> $2");
   if (id) link.setAttribute("href", `#${id}`);
@@ -91,8 +98,12 @@ function scan(within) {
   for (const link of within.querySelectorAll('a[href*="#"]:not([data-quorum])')) makeAct(link);
 }
 
+// VitePress adopts its prerendered page by counting nodes. For each node added before that, it drops one of its own.
+const awaitsHydration = () => "__VP_HASH_MAP__" in window && [...document.querySelectorAll("body > #app")].some((app) => !app.__vue_app__);
+
 export function watchBlocks() {
   const begin = () => {
+    if (awaitsHydration()) return void setTimeout(begin, HYDRATION_POLL);
     scan(document);
     // Pages that are swapped without being loaded bring new blocks.
     new MutationObserver((changes) => changes.some((change) => change.addedNodes.length > 0) && scan(document)).observe(document.body, { childList: true, subtree: true });

@@ -3,21 +3,23 @@
 // and its own never meet.
 
 import { contentOf, parsed } from "./content.js";
+import { fetchText } from "./decode.js";
+import { aliasEvents } from "./events.js";
 import { here, load, rest, text } from "./files.js";
+import { containKeys } from "./keys.js";
 import { waitForHands } from "./rest.js";
 import { HEADER, SHOWN } from "./settings.js";
 import { watchSight } from "./sight.js";
 import { reason, still } from "./still.js";
 import { panelStyles, styles } from "./sheet.js";
 import { onSchemeChange, schemeAround } from "./theme.js";
+import { unknownSettings } from "./unknown.js";
 
 // How long a slice of `advance` keeps the page busy, in milliseconds.
 const SLICE = 12;
 // How long a server stays lit up after something was done to it, in milliseconds.
 const GLOW = 1600;
 const LOST = "The connection was lost before this figure was complete. It tries again by itself.";
-// Attributes that any element may have, and the one that makes a page of this one.
-const EVERYWHERE = /^(id|class|style|title|lang|dir|hidden|inert|slot|part|exportparts|role|tabindex|translate|nonce|page|data-.*|aria-.*|on.*)$/;
 // The lowest figure, in pixels.
 const LOWEST = 200;
 
@@ -74,6 +76,8 @@ export class QuorumScope extends HTMLElement {
     this.#scope.append(this.#root, this.#caption, this.#address);
     shadow.append(this.#scope);
     waitForHands(shadow);
+    containKeys(shadow);
+    aliasEvents(this);
     // Some browsers forget where the page was scrolled to.
     this.addEventListener("fullscreenchange", () => document.fullscreenElement || this.scrollIntoView({ block: "nearest" }));
   }
@@ -117,6 +121,7 @@ export class QuorumScope extends HTMLElement {
     this.#handle?.unmount();
     this.#handle = this.#ready = this.#mounting = undefined;
     delete this.dataset.ready;
+    this.removeAttribute("ready");
   }
 
   // Draws everything anew, in a place that no listener of the last module watches.
@@ -249,6 +254,11 @@ export class QuorumScope extends HTMLElement {
     return here(".");
   }
 
+  // The folder that holds the scenarios.
+  get scenarios() {
+    return here("scenarios/");
+  }
+
   get #here() {
     if (!this.#handle) throw new Error("Not ready yet: wait for the promise `ready`.");
     return this.#handle;
@@ -262,7 +272,8 @@ export class QuorumScope extends HTMLElement {
   #settings() {
     const own = [...HEADER, ...SHOWN].filter((name) => this.hasAttribute(name));
     const settings = new Map(own.map((name) => [name, this.getAttribute(name)]));
-    const address = this.#isPage ? [...new URLSearchParams(location.search)] : [];
+    // Some mail programs append their parameters with a second question mark.
+    const address = this.#isPage ? [...new URLSearchParams(location.search.replaceAll("?utm_", "&utm_"))] : [];
     const known = (name) => HEADER.includes(name) || SHOWN.includes(name);
     const given = location.hash.startsWith("#run=") || address.some(([name]) => HEADER.includes(name) || name === "src");
     if (this.#isPage && given) {
@@ -283,6 +294,7 @@ export class QuorumScope extends HTMLElement {
     this.#content ??= contentOf(this);
     this.#lay();
     const { settings, replaced, unknown } = this.#settings();
+    if (settings.has("theme")) this.setAttribute("theme", settings.get("theme"));
     this.#changed.clear();
     if (!this.dataset.ready) {
       // Until it runs, a figure shows the picture that its page has of it.
@@ -324,18 +336,9 @@ export class QuorumScope extends HTMLElement {
     if (!isWhole) return this.#mountAgain();
     this.#handle.complete();
     this.dataset.ready = "";
+    this.setAttribute("ready", "");
     if (script.broken) this.#handle.notify(...script.broken);
-    for (const word of unknown) {
-      const better = module.nearest(word, [...HEADER, ...SHOWN]);
-      this.#handle.notify(`The address holds a setting that does not exist: ${word}.`, better ? `Did you mean ${better}?` : `Settings are ${[...HEADER, ...SHOWN].join(", ")}.`);
-    }
-    for (const { name } of this.attributes) {
-      const isMisread = this.misread.includes(name);
-      if (!isMisread && (EVERYWHERE.test(name) || HEADER.includes(name) || SHOWN.includes(name))) continue;
-      const better = module.nearest(name, [...HEADER, ...SHOWN]);
-      if (better) this.#handle.notify(`A figure has no setting ${name}.`, `Did you mean ${better}?`);
-      else if (isMisread) this.#handle.notify(`A figure has no setting ${name}.`, `It has ${SHOWN.join(", ")}, and the settings of a script's header.`);
-    }
+    for (const notice of unknownSettings(this, unknown, module.nearest)) this.#handle.notify(...notice);
     if (settings.has("compare")) this.#handle.compare(true);
     if (!this.#begun) this.#begin(settings);
     this.#adapt();
@@ -398,9 +401,7 @@ export class QuorumScope extends HTMLElement {
     if (replaced && !src) return { text: "" };
     if (!src) return this.#content;
     try {
-      const answer = await fetch(new URL(src, document.baseURI));
-      if (!answer.ok) throw new Error(`${src}: ${answer.status} ${answer.statusText}`);
-      return { text: await answer.text() };
+      return { text: await fetchText(src) };
     } catch (error) {
       return { text: "", broken: ["The script cannot be fetched. This is the default cluster.", String(error.message ?? error)] };
     }
@@ -426,7 +427,7 @@ export class QuorumScope extends HTMLElement {
   // Light or dark, as asked for or as the page around it is.
   #dye() {
     const theme = this.getAttribute("theme");
-    const asked = theme === "light" || theme === "dark";
+    const asked = ["light", "dark", "system"].includes(theme);
     const scheme = asked ? theme : this.#isPage ? "system" : schemeAround(this);
     if (this.#scope.dataset.theme !== scheme) this.#scope.dataset.theme = scheme;
   }

@@ -1,6 +1,8 @@
 // Where the other files are, and how the WebAssembly gets into the page. All elements of a page share one
 // module, which is fetched when the first of them needs it.
 
+import { fetchText } from "./decode.js";
+
 export const here = (file) => new URL(file, import.meta.url).href;
 
 let loading;
@@ -37,8 +39,4 @@ export async function rest(tell) {
 }
 
 // The text of a file that comes with the element, such as a scenario.
-export async function text(file) {
-  const answer = await fetch(here(file));
-  if (!answer.ok) throw new Error(`${answer.url}: ${answer.status} ${answer.statusText}`);
-  return answer.text();
-}
+export const text = (file) => fetchText(here(file));

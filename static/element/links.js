@@ -92,8 +92,9 @@ export function watchLinks() {
     // A link with an address makes a click of Enter by itself.
     if (!link || link.matches("a[href], button") || !["Enter", " "].includes(event.key)) return;
     event.preventDefault();
+    event.stopPropagation();
     follow(link);
-  });
+  }, true);
   for (const [name, on] of [["pointerover", true], ["focusin", true], ["pointerout", false], ["focusout", false]]) {
     document.addEventListener(name, (event) => {
       const link = actingLink(event);

@@ -2,16 +2,10 @@
 // cluster, so a question has no answer written into it: each choice names the condition that makes it
 // right.
 
+import { containKeys } from "./keys.js";
 import { bringIntoView } from "./links.js";
 import { styles } from "./sheet.js";
-
-// A text in quotation marks, straight or made curly by a renderer, and what follows it.
-const TEXT = /^["“”]((?:[^"“”\\]|\\.)*)["“”]\s*/;
-
-function quoted(rest) {
-  const found = TEXT.exec(rest);
-  return found ? [found[1].replace(/\\(.)/g, "$1"), rest.slice(found[0].length)] : [rest, ""];
-}
+import { quoted } from "./typography.js";
 
 // A condition, and the reason behind it.
 function reasoned(rest) {
@@ -38,7 +32,7 @@ export function readQuestion(lines) {
     } else if (word === "hint") {
       const [said, rest] = quoted(value);
       const [, condition] = /^if\s+(.+)$/.exec(rest) ?? [];
-      question.hints.push({ text: said, ...(condition ? { condition } : { after: parseFloat(/after\s+(\d+)s/.exec(rest)?.[1] ?? 45) }) });
+      question.hints.push({ text: said, ...(condition ? { condition } : { after: parseFloat(/after\s+(\d+)\s*s/.exec(rest)?.[1] ?? 45) }) });
     } else if (word === "until") {
       ({ condition: question.until, because: question.because } = reasoned(value));
     } else {
@@ -116,6 +110,9 @@ export class QuorumQuestion extends HTMLElement {
     const scope = made("div", "scope");
     scope.append(this.#box);
     shadow.append(scope);
+    // These keys press the focused button, and must not turn a slide as well.
+    scope.addEventListener("keydown", (event) => [" ", "Enter"].includes(event.key) && event.stopPropagation());
+    containKeys(shadow);
     this.figure.addEventListener("quorum-change", ({ detail: { run } }) => (this.#run = run));
     this.begin();
   }
@@ -254,7 +251,7 @@ export class QuorumQuestion extends HTMLElement {
       }
     });
     // `… for 2s` asks for a stretch without a break.
-    const [, condition, span = 0, unit] = /^(.*?)(?:\s+for\s+(\d+)(ms|s))?$/.exec(until);
+    const [, condition, span = 0, unit] = /^(.*?)(?:\s+for\s+(\d+)\s*(ms|s))?$/.exec(until);
     let since;
     await whenever(this.figure, () => {
       if (!result.isConnected) return true;

@@ -222,7 +222,7 @@ fn a_number_in_the_text_changes_its_figure() {
 /// The figures and questions of a page, as its element has read them.
 const READ: &str = "({
     figures: $$('quorum-scope').map(figure => ({
-        settings: Object.fromEntries([...figure.attributes].filter(({ name }) => !/^(data-|style)/.test(name)).map(({ name, value }) => [name, value])),
+        settings: Object.fromEntries([...figure.attributes].filter(({ name }) => !/^(data-|style|ready)/.test(name)).map(({ name, value }) => [name, value])),
         script: (figure.querySelector('script')?.textContent ?? '').trim(),
     })),
     questions: $$('quorum-question').map(({ question }) => ({

@@ -4,7 +4,7 @@
 //! There are three versions, which differ in where the other files are (the module `files`): beside the
 //! script, inside it, or in a module of their own that a bundler takes along.
 
-use crate::glue;
+use crate::{colours, glue};
 use anyhow::{Context, Result};
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
@@ -16,9 +16,13 @@ use std::io::Write;
 use std::path::Path;
 use xtask::shell::root;
 
-/// The modules of the element's script, each after those that it uses. `files` comes before them all.
-const MODULES: [&str; 12] = [
+/// The modules of the element's script, each after those that it uses. `decode` and `files` come before them all.
+const MODULES: [&str; 16] = [
     "settings",
+    "typography",
+    "keys",
+    "events",
+    "unknown",
     "sheet",
     "content",
     "theme",
@@ -76,8 +80,10 @@ pub(crate) fn write_modules(folder: &Path, compiled: &Compiled<'_>) -> Result<()
         format!("export default {inside};\n"),
     )?;
     let element = bundle("files.inside")?;
-    let script =
-        format!("const inside = async () => (await import(\"./inside.js\")).default;\n{element}");
+    // Frameworks that render pages on a server import the package there, too, where there is no document.
+    let script = format!(
+        "const inside = async () => (await import(\"./inside.js\")).default;\nif (globalThis.document) {{\n{element}\n}}\n"
+    );
     fs::write(folder.join("element.js"), script)?;
     Ok(())
 }
@@ -110,7 +116,7 @@ fn bundle(files: &str) -> Result<String> {
     let folder = root().join("static");
     let sheet = serde_json::to_string(&styles("quorum-scope.css")?)?;
     let mut script = format!("const $style = {{ STYLE: {sheet} }};\n");
-    for name in [files].iter().chain(&MODULES) {
+    for name in ["decode", files].iter().chain(&MODULES) {
         let file = folder.join(format!("element/{name}.js"));
         let text = fs::read_to_string(&file).with_context(|| file.display().to_string())?;
         // The versions of a module go by the name of the first.
@@ -136,7 +142,7 @@ fn with_values(module: &str) -> String {
 }
 
 /// A style sheet of `static/` with the files that it imports in the places of its imports.
-fn styles(sheet: &str) -> Result<String> {
+pub(crate) fn styles(sheet: &str) -> Result<String> {
     let folder = root().join("static");
     let mut whole = String::new();
     for line in fs::read_to_string(folder.join(sheet))?.lines() {
@@ -149,7 +155,7 @@ fn styles(sheet: &str) -> Result<String> {
         }
         whole.push('\n');
     }
-    Ok(without_style_comments(&whole))
+    colours::lower_css(&without_style_comments(&whole)).with_context(|| sheet.to_owned())
 }
 
 /// The styles without their comments and the spaces at the beginning of their lines.
@@ -192,7 +198,7 @@ mod tests {
             let file = entry.unwrap().file_name();
             let name = file.to_str().unwrap().strip_suffix(".js").unwrap();
             assert!(
-                name.starts_with("files") || MODULES.contains(&name),
+                name == "decode" || name.starts_with("files") || MODULES.contains(&name),
                 "{name}"
             );
         }

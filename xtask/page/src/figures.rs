@@ -138,9 +138,11 @@ impl Block {
                 let _ = write!(html, "<div class=\"state\">{sentences}</div>");
             }
             for (class, svg) in ["wide", "narrow"].iter().zip(svgs) {
-                html += &svg
-                    .trim()
-                    .replacen("<svg", &format!("<svg class=\"{class}\""), 1);
+                html += &crate::colours::lower_svg(svg).trim().replacen(
+                    "<svg",
+                    &format!("<svg class=\"{class}\""),
+                    1,
+                );
             }
             html += "</div>\n";
         }

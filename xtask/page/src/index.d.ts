@@ -1,16 +1,44 @@
+import type { HEADER, SHOWN } from "./settings.js";
+import type { View } from "./view.js";
+
+export * from "./view.js";
+
+/** Each attribute is also a property. It reads as a string or null; assigning `false` or `null` removes the attribute. */
+export type Settings = Record<HEADER[number] | SHOWN[number], string | number | boolean | null>;
+
+/** The events under their short names, which do not bubble. Times are simulated milliseconds. */
+export interface QuorumEventMap {
+  ready: CustomEvent<unknown>;
+  change: CustomEvent<{ time: number; playing: boolean; run: number }>;
+  violation: CustomEvent<{ time: number; invariant: string; what: string }>;
+  error: CustomEvent<{ message: string }>;
+}
+
+type BubblingEventMap = { [Type in keyof QuorumEventMap as `quorum-${Type}`]: QuorumEventMap[Type] };
+
+type ListenerMethod = <Type extends keyof QuorumEventMap>(
+  type: Type,
+  listener: (this: QuorumScope, event: QuorumEventMap[Type]) => unknown,
+  options?: boolean | AddEventListenerOptions,
+) => void;
+
 /**
  * A figure with living servers: `<quorum-scope servers="5" height="360"></quorum-scope>`.
  * Importing the package defines the element.
  */
-export interface QuorumScope extends HTMLElement {
+export interface QuorumScope extends HTMLElement, Settings {
   /** Resolves with the element once its servers run. The members below throw before that. */
   readonly ready: Promise<QuorumScope>;
   /** Runs a line of the command language, such as `crash leader`, and returns what was done. */
   run(line: string): string;
   /** Does what a link with `data-quorum` says, and plays. */
   act(line: string): Promise<string | undefined>;
+  /** Whether a condition of the command language, such as `S1 leader`, holds at this instant. */
+  holds(condition: string): boolean;
+  /** Highlights the servers that a line is about. An empty line removes the highlight. */
+  light(line: string): void;
   /** The cluster at this instant, as plain data. */
-  view(): Record<string, unknown>;
+  view(): View & Record<string, unknown>;
   play(): void;
   pause(): void;
   /** Goes to an instant, in simulated milliseconds. */
@@ -24,9 +52,26 @@ export interface QuorumScope extends HTMLElement {
   readonly time: number;
   /** Everything that was done, as a script. */
   readonly script: string;
+  /** A link that opens this run in the laboratory. */
+  readonly link: string;
+  /** Whether the run is shown beside its twin under the other protocol. */
+  compared: boolean;
+  /** The preferred height with the caption, in pixels. */
+  readonly wantedHeight: number;
+  /** The unanswered questions about this figure, as a script. */
+  readonly questions: string;
+  /** The address of the folder that holds the laboratory. */
+  readonly folder: string;
+  /** The address of the folder that holds the scenarios. */
+  readonly scenarios: string;
+  /** The text of a file that comes with the element, such as `scenarios/first-election.scope`. */
+  file(name: string): Promise<string>;
+  addEventListener: ListenerMethod & HTMLElement["addEventListener"];
+  removeEventListener: ListenerMethod & HTMLElement["removeEventListener"];
 }
 
 declare global {
+  interface GlobalEventHandlersEventMap extends BubblingEventMap {}
   interface HTMLElementTagNameMap {
     "quorum-scope": QuorumScope;
   }

@@ -7,6 +7,7 @@
 #[path = "../../../cli/src/document/chapter.rs"]
 #[expect(unreachable_pub, reason = "it is public in the command-line tool")]
 mod chapter;
+mod colours;
 mod course;
 mod data;
 #[path = "../../../cli/src/examination/edition.rs"]

@@ -123,26 +123,24 @@ fn shrink(folder: &Path) -> Result<()> {
         order(part, can_rewrite)?;
         println!("  {} {}", size(part)?, part.display());
     }
-    for script in [
-        element::SCRIPT,
-        SCRIPT,
-        "disk.js",
-        "forward.js",
-        "progress.js",
-    ] {
-        squeeze(&folder.join(script))?;
+    for module in [element::SCRIPT, SCRIPT] {
+        squeeze(&folder.join(module), &["--module"])?;
+    }
+    for script in pages::CLASSIC_SCRIPTS {
+        squeeze(&folder.join(script), &[])?;
     }
     Ok(())
 }
 
 /// Gives a script short names and no spaces.
-fn squeeze(script: &Path) -> Result<()> {
+fn squeeze(script: &Path, options: &[&str]) -> Result<()> {
     let Some(mut terser) = TERSER.command() else {
         return Ok(());
     };
     terser
         .arg(script)
-        .args(["--module", "--mangle", "--compress", "passes=2"]);
+        .args(options)
+        .args(["--mangle", "--compress", "passes=2"]);
     run(terser.arg("--output").arg(script))
 }
 

@@ -13,9 +13,8 @@ use zip::write::SimpleFileOptions;
 /// What the package is called, and the folder in the archive.
 const NAME: &str = "quorum-scope";
 
-/// What a bundler is pointed at. Frameworks that render pages on a server load it there, too, where there
-/// is no document.
-const ENTRY: &str = "if (globalThis.document) import(\"./element.js\");\n";
+/// What a bundler is pointed at. The import is static, so the element is defined before the importer's code runs.
+const ENTRY: &str = "import \"./element.js\";\n";
 
 /// Where packages are put.
 fn folder() -> PathBuf {
@@ -44,6 +43,13 @@ pub(crate) fn pack() -> Result<()> {
     let npm = folder().join("npm");
     fs::write(npm.join("index.js"), ENTRY)?;
     fs::write(npm.join("index.d.ts"), include_str!("index.d.ts"))?;
+    fs::write(npm.join("view.d.ts"), include_str!("view.d.ts"))?;
+    // A list of strings is also a tuple type, so the names of the attributes are written only once.
+    let settings = fs::read_to_string(root().join("static/element/settings.js"))?;
+    fs::write(
+        npm.join("settings.d.ts"),
+        settings.replace("export const", "export type"),
+    )?;
     fs::write(
         npm.join("package.json"),
         serde_json::to_string_pretty(&manifest())?,
@@ -52,13 +58,16 @@ pub(crate) fn pack() -> Result<()> {
         fs::copy(root().join(file), npm.join(file))?;
     }
     fs::write(npm.join("README.md"), include_str!("npm.md"))?;
-    if find("npm").is_none() {
+    let Some(program) = find("npm") else {
         println!("There is no npm to pack {} with", npm.display());
         return Ok(());
-    }
-    run(command("npm", &["pack", "--silent", "--pack-destination"])
-        .arg(folder())
-        .current_dir(&npm))
+    };
+    run(command(
+        &program.to_string_lossy(),
+        &["pack", "--silent", "--pack-destination"],
+    )
+    .arg(folder())
+    .current_dir(&npm))
 }
 
 fn manifest() -> serde_json::Value {

@@ -12,6 +12,18 @@ const POLICY: &str = "default-src 'self'; script-src 'self' 'wasm-unsafe-eval'";
 /// What goes into the element's script, in `static/`.
 const BUNDLED: [&str; 4] = ["element", "css", "quorum-scope.css", element::PANELS];
 
+/// Scripts that pages load without `type="module"`, because browsers load no modules from a disk.
+pub(crate) const CLASSIC_SCRIPTS: [&str; 5] = [
+    "disk.js",
+    "forward.js",
+    "frame.js",
+    "numbers.js",
+    "progress.js",
+];
+
+/// The style sheets that pages link to.
+const SHEETS: [&str; 3] = ["site.css", "chapter.css", "examination.css"];
+
 /// Puts the pages, the scenarios and whatever else is in `static/` into a new folder, and the still pictures of
 /// the chapters if it `draws`.
 pub(crate) fn lay_out(folder: &Path, draws: bool) -> Result<()> {
@@ -45,6 +57,14 @@ pub(crate) fn complete(folder: &Path) -> Result<()> {
 
 fn copy_all(folder: &Path) -> Result<()> {
     copy(&root().join("static"), folder, &BUNDLED)?;
+    for sheet in SHEETS {
+        fs::write(folder.join(sheet), element::styles(sheet)?)?;
+    }
+    // The top-level names of a classic script are global, unless a function encloses them.
+    for script in CLASSIC_SCRIPTS.map(|name| folder.join(name)) {
+        let code = fs::read_to_string(&script)?;
+        fs::write(script, format!("(() => {{ {code}\n}})();\n"))?;
+    }
     copy(
         &root().join("scenarios"),
         &folder.join("scenarios"),
