@@ -4,7 +4,7 @@ use quorumscope_tests::browser::{Browser, Scheme, Screen, Site};
 use serde_json::{Value, json};
 
 /// A course page with this body, in a browser.
-struct Course {
+pub(crate) struct Course {
     browser: Browser,
     _site: Site,
 }
@@ -19,7 +19,7 @@ impl std::ops::Deref for Course {
 
 impl Course {
     #[track_caller]
-    fn with(body: &str) -> Self {
+    pub(crate) fn with(body: &str) -> Self {
         Self::headed("", body)
     }
 
@@ -44,7 +44,7 @@ impl Course {
 
     /// What an expression gives, with the first figure as `figure`.
     #[track_caller]
-    fn ask(&self, expression: &str) -> Value {
+    pub(crate) fn ask(&self, expression: &str) -> Value {
         let script = format!("const figure = $('quorum-scope'); return ({expression});");
         self.execute(&script, &[])
     }

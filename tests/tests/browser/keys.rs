@@ -162,3 +162,42 @@ fn timers(view: &Value) -> Vec<f64> {
     timers.sort_by(f64::total_cmp);
     timers
 }
+
+#[test]
+fn keys_of_menus_buttons_and_fields_do_not_reach_the_host_page() {
+    let page = crate::embedded::Course::with(
+        "<script>heard = []; for (const type of ['keydown', 'keypress', 'keyup']) addEventListener(type, event => heard.push(`${type} ${event.key}`))</script>
+         <quorum-scope show=ring></quorum-scope><pre class=quorumscope>ask \"Who?\"\nchoice \"S1\" if S1 leader</pre>",
+    );
+    let leaked = |keys: &[&str]| {
+        for key in keys {
+            page.press(key);
+        }
+        page.eval("heard.splice(0).join()")
+    };
+    page.click("[data-server=S1]");
+    page.wait_until("focused().role === 'menuitem'");
+    assert_eq!(
+        leaked(&["ArrowLeft", "ArrowRight", "ArrowDown", "ArrowUp", "Space"]),
+        ""
+    );
+    page.see("[data-server=S1][data-up=false]");
+    assert_eq!(leaked(&["Space", "ArrowLeft"]), "");
+    page.click("[data-server=S2]");
+    page.click("[role=menu] [data-command='crash S2']");
+    assert_eq!(leaked(&["Space", "ArrowLeft"]), "");
+    assert_eq!(leaked(&["PageUp"]), "keydown PageUp,keyup PageUp");
+    for control in [".bar .play", ".bar [role=slider], .bar [type=range]"] {
+        page.eval(&format!("$('{control}').focus()"));
+        assert_eq!(leaked(&["ArrowLeft", "Space"]), "", "{control}");
+    }
+    page.eval("$('quorum-question >>> button').focus()");
+    assert_eq!(leaked(&["Space"]), "");
+    page.ask("figure.show = 'laboratory'");
+    page.click("button.command");
+    page.click("input[aria-label=Command]");
+    assert_eq!(leaked(&["f", "Space", "ArrowLeft"]), "");
+    assert_eq!(page.eval("focused().value"), "f ");
+    page.eval("focused().blur()");
+    assert_eq!(leaked(&["ArrowLeft"]), "keydown ArrowLeft,keyup ArrowLeft");
+}

@@ -4,7 +4,9 @@
 
 mod api;
 mod bad_input;
+mod clipboard;
 mod compare;
+mod compatibility;
 mod console;
 mod course;
 mod diagram;
@@ -13,6 +15,7 @@ mod embedded;
 mod examination;
 mod faults;
 mod figures;
+mod files;
 mod harness;
 mod hosts;
 mod keys;

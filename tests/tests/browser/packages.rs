@@ -1,7 +1,7 @@
 //! The page where no web host serves it as it was built: from a disk, in one file, out of a bundle, over a
 //! connection that breaks.
 
-use quorumscope_tests::browser::{Browser, Site, workspace};
+use quorumscope_tests::browser::{Browser, Site, tools, workspace};
 use serde_json::json;
 use std::fs;
 use std::path::Path;
@@ -141,7 +141,11 @@ fn the_npm_package_works_in_a_project_that_vite_serves_and_builds() {
         r#"{ "private": true, "type": "module" }"#,
     )
     .unwrap();
-    fs::write(folder.join("main.js"), "import \"quorum-scope\";\n").unwrap();
+    let main = format!(
+        "import \"quorum-scope\";\n{}window.finished = true;\n",
+        documented_example()
+    );
+    fs::write(folder.join("main.js"), main).unwrap();
     let page = "<!doctype html><html lang=\"en\"><head><title>Course</title><link rel=\"icon\" href=\"data:,\"></head>
         <body><quorum-scope></quorum-scope><script type=\"module\" src=\"./main.js\"></script></body></html>";
     fs::write(folder.join("index.html"), page).unwrap();
@@ -164,7 +168,14 @@ fn the_npm_package_works_in_a_project_that_vite_serves_and_builds() {
     let built = Site::folder(folder.join("dist"), "", &[]);
     let browser = Browser::start(&built);
     browser.open("index.html");
-    crash_leader(&browser);
+    browser.wait_until(EXAMPLE_RAN);
+    check_types(&browser, &folder);
+    // Server-side rendering imports the package where there is no document.
+    run(
+        &folder,
+        "node",
+        &["--input-type=module", "--eval", "import 'quorum-scope'"],
+    );
 
     let port = free_port().to_string();
     let options = [vite, "--host=127.0.0.1", "--strictPort", "--port", &port];
@@ -176,7 +187,53 @@ fn the_npm_package_works_in_a_project_that_vite_serves_and_builds() {
     ));
     browser.errors();
     browser.open(&format!("http://127.0.0.1:{port}/"));
-    crash_leader(&browser);
+    browser.wait_until(EXAMPLE_RAN);
+}
+
+const EXAMPLE_RAN: &str = "window.finished && $$('[data-server][data-up=false]').length === 1";
+
+fn documented_example() -> &'static str {
+    let manual = include_str!("../../../docs/embedding.md");
+    let (_, example) = manual.split_once("```js\n").unwrap();
+    example.split_once("```").unwrap().0
+}
+
+/// Writes the element's real members, views and event details as typed literals, in which `tsc` refuses both
+/// missing and undeclared fields.
+const TYPED_LITERALS: &str = r"
+    const figure = $('quorum-scope');
+    const lines = new Set([`import type { QuorumScope, View } from 'quorum-scope';`]);
+    const add = (value, type) => lines.add(`(${JSON.stringify(value)}) satisfies ${type};`);
+    const members = Object.getOwnPropertyNames(Object.getPrototypeOf(figure));
+    add(members.filter(name => !/^constructor$|Callback$/.test(name)), '(keyof QuorumScope)[]');
+    for (const type of ['change', 'quorum-change']) {
+        figure.addEventListener(type, ({ detail }) => lines.add(`document.querySelector('quorum-scope')?.addEventListener(
+            '${type}', event => (${JSON.stringify(detail)}) satisfies typeof event.detail);`), { once: true });
+    }
+    const service = 'until leader\nclient A open leader\nuntil client A connected\nclient A create /a\nclient A recipe lock /l';
+    for (const script of [service, `protocol zab\n${service}`, 'protocol paxos-one']) {
+        figure.load(script);
+        for (const ms of [20, 100, 200, 2000]) {
+            await figure.advance(ms);
+            add(figure.view(), 'View');
+        }
+    }
+    return [...lines].join('\n');
+";
+
+fn check_types(browser: &Browser, folder: &Path) {
+    let literals = browser.execute(TYPED_LITERALS, &[]);
+    fs::write(folder.join("types.ts"), literals.as_str().unwrap()).unwrap();
+    let tsc = tools::node_package("typescript/bin/tsc")
+        .display()
+        .to_string();
+    run(
+        folder,
+        "node",
+        &[
+            &tsc, "--strict", "--noEmit", "--module", "nodenext", "types.ts",
+        ],
+    );
 }
 
 fn free_port() -> u16 {

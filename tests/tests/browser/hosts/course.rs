@@ -135,7 +135,7 @@ impl Sources {
 
     /// Writes a file and the folders that it needs.
     #[track_caller]
-    pub(crate) fn write(&self, path: &str, text: &str) {
+    pub(crate) fn write(&self, path: &str, text: &(impl AsRef<[u8]> + ?Sized)) {
         let file = self.folder.join(path);
         let folder = file.parent().expect("a file lies in a folder");
         fs::create_dir_all(folder)
@@ -158,12 +158,15 @@ impl Sources {
             .args(arguments)
             .env("PYTHONPATH", tools::packages(tool))
             .current_dir(self.folder.join(folder));
-        let output = python
-            .output()
-            .unwrap_or_else(|error| panic!("cannot start {python:?}: {error}"));
-        let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
-        let (said, complained) = (text(&output.stdout), text(&output.stderr));
-        assert!(output.status.success(), "{tool}:\n{said}\n{complained}");
+        run(&mut python);
+    }
+
+    /// Runs a program of an npm package in the folder of the site.
+    #[track_caller]
+    pub(crate) fn node(&self, program: &str, arguments: &[&str]) {
+        let mut node = Command::new("node");
+        node.arg(tools::node_package(program)).args(arguments);
+        run(node.current_dir(&self.folder));
     }
 
     /// Puts a file of the built page into the site.
@@ -181,4 +184,14 @@ impl Sources {
         std::os::unix::fs::symlink(tools::node_package(package), &target)
             .unwrap_or_else(|error| panic!("cannot link {}: {error}", target.display()));
     }
+}
+
+#[track_caller]
+fn run(command: &mut Command) {
+    let output = command
+        .output()
+        .unwrap_or_else(|error| panic!("cannot start {command:?}: {error}"));
+    let [stdout, stderr] =
+        [&output.stdout, &output.stderr].map(|bytes| String::from_utf8_lossy(bytes));
+    assert!(output.status.success(), "{command:?}:\n{stdout}\n{stderr}");
 }

@@ -123,3 +123,32 @@ fn a_code_block_in_jupyter_book_is_a_living_figure() {
     course.visit("book/_build/html/elections.html");
     it_turns_dark_with_its_host(&course, "jupyter-book", || darken(&course));
 }
+
+#[test]
+fn a_code_block_in_vitepress_is_a_living_figure_and_the_text_after_it_stays() {
+    let course = Course::new(|site| {
+        site.write(".vitepress/config.mjs", &site.recipe("VitePress"));
+        site.write("index.md", "# Start\n\n[Next](elections.md)\n");
+        site.write(
+            "elections.md",
+            &(site.page() + "\n[Last paragraph](index.md)\n"),
+        );
+        site.link("", "node_modules");
+        site.node(
+            "vitepress/bin/vitepress.js",
+            &["build", "--base", "/site/", "--outDir", "site"],
+        );
+    });
+    course.visit("site/elections.html");
+    course.wait_until("$('#app').__vue_app__ !== undefined");
+    assert!(course.text("main").contains("Last paragraph"));
+    it_looks_as_everywhere(&course, "vitepress");
+    keys_stay_in_the_figure(&course);
+    the_link_crashes_the_leader(&course);
+    course.click("main p:last-child a");
+    course.wait_until("!$('quorum-scope')");
+    course.click("main a[href*=elections]");
+    course.see_figures();
+    assert_eq!(course.eval("$$('quorum-scope').length"), 1);
+    it_turns_dark_with_its_host(&course, "vitepress", || darken(&course));
+}

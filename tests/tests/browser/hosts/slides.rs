@@ -1,9 +1,10 @@
-//! reveal.js.
+//! reveal.js and Marp.
 
 use super::looks::it_looks_as_everywhere;
 use super::{
     Course, it_stands_still_while_hidden, keys_stay_in_the_figure, the_link_crashes_the_leader,
 };
+use quorumscope_tests::browser::{Scheme, Screen};
 
 /// Slides as reveal.js documents them, with the recipe between a first and a last one.
 const SLIDES: &str = r#"<!doctype html>
@@ -45,4 +46,41 @@ fn a_figure_on_a_slide_plays_while_the_slide_is_shown_and_keeps_its_keys() {
     // Outside a figure, Space turns the slide.
     keys_stay_in_the_figure(&course);
     the_link_crashes_the_leader(&course);
+}
+
+#[test]
+fn a_code_block_in_marp_is_a_figure_as_wide_as_the_slide() {
+    let course = Course::new(|site| {
+        let (page, recipe) = (site.page(), site.recipe("Marp"));
+        site.write(
+            "slides.md",
+            &format!("# Start\n\n---\n\n{page}\n---\n\n# End\n\n{recipe}"),
+        );
+        site.node(
+            "@marp-team/marp-cli/marp-cli.js",
+            &["--no-stdin", "--html", "slides.md"],
+        );
+    });
+    course.show_on(Screen::LECTURE, Scheme::Light);
+    course.visit("slides.html#2");
+    assert_eq!(
+        course.figure("figure.offsetWidth"),
+        course.figure("figure.closest('section').querySelector('h1').offsetWidth")
+    );
+    course.click("[data-server=S2]");
+    course.see("[role=menu]");
+    course.screenshot("host-marp-light");
+    let overhang = "['right', 'bottom'].some(side => $('[role=menu]').getBoundingClientRect()[side] > figure.getBoundingClientRect()[side])";
+    assert_eq!(
+        course.figure(overhang),
+        false,
+        "the menu leaves the scaled figure"
+    );
+    course.press("ArrowLeft");
+    course.press("Escape");
+    assert_eq!(course.eval("location.hash"), "#2");
+    the_link_crashes_the_leader(&course);
+    keys_stay_in_the_figure(&course);
+    course.press("ArrowRight");
+    course.wait_until("location.hash === '#3'");
 }
