@@ -29,6 +29,9 @@ use crate::time::{Duration, Time};
 /// How many dead messages are kept so that the view can draw them.
 const REMEMBERED_DEATHS: usize = 64;
 
+/// Stands in `busy` for a message that was lost, and still uses its time on the link. No message has this ID.
+const LOST: MessageId = MessageId::new(0);
+
 /// Links and what flies along them.
 #[derive(Clone, Debug)]
 pub struct Network {
@@ -186,7 +189,7 @@ impl Network {
     }
 
     /// When the last byte of a message has left its sender: at once, unless the link has a bandwidth. Then
-    /// it goes after the message before it, if that has not died meanwhile.
+    /// it goes after the message before it, unless that was cut off or dropped meanwhile.
     fn leaves_at(&mut self, now: Time, parcel: &Parcel) -> Time {
         let ends = (parcel.from, parcel.to);
         let bandwidth = self.link(ends.0, ends.1).bandwidth;
@@ -194,7 +197,8 @@ impl Network {
             return now;
         }
         let before = self.busy.get(&ends);
-        let free = before.filter(|(last, at)| *at > now && self.message(*last).is_some());
+        let free = before
+            .filter(|(last, at)| *at > now && (*last == LOST || self.message(*last).is_some()));
         let free = free.map_or(now, |(_, at)| *at);
         let leaves = free + bandwidth.time_for(parcel.body.bytes());
         self.busy.insert(ends, (self.next_id, leaves));
@@ -261,6 +265,13 @@ impl Network {
         }
         let message = self.flying.remove(slot);
         let doom = message.doom.filter(|doom| doom.at <= now);
+        if doom.is_some_and(|doom| doom.why == Death::Lost)
+            && let Some((last, leaves)) = self.busy.get_mut(&(message.from, message.to))
+            && *last == message.id
+            && *leaves > now
+        {
+            *last = LOST;
+        }
         Some(match doom {
             Some(doom) => Fate::Dies(message, doom.why),
             None => Fate::Arrives(message),
