@@ -319,7 +319,7 @@ impl<P: Payload> Replica<P> {
         });
         let LogPosition { term, index } = self.append_as_leader(Content::Noop, turn.out);
         tell(turn.out, RaftFact::NoopAppended { term, index });
-        self.replicate(turn.out);
+        self.replicate(turn.now, turn.out);
         self.start_heartbeat_timer(turn);
     }
 

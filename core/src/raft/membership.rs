@@ -56,7 +56,7 @@ impl<P: Payload> Replica<P> {
         let target = change.target();
         let newcomers = self.newcomers(&target);
         if newcomers.is_empty() {
-            return self.begin_change(target, change.transition, turn.out);
+            return self.begin_change(target, change.transition, turn.now, turn.out);
         }
         let current = &self.configuration;
         let learners = current.learners().iter().chain(&newcomers).copied();
@@ -79,7 +79,7 @@ impl<P: Payload> Replica<P> {
             through: self.log.last_index(),
         });
         if with_newcomers != *current {
-            self.append_configuration(with_newcomers, Cause::Newcomers, turn.out);
+            self.append_configuration(with_newcomers, Cause::Newcomers, turn.now, turn.out);
         }
     }
 
@@ -88,7 +88,7 @@ impl<P: Payload> Replica<P> {
         match self.check_leave_joint() {
             Ok(()) => {
                 let left = self.configuration.left();
-                self.append_configuration(left, Cause::LeftByOperator, turn.out);
+                self.append_configuration(left, Cause::LeftByOperator, turn.now, turn.out);
             }
             Err(error) => tell(turn.out, MembershipFact::Refused { error }.into()),
         }
@@ -104,7 +104,7 @@ impl<P: Payload> Replica<P> {
         }
         self.keep_records_of_members(turn.out);
         self.promote_newcomers(turn);
-        self.leave_joint_by_itself(turn.out);
+        self.leave_joint_by_itself(turn.now, turn.out);
         self.step_down_when_removed(turn.out);
     }
 
@@ -154,7 +154,7 @@ impl<P: Payload> Replica<P> {
             self.staged = None;
             let fact = MembershipFact::NewcomersCaughtUp { newcomers, round };
             tell(turn.out, fact.into());
-            self.begin_change(target, transition, turn.out);
+            self.begin_change(target, transition, turn.now, turn.out);
         } else if given_up || round == ROUNDS {
             self.staged = None;
             let fact = MembershipFact::NewcomersTooSlow { newcomers, round };
@@ -179,6 +179,7 @@ impl<P: Payload> Replica<P> {
         &mut self,
         target: Configuration,
         transition: Transition,
+        now: Time,
         out: &mut Vec<Output<P>>,
     ) {
         let current = &self.configuration;
@@ -191,18 +192,18 @@ impl<P: Payload> Replica<P> {
         if joint {
             let by_itself = transition != Transition::Explicit;
             let joint = Configuration::joint(current, &target, by_itself);
-            self.append_configuration(joint, Cause::Asked { voters: differ }, out);
+            self.append_configuration(joint, Cause::Asked { voters: differ }, now, out);
         } else {
-            self.append_configuration(target, Cause::Asked { voters: differ }, out);
+            self.append_configuration(target, Cause::Asked { voters: differ }, now, out);
         }
     }
 
     /// "Once C-old,new has been committed … it is now safe for the leader to create a log entry
     /// describing C-new" (Raft §6).
-    fn leave_joint_by_itself(&mut self, out: &mut Vec<Output<P>>) {
+    fn leave_joint_by_itself(&mut self, now: Time, out: &mut Vec<Output<P>>) {
         if self.configuration.leaves_by_itself() && self.may_append_configuration().is_ok() {
             let left = self.configuration.left();
-            self.append_configuration(left, Cause::Left, out);
+            self.append_configuration(left, Cause::Left, now, out);
         }
     }
 
@@ -228,6 +229,7 @@ impl<P: Payload> Replica<P> {
         &mut self,
         configuration: Configuration,
         cause: Cause,
+        now: Time,
         out: &mut Vec<Output<P>>,
     ) {
         let content = Content::Configuration(configuration.clone());
@@ -239,7 +241,7 @@ impl<P: Payload> Replica<P> {
         };
         tell(out, fact.into());
         self.keep_records_of_members(out);
-        self.replicate(out);
+        self.replicate(now, out);
     }
 
     /// "A server always uses the latest configuration in its log, regardless of whether the entry

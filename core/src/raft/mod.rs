@@ -75,6 +75,7 @@ use log::storage::Storage;
 use membership::Staged;
 use reads::Reads;
 use role::Standing;
+use snapshot::reassembly::EarlyChunks;
 
 /// One server's part in Raft.
 ///
@@ -103,6 +104,7 @@ pub struct Replica<P: Payload> {
     log: Log<P>,
     snapshot: Option<Arc<Snapshot<P>>>,
     partial: Option<PartialSnapshot<P>>,
+    early_chunks: EarlyChunks,
     /// Volatile, and only ever rises (Raft, Figure 2).
     commit_index: Index,
     standing: Standing,
@@ -166,6 +168,7 @@ impl<P: Payload> Replica<P> {
             log,
             snapshot,
             partial,
+            early_chunks: EarlyChunks::default(),
             commit_index: applied,
             transfers: Vec::new(),
             standing: Standing::Follower { leader: None },
@@ -231,7 +234,7 @@ impl<P: Payload> Replica<P> {
     /// will be committed, if it ever is: a later leader may put another entry there.
     pub fn propose(
         &mut self,
-        _now: Time,
+        now: Time,
         payload: P,
         out: &mut Vec<Output<P>>,
     ) -> Result<(Term, Index), ProposeError> {
@@ -254,7 +257,7 @@ impl<P: Payload> Replica<P> {
                 from: None,
             },
         );
-        self.replicate(out);
+        self.replicate(now, out);
         Ok((position.term, position.index))
     }
 

@@ -5,8 +5,11 @@
 //! ahead of their acknowledgements.
 
 pub(super) mod commit;
+mod flow;
 pub(super) mod follower;
+pub(super) mod pacer;
 pub(super) mod progress;
+mod round_trip;
 
 use std::sync::Arc;
 
@@ -18,7 +21,6 @@ use super::log::position::{Index, LogPosition};
 use super::log::{Content, Entry, Payload};
 use super::message::{AppendOutcome, Message};
 use super::role::{Role, Standing};
-use super::settings::Settings;
 use crate::ids::ServerId;
 use crate::time::Time;
 
@@ -49,40 +51,14 @@ impl<P: Payload> Replica<P> {
     }
 
     /// Sends every follower what it lacks, as far as its window allows.
-    pub(super) fn replicate(&mut self, out: &mut Vec<Output<P>>) {
+    pub(super) fn replicate(&mut self, now: Time, out: &mut Vec<Output<P>>) {
         for position in 0..self.followers() {
-            self.replicate_to(position, out);
-        }
-    }
-
-    /// "If last log index ≥ nextIndex for a follower: send `AppendEntries` RPC with log entries
-    /// starting at nextIndex" (Figure 2, Leaders).
-    fn replicate_to(&mut self, position: usize, out: &mut Vec<Output<P>>) {
-        let last_index = self.log.last_index();
-        let Settings {
-            max_entries_per_message,
-            max_bytes_per_message,
-            max_inflight_messages,
-            max_inflight_bytes,
-            ..
-        } = self.settings;
-        if self.needs_snapshot(position) {
-            return self.begin_snapshot(position, out);
-        }
-        while let Some(progress) = self.follower(position)
-            && progress.next_index() <= last_index
-            && progress.may_send(max_inflight_messages, max_inflight_bytes)
-        {
-            let first = progress.next_index();
-            let entries = self
-                .log
-                .batch(first, max_entries_per_message, max_bytes_per_message);
-            let through = Index::new(first.prev().number() + entries.len() as u64);
-            let bytes = entries.iter().map(|entry| entry.size() as u64).sum();
-            self.send_append_entries(position, first.prev(), entries, out);
+            // The reply to a first probe may call for a backlog, before any heartbeat has been timed.
+            let round = self.round();
             if let Some(progress) = self.follower(position) {
-                progress.sent(through, bytes);
+                progress.pacer.on_round(round, now);
             }
+            self.replicate_to(position, now, out);
         }
     }
 
@@ -134,12 +110,17 @@ impl<P: Payload> Replica<P> {
     /// "Leaders send periodic heartbeats (`AppendEntries` RPCs that carry no log entries) to all
     /// followers in order to maintain their authority" (Raft §5.2).
     fn send_heartbeats(&mut self, turn: &mut Turn<'_, P>) {
+        let settings = self.settings;
         self.begin_round(turn.now);
         for position in 0..self.followers() {
             if let Some(progress) = self.follower(position) {
-                let prev = progress.heartbeat_prev();
+                let mut prev = progress.heartbeat_prev();
+                // A heartbeat that asks for a slow flight and just overtakes it would have it sent twice.
+                if progress.pacer.is_link_busy(turn.now, &settings) {
+                    prev = progress.round_prev();
+                }
                 self.send_heartbeat(position, prev, turn.out);
-                self.look_after_snapshot(position, turn.out);
+                self.look_after_snapshot(position, turn.now, turn.out);
             }
         }
         self.start_heartbeat_timer(turn);
@@ -176,7 +157,7 @@ impl<P: Payload> Replica<P> {
     }
 
     /// The round that is on.
-    fn round(&self) -> u64 {
+    pub(super) fn round(&self) -> u64 {
         match &self.standing {
             Standing::Leader { rounds, .. } => rounds.last(),
             _ => 0,
@@ -184,8 +165,14 @@ impl<P: Payload> Replica<P> {
     }
 
     pub(super) fn begin_round(&mut self, now: Time) {
-        if let Standing::Leader { rounds, .. } = &mut self.standing {
+        if let Standing::Leader {
+            rounds, progress, ..
+        } = &mut self.standing
+        {
             rounds.begin(now);
+            for (_, progress) in progress {
+                progress.pacer.on_round(rounds.last(), now);
+            }
         }
     }
 
@@ -225,9 +212,19 @@ impl<P: Payload> Replica<P> {
         let Some(position) = self.position_of(from) else {
             return;
         };
+        let (now, settings) = (turn.now, self.settings);
+        if outcome != AppendOutcome::StaleTerm
+            && let Some(progress) = self.follower(position)
+        {
+            progress.pacer.on_reply(round, now, &settings);
+            if matches!(outcome, AppendOutcome::Accepted { match_index } if match_index > progress.match_index())
+            {
+                progress.pacer.discard_flight_after(round);
+            }
+        }
         match outcome {
             AppendOutcome::Accepted { match_index } => {
-                self.accepted(from, position, match_index, out);
+                self.accepted(from, position, match_index, now, out);
             }
             AppendOutcome::Rejected {
                 prev_index,
@@ -235,7 +232,7 @@ impl<P: Payload> Replica<P> {
                 hint_term: term,
             } => {
                 let hint = LogPosition { term, index };
-                self.rejected(position, prev_index, hint, heartbeat, out);
+                self.rejected(position, prev_index, hint, heartbeat, now, out);
             }
             AppendOutcome::StaleTerm => {}
         }
@@ -247,16 +244,20 @@ impl<P: Payload> Replica<P> {
         from: ServerId,
         position: usize,
         through: Index,
+        now: Time,
         out: &mut Vec<Output<P>>,
     ) {
         // Only with a rule switched off can a follower vouch for more than its leader has.
         let through = through.min(self.log.last_index());
-        let base = self.log.base().index;
+        let (base, settings) = (self.log.base().index, self.settings);
         let Some(progress) = self.follower(position) else {
             return;
         };
         let mut committed = false;
         let ack = progress.accepted(through, base);
+        if ack == Ack::News && progress.inflight() == 0 {
+            progress.pacer.on_flight_acked(now, &settings);
+        }
         if progress.transfer().is_none() {
             self.transfers.retain(|(to, _)| *to != from);
         }
@@ -265,7 +266,7 @@ impl<P: Payload> Replica<P> {
             committed = self.advance_commit_index(out);
         }
         // Entries carry the commit index too, so they go first.
-        self.replicate_to(position, out);
+        self.replicate_to(position, now, out);
         if committed {
             self.announce_commit(out);
         } else {
@@ -283,12 +284,17 @@ impl<P: Payload> Replica<P> {
         prev_index: Index,
         hint: LogPosition,
         heartbeat: bool,
+        now: Time,
         out: &mut Vec<Output<P>>,
     ) {
+        let settings = self.settings;
         let agree = self.log.last_place_to_agree(hint.index, hint.term).index;
         let Some((follower, progress)) = self.follower_at(position) else {
             return;
         };
+        if !heartbeat && let Some(bytes) = progress.bytes_through_message_after(prev_index) {
+            progress.pacer.on_burst_rejected(bytes, now, &settings);
+        }
         let had = progress.match_index();
         let nack = progress.rejected(prev_index, agree, heartbeat);
         let next = progress.next_index();
@@ -304,7 +310,7 @@ impl<P: Payload> Replica<P> {
                 },
             ),
         }
-        self.replicate_to(position, out);
+        self.replicate_to(position, now, out);
     }
 
     /// Tells every follower of a new commit index that it has the entries for.

@@ -7,6 +7,7 @@
 
 pub(super) mod fact;
 pub(super) mod install;
+pub(super) mod reassembly;
 
 use std::sync::Arc;
 

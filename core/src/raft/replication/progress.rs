@@ -5,6 +5,7 @@ use std::hash::{Hash, Hasher};
 
 use serde::Serialize;
 
+use super::pacer::{HEADER_BYTES, Pacer};
 use crate::raft::log::position::Index;
 
 /// A leader's knowledge of one follower: `nextIndex` and `matchIndex` of Figure 2, and the
@@ -23,6 +24,7 @@ pub struct Progress {
     told_commit: Index,
     /// The latest round that the follower has answered to.
     acknowledged: u64,
+    pub(in crate::raft) pacer: Pacer,
 }
 
 /// How a leader sends to a follower.
@@ -87,7 +89,7 @@ impl Inflight {
     }
 }
 
-/// How far a snapshot has come. One chunk is on its way at a time, the one at byte `stored`.
+/// How far a snapshot has come. The chunks on their way begin at byte `stored`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize)]
 pub struct Transfer {
     /// The last entry that the snapshot stands for.
@@ -148,6 +150,7 @@ impl Progress {
             mode: Mode::Probe { waiting: false },
             told_commit: Index::ZERO,
             acknowledged: 0,
+            pacer: Pacer::new(),
         }
     }
 
@@ -195,6 +198,19 @@ impl Progress {
             Mode::Replicate { inflight, .. } => inflight.messages.len(),
             Mode::Snapshot(_) => 1,
         }
+    }
+
+    /// The bytes on their way, with headers, up to the end of the message that follows entry `prev`.
+    pub(super) fn bytes_through_message_after(&self, prev: Index) -> Option<u64> {
+        let Mode::Replicate { inflight, .. } = &self.mode else {
+            return None;
+        };
+        let before = inflight
+            .messages
+            .iter()
+            .position(|(last, _)| *last == prev)?;
+        let messages = inflight.messages.iter().take(before + 2);
+        Some(messages.map(|(_, bytes)| bytes + HEADER_BYTES).sum())
     }
 
     /// Whether another message with entries may go.
@@ -283,26 +299,35 @@ impl Progress {
     /// many bytes of it. Whether the answer is the one that was waited for; to answer each double
     /// would double every chunk that follows.
     pub(in crate::raft) fn chunk_answered(&mut self, last: Index, offset: u64, bytes: u64) -> bool {
-        match &mut self.mode {
-            Mode::Snapshot(transfer) if transfer.last == last && transfer.stored == offset => {
-                // Several questions about one lost chunk can be answered in a row. Only the first answer counts.
-                if bytes == offset && transfer.unanswered < OVERDUE {
-                    return false;
-                }
-                transfer.stored = bytes;
-                transfer.unanswered = 0;
-                true
-            }
-            _ => false,
+        let Mode::Snapshot(transfer) = &mut self.mode else {
+            return false;
+        };
+        // Several questions about one lost chunk can be answered in a row. Only the first answer counts.
+        let was_asked = transfer.unanswered >= OVERDUE;
+        let is_news = if self.pacer.limits().is_some() {
+            // Replies to the chunks of one flight can overtake each other.
+            bytes > transfer.stored || offset == transfer.stored && was_asked
+        } else {
+            offset == transfer.stored && (bytes != offset || was_asked)
+        };
+        if transfer.last != last || !is_news {
+            return false;
         }
+        transfer.stored = bytes;
+        transfer.unanswered = 0;
+        true
     }
 
     /// A heartbeat goes out: whether what was sent of a snapshot is overdue. A follower that is
     /// silent for too long is probed, and not before something is heard of it.
-    pub(in crate::raft) fn overdue(&mut self) -> Overdue {
+    pub(in crate::raft) fn overdue(&mut self, is_link_busy: bool) -> Overdue {
         let Mode::Snapshot(transfer) = &mut self.mode else {
             return Overdue::No;
         };
+        // A question would wait behind the chunks and take bandwidth from the next ones.
+        if is_link_busy {
+            transfer.unanswered = 0;
+        }
         transfer.unanswered += 1;
         let beats = transfer.unanswered;
         match beats {

@@ -1,7 +1,8 @@
 //! Sending a snapshot to a follower that lacks entries which the leader no longer has, and
 //! installing it (Raft §7, Figure 13).
 //!
-//! The chunks go one at a time, each when the one before is on the follower's disk. The answer says
+//! The chunks go one at a time, each when the one before is on the follower's disk. A large snapshot
+//! goes in flights of several chunks, and a slow link gets smaller chunks (see `pacer`). The answer says
 //! how many bytes are there, and that is where the leader goes on: so nothing is sent again after a
 //! crash of the follower, nor by the next leader, whose snapshot of the same entry is the same.
 
@@ -16,8 +17,13 @@ use crate::raft::log::durable::Write;
 use crate::raft::log::position::{Index, Term};
 use crate::raft::log::{Log, Payload};
 use crate::raft::message::{InstallOutcome, Message};
+use crate::raft::replication::pacer::Limits;
 use crate::raft::replication::progress::Overdue;
 use crate::raft::role::Role;
+use crate::time::Time;
+
+/// A snapshot above this size goes in flights, because a round trip for each chunk would leave the link idle.
+const LARGE_SNAPSHOT_BYTES: u64 = 4096;
 
 /// Some bytes of a snapshot.
 struct Chunk<P: Payload> {
@@ -52,7 +58,9 @@ impl<P: Payload> Replica<P> {
                 offset,
                 outcome,
                 ..
-            } => self.handle_install_snapshot_reply(from, last_index, offset, outcome, turn.out),
+            } => self.handle_install_snapshot_reply(
+                from, last_index, offset, outcome, turn.now, turn.out,
+            ),
             _ => {}
         }
     }
@@ -69,7 +77,12 @@ impl<P: Payload> Replica<P> {
 
     /// "The leader must occasionally send snapshots to followers that lag behind. This happens
     /// when the leader has already discarded the next log entry that it needs to send" (Raft §7).
-    pub(in crate::raft) fn begin_snapshot(&mut self, position: usize, out: &mut Vec<Output<P>>) {
+    pub(in crate::raft) fn begin_snapshot(
+        &mut self,
+        position: usize,
+        now: Time,
+        out: &mut Vec<Output<P>>,
+    ) {
         let first = self.log.first_index();
         let Some(snapshot) = self.snapshot.clone() else {
             return;
@@ -90,25 +103,55 @@ impl<P: Payload> Replica<P> {
         tell(out, fact.into());
         self.transfers.retain(|(other, _)| *other != to);
         self.transfers.push((to, snapshot));
-        self.send_chunk(position, self.settings.snapshot_chunk, out);
+        self.send_chunks(position, now, out);
     }
 
-    /// Sends the chunk that the follower lacks next, with at most `longest` bytes.
-    fn send_chunk(&mut self, position: usize, longest: u64, out: &mut Vec<Output<P>>) {
-        let term = self.hard.term;
+    /// Sends the chunk that the follower lacks next, or a flight of chunks of a large snapshot.
+    fn send_chunks(&mut self, position: usize, now: Time, out: &mut Vec<Output<P>>) {
+        let (settings, round) = (self.settings, self.round());
         let Some((to, progress)) = self.follower_at(position) else {
             return;
         };
         let Some(transfer) = progress.transfer() else {
             return;
         };
+        let pacer = &mut progress.pacer;
+        let left = transfer.size.saturating_sub(transfer.stored);
+        let (mut length, mut count) = (settings.snapshot_chunk.min(left).max(1), 1);
+        let is_large = transfer.size > LARGE_SNAPSHOT_BYTES;
+        if is_large || pacer.is_too_large(length, now, &settings) {
+            pacer.start(&settings);
+        }
+        if let Some(Limits { message, flight }) = pacer.limits() {
+            length = length.min(message);
+            let window = if is_large {
+                settings.max_inflight_messages
+            } else {
+                1
+            };
+            count = (flight.min(settings.max_inflight_bytes) / length)
+                .min(left.div_ceil(length))
+                .min(window as u64)
+                .max(1);
+        }
+        let bytes = left.min(count * length);
+        pacer.chunks_end = transfer.stored + bytes;
+        pacer.on_flight_sent(bytes, round, now);
+        for chunk in 0..count {
+            self.send_chunk(to, transfer.stored + chunk * length, length, out);
+        }
+    }
+
+    /// Sends the chunk at `offset`, with at most `longest` bytes.
+    fn send_chunk(&self, to: ServerId, offset: u64, longest: u64, out: &mut Vec<Output<P>>) {
+        let term = self.hard.term;
         let sent = self.transfers.iter().find(|(other, _)| *other == to);
         if let Some((_, snapshot)) = sent {
             let message = Message::InstallSnapshot {
                 term,
                 snapshot: snapshot.clone(),
-                offset: transfer.stored,
-                length: longest.min(transfer.size.saturating_sub(transfer.stored)),
+                offset,
+                length: longest.min(snapshot.size.saturating_sub(offset)),
             };
             out.push(Output::Send { to, message });
         }
@@ -121,24 +164,32 @@ impl<P: Payload> Replica<P> {
         last: Index,
         offset: u64,
         outcome: InstallOutcome,
+        now: Time,
         out: &mut Vec<Output<P>>,
     ) {
-        let longest = self.settings.snapshot_chunk;
+        let settings = self.settings;
         let Some(position) = self.position_of(from) else {
             return;
         };
         match outcome {
             InstallOutcome::Installed { match_index } => {
-                self.accepted(from, position, match_index, out);
+                self.accepted(from, position, match_index, now, out);
             }
             InstallOutcome::Stored { bytes } => {
-                let awaited = self
-                    .follower(position)
-                    .is_some_and(|progress| progress.chunk_answered(last, offset, bytes));
-                if !awaited {
+                let Some(progress) = self.follower(position) else {
+                    return;
+                };
+                let sent = progress.pacer.chunks_end;
+                // A late acknowledgement still measures the link, even if the leader has given up on it.
+                if bytes >= sent {
+                    progress.pacer.on_flight_acked(now, &settings);
+                }
+                let before = progress.transfer().map_or(0, |transfer| transfer.stored);
+                let is_mid_flight =
+                    progress.pacer.limits().is_some() && before < bytes && bytes < sent;
+                if !progress.chunk_answered(last, offset, bytes) || is_mid_flight {
                     return;
                 }
-                let sent = offset + longest;
                 if bytes == offset {
                     tell(out, SnapshotFact::ChunkRepeated { to: from, offset }.into());
                 } else if bytes != sent {
@@ -149,7 +200,7 @@ impl<P: Payload> Replica<P> {
                     };
                     tell(out, fact.into());
                 }
-                self.send_chunk(position, longest, out);
+                self.send_chunks(position, now, out);
             }
             InstallOutcome::StaleTerm => {}
         }
@@ -160,20 +211,22 @@ impl<P: Payload> Replica<P> {
     pub(in crate::raft) fn look_after_snapshot(
         &mut self,
         position: usize,
+        now: Time,
         out: &mut Vec<Output<P>>,
     ) {
+        let settings = self.settings;
         let Some((to, progress)) = self.follower_at(position) else {
             return;
         };
         let Some(transfer) = progress.transfer() else {
             return;
         };
-        match progress.overdue() {
+        match progress.overdue(progress.pacer.is_link_busy(now, &settings)) {
             Overdue::No => {}
             Overdue::Chunk => {
                 let offset = transfer.stored;
                 tell(out, SnapshotFact::ChunkOverdue { to, offset }.into());
-                self.send_chunk(position, 0, out);
+                self.send_chunk(to, offset, 0, out);
             }
             Overdue::Follower { beats } => {
                 let last = transfer.last;
@@ -243,6 +296,10 @@ impl<P: Payload> Replica<P> {
         let end = chunk.offset.saturating_add(chunk.length);
         if chunk.offset > stored {
             let offset = chunk.offset;
+            if chunk.snapshot.size > LARGE_SNAPSHOT_BYTES && chunk.length > 0 {
+                self.early_chunks.insert(last, offset, end);
+                return InstallOutcome::Stored { bytes: stored };
+            }
             let fact = SnapshotFact::ChunkMissing {
                 from,
                 offset,
@@ -254,6 +311,7 @@ impl<P: Payload> Replica<P> {
         if end <= stored {
             return InstallOutcome::Stored { bytes: stored };
         }
+        let end = self.early_chunks.extend_prefix(last, end);
         if end < chunk.snapshot.size {
             self.store_chunk(from, chunk.snapshot, (stored, end), out);
             return InstallOutcome::Stored { bytes: end };
