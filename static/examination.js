@@ -1,23 +1,34 @@
-// The examination: ten questions, drawn by the number in the address. The clusters judge the answers at the end. The
+// The examination: ten questions, drawn by the number in the address. The answers are judged at the end. The
 // link to hand in holds the answers and not the score, so that `quorumscope grade` can judge them again.
 
-const KEY = "quorumscope-examination";
+/* global Attempt */
+
 const FRAGMENT = "#hand-in=";
-const QUESTIONS = 10;
+const { QUESTIONS } = Attempt;
 const SEEDS = 32;
 // The units of time that a script is written with, in milliseconds.
 const UNITS = { s: 1000, ms: 1, us: 0.001 };
+// The same as in `cli/src/examination/task.rs`.
+const REPLAY_LIMIT = 3_600_000;
+const MAX_STOPS = 32;
+const FIRST_BEHAVIOUR = 9;
 
 const main = document.querySelector("main");
 const { edition } = main.dataset;
-// Each question with the link to its chapter.
-const pool = [...main.querySelector("template").content.querySelectorAll("h2")].map((heading) => ({
-  chapter: heading.querySelector("a"),
-  block: heading.nextElementSibling,
-}));
+const editions = new Map([...main.querySelectorAll("template")].map((template) => [template.dataset.edition, template]));
+
+// Each question of an edition, with the link to its chapter and its right choice for each seed.
+function questionsOf({ content, dataset }) {
+  const keys = dataset.key.split(",");
+  return [...content.querySelectorAll("h2")].map((heading, index) => ({
+    chapter: heading.querySelector("a"),
+    block: heading.nextElementSibling,
+    key: [...(keys[index] ?? "")].map(Number),
+  }));
+}
 
 // The same as `draw` in `cli/src/examination`.
-function draw(number) {
+function draw(pool, number) {
   let state = number % 2147483647;
   const below = (limit) => (state = (state * 48271) % 2147483647) % limit;
   const left = [...pool.keys()];
@@ -37,14 +48,6 @@ async function unpack(code) {
   return new Response(new Blob([bytes]).stream().pipeThrough(new DecompressionStream("deflate-raw"))).text();
 }
 
-function known() {
-  try {
-    return JSON.parse(localStorage.getItem(KEY)) ?? {};
-  } catch {
-    return {};
-  }
-}
-
 const made = (name, textContent = "", properties = {}) => Object.assign(document.createElement(name), { textContent, ...properties });
 
 function button(text, does) {
@@ -57,45 +60,92 @@ const pause = (ms) => new Promise((done) => setTimeout(done, ms));
 
 // What was answered: a choice by its place, a task by the recording of what was done.
 const begin = (number) => ({ edition, number, name: "", answers: Array(QUESTIONS).fill(null), isDone: false });
+let attempt;
 let sheet;
 let isOwn = true;
 
-function keep() {
+const notices = made("div", "", { className: "notices", role: "alert" });
+const notify = (text) => notices.textContent.includes(text) || notices.append(made("p", text));
+
+// Stores a change on top of what other tabs have stored.
+function keep(change = () => {}) {
   if (!isOwn) return;
-  try {
-    localStorage.setItem(KEY, JSON.stringify(sheet));
-  } catch {
-    // A browser that stores nothing forgets the answers when the page is closed.
-  }
+  attempt.merge();
+  change();
+  if (!attempt.save()) notify("This browser cannot store your answers. Keep this page open until you have copied the link to hand in.");
+}
+
+function unusedNumber() {
+  const used = [sheet?.number, ...Attempt.list().attempts.map((one) => one.sheet.number)];
+  let number = 1000 + Math.floor(Math.random() * 9000);
+  while (used.includes(number)) number++;
+  return number;
 }
 
 // The answers that the address or this browser holds, or an empty sheet.
 async function open() {
-  if (location.hash.startsWith(FRAGMENT)) {
+  const [, code] = /^#hand-in(?:=|%3D)([\w-]*)/i.exec(location.hash.replace(/%20|%0A|%0D/gi, "")) ?? [];
+  if (code !== undefined) {
     isOwn = false;
-    const handedIn = JSON.parse(await unpack(location.hash.slice(FRAGMENT.length)));
-    if (handedIn.edition !== edition) throw new Error("other edition");
-    return { ...begin(handedIn.number), ...handedIn, isDone: true };
+    const handedIn = Attempt.parse(await unpack(code).catch(() => null));
+    if (!handedIn) throw new Error("It is damaged or cut off.");
+    if (!editions.has(handedIn.edition)) throw new Error("It comes from another release, with an edition of the examination that this page does not have.");
+    return new Attempt({ ...handedIn, isDone: true });
   }
-  const asked = Number(/^#(\d{1,9})$/.exec(location.hash)?.[1]);
-  const last = known();
-  if (last.edition === edition && (!asked || asked === last.number)) return last;
-  return begin(asked || 1000 + Math.floor(Math.random() * 9000));
+  const [, number, slot] = /^#(\d{1,15})(?:\/(\d+))?$/.exec(location.hash)?.map(Number) ?? [];
+  const usable = Attempt.list().attempts.filter((one) => (one.answered ? editions.has(one.sheet.edition) : one.sheet.edition === edition));
+  const matching = usable.filter((one) => number === undefined || one.sheet.number === number);
+  const reopened = matching.find((one) => one.slot === slot);
+  const opened = reopened ?? matching.find((one) => !one.sheet.isClosed) ?? new Attempt(begin(number ?? unusedNumber()));
+  if (location.hash && number === undefined) {
+    notify(`The address ended in ${location.hash}, but an examination needs a number of up to 15 digits, such as #4711. This is examination ${opened.sheet.number} instead.`);
+  }
+  if (!reopened) history.replaceState(null, "", `#${opened.sheet.number}`);
+  return opened;
 }
+
+// Lists the other answers in this browser. Only the student deletes them.
+function otherAttempts() {
+  const { attempts, damaged } = Attempt.list();
+  const list = made("ul", "", { className: "attempts", ariaLabel: "Other answers in this browser" });
+  const add = (slot, ...content) => {
+    const item = list.appendChild(made("li"));
+    const remove = () => {
+      if (!confirm("Delete these answers from this browser?")) return;
+      Attempt.remove(slot);
+      item.remove();
+    };
+    item.append("This browser also keeps ", ...content, " ", button("Delete", remove));
+  };
+  for (const { slot, answered, sheet: other } of attempts.filter((one) => one.answered && one.slot !== attempt.slot)) {
+    const text = `${answered} ${answered === 1 ? "answer" : "answers"} to examination ${other.number}`;
+    if (editions.has(other.edition)) add(slot, made("a", text, { href: `#${other.number}/${slot}` }), ".");
+    else add(slot, `${text} from another edition, which this page cannot open.`);
+  }
+  for (const slot of damaged) add(slot, "damaged answers, which this page cannot open.");
+  return list;
+}
+
+// The header and the commands of a recording, without the lines that depend on the release.
+const steps = (recording) => recording.split(/\r?\n/).filter((line) => line && !/^(behaviour|expect|end)( |$)/.test(line));
+const untimed = (line) => line.replace(/^at \S+ /, "");
 
 // One question with its figure, which its elements make out of the block.
 class Asked {
   right = false;
   // Whether its outcome may be seen.
   isOpen = false;
+  // The answer that the page shows. Another tab may have stored a different one.
+  shown = null;
 
-  constructor({ question, seed }, place) {
+  constructor(question, seed, place) {
     this.place = place;
-    this.chapter = pool[question].chapter;
+    this.chapter = question.chapter;
+    this.rightChoice = question.key[seed - 1];
     this.name = `Question ${place + 1}`;
     this.heading = made("h2", this.name, { tabIndex: -1 });
     this.section = made("section");
-    const block = pool[question].block.cloneNode(true);
+    const block = question.block.cloneNode(true);
     const code = block.querySelector("code");
     code.textContent = code.textContent.replace(/^seed 1$/m, `seed ${seed}`);
     this.section.append(this.heading, block);
@@ -116,10 +166,12 @@ class Asked {
   }
 
   #take(answer) {
-    if (sheet.isDone) return;
-    sheet.answers[this.place] ??= answer;
-    keep();
-    showFoot();
+    if (sheet.isDone || this.answer !== null) return;
+    this.shown = answer;
+    keep(() => {
+      if (!sheet.isDone) sheet.answers[this.place] ??= answer;
+    });
+    refresh();
   }
 
   async live() {
@@ -131,13 +183,20 @@ class Asked {
     if (!this.isTask) {
       // A figure that plays would tell the answer.
       this.figure.inert = true;
-      this.#ask();
-      if (this.answer !== null) this.element.choose(this.answer);
+      await this.restore();
     }
     await this.figure.ready;
     // A recording of a task begins with all that was done before the reader came.
-    this.begun = this.figure.script.split("\nend ")[0];
-    if (this.isTask && this.answer !== null) await this.#replay();
+    this.begun = this.figure.script;
+  }
+
+  // Shows the answer that the sheet has.
+  async restore() {
+    this.shown = this.answer;
+    if (!this.isTask) this.#ask();
+    if (this.answer === null) return;
+    if (!this.isTask) this.element.choose(this.answer);
+    else if (!sheet.isDone) await this.#replay(this.answer);
   }
 
   // The words before a question of a chapter do not fit here.
@@ -146,30 +205,71 @@ class Asked {
     this.element.shadowRoot.querySelector(".asked b").remove();
   }
 
-  async #replay() {
-    this.figure.load(this.answer);
-    this.figure.pause();
-    const [, end, unit] = /^end ([\d.]+)([a-z]+)/m.exec(this.answer);
-    // A microsecond more makes up for the fractions that a number loses.
-    await this.figure.advance(end * UNITS[unit] + 0.001);
+  // Resolves with whether the recording reaches the goal of the task, or with nothing if it cannot be read.
+  async #replay(recording) {
+    const { figure } = this;
+    const [, end, unit] = /^end ([\d.]+)([a-z]+)/m.exec(recording) ?? [];
+    if (!UNITS[unit]) return undefined;
+    try {
+      figure.load(recording);
+    } catch {
+      return undefined;
+    }
+    figure.pause();
+    const limit = Math.min(end * UNITS[unit], REPLAY_LIMIT);
+    let isSolved = false;
+    for (let stops = 0; stops < MAX_STOPS; stops++) {
+      // A microsecond more makes up for the fractions that a number loses.
+      await figure.advance(limit - figure.time + 0.001);
+      isSolved ||= figure.holds(this.element.question.until);
+      if (figure.time + 0.0005 >= limit) break;
+    }
+    return isSolved;
   }
 
-  // The same as `Situation` in `cli/src/examination`.
-  async judge() {
+  // The same as `judge` in `cli/src/examination/task.rs`.
+  async #judgeTask() {
+    if (typeof this.answer !== "string") return false;
+    const [setup, recorded] = [this.begun, this.answer].map(steps);
+    const own = recorded.slice(setup.length);
+    if (own.length === 0 || !own.every((line) => line.startsWith("at "))) return false;
+    if (!setup.every((line, index) => untimed(line) === untimed(recorded[index]))) return false;
+    const isSolved = await this.#replay(this.answer);
+    if (isSolved === undefined) return false;
+    if (!this.figure.view().diverged) return isSolved && setup.every((line, index) => line === recorded[index]);
+    const isCredited = !isSolved && Number(/^behaviour (\d+)/m.exec(this.answer)?.[1]) >= FIRST_BEHAVIOUR;
+    if (isCredited) this.note = `${this.name} could not be replayed, because another release ran it differently. It counts as right.`;
+    return isSolved || isCredited;
+  }
+
+  // The key of the edition decides. The cluster supplies the reasons as long as it agrees with the key.
+  async #judgeChoice() {
     const { figure, element } = this;
-    const { runs, until } = element.question;
-    if (!this.isTask) {
-      if (this.answer === null) element.choose();
+    const { runs, until, choices } = element.question;
+    if (this.answer === null) element.choose();
+    let simulated = -1;
+    try {
       for (const line of runs) figure.run(line);
       if (until) figure.run(`until ${until}`);
-      this.right = element.judge(this.answer);
-      this.reason = element.shadowRoot.querySelector(".right em").textContent;
-      await this.#again();
-      figure.inert = false;
-    } else if (this.answer !== null) {
-      await this.#replay();
-      this.right = this.answer.startsWith(this.begun) && figure.holds(until);
+      simulated = choices.findIndex(({ condition }) => figure.holds(condition));
+    } catch (error) {
+      if (this.rightChoice === undefined) throw error;
     }
+    const right = this.rightChoice ?? simulated;
+    if (right === simulated) {
+      element.judge(this.answer);
+      this.reason = element.shadowRoot.querySelector(".right em")?.textContent ?? "";
+    } else {
+      this.reason = `The right answer is “${choices[right].text}”.`;
+      this.note = `${this.name} comes from an earlier edition, and its cluster runs differently now. The score stays the same.`;
+    }
+    await this.#again();
+    figure.inert = false;
+    return this.answer === right;
+  }
+
+  async judge() {
+    this.right = await (this.isTask ? this.#judgeTask() : this.#judgeChoice());
     this.heading.textContent = `${this.name}: ${this.right ? "right" : this.answer === null ? "not answered" : "wrong"}`;
     this.heading.className = this.right ? "right" : "wrong";
   }
@@ -185,6 +285,8 @@ class Asked {
     this.heading.scrollIntoView();
     await this.#again();
     if (this.isTask) {
+      // The student's recording has replaced the run that the solution continues.
+      if (this.answer !== null) await this.#replay(this.begun);
       for (const line of this.element.question.runs) await this.figure.act(line);
       return;
     }
@@ -197,20 +299,30 @@ class Asked {
 let all = [];
 // Resolves when all clusters run.
 let alive;
+// Resolves when the result is shown. Judging changes the clusters, so it happens once.
+let result;
 const foot = made("section", "", { className: "foot" });
 
+// Brings the page up to date with the sheet.
+function refresh() {
+  alive = alive.then(async () => {
+    for (const one of all) if (one.shown !== one.answer) await one.restore();
+  });
+  if (sheet.isDone) result ??= showResult();
+  else showFoot();
+}
+
 function showFoot() {
-  if (sheet.isDone) return;
-  const answered = sheet.answers.filter((answer) => answer !== null).length;
+  const { answered } = attempt;
   const said = foot.querySelector("[role=status]") ?? made("p", "", { role: "status" });
   said.textContent = `You have answered ${answered} of ${QUESTIONS} questions.`;
   if (!said.isConnected) foot.replaceChildren(said, button("See the result", finish), made("small", "A question without an answer counts as wrong."));
 }
 
 async function finish() {
-  sheet.isDone = true;
-  keep();
-  await showResult();
+  keep(() => (sheet.isDone = true));
+  refresh();
+  await result;
   foot.querySelector("h2").focus();
 }
 
@@ -228,14 +340,15 @@ async function showResult() {
     item.append(made("b", one.name), `: ${one.reason ?? "You did not solve this task. The figure shows a solution."}`, made("br"), show, " or read ", chapter);
     list.append(item);
   }
+  for (const { note } of all) if (note) list.append(made("li", note));
   foot.replaceChildren(made("h2", `${QUESTIONS - mistakes.length} of ${QUESTIONS} are right`, { tabIndex: -1 }), list, isOwn ? handIn() : whose(), button("Take another examination", another));
 }
 
 const whose = () => made("p", `These are the answers of ${sheet.name || "somebody without a name"} to examination ${sheet.number}.`);
 
 function another() {
-  if (isOwn) localStorage.removeItem(KEY);
-  history.replaceState(null, "", location.pathname);
+  keep(() => (sheet.isClosed = true));
+  history.replaceState(null, "", `#${unusedNumber()}`);
   location.reload();
 }
 
@@ -250,9 +363,8 @@ function handIn() {
   form.append(label, made("button", "Copy the link to hand in"), said, link);
   form.addEventListener("submit", async (event) => {
     event.preventDefault();
-    sheet.name = name.value.trim();
-    keep();
-    const { isDone, ...answers } = sheet;
+    keep(() => (sheet.name = name.value.trim()));
+    const answers = { edition: sheet.edition, number: sheet.number, name: sheet.name, answers: sheet.answers };
     const [, behaviour] = /^behaviour (\d+)$/m.exec(all[0].begun);
     const code = await pack(JSON.stringify({ ...answers, behaviour: Number(behaviour) }));
     link.value = `${location.href.split("#")[0]}${FRAGMENT}${code}`;
@@ -269,23 +381,27 @@ function handIn() {
 }
 
 async function start() {
+  main.append(notices);
   try {
-    sheet = await open();
-  } catch {
-    main.append(made("p", "This link cannot be opened. It is damaged, or it comes from another release of the examination.", { role: "alert" }));
+    attempt = await open();
+  } catch (error) {
+    notify(`This link cannot be opened. ${error.message}`);
     return;
   }
-  if (isOwn) history.replaceState(null, "", `#${sheet.number}`);
+  ({ sheet } = attempt);
   keep();
-  all = draw(sheet.number).map((drawn, place) => new Asked(drawn, place));
+  const pool = questionsOf(editions.get(sheet.edition));
+  all = draw(pool, sheet.number).map(({ question, seed }, place) => new Asked(pool[question], seed, place));
   main.querySelector(".part").append(` · examination ${sheet.number}`);
   const sections = all.map(({ section }) => section);
   // A teacher who opens a student's link looks for the result first.
-  main.append(...(isOwn ? [...sections, foot] : [foot, ...sections]));
-  showFoot();
+  main.append(...(isOwn ? [otherAttempts(), ...sections, foot] : [foot, ...sections]));
   alive = Promise.all(all.map((one) => one.live()));
-  await alive;
-  if (sheet.isDone) await showResult();
+  refresh();
+  addEventListener("storage", () => {
+    attempt.merge();
+    refresh();
+  });
 }
 
 start();

@@ -1,30 +1,48 @@
 // Remembers in this browser which questions of the course were answered, and shows it on the first page.
 
-const KEY = "quorumscope-course";
+// A classic script shares its top-level names with all other scripts of the page.
+(() => {
+  const KEY = "quorumscope-course";
 
-function known() {
-  try {
-    return JSON.parse(localStorage.getItem(KEY)) ?? {};
-  } catch {
-    return {};
-  }
-}
+  const isRecord = (value) => value?.constructor === Object;
+  const isEntry = (entry) => Number.isInteger(entry?.answered) && Number.isInteger(entry.asked);
 
-const chapter = document.body.dataset.chapter;
-if (chapter) {
-  addEventListener("quorum-answered", () => {
-    const all = known();
-    const asked = document.querySelectorAll("quorum-question").length;
-    all[chapter] = { answered: Math.min((all[chapter]?.answered ?? 0) + 1, asked), asked };
+  // The entries that can be read, and the stored text if any part of it cannot.
+  function known() {
+    let text;
     try {
-      localStorage.setItem(KEY, JSON.stringify(all));
+      text = localStorage.getItem(KEY);
+      const stored = JSON.parse(text ?? "{}");
+      const entries = Object.entries(stored).filter(([, entry]) => isEntry(entry));
+      const isWhole = isRecord(stored) && entries.length === Object.keys(stored).length;
+      return { all: Object.fromEntries(entries), damaged: !isWhole && text };
     } catch {
-      // A browser that stores nothing forgets where its reader was.
+      return { all: {}, damaged: text };
     }
-  });
-} else {
-  for (const [name, { answered, asked }] of Object.entries(known())) {
-    const entry = document.querySelector(`li[data-chapter="${CSS.escape(name)}"] small`);
-    if (entry) entry.textContent += answered >= asked ? " · ✓ done" : ` · ${answered} of ${asked} questions answered`;
   }
-}
+
+  const notice = Object.assign(document.createElement("p"), { className: "part", role: "status" });
+  const chapter = document.body.dataset.chapter;
+  if (chapter) {
+    addEventListener("quorum-answered", ({ target }) => {
+      const { all, damaged } = known();
+      const asked = document.querySelectorAll("quorum-question").length;
+      const before = all[chapter]?.answered ?? 0;
+      all[chapter] = { ...all[chapter], answered: before < asked ? before + 1 : before, asked };
+      try {
+        if (damaged) localStorage.setItem(`${KEY}-damaged-${Date.now()}`, damaged);
+        localStorage.setItem(KEY, JSON.stringify(all));
+        if (!damaged) return;
+        notice.textContent = "Some of your stored progress was damaged and no longer counts. This browser keeps a copy of it.";
+      } catch {
+        notice.textContent = "This browser cannot store your progress.";
+      }
+      if (!notice.isConnected) target.after(notice);
+    });
+  } else {
+    for (const [name, { answered, asked }] of Object.entries(known().all)) {
+      const entry = document.querySelector(`li[data-chapter="${CSS.escape(name)}"] small`);
+      if (entry) entry.textContent += answered >= asked ? " · ✓ done" : ` · ${answered} of ${asked} questions answered`;
+    }
+  }
+})();

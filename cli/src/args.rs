@@ -133,11 +133,17 @@ pub(crate) struct Unlink {
 
 #[derive(ClapArgs, Debug)]
 pub(crate) struct Grade {
-    /// A text with the links, one a line; - is the standard input.
+    /// The links, as a list, CSV or HTML; - is the standard input.
     pub(crate) file: String,
     /// Print the results as CSV.
     #[arg(long)]
     pub(crate) csv: bool,
+    /// Print every row of the input as CSV, with the results in further columns.
+    #[arg(long)]
+    pub(crate) keep_columns: bool,
+    /// The line of the header row, or 0 if there is none. Without this option, the header is detected.
+    #[arg(long, value_name = "LINE")]
+    pub(crate) header: Option<usize>,
 }
 
 #[derive(ClapArgs, Debug)]

@@ -2,20 +2,16 @@
 
 use std::collections::HashMap;
 
-use quorumscope_core::history::BEHAVIOUR;
 use quorumscope_core::script::link::decode;
 use serde::{Deserialize, Serialize};
 
-use super::{Drawn, QUESTIONS, Situation, TEXT, draw, edition};
-
-/// What stands before the answers in a link.
-const FRAGMENT: &str = "#hand-in=";
+use super::{Drawn, EDITIONS, Edition, Mark, QUESTIONS, Situation, draw_from, find_links};
 
 /// The questions that were judged before. Many readers of a class have the same ones.
 pub type Situations = HashMap<Drawn, Situation>;
 
 /// An answer.
-#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
 #[serde(untagged)]
 pub enum Answer {
     /// The place of the choice, from 0.
@@ -24,8 +20,8 @@ pub enum Answer {
     Acts(String),
 }
 
-/// Somebody's answers. The score is no part of them: the clusters judge them anew.
-#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+/// Somebody's answers. The score is no part of them: they are judged anew.
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
 pub struct HandIn {
     /// The edition of the examination.
     pub edition: String,
@@ -43,37 +39,45 @@ impl HandIn {
     /// Finds a link in a line of text, and gives what it holds with the rest of the line; none if the line has no
     /// link. The error says what is wrong with it.
     pub fn find(line: &str) -> Option<Result<(Self, String), String>> {
-        let at = line.find(FRAGMENT)?;
-        let code = &line[at + FRAGMENT.len()..];
-        let is_code = |letter: char| letter.is_ascii_alphanumeric() || matches!(letter, '-' | '_');
-        let end = code.find(|letter| !is_code(letter)).unwrap_or(code.len());
-        let is_apart =
-            |letter: char| letter.is_whitespace() || matches!(letter, ',' | ';' | '"' | '<' | '(');
-        let address = line[..at].rsplit(is_apart).next().unwrap_or_default();
-        let start = at - address.len();
-        let rest = format!("{} {}", &line[..start], &code[end..]);
-        Some(Self::read(&code[..end]).map(|read| (read, rest)))
+        let link = find_links(line).into_iter().next()?;
+        let rest = format!("{} {}", &line[..link.span.start], &line[link.span.end..]);
+        Some(Self::read(&link.code, &EDITIONS).map(|read| (read, rest)))
     }
 
     /// The numbers of the questions without a right answer, from 1.
     pub fn wrong(&self, known: &mut Situations) -> Vec<usize> {
-        let answers = draw(self.number).into_iter().zip(&self.answers);
-        let wrong = (1..).zip(answers).filter(|(_, (drawn, answer))| {
-            let situation = known.entry(*drawn);
-            let situation = situation.or_insert_with(|| Situation::new(*drawn));
-            !answer
-                .as_ref()
-                .is_some_and(|answer| situation.is_right(answer))
-        });
-        wrong.map(|(number, _)| number).collect()
+        wrong_questions(&self.marks(&EDITIONS, known))
     }
 
-    fn read(code: &str) -> Result<Self, String> {
+    /// How each answer counts in its edition. Only a hand-in that a program has built can name an unknown edition,
+    /// and it is judged by the current one.
+    pub(crate) fn marks(&self, editions: &[Edition], known: &mut Situations) -> Vec<Mark> {
+        let edition = editions.iter().find(|edition| edition.id == self.edition);
+        let edition = edition.unwrap_or(&editions[0]);
+        let answers = draw_from(edition, self.number)
+            .into_iter()
+            .zip(&self.answers);
+        let marks = answers.map(
+            |(drawn, answer)| match (answer, edition.right_choice(drawn)) {
+                (Some(Answer::Choice(choice)), Some(right)) if *choice == right => Mark::Right,
+                (None, _) | (_, Some(_)) => Mark::Wrong,
+                (Some(answer), None) => {
+                    if known.get(&drawn).is_none_or(|it| it.edition != edition.id) {
+                        known.insert(drawn, Situation::of(edition, drawn));
+                    }
+                    known[&drawn].mark(answer)
+                }
+            },
+        );
+        marks.collect()
+    }
+
+    pub(crate) fn read(code: &str, editions: &[Edition]) -> Result<Self, String> {
         let text = decode(code).map_err(|error| error.to_string())?;
         let read: Self = serde_json::from_str(&text)
             .map_err(|error| format!("the link holds no answers: {error}"))?;
-        if read.edition != edition(TEXT) || read.behaviour > BEHAVIOUR {
-            return Err("the link comes from another release of the examination. Use the `quorumscope` of the same release as the page".to_owned());
+        if editions.iter().all(|edition| edition.id != read.edition) {
+            return Err("the link comes from another release with an edition of the examination that is unknown here. Use the `quorumscope` of the page's release, or a later one".to_owned());
         }
         if read.answers.len() != QUESTIONS {
             let found = read.answers.len();
@@ -83,4 +87,10 @@ impl HandIn {
         }
         Ok(read)
     }
+}
+
+/// The numbers of the questions that earn no point, from 1.
+pub(crate) fn wrong_questions(marks: &[Mark]) -> Vec<usize> {
+    let wrong = (1..).zip(marks).filter(|(_, mark)| !mark.is_right());
+    wrong.map(|(number, _)| number).collect()
 }

@@ -1,57 +1,61 @@
 //! A question of the examination with the cluster that answers it.
 
-use std::sync::LazyLock;
-
 use quorumscope_core::figure;
-use quorumscope_core::history::{BEHAVIOUR, Player};
-use quorumscope_core::time::Duration;
+use quorumscope_core::history::Player;
 
-use super::{Answer, Drawn, TEXT};
+use super::{Answer, Drawn, EDITIONS, Edition, Mark, task};
 use crate::document::passage::Passage;
 use crate::document::question::Question;
 use crate::document::{Document, Format, chapter};
 
-/// The longest run of a task that is replayed, in simulated time.
-const LONGEST: Duration = Duration::from_secs(600);
-
 /// The line of each script that the drawing replaces.
 const SEED: &str = "\nseed 1\n";
 
-/// How many questions there are to draw from.
-pub(super) fn count() -> usize {
-    static COUNT: LazyLock<usize> = LazyLock::new(|| read(1).questions.len());
-    *COUNT
-}
+impl Edition {
+    /// How many questions there are to draw from.
+    pub(super) fn count(&self) -> usize {
+        match self.key.len() {
+            0 => self.document(1).questions.len(),
+            count => count,
+        }
+    }
 
-/// Whether a question is a task.
-#[cfg(test)]
-pub(super) fn is_task(question: usize) -> bool {
-    read(1).questions[question].0.is_task
-}
+    /// The index of the right choice, if the key has one.
+    pub(super) fn right_choice(&self, drawn: Drawn) -> Option<usize> {
+        let mut digits = self.key.get(drawn.question)?.chars();
+        Some(digits.nth(drawn.seed as usize - 1)?.to_digit(10)? as usize)
+    }
 
-/// All questions, with this seed in their scripts.
-fn read(seed: u64) -> Document {
-    let text = TEXT.replace(SEED, &format!("\nseed {seed}\n"));
-    let (_, head) = chapter::read(&text);
-    Document::read(&text[head..], head, Format::Markdown)
+    /// All questions, with this seed in their scripts.
+    pub(super) fn document(&self, seed: u64) -> Document {
+        let text = self.text().replace(SEED, &format!("\nseed {seed}\n"));
+        let (_, head) = chapter::read(&text);
+        Document::read(&text[head..], head, Format::Markdown)
+    }
 }
 
 /// A question, the run in which its reader meets it, and how that run goes on.
 pub struct Situation {
+    /// The id of its edition.
+    pub(super) edition: String,
     question: Question,
     start: Player,
     right: Vec<bool>,
 }
 
 impl Situation {
-    /// Lets the cluster answer a question.
+    /// Lets the cluster answer a question of the current edition.
     ///
     /// # Panics
     ///
     /// If there is no such question.
     pub fn new(drawn: Drawn) -> Self {
+        Self::of(&EDITIONS[0], drawn)
+    }
+
+    pub(super) fn of(edition: &Edition, drawn: Drawn) -> Self {
         const TRIED: &str = "a test tries every question with every seed";
-        let mut document = read(drawn.seed);
+        let mut document = edition.document(drawn.seed);
         let (question, figure) = document.questions.swap_remove(drawn.question);
         let figure = &document.figures[figure.expect(TRIED)];
         let script = figure.script.text();
@@ -66,6 +70,7 @@ impl Situation {
         let right = choices.map(|choice| holds(&mut run, choice.condition.as_ref()));
         let right = right.collect();
         Self {
+            edition: edition.id.clone(),
             question,
             start,
             right,
@@ -101,27 +106,18 @@ impl Situation {
 
     /// Judges an answer.
     pub fn is_right(&self, answer: &Answer) -> bool {
-        match answer {
-            Answer::Choice(place) => self.right.get(*place) == Some(&true),
-            Answer::Acts(recording) => self.is_task() && self.is_solved_by(recording),
-        }
+        self.mark(answer).is_right()
     }
 
-    /// Whether the task is done at the end of a recording, which has to begin as the reader met the run.
-    fn is_solved_by(&self, recording: &str) -> bool {
-        let start = self.start.clone().script();
-        let (begun, _) = start.rsplit_once("\nend ").unwrap_or_default();
-        let Ok(mut run) = Player::open(recording) else {
-            return false;
-        };
-        run.advance(LONGEST);
-        let recorded = format!(
-            "behaviour {}\n",
-            run.header().behaviour.unwrap_or(BEHAVIOUR)
-        );
-        recording.starts_with(&begun.replace(&format!("behaviour {BEHAVIOUR}\n"), &recorded))
-            && run.failures().is_empty()
-            && holds(&mut run, self.question.until.as_ref())
+    pub(super) fn mark(&self, answer: &Answer) -> Mark {
+        match answer {
+            Answer::Choice(place) if self.right.get(*place) == Some(&true) => Mark::Right,
+            Answer::Acts(recording) if self.is_task() => {
+                let goal = |run: &mut Player| holds(run, self.question.until.as_ref());
+                task::judge(&self.start.clone().script(), recording, goal)
+            }
+            _ => Mark::Wrong,
+        }
     }
 }
 

@@ -78,6 +78,7 @@ impl View {
             },
             invariants: Vec::new(),
             violations: Vec::new(),
+            diverged: false,
         }
     }
 }

@@ -96,6 +96,9 @@ pub struct View {
     pub invariants: Vec<InvariantView>,
     /// What was violated so far; a run halts at the first that its script does not expect.
     pub violations: Vec<ViolationView>,
+    /// Whether a recording from another release has ended in a state that its digest does not confirm.
+    #[serde(skip_serializing_if = "core::ops::Not::not")]
+    pub diverged: bool,
 }
 
 /// A cluster at one instant, with what there is to say of it.

@@ -1,15 +1,47 @@
 //! The examination: the page and the command-line tool draw the same questions and judge answers alike.
 
+mod releases;
+mod storage;
+
 use quorumscope_cli::examination::{HandIn, Situation, Situations, draw};
 use quorumscope_tests::browser::{Browser, Site};
 use serde_json::json;
 
 #[track_caller]
 fn open(browser: &Browser, address: &str) {
+    // A change of the fragment alone would leave the previous page in sight for a moment.
+    browser.open("about:blank");
     browser.open(address);
     browser.wait_until(
         "$$('quorum-scope').length === 10 && $$('quorum-scope').every(one => one.dataset.ready !== undefined)",
     );
+}
+
+/// A file below `tests/`.
+fn sample(path: &str) -> String {
+    std::fs::read_to_string(format!("{}/{path}", env!("CARGO_MANIFEST_DIR"))).unwrap()
+}
+
+/// Replaces the browser's storage with a dump in JSON.
+fn store(browser: &Browser, dump: &str) {
+    browser.open("index.html");
+    browser.execute(
+        "localStorage.clear(); Object.assign(localStorage, JSON.parse(arguments[0]))",
+        &[json!(dump)],
+    );
+}
+
+#[track_caller]
+fn assert_answered(browser: &Browser, count: usize) {
+    browser.wait_until(&format!(
+        "$('.foot')?.textContent.includes('answered {count} of 10')"
+    ));
+}
+
+#[track_caller]
+fn assert_score(browser: &Browser, score: usize) {
+    browser.see(".foot h2");
+    assert_eq!(browser.text(".foot h2"), format!("{score} of 10 are right"));
 }
 
 /// Solves a task by doing what a recording did after the reader came.
@@ -24,7 +56,7 @@ const SOLVE: &str = "
 fn the_page_draws_the_questions_that_the_tool_judges() {
     let site = Site::dist();
     let browser = Browser::start(&site);
-    for number in [1, 4711, 999_999_999] {
+    for number in [1, 4711, 999_999_999_999_999] {
         open(&browser, &format!("examination.html#{number}"));
         let seen = browser.eval(
             "$$('quorum-question').map(({ question, figure }) => [question.text, Number(/seed (\\d+)/.exec(figure.script)[1])])",

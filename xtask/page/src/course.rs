@@ -11,7 +11,7 @@ use std::fs;
 use std::path::Path;
 
 use crate::chapter::{self, Head};
-use crate::edition::edition;
+use crate::edition::{archive, edition, editions};
 use crate::figures::{self, Block};
 use crate::glossary::{Piece, Reader};
 
@@ -30,6 +30,7 @@ const CHAPTER_FILES: &str = r#"<script defer src="numbers.js"></script>
 /// What the page of the examination loads.
 const EXAMINATION_FILES: &str = r#"<link rel="stylesheet" href="examination.css">
     <script type="module" src="quorum-scope.js"></script>
+    <script defer src="examination.storage.js"></script>
     <script defer src="examination.js"></script>"#;
 
 /// One chapter.
@@ -41,8 +42,8 @@ struct Chapter {
     body: String,
     /// Its figures and questions.
     blocks: Vec<Block>,
-    /// Names the text of its file.
-    edition: String,
+    /// The text of its file.
+    source: String,
 }
 
 /// Where a figure or a question stands in a text.
@@ -99,8 +100,11 @@ fn fill(chapters: &mut [Chapter], draws: bool) -> Result<()> {
 
 impl Chapter {
     fn read(file: &Path) -> Result<Self> {
-        let text = fs::read_to_string(file)?;
-        let (head, length) = chapter::read(&text);
+        Self::parse(file, &fs::read_to_string(file)?)
+    }
+
+    fn parse(file: &Path, text: &str) -> Result<Self> {
+        let (head, length) = chapter::read(text);
         let head = head.map_err(|wrong| {
             let shown = file.display();
             let wrong = wrong.iter().map(|(at, what)| {
@@ -115,7 +119,7 @@ impl Chapter {
             head,
             body: String::new(),
             blocks: Vec::new(),
-            edition: edition(&text),
+            source: text.to_owned(),
         };
         let body = &text[length..];
         let options = Options::ENABLE_TABLES | Options::ENABLE_SMART_PUNCTUATION;
@@ -179,26 +183,36 @@ impl Chapter {
         whole(title, CHAPTER_FILES, &body, &main)
     }
 
-    /// The page of the examination. Its script draws the questions from a part that no reader sees.
+    /// The introduction of an examination, and its questions.
+    fn split_questions(&self) -> Result<(&str, &str)> {
+        let start = self.body.find("<h2>");
+        Ok(self
+            .body
+            .split_at(start.context("the examination has no questions")?))
+    }
+
+    /// The page of the examination. Its script draws the questions from templates, one for each edition.
     fn examination(&self) -> Result<String> {
-        let Self {
-            head,
-            body,
-            edition,
-            ..
-        } = self;
-        let Head { title, minutes, .. } = head;
-        let start = body
-            .find("<h2>")
-            .context("the examination has no questions")?;
-        let (words, questions) = body.split_at(start);
+        let Head { title, minutes, .. } = &self.head;
+        let (words, _) = self.split_questions()?;
+        let mut templates = String::new();
+        for edition in editions(&self.source, archive()) {
+            let chapter = Self::parse(Path::new(EXAMINATION), &edition.text())?;
+            let (_, questions) = chapter.split_questions()?;
+            let (id, key) = (edition.id, edition.key.join(","));
+            write!(
+                templates,
+                r#"<template data-edition="{id}" data-key="{key}">{questions}</template>"#
+            )?;
+        }
+        let edition = edition(&self.source);
         let main = format!(
             r#"<main data-edition="{edition}">
       <p class="part">{minutes} minutes</p>
       <h1>{title}</h1>
       {words}
       <noscript><p>The examination needs JavaScript.</p></noscript>
-      <template>{questions}</template>
+      {templates}
     </main>"#
         );
         Ok(whole(
@@ -337,6 +351,17 @@ mod tests {
         );
         assert_eq!(page.matches("<dfn ").count(), 2, "{page}");
         assert!(page.contains("<code>leader</code> &amp; \"<dfn "), "{page}");
+    }
+
+    #[test]
+    fn a_changed_examination_keeps_the_earlier_edition_in_its_page() {
+        let text = archive()[0].text().replace("servers 7", "servers 9");
+        let chapter = Chapter::parse(Path::new(EXAMINATION), &text).unwrap();
+        let page = chapter.examination().unwrap();
+        let templates: Vec<_> = page.split("<template data-edition=\"").collect();
+        assert!(templates[1].starts_with(&edition(&text)) && templates[1].contains("servers 9"));
+        assert!(templates[2].starts_with("3d3f709c\" data-key=\"0021"));
+        assert!(templates[2].contains("servers 7"));
     }
 
     #[test]

@@ -11,7 +11,7 @@ use crate::view::{
     digest_of, is_heard, line_of, state_of, story_of, suggestions_of,
 };
 
-use super::super::recording::Timed;
+use super::super::recording::{BEHAVIOUR, Timed};
 use super::super::release::{self, Replay};
 
 /// The longest causal past that is told.
@@ -45,6 +45,8 @@ impl Player {
                 facts: violation.facts.to_vec(),
             })
             .collect();
+        view.diverged = self.header().behaviour.is_some_and(|it| it != BEHAVIOUR)
+            && self.replay().is_some_and(|it| it != Replay::Same);
         if scope.details {
             view.invariants = self.invariants(&view.violations);
         }

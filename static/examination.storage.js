@@ -1,0 +1,102 @@
+// The attempts at the examination that this browser has stored. Each attempt has its own numbered slot in
+// localStorage, so a new attempt never replaces another one, not even a damaged one.
+// This is a classic script, because browsers load no modules from a disk.
+
+/**
+ * @typedef {object} Sheet
+ * @property {string} edition
+ * @property {number} number
+ * @property {string} name
+ * @property {(number | string | null)[]} answers The index of a choice, or the recording of a task.
+ * @property {boolean} isDone Whether the student has asked for the result.
+ * @property {boolean} [isClosed] Whether the student has moved on, so that the same number starts a new attempt.
+ * @property {number} [savedAt] Milliseconds since 1970.
+ */
+
+// eslint-disable-next-line no-unused-vars -- examination.js uses this class.
+class Attempt {
+  static QUESTIONS = 10;
+
+  /**
+   * @param {Sheet} sheet
+   * @param {number} slot From 1; 0 until the attempt is stored.
+   */
+  constructor(sheet, slot = 0) {
+    this.sheet = sheet;
+    this.slot = slot;
+  }
+
+  /**
+   * @param {string | null} json
+   * @returns {Sheet | undefined} Nothing if the text is damaged.
+   */
+  static parse(json) {
+    /** @param {unknown} value */
+    const isCount = (value) => Number.isSafeInteger(value) && Number(value) >= 0;
+    try {
+      const sheet = JSON.parse(json ?? "");
+      const { edition, number, name, answers } = /** @type {Sheet} */ (sheet);
+      const hasAnswers = answers.length === Attempt.QUESTIONS && answers.every((one) => one === null || typeof one === "string" || isCount(one));
+      return hasAnswers && typeof edition === "string" && typeof name === "string" && isCount(number) ? sheet : undefined;
+    } catch {
+      return undefined;
+    }
+  }
+
+  /** The stored attempts, latest first, and the slots that cannot be read. */
+  static list() {
+    const attempts = [];
+    const damaged = [];
+    try {
+      for (const key of Object.keys(localStorage)) {
+        const slot = Number(/\d+$/.exec(key)?.[0] ?? 1);
+        if (key !== Attempt.#key(slot)) continue;
+        const sheet = Attempt.parse(localStorage.getItem(key));
+        if (sheet) attempts.push(new Attempt(sheet, slot));
+        else damaged.push(slot);
+      }
+    } catch {
+      // Storage is blocked, which `save` reports.
+    }
+    return { attempts: attempts.sort((a, b) => (b.sheet.savedAt ?? 0) - (a.sheet.savedAt ?? 0)), damaged };
+  }
+
+  /** @param {number} slot */
+  static remove(slot) {
+    localStorage.removeItem(Attempt.#key(slot));
+  }
+
+  /** @param {number} slot */
+  static #key(slot) {
+    return slot === 1 ? "quorumscope-examination" : `quorumscope-examination-${slot}`;
+  }
+
+  get answered() {
+    return this.sheet.answers.filter((answer) => answer !== null).length;
+  }
+
+  /** Takes over what another tab has stored. The first answer counts, so a stored answer wins. */
+  merge() {
+    const { sheet } = this;
+    const stored = Attempt.list().attempts.find(({ slot }) => slot === this.slot)?.sheet;
+    if (stored?.edition !== sheet.edition || stored.number !== sheet.number) {
+      this.slot = 0;
+      return;
+    }
+    const answers = stored.answers.map((answer, index) => answer ?? sheet.answers[index]);
+    Object.assign(sheet, stored, { answers, isDone: stored.isDone || sheet.isDone });
+  }
+
+  /** @returns {boolean} Whether the browser has stored the sheet. Call `merge` before changing the sheet. */
+  save() {
+    try {
+      for (let slot = 1; !this.slot; slot++) {
+        if (localStorage.getItem(Attempt.#key(slot)) === null) this.slot = slot;
+      }
+      localStorage.setItem(Attempt.#key(this.slot), JSON.stringify({ ...this.sheet, savedAt: Date.now() }));
+      return true;
+    } catch {
+      return false;
+    }
+  }
+}
