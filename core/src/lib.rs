@@ -33,6 +33,7 @@ pub mod bandwidth;
 pub mod check;
 pub mod client;
 pub mod compare;
+mod compat;
 mod defaults;
 pub mod digest;
 pub mod explain;

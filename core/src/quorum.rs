@@ -68,6 +68,11 @@ pub fn majorities_meet(first: usize, second: usize, both: usize) -> bool {
     from_both > both
 }
 
+/// [`reached`] for a majority.
+pub fn reached_by_majority<T: Ord + Copy>(values: &mut [T]) -> Option<T> {
+    reached(Quorum::Majority, values)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -20,3 +20,8 @@ pub mod run;
 pub mod said;
 pub mod stage;
 pub mod time;
+
+// The release 709ade7 had these modules at the top.
+pub use page::{action, app, desk, element, frames, hands, intent, keys, picture, settings, shell};
+pub use run::{beside, crossing, draft, model, narrator, playback, scenarios, snapshot};
+pub use said::{asks, completion, facts, members, offers, operators, zab_facts};

@@ -28,4 +28,4 @@ pub use crossing::{Crossing, under};
 pub use figures::{Figures, ROWS, Row};
 pub use ledger::Ledger;
 pub use story::Difference;
-pub use twin::{Comparison, Left, NoTwin, Standing};
+pub use twin::{Comparison, Left, NoTwin, Standing, Standing as Gait};

@@ -17,6 +17,7 @@ mod tape;
 #[cfg(test)]
 mod tests;
 
+pub use crate::script::Errors as OpenError;
 pub use attempt::{Attempt, Ended};
 pub use branch::BranchView;
 pub use player::{Advanced, MAX_COMMANDS, Player, RunError, Stop, Tracer};

@@ -36,6 +36,7 @@ mod words;
 #[cfg(test)]
 mod tests;
 
+pub use crate::compat::{Claim, Settings};
 pub use crate::server::Protocol;
 pub use ast::command::{ClientAction, Command, Disk, EndpointRef, Quality, ServerRef, Timers};
 pub use ast::condition::{ClientState, Comparison, Condition, Counter, Fact, ServerState};

@@ -26,7 +26,7 @@ pub use commit::Commit;
 pub use fact::{Fact, Record, WorldFact};
 pub use faults::Impossible;
 pub use network::Network;
-pub use network::in_flight::{Body, DeadMessage, Death, InFlight, Tag};
+pub use network::in_flight::{Body, DeadMessage, DeadMessage as Corpse, Death, InFlight, Tag};
 pub use network::messages::{BodyKind, ServerKind};
 pub use network::peer_wires::{Packet, PeerEnd, PeerWire};
 pub use network::traffic::Traffic;
