@@ -7,7 +7,16 @@ use crate::{Verdict, print_line};
 
 pub(crate) fn merge(task: &Merge) -> Verdict {
     let mut sum: Option<Report> = None;
+    let mut is_incomplete = false;
     for file in &task.files {
+        if std::fs::metadata(file).is_ok_and(|file| file.is_file() && file.len() == 0) {
+            eprintln!(
+                "{}: the file is empty, so its share has not started",
+                file.display()
+            );
+            is_incomplete = true;
+            continue;
+        }
         let added = Report::read(file).and_then(|report| {
             if let Some(sum) = &mut sum {
                 return sum.add(report);
@@ -28,12 +37,13 @@ pub(crate) fn merge(task: &Merge) -> Verdict {
     } else {
         print(&sum, &task.page);
     }
+    sum.warn_of_mixed_releases();
     let gaps = sum.gaps();
     for gap in &gaps {
         eprintln!("{gap}");
     }
     match verdict(&sum) {
-        Verdict::Held if !gaps.is_empty() => Verdict::Unusable,
+        Verdict::Held if is_incomplete || !gaps.is_empty() => Verdict::Unusable,
         verdict => verdict,
     }
 }

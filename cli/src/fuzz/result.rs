@@ -5,6 +5,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use quorumscope_core::digest::Digest;
+use quorumscope_core::history::RELEASE;
 use quorumscope_core::server::Protocol;
 use quorumscope_core::systems::System;
 use quorumscope_core::time;
@@ -24,6 +25,9 @@ pub(super) struct Report {
     version: u32,
     /// What the seeds mean.
     runs: Runs,
+    /// Whether different releases ran the seeds.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    mixed_releases: bool,
     /// The seeds, with how far they have been run.
     pub(super) parts: Vec<Part>,
     /// How long it took, in seconds, on one machine after the other.
@@ -44,6 +48,9 @@ struct Runs {
     off: Vec<String>,
     /// Of what happens in one short run: it tells releases apart.
     sample: String,
+    /// The release that ran the first seeds; empty in results of ac2cf1b.
+    #[serde(default)]
+    release: String,
 }
 
 /// Seeds, and how far they have been run.
@@ -91,6 +98,7 @@ impl Report {
         Self {
             version: VERSION,
             runs: Runs::of(options),
+            mixed_releases: false,
             parts: vec![part],
             seconds: 0.0,
             tally: Tally::default(),
@@ -117,7 +125,7 @@ impl Report {
         if std::fs::metadata(file).map_or(true, |file| file.len() == 0) {
             return Ok(self);
         }
-        let kept = Self::read(file)?;
+        let mut kept = Self::read(file)?;
         self.runs.must_be(&kept.runs)?;
         let seeds = |report: &Self| {
             report
@@ -133,7 +141,19 @@ impl Report {
                 theirs.unwrap_or_default()
             )));
         }
+        let is_unfinished = kept.parts.iter().any(|part| !part.complete);
+        kept.mixed_releases |= is_unfinished && self.runs != kept.runs;
+        kept.warn_of_mixed_releases();
         Ok(kept)
+    }
+
+    /// Warns that the result is no statement about a single release.
+    pub(super) fn warn_of_mixed_releases(&self) {
+        if self.mixed_releases {
+            eprintln!(
+                "warning: some seeds were run by another release, where the same seed may be another run"
+            );
+        }
     }
 
     /// Writes it to a file, which holds the whole result before or after, whenever the machine stops.
@@ -176,6 +196,7 @@ impl Report {
         if let Some(twice) = other.parts.iter().find(counted) {
             return Err(ResultError::Overlap(twice.seeds));
         }
+        self.mixed_releases |= other.mixed_releases || self.runs != other.runs;
         self.parts.extend(other.parts);
         self.parts.sort_by_key(|part| part.seeds);
         self.seconds += other.seconds;
@@ -234,6 +255,7 @@ impl Runs {
             duration: options.duration,
             off: options.off.clone(),
             sample: format!("{:016x}", Digest::of(&run_seed(0, &short).tally).0),
+            release: RELEASE.to_owned(),
         }
     }
 
@@ -254,9 +276,6 @@ impl Runs {
             Some((what, here, there)) => Err(ResultError::OtherRuns(format!(
                 "their --{what} is `{there}`, not `{here}`"
             ))),
-            None if self.sample != other.sample => Err(ResultError::OtherRuns(
-                "they are of another release, where the same seeds are other runs".into(),
-            )),
             None => Ok(()),
         }
     }
@@ -389,9 +408,16 @@ mod tests {
                 .to_string()
                 .ends_with("their --servers is `3`, not `any`")
         );
-        let mut released = share("0/1");
+    }
+
+    #[test]
+    fn a_sum_of_results_of_two_releases_is_marked() {
+        let mut sum = share("0/3");
+        sum.add(share("1/3")).unwrap();
+        assert!(!sum.mixed_releases);
+        let mut released = share("2/3");
         released.runs.sample = "another".into();
-        let error = share("1/2").add(released).unwrap_err();
-        assert!(error.to_string().contains("another release"));
+        sum.add(released).unwrap();
+        assert!(sum.mixed_releases);
     }
 }
