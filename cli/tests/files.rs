@@ -233,3 +233,11 @@ fn the_release_of_a_recording_is_named_first() {
         }
     }
 }
+
+#[test]
+fn a_mistyped_option_in_a_link_or_a_question_gets_a_warning() {
+    let page = "```quorumscope\nid f\n\nservers 3\n```\n\n[write](<#f: client A create /a ephemral>)\n\n\
+                ```quorumscope\ntask \"Write.\"\nuntil znode /b because \"Done.\"\nrun client A create /b ephemral\n```\n";
+    let output = assert_output(&["check", &save("typo.md", page)], 0, "typo.md:7:");
+    assert_eq!(output.matches("warning: ").count(), 2, "{output}");
+}

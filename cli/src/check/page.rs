@@ -53,6 +53,7 @@ pub(super) fn check(file: &Path, text: &str, format: Format) -> Checked {
         let Judged { at, right, .. } = judged;
         Mistake::new(*at, format!("right is {right}"))
     });
+    remarks.warnings.extend(command_warnings(&document, &runs));
     let notes = remarks.warnings.into_iter().chain(notes).collect();
     let ran = record(&document, &runs, &judged);
     let moments = runs.iter().enumerate().map(|(place, runs)| {
@@ -68,6 +69,41 @@ pub(super) fn check(file: &Path, text: &str, format: Format) -> Checked {
         notes,
         ran,
     }
+}
+
+/// The warnings that a reader would get from the commands of links and questions.
+fn command_warnings(document: &Document, runs: &[Option<Runs>]) -> Vec<Mistake> {
+    let links = document.links.iter().filter_map(|one| {
+        let act = link::act_of(one)?;
+        Some((
+            document.figure_for(one.at, Some(act.name.text()))?,
+            vec![act.line],
+        ))
+    });
+    let questions = document.questions.iter().filter_map(|(asked, own)| {
+        let named = asked.figure.as_ref().map(Passage::text);
+        Some((
+            own.or_else(|| document.figure_for(asked.at, named))?,
+            asked.runs.clone(),
+        ))
+    });
+    let mut warnings = Vec::new();
+    for (figure, lines) in links.chain(questions) {
+        let Some(runs) = &runs[figure] else { continue };
+        let mut run = runs.start.clone();
+        for line in lines {
+            let known = run.located_warnings().to_vec();
+            // A line that cannot run is reported where links and questions are judged.
+            let _ = run.run(line.text());
+            let new = run
+                .located_warnings()
+                .iter()
+                .filter(|it| it.line == 0 && !known.contains(it));
+            warnings
+                .extend(new.map(|it| Mistake::new(line.start(), format!("warning: {}", it.value))));
+        }
+    }
+    warnings
 }
 
 /// How the figures ran.
