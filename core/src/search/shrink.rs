@@ -206,6 +206,12 @@ impl Shrinker {
             let Some(script) = edit.of(&self.best) else {
                 continue;
             };
+            // Settings that cannot work would violate the property for another reason.
+            let works =
+                |script: &Script| script.header.world().is_ok_and(|it| it.validate().is_ok());
+            if works(&self.best) && !works(&script) {
+                continue;
+            }
             let mut judged = script.clone();
             if self.at_end {
                 let (at, digest) = (self.limit, None);
