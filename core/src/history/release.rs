@@ -68,7 +68,7 @@ pub(super) fn notice(behaviour: u32, replay: Option<Replay>) -> Option<String> {
         Some(Replay::Same) => return None,
         None if is_comparable(behaviour) => return None,
         Some(Replay::Changed) => {
-            "corrects a fault that this run meets, so the same commands end in another state"
+            "ends it in another state: either the run meets a fault that is now corrected, or its script was edited"
         }
         Some(Replay::Unverified) | None => {
             "runs the same commands, but cannot check that the result is the same"

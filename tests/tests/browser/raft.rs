@@ -166,8 +166,9 @@ fn a_cluster_begins_with_the_settings_of_the_dialog() {
     let page = Page::still();
     page.click(".cluster");
     page.choose("dialog select[name=lease-reads]", "on");
-    page.see("dialog button.primary:disabled");
-    assert!(page.text("dialog .refusal").contains("check-quorum"));
+    page.click("dialog button.primary:enabled");
+    assert!(page.text(".notice[role=status]").contains("check-quorum"));
+    page.click(".cluster");
     page.choose("dialog select[name=check-quorum]", "on");
     page.click("dialog button.primary:enabled");
     page.wait_until("$('dialog') === null");

@@ -14,7 +14,7 @@ use crate::page::shell::Shell;
 use crate::panels::disaster;
 use crate::panels::lesson::Lesson;
 use crate::panels::menu::ContextMenu;
-use crate::panels::notice::NoticeBar;
+use crate::panels::notice::{NoticeBar, warning_bar};
 use crate::panels::parts::{CORNERS, clock, icon};
 use crate::panels::state::StateLine;
 use crate::panels::story::Story;
@@ -29,13 +29,14 @@ pub(crate) fn figure(app: &App, parts: Parts, shell: &Rc<Shell>) -> Html {
     let model = shell.model.borrow();
     let (desk, shown, on) = (&app.desk, &app.snapshot, &app.on);
     let playing = model.playback.playing;
-    let notices = model.notices();
+    let (notices, warnings) = (model.notices(), model.warnings());
     // What does not stand here yet comes with the rest of the module.
     let complete = desk.complete;
     html! {
         <section class="figure" tabindex="-1" ref={app.root.clone()} aria-label={app.summary()}>
-            if !(notices.is_empty() && shown.failures.is_empty()) {
+            if !(notices.is_empty() && warnings.is_empty() && shown.failures.is_empty()) {
                 <div class="notices">
+                    { warning_bar(&warnings, on) }
                     <NoticeBar notices={notices.to_vec()} failures={shown.failures.clone()} on={on.clone()} />
                 </div>
             }

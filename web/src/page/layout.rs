@@ -15,7 +15,7 @@ use crate::panels::help::Help;
 use crate::panels::inspector::Inspector;
 use crate::panels::lesson::Lesson;
 use crate::panels::menu::ContextMenu;
-use crate::panels::notice::NoticeBar;
+use crate::panels::notice::{NoticeBar, warning_bar};
 use crate::panels::share::Share;
 use crate::panels::state::{StateLine, Tries};
 use crate::panels::story::Story;
@@ -46,6 +46,7 @@ pub(crate) fn page(app: &App, shell: &Shell) -> Html {
                 on={on.clone()}
             />
             <div class="strips">
+                { warning_bar(&model.warnings(), on) }
                 <NoticeBar notices={model.notices().to_vec()} failures={app.snapshot.failures.clone()} on={on.clone()} />
                 { match &model.disaster {
                     Some(disaster) => disaster::strip(disaster, on),

@@ -1,5 +1,6 @@
 //! The help: what one can do and what one sees. All marks, the keys and the glossary are folded away.
 
+use quorumscope_core::history::RELEASE;
 use quorumscope_core::systems::System;
 use quorumscope_core::view::glossary;
 use yew::prelude::*;
@@ -151,6 +152,7 @@ pub fn Help(props: &HelpProps) -> Html {
             <details class="more"><summary>{ "All marks of the ring" }</summary>{ signs() }</details>
             { folded("Marks of the log and the diagram", OTHERS) }
             { folded("Words", words) }
+            <p>{ "This is QuorumScope " }{ RELEASE }{ "." }</p>
         </Modal>
     }
 }
@@ -168,6 +170,7 @@ fn of_system(system: System, on: &Callback<Action>) -> Html {
                 <section><h3>{ "What you see" }</h3>{ table(PICTURE_OF_SYSTEM, &mut Words::default()) }</section>
             </div>
             { folded("Keys", keys) }
+            <p>{ "This is QuorumScope " }{ RELEASE }{ "." }</p>
         </Modal>
     }
 }

@@ -35,6 +35,18 @@ pub fn NoticeBar(props: &NoticeBarProps) -> Html {
     }
 }
 
+/// Warnings about a run that works. They are not red, because nothing is wrong.
+pub(crate) fn warning_bar(lines: &[String], on: &Callback<Action>) -> Html {
+    html! {
+        for line in lines {
+            <div class="notice calm" role="status">
+                <p>{ worded(line) }</p>
+                <button type="button" class="square" aria-label="Dismiss" onclick={on.reform(|_| Action::Dismiss)}>{ "×" }</button>
+            </div>
+        }
+    }
+}
+
 fn failure(failure: &Failure) -> Html {
     let text = format!(
         "line {}, at {}: {}",

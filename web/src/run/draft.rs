@@ -72,7 +72,7 @@ impl Draft {
             setting.apply(&mut settings);
         }
         let protocol = header.protocol;
-        let is_asked = |it: &Setting| it.known().under(protocol);
+        let is_asked = |it: &Setting| it.applies_to(protocol);
         let both = usual.iter().zip(Setting::all(&settings));
         let both = both.filter(|(usual, _)| is_asked(usual));
         fields.extend(both.map(|(usual, now)| Field {
@@ -216,6 +216,6 @@ mod tests {
         let many = draft.with(place("servers"), "many".to_owned());
         assert!(many.objection().unwrap().contains("found \"many\""));
         let lease = draft.with(place("set lease-reads"), "on".to_owned());
-        assert!(lease.objection().unwrap().contains("check-quorum"));
+        assert_eq!(lease.objection(), None, "it runs with a warning");
     }
 }

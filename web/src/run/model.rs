@@ -38,6 +38,8 @@ pub struct Model {
     transcript: Vec<Exchange>,
     /// What the page has to say about what it was given.
     notices: Vec<Notice>,
+    /// The warnings that the reader has put away.
+    dismissed: Vec<String>,
     paused_by_looking: bool,
     violations: usize,
     before: Option<Before>,
@@ -136,6 +138,7 @@ impl Model {
             playback: Playback::default(),
             transcript: Vec::new(),
             notices: Vec::new(),
+            dismissed: Vec::new(),
             paused_by_looking: false,
             violations: 0,
             before: None,
@@ -314,6 +317,17 @@ impl Model {
     /// Puts all notices away.
     pub fn dismiss(&mut self) {
         self.notices.clear();
+        self.dismissed.extend(self.warnings());
+    }
+
+    /// What the reader should know about a run that works: its release, and settings that prevent progress.
+    pub(crate) fn warnings(&self) -> Vec<String> {
+        let all = self
+            .player
+            .release_notice()
+            .into_iter()
+            .chain(self.player.warnings());
+        all.filter(|line| !self.dismissed.contains(line)).collect()
     }
 
     /// Goes to the instant of a recording at which it was shared: its end, unless something else is said.

@@ -75,6 +75,7 @@ pub(crate) fn build(from: &Path, folder: &Path, draws: bool) -> Result<()> {
         page.contains(LIST),
         "index.html has no place for the chapters: {LIST}"
     );
+    let page = page.replace("<!-- release -->", env!("CARGO_PKG_VERSION"));
     fs::write(first, page.replace(LIST, &list(&chapters)))?;
     Ok(())
 }
