@@ -26,6 +26,7 @@ mod packages;
 mod page;
 mod raft;
 mod recipes;
+mod released;
 mod ring;
 mod settings;
 mod share;

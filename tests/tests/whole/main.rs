@@ -7,5 +7,6 @@ mod fuzz;
 mod impossible;
 mod language;
 mod raft_page;
+mod released;
 mod scenarios;
 mod zab_page;

@@ -1,0 +1,114 @@
+//! What users stored and wrote with earlier releases, in today's page. See `tests/released/README.md`.
+
+use crate::page::{Page, view};
+use quorumscope_core::history::RELEASE;
+use quorumscope_core::script::link::encode;
+use quorumscope_tests::browser::{Browser, Site, workspace};
+use quorumscope_tests::released::{assert_state, links, read};
+use serde_json::{Value, json};
+
+/// The host in the samples.
+const HOST: &str = "https://course.example/quorumscope";
+
+fn assert_opens(browser: &Browser, link: &str) {
+    browser.see("quorum-scope[data-ready] >>> [data-server]");
+    assert_state(link, &view(browser));
+    assert_eq!(browser.eval("$$('.notice').length"), 0, "{link}");
+}
+
+#[test]
+fn released_links_open_in_their_state_without_a_notice() {
+    let page = Page::blank();
+    // Another server of the page, such as `trunk serve`, can be tried with this variable.
+    let address = std::env::var("QUORUMSCOPE_PAGE").unwrap_or_else(|_| page.address().to_owned());
+    for link in links() {
+        // A new fragment alone would not load the page again.
+        page.open("icon.svg");
+        page.open(&read(&format!("{link}.url")).trim().replace(HOST, &address));
+        assert_opens(&page, &link);
+        let state: Value = serde_json::from_str(&read(&format!("{link}.state.json"))).unwrap();
+        assert_eq!(page.ask("cluster.compared"), state["compared"], "{link}");
+    }
+}
+
+#[test]
+fn released_snippets_show_their_run() {
+    let link = "links/01-raft-crash";
+    let snippet = |ending: &str| read(&format!("{link}.{ending}")).replace(HOST, "");
+    let head = r#"<!doctype html><link rel="icon" href="data:,"><script type="module" src="/quorum-scope.js"></script>"#;
+    let block = snippet("md").replace(
+        "```quorumscope\n",
+        r#"<pre><code class="language-quorumscope">"#,
+    );
+    let block = format!("{head}{}", block.replace("```", "</code></pre>"));
+    let figure = format!("{head}{}", snippet("figure.html"));
+    let site = Site::dist_below("", &[("/block.html", &block), ("/figure.html", &figure)]);
+    let browser = Browser::start(&site);
+    let frame = snippet("frame.html");
+    for path in [
+        "block.html",
+        "figure.html",
+        &frame.split('"').nth(1).unwrap()[1..],
+    ] {
+        browser.open(path);
+        assert_opens(&browser, link);
+    }
+}
+
+#[test]
+fn a_page_written_for_the_released_api_works() {
+    let site = Site::dist_below("", &[("/api.html", &read("callers/api.html"))]);
+    let browser = Browser::start(&site);
+    browser.open("api.html");
+    let results = browser.eval("await results");
+    let members = results.as_object().unwrap();
+    assert_eq!(members.len(), 17);
+    assert!(
+        members.values().all(|works| *works == json!(true)),
+        "{results}"
+    );
+}
+
+#[test]
+fn an_old_recording_or_unworkable_settings_get_one_calm_line() {
+    let recording = read("links/01-raft-crash.scope");
+    let unworkable = workspace().join("tests/cases/settings-that-cannot-work-still-run.scope");
+    let cases = [
+        (
+            recording
+                .replace("behaviour 9", "behaviour 3")
+                .replace("37c4", "0000"),
+            "recorded with release 709ade7",
+        ),
+        (
+            recording.replace("37c4", "0000"),
+            "recorded with release ac2cf1b",
+        ),
+        (
+            std::fs::read_to_string(unworkable).unwrap(),
+            "election-timeout",
+        ),
+    ];
+    let page = Page::blank();
+    for (script, expected) in cases {
+        for file in ["laboratory.html", "embed.html"] {
+            page.open(&format!("{file}#run={}", encode(&script)));
+            page.ready();
+            let line = page.text(".notice[role=status]");
+            assert!(line.contains(expected), "{line}");
+            assert_eq!(page.eval("$$('.notice').length"), 1);
+            page.click(".notice button");
+            page.wait_until("!$('.notice')");
+        }
+    }
+}
+
+#[test]
+fn the_page_names_its_release() {
+    let name = format!("QuorumScope {RELEASE}");
+    let page = Page::still();
+    page.press("?");
+    assert!(page.text("dialog").contains(&name));
+    page.open("index.html");
+    assert!(page.text("main").contains(&name));
+}

@@ -1,0 +1,149 @@
+//! Recordings across releases. See `tests/released/README.md`.
+
+use quorumscope_cli::run_to_end;
+use quorumscope_core::history::{BEHAVIOUR, Player, RELEASE, Recording, Replay, release_of};
+use quorumscope_core::script::{link, parse_duration};
+use quorumscope_core::time::Time;
+use quorumscope_core::view::digest_of;
+use quorumscope_tests::released::{assert_state, links, read};
+
+fn replayed(script: &str) -> Player {
+    let mut player = Player::open(script).unwrap();
+    run_to_end(&mut player, None, |_| {});
+    player
+}
+
+#[test]
+fn released_links_replay_to_their_state() {
+    for name in links() {
+        let url = read(&format!("{name}.url"));
+        let mut parts = url.trim().split_once("#run=").unwrap().1.split("&at=");
+        let script = link::decode(parts.next().unwrap()).unwrap();
+        assert_eq!(script, read(&format!("{name}.scope")));
+        let mut player = replayed(&script);
+        assert_eq!(
+            (player.replay(), player.release_notice()),
+            (Some(Replay::Same), None),
+            "{name}"
+        );
+        if let Some(at) = parts.next() {
+            player.seek(Time::ZERO + parse_duration(at).unwrap());
+        }
+        assert_state(&name, &serde_json::to_value(player.whole_view()).unwrap());
+    }
+}
+
+/// Recordings hold these digests. If this fails while the test above passes, undo the change of `digest_of`.
+#[test]
+fn the_digest_of_recordings_is_frozen() {
+    let digest =
+        |name: &String| digest_of(replayed(&read(&format!("{name}.scope"))).world()).to_string();
+    let digests: Vec<_> = links().iter().map(digest).collect();
+    assert_eq!(
+        digests,
+        [
+            "946757b8d5b45a23",
+            "6e0b56604e015ca9",
+            "7ce5f9d87c10c547",
+            "e0d1360bbfabf32a",
+            "b92faffddcd90ca7",
+            "5c64fbb510841b5e",
+            "bad82e7166a251c3",
+            "d4157d5640588f13",
+            "00bc0331826026a3",
+            "5e09e6db1ddb09fa"
+        ]
+    );
+}
+
+#[test]
+fn a_recording_ignores_hidden_state_and_notices_visible_state() {
+    let script = "servers 3\nat 500ms client A create /a one\nat 999ms cut S1 S2\nend 1s";
+    let recording = replayed(script).script();
+    let edited = |from: &str, to: &str| replayed(&recording.replacen(from, to, 1));
+    let hidden = edited("\n\n", "\nset snapshot-keep 7\n\n");
+    assert_ne!(hidden.world().digest(), replayed(script).world().digest());
+    assert_eq!(hidden.replay(), Some(Replay::Same));
+    for (from, to) in [
+        ("one", "two"),
+        ("/a", "/b"),
+        ("S1 S2", "S1 S3"),
+        ("\nend", "\npause S3\nend"),
+        ("\nend", "\npause A\nend"),
+    ] {
+        let changed = edited(from, to);
+        assert_eq!(
+            (changed.replay(), changed.failures().len()),
+            (Some(Replay::Changed), 1),
+            "{to}"
+        );
+    }
+}
+
+#[test]
+fn a_caller_may_still_end_a_recording_with_the_digest_of_the_world() {
+    let run = replayed("end 1s");
+    let script = Recording::default().script(run.now(), run.world().digest());
+    assert_eq!(replayed(&script.to_string()).replay(), Some(Replay::Same));
+}
+
+#[test]
+fn another_release_is_named_and_its_digest_fails_no_run() {
+    let cases = [
+        (3, Replay::Unverified, "release 709ade7"),
+        (8, Replay::Unverified, "an earlier release"),
+        (9, Replay::Changed, "release ac2cf1b"),
+        (BEHAVIOUR + 1, Replay::Unverified, "a later release"),
+    ];
+    for (behaviour, replay, name) in cases {
+        let run = replayed(&format!(
+            "behaviour {behaviour}\nend 1s digest 0123456789abcdef"
+        ));
+        assert_eq!((run.replay(), run.failures().len()), (Some(replay), 0));
+        let notice = run.release_notice().unwrap();
+        assert!(
+            notice.contains(name) && notice.contains(RELEASE),
+            "{notice}"
+        );
+    }
+    assert!(
+        release_of(BEHAVIOUR).starts_with("release "),
+        "add the new behaviour to `RELEASES`"
+    );
+}
+
+#[test]
+fn a_program_for_709ade7_finds_its_paths() {
+    use quorumscope_core::script::{Claim, Condition, Counter, Fact, Protocol, ServerState, parse};
+    use quorumscope_core::{compare, history, ids::ServerId, quorum, raft, sim};
+
+    let error: history::OpenError = Player::open("nonsense").unwrap_err();
+    assert!(error.to_string().contains("nonsense"));
+    let header = parse("set batch 3\nset pre-vote on").unwrap().header;
+    let settings = header.all_settings();
+    assert_eq!((settings.batch, settings.pre_vote), (3, true));
+    assert_eq!(settings.changed(), header.settings);
+    assert_eq!(header.settings[0].protocol(), Some(Protocol::Raft));
+    assert_eq!(
+        (Counter::Epoch.protocol(), ServerState::Up.protocol()),
+        (Some(Protocol::Zab), None)
+    );
+    assert_eq!(quorum::reached_by_majority(&mut [1, 5, 3]), Some(3));
+    assert!(raft::MessageKind::PreVoteReply.is_reply());
+    assert_eq!(compare::Gait::Behind, compare::Standing::Behind);
+
+    let run = replayed("crash S2\nend 1s");
+    assert_eq!(run.world().server(ServerId::new(1)).unwrap().reign(), 2);
+    assert!(
+        run.world()
+            .network()
+            .deaths()
+            .any(|dead: &sim::Corpse| dead.at > Time::ZERO)
+    );
+    let claim = |holds| Claim {
+        holds,
+        fact: Fact::Leader,
+    };
+    assert!(run.holds(&Condition::new(claim(true), [])));
+    assert!(!run.holds(&Condition::new(claim(true), [claim(false)])));
+}
