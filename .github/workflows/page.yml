@@ -1,32 +1,54 @@
-# Tests every change, publishes the page of the main branch, and attaches packages to each release.
+# Tests every change, publishes the page of the main branch, and makes a release of each tag that begins with v.
 # GitHub serves the page once the repository's settings say: Pages, Deploy from a branch, gh-pages.
 name: QuorumScope
 on:
   push:
   pull_request:
-  release:
-    types: [published]
+
+permissions:
+  contents: read
+
+# A newer push cancels the run of an older one, which could otherwise publish last.
+concurrency:
+  group: ${{ github.workflow }}-${{ github.ref }}
+  cancel-in-progress: true
 
 jobs:
   test:
-    if: github.event_name != 'release'
     runs-on: ubuntu-latest
-    permissions:
-      contents: write
     steps:
       - uses: actions/checkout@v5
       - run: cargo xtask test
-      - if: github.event_name == 'push' && github.ref_name == github.event.repository.default_branch
-        run: cargo xtask publish
+      - uses: actions/upload-artifact@v4
+        with:
+          name: page
+          path: |
+            dist
+            target/package
 
-  release:
-    if: github.event_name == 'release'
+  semver:
+    runs-on: ubuntu-latest
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0
+      - run: cargo xtask test --only semver
+
+  publish:
+    if: github.event_name == 'push' && (github.ref_name == github.event.repository.default_branch || startsWith(github.ref, 'refs/tags/v'))
+    needs: [test, semver]
     runs-on: ubuntu-latest
     permissions:
       contents: write
+      pages: write
     env:
       GH_TOKEN: ${{ github.token }}
     steps:
       - uses: actions/checkout@v5
-      - run: cargo xtask package
-      - run: cargo xtask release "$GITHUB_REF_NAME"
+      - uses: actions/download-artifact@v5
+        with:
+          name: page
+      - if: github.ref_type == 'branch'
+        run: cargo xtask publish
+      - if: github.ref_type == 'tag'
+        run: cargo xtask release "$GITHUB_REF_NAME"

@@ -79,9 +79,14 @@ fn install_generators() -> Result<()> {
 }
 
 fn install_libraries() -> Result<()> {
+    install_packages(&pins(), &folder().join("node"))
+}
+
+/// Installs the npm packages that the lock file in the folder `pins` names.
+pub(crate) fn install_packages(pins: &Path, into: &Path) -> Result<()> {
     let npm = find("npm").context("there is no npm; install Node.js")?;
-    let pins = pins().join("package-lock.json");
-    install_once(&pins, &folder().join("node"), |target| {
+    let pins = pins.join("package-lock.json");
+    install_once(&pins, into, |target| {
         fs::create_dir_all(target)?;
         for file in ["package.json", "package-lock.json"] {
             fs::copy(pins.with_file_name(file), target.join(file))?;

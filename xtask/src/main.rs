@@ -6,6 +6,8 @@ mod browser;
 mod build;
 mod hosts;
 mod publish;
+mod scripts;
+mod semver;
 mod serve;
 mod test;
 
@@ -21,10 +23,10 @@ cargo xtask build [--quick]     build the page into the static folder dist/, as 
                                 --quick: for trying things out; soon there, and large
 cargo xtask package             build the page, and pack it: an archive for any folder, a package for npm
 cargo xtask test [--only STEP]  run every check, or only STEP (may be given more than once):
-                                format lint doc native wasm page browser; hosts only if you ask for it
+                                format scripts lint doc native wasm page browser; hosts and semver only on request
 cargo xtask shots [PATH] [...]  take screenshots of the built page; --help tells the options
 cargo xtask publish             put dist/ on the branch gh-pages of the repository's origin
-cargo xtask release TAG         attach what `package` has made to a release on GitHub
+cargo xtask release TAG         make a release on GitHub with what `package` has made
 ";
 
 /// What can be asked for.

@@ -15,6 +15,20 @@ pub(crate) fn publish() -> Result<()> {
     ensure!(dist.exists(), "there is no page yet: cargo xtask build");
     push(root(), &dist)?;
     println!("The page is on the branch {BRANCH}.");
+    // A push with a workflow's token need not start a build of GitHub Pages, so the workflow requests one.
+    if env::var_os("GITHUB_ACTIONS").is_some() {
+        let request = [
+            "api",
+            "--method",
+            "POST",
+            "repos/{owner}/{repo}/pages/builds",
+        ];
+        if run(&mut command("gh", &request)).is_err() {
+            println!(
+                "GitHub does not serve the page yet. In the settings of Pages, choose the branch {BRANCH}."
+            );
+        }
+    }
     Ok(())
 }
 
@@ -52,7 +66,15 @@ pub(crate) fn release(tag: &str) -> Result<()> {
     let folder = target().join("package");
     let packages =
         fs::read_dir(&folder).context("there are no packages yet: cargo xtask package")?;
-    let mut upload = command("gh", &["release", "upload", tag, "--clobber"]);
+    // An immutable release accepts files only before it is published, and `create` attaches them first.
+    let mut upload = if read(&mut command("gh", &["release", "view", tag])).is_some() {
+        command("gh", &["release", "upload", tag, "--clobber"])
+    } else {
+        command(
+            "gh",
+            &["release", "create", tag, "--verify-tag", "--generate-notes"],
+        )
+    };
     for entry in packages {
         let path = entry?.path();
         if path.is_file() {

@@ -21,7 +21,9 @@ pub fn target() -> PathBuf {
 
 /// A command that runs in the workspace, without a standard input, and finds what `cargo install` installs.
 pub fn command(program: &str, arguments: &[&str]) -> Command {
-    let mut command = Command::new(program);
+    // `Command` itself looks only for `.exe` files.
+    let found = cfg!(windows).then(|| find(program)).flatten();
+    let mut command = Command::new(found.unwrap_or_else(|| program.into()));
     command
         .args(arguments)
         .current_dir(root())
@@ -46,9 +48,18 @@ pub fn cargo_bin() -> Option<PathBuf> {
 
 /// Where a program is, if it is anywhere that [`command`] looks.
 pub fn find(program: &str) -> Option<PathBuf> {
-    let file = format!("{program}{}", env::consts::EXE_SUFFIX);
+    // On Windows, Node.js ships `npm` as a batch file.
+    let suffixes: &[&str] = if cfg!(windows) {
+        &[".exe", ".cmd"]
+    } else {
+        &[""]
+    };
     env::split_paths(&search_path())
-        .map(|folder| folder.join(&file))
+        .flat_map(|folder| {
+            suffixes
+                .iter()
+                .map(move |suffix| folder.join(format!("{program}{suffix}")))
+        })
         .find(|path| path.is_file())
 }
 

@@ -1,6 +1,6 @@
 //! Every check, in the order in which a mistake shows soonest.
 
-use crate::{browser, build, hosts};
+use crate::{browser, build, hosts, scripts, semver};
 use anyhow::{Result, bail};
 use std::env::consts::EXE_SUFFIX;
 use std::thread::{self, JoinHandle};
@@ -17,11 +17,16 @@ struct Step {
     check: fn(&mut Tests) -> Result<()>,
 }
 
-const STEPS: [Step; 8] = [
+const STEPS: [Step; 10] = [
     Step {
         name: "format",
         holds: "rustfmt has nothing to change",
         check: format,
+    },
+    Step {
+        name: "scripts",
+        holds: "ESLint and the type checker find nothing in the JavaScript files",
+        check: |_| scripts::check(),
     },
     Step {
         name: "lint",
@@ -58,6 +63,11 @@ const STEPS: [Step; 8] = [
         holds: "the recipes for course sites, other browsers, accessibility",
         check: in_hosts,
     },
+    Step {
+        name: SEMVER,
+        holds: "the Rust API holds all that the last release had",
+        check: |_| semver::check(),
+    },
 ];
 
 /// Refuses a word that names no step.
@@ -73,7 +83,7 @@ pub(crate) fn check_name(name: &str) -> Result<()> {
 pub(crate) fn run_steps(only: &[String]) -> Result<()> {
     let chosen = |step: &&Step| {
         let asked = only.iter().any(|name| name == step.name);
-        asked || (only.is_empty() && step.name != HOSTS)
+        asked || (only.is_empty() && ![HOSTS, SEMVER].contains(&step.name))
     };
     let steps: Vec<_> = STEPS.iter().filter(chosen).collect();
     let named = |name| steps.iter().copied().find(|step| step.name == name);
@@ -283,6 +293,9 @@ fn wasm(tests: &mut Tests) -> Result<()> {
 
 /// The step that installs site generators and two more browsers, and is run only when it is asked for.
 const HOSTS: &str = "hosts";
+
+/// The step that compiles `cargo-semver-checks` and an earlier release, and is run only when it is asked for.
+const SEMVER: &str = "semver";
 
 fn in_browser(tests: &mut Tests) -> Result<()> {
     drive(tests, &[], &["--skip", "hosts::"])
