@@ -100,7 +100,7 @@ impl Client {
         }
         if let Some(request) = next {
             let number = self.invoke(now, Some(request), out);
-            self.recipes[place].asked(number);
+            self.recipes[place].asked(number, self.last_zxid);
         }
     }
 

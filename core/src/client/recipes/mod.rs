@@ -321,8 +321,11 @@ impl Running {
         self.ended.get_or_insert(Progress::Failed(code));
     }
 
-    /// What it asked for is under way under this number.
-    pub(super) fn asked(&mut self, number: u64) {
+    /// What it asked for is under way under this number. The client has seen `last_zxid`.
+    pub(super) fn asked(&mut self, number: u64, last_zxid: Zxid) {
+        if let Recipe::Producer(producer) = &mut self.recipe {
+            producer.on_sent(last_zxid);
+        }
         self.under_way = Some(number);
     }
 

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use super::line::number;
 use super::{Automaton, Move, Role, ask, unexpected};
 use crate::zookeeper::{
-    CreateMode, Data, ErrorCode, EventKind, Reply, Response, Stat, WatchEvent, path,
+    CreateMode, Data, ErrorCode, EventKind, Reply, Response, Stat, WatchEvent, Zxid, path,
 };
 
 /// How the names of elements begin.
@@ -27,6 +27,8 @@ pub(super) struct Producer {
     own: Option<Arc<str>>,
     /// Whether this connection has flushed the unanswered create.
     flushed: bool,
+    /// The last zxid that the client had seen when it sent the create.
+    sent_after: Zxid,
 }
 
 /// The state of a recovery counts only during one, so that recorded digests of other runs stay valid.
@@ -39,10 +41,11 @@ impl Hash for Producer {
             looks,
             own,
             flushed,
+            sent_after,
         } = self;
         (element, priority, asked, looks, own).hash(state);
         if *flushed {
-            flushed.hash(state);
+            sent_after.hash(state);
         }
     }
 }
@@ -56,6 +59,13 @@ impl Producer {
             looks: false,
             own: None,
             flushed: false,
+            sent_after: Zxid::ZERO,
+        }
+    }
+
+    pub(super) fn on_sent(&mut self, last_zxid: Zxid) {
+        if !self.looks {
+            self.sent_after = last_zxid;
         }
     }
 
@@ -68,8 +78,9 @@ impl Producer {
         // `cversion` counts creates and deletes, except at the root, where it starts at -1.
         let had_deletes =
             i64::from(queue.cversion) != i64::from(queue.num_children) || *role.path == *path::ROOT;
+        let is_replaced = queue.czxid > self.sent_after;
         // A consumed element leaves no trace. Only the application can decide to risk a duplicate.
-        if had_deletes {
+        if is_replaced || (had_deletes && queue.pzxid > self.sent_after) {
             return Move::Fail(ErrorCode::ConnectionLoss);
         }
         self.create(role)

@@ -304,7 +304,8 @@ fn an_element_that_was_consumed_meanwhile_is_not_enqueued_again() {
     with_each_fault(None, |it| {
         it.run('B', "recipe consume /p");
         it.run('A', "recipe produce /p x");
-        assert_eq!(it.recipe('B').found(), ["x"]);
+        it.run('A', "recipe produce /p y");
+        assert_eq!(it.recipe('B').found(), ["x", "y"]);
         assert!(matches!(
             it.recipe('A').progress(),
             Progress::Done | Progress::Failed(ErrorCode::ConnectionLoss)
