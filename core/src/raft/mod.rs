@@ -74,6 +74,7 @@ use io::Turn;
 use log::storage::Storage;
 use membership::Staged;
 use reads::Reads;
+use replication::pacer::Pacing;
 use role::Standing;
 use snapshot::reassembly::EarlyChunks;
 
@@ -105,6 +106,7 @@ pub struct Replica<P: Payload> {
     snapshot: Option<Arc<Snapshot<P>>>,
     partial: Option<PartialSnapshot<P>>,
     early_chunks: EarlyChunks,
+    pacing: Pacing,
     /// Volatile, and only ever rises (Raft, Figure 2).
     commit_index: Index,
     standing: Standing,
@@ -169,6 +171,7 @@ impl<P: Payload> Replica<P> {
             snapshot,
             partial,
             early_chunks: EarlyChunks::default(),
+            pacing: Pacing::Off,
             commit_index: applied,
             transfers: Vec::new(),
             standing: Standing::Follower { leader: None },

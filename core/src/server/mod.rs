@@ -99,6 +99,14 @@ pub struct Server {
 }
 
 impl Server {
+    /// Tells the server that links have a bandwidth. Zab leaves flow control to its connections.
+    pub(crate) fn enable_pacing(&mut self) {
+        match &mut self.protocol {
+            ByProtocol::Raft(side) => side.enable_pacing(),
+            ByProtocol::Zab(_) => {}
+        }
+    }
+
     /// Boots a server from what its disk holds and nothing else. Under Zab it may refuse to run
     /// with that.
     ///

@@ -580,7 +580,10 @@ impl World {
         for from in 0..servers {
             for to in 0..servers {
                 if link.is_none_or(|(a, b)| (a.position(), b.position()) == (from, to)) {
-                    change(self.network.link_mut(from, to));
+                    let settings = self.network.link_mut(from, to);
+                    change(settings);
+                    let is_limited = !settings.bandwidth.is_unlimited();
+                    self.network.has_bandwidth |= is_limited;
                 }
             }
         }

@@ -36,6 +36,8 @@ const LOST: MessageId = MessageId::new(0);
 #[derive(Clone, Debug)]
 pub struct Network {
     links: Vec<LinkSettings>,
+    /// Whether any link has had a limited bandwidth in this run.
+    pub(super) has_bandwidth: bool,
     servers: usize,
     client_latency: (Duration, Duration),
     cuts: BTreeSet<(Endpoint, Endpoint)>,
@@ -69,6 +71,8 @@ impl Hash for Network {
             next_plan,
             random,
             connection_random,
+            // `links` and `busy` show a bandwidth.
+            has_bandwidth: _,
             // Only looked at.
             deaths: _,
             mourned: _,
@@ -89,6 +93,7 @@ impl Network {
         let servers = usize::from(settings.servers);
         Self {
             links: vec![settings.link; servers * servers],
+            has_bandwidth: !settings.link.bandwidth.is_unlimited(),
             servers,
             client_latency: settings.client_latency,
             cuts: BTreeSet::new(),

@@ -349,7 +349,12 @@ impl World {
         let clocks = node.clock.read(self.now);
         let mut outputs = std::mem::take(&mut self.outputs);
         match occupant {
-            Occupant::Server(server) => server.step(clocks, random, input, &mut outputs),
+            Occupant::Server(server) => {
+                if self.network.has_bandwidth {
+                    server.enable_pacing();
+                }
+                server.step(clocks, random, input, &mut outputs);
+            }
             Occupant::System(running) => running.step(clocks.elapsed, random, input, &mut outputs),
         }
         self.touched = Some(Touched {

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use super::pacer::Limits;
+use super::pacer::{Limits, Pacing};
 use crate::raft::Replica;
 use crate::raft::io::Output;
 use crate::raft::log::{Entry, Payload};
@@ -15,6 +15,11 @@ struct Batch<P> {
 }
 
 impl<P: Payload> Replica<P> {
+    /// Tells the replica that large messages take longer than small ones. It measures the links itself.
+    pub(crate) fn enable_pacing(&mut self) {
+        self.pacing = Pacing::On;
+    }
+
     /// "If last log index ≥ nextIndex for a follower: send `AppendEntries` RPC with log entries
     /// starting at nextIndex" (Figure 2, Leaders).
     pub(super) fn replicate_to(&mut self, position: usize, now: Time, out: &mut Vec<Output<P>>) {
@@ -32,7 +37,8 @@ impl<P: Payload> Replica<P> {
             let Some(batch) = self.next_batch(position, u64::MAX) else {
                 return;
             };
-            if batch.entries.len() > 1
+            if self.pacing == Pacing::On
+                && batch.entries.len() > 1
                 && let Some(progress) = self.follower(position)
                 && progress.pacer.is_too_large(batch.bytes, now, &settings)
             {

@@ -29,6 +29,19 @@ const MAX_GROWTH: u64 = 4;
 /// The link idles for one round trip after each flight, so a flight should last several.
 const ROUND_TRIPS_PER_FLIGHT: u64 = 4;
 
+/// Whether a replica may pace its followers. It is off until a link has a bandwidth, because the slow start
+/// gains nothing on unlimited links.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(in crate::raft) enum Pacing {
+    Off,
+    On,
+}
+
+/// The switch is not hashed, so a run in which no follower is paced keeps its digest.
+impl Hash for Pacing {
+    fn hash<H: Hasher>(&self, _: &mut H) {}
+}
+
 /// Bytes of payload in one message and in one flight.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub(in crate::raft) struct Limits {

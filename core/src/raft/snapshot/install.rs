@@ -17,7 +17,7 @@ use crate::raft::log::durable::Write;
 use crate::raft::log::position::{Index, Term};
 use crate::raft::log::{Log, Payload};
 use crate::raft::message::{InstallOutcome, Message};
-use crate::raft::replication::pacer::Limits;
+use crate::raft::replication::pacer::{Limits, Pacing};
 use crate::raft::replication::progress::Overdue;
 use crate::raft::role::Role;
 use crate::time::Time;
@@ -109,6 +109,7 @@ impl<P: Payload> Replica<P> {
     /// Sends the chunk that the follower lacks next, or a flight of chunks of a large snapshot.
     fn send_chunks(&mut self, position: usize, now: Time, out: &mut Vec<Output<P>>) {
         let (settings, round) = (self.settings, self.round());
+        let may_pace = self.pacing == Pacing::On;
         let Some((to, progress)) = self.follower_at(position) else {
             return;
         };
@@ -119,7 +120,7 @@ impl<P: Payload> Replica<P> {
         let left = transfer.size.saturating_sub(transfer.stored);
         let (mut length, mut count) = (settings.snapshot_chunk.min(left).max(1), 1);
         let is_large = transfer.size > LARGE_SNAPSHOT_BYTES;
-        if is_large || pacer.is_too_large(length, now, &settings) {
+        if may_pace && (is_large || pacer.is_too_large(length, now, &settings)) {
             pacer.start(&settings);
         }
         if let Some(Limits { message, flight }) = pacer.limits() {
@@ -136,7 +137,9 @@ impl<P: Payload> Replica<P> {
         }
         let bytes = left.min(count * length);
         pacer.chunks_end = transfer.stored + bytes;
-        pacer.on_flight_sent(bytes, round, now);
+        if may_pace {
+            pacer.on_flight_sent(bytes, round, now);
+        }
         for chunk in 0..count {
             self.send_chunk(to, transfer.stored + chunk * length, length, out);
         }
@@ -296,7 +299,10 @@ impl<P: Payload> Replica<P> {
         let end = chunk.offset.saturating_add(chunk.length);
         if chunk.offset > stored {
             let offset = chunk.offset;
-            if chunk.snapshot.size > LARGE_SNAPSHOT_BYTES && chunk.length > 0 {
+            if self.pacing == Pacing::On
+                && chunk.snapshot.size > LARGE_SNAPSHOT_BYTES
+                && chunk.length > 0
+            {
                 self.early_chunks.insert(last, offset, end);
                 return InstallOutcome::Stored { bytes: stored };
             }

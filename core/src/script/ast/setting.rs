@@ -139,7 +139,7 @@ settings! {
     SnapshotKeep "snapshot-keep" under Raft: Count("a number of entries", 0, MAX_ENTRIES) in raft.snapshot_keep,
         "How many entries stay in a log though a snapshot stands for them";
     SnapshotChunk "snapshot-chunk" under Service: Count("a number of bytes", 1, MAX_BYTES) in snapshot_chunk,
-        "How many bytes of a snapshot go in one message, and in one write to a disk whose bandwidth is unlimited";
+        "How many bytes of a snapshot go in one message at most, and in one write to a disk whose bandwidth is unlimited";
     Membership "membership" under Raft: Membership in raft.membership,
         "When a change of members goes through a joint configuration: joint-when-needed, always-joint, or single-server for never";
     CatchUpFirst "catch-up-first" under Raft: Switch in raft.catch_up_first,

@@ -278,6 +278,10 @@ impl RaftSide {
         &self.replica
     }
 
+    pub(in crate::server) fn enable_pacing(&mut self) {
+        self.replica.enable_pacing();
+    }
+
     pub(in crate::server) const fn id(&self) -> ServerId {
         self.replica.id()
     }
