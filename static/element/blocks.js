@@ -42,6 +42,8 @@ export function read(text) {
     // Before the last option, and where the language has no such word, it is an option that is mistyped: the
     // figure will say so, and the lines after it keep their meaning.
     const isOption = OPTIONS.includes(word) || place < last || (word && !HEADER.includes(word) && !LINES.includes(word));
+    // A line without a word cannot be an attribute. It stays in the script, where its error gets a place.
+    if (isOption && !word) continue;
     if (asks) question.push([word, value]);
     else if (isOption) options.push([word, unquoted(value)]);
     else break;

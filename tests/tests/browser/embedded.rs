@@ -452,6 +452,7 @@ fn what_an_author_mistypes_is_named_in_place() {
             "<pre><code class=\"language-quorumscope\">shwo ring\nheight 300\n\nservers 3</code></pre>",
             "Did you mean show?",
         ),
+        ("<pre class=quorumscope>// note\nshow ring</pre>", "line 1"),
         (
             r#"<quorum-scope height="50"></quorum-scope>"#,
             "at least 200",
