@@ -117,7 +117,7 @@ fn every_error_of_a_script_is_named_with_line_and_column_and_exits_2() {
     let newer = tool(&["run", "-"], "quorumscope 99\n");
     assert_eq!(code(&newer), Some(2));
     assert!(err(&newer).contains("this script has format 99"));
-    let settings = "quorumscope 1\nset heartbeat 400ms\n";
+    let settings = "quorumscope 1\nprotocol zab\nset observers 5\n";
     assert_eq!(code(&tool(&["run", "-"], settings)), Some(2));
 }
 
@@ -442,7 +442,7 @@ fn what_is_no_trace_exits_2_and_says_where_and_what() {
             "latin",
             b"{\"scenario\":\"\xe9\"}",
             &[],
-            ": stream did not contain valid UTF-8\n",
+            "read as windows-1252",
         ),
         (
             "none",

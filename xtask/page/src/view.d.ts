@@ -15,6 +15,8 @@ export type View = {
   znodes: Znode[];
   invariants: { name: string; title: string; rule: { text: string; source: string }; holds: boolean }[];
   violations: Violation[];
+  /** Present if a recording from another release has ended in a state that its digest does not confirm. */
+  diverged?: true;
   state: Sentence[];
   suggestions?: { label: string; line: string }[];
 };
