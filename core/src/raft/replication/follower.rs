@@ -210,16 +210,19 @@ impl<P: Payload> Replica<P> {
         entries: Vec<Arc<Entry<P>>>,
         out: &mut Vec<Output<P>>,
     ) {
-        let (Some(first), Some(last)) = (entries.first(), entries.last()) else {
+        if entries.is_empty() {
             return;
-        };
-        let fact = RaftFact::Appended {
-            first: first.index,
-            last: last.index,
-            term: last.term,
-            from: Some(leader),
-        };
-        tell(out, fact);
+        }
+        // The fact names one term, and a batch may span several.
+        for run in entries.chunk_by(|one, next| one.term == next.term) {
+            let fact = RaftFact::Appended {
+                first: run[0].index,
+                last: run[run.len() - 1].index,
+                term: run[0].term,
+                from: Some(leader),
+            };
+            tell(out, fact);
+        }
         self.append(entries, out);
     }
 
