@@ -29,8 +29,8 @@ const MAX_GROWTH: u64 = 4;
 /// The link idles for one round trip after each flight, so a flight should last several.
 const ROUND_TRIPS_PER_FLIGHT: u64 = 4;
 
-/// Whether a replica may pace its followers. It is off until a link has a bandwidth, because the slow start
-/// gains nothing on unlimited links.
+/// Whether a replica may split messages to fit a link. It is off until a link has a bandwidth, because the slow start
+/// gains nothing on unlimited links. Large snapshots go in flights either way.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(in crate::raft) enum Pacing {
     Off,

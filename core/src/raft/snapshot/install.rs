@@ -120,7 +120,7 @@ impl<P: Payload> Replica<P> {
         let left = transfer.size.saturating_sub(transfer.stored);
         let (mut length, mut count) = (settings.snapshot_chunk.min(left).max(1), 1);
         let is_large = transfer.size > LARGE_SNAPSHOT_BYTES;
-        if may_pace && (is_large || pacer.is_too_large(length, now, &settings)) {
+        if is_large || (may_pace && pacer.is_too_large(length, now, &settings)) {
             pacer.start(&settings);
         }
         if let Some(Limits { message, flight }) = pacer.limits() {
@@ -137,7 +137,7 @@ impl<P: Payload> Replica<P> {
         }
         let bytes = left.min(count * length);
         pacer.chunks_end = transfer.stored + bytes;
-        if may_pace {
+        if is_large || may_pace {
             pacer.on_flight_sent(bytes, round, now);
         }
         for chunk in 0..count {
@@ -299,10 +299,7 @@ impl<P: Payload> Replica<P> {
         let end = chunk.offset.saturating_add(chunk.length);
         if chunk.offset > stored {
             let offset = chunk.offset;
-            if self.pacing == Pacing::On
-                && chunk.snapshot.size > LARGE_SNAPSHOT_BYTES
-                && chunk.length > 0
-            {
+            if chunk.snapshot.size > LARGE_SNAPSHOT_BYTES && chunk.length > 0 {
                 self.early_chunks.insert(last, offset, end);
                 return InstallOutcome::Stored { bytes: stored };
             }
