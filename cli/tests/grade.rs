@@ -79,7 +79,7 @@ fn sample_files_get_a_result_or_a_reason_for_every_row() {
 #[test]
 fn a_file_from_excel_keeps_its_letters_and_its_delimiter() {
     let output = run("05-excel.csv --keep-columns", "");
-    let header = "Name;Link;line;name in link;examination;right;wrong;note";
+    let header = "\u{feff}Name;Link;line;name in link;examination;right;wrong;note";
     let row = format!(
         "Étudiante Deux;{};2;Étudiante Deux;4711;3;1 3 5 7 8 9 10;",
         link(1)
@@ -224,4 +224,26 @@ fn recordings_count_by_what_the_student_did_in_any_release() {
             _ => output.assert(0, &[&wrong], &[]),
         }
     }
+}
+
+#[test]
+fn equal_names_and_equal_headings_are_told_apart() {
+    let file = concat!(
+        env!("CARGO_MANIFEST_DIR"),
+        "/../tests/files/06-same-link-twice.csv"
+    );
+    let output = Command::new(env!("CARGO_BIN_EXE_quorumscope"))
+        .args(["grade", file])
+        .output()
+        .unwrap();
+    let table = String::from_utf8(output.stdout).unwrap();
+    assert!(
+        table.contains("One (line 2)") && table.contains("One (line 3)"),
+        "{table}"
+    );
+    let output = run(
+        "- --keep-columns",
+        &format!("Name,Note,Link\nBo,,{}\n", link(0)),
+    );
+    assert!(output.out.contains("wrong,note (new)\n"), "{output:?}");
 }

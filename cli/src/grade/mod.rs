@@ -81,7 +81,7 @@ fn grade_file(task: &Grade) -> Result<Verdict, String> {
     } else if task.csv {
         report::csv(&graded).join("\n")
     } else {
-        report::table(&graded).join("\n")
+        report::table(&entries).join("\n")
     });
     Ok(if graded.len() == entries.len() {
         Verdict::Held

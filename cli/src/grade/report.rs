@@ -1,5 +1,7 @@
 //! The three forms in which `grade` prints its results.
 
+use std::collections::HashMap;
+
 use super::rows::Row;
 use super::{Entry, Graded};
 use crate::examination::QUESTIONS;
@@ -19,17 +21,28 @@ fn listed(wrong: &[usize], between: &str) -> String {
     numbers.join(between)
 }
 
-pub(super) fn table(all: &[&Graded]) -> Vec<String> {
-    let width = all.iter().map(|one| one.name.chars().count()).max();
+/// The results for a terminal. Rows with the same name also get their line.
+pub(super) fn table(entries: &[Entry<'_>]) -> Vec<String> {
+    let graded = entries
+        .iter()
+        .filter_map(|entry| Some((entry.row.line, entry.graded.as_ref()?)));
+    let mut counts = HashMap::new();
+    for (_, one) in graded.clone() {
+        *counts.entry(&one.name).or_insert(0) += 1;
+    }
+    let all: Vec<_> = graded
+        .map(|(line, one)| match counts[&one.name] {
+            1 => (one.name.clone(), one),
+            _ => (format!("{} (line {line})", one.name), one),
+        })
+        .collect();
+    let width = all.iter().map(|(name, _)| name.chars().count()).max();
     let width = width.unwrap_or_default().max("name".len());
     let head = format!("{:width$}  examination  right     wrong", "name");
-    let rows = all.iter().map(|one| {
+    let rows = all.iter().map(|(name, one)| {
         let right = format!("{} of {QUESTIONS}", QUESTIONS - one.wrong.len());
         let wrong = listed(&one.wrong, ", ");
-        let row = format!(
-            "{:width$}  {:<11}  {right:<8}  {wrong}",
-            one.name, one.number
-        );
+        let row = format!("{name:width$}  {:<11}  {right:<8}  {wrong}", one.number);
         row.trim_end().to_owned()
     });
     std::iter::once(head).chain(rows).collect()
@@ -77,7 +90,15 @@ pub(super) fn gradebook(header: Option<&Row>, entries: &[Entry<'_>], delimiter: 
     };
     let mut headings = header.map(|row| row.cells.clone()).unwrap_or_default();
     headings.extend((headings.len() + 1..=width).map(|column| format!("column {column}")));
-    write(headings, ADDED.map(str::to_owned));
+    // An import finds its columns by their headings, so no added heading may repeat one of the input.
+    let added = ADDED.map(|name| {
+        let mut name = name.to_owned();
+        while headings.iter().any(|it| it.eq_ignore_ascii_case(&name)) {
+            name.push_str(" (new)");
+        }
+        name
+    });
+    write(headings, added);
     for Entry { row, graded, notes } in entries {
         let [name, number, right, wrong] = graded.as_ref().map_or_else(Default::default, |one| {
             let right = QUESTIONS - one.wrong.len();
@@ -101,9 +122,12 @@ pub(super) fn gradebook(header: Option<&Row>, entries: &[Entry<'_>], delimiter: 
         );
     }
     let bytes = writer.into_inner().expect(IN_MEMORY);
-    String::from_utf8_lossy(&bytes)
-        .trim_end_matches('\n')
-        .to_owned()
+    // Excel reads UTF-8 only after a byte-order mark.
+    let mark = if bytes.is_ascii() { "" } else { "\u{feff}" };
+    format!(
+        "{mark}{}",
+        String::from_utf8_lossy(&bytes).trim_end_matches('\n')
+    )
 }
 
 /// Keeps a spreadsheet from taking a text for a formula.
