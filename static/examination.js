@@ -119,7 +119,7 @@ function otherAttempts() {
   };
   for (const { slot, answered, sheet: other } of attempts.filter((one) => one.answered && one.slot !== attempt.slot)) {
     const text = `${answered} ${answered === 1 ? "answer" : "answers"} to examination ${other.number}`;
-    if (editions.has(other.edition)) add(slot, made("a", text, { href: `#${other.number}/${slot}` }), ".");
+    if (editions.has(other.edition)) add(slot, made("a", text, { href: `#${other.number}/${slot}` }), other.isDone ? " (finished)." : ".");
     else add(slot, `${text} from another edition, which this page cannot open.`);
   }
   for (const slot of damaged) add(slot, "damaged answers, which this page cannot open.");
@@ -349,6 +349,13 @@ const whose = () => made("p", `These are the answers of ${sheet.name || "somebod
 function another() {
   keep(() => (sheet.isClosed = true));
   history.replaceState(null, "", `#${unusedNumber()}`);
+  reloadAtTop();
+}
+
+// The top of the page names the new examination and the attempts that are kept.
+function reloadAtTop() {
+  history.scrollRestoration = "manual";
+  scrollTo({ top: 0, behavior: "instant" });
   location.reload();
 }
 
@@ -405,4 +412,4 @@ async function start() {
 }
 
 start();
-addEventListener("hashchange", () => location.reload());
+addEventListener("hashchange", reloadAtTop);

@@ -46,6 +46,8 @@ fn another_number_and_another_attempt_keep_the_earlier_answers() {
     assert_score(&browser, 10);
     browser.click(ANOTHER);
     assert_answered(&browser, 0);
+    assert_eq!(browser.eval("scrollY"), 0);
+    assert!(browser.text(".attempts").contains("(finished)"));
     open(&browser, "examination.html#4711");
     assert_answered(&browser, 0);
     browser.click(".attempts a");
