@@ -62,7 +62,7 @@ pub fn release_of(behaviour: u32) -> String {
 }
 
 /// One line for the reader of a recording from another release. `replay` is `None` until the recording has ended.
-pub(super) fn notice(behaviour: u32, replay: Option<Replay>) -> Option<String> {
+pub(super) fn notice(behaviour: u32, replay: Option<Replay>, has_failures: bool) -> Option<String> {
     let outcome = match replay {
         _ if behaviour == BEHAVIOUR => return None,
         Some(Replay::Same) => return None,
@@ -70,6 +70,7 @@ pub(super) fn notice(behaviour: u32, replay: Option<Replay>) -> Option<String> {
         Some(Replay::Changed) => {
             "ends it in another state: either the run meets a fault that is now corrected, or its script was edited"
         }
+        _ if has_failures => "runs it differently, so some of its lines fail",
         Some(Replay::Unverified) | None => {
             "runs the same commands, but cannot check that the result is the same"
         }

@@ -23,7 +23,8 @@ fn released_links_open_in_their_state_without_a_notice() {
     let address = std::env::var("QUORUMSCOPE_PAGE").unwrap_or_else(|_| page.address().to_owned());
     for link in links() {
         // A new fragment alone would not load the page again.
-        page.open("icon.svg");
+        page.open("embed.html");
+        page.ready();
         page.open(&read(&format!("{link}.url")).trim().replace(HOST, &address));
         assert_opens(&page, &link);
         let state: Value = serde_json::from_str(&read(&format!("{link}.state.json"))).unwrap();
@@ -101,6 +102,18 @@ fn an_old_recording_or_unworkable_settings_get_one_calm_line() {
             page.wait_until("!$('.notice')");
         }
     }
+}
+
+#[test]
+fn an_old_finding_says_that_it_differs_and_folds_its_failures() {
+    let script =
+        std::fs::read_to_string(workspace().join("tests/files/10-old-finding.scope")).unwrap();
+    let page = Page::at(&format!("laboratory.html#run={}", encode(&script)));
+    assert!(page.text(".notice").contains("runs it differently"));
+    let shown = "$$('.notice li').filter((line) => line.checkVisibility()).length";
+    assert_eq!(page.eval(shown), 2);
+    page.click(".notice summary");
+    page.wait_until(&format!("{shown} > 50"));
 }
 
 #[test]

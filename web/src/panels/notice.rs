@@ -22,13 +22,21 @@ pub struct NoticeBarProps {
 /// The notice, until it is put away, and what the script found untrue.
 #[function_component]
 pub fn NoticeBar(props: &NoticeBarProps) -> Html {
+    // Later failures mostly follow from the first ones, and a long list leaves no room for the cluster.
+    let (first, rest) = props.failures.split_at(props.failures.len().min(2));
     html! {
         <>
             { for props.notices.iter().map(|notice| given(notice, &props.on)) }
             if !props.failures.is_empty() {
                 <div class="notice" role="alert">
                     <p>{ "The script expected otherwise." }</p>
-                    <ul>{ for props.failures.iter().map(failure) }</ul>
+                    <ul>{ for first.iter().map(failure) }</ul>
+                    if !rest.is_empty() {
+                        <details>
+                            <summary>{ format!("Show {} more", rest.len()) }</summary>
+                            <ul>{ for rest.iter().map(failure) }</ul>
+                        </details>
+                    }
                 </div>
             }
         </>

@@ -184,7 +184,8 @@ impl Player {
     /// One line that names the release of the opened recording, if the run has changed since or cannot be verified.
     /// A change is known only at the end of the recording.
     pub fn release_notice(&self) -> Option<String> {
-        release::notice(self.header().behaviour?, self.replay())
+        let has_failures = !self.branches[0].program.failures.is_empty();
+        release::notice(self.header().behaviour?, self.replay(), has_failures)
     }
 
     /// The header of the run.
