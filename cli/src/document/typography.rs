@@ -87,7 +87,7 @@ pub(crate) fn normalize(line: &Passage) -> Passage {
             '\u{2010}' | '\u{2011}' => plain.push_for("-", line.origin(at)),
             _ if is_invisible(character) => {}
             _ if character.is_whitespace() && !character.is_ascii() => {
-                plain.push_for(" ", line.origin(at))
+                plain.push_for(" ", line.origin(at));
             }
             _ => plain.push_part(line, at..end),
         }

@@ -76,13 +76,12 @@ pub fn storm(header: &Header, seed: u64, length: Duration) -> Script {
         length,
         lines: Vec::new(),
     };
-    match storm.system {
-        Some(system) => storm.exercise(system, &header),
-        None => {
-            storm.strike(&FAULTS, &[40, 150, 500]);
-            for client in ["A", "B", READER] {
-                storm.work(client);
-            }
+    if let Some(system) = storm.system {
+        storm.exercise(system, &header);
+    } else {
+        storm.strike(&FAULTS, &[40, 150, 500]);
+        for client in ["A", "B", READER] {
+            storm.work(client);
         }
     }
     let mut lines = storm.lines;

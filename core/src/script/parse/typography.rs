@@ -99,9 +99,8 @@ impl Normalized {
 /// The offset of the quote that ends a text. That is the partner of `opening`, or else the last quote of any style.
 fn closing_quote(text: &str, opening: char) -> Option<usize> {
     let partner = match opening {
-        '“' => '”',
         '„' if text.split('„').next()?.contains('“') => '“',
-        '„' => '”',
+        '“' | '„' => '”',
         '«' => '»',
         '»' => '«',
         same => same,
