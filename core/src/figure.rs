@@ -11,6 +11,18 @@ use crate::time::{Duration, Time};
 pub const MAX_SERVERS: u16 = 9;
 
 /// What a figure can show: the words of its setting `show`.
+pub const ALL_PARTS: &[&str] = &[
+    "state",
+    "ring",
+    "clients",
+    "log",
+    "time",
+    "tree",
+    "story",
+    "laboratory",
+];
+
+/// The parts of release 0.1.0. The length belongs to the type, so newer parts are only in [`ALL_PARTS`].
 pub const PARTS: [&str; 7] = [
     "state",
     "ring",

@@ -93,11 +93,19 @@ pub fn draw(still: &Still, parts: Parts, paper: Paper) -> String {
     };
     let width = paper.width;
     let inner = width - 2.0 * EDGE;
+    let state = if parts.clients {
+        still.state_of_clients()
+    } else {
+        still.state(parts.tree)
+    };
     if parts.state {
-        sheet.state(&still.state(parts.tree));
+        sheet.state(&state);
     }
     // What stands below the ring is made first: the ring has the room that is left.
     let mut below = Vec::new();
+    if parts.clients {
+        below.extend(sheet.clients(still, parts, inner));
+    }
     if parts.time {
         let diagram = still.time(inner);
         below.extend(diagram.and_then(|(markup, _)| sheet.pen.redraw(&markup)));
@@ -131,11 +139,7 @@ pub fn draw(still: &Still, parts: Parts, paper: Paper) -> String {
         sheet.story(still);
     }
     if sheet.title.is_empty() {
-        sheet.title = still
-            .state(parts.tree)
-            .into_iter()
-            .next()
-            .unwrap_or_default();
+        sheet.title = state.into_iter().next().unwrap_or_default();
     }
     sheet.finish()
 }
@@ -152,6 +156,29 @@ impl Sheet {
         }
         let _ = write!(self.content, "\">{}</g>", drawing.content);
         self.y += drawing.height * scale;
+    }
+
+    /// The picture of the clients. On paper of a given height it shrinks to its share of the room.
+    fn clients(&self, still: &Still, parts: Parts, width: f64) -> Option<Drawing> {
+        let others = [parts.ring, parts.time, parts.log, parts.tree, parts.story];
+        let share = if others.contains(&true) { 0.5 } else { 1.0 };
+        let room = self
+            .paper
+            .height
+            .map(|height| ((height - self.y - GAP) * share).max(LEAST));
+        let mut drawing = self
+            .pen
+            .redraw(&still.clients(width, room.unwrap_or(LEAST)))?;
+        if let Some(room) = room {
+            let wider = drawing.width.max(drawing.height * width / room);
+            let left = rounded((wider - drawing.width) / 2.0);
+            drawing.content = format!(
+                "<g transform=\"translate({left} 0)\">{}</g>",
+                drawing.content
+            );
+            drawing.width = wider;
+        }
+        Some(drawing)
     }
 
     /// Where text begins and, at the right, ends.

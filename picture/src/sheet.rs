@@ -7,11 +7,12 @@ use roxmltree::Node;
 use crate::selector::{Selector, parts};
 
 /// The sheets that say how drawings look.
-const SHEETS: [&str; 4] = [
+const SHEETS: [&str; 5] = [
     include_str!("../../static/css/tokens.css"),
     include_str!("../../static/css/stage.css"),
     include_str!("../../static/css/log.css"),
     include_str!("../../static/css/time.css"),
+    include_str!("../../static/css/coordination.css"),
 ];
 
 /// A property and its value.

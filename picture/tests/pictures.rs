@@ -97,6 +97,29 @@ fn a_tree_shows_whose_a_znode_is_and_who_watches_it() {
 }
 
 #[test]
+fn the_clients_are_drawn_with_owner_watch_and_belief() {
+    let script = "quorumscope 1\nuntil leader\nclient A open S2\nclient A create /alive \"<&>\" ephemeral\nclient A get /alive watch\n";
+    let still = open(script, &[], "until znode /alive and client A idle").unwrap();
+    for height in [None, Some(200.0)] {
+        let paper = Paper {
+            width: 640.0,
+            height,
+            colours: Colours::Light,
+        };
+        let picture = draw(&still, parts("clients").unwrap(), paper);
+        let tree = Document::parse(&picture).unwrap();
+        let texts: Vec<_> = tree
+            .descendants()
+            .filter_map(|it| it.text())
+            .map(str::trim)
+            .collect();
+        for text in ["owns", "watch at S2", "/alive is \"<&>\""] {
+            assert!(texts.contains(&text), "{text}: {texts:?}");
+        }
+    }
+}
+
+#[test]
 fn what_cannot_be_drawn_is_said() {
     let never = open("quorumscope 1\nservers 1\ncrash S1\n", &[], "until leader");
     assert!(matches!(never, Err(Problem::NeverThere(_))));

@@ -7,9 +7,10 @@
 //! |---|---|
 //! | [`run`] | a run and how it is watched, without a screen; two of them |
 //! | [`said`] | what can be done and said about what is there |
-//! | [`stage`], [`time`], [`panels`] | what is drawn |
+//! | [`stage`], [`time`], `coordination`, [`panels`] | what is drawn |
 //! | [`page`] | the element as a whole: its layout, its keys, and what its host page sees |
 
+mod coordination;
 pub mod fixed;
 mod lettering;
 mod maths;

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use quorumscope_core::figure::{self, PARTS};
+use quorumscope_core::figure::{self, ALL_PARTS};
 use quorumscope_core::history::Player;
 use quorumscope_core::script::limits::MAX_SCRIPT_BYTES;
 use quorumscope_core::script::{self, Errors, Names, Protocol, nearest};
@@ -268,11 +268,13 @@ fn setting_mistake(setting: &Attribute, protocol: &str) -> Option<Mistake> {
 
 fn show_mistake(value: &Passage) -> Option<Mistake> {
     let text = value.text();
-    let unknown = text.split_whitespace().find(|word| !PARTS.contains(word))?;
+    let unknown = text
+        .split_whitespace()
+        .find(|word| !ALL_PARTS.contains(word))?;
     let at = value.origin(text.find(unknown).unwrap_or_default());
-    let cure = match nearest(unknown, PARTS.map(str::to_owned)) {
+    let cure = match nearest(unknown, ALL_PARTS.iter().map(|&part| part.to_owned())) {
         Some(meant) => format!("Did you mean `{meant}`?"),
-        None => format!("It can show {}.", PARTS.join(", ")),
+        None => format!("It can show {}.", ALL_PARTS.join(", ")),
     };
     Some(Mistake::new(
         at,

@@ -97,6 +97,21 @@ impl Watches {
     }
 }
 
+impl super::Client {
+    /// The paths of the watches that the client counts on.
+    pub(crate) fn watched_paths(&self) -> impl Iterator<Item = &Arc<str>> {
+        let it = &self.watches;
+        let sets = [
+            &it.data,
+            &it.exist,
+            &it.child,
+            &it.persistent,
+            &it.recursive,
+        ];
+        sets.into_iter().flatten()
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -46,6 +46,11 @@ impl Standstill {
         self.pace != Pace::Runs
     }
 
+    /// What has arrived in the socket and is not read yet.
+    pub(super) fn unread(&self) -> impl Iterator<Item = &ClientInput> {
+        self.received.iter().map(|(input, _)| input)
+    }
+
     /// Whether it takes in what has waited.
     pub(super) fn catches_up(&self) -> bool {
         self.pace == Pace::CatchesUp

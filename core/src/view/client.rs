@@ -100,15 +100,7 @@ pub struct VerdictView {
 /// A client of ZooKeeper's service.
 pub(super) fn client(world: &World, id: ClientId, node: ClientNode<'_>) -> ClientView {
     let process = node.process();
-    let state = match process.state() {
-        _ if node.is_killed() => "killed",
-        client::State::Disconnected => "disconnected",
-        client::State::Connecting => "connecting",
-        client::State::Connected => "connected",
-        client::State::Expired => "expired",
-        client::State::Closed => "closed",
-        client::State::AuthFailed => "denied",
-    };
+    let state = state_name(node);
     let reaches = matches!(state, "connecting" | "connected");
     ClientView {
         id,
@@ -134,6 +126,18 @@ pub(super) fn client(world: &World, id: ClientId, node: ClientNode<'_>) -> Clien
             .collect(),
         recipes: process.recipes().map(recipe).collect(),
         system: None,
+    }
+}
+
+pub(super) fn state_name(node: ClientNode<'_>) -> &'static str {
+    match node.process().state() {
+        _ if node.is_killed() => "killed",
+        client::State::Disconnected => "disconnected",
+        client::State::Connecting => "connecting",
+        client::State::Connected => "connected",
+        client::State::Expired => "expired",
+        client::State::Closed => "closed",
+        client::State::AuthFailed => "denied",
     }
 }
 

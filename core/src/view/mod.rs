@@ -10,6 +10,7 @@
 
 mod build;
 mod client;
+mod coordination;
 mod diagram;
 mod digest;
 mod fields;
@@ -42,6 +43,10 @@ pub use crate::message_kinds::Family;
 pub use crate::sentence::{About, Part, Sentence, Topic, Urgency};
 pub use build::Scope;
 pub use client::{ClientView, OperationView, RecipeView, VerdictView};
+pub use coordination::{
+    BeliefView, CardView, ClientWatchView, CoordinationView, EventView, NodeView, SessionStatus,
+    WatchStatus, coordination_of,
+};
 pub use diagram::{Act, Arrow, Commit, Diagram, Fate, Fold, Lane, Past, Span, State, Wedge};
 pub use digest::digest_of;
 pub use fields::details_of_message;

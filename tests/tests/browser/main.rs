@@ -8,6 +8,7 @@ mod clipboard;
 mod compare;
 mod compatibility;
 mod console;
+mod coordination;
 mod course;
 mod diagram;
 mod disaster;

@@ -67,6 +67,7 @@ impl App {
                 model.notify(notice);
             }
             Action::CopyScript => clipboard::copy_script(model.script(), shell, self.on.clone()),
+            Action::ShowClients(shown) => self.wants_clients = shown,
             Action::Dismiss => model.dismiss(),
             Action::Disaster(wish) => self.attend_to_disaster(shell, model, wish),
             Action::Answer(chosen) => model.answer(chosen),

@@ -123,6 +123,8 @@ pub enum Action {
     CopyScript,
     /// Show this window of the logs.
     LogWindow(LogWindow),
+    /// Show the picture of the clients in the laboratory, or the ring.
+    ShowClients(bool),
 }
 
 impl Action {

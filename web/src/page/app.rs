@@ -5,12 +5,14 @@ use std::rc::Rc;
 use quorumscope_core::ids::ServerId;
 use quorumscope_core::time::Duration;
 use quorumscope_core::view::{
-    Family, MessageView, Scope, Sentence, ServerView, Suggestion, View, suggestions_of,
+    Family, MessageView, Scope, Sentence, ServerView, Suggestion, View, coordination_of,
+    suggestions_of,
 };
 use wasm_bindgen::JsValue;
 use yew::platform::{spawn_local, time::sleep};
 use yew::prelude::*;
 
+use crate::coordination::Scene;
 use crate::fixed::Fixed;
 use crate::page::action::Action;
 use crate::page::desk::{Desk, Theme};
@@ -86,6 +88,10 @@ pub struct App {
     pub(crate) scribe: Scribe,
     /// Side by side: the twin of the run, while both are watched.
     pub(crate) beside: Option<Box<Beside>>,
+    /// Whether the laboratory's switch is on the picture of the clients.
+    pub(crate) wants_clients: bool,
+    /// What that picture shows, while it is on the screen.
+    pub(crate) scene: Option<Fixed<Scene>>,
     snapped_at: f64,
     suggested: Suggested,
     seen: bool,
@@ -128,6 +134,8 @@ impl Component for App {
             root: NodeRef::default(),
             scribe,
             beside: None,
+            wants_clients: false,
+            scene: None,
             snapped_at: 0.0,
             suggested: Suggested::default(),
             seen: true,
@@ -207,11 +215,31 @@ fn is_eventful(view: &View) -> bool {
     view.messages.iter().any(tells) || view.servers.iter().any(runs_out)
 }
 
+/// Takes the picture of the clients, and gives the snapshot its state line. Not inlined, so that the ring does
+/// not wait for it.
+#[inline(never)]
+fn scene(model: &Model, snapshot: &mut Snapshot) -> Fixed<Scene> {
+    let view = coordination_of(model.player().world());
+    snapshot.state.clone_from(&view.state);
+    let cluster = snapshot.view.clone();
+    Fixed::new(Scene { cluster, view })
+}
+
 impl App {
     /// The cluster in one sentence, for those who cannot see it.
     pub(crate) fn summary(&self) -> String {
         let state = self.snapshot.state.first();
         state.map(ToString::to_string).unwrap_or_default()
+    }
+
+    fn shows_clients(&self) -> bool {
+        self.desk.complete
+            && match self.desk.face {
+                Face::Figure(parts) => parts.clients,
+                Face::Laboratory => {
+                    self.wants_clients && self.beside.is_none() && !offers::is_system(&self.view)
+                }
+            }
     }
 
     /// The first index of the logs that is drawn.
@@ -227,7 +255,11 @@ impl App {
         }
         let (moved, playing) = {
             let mut model = shell.model.borrow_mut();
-            model.playback.adapt(is_eventful(&self.view));
+            let has_ring = self.desk.face.parts().is_some_and(|parts| parts.ring);
+            model.playback.adapt(match &self.scene {
+                Some(scene) if !has_ring => scene.is_eventful(),
+                _ => is_eventful(&self.view),
+            });
             let moved = match &mut self.beside {
                 Some(beside) => beside.frame(&mut model, now, clock),
                 None => model.frame(now, clock),
@@ -317,6 +349,7 @@ impl App {
                 }
             }
             taken.suggestions = self.suggest(&model, &taken);
+            self.scene = self.shows_clients().then(|| scene(&model, &mut taken));
             self.snapshot = Fixed::new(taken);
             model.fresh_violations(&self.view)
         };

@@ -1,6 +1,6 @@
 //! What an element shows: a figure made of parts, or the whole laboratory.
 
-use quorumscope_core::figure::PARTS;
+use quorumscope_core::figure::ALL_PARTS;
 use quorumscope_core::script;
 
 use crate::run::model::Notice;
@@ -32,6 +32,8 @@ pub struct Parts {
     pub story: bool,
     /// Whether the log gives way where there is no room for it.
     pub yields: bool,
+    /// The tree with a card for each client.
+    pub clients: bool,
 }
 
 impl Face {
@@ -44,6 +46,7 @@ impl Face {
         tree: false,
         story: false,
         yields: true,
+        clients: false,
     });
 
     /// Reads the attribute `show`. A word that means nothing is left out, and the notice names it.
@@ -54,6 +57,7 @@ impl Face {
             match word {
                 "state" => parts.state = true,
                 "ring" => parts.ring = true,
+                "clients" => parts.clients = true,
                 "log" => parts.log = true,
                 "time" => parts.time = true,
                 "tree" => parts.tree = true,
@@ -78,11 +82,11 @@ impl Face {
 }
 
 fn unknown_word(word: &str) -> Notice {
-    let [rest @ .., last] = PARTS;
-    let meant = script::nearest(word, PARTS.map(str::to_owned));
+    let (rest, last) = ALL_PARTS.split_at(ALL_PARTS.len() - 1);
+    let meant = script::nearest(word, ALL_PARTS.iter().map(|&part| part.to_owned()));
     let errors = match meant {
         Some(meant) => format!("Did you mean `{meant}`?"),
-        None => format!("It can show {} or {last}.", rest.join(", ")),
+        None => format!("It can show {} or {}.", rest.join(", "), last[0]),
     };
     Notice {
         title: format!("A figure has no part `{word}`."),

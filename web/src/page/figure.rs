@@ -7,6 +7,7 @@ use quorumscope_core::view::View;
 use web_sys::HtmlAnchorElement;
 use yew::prelude::*;
 
+use crate::coordination;
 use crate::page::action::Action;
 use crate::page::app::App;
 use crate::page::face::Parts;
@@ -49,7 +50,7 @@ pub(crate) fn figure(app: &App, parts: Parts, shell: &Rc<Shell>) -> Html {
             }
             if parts.state {
                 if complete {
-                    <StateLine shown={shown.clone()} on={on.clone()} clients={parts.tree} />
+                    <StateLine shown={shown.clone()} on={on.clone()} clients={parts.tree && !parts.clients} />
                 } else {
                     <div class="state"><div class="news"></div></div>
                 }
@@ -84,6 +85,7 @@ fn below(app: &App, parts: Parts) -> Html {
     let (desk, shown, on) = (&app.desk, &app.snapshot, &app.on);
     html! {
         <>
+            { for coordination::room(app) }
             if let Some(diagram) = app.scribe.diagram.clone().filter(|_| parts.time) {
                 <section class="room-time" aria-label="Time">
                     <TimeDiagram {diagram} now={app.view.time} runs={app.view.protocol} lit={desk.light.clone()} on={on.clone()} />

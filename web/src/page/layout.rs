@@ -2,6 +2,7 @@
 
 use yew::prelude::*;
 
+use crate::coordination::{self, switch::switch};
 use crate::page::action::Tab;
 use crate::page::app::App;
 use crate::page::desk::{Desk, Dialog, Refusal};
@@ -57,7 +58,15 @@ pub(crate) fn page(app: &App, shell: &Shell) -> Html {
             </div>
             { match &app.beside {
                 Some(beside) => compare::rooms(app, beside, model.playback.playing),
-                None => html! { <><StateLine shown={app.snapshot.clone()} on={on.clone()} />{ rooms(app, model.playback.playing) }</> },
+                None => html! {
+                    <>
+                        <StateLine shown={app.snapshot.clone()} on={on.clone()} />
+                        if !offers::is_system(&app.view) {
+                            { switch(app) }
+                        }
+                        { coordination::room(app).unwrap_or_else(|| rooms(app, model.playback.playing)) }
+                    </>
+                },
             } }
             { panels(app) }
             <Transport

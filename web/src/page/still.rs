@@ -9,15 +9,16 @@ use std::task::{Context, Poll, Waker};
 use quorumscope_core::explain::Weight;
 use quorumscope_core::history::Tracer;
 use quorumscope_core::view::{
-    Scope, View, WatchView, ZnodeView, clients_first, state_of, tree_of, watches_of,
+    Scope, View, WatchView, ZnodeView, clients_first, coordination_of, state_of, tree_of,
 };
 use yew::prelude::*;
 
+use crate::coordination::{Coordination, Scene};
 use crate::fixed::Fixed;
 use crate::lettering;
 use crate::panels::parts::clock;
 use crate::run::model::Model;
-use crate::run::snapshot::foremost;
+use crate::run::snapshot::{all_watches, foremost};
 use crate::stage::{LogGrid, LogWindow, Size, Stage, columns_of, end_of};
 use crate::time::{TimeDiagram, height_of};
 
@@ -49,6 +50,25 @@ impl Still {
     /// The servers, with all that flies between them.
     pub fn ring(&self, width: f64, height: f64) -> String {
         ring_of(&self.view, width, height)
+    }
+
+    /// The state line above the picture of the clients.
+    pub fn state_of_clients(&self) -> Vec<String> {
+        let state = coordination_of(self.model.player().world()).state;
+        state.iter().map(ToString::to_string).collect()
+    }
+
+    /// The tree with a card for each client. It is higher than `height` if it needs to be.
+    pub fn clients(&self, width: f64, height: f64) -> String {
+        let scene = Fixed::new(Scene {
+            cluster: self.view.clone(),
+            view: coordination_of(self.model.player().world()),
+        });
+        let (lit, on) = (Rc::default(), Callback::noop());
+        drawn(
+            html! { <Coordination {scene} {lit} {on} /> },
+            Size { width, height },
+        )
     }
 
     /// The logs; nothing while they are empty.
@@ -88,9 +108,9 @@ impl Still {
         tree_of(self.model.player().world(), foremost(&self.view))
     }
 
-    /// The watches that the same server keeps.
+    /// The watches that the servers hold.
     pub fn watches(&self) -> Vec<WatchView> {
-        watches_of(self.model.player().world(), foremost(&self.view))
+        all_watches(self.model.player().world())
     }
 
     /// The latest key moments, each with its time.

@@ -16,7 +16,7 @@ use crate::page::desk::Refusal;
 use crate::page::intent::{Intent, Target};
 use crate::run::snapshot::Snapshot;
 use crate::said::facts;
-use crate::said::offers;
+use crate::said::{offers, watches};
 use crate::stage::client_class;
 
 /// Properties of [`Clients`].
@@ -74,6 +74,9 @@ fn of_client(props: &ClientsProps, client: &ClientView) -> Html {
                 }
             </p>
             { lifetimes(props, client) }
+            if let Some(watches) = watches::fact_of(&props.shown.view, &Target::Client(client.id), &props.shown.watches) {
+                <p class="session">{ "watches " }{ watches.value }</p>
+            }
             { for client.recipes.iter().rev().map(|one| recipe(props, client, one)) }
             <ol class="operations">{ for client.operations.iter().rev().map(operation) }</ol>
         </article>

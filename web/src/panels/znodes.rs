@@ -16,6 +16,7 @@ use crate::page::desk::Refusal;
 use crate::page::intent::{Intent, Target};
 use crate::run::snapshot::Snapshot;
 use crate::said::offers;
+use crate::said::watches::server_of;
 
 /// Digits at the end of a sequential znode's name.
 const COUNTER: usize = 10;
@@ -89,7 +90,7 @@ fn nothing(props: &ZnodesProps) -> Html {
 
 /// The lines that make an example: an application with a setting that its client watches, and a sign
 /// that the client is alive.
-fn example(view: &View) -> Vec<String> {
+pub(crate) fn example(view: &View) -> Vec<String> {
     let running = offers::working_client(view).map(|client| client.id);
     let Some(client) = running.or_else(|| offers::free_client(view)) else {
         return Vec::new();
@@ -226,10 +227,10 @@ fn kind(znode: &ZnodeView) -> Html {
 fn watches(props: &ZnodesProps, path: &str) -> impl Iterator<Item = Html> {
     let watches = &props.shown.watches;
     let here = watches.iter().filter(move |watch| watch.path == path);
-    here.map(wire)
+    here.map(|watch| wire(&props.shown.view, watch))
 }
 
-fn wire(watch: &WatchView) -> Html {
+fn wire(view: &View, watch: &WatchView) -> Html {
     let who = watch
         .client
         .map_or_else(|| "?".to_owned(), |client| client.to_string());
@@ -238,6 +239,7 @@ fn wire(watch: &WatchView) -> Html {
     html! {
         <span key={who.clone()} class="wire" data-watcher={who} {title}>
             { for watch.client.map(badge) }{ " " }<span class="unseen">{ "watches " }</span>{ kinds }
+            { for server_of(view, watch).map(|server| format!(" at {server}")) }
         </span>
     }
 }
@@ -259,7 +261,7 @@ fn unmet(shown: &Snapshot) -> Html {
     let there = |path: &str| path == "/" || shown.tree.iter().any(|znode| znode.path == path);
     let unmet = shown.watches.iter().filter(|watch| !there(&watch.path));
     let line = |watch: &WatchView| {
-        html! { <p key={watch.path.clone()} class="key">{ &watch.path }{ " does not exist yet, but is watched: " }{ wire(watch) }</p> }
+        html! { <p class="key">{ &watch.path }{ " does not exist yet, but is watched: " }{ wire(&shown.view, watch) }</p> }
     };
     unmet.map(line).collect()
 }

@@ -22,6 +22,7 @@ use crate::page::intent::Target;
 use crate::run::model::{Exchange, Model};
 use crate::said::facts::{self, Details, Fact};
 use crate::said::offers::{self, Offer};
+use crate::said::watches;
 use crate::stage;
 
 /// How many milliseconds pass between two snapshots while the run plays.
@@ -59,7 +60,7 @@ pub struct Snapshot {
     pub tree_of: ServerId,
     /// Its tree.
     pub tree: Vec<ZnodeView>,
-    /// The watches that the chosen server keeps.
+    /// The watches that the chosen server holds; those of all servers if none is chosen.
     pub watches: Vec<WatchView>,
     /// The latest that clients were told by watches, the newest first.
     pub told: Vec<ToldView>,
@@ -171,7 +172,8 @@ fn whole(model: &mut Model, desk: &Desk, view: &Rc<View>) -> Snapshot {
     let tree_of = desk.tree_of.unwrap_or_else(|| foremost(view));
     let shared = (desk.dialog == Some(Dialog::Share))
         .then(|| (model.script().into(), model.fragment().into()));
-    let menu = offered(model, view, desk.menu.as_ref().map(|menu| &menu.target));
+    let target = desk.menu.as_ref().map(|menu| &menu.target);
+    let menu = offered(model, view, target);
     let player = model.player();
     Snapshot {
         state: view::state_of(player.world()),
@@ -183,10 +185,10 @@ fn whole(model: &mut Model, desk: &Desk, view: &Rc<View>) -> Snapshot {
         } else {
             Vec::new()
         },
-        watches: if tree_wanted {
-            view::watches_of(player.world(), tree_of)
-        } else {
-            Vec::new()
+        watches: match desk.tree_of {
+            Some(server) if tree_wanted => view::watches_of(player.world(), server),
+            _ if tree_wanted || desk.tab == Tab::Clients => all_watches(player.world()),
+            _ => Vec::new(),
         },
         told: if tree_wanted {
             told(player.world())
@@ -202,6 +204,11 @@ fn whole(model: &mut Model, desk: &Desk, view: &Rc<View>) -> Snapshot {
         offers: offered(model, view, desk.selected.as_ref()),
         menu: match desk.face {
             Face::Laboratory => menu,
+            Face::Figure(parts)
+                if parts.clients && matches!(target, Some(Target::Znode { .. })) =>
+            {
+                offers::reads(menu)
+            }
             Face::Figure(_) => offers::brief(menu),
         },
         explained: desk
@@ -229,6 +236,13 @@ pub(crate) fn foremost(view: &View) -> ServerId {
     leader
         .or_else(most)
         .map_or(ServerId::new(1), |server| server.id)
+}
+
+/// The watches of all connected clients. Only a client's own server holds its watches.
+pub(crate) fn all_watches(world: &World) -> Vec<WatchView> {
+    let servers = world.nodes().iter();
+    let watches = servers.flat_map(|node| view::watches_of(world, node.id()));
+    watches.filter(|watch| watch.client.is_some()).collect()
 }
 
 fn told(world: &World) -> Vec<ToldView> {
@@ -296,6 +310,7 @@ pub fn facts_of(model: &Model, view: &View, target: &Target) -> Vec<Fact> {
     };
     let mut facts = facts::facts(view, target, &tree, &details);
     facts.extend(facts::of_sessions(view, target, &sessions));
+    facts.extend(watches::fact_of(view, target, &all_watches(world)));
     facts
 }
 

@@ -1,5 +1,6 @@
 //! What the inspector says of a thing: its facts, and which of them the last event changed.
 
+use quorumscope_core::ids::ServerId;
 use quorumscope_core::script::Protocol;
 use quorumscope_core::time::Duration;
 use quorumscope_core::view::{
@@ -64,7 +65,9 @@ pub fn facts(view: &View, target: &Target, tree: &[ZnodeView], details: &Details
                 .iter()
                 .chain(&view.znodes)
                 .find(|znode| znode.path == *path);
-            known.map(of_znode)
+            // One server's tree does not say which other servers hold the znode.
+            let anywhere = view.znodes.iter().find(|znode| znode.path == *path);
+            known.map(|znode| of_znode(znode, &anywhere.unwrap_or(znode).on))
         }
     }
     .unwrap_or_default()
@@ -410,7 +413,7 @@ fn of_message(view: &View, message: &MessageView, details: &Details) -> Vec<Fact
     facts
 }
 
-fn of_entry(view: &View, server: quorumscope_core::ids::ServerId, index: u64) -> Option<Vec<Fact>> {
+fn of_entry(view: &View, server: ServerId, index: u64) -> Option<Vec<Fact>> {
     let server = offers::server(view, server)?;
     if index <= server.snapshot.base {
         return Some(vec![
@@ -458,7 +461,7 @@ fn of_entry(view: &View, server: quorumscope_core::ids::ServerId, index: u64) ->
     Some(facts)
 }
 
-fn of_znode(znode: &ZnodeView) -> Vec<Fact> {
+fn of_znode(znode: &ZnodeView, holders: &[ServerId]) -> Vec<Fact> {
     let mut facts = vec![
         fact(
             "data",
@@ -482,7 +485,7 @@ fn of_znode(znode: &ZnodeView) -> Vec<Fact> {
         fact("created by", change(&znode.czxid)),
         fact("data set by", change(&znode.mzxid)),
         fact("children changed by", change(&znode.pzxid)),
-        fact("held by", listed(&znode.on)),
+        fact("held by", listed(holders)),
     ]);
     facts
 }

@@ -6,4 +6,5 @@ pub mod facts;
 pub mod members;
 pub mod offers;
 pub mod operators;
+pub(crate) mod watches;
 pub mod zab_facts;

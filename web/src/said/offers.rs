@@ -101,6 +101,12 @@ pub fn brief(offers: Vec<Offer>) -> Vec<Offer> {
     offers.into_iter().filter(is_brief).collect()
 }
 
+/// What a figure of the clients offers for a znode: to read and to watch it. A write would bypass the figure's task.
+pub(crate) fn reads(mut offers: Vec<Offer>) -> Vec<Offer> {
+    offers.retain(|offer| offer.line.split(' ').nth(2) == Some("get"));
+    offers
+}
+
 /// The server of this name.
 pub fn server(view: &View, id: ServerId) -> Option<&ServerView> {
     view.servers.iter().find(|server| server.id == id)
@@ -238,6 +244,11 @@ fn for_client(view: &View, client: &ClientView) -> Vec<Offer> {
         gentle("Write a new znode", request(id)),
         pause,
         harmful("Kill", format!("client {id} kill")),
+        if cut_off(view, id.into()) {
+            gentle("Heal its links", format!("heal {id}"))
+        } else {
+            harmful("Isolate", format!("isolate {id}"))
+        },
     ];
     let elsewhere = view
         .servers
@@ -334,8 +345,22 @@ fn for_znode(view: &View, path: &str) -> Vec<Offer> {
             format!("client {id} get {path} watch"),
         ),
     ];
+    let znode = view.znodes.iter().find(|znode| znode.path == path);
+    let next = znode.map_or(0, |znode| znode.version).saturating_add(1);
+    let change = format!("set {path} \"value {next}\"");
+    offers.push(gentle("Change its data", format!("client {id} {change}")));
     if path != "/" {
         offers.push(harmful("Delete", format!("client {id} delete {path}")));
+    }
+    for (row, request) in [
+        ("Read as", format!("get {path}")),
+        ("Watch as", format!("get {path} watch")),
+        ("Change as", change),
+    ] {
+        let others = view.clients.iter().filter(|it| runs(it) && it.id != id);
+        offers.extend(others.map(|it| {
+            gentle(&it.id.to_string(), format!("client {} {request}", it.id)).in_row(row)
+        }));
     }
     offers.extend([
         told(

@@ -64,6 +64,7 @@ pub(crate) use explain::thing as explained;
 pub(crate) use geometry::Size;
 pub(crate) use hover::{Hover, use_hover};
 pub(crate) use message::family_class;
+pub(crate) use server::CROWN;
 pub(crate) use signs::{SIGNS, Sign};
 use size::use_resizing;
 pub(crate) use size::use_size;
@@ -272,7 +273,7 @@ fn transfer(from: ServerId, to: ServerId, layout: &Layout) -> Option<Html> {
             <path class="tip" d="M0 0l-11 -6v12z" transform={format!("translate({} {})rotate({})", num(tip.x), num(tip.y), num(turn))} />
             <g transform={format!("translate({} {})", num(middle.x), num(middle.y))}>
                 <circle r="12" />
-                <path class="crown" d={server::CROWN} transform="scale(0.6)translate(0 43.5)" />
+                <path class="crown" d={CROWN} transform="scale(0.6)translate(0 43.5)" />
             </g>
         </g>
     })

@@ -267,7 +267,7 @@ fn marks(face: &Face, scale: f64) -> Html {
 }
 
 /// What a leader wears.
-pub(super) const CROWN: &str = "M-13 -37v-13l6.5 6 6.5 -9 6.5 9 6.5 -6v13z";
+pub(crate) const CROWN: &str = "M-13 -37v-13l6.5 6 6.5 -9 6.5 9 6.5 -6v13z";
 
 /// The priority that an operator has given it.
 #[inline(never)] // Apart: few rings show it.

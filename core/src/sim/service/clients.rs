@@ -10,7 +10,7 @@ use crate::sim::clients::ClientMachine;
 use crate::sim::{Impossible, Node, World, WorldFact};
 use crate::time::Duration;
 use crate::zookeeper::frame::{Credentials, ToClient};
-use crate::zookeeper::{Request, SessionId, Xid, negotiate};
+use crate::zookeeper::{Request, SessionId, WatchEvent, Xid, negotiate};
 
 /// A client of ZooKeeper's service on its machine, as an onlooker sees it.
 #[derive(Clone, Copy, Debug)]
@@ -87,6 +87,18 @@ impl<'a> ClientNode<'a> {
     /// Whether the process is paused.
     pub fn is_paused(self) -> bool {
         self.machine.is_paused()
+    }
+
+    /// The events that wait in the socket of a paused process.
+    pub(crate) fn unread_events(self) -> impl Iterator<Item = &'a WatchEvent> {
+        let unread = self.machine.standstill.unread();
+        unread.filter_map(|input| match input {
+            ClientInput::Service(Input::Frame {
+                frame: ToClient::Event { event, .. },
+                ..
+            }) => Some(event),
+            _ => None,
+        })
     }
 
     /// Whether the process runs, and has a session or tries to open one.

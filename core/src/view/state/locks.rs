@@ -21,7 +21,7 @@ struct Line {
 }
 
 /// Whether a recipe gives something that others have to wait for.
-const fn is_exclusive(kind: Kind) -> bool {
+pub(in crate::view) const fn is_exclusive(kind: Kind) -> bool {
     matches!(
         kind,
         Kind::Lock

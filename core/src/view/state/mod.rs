@@ -28,6 +28,7 @@ use crate::sim::World;
 use crate::systems::{Listed, Visitor};
 
 use ground::Ground;
+pub(super) use locks::is_exclusive;
 
 /// How many sentences a screen shows at once; the others are there for those who ask.
 pub(super) const SHOWN: usize = 2;

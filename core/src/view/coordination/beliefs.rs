@@ -1,0 +1,161 @@
+//! What a client concludes from its answers and events, compared with the tree.
+
+use std::sync::Arc;
+
+use super::BeliefView;
+use super::nodes::{own_path, quoted};
+use crate::client::Client;
+use crate::client::recipes::{Kind, Progress};
+use crate::view::state::is_exclusive;
+use crate::zookeeper::{
+    Data, DataTree, ErrorCode, EventKind, Request, Response, Service, Zxid, path,
+};
+
+/// The most beliefs about znodes that a card lists.
+const MAX_BELIEFS: usize = 3;
+
+/// What one answer or event says about a znode.
+#[derive(Clone, Copy)]
+enum Claim<'a> {
+    Exists,
+    Missing,
+    Value(&'a Data),
+    Children(&'a [Arc<str>]),
+    Changed,
+}
+
+impl Claim<'_> {
+    fn text(self, path: &str) -> String {
+        match self {
+            Self::Exists => format!("{path} exists"),
+            Self::Missing => format!("{path} does not exist"),
+            Self::Value(data) => format!("{path} is {}", quoted(data)),
+            Self::Children([]) => format!("{path} has no children"),
+            Self::Children([only]) => format!("{path} has only the child {only}"),
+            Self::Children(names) => format!("it knows all {} children of {path}", names.len()),
+            Self::Changed => format!("{path} has changed"),
+        }
+    }
+
+    fn holds(self, tree: &DataTree, path: &str) -> bool {
+        match (self, tree.get(path)) {
+            (Self::Changed, _) | (Self::Missing, None) | (Self::Exists, Some(_)) => true,
+            (Self::Value(data), Some(znode)) => znode.data() == Some(data),
+            (Self::Children(names), Some(znode)) => znode.children().eq(names),
+            _ => false,
+        }
+    }
+}
+
+pub(super) fn beliefs(client: &Client, service: Option<&Service>) -> Vec<BeliefView> {
+    // After a crash, the running servers may know less than the client. They cannot contradict it then.
+    let tree_since = |zxid| {
+        service
+            .filter(|it| it.last_zxid() >= zxid)
+            .map(Service::tree)
+    };
+    let mut beliefs = Vec::new();
+    for recipe in client.recipes().filter(|it| is_exclusive(it.call().kind)) {
+        if recipe.progress() == Progress::Holds {
+            let own = own_path(recipe).zip(tree_since(client.last_zxid()));
+            beliefs.push(BeliefView {
+                text: format!("it {} at {}", recipe.call().kind.held(), recipe.call().path),
+                stale: own.is_some_and(|(own, tree)| tree.get(&own).is_none()),
+            });
+        }
+    }
+    let latest = latest_claims(client).into_iter();
+    beliefs.extend(latest.map(|(path, claim, zxid)| BeliefView {
+        text: claim.text(path),
+        stale: tree_since(zxid).is_some_and(|tree| !claim.holds(tree, path)),
+    }));
+    beliefs
+}
+
+/// The last claim about each of the znodes that the client heard of last, in path order.
+fn latest_claims(client: &Client) -> Vec<(&str, Claim<'_>, Zxid)> {
+    let mut all = Vec::new();
+    // An answer that the client no longer remembers may have replaced an older event.
+    let oldest = client.operations().next().map(|it| it.invoked);
+    for notice in client.notices().filter(|it| Some(it.time) >= oldest) {
+        let claim = match notice.event.kind {
+            EventKind::NodeCreated => Claim::Exists,
+            EventKind::NodeDeleted => Claim::Missing,
+            EventKind::NodeDataChanged | EventKind::NodeChildrenChanged => Claim::Changed,
+        };
+        let zxid = notice.zxid.unwrap_or(notice.seen);
+        all.push((notice.time, zxid, &*notice.event.path, claim));
+    }
+    for it in client.operations() {
+        if let (Some(request), Some((time, reply)), Some(zxid)) = (&it.request, &it.answer, it.zxid)
+        {
+            let claims = claims(request, reply.as_ref()).into_iter();
+            all.extend(claims.map(|(path, claim)| (*time, zxid, path, claim)));
+        }
+    }
+    all.sort_by_key(|(time, zxid, ..)| (*time, *zxid));
+    let mut latest = Vec::new();
+    for (_, zxid, path, claim) in all.into_iter().rev() {
+        let is_new = latest.iter().all(|(known, _, _)| *known != path);
+        if latest.len() < MAX_BELIEFS && is_new && relies_on(client, path) {
+            latest.push((path, claim, zxid));
+        }
+    }
+    latest.sort_by_key(|(path, ..)| *path);
+    latest
+}
+
+/// False for a znode that the client is changing, or that is only a step of a recipe.
+fn relies_on(client: &Client, path: &str) -> bool {
+    let pending = client.operations().filter(|it| it.answer.is_none());
+    let mut requests = pending.filter_map(|it| it.request.as_ref());
+    let is_changing =
+        requests.any(|it| it.is_replicated() && it.path().is_some_and(|it| **it == *path));
+    let is_below = |low: &str, high: &str| path::ancestry(low).any(|it| it == high);
+    let is_step = client.recipes().any(|recipe| {
+        let call = recipe.call();
+        !matches!(call.kind, Kind::Configuration | Kind::Follow | Kind::Group)
+            && (is_below(path, &call.path) || is_below(&call.path, path))
+    });
+    !is_changing && !is_step
+}
+
+fn claims<'a>(
+    request: &'a Request,
+    reply: Result<&'a Response, &ErrorCode>,
+) -> Vec<(&'a str, Claim<'a>)> {
+    let (path, claim) = match (request, reply) {
+        (Request::Linearizable(read), _) => return claims(read, reply),
+        (Request::Multi(requests), Ok(Response::Multi(responses))) => {
+            let parts = requests.iter().zip(responses);
+            return parts
+                .flat_map(|(part, response)| claims(part, Ok(response)))
+                .collect();
+        }
+        (Request::MultiRead(requests), Ok(Response::MultiRead(replies))) => {
+            let parts = requests.iter().zip(replies);
+            return parts
+                .flat_map(|(part, reply)| claims(part, reply.as_ref()))
+                .collect();
+        }
+        (Request::Create { data, .. }, Ok(Response::Created { path, .. }))
+        | (Request::Get { path, .. }, Ok(Response::Data { data, .. }))
+        | (Request::Set { path, data, .. }, Ok(_)) => {
+            (path, data.as_ref().map_or(Claim::Exists, Claim::Value))
+        }
+        (Request::Children { path, .. }, Ok(Response::Children { names, .. })) => {
+            (path, Claim::Children(names))
+        }
+        (Request::Exists { path, .. }, Ok(_)) => (path, Claim::Exists),
+        (Request::Delete { path, .. }, Ok(_) | Err(ErrorCode::NoNode))
+        | (
+            Request::Get { path, .. }
+            | Request::Set { path, .. }
+            | Request::Exists { path, .. }
+            | Request::Children { path, .. },
+            Err(ErrorCode::NoNode),
+        ) => (path, Claim::Missing),
+        _ => return Vec::new(),
+    };
+    vec![(path, claim)]
+}

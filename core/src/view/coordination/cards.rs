@@ -1,0 +1,171 @@
+//! The card of one ZooKeeper client.
+
+use std::collections::BTreeMap;
+
+use super::beliefs::beliefs;
+use super::{CardView, ClientWatchView, EventView, SessionStatus, WatchStatus};
+use crate::client::recipes::{Kind, Progress};
+use crate::client::{Client, State};
+use crate::ids::{ClientId, ServerId};
+use crate::sim::{Body, ClientNode, Node, World};
+use crate::time::Duration;
+use crate::view::client::state_name;
+use crate::view::state::is_exclusive;
+use crate::view::{TimerView, leader_of, sessions_of};
+use crate::zookeeper::frame::ToClient;
+use crate::zookeeper::{EventKind, Service, path};
+
+/// The most events that an inbox lists.
+const MAX_EVENTS: usize = 3;
+/// How long a used watch stays in the view. Its event alone travels too briefly to be noticed.
+const FIRED_FOR: Duration = Duration::from_millis(60);
+
+pub(super) fn has_ended(node: ClientNode<'_>) -> bool {
+    node.is_killed() || node.process().state().is_over()
+}
+
+pub(super) fn card(
+    world: &World,
+    service: Option<&Service>,
+    id: ClientId,
+    node: ClientNode<'_>,
+) -> CardView {
+    let client = node.process();
+    let is_cut = |server: &ServerId| {
+        let (a, b) = (id.into(), (*server).into());
+        world.network().is_cut(a, b) || world.network().is_cut(b, a)
+    };
+    let older = client.notices().count().saturating_sub(MAX_EVENTS);
+    let inbox = client.notices().skip(older).map(|notice| EventView {
+        time: notice.time,
+        path: notice.event.path.to_string(),
+        change: match notice.event.kind {
+            EventKind::NodeCreated => "was created",
+            EventKind::NodeDeleted => "was deleted",
+            EventKind::NodeDataChanged => "was changed",
+            EventKind::NodeChildrenChanged => "gained or lost a child",
+        },
+    });
+    let mut card = CardView {
+        id,
+        state: state_name(node),
+        server: None,
+        cut_from: world.nodes().iter().map(Node::id).filter(is_cut).collect(),
+        session: session(world, service, client),
+        beliefs: Vec::new(),
+        waits_for: None,
+        watches: Vec::new(),
+        inbox: inbox.collect(),
+        omitted_events: client.notices().nth(older).map_or(0, |it| it.number - 1),
+    };
+    if !has_ended(node) {
+        card.server = client.connection().map(|_| client.server());
+        card.beliefs = beliefs(client, service);
+        card.watches = watches(world, node);
+        card.waits_for = waits_for(world, service, client, &card.watches);
+        if node.is_paused() {
+            card.state = "paused";
+        }
+    }
+    card
+}
+
+fn session(world: &World, service: Option<&Service>, client: &Client) -> SessionStatus {
+    let Some(own) = client.session().map(|it| it.session) else {
+        return if client.state().is_over() {
+            SessionStatus::Ended
+        } else {
+            SessionStatus::Unopened
+        };
+    };
+    let leader = leader_of(world);
+    let is_gone = |it: &Service| it.last_zxid() >= client.last_zxid() && it.session(own).is_none();
+    if !client.has_local_session() && service.is_some_and(is_gone) {
+        return SessionStatus::Ended;
+    }
+    let mut sessions = leader.into_iter().flat_map(|id| sessions_of(world, id));
+    let name = own.to_string();
+    let timer = sessions.find(|it| it.id == name).and_then(|it| {
+        Some(TimerView {
+            remaining: it.left?,
+            total: it.timeout,
+        })
+    });
+    timer.map_or(SessionStatus::Untimed, SessionStatus::Running)
+}
+
+/// One status for each path. A later step below overrides an earlier one.
+fn watches(world: &World, node: ClientNode<'_>) -> Vec<ClientWatchView> {
+    let (client, now) = (node.process(), world.now());
+    let mut all = BTreeMap::new();
+    for notice in client.notices().filter(|it| now.since(it.time) < FIRED_FOR) {
+        all.insert(&notice.event.path, WatchStatus::Fired);
+    }
+    all.extend(client.watched_paths().map(|path| (path, WatchStatus::Lost)));
+    if let Some((server, connection)) = world.server(client.server()).zip(client.connection()) {
+        let held = server.watches().watched_by(connection);
+        all.extend(held.map(|path| (path, WatchStatus::Held(client.server()))));
+    }
+    all.extend(
+        node.unread_events()
+            .map(|event| (&event.path, WatchStatus::Firing(100))),
+    );
+    for message in world.network().flying() {
+        if let Body::ToClient(connection, frame) = &message.body
+            && let ToClient::Event { event, .. } = &**frame
+            && client.connection() == Some(*connection)
+        {
+            let whole = message.arrives.since(message.sent).as_micros().max(1);
+            let percent = (100 * now.since(message.sent).as_micros() / whole).min(100);
+            all.insert(&event.path, WatchStatus::Firing(percent as u8));
+        }
+    }
+    let watches = all.into_iter();
+    watches
+        .map(|(path, status)| ClientWatchView {
+            path: path.to_string(),
+            status,
+        })
+        .collect()
+}
+
+fn waits_for(
+    world: &World,
+    service: Option<&Service>,
+    client: &Client,
+    watches: &[ClientWatchView],
+) -> Option<String> {
+    if client.state() != State::Connected {
+        return Some("a connection".to_owned());
+    }
+    let mut watches = watches.iter().filter(|it| it.status != WatchStatus::Fired);
+    let mut locks = client.recipes().filter(|it| is_exclusive(it.call().kind));
+    if let Some(lock) = locks.find(|it| it.progress() == Progress::Running && !it.is_leaving()) {
+        let call = lock.call();
+        let watch = watches.find(|it| path::parent(&it.path) == Some(&call.path));
+        let session = watch.and_then(|it| service?.tree().get(&it.path)?.owner().session());
+        let ahead = session.and_then(|it| world.clients_by_session().get(&it).copied());
+        let goal = if call.kind == Kind::Election {
+            "the leadership"
+        } else {
+            "the lock"
+        };
+        return Some(match ahead {
+            Some(ahead) => format!("{goal}, and watches {ahead}'s znode"),
+            None => goal.to_owned(),
+        });
+    }
+    if let Some(pending) = client.operations().find(|it| it.answer.is_none()) {
+        let request = pending.request.as_ref();
+        let verb = request.map_or("close", |it| it.verb());
+        return Some(match request.and_then(|it| it.path()) {
+            Some(path) => format!("the answer to {verb} {path}"),
+            None => format!("the answer to {verb}"),
+        });
+    }
+    let first = watches.next()?;
+    Some(match watches.count() {
+        0 => format!("an event about {}", first.path),
+        others => format!("events about {} znodes", others + 1),
+    })
+}

@@ -1,0 +1,176 @@
+//! Coordination at one instant: the stored tree, and what each client owns, watches and believes.
+//!
+//! The types name no service. A node is a znode in ZooKeeper, and could as well be a key or a file.
+
+mod beliefs;
+mod cards;
+mod nodes;
+mod state;
+#[cfg(test)]
+mod tests;
+
+use serde::Serialize;
+
+use super::{Sentence, TimerView};
+use crate::ids::{ClientId, ServerId};
+use crate::server::Server;
+use crate::sim::{Node, World};
+use crate::time::Time;
+
+/// The most clients that a view lists.
+const MAX_CLIENTS: usize = 8;
+
+/// A service and its clients. Long lists are shortened, and what is left out is counted.
+#[derive(Clone, PartialEq, Debug, Serialize)]
+#[non_exhaustive]
+pub struct CoordinationView {
+    /// The service's word for a node: `znode`.
+    pub node_word: &'static str,
+    /// The tree of the most advanced running server, depth first and without the root. A queue is in its order.
+    pub nodes: Vec<NodeView>,
+    /// How many nodes are left out. Nodes that clients own or watch are left out last.
+    pub omitted_nodes: usize,
+    /// The clients, A first.
+    pub clients: Vec<CardView>,
+    /// How many clients are left out. Clients that have ended are left out first.
+    pub omitted_clients: usize,
+    /// The state line, beginning with the clients.
+    pub state: Vec<Sentence>,
+}
+
+/// A node of the tree.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize)]
+#[non_exhaustive]
+pub struct NodeView {
+    /// Its whole path.
+    pub path: String,
+    /// The beginning of its data, in quotation marks.
+    pub value: Option<String>,
+    /// False for a path that is listed only because of a watch.
+    pub exists: bool,
+    /// The client whose session it is deleted with.
+    pub owner: Option<ClientId>,
+    /// Its place in the queue of a lock or an election, from 1.
+    pub position: Option<usize>,
+    /// What it gives its owner now: `holds the lock`.
+    pub grant: Option<&'static str>,
+}
+
+/// What one client has, believes and waits for.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize)]
+#[non_exhaustive]
+pub struct CardView {
+    /// The client's name.
+    pub id: ClientId,
+    /// `connected`, `connecting`, `disconnected`, `paused`, `expired`, `closed`, `denied` or `killed`.
+    pub state: &'static str,
+    /// The server that it is connected to, or is trying.
+    pub server: Option<ServerId>,
+    /// The servers to which its link is cut, in either direction.
+    pub cut_from: Vec<ServerId>,
+    /// Its session, as the service sees it.
+    pub session: SessionStatus,
+    /// Its locks, and the latest things that it has learned about nodes.
+    pub beliefs: Vec<BeliefView>,
+    /// The end of the sentence "It waits for …".
+    pub waits_for: Option<String>,
+    /// Its watches, in path order.
+    pub watches: Vec<ClientWatchView>,
+    /// The latest events that it has received, oldest first.
+    pub inbox: Vec<EventView>,
+    /// How many events it has received before those.
+    pub omitted_events: u64,
+}
+
+/// A session, as the service sees it.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum SessionStatus {
+    /// The client has not been given a session.
+    Unopened,
+    /// The session expires when this timer runs out.
+    Running(TimerView),
+    /// No leader counts the session's time.
+    Untimed,
+    /// The session has expired or was closed.
+    Ended,
+}
+
+/// Something that a client concludes from the answers and events that it has received.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize)]
+#[non_exhaustive]
+pub struct BeliefView {
+    /// The end of the sentence "It believes that …".
+    pub text: String,
+    /// Whether the tree contradicts it by now.
+    pub stale: bool,
+}
+
+/// A watch of a client.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize)]
+#[non_exhaustive]
+pub struct ClientWatchView {
+    /// The watched node, which need not exist.
+    pub path: String,
+    /// Where the watch is.
+    pub status: WatchStatus,
+}
+
+/// Where a watch is in its life.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum WatchStatus {
+    /// This server holds it.
+    Held(ServerId),
+    /// Its event has travelled this percentage of the way to the client.
+    Firing(u8),
+    /// Its event arrived a moment ago and used it up.
+    Fired,
+    /// The client still counts on it, but no server holds it for the client's connection.
+    Lost,
+}
+
+/// An event in a client's inbox.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize)]
+#[non_exhaustive]
+pub struct EventView {
+    /// When it arrived.
+    pub time: Time,
+    /// The node that it is about.
+    pub path: String,
+    /// What happened to the node: `was deleted`.
+    pub change: &'static str,
+}
+
+/// The tree and the clients of a world. A small system has neither.
+pub fn coordination_of(world: &World) -> CoordinationView {
+    let mut view = CoordinationView {
+        node_word: "znode",
+        nodes: Vec::new(),
+        omitted_nodes: 0,
+        clients: Vec::new(),
+        omitted_clients: 0,
+        state: super::state_of(world),
+    };
+    if world.settings().protocol.system().is_some() {
+        return view;
+    }
+    let servers = world.nodes().iter().filter_map(Node::server);
+    let newest = servers.max_by_key(|server| server.service().last_zxid());
+    let service = newest.map(Server::service);
+
+    let mut clients: Vec<_> = world.clients().collect();
+    view.omitted_clients = clients.len().saturating_sub(MAX_CLIENTS);
+    clients.sort_by_key(|(_, node)| cards::has_ended(*node));
+    clients.truncate(MAX_CLIENTS);
+    clients.sort_by_key(|(id, _)| *id);
+    let card = |(id, node)| cards::card(world, service, id, node);
+    view.clients = clients.into_iter().map(card).collect();
+    if let Some(service) = service {
+        (view.nodes, view.omitted_nodes) = nodes::nodes(world, service.tree(), &view.clients);
+    }
+    view.state = state::state_line(&view);
+    view
+}

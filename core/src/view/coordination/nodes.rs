@@ -1,0 +1,93 @@
+//! The znodes that the picture of the clients shows, and their places in queues.
+
+use std::collections::BTreeSet;
+
+use super::{CardView, NodeView};
+use crate::client::recipes::{Progress, Running};
+use crate::sim::World;
+use crate::view::state::is_exclusive;
+use crate::view::tree::shown;
+use crate::zookeeper::{Data, DataTree, Znode, path};
+
+/// The most nodes that a view lists.
+const MAX_NODES: usize = 12;
+/// The most characters of a value that a view quotes.
+const MAX_VALUE: usize = 32;
+/// The digits at the end of a sequential znode's name.
+const DIGITS: usize = 10;
+
+/// The znodes to show, and the number of the others.
+pub(super) fn nodes(world: &World, tree: &DataTree, cards: &[CardView]) -> (Vec<NodeView>, usize) {
+    let watches = cards.iter().flat_map(|card| &card.watches);
+    let owned = shown(tree).filter(|(_, znode)| znode.owner().session().is_some());
+    let stored = owned.chain(shown(tree)).map(|(path, _)| &**path);
+    let mut paths = BTreeSet::new();
+    for wanted in watches.map(|watch| &*watch.path).chain(stored) {
+        let missing = path::ancestry(wanted).filter(|it| *it != "/" && !paths.contains(it));
+        let missing: Vec<_> = missing.collect();
+        if paths.len() + missing.len() <= MAX_NODES {
+            paths.extend(missing);
+        }
+        if paths.len() == MAX_NODES {
+            break;
+        }
+    }
+    let omitted = shown(tree).filter(|(path, _)| !paths.contains(&***path));
+    let omitted = omitted.count();
+    let mut paths = Vec::from_iter(paths);
+    paths.sort_by_key(|path| {
+        let names = path.split('/').map(|name| (sequence_number(name), name));
+        names.collect::<Vec<_>>()
+    });
+    let nodes = paths.into_iter().map(|path| node(world, tree, path));
+    (nodes.collect(), omitted)
+}
+
+fn node(world: &World, tree: &DataTree, path: &str) -> NodeView {
+    let znode = tree.get(path);
+    let session = znode.and_then(|znode| znode.owner().session());
+    let owner = session.and_then(|session| world.clients_by_session().get(&session).copied());
+    let parent = path::parent(path).unwrap_or("/");
+    let recipes = world.clients().flat_map(|(_, it)| it.process().recipes());
+    let is_lock = |it: &&Running| is_exclusive(it.call().kind) && *it.call().path == *parent;
+    let is_queued = session.is_some() && recipes.filter(is_lock).count() > 0;
+    let number = sequence_number(path).filter(|_| is_queued);
+    let position = number.zip(tree.get(parent)).map(|(own, parent)| {
+        let numbers = parent.children().filter_map(|name| sequence_number(name));
+        numbers.filter(|number| *number <= own).count()
+    });
+    let holder = owner.and_then(|id| world.client(id)).and_then(|client| {
+        client.process().recipes().filter(is_lock).find(|it| {
+            let holds = it.progress() == Progress::Holds || it.had_it();
+            holds && own_path(it).as_deref() == Some(path)
+        })
+    });
+    NodeView {
+        path: path.to_owned(),
+        value: znode.and_then(Znode::data).map(quoted),
+        exists: znode.is_some(),
+        owner,
+        position,
+        grant: holder.map(|it| it.call().kind.held()),
+    }
+}
+
+/// The path of the znode that a recipe has created for itself.
+pub(super) fn own_path(recipe: &Running) -> Option<String> {
+    let parent = recipe.call().path.trim_end_matches('/');
+    recipe.own().map(|name| format!("{parent}/{name}"))
+}
+
+fn sequence_number(name: &str) -> Option<&str> {
+    let end = name.get(name.len().checked_sub(DIGITS)?..)?;
+    end.bytes().all(|byte| byte.is_ascii_digit()).then_some(end)
+}
+
+/// The beginning of some data, in quotation marks.
+pub(super) fn quoted(data: &Data) -> String {
+    let text = String::from_utf8_lossy(data.bytes());
+    match text.char_indices().nth(MAX_VALUE) {
+        Some((end, _)) => format!("{:?}…", &text[..end]),
+        None => format!("{text:?}"),
+    }
+}

@@ -1,0 +1,78 @@
+//! The picture of the clients answers a student's questions about watches and locks.
+
+use crate::page::{Page, one};
+
+fn server_of_a(page: &Page) -> String {
+    let view = page.view();
+    one(&view, "clients", "id", "A")["server"]
+        .as_str()
+        .unwrap()
+        .to_owned()
+}
+
+fn example(name: &str) -> Page {
+    let (page, _) = Page::led();
+    page.push("Clients and znodes");
+    page.push(name);
+    page.ask("cluster.pause()");
+    page.advance(1_000);
+    page
+}
+
+#[test]
+fn a_watch_names_its_server_moves_after_a_crash_and_ends_in_the_inbox() {
+    let page = example("Try a watch");
+    let first = server_of_a(&page);
+    assert_eq!(page.text(".co-watch .co-tag"), format!("watch at {first}"));
+    page.click(&format!("[data-target={first}]"));
+    page.next_frame();
+    page.click(&format!("[role=menu] [data-command='crash {first}']"));
+    page.see(".co-lost[data-line='A /app/colour']");
+    page.advance(2_000);
+    let second = server_of_a(&page);
+    assert_ne!(first, second);
+    assert_eq!(page.text(".co-watch .co-tag"), format!("watch at {second}"));
+
+    page.eval("$(\"[data-target='/app/colour']\").focus()");
+    page.press("Enter");
+    page.next_frame();
+    page.click("[role=menu] [data-command^='client A set']");
+    page.advance(2_000);
+    assert!(page.text(".co-event").contains("/app/colour was changed"));
+    page.wait_until("$(\"[data-line='A /app/colour']\") === null");
+}
+
+#[test]
+fn the_client_that_is_called_next_gets_the_lock() {
+    let page = example("Try a lock");
+    let (holder, next) = (page.text(".news p"), page.text(".news p + p"));
+    assert!(next.contains("is next, because"), "{next}");
+    page.run(&format!("client {} release /printer", &holder[..1]));
+    page.advance(500);
+    let card = page.text(&format!("[data-target='Client {}']", &next[..1]));
+    assert!(card.contains("holds the lock"), "{card}");
+}
+
+#[test]
+fn the_panels_show_a_watch_that_a_follower_holds() {
+    let (page, leader) = Page::led();
+    let follower = if leader == "S5" { "S4" } else { "S5" };
+    page.run(&format!("client A open {leader}"));
+    page.run(&format!("client B open {follower}"));
+    page.run("client A create /app");
+    page.advance(500);
+    page.show("Znodes");
+    page.click("[data-znode='/app']");
+    page.click("[data-command='client B get /app watch']");
+    page.advance(200);
+    let facts = page.text(".inspector");
+    assert!(facts.contains(&format!("B at {follower}")), "{facts}");
+    assert!(facts.contains("S1, S2, S3, S4"), "{facts}");
+    page.show("Znodes");
+    assert!(page.text("[data-watcher=B]").contains(follower));
+    page.show("Clients");
+    assert!(
+        page.text(".panel")
+            .contains(&format!("watches /app at {follower}"))
+    );
+}
