@@ -121,7 +121,7 @@ fn connector(
         _ => None,
     };
     html! {
-        <g class={classes!("co-line", class, client_class(client.id))} role="img" data-line={format!("{} {path}", client.id)}>
+        <g key={format!("{}{path} {class}", client.id)} class={classes!("co-line", class, client_class(client.id))} role="img" data-line={format!("{} {path}", client.id)}>
             { title(&description) }
             <path class="co-way" d={format!("M{x0} {y0}H{x1}C{x2} {y0} {x2} {y4} {x3} {y4}H{x4}")} />
             <circle class="co-port" r="3.2" transform={translate(from.0, from.1)} />

@@ -123,7 +123,7 @@ fn node(props: &Props, node: &NodeView, frame: Frame, is_narrow: bool) -> Html {
             { title(&whole.join(", ")) }
             { rect("co-frame", [frame.x, frame.y, frame.width, frame.height], 7.0) }
             { label("co-name", x, top, &name) }
-            { for node.owner.map(|it| label("co-owner", x + room - 1.0, top, &it.to_string())) }
+            { for node.owner.map(|it| label("co-owner", x + room - 2.0, top, &it.to_string())) }
             { for detail.map(|it| label("co-detail", x, middle + 8.0, &elide(&it, room, size))) }
         </>
     };

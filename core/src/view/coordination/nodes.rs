@@ -48,9 +48,9 @@ fn node(world: &World, tree: &DataTree, path: &str) -> NodeView {
     let session = znode.and_then(|znode| znode.owner().session());
     let owner = session.and_then(|session| world.clients_by_session().get(&session).copied());
     let parent = path::parent(path).unwrap_or("/");
-    let recipes = world.clients().flat_map(|(_, it)| it.process().recipes());
+    let mut recipes = world.clients().flat_map(|(_, it)| it.process().recipes());
     let is_lock = |it: &&Running| is_exclusive(it.call().kind) && *it.call().path == *parent;
-    let is_queued = session.is_some() && recipes.filter(is_lock).count() > 0;
+    let is_queued = session.is_some() && recipes.any(|it| is_lock(&it));
     let number = sequence_number(path).filter(|_| is_queued);
     let position = number.zip(tree.get(parent)).map(|(own, parent)| {
         let numbers = parent.children().filter_map(|name| sequence_number(name));

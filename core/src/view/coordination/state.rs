@@ -107,16 +107,12 @@ fn last_event(view: &CoordinationView) -> Option<Vec<Part>> {
         .clients
         .iter()
         .filter_map(|card| Some((card.id, card.inbox.last()?)));
-    let (id, event) = events.max_by_key(|(_, event)| event.time)?;
-    let path = Part::Znode(event.path.clone());
-    Some(words![
-        id,
-        " has received the event that ",
-        path,
-        " ",
-        event.change,
-        "."
-    ])
+    let (_, event) = events.clone().max_by_key(|(_, event)| event.time)?;
+    let alike = events.filter(|(_, it)| it.path == event.path && it.change == event.change);
+    let ids: Vec<_> = alike.map(|(id, _)| id).collect();
+    let have = words![&ids[..], verb(ids.len(), " has", " have")];
+    let news = words![Part::Znode(event.path.clone()), " ", event.change];
+    Some(words![have, " received the event that ", news, "."])
 }
 
 fn ownership(node: &NodeView) -> Option<Vec<Part>> {
