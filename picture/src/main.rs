@@ -8,6 +8,8 @@ use serde::{Deserialize, Serialize};
 
 /// How wide a figure is on a desk and on a phone, in pixels.
 const WIDTHS: [f64; 2] = [760.0, 350.0];
+/// How much higher a figure with the clients is on a phone, as in `page.css`.
+const PHONE_EXTRA: f64 = 110.0;
 /// As many sentences does a figure show of its state.
 const SENTENCES: usize = 2;
 
@@ -42,12 +44,17 @@ fn picture(wanted: &Wanted, place: usize) -> Result<Picture, Problem> {
     let mut parts = parts(&wanted.show)?;
     // The page writes the state as text.
     parts.state = false;
-    let mut state = still.state(parts.tree);
+    let mut state = if parts.clients {
+        still.state_of_clients()
+    } else {
+        still.state(parts.tree)
+    };
     state.truncate(SENTENCES);
     let svgs = WIDTHS.map(|width| {
+        let is_higher = parts.clients && width < WIDTHS[0];
         let paper = Paper {
             width,
-            height: Some(wanted.height),
+            height: Some(wanted.height + if is_higher { PHONE_EXTRA } else { 0.0 }),
             colours: Colours::Both,
         };
         // Several pictures stand in one page, and the names in it are unique.

@@ -103,9 +103,10 @@ pub fn draw(still: &Still, parts: Parts, paper: Paper) -> String {
     }
     // What stands below the ring is made first: the ring has the room that is left.
     let mut below = Vec::new();
-    if parts.clients {
-        below.extend(sheet.clients(still, parts, inner));
-    }
+    let clients = parts
+        .clients
+        .then(|| sheet.clients(still, parts, width))
+        .flatten();
     if parts.time {
         let diagram = still.time(inner);
         below.extend(diagram.and_then(|(markup, _)| sheet.pen.redraw(&markup)));
@@ -116,6 +117,10 @@ pub fn draw(still: &Still, parts: Parts, paper: Paper) -> String {
     }
     if parts.ring {
         let taken: f64 = below.iter().map(|part| part.height + GAP).sum();
+        let taken = taken
+            + clients
+                .as_ref()
+                .map_or(0.0, |it| it.height * width / it.width);
         // As in a figure that runs, the ring has twice the room of a text.
         let texts = f64::from(u8::from(parts.tree) + u8::from(parts.story));
         let share = 2.0 / (2.0 + texts);
@@ -127,6 +132,9 @@ pub fn draw(still: &Still, parts: Parts, paper: Paper) -> String {
             sheet.title.clone_from(&ring.title);
             sheet.place(&ring, 0.0, width);
         }
+    }
+    if let Some(clients) = &clients {
+        sheet.place(clients, 0.0, width);
     }
     for part in &below {
         sheet.y += GAP;
@@ -165,7 +173,7 @@ impl Sheet {
         let room = self
             .paper
             .height
-            .map(|height| ((height - self.y - GAP) * share).max(LEAST));
+            .map(|height| ((height - self.y) * share).max(LEAST));
         let mut drawing = self
             .pen
             .redraw(&still.clients(width, room.unwrap_or(LEAST)))?;
