@@ -107,7 +107,8 @@ fn node(props: &Props, node: &NodeView, frame: Frame, is_narrow: bool) -> Html {
     let detail = match (node.grant, node.position) {
         _ if !node.exists => Some("does not exist".to_owned()),
         (Some(grant), _) => Some(grant.to_owned()),
-        (_, Some(position)) if is_narrow => Some(format!("no. {position} in queue")),
+        (_, Some(position)) if room < 7.5 * size => Some(format!("no. {position}")),
+        (_, Some(position)) if room < 10.0 * size => Some(format!("no. {position} in queue")),
         (_, Some(position)) => Some(format!("no. {position} in the queue")),
         _ => node.value.clone(),
     };
