@@ -14,7 +14,10 @@ pub(super) struct Backoff {
 impl Backoff {
     /// The factor for the ballot timeout. One lost message explains the first timeout, so doubling starts with the second.
     pub(super) fn factor(self, max: u32) -> u32 {
-        2_u32.saturating_pow(self.timeouts.saturating_sub(1)).min(max).max(1)
+        2_u32
+            .saturating_pow(self.timeouts.saturating_sub(1))
+            .min(max)
+            .max(1)
     }
 }
 

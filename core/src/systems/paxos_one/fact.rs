@@ -55,10 +55,22 @@ pub enum Fact {
         ballot: Ballot,
         promised: Ballot,
     },
-BacksOff { factor: u32, timeouts: u32 },
-IgnoresAccepted { ballot: Ballot, value: Value, ignored: (Ballot, Value) },
-ProposesWithoutMajority { ballot: Ballot, value: Value },
-AssumesChosen { value: Value },
+    BacksOff {
+        factor: u32,
+        timeouts: u32,
+    },
+    IgnoresAccepted {
+        ballot: Ballot,
+        value: Value,
+        ignored: (Ballot, Value),
+    },
+    ProposesWithoutMajority {
+        ballot: Ballot,
+        value: Value,
+    },
+    AssumesChosen {
+        value: Value,
+    },
 }
 
 impl Explain for Fact {
@@ -72,9 +84,13 @@ impl Explain for Fact {
             Self::PromiseCounted { from, ballot } => {
                 format!("counts the promise of {from} in ballot {ballot}")
             }
-            Self::BacksOff { factor, .. } => format!("backs off to {factor} times its ballot timeout"),
-Self::AssumesChosen { value } => format!("assumes that {} is chosen", value.word()),
-Self::Proposes { ballot, value, .. } | Self::IgnoresAccepted { ballot, value, .. } | Self::ProposesWithoutMajority { ballot, value } => {
+            Self::BacksOff { factor, .. } => {
+                format!("backs off to {factor} times its ballot timeout")
+            }
+            Self::AssumesChosen { value } => format!("assumes that {} is chosen", value.word()),
+            Self::Proposes { ballot, value, .. }
+            | Self::IgnoresAccepted { ballot, value, .. }
+            | Self::ProposesWithoutMajority { ballot, value } => {
                 format!("proposes {} in ballot {ballot}", value.word())
             }
             Self::Accepts { ballot, value } => {
@@ -94,9 +110,7 @@ Self::Proposes { ballot, value, .. } | Self::IgnoresAccepted { ballot, value, ..
 
     fn why(&self) -> Option<String> {
         Some(match self {
-            Self::Tries { again: true, .. } => {
-                "its last ballot has timed out".into()
-            }
+            Self::Tries { again: true, .. } => "its last ballot has timed out".into(),
             Self::Refuses { promised, .. } | Self::IsRefused { promised, .. } => {
                 format!("ballot {promised} was promised, and that is higher")
             }
@@ -123,9 +137,17 @@ Self::Proposes { ballot, value, .. } | Self::IgnoresAccepted { ballot, value, ..
             Self::Proposes { adopted: None, .. } => {
                 "a majority has promised, and none of them has accepted anything".into()
             }
-Self::BacksOff { timeouts, .. } => format!("{timeouts} of its ballots have timed out"),
-Self::IgnoresAccepted { ignored: (before, value), .. } => format!("adopt_accepted_value is off: it ignores that {} was accepted in ballot {before}", value.word()),
-Self::ProposesWithoutMajority { .. } | Self::AssumesChosen { .. } => "ballot_majority is off: it does not wait for a majority".into(),
+            Self::BacksOff { timeouts, .. } => format!("{timeouts} of its ballots have timed out"),
+            Self::IgnoresAccepted {
+                ignored: (before, value),
+                ..
+            } => format!(
+                "adopt_accepted_value is off: it ignores that {} was accepted in ballot {before}",
+                value.word()
+            ),
+            Self::ProposesWithoutMajority { .. } | Self::AssumesChosen { .. } => {
+                "ballot_majority is off: it does not wait for a majority".into()
+            }
             Self::Chosen { ballot, .. } => format!("a majority has accepted it in ballot {ballot}"),
             _ => return None,
         })

@@ -246,12 +246,15 @@ impl Program for Server {
 
     /// Proposers finish by themselves. Every other server learns the value when it is asked to propose.
     fn recovery_check(cluster: &Cluster<'_, Self>) -> Vec<String> {
-let proposers = cluster.servers(|seat| seat.program.is_some_and(Self::is_proposer));
-let mut lines: Vec<_> = proposers.iter().map(|id| format!("until {id} learned")).collect();
-for seat in &cluster.seats {
- lines.push(format!("request {} propose-blue", seat.id));
- lines.push(format!("until {} learned", seat.id));
-}
-lines
-}
+        let proposers = cluster.servers(|seat| seat.program.is_some_and(Self::is_proposer));
+        let mut lines: Vec<_> = proposers
+            .iter()
+            .map(|id| format!("until {id} learned"))
+            .collect();
+        for seat in &cluster.seats {
+            lines.push(format!("request {} propose-blue", seat.id));
+            lines.push(format!("until {} learned", seat.id));
+        }
+        lines
+    }
 }

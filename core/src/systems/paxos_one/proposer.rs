@@ -46,9 +46,12 @@ impl Proposer {
     }
 
     /// In phase 2: the ballot, and the value that is proposed in it.
-pub(super) fn proposal(&self) -> Option<(Ballot, Value)> {
-match self.phase { Phase::Accepting(value, _) => Some((self.tried?, value)), _ => None, }
-}
+    pub(super) fn proposal(&self) -> Option<(Ballot, Value)> {
+        match self.phase {
+            Phase::Accepting(value, _) => Some((self.tried?, value)),
+            _ => None,
+        }
+    }
 
     pub(super) fn recall(&mut self, ballot: Ballot) {
         self.tried = Some(ballot);
@@ -79,27 +82,35 @@ impl Server {
             return turn.tell(Fact::KnowsAlready { value });
         }
         self.proposer.wanted = Some(value);
-self.proposer.backoff.is_retry = false;
+        self.proposer.backoff.is_retry = false;
         self.begin_ballot(turn);
     }
 
     pub(super) fn try_again(&mut self, turn: &mut Turn<'_, Self>) {
         if self.is_proposer() {
-let backoff = &mut self.proposer.backoff;
-let before = backoff.factor(turn.timeouts.max_backoff);
-backoff.timeouts = backoff.timeouts.saturating_add(1);
-backoff.is_retry = true;
-let factor = backoff.factor(turn.timeouts.max_backoff);
-if factor > before { turn.tell(Fact::BacksOff { factor, timeouts: backoff.timeouts }); }
+            let backoff = &mut self.proposer.backoff;
+            let before = backoff.factor(turn.timeouts.max_backoff);
+            backoff.timeouts = backoff.timeouts.saturating_add(1);
+            backoff.is_retry = true;
+            let factor = backoff.factor(turn.timeouts.max_backoff);
+            if factor > before {
+                turn.tell(Fact::BacksOff {
+                    factor,
+                    timeouts: backoff.timeouts,
+                });
+            }
             self.begin_ballot(turn);
         }
     }
 
     fn start_timer(&self, turn: &mut Turn<'_, Self>) {
-let (least, most) = turn.timeouts.ballot;
-let factor = self.proposer.backoff.factor(turn.timeouts.max_backoff);
-turn.set(Timer::Patience, turn.random.between(least, most) * u64::from(factor));
-}
+        let (least, most) = turn.timeouts.ballot;
+        let factor = self.proposer.backoff.factor(turn.timeouts.max_backoff);
+        turn.set(
+            Timer::Patience,
+            turn.random.between(least, most) * u64::from(factor),
+        );
+    }
 
     fn begin_ballot(&mut self, turn: &mut Turn<'_, Self>) {
         let promised = self.acceptor.promised.map_or(0, |ballot| ballot.round);
@@ -154,10 +165,19 @@ turn.set(Timer::Patience, turn.random.between(least, most) * u64::from(factor));
         let value = highest.map_or(wanted, |(_, value)| value);
         let adopted = highest.map(|(before, _)| before);
         turn.tell(match reported {
-Some(ignored) if adopted.is_none() => Fact::IgnoresAccepted { ballot, value, ignored },
-None if !self.rules.ballot_majority => Fact::ProposesWithoutMajority { ballot, value },
-_ => Fact::Proposes { ballot, value, wanted, adopted },
-});
+            Some(ignored) if adopted.is_none() => Fact::IgnoresAccepted {
+                ballot,
+                value,
+                ignored,
+            },
+            None if !self.rules.ballot_majority => Fact::ProposesWithoutMajority { ballot, value },
+            _ => Fact::Proposes {
+                ballot,
+                value,
+                wanted,
+                adopted,
+            },
+        });
         self.proposer.phase = Phase::Accepting(value, BTreeSet::new());
         for server in self.everybody() {
             turn.send(server, Message::Accept(ballot, value));
@@ -186,7 +206,11 @@ _ => Fact::Proposes { ballot, value, wanted, adopted },
             return;
         }
         self.proposer.rest();
-        turn.tell(if self.rules.ballot_majority { Fact::Chosen { ballot, value } } else { Fact::AssumesChosen { value } });
+        turn.tell(if self.rules.ballot_majority {
+            Fact::Chosen { ballot, value }
+        } else {
+            Fact::AssumesChosen { value }
+        });
         turn.stop(Timer::Patience);
         self.learned = Some(value);
         for server in self.everybody().filter(|server| *server != self.id) {

@@ -32,9 +32,9 @@ pub(super) fn tell(cluster: &Servers<'_>) -> Vec<Sentence> {
     let mut sentences = Vec::from_iter(cluster.seats.iter().find_map(adoption));
     sentences.push(decision(cluster));
     match no_majority(cluster) {
-Some(sentence) => sentences.push(sentence),
-None => sentences.extend(cluster.seats.iter().find_map(|seat| cut_off(cluster, seat))),
-}
+        Some(sentence) => sentences.push(sentence),
+        None => sentences.extend(cluster.seats.iter().find_map(|seat| cut_off(cluster, seat))),
+    }
     sentences.extend(duel(cluster));
     sentences.sort_by_key(|sentence| sentence.urgency);
     sentences
@@ -127,12 +127,15 @@ fn undecided(
         ];
         return Sentence::of_system(Urgency::Deciding, parts);
     }
-let proposals = cluster.seats.iter().filter_map(|seat| seat.program?.proposer.proposal());
-if let Some((ballot, value)) = proposals.max() {
-let what = format!(" has proposed {} in ballot {ballot}. ", value.word());
-return Sentence::of_system(Urgency::Deciding, words![ballot.by, what, NONE_STORED]);
-}
-let proposers = cluster.servers(|seat| seat.program.is_some_and(Server::is_proposer));
+    let proposals = cluster
+        .seats
+        .iter()
+        .filter_map(|seat| seat.program?.proposer.proposal());
+    if let Some((ballot, value)) = proposals.max() {
+        let what = format!(" has proposed {} in ballot {ballot}. ", value.word());
+        return Sentence::of_system(Urgency::Deciding, words![ballot.by, what, NONE_STORED]);
+    }
+    let proposers = cluster.servers(|seat| seat.program.is_some_and(Server::is_proposer));
     if proposers.is_empty() {
         return no_proposer(cluster);
     }
@@ -157,23 +160,36 @@ fn no_proposer(cluster: &Servers<'_>) -> Sentence {
         return Sentence::of_system(Urgency::Calm, words!["No value has been proposed yet."]);
     };
     // Without `log_before_answer`, a proposer can finish before any disk does.
-    let parts = if cluster.program(ballot.by).is_some_and(|it| it.learned.is_some()) {
+    let parts = if cluster
+        .program(ballot.by)
+        .is_some_and(|it| it.learned.is_some())
+    {
         words![NONE_STORED]
     } else {
-        words![ballot.by, format!(" began ballot {ballot} and then crashed. "), NONE_STORED]
+        words![
+            ballot.by,
+            format!(" began ballot {ballot} and then crashed. "),
+            NONE_STORED
+        ]
     };
     Sentence::of_system(Urgency::Notable, parts)
 }
 
 /// A proposer that reaches neither enough acceptors nor a server that knows the chosen value.
 fn cut_off(cluster: &Servers<'_>, seat: &Seat<'_, Server>) -> Option<Sentence> {
-    let proposer = seat.program.filter(|it| seat.is_awake() && it.is_proposer())?;
+    let proposer = seat
+        .program
+        .filter(|it| seat.is_awake() && it.is_proposer())?;
     let reached = cluster.servers(|peer| cluster.talk(seat.id, peer.id));
     let knows = |id: &ServerId| cluster.program(*id).is_some_and(|it| it.learned.is_some());
     if reached.len() >= proposer.quorum() || reached.iter().any(knows) {
         return None;
     }
-    let needs = format!(" cannot reach a majority: it needs {} of {} servers, and only ", proposer.quorum(), cluster.seats.len());
+    let needs = format!(
+        " cannot reach a majority: it needs {} of {} servers, and only ",
+        proposer.quorum(),
+        cluster.seats.len()
+    );
     let parts = words![seat.id, needs, &reached[..], " can answer it."];
     Some(Sentence::of_system(Urgency::Stuck, parts))
 }
@@ -202,7 +218,9 @@ fn no_majority(cluster: &Servers<'_>) -> Option<Sentence> {
 fn duel(cluster: &Servers<'_>) -> Option<Sentence> {
     let proposers = cluster.servers(|seat| {
         seat.program
-            .is_some_and(|it| it.learned.is_none() && it.proposer.current().is_some()) && seat.is_awake() && cut_off(cluster, seat).is_none()
+            .is_some_and(|it| it.learned.is_none() && it.proposer.current().is_some())
+            && seat.is_awake()
+            && cut_off(cluster, seat).is_none()
     });
     if proposers.len() < 2 {
         return None;

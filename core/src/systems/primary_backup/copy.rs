@@ -1,9 +1,7 @@
 //! A copy of the service: the primary, the backup, or one that has to find out.
 
 use super::fact::Fact;
-use super::{
-    COPIES, DISK, Message, Order, Owner, Record, Rules, Server, State, Timer,
-};
+use super::{COPIES, DISK, Message, Order, Owner, Record, Rules, Server, State, Timer};
 use crate::ids::ServerId;
 use crate::systems::{Input, Outline, Stance, Start, Turn};
 
@@ -89,7 +87,9 @@ impl Copy {
         self.view
     }
 
-    pub(super) const fn has_restarted(&self) -> bool { self.start > 1 }
+    pub(super) const fn has_restarted(&self) -> bool {
+        self.start > 1
+    }
 
     /// How many tickets it knows of.
     pub(super) fn tickets(&self) -> usize {
@@ -181,10 +181,14 @@ impl Copy {
         let (client, order) = self.inputs[place];
         let ticket = place as u32 + 1;
         let alone = self.part == Part::Alone;
-turn.tell(match self.part {
-Part::Primary { acked } if place >= acked => Fact::GivesTicketEarly { client, ticket },
-_ => Fact::GivesTicket { client, ticket, alone },
-});
+        turn.tell(match self.part {
+            Part::Primary { acked } if place >= acked => Fact::GivesTicketEarly { client, ticket },
+            _ => Fact::GivesTicket {
+                client,
+                ticket,
+                alone,
+            },
+        });
         turn.send(client, Message::Ticket { order, ticket });
     }
 
@@ -272,11 +276,11 @@ _ => Fact::GivesTicket { client, ticket, alone },
                     self.join(view, owner.0, turn);
                 } else {
                     turn.tell(Fact::GoesOnAnyway { owner: owner.0 });
- (self.part, self.view) = (Part::Alone, view);
- turn.stop(Timer::Patience);
+                    (self.part, self.view) = (Part::Alone, view);
+                    turn.stop(Timer::Patience);
                 }
             }
-(Part::Lost(own), Some((owner, _))) if view > own => self.join(view, owner, turn),
+            (Part::Lost(own), Some((owner, _))) if view > own => self.join(view, owner, turn),
             (Part::Asking, owner) => self.join(view, owner.map_or(other, |(owner, _)| owner), turn),
             _ => {}
         }

@@ -59,7 +59,10 @@ pub enum Fact {
     HasState {
         inputs: usize,
     },
-GivesTicketEarly { client: ClientId, ticket: u32 },
+    GivesTicketEarly {
+        client: ClientId,
+        ticket: u32,
+    },
 }
 
 impl Explain for Fact {
@@ -75,7 +78,8 @@ impl Explain for Fact {
                 format!("{does} ticket {ticket} for {client}")
             }
             Self::Follows { inputs } => format!("has followed the primary up to input {inputs}"),
-            Self::GivesTicket { client, ticket, .. } | Self::GivesTicketEarly { client, ticket } => {
+            Self::GivesTicket { client, ticket, .. }
+            | Self::GivesTicketEarly { client, ticket } => {
                 format!("gives ticket {ticket} to {client}")
             }
             Self::Got { ticket } => format!("has ticket {ticket}"),
@@ -104,7 +108,9 @@ impl Explain for Fact {
             Self::GivesTicket { alone: false, .. } => {
                 "the backup has the request that led to it".into()
             }
-Self::GivesTicketEarly { .. } => "without the output rule it does not wait for the backup".into(),
+            Self::GivesTicketEarly { .. } => {
+                "without the output rule it does not wait for the backup".into()
+            }
             Self::GivesTicket { alone: true, .. } => {
                 "there is no backup that it must wait for".into()
             }

@@ -181,15 +181,19 @@ impl Program for Server {
 
     /// There are two copies again, and every client is served. Only the crash of a copy excuses a lost state.
     fn recovery_check(cluster: &Cluster<'_, Self>) -> Vec<String> {
-let excuse = if COPIES.into_iter().any(|id| has_crashed(cluster, id)) {
- " or ((S1 lost or S1 joining) and (S2 lost or S2 joining))"
-} else { "" };
-let mut lines = Vec::new();
-for (client, _) in &cluster.clients {
- lines.push(format!("request {client} buy"));
- lines.push(format!("until {client} idle{excuse}"));
-}
-lines.push(format!("until (S1 primary and S2 backup) or (S2 primary and S1 backup){excuse}"));
-lines
-}
+        let excuse = if COPIES.into_iter().any(|id| has_crashed(cluster, id)) {
+            " or ((S1 lost or S1 joining) and (S2 lost or S2 joining))"
+        } else {
+            ""
+        };
+        let mut lines = Vec::new();
+        for (client, _) in &cluster.clients {
+            lines.push(format!("request {client} buy"));
+            lines.push(format!("until {client} idle{excuse}"));
+        }
+        lines.push(format!(
+            "until (S1 primary and S2 backup) or (S2 primary and S1 backup){excuse}"
+        ));
+        lines
+    }
 }

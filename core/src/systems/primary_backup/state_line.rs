@@ -65,7 +65,12 @@ fn copies(cluster: &Servers<'_>) -> Sentence {
         return Sentence::of_system(Urgency::Deciding, parts);
     }
     if state(cluster, other) != Some(State::Backup) {
-        let parts = words![primary, " acts as the primary, but ", other, " is not its backup now."];
+        let parts = words![
+            primary,
+            " acts as the primary, but ",
+            other,
+            " is not its backup now."
+        ];
         return Sentence::of_system(Urgency::Deciding, parts);
     }
     let parts = words![
@@ -117,8 +122,16 @@ fn nobody_serves(cluster: &Servers<'_>, claiming: &[ServerId]) -> Sentence {
         return Sentence::of_system(Urgency::Passing, words!["The two copies start."]);
     }
     let parts = match COPIES.into_iter().position(|id| !has_crashed(cluster, id)) {
-        Some(halted) => words!["No copy has the state any more: ", COPIES[1 - halted], " was allowed to go on alone and then crashed. ", COPIES[halted], " dropped its own state when it halted."],
-        None => words!["No copy has the state any more: both had it in memory only, and both have crashed."],
+        Some(halted) => words![
+            "No copy has the state any more: ",
+            COPIES[1 - halted],
+            " was allowed to go on alone and then crashed. ",
+            COPIES[halted],
+            " dropped its own state when it halted."
+        ],
+        None => words![
+            "No copy has the state any more: both had it in memory only, and both have crashed."
+        ],
     };
     Sentence::of_system(Urgency::Stuck, parts)
 }

@@ -30,8 +30,8 @@ impl Memory {
     fn take_in(&mut self, cluster: &Cluster<'_, Server>) {
         for seat in &cluster.seats {
             let read = self.read.insert(seat.id, seat.records.len()).unwrap_or(0);
-// A log is shorter than before if its disk was wiped.
-for record in seat.records.get(read..).unwrap_or(seat.records) {
+            // A log is shorter than before if its disk was wiped.
+            for record in seat.records.get(read..).unwrap_or(seat.records) {
                 match *record {
                     Record::Decided(txn, commit) => {
                         self.decided.entry((txn, commit)).or_insert(seat.id);

@@ -238,15 +238,24 @@ impl Program for Server {
 
     /// No server stays blocked. One transaction uses up the pending refusals, and the next one must commit.
     fn recovery_check(cluster: &Cluster<'_, Self>) -> Vec<String> {
-let mut lines = Vec::new();
-let stages: [&[&str]; 3] = [&["committed", "aborted", "idle"], &["committed", "aborted"], &["committed"]];
-for states in stages {
-    if !lines.is_empty() { lines.push(format!("request {COORDINATOR} commit")); }
-    for seat in &cluster.seats {
-        let any: Vec<_> = states.iter().map(|state| format!("{} {state}", seat.id)).collect();
-        lines.push(format!("until {}", any.join(" or ")));
+        let mut lines = Vec::new();
+        let stages: [&[&str]; 3] = [
+            &["committed", "aborted", "idle"],
+            &["committed", "aborted"],
+            &["committed"],
+        ];
+        for states in stages {
+            if !lines.is_empty() {
+                lines.push(format!("request {COORDINATOR} commit"));
+            }
+            for seat in &cluster.seats {
+                let any: Vec<_> = states
+                    .iter()
+                    .map(|state| format!("{} {state}", seat.id))
+                    .collect();
+                lines.push(format!("until {}", any.join(" or ")));
+            }
+        }
+        lines
     }
-}
-lines
-}
 }

@@ -21,12 +21,14 @@ impl Server {
                 }
             }
             Input::Stored(Record::Refused(txn)) => {
- // An earlier answer would be unsafe: after a crash, the participant could still vote yes.
- if let Some(Phase::Aborting(waiting)) = self.transactions.get(&txn) {
-   for peer in waiting { turn.send(*peer, Message::Decision(txn, false)); }
- }
- self.end(txn, false);
-}
+                // An earlier answer would be unsafe: after a crash, the participant could still vote yes.
+                if let Some(Phase::Aborting(waiting)) = self.transactions.get(&txn) {
+                    for peer in waiting {
+                        turn.send(*peer, Message::Decision(txn, false));
+                    }
+                }
+                self.end(txn, false);
+            }
             Input::Stored(Record::Decided(txn, commit)) => {
                 self.end(txn, commit);
                 turn.send(super::COORDINATOR, Message::Ack(txn));
@@ -136,10 +138,13 @@ impl Server {
             // It has not voted: as long as it never votes yes, nobody can commit.
             None => {
                 turn.tell(Fact::AbortsUnasked { txn, from });
- self.transactions.insert(txn, Phase::Aborting(BTreeSet::from([from])));
- turn.write(Record::Refused(txn));
-}
-Some(Phase::Aborting(waiting)) => { waiting.insert(from); }
+                self.transactions
+                    .insert(txn, Phase::Aborting(BTreeSet::from([from])));
+                turn.write(Record::Refused(txn));
+            }
+            Some(Phase::Aborting(waiting)) => {
+                waiting.insert(from);
+            }
             Some(Phase::Prepared { .. }) => {
                 turn.tell(Fact::CannotAnswer { txn, to: from });
                 turn.send(from, Message::InDoubt(txn));

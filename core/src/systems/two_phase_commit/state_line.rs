@@ -108,7 +108,8 @@ fn informed(cluster: &Servers<'_>, knows: impl Fn(&Server) -> bool) -> Vec<Serve
     // The coordinator repeats its decision unasked, so one direction of a link is enough.
     let is_announced = cluster.seat(COORDINATOR).is_some_and(Seat::is_awake);
     let mut informed = cluster.servers(|seat| {
-        is_announced && !cluster.cuts.contains(&(COORDINATOR, seat.id)) || seat.program.is_some_and(&knows)
+        is_announced && !cluster.cuts.contains(&(COORDINATOR, seat.id))
+            || seat.program.is_some_and(&knows)
     });
     loop {
         let next = cluster.servers(|seat| {
@@ -128,17 +129,31 @@ fn blocked(cluster: &Servers<'_>, txn: Txn) -> Option<Sentence> {
     }
     let will_learn = informed(cluster, |server| {
         let phase = server.transactions.get(&txn);
-        matches!(phase, Some(Phase::Deciding(_) | Phase::Aborting(_) | Phase::Decided(..)))
+        matches!(
+            phase,
+            Some(Phase::Deciding(_) | Phase::Aborting(_) | Phase::Decided(..))
+        )
     });
-    let waiting = cluster.servers(|seat| seat.is_awake() && is_in_doubt(seat, txn) && !will_learn.contains(&seat.id));
+    let waiting = cluster.servers(|seat| {
+        seat.is_awake() && is_in_doubt(seat, txn) && !will_learn.contains(&seat.id)
+    });
     let may_abort = |server: &Server| !server.transactions.contains_key(&txn);
     let may_learn = informed(cluster, may_abort);
     let stuck = cluster.servers(|seat| waiting.contains(&seat.id) && !may_learn.contains(&seat.id));
     if stuck.is_empty() {
         let peer = cluster.seats.iter().find(|seat| {
-            seat.program.is_some_and(may_abort) && waiting.iter().any(|id| cluster.talk(*id, seat.id))
+            seat.program.is_some_and(may_abort)
+                && waiting.iter().any(|id| cluster.talk(*id, seat.id))
         })?;
-        let parts = words![&waiting[..], verb(waiting.len(), " has", " have"), format!(" voted yes on {txn} and cannot hear from "), COORDINATOR, ". ", peer.id, format!(" has not voted, so it can still abort {txn} and end the wait.")];
+        let parts = words![
+            &waiting[..],
+            verb(waiting.len(), " has", " have"),
+            format!(" voted yes on {txn} and cannot hear from "),
+            COORDINATOR,
+            ". ",
+            peer.id,
+            format!(" has not voted, so it can still abort {txn} and end the wait.")
+        ];
         return Some(Sentence::of_system(Urgency::Deciding, parts));
     }
     let one_of_them = verb(stuck.len(), "It has", "They have");
@@ -243,7 +258,9 @@ fn away(cluster: &Servers<'_>, txn: Txn) -> Option<Sentence> {
         .servers(|seat| away.contains(&seat.id) && seat.records.contains(&Record::Prepared(txn)));
     let parts = if promised.is_empty() {
         // Without these rules, a missing record does not prevent a commit.
-        if !(cluster.rules.log_before_vote && cluster.rules.unanimous_vote) { return None; }
+        if !(cluster.rules.log_before_vote && cluster.rules.unanimous_vote) {
+            return None;
+        }
         words![
             &away[..],
             verb(away.len(), " has", " have"),
