@@ -50,7 +50,16 @@ pub(super) fn recover(trial: &mut Trial) -> Result<(), Failed> {
         }
     }
     let visit = ["client Z open".to_owned()];
-    let served = serve(trial, &visit);
+    let mut served = serve(trial, &visit);
+    // Each attempt to connect leaves a session behind, so the visitor's own retries can keep slow disks overloaded.
+    // The cluster must then work off its backlog once the retries stop.
+    if served.is_err() && is_crowded(&trial.world) {
+        trial.order("client Z kill");
+        for _ in 0..ATTEMPTS {
+            settle_sessions(trial);
+        }
+        served = serve(trial, &visit);
+    }
     let everyone: Vec<ServerId> = (1..=trial.world.servers()).map(ServerId::new).collect();
     let misses_a_voter = |server: &ServerId| {
         let known = trial.world.configuration_of(*server);

@@ -39,6 +39,7 @@ fn a_cluster_that_recovers_slowly_for_a_good_reason_is_not_called_stuck() {
         (2_005_331, "a late request removes a server"),
         (2_013_207, "followers catch up by one entry a message"),
         (2_014_035, "a session expires at a paused leader"),
+        (3_000_889, "the retries of one client overload slow disks"),
     ] {
         let outcome = quorumscope_cli::fuzz::run_seed(seed, &Options::default());
         assert_eq!(outcome.finding.map(|it| it.what), None, "{reason}");
