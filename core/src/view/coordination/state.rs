@@ -1,6 +1,6 @@
 //! The state line above the picture of the clients.
 
-use super::{CardView, CoordinationView, NodeView, WatchStatus};
+use super::{CardView, CoordinationView, NodeView, SessionStatus, WatchStatus};
 use crate::sentence::{Part, Sentence, Topic, Urgency, verb, words};
 use crate::zookeeper::path::parent;
 
@@ -23,6 +23,7 @@ pub(super) fn state_line(view: &CoordinationView) -> Vec<Sentence> {
         cards().find_map(stale_belief),
         cards().find_map(held_watch),
         last_event(view),
+        cards().find_map(ended_session),
         view.nodes
             .iter()
             .find_map(ownership)
@@ -113,6 +114,10 @@ fn last_event(view: &CoordinationView) -> Option<Vec<Part>> {
     let have = words![&ids[..], verb(ids.len(), " has", " have")];
     let news = words![Part::Znode(event.path.clone()), " ", event.change];
     Some(words![have, " received the event that ", news, "."])
+}
+
+fn ended_session(card: &CardView) -> Option<Vec<Part>> {
+    (card.session == SessionStatus::Ended).then(|| words![card.id, "'s session has ended."])
 }
 
 fn ownership(node: &NodeView) -> Option<Vec<Part>> {

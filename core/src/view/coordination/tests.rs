@@ -159,3 +159,17 @@ fn a_large_tree_keeps_the_watched_znode_and_counts_the_rest() {
     assert_eq!((view.nodes.len(), view.omitted_nodes), (12, 19));
     assert!(view.nodes.iter().any(|node| node.path == "/x"));
 }
+
+#[test]
+fn an_ended_session_comes_before_the_znodes_of_other_sessions() {
+    for (mut world, _) in worlds() {
+        run(
+            &mut world,
+            &["client B create /b ephemeral", "client A kill"],
+        );
+        assert_eq!(
+            wait(&mut world).state[0].to_string(),
+            "A's session has ended."
+        );
+    }
+}
