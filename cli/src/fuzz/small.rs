@@ -95,6 +95,14 @@ mod tests {
     }
 
     #[test]
+    fn a_refusal_that_outlasts_one_transaction_is_no_finding() {
+        for seed in [3_000_167, 3_003_663, 3_004_939] {
+            let outcome = run_seed(seed, &options(System::TwoPhaseCommit));
+            assert_eq!(outcome.finding, None);
+        }
+    }
+
+    #[test]
     fn a_system_that_makes_no_progress_is_a_finding_that_replays() {
         for header in [
             "protocol paxos-one\nservers 3\nset latency 500ms\nset ballot-timeout 900ms\nset max-backoff 1",

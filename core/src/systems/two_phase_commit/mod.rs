@@ -236,14 +236,13 @@ impl Program for Server {
         state_line::ideas(cluster)
     }
 
-    /// No server stays blocked. One transaction uses up the pending refusals, and the next one must commit.
+    /// No server stays blocked. Each participant may still have a refusal pending, which aborts one transaction.
+    /// The transaction after those must commit.
     fn recovery_check(cluster: &Cluster<'_, Self>) -> Vec<String> {
         let mut lines = Vec::new();
-        let stages: [&[&str]; 3] = [
-            &["committed", "aborted", "idle"],
-            &["committed", "aborted"],
-            &["committed"],
-        ];
+        let mut stages: Vec<&[&str]> = vec![&["committed", "aborted", "idle"]];
+        stages.resize(cluster.seats.len(), &["committed", "aborted"]);
+        stages.push(&["committed"]);
         for states in stages {
             if !lines.is_empty() {
                 lines.push(format!("request {COORDINATOR} commit"));
