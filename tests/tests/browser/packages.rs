@@ -1,7 +1,7 @@
 //! The page where no web host serves it as it was built: from a disk, in one file, out of a bundle, over a
 //! connection that breaks.
 
-use quorumscope_tests::browser::{Browser, Site, tools, workspace};
+use quorumscope_tests::browser::{Browser, Site, workspace};
 use serde_json::json;
 use std::fs;
 use std::path::Path;
@@ -159,6 +159,7 @@ fn the_npm_package_works_in_a_project_that_vite_serves_and_builds() {
             "--no-fund",
             "--loglevel=error",
             "vite@7",
+            "typescript@5",
             &packed,
         ],
     );
@@ -224,14 +225,12 @@ const TYPED_LITERALS: &str = r"
 fn check_types(browser: &Browser, folder: &Path) {
     let literals = browser.execute(TYPED_LITERALS, &[]);
     fs::write(folder.join("types.ts"), literals.as_str().unwrap()).unwrap();
-    let tsc = tools::node_package("typescript/bin/tsc")
-        .display()
-        .to_string();
+    let tsc = "node_modules/typescript/bin/tsc";
     run(
         folder,
         "node",
         &[
-            &tsc, "--strict", "--noEmit", "--module", "nodenext", "types.ts",
+            tsc, "--strict", "--noEmit", "--module", "nodenext", "types.ts",
         ],
     );
 }
