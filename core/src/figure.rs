@@ -153,8 +153,6 @@ pub fn reach(player: &mut Player, source: &str, start: &str) -> Result<(), Strin
     }
 }
 
-/// Not inlined, so that a ring does not wait for what only lessons need.
-#[inline(never)]
 fn reach_before_the_script_waits(
     player: &mut Player,
     source: &str,

@@ -419,7 +419,6 @@ impl Monitor {
         self.past = past;
     }
 
-    #[inline(never)] // Apart: a page that runs Raft need not fetch it.
     fn look_at_zab(&mut self, world: &World, server: ServerId) {
         let Some(now) = ZabOutline::of(world, server) else {
             return;

@@ -6,7 +6,6 @@ use crate::systems::{Listed, Memory, System, Visitor};
 
 impl Monitor {
     /// Looks at every server after an event.
-    #[inline(never)] // Apart: a page that runs Raft need not fetch it.
     pub(super) fn look_at_system(&mut self, world: &World, system: System) {
         let memory = self.memory.get_or_insert_with(|| Memory::new(system));
         let seen = system.visit(Look { world, memory });

@@ -76,7 +76,6 @@ impl<R: Clone, Z: Clone> Clone for ByProtocol<R, Z> {
 }
 
 /// A copy that is made by a function of its own: a page that runs Raft need not fetch it.
-#[inline(never)]
 pub(crate) fn clone_apart<T: Clone>(value: &T) -> T {
     value.clone()
 }

@@ -153,7 +153,6 @@ const fn pong(connection: ConnectionId) -> Output {
 }
 
 impl Server {
-    #[inline(never)] // Apart: it is needed later, and fetched then.
     pub(super) fn on_frame(
         &mut self,
         now: Time,
@@ -432,7 +431,6 @@ impl Server {
     }
 
     /// The connection is gone, and with it what was kept for it.
-    #[inline(never)] // Apart: it is needed later, and fetched then.
     pub(super) fn forget_connection(&mut self, id: ConnectionId) {
         let connection = self.connections.remove(&id);
         if let Some(session) = connection.and_then(|it| it.session) {

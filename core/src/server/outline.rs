@@ -110,7 +110,6 @@ fn of_raft(side: &RaftSide) -> ServerOutline {
     }
 }
 
-#[inline(never)] // Apart: a page that runs Raft need not fetch it.
 fn of_zab(side: &ZabSide) -> ServerOutline {
     let replica = side.replica();
     let snapshot = replica.disk().snapshots.last();

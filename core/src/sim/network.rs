@@ -160,7 +160,6 @@ impl Network {
     }
 
     /// Sends a message between a client and a server of a small system.
-    #[inline(never)] // Apart: a page that runs Raft need not fetch it.
     pub(super) fn send_beside(&mut self, now: Time, parcel: Parcel, queue: &mut Queue) {
         let latency = Bits(self.connection_random.draw());
         let flight = latency.between(self.client_latency.0, self.client_latency.1);

@@ -75,7 +75,6 @@ impl Hash for Occupant {
     }
 }
 
-#[inline(never)] // Apart: a page that runs Raft need not fetch it.
 pub(crate) fn hash_apart<H: Hasher>(value: &impl Hash, state: &mut H) {
     value.hash(state);
 }

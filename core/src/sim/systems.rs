@@ -57,7 +57,6 @@ impl Node {
 
 impl World {
     /// Boots the server of a small system.
-    #[inline(never)] // Apart: a page that runs Raft need not fetch it.
     pub(super) fn boot_system(&mut self, id: ServerId) {
         let node = &mut self.nodes[id.position()];
         let Durable::System(log) = node.disk.image() else {
@@ -80,7 +79,6 @@ impl World {
     }
 
     /// Starts all clients that a small system has.
-    #[inline(never)] // Apart: a page that runs Raft need not fetch it.
     pub(super) fn start_system_clients(&mut self, system: System) {
         let (servers, off) = (self.settings.servers, &self.settings.system_rules_off);
         for (id, running) in Running::clients(system, servers, off, self.settings.timeouts) {
@@ -136,7 +134,6 @@ impl World {
     }
 
     /// A message between a client and a server of a small system arrives.
-    #[inline(never)] // Apart: a page that runs Raft need not fetch it.
     pub(super) fn arrive_beside(&mut self, message: InFlight) {
         match (message.from, message.to) {
             (_, Endpoint::Server(server)) if !self.nodes[server.position()].is_up() => {
@@ -157,7 +154,6 @@ impl World {
     }
 
     /// Sends a message from a client to a server, or the other way round.
-    #[inline(never)] // Apart: a page that runs Raft need not fetch it.
     pub(super) fn send_beside(&mut self, from: Endpoint, to: Endpoint, message: PeerMessage) {
         let parcel = Parcel {
             from,

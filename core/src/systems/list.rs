@@ -1,6 +1,4 @@
 //! One list of systems, and everything that has to know all of them.
-//!
-//! Functions that are not inlined stay apart: a page that runs Raft need not fetch them.
 
 /// Makes the type that names the systems, and one type for what each of them has of its own: messages, records,
 /// facts, running servers. Whatever a folder forgets does not compile.
@@ -89,7 +87,6 @@ macro_rules! systems {
             }
 
             /// What is said of it as a whole.
-            #[inline(never)]
             pub const fn manual(self) -> &'static Manual {
                 match self {
                     $(Self::$Name => &<$room::Server as Program>::MANUAL,)*
@@ -97,7 +94,6 @@ macro_rules! systems {
             }
 
             /// The rules that can be switched off.
-            #[inline(never)]
             pub const fn rules(self) -> &'static [$crate::explain::RuleInfo] {
                 match self {
                     $(Self::$Name => <<$room::Server as Program>::Rules as $crate::rules::Switches>::LIST,)*
@@ -105,7 +101,6 @@ macro_rules! systems {
             }
 
             /// What must hold at every instant.
-            #[inline(never)]
             pub fn properties(self) -> Vec<&'static Property> {
                 match self {
                     $(Self::$Name => {
@@ -116,7 +111,6 @@ macro_rules! systems {
             }
 
             /// What a reader can ask a server to do, by name.
-            #[inline(never)]
             pub fn requests(self) -> Vec<(&'static str, &'static str)> {
                 match self {
                     $(Self::$Name => names::<<$room::Server as Program>::Request>(),)*
@@ -124,7 +118,6 @@ macro_rules! systems {
             }
 
             /// What can be said of a server, by name.
-            #[inline(never)]
             pub fn states(self) -> Vec<(&'static str, &'static str)> {
                 match self {
                     $(Self::$Name => names::<<$room::Server as Program>::State>(),)*
@@ -132,7 +125,6 @@ macro_rules! systems {
             }
 
             /// Lets a visitor see the type of its program.
-            #[inline(never)]
             pub fn visit<V: Visitor>(self, visitor: V) -> V::Seen {
                 match self {
                     $(Self::$Name => visitor.visit::<$room::Server>(),)*
@@ -233,7 +225,6 @@ macro_rules! systems {
             }
 
             /// Of an answer: whether it says yes.
-            #[inline(never)]
             pub fn says_yes(&self) -> Option<bool> {
                 match self {
                     $(Self::$Name(message) => message.says_yes(),)*
@@ -241,7 +232,6 @@ macro_rules! systems {
             }
 
             /// The number whose colour it is drawn in.
-            #[inline(never)]
             pub fn number(&self) -> u64 {
                 match self {
                     $(Self::$Name(message) => message.number(),)*
@@ -249,7 +239,6 @@ macro_rules! systems {
             }
 
             /// Its fields, by name.
-            #[inline(never)]
             pub fn fields(&self) -> Vec<(&'static str, String)> {
                 match self {
                     $(Self::$Name(message) => message.fields(),)*
@@ -272,7 +261,6 @@ macro_rules! systems {
             }
 
             /// What is known of it.
-            #[inline(never)]
             pub const fn row(self) -> &'static Row {
                 match self {
                     $(Self::$Name(kind) => kind.row(),)*
@@ -280,7 +268,6 @@ macro_rules! systems {
             }
 
             /// A short name for it, and what the sender says with it. An answer may say yes or no.
-            #[inline(never)]
             pub const fn told(self, yes: bool) -> (&'static str, &'static str) {
                 match self {
                     $(Self::$Name(kind) => kind.told(yes),)*
@@ -324,7 +311,6 @@ macro_rules! systems {
 
             /// The disk has taken a record in.
             #[allow(unreachable_patterns, reason = "there may be one system only")]
-            #[inline(never)]
             pub fn push(&mut self, record: &Record) {
                 match (self, record) {
                     $((Self::$Name(log), Record::$Name(record)) => log.push(record.clone()),)*
@@ -371,7 +357,6 @@ macro_rules! systems {
 
         impl System {
             /// How many timers a server or client has.
-            #[inline(never)]
             pub(crate) const fn timers(self) -> usize {
                 match self {
                     $(Self::$Name => <$room::Server as Program>::TIMERS,)*
@@ -391,7 +376,6 @@ macro_rules! systems {
 
         impl Running {
             /// Boots a server from what its disk holds.
-            #[inline(never)]
             pub(crate) fn boot(
                 log: &Log,
                 boot: &Boot<'_>,
@@ -403,7 +387,6 @@ macro_rules! systems {
             }
 
             /// All clients of a system, as they start.
-            #[inline(never)]
             pub(crate) fn clients(
                 system: System,
                 servers: u16,
@@ -419,7 +402,6 @@ macro_rules! systems {
             }
 
             /// A reader asks a client for something.
-            #[inline(never)]
             pub(crate) fn ask(&mut self, now: $crate::time::Time, request: &'static str) {
                 match self {
                     $(Self::$Name(hosted) => hosted.ask(now, request),)*
@@ -427,7 +409,6 @@ macro_rules! systems {
             }
 
             /// What the first timer was last set to.
-            #[inline(never)]
             pub(crate) fn patience(&self) -> $crate::time::Duration {
                 match self {
                     $(Self::$Name(hosted) => hosted.patience(),)*
@@ -435,7 +416,6 @@ macro_rules! systems {
             }
 
             /// The number whose colour a server has, and what it is busy with.
-            #[inline(never)]
             pub(crate) fn stance(&self) -> (u64, Stance) {
                 match self {
                     $(Self::$Name(hosted) => {
@@ -446,7 +426,6 @@ macro_rules! systems {
             }
 
             /// What a reader can ask the server to do: names, and what they mean.
-            #[inline(never)]
             pub(crate) fn requests(&self) -> Vec<(&'static str, &'static str)> {
                 match self {
                     $(Self::$Name(hosted) => {
@@ -457,7 +436,6 @@ macro_rules! systems {
             }
 
             /// Whether a word of its system's table of states is true of the server.
-            #[inline(never)]
             pub(crate) fn is(&self, state: &str) -> bool {
                 match self {
                     $(Self::$Name(hosted) => {
@@ -468,7 +446,6 @@ macro_rules! systems {
             }
 
             /// The server takes an input in.
-            #[inline(never)]
             pub(crate) fn step(
                 &mut self,
                 now: $crate::time::Time,

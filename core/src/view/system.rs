@@ -32,7 +32,6 @@ pub struct SystemView {
 }
 
 /// A server and all that is around it.
-#[inline(never)] // Apart: a page that runs Raft need not fetch it.
 pub(super) fn server(
     world: &World,
     node: &Node,
@@ -158,7 +157,6 @@ fn of_program<P: Program>(program: &P) -> SystemView {
 }
 
 /// The clients, and what became of what they were asked for.
-#[inline(never)] // Apart: a page that runs Raft need not fetch it.
 pub(super) fn clients(world: &World, system: System) -> Vec<ClientView> {
     system.visit(Clients(world))
 }

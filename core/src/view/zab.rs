@@ -71,7 +71,6 @@ fn log_of(world: &World, id: ServerId) -> Option<&TxnLog<ZabTxn>> {
     }
 }
 
-#[inline(never)] // Apart: a page that runs Raft need not fetch it.
 pub(super) fn server(
     world: &World,
     node: &Node,
@@ -393,7 +392,6 @@ fn of_replica(replica: &Replica<ZabTxn>, progress: Progress) -> ZabView {
 }
 
 /// What a message looks like.
-#[inline(never)] // Apart: a page that runs Raft need not fetch it.
 pub(super) fn kind(message: &Message<ZabTxn>) -> Kind {
     let epoch = match message {
         Message::Election(notification) => notification.vote.map(|vote| vote.epoch.number()),

@@ -38,8 +38,6 @@ impl App {
         }
     }
 
-    /// Not inlined, so that the ring plays without it.
-    #[inline(never)]
     fn act_otherwise(&mut self, shell: &Rc<Shell>, model: &mut Model, action: Action) {
         match action {
             Action::Intent(intent) => self.follow_in(model, intent, false),

@@ -215,9 +215,7 @@ fn is_eventful(view: &View) -> bool {
     view.messages.iter().any(tells) || view.servers.iter().any(runs_out)
 }
 
-/// Takes the picture of the clients, and gives the snapshot its state line. Not inlined, so that the ring does
-/// not wait for it.
-#[inline(never)]
+/// Takes the picture of the clients, and gives the snapshot its state line.
 fn scene(model: &Model, snapshot: &mut Snapshot) -> Fixed<Scene> {
     let view = coordination_of(model.player().world());
     snapshot.state.clone_from(&view.state);

@@ -79,8 +79,7 @@ pub(crate) fn figure(app: &App, parts: Parts, shell: &Rc<Shell>) -> Html {
     }
 }
 
-/// The parts below the ring. Not inlined, so that the ring does not wait for it.
-#[inline(never)]
+/// The parts below the ring.
 fn below(app: &App, parts: Parts) -> Html {
     let (desk, shown, on) = (&app.desk, &app.snapshot, &app.on);
     html! {
@@ -121,8 +120,7 @@ fn below(app: &App, parts: Parts) -> Html {
 }
 
 /// The first invariant that was violated, and how: a run halts there, and what is violated later follows
-/// from it. Not inlined, so that the ring does not wait for it.
-#[inline(never)]
+/// from it.
 fn violated(view: &View) -> Option<Html> {
     let first = view.violations.first()?;
     let broken = view

@@ -5,8 +5,7 @@ use yew::prelude::*;
 use crate::page::action::Action;
 use crate::run::disaster::{Disaster, Stage, Wish};
 
-/// The strip above the cluster. Not inlined, so that the ring does not wait for it.
-#[inline(never)]
+/// The strip above the cluster.
 pub(crate) fn strip(disaster: &Disaster, on: &Callback<Action>) -> Html {
     let runs = match disaster.runs {
         1 => "1 run".to_owned(),

@@ -29,7 +29,6 @@ impl Words {
     }
 
     /// A text as it is shown. What stands between backticks is code, and not explained.
-    #[inline(never)] // Apart: most figures have no text, and need none of this.
     pub(crate) fn html(&mut self, text: &str) -> Html {
         let parts = text.split('`').enumerate().map(|(place, part)| {
             if place % 2 == 1 {
@@ -65,7 +64,6 @@ pub(crate) struct TermProps {
 }
 
 /// Tells all texts in `content` what the servers run. Without this, the texts are about ZooKeeper's service.
-#[inline(never)] // Apart: a figure that runs Raft need not fetch it.
 pub(crate) fn under(protocol: Protocol, content: Html) -> Html {
     html! { <ContextProvider<Protocol> context={protocol}>{ content }</ContextProvider<Protocol>> }
 }

@@ -159,8 +159,6 @@ fn plain(player: &Player, view: &Rc<View>) -> Snapshot {
     }
 }
 
-/// Not inlined, so that the ring does not wait for it.
-#[inline(never)]
 fn whole(model: &mut Model, desk: &Desk, view: &Rc<View>) -> Snapshot {
     let inspects = desk.tab == Tab::Inspect || desk.menu.is_some();
     let facts = if inspects {

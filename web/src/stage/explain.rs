@@ -17,7 +17,6 @@ use crate::said::facts;
 use crate::said::offers;
 
 /// What is to be said of `subject`; nothing when it is gone.
-#[inline(never)] // Apart: it is needed when something is pointed at, and fetched then.
 pub(crate) fn explained(view: &View, subject: &Subject) -> Option<String> {
     let server = |id: &ServerId| offers::server(view, *id);
     Some(match subject {

@@ -206,7 +206,6 @@ fn words(at: Point, anchor: Anchor, why: &str) -> Area {
 
 /// The mark of a death: a burst where the message died, and the cause. It spreads and fades with
 /// simulated time, so that a paused picture keeps it.
-#[inline(never)] // Apart: it is needed later, and fetched then.
 pub(crate) fn death(
     death: &DeathView,
     now: Time,

@@ -262,7 +262,6 @@ fn transfers(view: &View, layout: &Layout) -> Html {
     html! { <g class="transfers" aria-hidden="true">{ for arrows }</g> }
 }
 
-#[inline(never)] // Apart: few rings show it.
 fn transfer(from: ServerId, to: ServerId, layout: &Layout) -> Option<Html> {
     let way = layout.link(from.into(), to.into())?;
     let (tip, middle) = (way.to, way.at(0.5));

@@ -270,14 +270,12 @@ fn marks(face: &Face, scale: f64) -> Html {
 pub(crate) const CROWN: &str = "M-13 -37v-13l6.5 6 6.5 -9 6.5 9 6.5 -6v13z";
 
 /// The priority that an operator has given it.
-#[inline(never)] // Apart: few rings show it.
 fn priority(face: &Face) -> Html {
     html! {
         <g class="badge" transform="translate(23 -22)" data-explains={format!("priority {}", face.id)}><rect x="-12" y="-8" width="24" height="16" rx="4" /><text>{ format!("p{}", face.priority) }</text></g>
     }
 }
 
-#[inline(never)] // Apart: few rings show it.
 fn pause() -> Html {
     html! {
         <g class="pause" transform="translate(20.5 20.5)">
@@ -288,7 +286,6 @@ fn pause() -> Html {
 }
 
 /// While joint: the left half is full for a voter of the old half, the right one for the new.
-#[inline(never)] // Apart: few rings show it.
 fn half_moons(id: ServerId, (old, new): (bool, bool)) -> Html {
     html! {
         <g class="halves" transform="translate(-21.5 20.5)" data-explains={format!("halves {id}")}>

@@ -269,7 +269,6 @@ pub(crate) static SIGNS: [Sign; 24] = [
 ];
 
 /// Which of [`SIGNS`] the ring shows now: a bit each.
-#[inline(never)] // Apart: the ring does not wait for the legend.
 pub(crate) fn shown(view: &View) -> u32 {
     let signs = SIGNS.iter().enumerate();
     signs.fold(0, |all, (place, sign)| {

@@ -18,8 +18,7 @@ const LONGEST: usize = 44;
 /// What is kept free round the text.
 const MARGIN: f64 = 9.0;
 
-/// The tip for `subject`, if there is one. Not inlined, so that the ring does not wait for all explanations.
-#[inline(never)]
+/// The tip for `subject`, if there is one.
 pub(crate) fn tip(view: &View, layout: &Layout, subject: &Subject) -> Html {
     let place = place(view, layout, subject);
     let Some((at, text)) = place.zip(explained(view, subject)) else {

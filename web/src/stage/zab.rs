@@ -41,7 +41,6 @@ pub(super) fn proposals(view: &View) -> Vec<Proposal> {
 }
 
 /// Draws each vote as an arrow from the voter to its candidate.
-#[inline(never)] // Apart: a page that runs Raft need not fetch it.
 pub(super) fn votes(view: &View, layout: &Layout) -> Html {
     let arrows = proposals(view).into_iter().filter_map(|vote| {
         let Proposal { from, to, settled } = vote;
@@ -70,7 +69,6 @@ pub(super) fn transfers(view: &View) -> Vec<(ServerId, ServerId, SyncMode)> {
 }
 
 /// Transfers as arrows from the leader, each with the packet that began it.
-#[inline(never)] // Apart: a page that runs Raft need not fetch it.
 pub(super) fn synchronisation(view: &View, layout: &Layout) -> Html {
     // A learner's timer runs round it.
     let clear = (TIMER - FACE + 4.0) * layout.scale();

@@ -53,9 +53,7 @@ impl Player {
         view
     }
 
-    /// The invariants, and which of them are violated. Not inlined: the page fetches what they say behind the
-    /// first picture.
-    #[inline(never)]
+    /// The invariants, and which of them are violated.
     fn invariants(&self, violations: &[ViolationView]) -> Vec<InvariantView> {
         let broken = |name| violations.iter().any(|it| it.invariant == name);
         Monitor::properties(self.world().settings().protocol)

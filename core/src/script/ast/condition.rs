@@ -232,7 +232,6 @@ impl Condition {
     }
 
     /// Whether it speaks of a violation of this invariant.
-    #[inline(never)] // Apart: it is needed seldom, and fetched when it is.
     pub fn is_about_violation(&self, invariant: &str) -> bool {
         match self {
             Self::Is(fact) => matches!(fact, Fact::Violated(name) if *name == invariant),

@@ -159,7 +159,6 @@ pub(in crate::script) fn command(c: &mut Cursor<'_>) -> Parsed<Command> {
 }
 
 /// Asks for something that the table of a small system knows.
-#[inline(never)] // Apart: it is needed seldom, and fetched when it is.
 fn request(c: &mut Cursor<'_>) -> Parsed<Command> {
     let who = c.endpoint()?;
     let names: Vec<_> = c.names().systems().flat_map(System::requests).collect();

@@ -167,7 +167,6 @@ fn about_server(c: &mut Cursor<'_>, server: ServerRef) -> Parsed<Fact> {
 }
 
 /// A client of a small system: those of ZooKeeper's service have the word `client` before them.
-#[inline(never)] // Apart: it is needed seldom, and fetched when it is.
 fn system_client(c: &mut Cursor<'_>) -> Parsed<Option<ClientId>> {
     let has_clients = |system: System| system.clients() > 0;
     if c.names().systems().any(has_clients) {
@@ -177,13 +176,11 @@ fn system_client(c: &mut Cursor<'_>) -> Parsed<Option<ClientId>> {
     }
 }
 
-#[inline(never)] // Apart: it is needed seldom, and fetched when it is.
 fn state_of_system(c: &mut Cursor<'_>) -> Option<&'static str> {
     let states: Vec<_> = c.names().systems().flat_map(System::states).collect();
     c.one_of(&states)
 }
 
-#[inline(never)] // Apart: it is needed seldom, and fetched when it is.
 fn about_client(c: &mut Cursor<'_>) -> Parsed<Fact> {
     let client = c.client()?;
     if c.word("answered") {
@@ -221,7 +218,6 @@ fn about_client(c: &mut Cursor<'_>) -> Parsed<Fact> {
     }
 }
 
-#[inline(never)] // Apart: it is needed seldom, and fetched when it is.
 fn znode(c: &mut Cursor<'_>) -> Parsed<Fact> {
     let path = c.path()?;
     let data = if c.word("=") { Some(c.data()?) } else { None };
@@ -233,7 +229,6 @@ fn znode(c: &mut Cursor<'_>) -> Parsed<Fact> {
     Ok(Fact::Znode { path, data, server })
 }
 
-#[inline(never)] // Apart: it is needed seldom, and fetched when it is.
 fn message(c: &mut Cursor<'_>) -> Parsed<Fact> {
     let Some(kind) = c.one_known(&message_kinds(), |(_, kind)| kind.protocol())? else {
         return c.unexpected();

@@ -31,7 +31,6 @@ const OPTIONS: [&str; 10] = [
 ];
 
 /// An operation, if one stands here.
-#[inline(never)] // Apart: it is needed seldom, and fetched when it is.
 pub(in crate::script) fn operation(c: &mut Cursor<'_>) -> Parsed<Option<Operation>> {
     if let Some(write) = write(c)? {
         return Ok(Some(write));

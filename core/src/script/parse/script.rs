@@ -126,9 +126,7 @@ fn refuse_header_line(c: &mut Cursor<'_>) -> Parsed<()> {
     }
 }
 
-/// Whether a line with this first word belongs behind the header. Not inlined: the page fetches the table of
-/// forms only when a line is wrong.
-#[inline(never)]
+/// Whether a line with this first word belongs behind the header.
 fn begins_step(word: &str) -> bool {
     let mut forms = FORMS.iter().filter(|form| form.group != Group::Header);
     forms.any(|form| form.word() == word)
@@ -392,7 +390,6 @@ impl Reader {
     }
 
     /// Some ranges depend on other lines of the header, which may come later. This puts those ranges into the errors.
-    #[inline(never)] // Apart: the page fetches it only when something is wrong.
     fn narrow_ranges(&mut self) {
         for Error { problem, .. } in &mut self.errors.errors {
             let Problem::OutOfRange {

@@ -35,7 +35,6 @@ pub(crate) fn settings_warnings(settings: &Settings) -> Result<Vec<SettingsError
 }
 
 /// The last setting of the header that contributes to a fault; `None` if the number of servers alone causes it.
-#[inline(never)] // Apart: the page fetches it only when something is wrong.
 pub(super) fn cause(header: &Header, fault: &SettingsError) -> Option<Setting> {
     let mut shorter = header.clone();
     loop {

@@ -170,7 +170,6 @@ fn pause(c: &mut Cursor<'_>) -> Parsed<Step> {
     c.try_text().map(Step::Pause)
 }
 
-#[inline(never)] // Apart: a figure needs it later than its ring.
 fn ask(c: &mut Cursor<'_>) -> Parsed<Step> {
     let question = c.text()?;
     c.need_word("choice")?;
@@ -198,7 +197,6 @@ fn choice(c: &mut Cursor<'_>) -> Parsed<Choice> {
     Ok(Choice { text, right })
 }
 
-#[inline(never)] // Apart: only recordings have one.
 fn end(c: &mut Cursor<'_>, earliest: Time) -> Parsed<Step> {
     let at = time_from(c, earliest)?;
     let digest = if c.word("digest") {

@@ -27,7 +27,6 @@ impl<'a> Seen<'a> {
         Self { world, monitor }
     }
 
-    #[inline(never)] // Apart: it is needed seldom, and fetched when it is.
     fn is_violated(self, invariant: &str) -> bool {
         let seen = self.monitor.into_iter().flat_map(Monitor::violations);
         let now = self.world.event();
@@ -157,7 +156,6 @@ fn is_so(fact: &Fact, seen: Seen<'_>) -> bool {
 }
 
 /// The same of small systems, clients, znodes and messages.
-#[inline(never)] // Apart: it is needed seldom, and fetched when it is.
 fn is_so_beside(fact: &Fact, world: &World) -> bool {
     match fact {
         Fact::System { who, state } => {
@@ -214,7 +212,6 @@ fn is_so_beside(fact: &Fact, world: &World) -> bool {
 }
 
 /// Whether a client had these data as the answer when it last read a znode.
-#[inline(never)] // Apart: it is needed seldom, and fetched when it is.
 fn has_read(world: &World, client: ClientId, path: &str, data: &str) -> bool {
     let mut operations = world
         .client(client)

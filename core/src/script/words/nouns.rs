@@ -230,8 +230,6 @@ impl Cursor<'_> {
         needed(version.map(|number| Zxid::new((number >> 32) as u32, number as u32)))
     }
 
-    /// Not inlined, like [`Self::invariant`]: the page fetches the tables that they read only when a line names one.
-    #[inline(never)]
     pub(in crate::script) fn rule(&mut self) -> Parsed<String> {
         let names = self.names();
         let part_of_name = |c: char| c.is_ascii_alphanumeric() || c == '_' || c == '-';
@@ -245,7 +243,6 @@ impl Cursor<'_> {
         .and_then(needed)
     }
 
-    #[inline(never)]
     pub(in crate::script) fn invariant(&mut self) -> Parsed<&'static str> {
         let names = self.names();
         self.read_word(Expected::Invariant, |word| {

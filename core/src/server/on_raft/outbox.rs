@@ -212,7 +212,6 @@ impl Server {
 
     /// As leader: proposes those of the forwarded commands that it has not proposed yet. Any other
     /// server ignores them; their origin will find the leader.
-    #[inline(never)] // Apart: it is needed later, and fetched then.
     pub(in crate::server) fn propose_forwarded(
         &mut self,
         now: Time,

@@ -12,7 +12,6 @@ use crate::zab::Configuration;
 use crate::zookeeper::{Command, Members, SessionId, Txn, Xid, Zxid};
 
 impl Server {
-    #[inline(never)] // Apart: a page that runs Raft need not fetch it.
     pub(in crate::server) fn hear_zab(
         &mut self,
         now: Time,
@@ -109,7 +108,6 @@ impl Server {
     }
 
     /// As leader: proposes another configuration. Whether it may was asked before.
-    #[inline(never)] // Apart: a page that runs Raft need not fetch it.
     pub(in crate::server) fn reconfigure(
         &mut self,
         now: Time,

@@ -48,7 +48,6 @@ impl World {
         self.send_over_wire(connection, ends, body, cause);
     }
 
-    #[inline(never)] // Apart: it is needed later, and fetched then.
     pub(in crate::sim) fn send_to_client(
         &mut self,
         connection: ConnectionId,
@@ -87,7 +86,6 @@ impl World {
         self.send_to_server(connection, Body::Closed(connection));
     }
 
-    #[inline(never)] // Apart: it is needed later, and fetched then.
     pub(in crate::sim) fn server_closes(
         &mut self,
         connection: ConnectionId,

@@ -91,7 +91,6 @@ impl BodyKind {
 
 goes_by_its_name!(BodyKind);
 
-#[inline(never)] // Apart: a page that runs Raft need not fetch it.
 fn row_of_zab(kind: zab::MessageKind) -> &'static Row {
     kind.row()
 }

@@ -54,7 +54,6 @@ fn purpose(body: &Body) -> Purpose {
     }
 }
 
-#[inline(never)] // Apart: a page that runs Raft need not fetch it.
 fn purpose_of_zab(message: &zab::Message<ZabTxn>) -> Purpose {
     message.purpose()
 }

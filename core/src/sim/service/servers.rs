@@ -61,7 +61,6 @@ impl World {
 
     /// A server reads its configuration file. The first leader's file must not replace it: without dynamic
     /// reconfiguration, each server keeps its own (`QuorumPeer.processReconfig`).
-    #[inline(never)] // Apart: a page that runs Raft need not fetch it.
     fn read_configuration(&mut self, id: ServerId) {
         let images = self.nodes.iter().filter_map(|node| node.disk.image().zab());
         let versions = images.map(|image| image.membership.last_seen.version());

@@ -371,7 +371,6 @@ fn server_now(node: &Node) -> (u64, State) {
 }
 
 /// The clients of a small system.
-#[inline(never)] // Apart: a page that runs Raft need not fetch it.
 fn system_clients_now(world: &World) -> Vec<(Endpoint, u64, State)> {
     let clients = world.system_clients().map(|(id, client)| {
         let (number, state) = of_system(client.is_paused(), client.running);
@@ -380,7 +379,6 @@ fn system_clients_now(world: &World) -> Vec<(Endpoint, u64, State)> {
     clients.collect()
 }
 
-#[inline(never)] // Apart: a page that runs Raft need not fetch it.
 fn of_system(is_paused: bool, running: &Running) -> (u64, State) {
     let (number, stance) = running.stance();
     let state = match stance {

@@ -39,7 +39,6 @@ struct Tell<'a>(&'a World);
 impl Visitor for Tell<'_> {
     type Seen = Vec<Sentence>;
 
-    #[inline(never)] // Apart: a page that runs Raft need not fetch it.
     fn visit<P: Listed>(self) -> Vec<Sentence> {
         P::tell(&self.0.cluster::<P>())
     }
