@@ -18,7 +18,6 @@ pub use crate::systems::Protocol;
 pub use crate::zookeeper::FrameKind;
 pub use crate::zookeeper::frame::{ToClient, ToServer};
 pub(crate) use client::{ClientInput, ClientOutput, ClientProgram};
-pub(crate) use protocol::clone_apart;
 pub use protocol::{ByProtocol, Durable, Known, Token, Write};
 
 /// What servers say to each other.

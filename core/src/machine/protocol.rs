@@ -54,30 +54,12 @@ impl fmt::Display for Known {
 }
 
 /// What is one thing under Raft and another under Zab.
-#[derive(Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ByProtocol<R, Z> {
     /// Under Raft.
     Raft(R),
     /// Under Zab.
     Zab(Z),
-}
-
-#[expect(
-    clippy::expl_impl_clone_on_copy,
-    reason = "a derived one would keep both in one function"
-)]
-impl<R: Clone, Z: Clone> Clone for ByProtocol<R, Z> {
-    fn clone(&self) -> Self {
-        match self {
-            Self::Raft(raft) => Self::Raft(raft.clone()),
-            Self::Zab(zab) => Self::Zab(clone_apart(zab)),
-        }
-    }
-}
-
-/// A copy that is made by a function of its own: a page that runs Raft need not fetch it.
-pub(crate) fn clone_apart<T: Clone>(value: &T) -> T {
-    value.clone()
 }
 
 /// Everything of a run is of one protocol: which one tells no two states apart.

@@ -6,7 +6,6 @@ use crate::bandwidth::Bandwidth;
 use crate::client::ClientFact;
 use crate::explain::{Explain, Rule, Weight};
 use crate::ids::{ClientId, Endpoint, EventId, MessageId, ServerId};
-use crate::machine::clone_apart;
 use crate::raft::{Configuration, RaftFact};
 use crate::server::ServerFact;
 use crate::systems;
@@ -29,7 +28,7 @@ pub struct Record {
 }
 
 /// What happened, in the words of the room that it happened in.
-#[derive(PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Fact {
     /// In a replica.
     Raft(RaftFact),
@@ -43,19 +42,6 @@ pub enum Fact {
     Client(ClientFact),
     /// In the world around them.
     World(WorldFact),
-}
-
-impl Clone for Fact {
-    fn clone(&self) -> Self {
-        match self {
-            Self::Raft(fact) => Self::Raft(fact.clone()),
-            Self::Zab(fact) => Self::Zab(clone_apart(fact)),
-            Self::System(fact) => Self::System(clone_apart(fact)),
-            Self::Server(fact) => Self::Server(clone_apart(fact)),
-            Self::Client(fact) => Self::Client(clone_apart(fact)),
-            Self::World(fact) => Self::World(clone_apart(fact)),
-        }
-    }
 }
 
 impl Fact {

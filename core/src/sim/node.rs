@@ -12,7 +12,6 @@ use super::node::disk::Disk;
 use super::queue::Alarm;
 use super::settings::Settings;
 use crate::ids::{EventId, ServerId};
-use crate::machine::clone_apart;
 use crate::random::{Random, Stream};
 use crate::server::{Durable, Input, Protocol, Server, Timer};
 use crate::systems::Running;
@@ -48,7 +47,7 @@ const OF_ZAB: [zab::Timer; 8] = [
     clippy::large_enum_variant,
     reason = "a machine has one, and most have a server"
 )]
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(super) enum Occupant {
     /// A server of ZooKeeper's service.
     Server(Server),
@@ -56,27 +55,14 @@ pub(super) enum Occupant {
     System(Box<Running>),
 }
 
-impl Clone for Occupant {
-    fn clone(&self) -> Self {
-        match self {
-            Self::Server(server) => Self::Server(server.clone()),
-            Self::System(running) => Self::System(clone_apart(running)),
-        }
-    }
-}
-
 /// Everything of a run is of one protocol: which one tells no two states apart.
 impl Hash for Occupant {
     fn hash<H: Hasher>(&self, state: &mut H) {
         match self {
             Self::Server(server) => server.hash(state),
-            Self::System(running) => hash_apart(&**running, state),
+            Self::System(running) => running.hash(state),
         }
     }
-}
-
-pub(crate) fn hash_apart<H: Hasher>(value: &impl Hash, state: &mut H) {
-    value.hash(state);
 }
 
 /// A machine. `occupant` is there exactly while it runs; `backlog` holds, in order, what came while

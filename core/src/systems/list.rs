@@ -2,10 +2,13 @@
 
 /// Makes the type that names the systems, and one type for what each of them has of its own: messages, records,
 /// facts, running servers. Whatever a folder forgets does not compile.
+///
+/// A line may end with `if "feature"`. Without that Cargo feature, the system keeps its types and names, so digests and
+/// error messages stay the same. Only the calls into its code are left out, and the linker drops that code.
 macro_rules! systems {
     (
-        service { $($(#[$how:meta])* $Service:ident $service:literal $protocol:ident;)* }
-        $($(#[$about:meta])* $Name:ident $name:literal $room:ident;)*
+        service { $($(#[$how:meta])* $Service:ident $service:literal $protocol:ident $(if $service_feature:literal)?;)* }
+        $($(#[$about:meta])* $Name:ident $name:literal $room:ident $(if $feature:literal)?;)*
     ) => {
         $(pub mod $room;)*
 
@@ -31,6 +34,14 @@ macro_rules! systems {
                 match self {
                     $(Self::$Service => $service,)*
                     Self::Of(system) => system.name(),
+                }
+            }
+
+            /// Whether this build can run it. With the default Cargo features, every protocol is enabled.
+            pub const fn is_enabled(self) -> bool {
+                match self {
+                    $(Self::$Service => cfg!(all($(feature = $service_feature)?)),)*
+                    $(Self::Of(System::$Name) => cfg!(all($(feature = $feature)?)),)*
                 }
             }
 
@@ -127,7 +138,7 @@ macro_rules! systems {
             /// Lets a visitor see the type of its program.
             pub fn visit<V: Visitor>(self, visitor: V) -> V::Seen {
                 match self {
-                    $(Self::$Name => visitor.visit::<$room::Server>(),)*
+                    $(Self::$Name => gated!($($feature)?, visitor.visit::<$room::Server>()),)*
                 }
             }
         }
@@ -241,7 +252,7 @@ macro_rules! systems {
             /// Its fields, by name.
             pub fn fields(&self) -> Vec<(&'static str, String)> {
                 match self {
-                    $(Self::$Name(message) => message.fields(),)*
+                    $(Self::$Name(message) => gated!($($feature)?, message.fields()),)*
                 }
             }
         }
@@ -344,7 +355,7 @@ macro_rules! systems {
             /// The fact in its own words.
             pub fn explain(&self) -> &dyn Explain {
                 match self {
-                    $(Self::$Name(fact) => fact,)*
+                    $(Self::$Name(fact) => gated!($($feature)?, fact),)*
                 }
             }
         }
@@ -382,7 +393,7 @@ macro_rules! systems {
                 outputs: &mut Vec<$crate::server::Output>,
             ) -> Self {
                 match log {
-                    $(Log::$Name(records) => Self::$Name(Hosted::boot(records, boot, outputs)),)*
+                    $(Log::$Name(records) => gated!($($feature)?, Self::$Name(Hosted::boot(records, boot, outputs))),)*
                 }
             }
 
@@ -394,17 +405,17 @@ macro_rules! systems {
                 timeouts: Timeouts,
             ) -> Vec<($crate::ids::ClientId, Self)> {
                 match system {
-                    $(System::$Name => {
+                    $(System::$Name => gated!($($feature)?, {
                         let clients = Hosted::clients(servers, off, timeouts);
                         clients.map(|(id, client)| (id, Self::$Name(client))).collect()
-                    })*
+                    }),)*
                 }
             }
 
             /// A reader asks a client for something.
             pub(crate) fn ask(&mut self, now: $crate::time::Time, request: &'static str) {
                 match self {
-                    $(Self::$Name(hosted) => hosted.ask(now, request),)*
+                    $(Self::$Name(hosted) => gated!($($feature)?, hosted.ask(now, request)),)*
                 }
             }
 
@@ -418,30 +429,30 @@ macro_rules! systems {
             /// The number whose colour a server has, and what it is busy with.
             pub(crate) fn stance(&self) -> (u64, Stance) {
                 match self {
-                    $(Self::$Name(hosted) => {
+                    $(Self::$Name(hosted) => gated!($($feature)?, {
                         let outline = hosted.program().outline();
                         (outline.number, outline.stance)
-                    })*
+                    }),)*
                 }
             }
 
             /// What a reader can ask the server to do: names, and what they mean.
             pub(crate) fn requests(&self) -> Vec<(&'static str, &'static str)> {
                 match self {
-                    $(Self::$Name(hosted) => {
+                    $(Self::$Name(hosted) => gated!($($feature)?, {
                         let requests = hosted.program().requests().iter();
                         requests.map(|it| (it.name(), it.meaning())).collect()
-                    })*
+                    }),)*
                 }
             }
 
             /// Whether a word of its system's table of states is true of the server.
             pub(crate) fn is(&self, state: &str) -> bool {
                 match self {
-                    $(Self::$Name(hosted) => {
+                    $(Self::$Name(hosted) => gated!($($feature)?, {
                         let outline = hosted.program().outline();
                         outline.states.iter().any(|it| it.name() == state)
-                    })*
+                    }),)*
                 }
             }
 
@@ -454,7 +465,7 @@ macro_rules! systems {
                 outputs: &mut Vec<$crate::server::Output>,
             ) {
                 match self {
-                    $(Self::$Name(hosted) => hosted.step(now, random, input, outputs),)*
+                    $(Self::$Name(hosted) => gated!($($feature)?, hosted.step(now, random, input, outputs)),)*
                 }
             }
         }
@@ -474,3 +485,17 @@ macro_rules! systems {
 }
 
 pub(super) use systems;
+
+/// Evaluates an expression that only runs under a protocol behind a Cargo feature. Without the feature, no world of
+/// that protocol can be made, so the expression is dead code.
+macro_rules! gated {
+    ($($feature:literal)?, $code:expr) => {
+        if cfg!(all($(feature = $feature)?)) {
+            $code
+        } else {
+            unreachable!("this protocol is not enabled")
+        }
+    };
+}
+
+pub(crate) use gated;

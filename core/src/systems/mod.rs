@@ -32,6 +32,7 @@ mod token_ring_ac2cf1b;
 
 pub use explore::{Found, Plan, explore};
 pub(crate) use hosted::{Boot, Hosted, Operation};
+pub(crate) use list::gated;
 pub use named::Named;
 pub(crate) use named::named;
 pub use program::{
@@ -46,14 +47,14 @@ list::systems! {
         #[default]
         Raft "raft" raft;
         /// Its servers replicate transactions by Zab.
-        Zab "zab" zab;
+        Zab "zab" zab if "zab";
     }
     /// A coordinator asks all others whether they can commit, and then tells them to.
-    TwoPhaseCommit "2pc" two_phase_commit;
+    TwoPhaseCommit "2pc" two_phase_commit if "small-systems";
     /// Two copies of a service; one goes on alone when the other one dies.
-    PrimaryBackup "primary-backup" primary_backup;
+    PrimaryBackup "primary-backup" primary_backup if "small-systems";
     /// Servers propose values, and one of them is chosen for good.
-    PaxosOne "paxos-one" paxos_one;
+    PaxosOne "paxos-one" paxos_one if "small-systems";
     /// The example of `docs/your-own-system.md`.
-    TokenRing "token-ring" token_ring;
+    TokenRing "token-ring" token_ring if "small-systems";
 }
