@@ -219,12 +219,12 @@ impl Adversary {
         let Some(touched) = world.touched() else {
             return;
         };
-        let (id, Some(server)) = (touched.server, world.server(touched.server)) else {
+        let (id, Some(server)) = (touched.server, world.outline(touched.server)) else {
             return;
         };
         let glimpse = Glimpse {
-            leads: server.leads(),
-            commit: server.outline().committed,
+            leads: server.leads,
+            commit: server.committed,
         };
         if self.glimpses.len() <= id.position() {
             let servers = world.nodes().len();
@@ -257,7 +257,7 @@ impl Adversary {
             self.strike_leader(world, id, dice);
         }
         if self.at_learners > 0
-            && let Some(leader) = learners::leader_to_be(server)
+            && let Some(leader) = world.server(id).and_then(learners::leader_to_be)
             && dice.below(1_000) < self.at_learners
         {
             let end = world.now() + self.length(dice);
@@ -477,8 +477,8 @@ impl Adversary {
 
 /// How many servers take themselves for leaders.
 fn leaders(world: &World) -> usize {
-    let replicas = world.nodes().iter().filter_map(|node| node.server());
-    replicas.filter(|server| server.leads()).count()
+    let nodes = world.nodes().iter();
+    nodes.filter(|node| world.leads(node.id())).count()
 }
 
 pub(super) fn server_end(server: ServerId) -> EndpointRef {

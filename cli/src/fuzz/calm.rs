@@ -6,7 +6,7 @@ use quorumscope_core::raft::Transition;
 use quorumscope_core::script::{
     ClientAction, Command, Condition, Disk, Percent, Quality, Step, holds, parse_line,
 };
-use quorumscope_core::server::{Protocol, Server};
+use quorumscope_core::server::Protocol;
 use quorumscope_core::sim::World;
 use quorumscope_core::time::Duration;
 use quorumscope_core::view::leader_of;
@@ -199,7 +199,8 @@ fn are_voters(everyone: &[ServerId], world: &World) -> bool {
         configuration.is_some_and(|now| !now.is_joint() && now.voters() == everyone)
             && !remembers_another(*server)
     };
-    let is_committed = leader_of(world).is_some_and(|leader| has_settled(leader, world));
+    let is_committed =
+        leader_of(world).is_some_and(|leader| world.is_configuration_committed(leader));
     is_committed && everyone.iter().all(goes_by_it)
 }
 
@@ -208,7 +209,7 @@ fn are_voters(everyone: &[ServerId], world: &World) -> bool {
 fn progress(world: &World) -> Option<(usize, (u64, u64))> {
     let configuration = world.configuration_of(leader_of(world)?)?;
     let places = configuration.members().iter().map(|member| {
-        let outline = world.server(*member).map(Server::outline);
+        let outline = world.outline(*member);
         outline.map_or((0, 0), |it| (it.committed, it.last))
     });
     Some((configuration.members().len(), places.min()?))
@@ -251,10 +252,7 @@ fn ask_for_voters(everyone: &[ServerId], trial: &mut Trial) {
 /// (dissertation §4.2.3): it stays switched off until it is a member again. Under Zab it follows, and
 /// has to, or nobody could make it a member.
 fn switch_by_membership(trial: &mut Trial) {
-    let removed_servers_disturb = match trial.world.settings().protocol {
-        Protocol::Raft => true,
-        Protocol::Zab | Protocol::Of(_) => false,
-    };
+    let removed_servers_disturb = trial.world.settings().protocol.runs_raft();
     let Some(leader) = leader_of(&trial.world).filter(|_| removed_servers_disturb) else {
         // An election may need the servers that are switched off.
         trial.command(&Command::RestartAll);
@@ -265,32 +263,20 @@ fn switch_by_membership(trial: &mut Trial) {
     for number in 1..=trial.world.servers() {
         let one = ServerId::new(number);
         let world = &trial.world;
-        let is_up = world.server(one).is_some();
+        let is_up = world.outline(one).is_some();
         let is_counted_on = |by: &ServerId| {
             let configuration = world.configuration_of(*by);
             configuration.is_some_and(|now| now.contains(one))
         };
         // While the leader's own is not committed, that of other members may yet be what counts.
         let is_removed = !members.contains(&one)
-            && (has_settled(leader, world) || !members.iter().any(is_counted_on));
+            && (world.is_configuration_committed(leader) || !members.iter().any(is_counted_on));
         let server = one.into();
         if is_up && is_removed && one != leader {
             trial.command(&Command::Crash { server, keep: None });
         } else if !is_up && !is_removed {
             trial.command(&Command::Restart { server });
         }
-    }
-}
-
-/// Whether a leader has committed the configuration that it goes by.
-fn has_settled(leader: ServerId, world: &World) -> bool {
-    let Some(server) = world.server(leader) else {
-        return false;
-    };
-    match (server.raft(), server.zab()) {
-        (Some(replica), _) => replica.configured_at() <= replica.commit_index(),
-        (None, Some(replica)) => replica.membership().pending().is_none(),
-        (None, None) => false,
     }
 }
 

@@ -105,8 +105,7 @@ impl Trial {
         let Some(touched) = self.world.touched() else {
             return;
         };
-        let server = self.world.server(touched.server);
-        let leads = server.is_some_and(Server::leads);
+        let leads = self.world.leads(touched.server);
         if self.led.len() <= touched.server.position() {
             self.led.resize(self.world.nodes().len(), false);
         }
@@ -141,12 +140,13 @@ impl Trial {
         self.tally.runs = 1;
         self.tally.undecided = self.monitor.is_undecided().into();
         self.tally.simulated = self.world.now().since(Time::ZERO);
-        let servers = self.world.nodes().iter().filter_map(|node| node.server());
-        self.tally.entries = servers
-            .map(|server| match (server.raft(), server.zab()) {
-                (Some(replica), _) => replica.commit_index().number(),
-                (None, Some(replica)) => replica.log().len() as u64,
-                (None, None) => 0,
+        self.tally.entries = self
+            .world
+            .nodes()
+            .iter()
+            .map(|node| match node.server().and_then(Server::zab) {
+                Some(replica) => replica.log().len() as u64,
+                None => self.world.outline(node.id()).map_or(0, |it| it.committed),
             })
             .max()
             .unwrap_or(0);

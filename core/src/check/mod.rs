@@ -11,13 +11,14 @@
 //! | `service` | what the service promises, whichever protocol carries it |
 //! | `clients` | the history of ZooKeeper's clients, and what they may expect of answers, of events and of each other |
 //! | `systems` | lets the invariants of small systems look; they stand in the folder of their system |
-//! | `glance`, `past` | what an invariant may look at: the present, and what was seen before |
+//! | `glance` | what an invariant of ZooKeeper's service may look at |
+//! | `linearizability` | the search for an order of operations; each service supplies a model |
 //! | `lost` | which properties are violated without each rule that can be switched off |
 
 mod clients;
 mod glance;
+mod linearizability;
 mod lost;
-mod past;
 mod raft;
 mod service;
 mod systems;
@@ -30,7 +31,7 @@ pub use crate::explain::Property;
 use crate::ids::{EventId, ServerId};
 use crate::raft::Index;
 use crate::server::Protocol;
-use crate::sim::World;
+use crate::sim::{World, ZooKeeperOnRaft};
 use crate::systems::{Memory, System};
 use crate::time::Time;
 
@@ -41,13 +42,7 @@ use clients::{
     ExpectedEvents, FifoClientOrder, LinearizableWrites, LockHolders, MonotonicReads, OneDecision,
     QueueElements, RecipeDuplicates, RecipeOrphans, SyncThenRead, WatchBeforeState,
 };
-use glance::{Answer, Glance, Outline};
-use past::Past;
-use raft::{
-    CommittedStaysCommitted, ElectionSafety, LeaderAppendOnly, LeaderCompleteness,
-    LinearizableReads, LogMatching, OneUncommittedConfiguration, OneVotePerTerm, QuorumCommits,
-    QuorumsOverlap, ReplicasAgree, SnapshotsAgree, StateMachineSafety,
-};
+use glance::{Answer, Glance, Past};
 use service::{
     AcknowledgedWrites, EphemeralOwners, ExactlyOnce, FailedWrites, MovedSessions, SequentialNames,
 };
@@ -74,6 +69,29 @@ pub struct Violation {
     pub what: String,
     /// The two facts that clash, each with the server that it was seen at.
     pub facts: [(ServerId, String); 2],
+}
+
+/// The first violation of each invariant, in the order in which they were seen.
+#[derive(Clone, Debug, Default)]
+struct Violations(Vec<Violation>);
+
+impl Violations {
+    fn holds(&self, invariant: &str) -> bool {
+        self.0.iter().all(|it| it.invariant != invariant)
+    }
+
+    #[cold]
+    fn add(&mut self, world: &World, invariant: &'static str, Clash { what, facts }: Clash) {
+        if self.holds(invariant) {
+            self.0.push(Violation {
+                invariant,
+                time: world.now(),
+                event: world.event(),
+                what,
+                facts,
+            });
+        }
+    }
 }
 
 /// What was seen of a run, of which one is empty: servers run one protocol.
@@ -132,8 +150,6 @@ trait Invariant {
 /// What an invariant is about.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum About {
-    /// How servers that run Raft agree.
-    Raft,
     /// How servers that run Zab agree.
     Zab,
     /// What either protocol owes to clients.
@@ -143,7 +159,7 @@ enum About {
 impl About {
     const fn concerns(self, protocol: Protocol) -> bool {
         match protocol {
-            Protocol::Raft => matches!(self, Self::Raft | Self::Both),
+            Protocol::Raft => matches!(self, Self::Both),
             Protocol::Zab => matches!(self, Self::Zab | Self::Both),
             Protocol::Of(_) => false,
         }
@@ -163,15 +179,17 @@ macro_rules! invariants {
         const PROPERTIES: [(About, Property); [$(stringify!($field)),*].len()] =
             [$((About::$about, $Invariant::PROPERTY)),*];
 
-        impl Monitor {
+        impl Invariants {
             /// Lets every invariant that has held so far look at what an event changed.
-            fn check(&mut self, glance: &Glance<'_>) {
-                $(if self.holds($Invariant::PROPERTY.name) {
-                    let outcome = self.invariants.$field.check(glance);
-                    self.note::<$Invariant>(glance.world, outcome);
+            fn check(&mut self, glance: &Glance<'_>, violations: &mut Violations) {
+                $(let name = $Invariant::PROPERTY.name;
+                if violations.holds(name) && let Err(clash) = self.$field.check(glance) {
+                    violations.add(glance.world, name, clash);
                 })*
             }
+        }
 
+        impl Monitor {
             /// The same, of a server that runs Zab.
             fn check_zab(&mut self, glance: &ZabGlance<'_>) {
                 $(if self.holds($Invariant::PROPERTY.name) {
@@ -229,32 +247,21 @@ macro_rules! invariants {
             /// The run ends here: judges what can only be judged as a whole. The violations that
             /// it finds are added to [`Monitor::violations`]; whether there are any.
             pub fn at_end(&mut self, world: &World) -> bool {
-                let known = self.violations.len();
+                let known = self.violations.0.len();
                 $(if self.holds($Invariant::PROPERTY.name) {
                     let pasts = Pasts {
-                        raft: &self.past,
+                        raft: &self.raft.past,
                         zab: &self.zab_past,
                     };
                     let outcome = self.invariants.$field.conclude(&self.history, pasts);
                     self.note::<$Invariant>(world, outcome);
                 })*
-                self.violations.len() > known
+                self.violations.0.len() > known
             }
         }
     };
 }
 invariants! {
-    Raft election_safety: ElectionSafety,
-    Raft one_vote_per_term: OneVotePerTerm,
-    Raft one_uncommitted_configuration: OneUncommittedConfiguration,
-    Raft quorums_overlap: QuorumsOverlap,
-    Raft quorum_commits: QuorumCommits,
-    Raft leader_append_only: LeaderAppendOnly,
-    Raft log_matching: LogMatching,
-    Raft leader_completeness: LeaderCompleteness,
-    Raft state_machine_safety: StateMachineSafety,
-    Raft committed_stays_committed: CommittedStaysCommitted,
-    Raft linearizable_reads: LinearizableReads,
     Zab leadership: Leadership,
     Zab integrity: Integrity,
     Zab agreement: Agreement,
@@ -267,8 +274,6 @@ invariants! {
     Zab log_order: LogOrder,
     Zab prefix_consistency: PrefixConsistency,
     Zab legal_messages: LegalMessages,
-    Raft replicas_agree: ReplicasAgree,
-    Raft snapshots_agree: SnapshotsAgree,
     Both exactly_once: ExactlyOnce,
     Both ephemeral_owners: EphemeralOwners,
     Both moved_sessions: MovedSessions,
@@ -289,19 +294,18 @@ invariants! {
     Both linearizability: Linearizability,
 }
 
-/// Everything that watches a run. `outlines` says what each server was like when it was last looked
+/// Everything that watches a run. `zab_outlines` says what each server was like when it was last looked
 /// at, `history` what each client asked and was told; an invariant that was violated is not asked
 /// again.
 #[derive(Clone, Debug)]
 pub struct Monitor {
-    outlines: Vec<Outline>,
+    raft: raft::Checker<ZooKeeperOnRaft>,
     zab_outlines: Vec<ZabOutline>,
     history: History,
     notices: Notices,
     recipes: Recipes,
-    past: Past,
     zab_past: ZabPast,
-    violations: Vec<Violation>,
+    violations: Violations,
     /// What the invariants of a small system remember.
     memory: Option<Memory>,
     invariants: Invariants,
@@ -314,7 +318,15 @@ impl Monitor {
         let concerns = move |(about, _): &&(About, Property)| about.concerns(protocol);
         let concerned = PROPERTIES.iter().filter(concerns);
         let of_system = protocol.system().map_or_else(Vec::new, System::properties);
-        concerned.map(|(_, property)| property).chain(of_system)
+        let of_raft = if protocol.runs_raft() {
+            raft::PROPERTIES
+        } else {
+            &[]
+        };
+        of_raft
+            .iter()
+            .chain(concerned.map(|(_, property)| property))
+            .chain(of_system)
     }
 
     /// Every invariant, and the protocol that alone it is about, if it is about one.
@@ -325,26 +337,25 @@ impl Monitor {
         });
         let of_service = PROPERTIES.iter().map(|(about, property)| {
             let own = match about {
-                About::Raft => Some(Protocol::Raft),
                 About::Zab => Some(Protocol::Zab),
                 About::Both => None,
             };
             (property, own)
         });
-        of_service.chain(of_systems)
+        let of_raft = raft::PROPERTIES.iter().map(|it| (it, Some(Protocol::Raft)));
+        of_raft.chain(of_service).chain(of_systems)
     }
 
     /// A monitor that watches a world from here on.
     pub fn new(world: &World) -> Self {
         let mut monitor = Self {
-            outlines: vec![Outline::default(); world.nodes().len()],
+            raft: raft::Checker::default(),
             zab_outlines: vec![ZabOutline::default(); world.nodes().len()],
             history: History::new(world),
             notices: Notices::default(),
             recipes: Recipes::default(),
-            past: Past::default(),
             zab_past: ZabPast::default(),
-            violations: Vec::new(),
+            violations: Violations::default(),
             memory: None,
             invariants: Invariants::default(),
         };
@@ -358,18 +369,18 @@ impl Monitor {
     /// Looks at the world after an event. The violations that it finds are added to
     /// [`Monitor::violations`]; whether there are any.
     pub fn after_event(&mut self, world: &World) -> bool {
-        let known = self.violations.len();
+        let known = self.violations.0.len();
         match world.touched() {
             Some(touched) => self.look_at(world, touched.server, touched.log_from),
             None => self.listen(world),
         }
-        self.violations.len() > known
+        self.violations.0.len() > known
     }
 
     /// Looks at the world after a command, which may have changed every server, and the log of the
     /// one it touched last.
     pub fn after_command(&mut self, world: &World) -> bool {
-        let known = self.violations.len();
+        let known = self.violations.0.len();
         let touched = world.touched();
         for node in world.nodes() {
             let written = touched.filter(|touched| touched.server == node.id());
@@ -380,7 +391,7 @@ impl Monitor {
             );
         }
         self.listen(world);
-        self.violations.len() > known
+        self.violations.0.len() > known
     }
 
     fn look_at(&mut self, world: &World, server: ServerId, log_from: Option<Index>) {
@@ -395,28 +406,12 @@ impl Monitor {
             Protocol::Zab => return self.look_at_zab(world, server),
             Protocol::Of(system) => return self.look_at_system(world, system),
         }
-        let Some(now) = Outline::of(world, server) else {
-            return;
-        };
-        if self.outlines.len() <= server.position() {
-            self.outlines
-                .resize(world.nodes().len(), Outline::default());
+        if let Some(glance) = self
+            .raft
+            .check(world, server, log_from, &mut self.violations)
+        {
+            self.invariants.check(&glance, &mut self.violations);
         }
-        let before = std::mem::replace(&mut self.outlines[server.position()], now);
-        if before == now && log_from.is_none() {
-            return;
-        }
-        let mut past = std::mem::take(&mut self.past);
-        past.take_in(world, server, before.applied, &now);
-        self.check(&Glance {
-            world,
-            past: &past,
-            server,
-            before,
-            now,
-            log_from,
-        });
-        self.past = past;
     }
 
     fn look_at_zab(&mut self, world: &World, server: ServerId) {
@@ -457,7 +452,7 @@ impl Monitor {
             if call.reply().is_none() {
                 continue;
             }
-            let past = std::mem::take(&mut self.past);
+            let past = std::mem::take(&mut self.raft.past);
             let zab_past = std::mem::take(&mut self.zab_past);
             let pasts = Pasts {
                 raft: &past,
@@ -466,7 +461,7 @@ impl Monitor {
             if let Some(answer) = Answer::of(world, pasts, &call) {
                 self.hear(&answer);
             }
-            (self.past, self.zab_past) = (past, zab_past);
+            (self.raft.past, self.zab_past) = (past, zab_past);
             self.witness(world, &call);
             self.judge(world, &call);
         }
@@ -482,16 +477,9 @@ impl Monitor {
     }
 
     fn note<I: Invariant>(&mut self, world: &World, outcome: Result<(), Clash>) {
-        let Err(Clash { what, facts }) = outcome else {
-            return;
-        };
-        self.violations.push(Violation {
-            invariant: I::PROPERTY.name,
-            time: world.now(),
-            event: world.event(),
-            what,
-            facts,
-        });
+        if let Err(clash) = outcome {
+            self.violations.add(world, I::PROPERTY.name, clash);
+        }
     }
 
     /// Whether [`Monitor::at_end`] gave up on linearizability, because the history was too long or had too many orders.
@@ -507,13 +495,11 @@ impl Monitor {
 
     /// What was violated so far, each invariant once, in the order in which it was seen.
     pub fn violations(&self) -> &[Violation] {
-        &self.violations
+        &self.violations.0
     }
 
     /// Whether an invariant has held so far.
     pub fn holds(&self, name: &str) -> bool {
-        self.violations
-            .iter()
-            .all(|violation| violation.invariant != name)
+        self.violations.holds(name)
     }
 }

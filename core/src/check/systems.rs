@@ -11,7 +11,7 @@ impl Monitor {
         let seen = system.visit(Look { world, memory });
         for violation in seen {
             if self.holds(violation.invariant) {
-                self.violations.push(violation);
+                self.violations.0.push(violation);
             }
         }
     }

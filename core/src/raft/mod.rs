@@ -19,6 +19,7 @@
 //! | `snapshot` | snapshots taken, and sent in place of entries (§7) |
 //! | `reads` | reads without entries (dissertation §6.4) |
 //! | `fact`, `reasons`, `narrate` | how it all speaks for itself |
+//! | `inspect`, `fields` | read-only access for checks and views |
 //! | `rules`, `settings` | what can be switched and set |
 
 use std::sync::Arc;
@@ -29,6 +30,8 @@ use crate::time::{Duration, Time};
 
 mod election;
 mod fact;
+mod fields;
+mod inspect;
 mod io;
 mod log;
 mod membership;
@@ -50,6 +53,8 @@ pub use crate::explain::RuleInfo;
 pub use election::fact::CampaignFact;
 pub use election::transfer::{ForgetError, TransferError};
 pub use fact::RaftFact;
+pub use inspect::ReadsOutline;
+pub(crate) use inspect::{AnyLog, AnyMessage, AnyReplica, Persistent, RaftServer};
 pub use io::{Input, Output, Timer};
 pub use log::durable::{Durable, HardState, Token, Write};
 pub use log::position::{Index, LogPosition, Term};
@@ -507,13 +512,16 @@ impl<P: Payload> Replica<P> {
 
     /// A candidate's votes, or those that it would get, in ascending order of the voters; nothing otherwise.
     pub fn ballots(&self) -> impl Iterator<Item = (ServerId, Ballot)> {
-        let ballots = match &self.standing {
+        self.ballot_slice().iter().copied()
+    }
+
+    fn ballot_slice(&self) -> &[(ServerId, Ballot)] {
+        match &self.standing {
             Standing::PreCandidate { ballots } | Standing::Candidate { ballots, .. } => {
                 ballots.as_slice()
             }
             _ => &[],
-        };
-        ballots.iter().copied()
+        }
     }
 
     /// What a leader knows of a follower's log; `None` for itself and from anyone else.

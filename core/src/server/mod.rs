@@ -37,6 +37,7 @@ pub use crate::machine::{
     ByProtocol, Clocks, Durable, Fact, Input, Known, Operator, Output, PeerMessage, Protocol,
     Timer, Token, Write,
 };
+pub use crate::raft::ReadsOutline;
 use connection::{Connection, Serving};
 pub use fact::{CloseReason, ServerFact};
 use leading::Leading;
@@ -48,7 +49,6 @@ use on_zab::side::ZabSide;
 pub use on_zab::side::{Asked, Effect, ZabStart, ZabTxn};
 pub use outline::{ServerOutline, ServerRole};
 use reads::Reads;
-pub use reads::ReadsOutline;
 use session::Applied;
 
 /// What a server is told when it starts.

@@ -1,7 +1,6 @@
 //! What can be said of a server in the same words under every protocol.
 
 use super::ByProtocol;
-use super::on_raft::side::RaftSide;
 use super::on_zab::side::ZabSide;
 use super::{Server, raft, zab};
 use crate::ids::ServerId;
@@ -87,26 +86,30 @@ impl Server {
     /// What it is, in the words of every protocol.
     pub fn outline(&self) -> ServerOutline {
         match &self.protocol {
-            ByProtocol::Raft(side) => of_raft(side),
+            ByProtocol::Raft(side) => ServerOutline::of_raft(side.replica(), side.applied()),
             ByProtocol::Zab(side) => of_zab(side),
         }
     }
 }
 
-fn of_raft(side: &RaftSide) -> ServerOutline {
-    let replica = side.replica();
-    let term = replica.term().number();
-    let snapshot = replica.snapshot();
-    ServerOutline {
-        role: replica.role().into(),
-        leads: side.leads(),
-        term,
-        accepted: term,
-        leader: replica.leader(),
-        committed: replica.commit_index().number(),
-        applied: side.applied().number(),
-        last: replica.log().last_index().number(),
-        snapshot: snapshot.map_or(0, |snapshot| snapshot.last.index.number()),
+impl ServerOutline {
+    pub(crate) fn of_raft<P: raft::Payload>(
+        replica: &raft::Replica<P>,
+        applied: raft::Index,
+    ) -> Self {
+        let term = replica.term().number();
+        let snapshot = replica.snapshot();
+        Self {
+            role: replica.role().into(),
+            leads: replica.role() == raft::Role::Leader,
+            term,
+            accepted: term,
+            leader: replica.leader(),
+            committed: replica.commit_index().number(),
+            applied: applied.number(),
+            last: replica.log().last_index().number(),
+            snapshot: snapshot.map_or(0, |snapshot| snapshot.last.index.number()),
+        }
     }
 }
 

@@ -5,16 +5,8 @@ use std::collections::BTreeMap;
 
 use super::{ByProtocol, Output, Server};
 use crate::ids::ConnectionId;
+use crate::raft::ReadsOutline;
 use crate::time::Time;
-
-/// How many reads there were since the server booted, numbered from 0, and how many of them wait.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub struct ReadsOutline {
-    /// How many have begun.
-    pub begun: u64,
-    /// How many have not been let go.
-    pub waiting: usize,
-}
 
 /// The reads that the replica was asked for, each with the connection that waits for it.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]

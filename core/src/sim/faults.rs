@@ -305,8 +305,7 @@ impl World {
     }
 
     fn election_timer_runs(&self, server: ServerId) -> bool {
-        self.server(server)
-            .and_then(Server::raft)
+        self.replica(server)
             .is_some_and(|replica| replica.election_deadline().is_some())
     }
 

@@ -6,7 +6,7 @@ use super::node::Node;
 use super::settings::MAX_SERVERS;
 use super::world::World;
 use crate::ids::ServerId;
-use crate::raft::{Configuration, Reconfiguration};
+use crate::raft::{AnyReplica, Configuration, Reconfiguration};
 use crate::server::{Durable, Input, Operator, Protocol, Server};
 use crate::zab;
 
@@ -25,11 +25,11 @@ impl World {
     /// What a server that runs Raft knows of the cluster where its log says nothing of it: what its
     /// snapshot carries, or what it was born with.
     pub fn configuration_before_log(&self, id: ServerId) -> Configuration {
-        let snapshot = self.node(id).and_then(|node| match node.server() {
-            Some(server) => server.raft()?.snapshot(),
-            None => node.disk().image().raft()?.snapshot.as_deref(),
-        });
-        match snapshot {
+        let state = self.replica(id).map(AnyReplica::persistent);
+        match state
+            .or_else(|| self.raft_disk(id))
+            .and_then(|it| it.snapshot)
+        {
             Some(snapshot) => snapshot.configuration.clone(),
             None => self.configuration_at_birth(id),
         }
@@ -39,19 +39,16 @@ impl World {
     /// learners here.
     pub fn configuration_of(&self, id: ServerId) -> Option<Configuration> {
         let node = self.node(id)?;
-        let image = match node.disk().image() {
-            Durable::Zab(image) => {
-                let replica = node.server().and_then(Server::zab);
-                let membership = replica.map_or(&image.membership, zab::Replica::membership);
-                let voters = membership.active.voters().map(|(voter, _)| voter);
-                return Some(Configuration::new(voters, membership.active.observers()));
-            }
-            Durable::Raft(image) => image,
-            Durable::System(_) => return None,
-        };
-        if let Some(replica) = node.server().and_then(Server::raft) {
+        if let Durable::Zab(image) = node.disk().image() {
+            let replica = node.server().and_then(Server::zab);
+            let membership = replica.map_or(&image.membership, zab::Replica::membership);
+            let voters = membership.active.voters().map(|(voter, _)| voter);
+            return Some(Configuration::new(voters, membership.active.observers()));
+        }
+        if let Some(replica) = self.replica(id) {
             return Some(replica.configuration().clone());
         }
+        let image = self.raft_disk(id)?;
         let in_log = image.log.last_configuration(image.log.last_index());
         Some(match in_log {
             Some((_, configuration)) => configuration.clone(),
@@ -114,7 +111,7 @@ impl World {
             self.check_server(*named)?;
         }
         self.check_awake(server)?;
-        if let Some(leader) = self.server(server).and_then(Server::raft) {
+        if let Some(leader) = self.replica(server) {
             let checked = leader.check_reconfiguration(&change);
             checked.map_err(|error| Impossible::Reconfigure { server, error })?;
         }
@@ -135,7 +132,7 @@ impl World {
     pub fn leave_joint(&mut self, server: ServerId) -> Result<(), Impossible> {
         self.check_protocol(Protocol::Raft, "a joint configuration")?;
         self.check_awake(server)?;
-        if let Some(leader) = self.server(server).and_then(Server::raft) {
+        if let Some(leader) = self.replica(server) {
             let checked = leader.check_leave_joint();
             checked.map_err(|error| Impossible::Reconfigure { server, error })?;
         }

@@ -3,7 +3,7 @@
 use super::faults::Impossible;
 use super::world::World;
 use crate::ids::ServerId;
-use crate::server::{Input, Operator, Protocol, Server};
+use crate::server::{Input, Operator, Protocol};
 
 impl World {
     /// `from` hands its leadership to `to`.
@@ -12,7 +12,7 @@ impl World {
         self.check_awake(from)?;
         self.check_server(to)?;
         let local = self.nodes[from.position()].clock.local(self.now);
-        if let Some(replica) = self.server(from).and_then(Server::raft) {
+        if let Some(replica) = self.replica(from) {
             replica.may_transfer(local, to)?;
         }
         self.check_up(to)?;
@@ -25,7 +25,7 @@ impl World {
     pub fn forget_leader(&mut self, server: ServerId) -> Result<(), Impossible> {
         self.check_protocol(Protocol::Raft, "to forget a leader")?;
         self.check_awake(server)?;
-        if let Some(replica) = self.server(server).and_then(Server::raft) {
+        if let Some(replica) = self.replica(server) {
             replica.may_forget_leader()?;
         }
         self.begin_act();

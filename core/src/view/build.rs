@@ -10,11 +10,12 @@ use super::{
 use crate::bandwidth::Bandwidth;
 use crate::ids::{ClientId, Endpoint, ServerId};
 use crate::quorum::Quorum;
-use crate::raft::{self, Ballot, Configuration, Content, Index, ProgressState, Replica, Role};
+use crate::raft::{
+    AnyLog, AnyReplica, Ballot, Configuration, Index, Persistent, ProgressState, Role,
+};
 use crate::server::{Durable, PeerMessage, ServerRole};
 use crate::sim::{Body, Commit, DeadMessage, InFlight, Node, Packet, World};
 use crate::time::Duration;
-use crate::zookeeper::Command;
 
 use super::client::client;
 use super::tree::znodes;
@@ -93,14 +94,13 @@ fn server(world: &World, node: &Node, scope: &Scope) -> ServerView {
         offset_us: node.clock().offset_us(world.now()),
         drift_ppm: node.clock().drift_ppm(),
     };
-    let image = match node.disk().image() {
-        Durable::Raft(image) => image,
-        Durable::Zab(image) => {
-            return super::zab::server(world, node, image, (disk, clock), scope);
-        }
-        Durable::System(_) => return super::system::server(world, node, (disk, clock), scope),
+    let Some(image) = world.raft_disk(node.id()) else {
+        return match node.disk().image() {
+            Durable::Zab(image) => super::zab::server(world, node, image, (disk, clock), scope),
+            _ => super::system::server(world, node, (disk, clock), scope),
+        };
     };
-    let Some((server, replica)) = node.server().and_then(|it| Some((it, it.raft()?))) else {
+    let Some((outline, replica)) = world.outline(node.id()).zip(world.replica(node.id())) else {
         return crashed(world, node, image, (disk, clock), scope);
     };
     ServerView {
@@ -113,14 +113,10 @@ fn server(world: &World, node: &Node, scope: &Scope) -> ServerView {
         voted_for: replica.voted_for(),
         leader: replica.leader(),
         commit: replica.commit_index().number(),
-        applied: server.applied(),
+        applied: outline.applied,
         durable: replica.durable_index().number(),
         last: replica.log().last_index().number(),
-        snapshot: snapshot(
-            replica.snapshot(),
-            replica.partial_snapshot(),
-            replica.log().base().index,
-        ),
+        snapshot: snapshot(replica.persistent()),
         timer: replica.election_deadline().map(|deadline| TimerView {
             remaining: node.clock().true_time(deadline).since(world.now()),
             total: replica.election_timeout(),
@@ -142,41 +138,40 @@ fn server(world: &World, node: &Node, scope: &Scope) -> ServerView {
             replica.log(),
             scope,
             replica.commit_index(),
-            Index::new(server.applied()),
+            Index::new(outline.applied),
             replica.durable_index(),
         ),
         lease: lease(world, node, replica),
         transfer: replica.transfer_target(),
         pending_reads: replica.pending_reads(),
         priority: replica.priority(),
-        clients: server
-            .connections()
-            .filter_map(|(id, _)| world.client_of(id))
-            .collect(),
+        clients: node.server().map_or_else(Vec::new, |server| {
+            server
+                .connections()
+                .filter_map(|(id, _)| world.client_of(id))
+                .collect()
+        }),
         disk,
         clock,
-        znodes: super::tree::shown(server.service().tree()).count(),
+        znodes: node
+            .server()
+            .map_or(0, |it| super::tree::shown(it.service().tree()).count()),
         zab: None,
         system: None,
     }
 }
 
-fn snapshot(
-    taken: Option<&raft::Snapshot<Command>>,
-    partial: Option<&raft::PartialSnapshot<Command>>,
-    base: Index,
-) -> SnapshotView {
-    let partial =
-        partial.map(|partial| (partial.snapshot.last, partial.stored, partial.snapshot.size));
+fn snapshot(state: Persistent<'_>) -> SnapshotView {
+    let taken = state.snapshot;
     SnapshotView {
-        base: base.number(),
+        base: state.log.base().index.number(),
         index: taken.map_or(0, |taken| taken.last.index.number()),
         term: taken.map_or(0, |taken| taken.last.term.number()),
         bytes: taken.map_or(0, |taken| taken.size),
-        partial: partial.map(|(last, stored, bytes)| TransferView {
-            index: last.index.number(),
+        partial: state.partial.map(|(snapshot, stored)| TransferView {
+            index: snapshot.last.index.number(),
             stored,
-            bytes,
+            bytes: snapshot.size,
         }),
     }
 }
@@ -185,7 +180,7 @@ fn snapshot(
 fn crashed(
     world: &World,
     node: &Node,
-    image: &raft::Durable<Command>,
+    image: Persistent<'_>,
     (disk, clock): (DiskView, ClockView),
     scope: &Scope,
 ) -> ServerView {
@@ -203,11 +198,7 @@ fn crashed(
         applied: 0,
         durable: last.number(),
         last: last.number(),
-        snapshot: snapshot(
-            image.snapshot.as_deref(),
-            image.partial.as_ref(),
-            image.log.base().index,
-        ),
+        snapshot: snapshot(image),
         timer: None,
         ballots: Vec::new(),
         peers: Vec::new(),
@@ -219,7 +210,7 @@ fn crashed(
             let quorum = world.settings().rules.quorum();
             configuration(node.id(), goes_by, at, Index::ZERO, &[], quorum)
         },
-        log: entries(&image.log, scope, Index::ZERO, Index::ZERO, last),
+        log: entries(image.log, scope, Index::ZERO, Index::ZERO, last),
         lease: None,
         transfer: None,
         pending_reads: 0,
@@ -234,7 +225,7 @@ fn crashed(
 }
 
 /// What is left of a leader's lease, in true time.
-fn lease(world: &World, node: &Node, replica: &Replica<Command>) -> Option<TimerView> {
+fn lease(world: &World, node: &Node, replica: &dyn AnyReplica) -> Option<TimerView> {
     let end = node.clock().true_time(replica.lease_end()?);
     (end > world.now()).then(|| TimerView {
         remaining: end.since(world.now()),
@@ -243,7 +234,7 @@ fn lease(world: &World, node: &Node, replica: &Replica<Command>) -> Option<Timer
 }
 
 fn entries(
-    log: &raft::Log<Command>,
+    log: &dyn AnyLog,
     scope: &Scope,
     commit: Index,
     applied: Index,
@@ -254,22 +245,24 @@ fn entries(
         .saturating_add(count)
         .saturating_sub(1)
         .min(log.last_index().number());
-    log.range(Index::new(first.max(1)), Index::new(last))
-        .map(|entry| EntryView {
-            index: entry.index.number(),
-            term: entry.term.number(),
+    let mut entries = Vec::new();
+    for number in first.max(log.base().index.next().number())..=last {
+        let index = Index::new(number);
+        let Some((term, kind, label)) = log.describe(index) else {
+            break;
+        };
+        entries.push(EntryView {
+            index: number,
+            term: term.number(),
             zxid: None,
-            kind: match entry.content {
-                Content::Noop => "no-op",
-                Content::Command(_) => "command",
-                Content::Configuration(_) => "configuration",
-            },
-            label: label(&entry.content),
-            committed: entry.index <= commit,
-            applied: entry.index <= applied,
-            durable: entry.index <= durable,
-        })
-        .collect()
+            kind,
+            label: label.to_string(),
+            committed: index <= commit,
+            applied: index <= applied,
+            durable: index <= durable,
+        });
+    }
+    entries
 }
 
 pub(super) fn configuration(
@@ -324,31 +317,27 @@ pub(super) fn of_client<S: AsRef<str>>(
     Some(format!("{what} {client}"))
 }
 
-pub(super) fn label(content: &Content<Command>) -> String {
-    match content {
-        Content::Noop => "no-op".into(),
-        Content::Command(command) => command.to_string(),
-        Content::Configuration(configuration) => configuration.to_string(),
-    }
-}
-
 /// The votes of a candidate, as seen by an onlooker who sees the replies on their way.
-fn ballots(world: &World, replica: &Replica<Command>) -> Vec<BallotView> {
+fn ballots(world: &World, replica: &dyn AnyReplica) -> Vec<BallotView> {
     let stands = replica.role() == Role::Candidate;
     if !stands && replica.role() != Role::PreCandidate {
         return Vec::new();
     }
     let (id, term) = (replica.id(), replica.term());
     let granted_to_me = |peer: ServerId| {
-        raft_of(world, peer).is_some_and(|peer| peer.term() == term && peer.voted_for() == Some(id))
+        world
+            .replica(peer)
+            .is_some_and(|peer| peer.term() == term && peer.voted_for() == Some(id))
     };
     let gone_elsewhere = |peer: ServerId| {
-        raft_of(world, peer).is_some_and(|peer| {
+        world.replica(peer).is_some_and(|peer| {
             peer.term() > term || peer.term() == term && peer.voted_for().is_some_and(|v| v != id)
         })
     };
     replica
         .ballots()
+        .iter()
+        .copied()
         .filter(|(peer, _)| *peer != id)
         .map(|(peer, ballot)| {
             let vote = match ballot {
@@ -367,11 +356,7 @@ fn ballots(world: &World, replica: &Replica<Command>) -> Vec<BallotView> {
         .collect()
 }
 
-fn raft_of(world: &World, id: ServerId) -> Option<&Replica<Command>> {
-    world.server(id)?.raft()
-}
-
-fn peers(replica: &Replica<Command>) -> Vec<PeerView> {
+fn peers(replica: &dyn AnyReplica) -> Vec<PeerView> {
     let others = replica
         .configuration()
         .members()

@@ -47,10 +47,9 @@ pub fn leader_of(world: &World) -> Option<ServerId> {
     world
         .nodes()
         .iter()
-        .filter_map(|node| Some((node.id(), node.server()?)))
-        .filter(|(_, server)| server.leads())
-        .max_by_key(|(_, server)| server.outline().term)
-        .map(|(id, _)| id)
+        .map(crate::sim::Node::id)
+        .filter(|id| world.leads(*id))
+        .max_by_key(|id| world.outline(*id).map_or(0, |it| it.term))
 }
 
 /// The znodes that one server holds, and those that the leader holds and it does not, in path

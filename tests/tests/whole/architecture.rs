@@ -54,6 +54,18 @@ fn a_protocol_imports_no_service_and_no_simulation() {
 }
 
 #[test]
+fn the_invariants_of_raft_know_no_service() {
+    let services = [
+        "zookeeper",
+        "ZooKeeper",
+        "crate::server",
+        ".server(",
+        "etcd",
+    ];
+    assert_absent(&["core/src/check/raft"], &[], &services);
+}
+
+#[test]
 fn the_world_carries_clients_and_frames_without_looking_into_them() {
     // These three files only list the settings, rules and facts of all rooms.
     let exempt = ["service", "settings.rs", "rules.rs", "fact.rs"];

@@ -1,11 +1,12 @@
 //! What was committed is never lost again.
 
-use crate::check::glance::{can_be_elected, log_of};
-use crate::check::past::{Committed, describe};
-use crate::check::{Clash, Glance, Invariant, Property};
-use crate::explain::Rule;
+use super::glance::{can_be_elected, log_of};
+use super::past::{Committed, describe};
+use super::{Glance, Invariant};
+use crate::explain::{Clash, Property, Rule};
 use crate::ids::ServerId;
 use crate::raft::Index;
+use crate::sim::RaftCluster;
 
 /// How far what was committed has been looked for in the logs.
 ///
@@ -13,7 +14,7 @@ use crate::raft::Index;
 /// at which an entry is lost is the crash that loses it. It is enough to look for the last one
 /// committed, and only where a log may have lost it.
 #[derive(Clone, Debug, Default)]
-pub(in crate::check) struct CommittedStaysCommitted {
+pub(super) struct CommittedStaysCommitted {
     through: Index,
 }
 
@@ -27,7 +28,7 @@ impl Invariant for CommittedStaysCommitted {
         },
     };
 
-    fn check(&mut self, glance: &Glance<'_>) -> Result<(), Clash> {
+    fn check<C: RaftCluster>(&mut self, glance: &Glance<'_, C>) -> Result<(), Clash> {
         let last = glance.past.last();
         let grew = self.through < last;
         self.through = last;
@@ -48,11 +49,14 @@ impl Invariant for CommittedStaysCommitted {
     }
 }
 
-fn is_held(glance: &Glance<'_>, committed: &Committed) -> Result<(), Clash> {
+fn is_held<C: RaftCluster>(
+    glance: &Glance<'_, C>,
+    committed: &Committed<C::Command>,
+) -> Result<(), Clash> {
     let world = glance.world;
-    let holds = |server: ServerId| glance.past.is_in(committed, log_of(world, server));
+    let holds = |server: ServerId| glance.past.is_in(committed, log_of::<C>(world, server));
     let servers = || world.nodes().iter().map(crate::sim::Node::id);
-    let is_threat = |server: &ServerId| !holds(*server) && can_be_elected(world, *server);
+    let is_threat = |server: &ServerId| !holds(*server) && can_be_elected::<C>(world, *server);
     let Some(threat) = servers().find(is_threat) else {
         return Ok(());
     };

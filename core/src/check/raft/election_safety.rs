@@ -2,14 +2,15 @@
 
 use imbl::OrdMap;
 
-use crate::check::{Clash, Glance, Invariant, Property};
-use crate::explain::Rule;
+use super::{Glance, Invariant};
+use crate::explain::{Clash, Property, Rule};
 use crate::ids::ServerId;
 use crate::raft::Term;
+use crate::sim::RaftCluster;
 
 /// The leader of each term.
 #[derive(Clone, Debug, Default)]
-pub(in crate::check) struct ElectionSafety {
+pub(super) struct ElectionSafety {
     leaders: OrdMap<Term, ServerId>,
 }
 
@@ -23,7 +24,7 @@ impl Invariant for ElectionSafety {
         },
     };
 
-    fn check(&mut self, glance: &Glance<'_>) -> Result<(), Clash> {
+    fn check<C: RaftCluster>(&mut self, glance: &Glance<'_, C>) -> Result<(), Clash> {
         if !glance.was_elected() {
             return Ok(());
         }

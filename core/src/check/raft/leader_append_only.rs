@@ -1,11 +1,12 @@
 //! A leader's log only grows.
 
-use crate::check::{Clash, Glance, Invariant, Property};
-use crate::explain::Rule;
+use super::{Glance, Invariant};
+use crate::explain::{Clash, Property, Rule};
+use crate::sim::RaftCluster;
 
 /// Nothing needs to be remembered.
 #[derive(Clone, Debug, Default)]
-pub(in crate::check) struct LeaderAppendOnly;
+pub(super) struct LeaderAppendOnly;
 
 impl Invariant for LeaderAppendOnly {
     const PROPERTY: Property = Property {
@@ -17,7 +18,7 @@ impl Invariant for LeaderAppendOnly {
         },
     };
 
-    fn check(&mut self, glance: &Glance<'_>) -> Result<(), Clash> {
+    fn check<C: RaftCluster>(&mut self, glance: &Glance<'_, C>) -> Result<(), Clash> {
         let Glance {
             server,
             before,
@@ -49,8 +50,8 @@ impl Invariant for LeaderAppendOnly {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::check::glance::Outline;
-    use crate::check::past::Past;
+    use crate::check::raft::glance::Outline;
+    use crate::check::raft::past::Past;
     use crate::ids::ServerId;
     use crate::raft::{Index, Term};
     use crate::sim::{Settings, World};
@@ -66,7 +67,7 @@ mod tests {
             ..Outline::default()
         };
         let look = |before, now, from| {
-            LeaderAppendOnly.check(&Glance {
+            LeaderAppendOnly.check(&Glance::<crate::sim::ZooKeeperOnRaft> {
                 world: &world,
                 past: &past,
                 server: ServerId::new(1),

@@ -1,15 +1,16 @@
 //! A newly elected leader has every entry that was committed in an earlier term.
 
-use crate::check::glance::{leaders, log_of};
-use crate::check::past::describe;
-use crate::check::{Clash, Glance, Invariant, Property};
-use crate::explain::Rule;
+use super::glance::{leaders, log_of};
+use super::past::describe;
+use super::{Glance, Invariant};
+use crate::explain::{Clash, Property, Rule};
 use crate::ids::ServerId;
 use crate::raft::{Index, Term};
+use crate::sim::RaftCluster;
 
 /// How far what was committed has been held against those who lead.
 #[derive(Clone, Debug, Default)]
-pub(in crate::check) struct LeaderCompleteness {
+pub(super) struct LeaderCompleteness {
     through: Index,
 }
 
@@ -23,13 +24,13 @@ impl Invariant for LeaderCompleteness {
         },
     };
 
-    fn check(&mut self, glance: &Glance<'_>) -> Result<(), Clash> {
+    fn check<C: RaftCluster>(&mut self, glance: &Glance<'_, C>) -> Result<(), Clash> {
         if glance.was_elected() {
             is_complete(glance, (glance.server, glance.now.term))?;
         }
         if self.through < glance.past.last() {
             self.through = glance.past.last();
-            for leader in leaders(glance.world) {
+            for leader in leaders::<C>(glance.world) {
                 is_complete(glance, leader)?;
             }
         }
@@ -39,8 +40,11 @@ impl Invariant for LeaderCompleteness {
 
 /// A leader has what was committed in earlier terms. Of a later term it may know nothing: an
 /// election that was won with late messages.
-fn is_complete(glance: &Glance<'_>, (leader, term): (ServerId, Term)) -> Result<(), Clash> {
-    let log = log_of(glance.world, leader);
+fn is_complete<C: RaftCluster>(
+    glance: &Glance<'_, C>,
+    (leader, term): (ServerId, Term),
+) -> Result<(), Clash> {
+    let log = log_of::<C>(glance.world, leader);
     let last = glance.past.committed(glance.past.through_before(term));
     let Some(last) = last.filter(|committed| !glance.past.is_in(committed, log)) else {
         return Ok(());

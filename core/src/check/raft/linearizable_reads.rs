@@ -5,15 +5,16 @@
 
 use imbl::OrdMap;
 
-use crate::check::{Clash, Glance, Invariant, Property};
-use crate::explain::Rule;
+use super::{Glance, Invariant};
+use crate::explain::{Clash, Property, Rule};
 use crate::ids::ServerId;
-use crate::raft::Index;
+use crate::raft::{Index, RaftServer};
+use crate::sim::RaftCluster;
 
 /// Of each server that is up: the reads that wait there, and how far anyone had committed when each
 /// was asked for.
 #[derive(Clone, Debug, Default)]
-pub(in crate::check) struct LinearizableReads {
+pub(super) struct LinearizableReads {
     waiting: OrdMap<(ServerId, u64), Index>,
 }
 
@@ -27,14 +28,14 @@ impl Invariant for LinearizableReads {
         },
     };
 
-    fn check(&mut self, glance: &Glance<'_>) -> Result<(), Clash> {
+    fn check<C: RaftCluster>(&mut self, glance: &Glance<'_, C>) -> Result<(), Clash> {
         let (id, before, now) = (glance.server, glance.before, glance.now);
         if before.reads == now.reads && before.up == now.up {
             return Ok(());
         }
         let of_server = self.waiting.range((id, 0)..=(id, u64::MAX));
         let known: Vec<(u64, Index)> = of_server.map(|((_, read), must)| (*read, *must)).collect();
-        let server = glance.world.server(id).filter(|_| before.up);
+        let server = glance.running().filter(|_| before.up);
         let Some(server) = server else {
             // Reads do not outlive a crash; and those asked for before anyone looked are not judged.
             for (read, _) in known {
@@ -58,7 +59,7 @@ impl Invariant for LinearizableReads {
     }
 }
 
-fn too_early(glance: &Glance<'_>, must_see: Index) -> Clash {
+fn too_early<C: RaftCluster>(glance: &Glance<'_, C>, must_see: Index) -> Clash {
     let (id, applied) = (glance.server, glance.now.applied);
     let first = glance.past.committed(must_see);
     Clash {

@@ -1,17 +1,17 @@
 //! Term and index name an entry and all that precedes it.
 
-use crate::check::glance::log_of;
-use crate::check::{Clash, Glance, Invariant, Property};
-use crate::explain::Rule;
+use super::glance::log_of;
+use super::{Glance, Invariant};
+use crate::explain::{Clash, Property, Rule};
 use crate::ids::ServerId;
 use crate::raft::{Entry, Index, Log};
-use crate::zookeeper::Command;
+use crate::sim::RaftCluster;
 
 /// Two logs that matched before an event can only fail to match after it where one of them was
 /// written: at such an entry, or between it and the one before. So nothing needs to be
 /// remembered, and only what was written is compared.
 #[derive(Clone, Debug, Default)]
-pub(in crate::check) struct LogMatching;
+pub(super) struct LogMatching;
 
 impl Invariant for LogMatching {
     const PROPERTY: Property = Property {
@@ -23,7 +23,7 @@ impl Invariant for LogMatching {
         },
     };
 
-    fn check(&mut self, glance: &Glance<'_>) -> Result<(), Clash> {
+    fn check<C: RaftCluster>(&mut self, glance: &Glance<'_, C>) -> Result<(), Clash> {
         let log = glance.log();
         let from = if glance.before.up == glance.now.up || glance.log_from.is_some() {
             glance.log_from
@@ -38,7 +38,7 @@ impl Invariant for LogMatching {
             if other.id() == glance.server {
                 continue;
             }
-            let theirs = log_of(glance.world, other.id());
+            let theirs = log_of::<C>(glance.world, other.id());
             if let Some(index) = first_mismatch(log, theirs, from) {
                 return Err(clash((other.id(), theirs), (glance.server, log), index));
             }
@@ -49,13 +49,13 @@ impl Invariant for LogMatching {
 
 /// The first entry at or after `from` that both logs name alike and that differs, or follows on
 /// entries that differ.
-fn first_mismatch(mine: &Log<Command>, theirs: &Log<Command>, from: Index) -> Option<Index> {
+fn first_mismatch<P: Clone + Eq>(mine: &Log<P>, theirs: &Log<P>, from: Index) -> Option<Index> {
     if from > theirs.last_index() {
         return None;
     }
     // Before a log's base there is nothing to compare, and the base itself is known by its term.
     let both_hold = mine.first_index().max(theirs.first_index());
-    let named_alike = |entry: &&Entry<Command>| theirs.term_at(entry.index) == Some(entry.term);
+    let named_alike = |entry: &&Entry<P>| theirs.term_at(entry.index) == Some(entry.term);
     mine.range(from.max(both_hold), theirs.last_index())
         .filter(named_alike)
         .map(|entry| entry.index)
@@ -65,13 +65,13 @@ fn first_mismatch(mine: &Log<Command>, theirs: &Log<Command>, from: Index) -> Op
         })
 }
 
-fn clash(
-    (other, theirs): (ServerId, &Log<Command>),
-    (server, mine): (ServerId, &Log<Command>),
+fn clash<P: Clone + std::fmt::Display>(
+    (other, theirs): (ServerId, &Log<P>),
+    (server, mine): (ServerId, &Log<P>),
     index: Index,
 ) -> Clash {
-    let holds = |log: &Log<Command>| {
-        let own = log.get(index).map(crate::check::past::describe);
+    let holds = |log: &Log<P>| {
+        let own = log.get(index).map(super::past::describe);
         let before = log.term_at(index.prev()).unwrap_or_default();
         format!("{} after one of term {before}", own.unwrap_or_default())
     };
@@ -86,30 +86,17 @@ fn clash(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::ids::ConnectionId;
     use crate::raft::{Content, Term};
-    use crate::time::Time;
-    use crate::zookeeper::{Ending, Identities, SessionId, Update, Xid};
 
     /// Entries of these terms, each with what it says; 0 is a no-op.
-    fn log(entries: &[(u64, i64)]) -> Log<Command> {
-        let command = |session| Command {
-            session: SessionId::new(session),
-            xid: Xid::ZERO,
-            time: Time::ZERO,
-            origin: ServerId::new(1),
-            connection: ConnectionId::NONE,
-            in_step: Vec::new(),
-            identities: Identities::default(),
-            update: Update::CloseSession(Ending::Expired),
-        };
+    fn log(entries: &[(u64, i64)]) -> Log<i64> {
         let mut log = Log::default();
         log.append((1..).zip(entries).map(|(index, (term, says))| Entry {
             term: Term::new(*term),
             index: Index::new(index),
             content: match says {
                 0 => Content::Noop,
-                _ => Content::Command(command(*says)),
+                _ => Content::Command(*says),
             },
         }));
         log

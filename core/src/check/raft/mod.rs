@@ -1,29 +1,122 @@
-//! What must hold where servers run Raft, one property a file.
+//! What must hold where servers run Raft, whatever service they offer. One property a file.
 
 mod committed_stays_committed;
 mod election_safety;
+mod glance;
 mod leader_append_only;
 mod leader_completeness;
 mod linearizable_reads;
 mod log_matching;
 mod one_uncommitted_configuration;
 mod one_vote_per_term;
+mod past;
 mod quorum_commits;
 mod quorums_overlap;
 mod replicas_agree;
 mod snapshots_agree;
 mod state_machine_safety;
 
-pub(super) use committed_stays_committed::CommittedStaysCommitted;
-pub(super) use election_safety::ElectionSafety;
-pub(super) use leader_append_only::LeaderAppendOnly;
-pub(super) use leader_completeness::LeaderCompleteness;
-pub(super) use linearizable_reads::LinearizableReads;
-pub(super) use log_matching::LogMatching;
-pub(super) use one_uncommitted_configuration::OneUncommittedConfiguration;
-pub(super) use one_vote_per_term::OneVotePerTerm;
-pub(super) use quorum_commits::QuorumCommits;
-pub(super) use quorums_overlap::QuorumsOverlap;
-pub(super) use replicas_agree::ReplicasAgree;
-pub(super) use snapshots_agree::SnapshotsAgree;
-pub(super) use state_machine_safety::StateMachineSafety;
+use super::Violations;
+use crate::explain::{Clash, Property};
+use crate::ids::ServerId;
+use crate::raft::Index;
+use crate::sim::{RaftCluster, World};
+
+use glance::Outline;
+pub(super) use glance::{Glance, leaders, log_of};
+pub(super) use past::{Committed, Past, describe};
+
+trait Invariant {
+    const PROPERTY: Property;
+
+    /// Looks at what an event changed at a server.
+    fn check<C: RaftCluster>(&mut self, glance: &Glance<'_, C>) -> Result<(), Clash>;
+}
+
+/// Lists the invariants by file and type, in the order in which lamps show them.
+macro_rules! invariants {
+    ($($file:ident: $Invariant:ident,)*) => {
+        #[derive(Clone, Debug, Default)]
+        struct Invariants {
+            $($file: $file::$Invariant,)*
+        }
+
+        pub(super) const PROPERTIES: &[Property] = &[$($file::$Invariant::PROPERTY),*];
+
+        impl Invariants {
+            fn check<C: RaftCluster>(&mut self, glance: &Glance<'_, C>, violations: &mut Violations) {
+                $(let name = $file::$Invariant::PROPERTY.name;
+                if violations.holds(name) && let Err(clash) = self.$file.check(glance) {
+                    violations.add(glance.world, name, clash);
+                })*
+            }
+        }
+    };
+}
+invariants! {
+    election_safety: ElectionSafety,
+    one_vote_per_term: OneVotePerTerm,
+    one_uncommitted_configuration: OneUncommittedConfiguration,
+    quorums_overlap: QuorumsOverlap,
+    quorum_commits: QuorumCommits,
+    leader_append_only: LeaderAppendOnly,
+    log_matching: LogMatching,
+    leader_completeness: LeaderCompleteness,
+    state_machine_safety: StateMachineSafety,
+    committed_stays_committed: CommittedStaysCommitted,
+    linearizable_reads: LinearizableReads,
+    replicas_agree: ReplicasAgree,
+    snapshots_agree: SnapshotsAgree,
+}
+
+/// Checks Raft's invariants in a cluster of service `C`.
+#[derive(Clone, Debug)]
+pub(super) struct Checker<C: RaftCluster> {
+    /// Each server as it was at its last check.
+    outlines: Vec<Outline>,
+    pub(super) past: Past<C::Command>,
+    invariants: Invariants,
+}
+
+impl<C: RaftCluster> Default for Checker<C> {
+    fn default() -> Self {
+        Self {
+            outlines: Vec::new(),
+            past: Past::default(),
+            invariants: Invariants::default(),
+        }
+    }
+}
+
+impl<C: RaftCluster> Checker<C> {
+    /// Checks a server after an event. Returns the change, if there was one, for the invariants of the service.
+    pub(super) fn check<'a>(
+        &'a mut self,
+        world: &'a World,
+        server: ServerId,
+        log_from: Option<Index>,
+        violations: &mut Violations,
+    ) -> Option<Glance<'a, C>> {
+        let now = Outline::of::<C>(world, server)?;
+        if self.outlines.len() <= server.position() {
+            self.outlines
+                .resize(world.nodes().len(), Outline::default());
+        }
+        let before = std::mem::replace(&mut self.outlines[server.position()], now);
+        if before == now && log_from.is_none() {
+            return None;
+        }
+        self.past
+            .take_in(log_of::<C>(world, server), server, before.applied, &now);
+        let glance = Glance {
+            world,
+            past: &self.past,
+            server,
+            before,
+            now,
+            log_from,
+        };
+        self.invariants.check(&glance, violations);
+        Some(glance)
+    }
+}

@@ -1,13 +1,14 @@
 //! Changes of membership come one at a time.
 
-use crate::check::past::describe;
-use crate::check::{Clash, Glance, Invariant, Property};
-use crate::explain::Rule;
+use super::past::describe;
+use super::{Glance, Invariant};
+use crate::explain::{Clash, Property, Rule};
 use crate::raft::Index;
+use crate::sim::RaftCluster;
 
 /// Nothing to remember: each log shows it by itself.
 #[derive(Clone, Debug, Default)]
-pub(in crate::check) struct OneUncommittedConfiguration;
+pub(super) struct OneUncommittedConfiguration;
 
 impl Invariant for OneUncommittedConfiguration {
     const PROPERTY: Property = Property {
@@ -19,7 +20,7 @@ impl Invariant for OneUncommittedConfiguration {
         },
     };
 
-    fn check(&mut self, glance: &Glance<'_>) -> Result<(), Clash> {
+    fn check<C: RaftCluster>(&mut self, glance: &Glance<'_, C>) -> Result<(), Clash> {
         let Some(written) = glance.log_from else {
             return Ok(());
         };

@@ -1,15 +1,14 @@
 //! Votes and terms are promises that outlive crashes.
 
-use crate::check::{Clash, Glance, Invariant, Property};
-use crate::explain::Rule;
+use super::{Glance, Invariant};
+use crate::explain::{Clash, Property, Rule};
 use crate::ids::{Endpoint, ServerId};
 use crate::raft::{Message, Term};
-use crate::server::PeerMessage;
-use crate::sim::Body;
+use crate::sim::{Body, RaftCluster};
 
 /// What each server has given its word for, in the order of the servers.
 #[derive(Clone, Debug, Default)]
-pub(in crate::check) struct OneVotePerTerm {
+pub(super) struct OneVotePerTerm {
     given: Vec<Word>,
 }
 
@@ -31,7 +30,7 @@ impl Invariant for OneVotePerTerm {
         },
     };
 
-    fn check(&mut self, glance: &Glance<'_>) -> Result<(), Clash> {
+    fn check<C: RaftCluster>(&mut self, glance: &Glance<'_, C>) -> Result<(), Clash> {
         let position = glance.server.position();
         if self.given.len() <= position {
             self.given.resize(position + 1, Word::default());
@@ -88,7 +87,7 @@ fn keeps(server: ServerId, given: Word, has: Word) -> Result<(), Clash> {
 
 impl Word {
     /// What has been given away once those messages have left that are on their way now.
-    fn after(mut self, glance: &Glance<'_>, has: Self) -> Self {
+    fn after<C: RaftCluster>(mut self, glance: &Glance<'_, C>, has: Self) -> Self {
         let own_vote = has.vote == Some(glance.server);
         let mut speaks = glance.now.leads;
         let mut votes = glance.now.leads && own_vote;
@@ -96,7 +95,10 @@ impl Word {
             if message.from != Endpoint::Server(glance.server) {
                 continue;
             }
-            let Body::Peer(PeerMessage::Raft(message)) = &message.body else {
+            let Body::Peer(message) = &message.body else {
+                continue;
+            };
+            let Some(message) = C::message(message) else {
                 continue;
             };
             // A server that requests or grants a pre-vote names a term that it is not in yet.

@@ -1,14 +1,15 @@
 //! A leader commits an entry only when a quorum stores it.
 
-use crate::check::glance::log_of;
-use crate::check::past::describe;
-use crate::check::{Clash, Glance, Invariant, Property};
-use crate::explain::Rule;
+use super::glance::log_of;
+use super::past::describe;
+use super::{Glance, Invariant};
+use crate::explain::{Clash, Property, Rule};
 use crate::ids::ServerId;
+use crate::sim::RaftCluster;
 
 /// Nothing to remember: the count is made anew, from the logs themselves.
 #[derive(Clone, Debug, Default)]
-pub(in crate::check) struct QuorumCommits;
+pub(super) struct QuorumCommits;
 
 impl Invariant for QuorumCommits {
     const PROPERTY: Property = Property {
@@ -20,7 +21,7 @@ impl Invariant for QuorumCommits {
         },
     };
 
-    fn check(&mut self, glance: &Glance<'_>) -> Result<(), Clash> {
+    fn check<C: RaftCluster>(&mut self, glance: &Glance<'_, C>) -> Result<(), Clash> {
         let (before, now) = (glance.before, glance.now);
         let grew = before.leads && now.leads && before.applied < now.applied;
         if !grew || now.applied > before.last {
@@ -36,7 +37,7 @@ impl Invariant for QuorumCommits {
         let configuration = counted.map_or(&known_before, |(_, configuration)| configuration);
         let committed = glance.past.committed(entry.index);
         let holds = |id: ServerId| {
-            let log = log_of(world, id);
+            let log = log_of::<C>(world, id);
             let by_snapshot = || committed.is_some_and(|it| glance.past.is_in(it, log));
             log.term_at(entry.index) == Some(entry.term)
                 || log.base().index > entry.index && by_snapshot()

@@ -1,16 +1,15 @@
 //! No two servers can decide without each other's voters.
 
-use crate::check::glance::{can_be_elected, log_of};
-use crate::check::{Clash, Glance, Invariant, Property};
-use crate::explain::Rule;
+use super::glance::{can_be_elected, log_of};
+use super::{Glance, Invariant};
+use crate::explain::{Clash, Property, Rule};
 use crate::ids::ServerId;
-use crate::raft::Configuration;
-use crate::server::Server;
-use crate::sim::World;
+use crate::raft::{Configuration, RaftServer};
+use crate::sim::{RaftCluster, World};
 
 /// Nothing to remember: it is a property of each state.
 #[derive(Clone, Debug, Default)]
-pub(in crate::check) struct QuorumsOverlap;
+pub(super) struct QuorumsOverlap;
 
 impl Invariant for QuorumsOverlap {
     const PROPERTY: Property = Property {
@@ -22,16 +21,16 @@ impl Invariant for QuorumsOverlap {
         },
     };
 
-    fn check(&mut self, glance: &Glance<'_>) -> Result<(), Clash> {
+    fn check<C: RaftCluster>(&mut self, glance: &Glance<'_, C>) -> Result<(), Clash> {
         if glance.before.configured == glance.now.configured && !glance.was_elected() {
             return Ok(());
         }
         let world = glance.world;
-        let Some((own, of_own)) = decider(world, glance.server) else {
+        let Some((own, of_own)) = decider::<C>(world, glance.server) else {
             return Ok(());
         };
         for other in world.nodes().iter().map(crate::sim::Node::id) {
-            if let Some((other, of_other)) = decider(world, other)
+            if let Some((other, of_other)) = decider::<C>(world, other)
                 && !of_own.overlaps(&of_other)
             {
                 let fact = |server, configuration: &Configuration| {
@@ -52,18 +51,19 @@ impl Invariant for QuorumsOverlap {
 
 /// A server that can decide something, and by which configuration: it leads, and enough voters to
 /// commit have not moved on to a later term; or it can be elected.
-fn decider(world: &World, id: ServerId) -> Option<(ServerId, Configuration)> {
+fn decider<C: RaftCluster>(world: &World, id: ServerId) -> Option<(ServerId, Configuration)> {
     let configuration = world.configuration_of(id)?;
     let term_of = |id: ServerId| {
         let node = world.node(id);
-        node.and_then(|node| match node.server().and_then(Server::raft) {
-            Some(replica) => Some(replica.term()),
-            None => Some(node.disk().image().raft()?.hard.term),
+        node.and_then(|node| match C::server(node) {
+            Some(server) => Some(server.replica().term()),
+            None => Some(C::disk(node)?.hard.term),
         })
     };
-    let leads = world.server(id).is_some_and(Server::leads);
+    let leads = world.leads(id);
     let commits = leads && configuration.is_majority(|voter| term_of(voter) <= term_of(id));
     // Before anything was written every log is as good as any other.
-    let is_elected = log_of(world, id).last_index().number() > 0 && can_be_elected(world, id);
+    let is_elected =
+        log_of::<C>(world, id).last_index().number() > 0 && can_be_elected::<C>(world, id);
     (commits || is_elected).then_some((id, configuration))
 }

@@ -1,15 +1,16 @@
 //! Replicas that have applied the same entries are in the same state.
 
-use crate::check::{Clash, Glance, Invariant, Property};
+use super::{Glance, Invariant};
 use crate::digest::Digest;
-use crate::explain::Rule;
+use crate::explain::{Clash, Property, Rule};
 use crate::ids::ServerId;
-use crate::raft::Index;
+use crate::raft::{Index, RaftServer};
+use crate::sim::RaftCluster;
 
 /// The digest of each server's service when it was last seen to apply something, in the order of
 /// the servers.
 #[derive(Clone, Debug, Default)]
-pub(in crate::check) struct ReplicasAgree {
+pub(super) struct ReplicasAgree {
     states: Vec<(Index, Digest)>,
 }
 
@@ -23,13 +24,13 @@ impl Invariant for ReplicasAgree {
         },
     };
 
-    fn check(&mut self, glance: &Glance<'_>) -> Result<(), Clash> {
+    fn check<C: RaftCluster>(&mut self, glance: &Glance<'_, C>) -> Result<(), Clash> {
         let applied = glance.now.applied;
-        let server = glance.world.server(glance.server);
+        let server = glance.running();
         let Some(server) = server.filter(|_| applied > glance.before.applied) else {
             return Ok(());
         };
-        self.compare(glance.server, applied, Digest::of(server.service()))
+        self.compare(glance.server, applied, Digest::of(server.state()))
     }
 }
 

@@ -2,16 +2,17 @@
 
 use imbl::OrdMap;
 
-use crate::check::{Clash, Glance, Invariant, Property};
+use super::{Glance, Invariant};
 use crate::digest::Digest;
-use crate::explain::Rule;
+use crate::explain::{Clash, Property, Rule};
 use crate::ids::ServerId;
-use crate::raft::{Index, Replica};
+use crate::raft::{Index, RaftServer};
+use crate::sim::RaftCluster;
 
 /// The digest of the state after each entry, as the server had it that was seen first to stand
 /// there: by what it applied, or by its snapshot.
 #[derive(Clone, Debug, Default)]
-pub(in crate::check) struct SnapshotsAgree {
+pub(super) struct SnapshotsAgree {
     states: OrdMap<Index, (ServerId, Digest)>,
 }
 
@@ -25,18 +26,18 @@ impl Invariant for SnapshotsAgree {
         },
     };
 
-    fn check(&mut self, glance: &Glance<'_>) -> Result<(), Clash> {
-        let Some(server) = glance.world.server(glance.server) else {
+    fn check<C: RaftCluster>(&mut self, glance: &Glance<'_, C>) -> Result<(), Clash> {
+        let Some(server) = glance.running() else {
             return Ok(());
         };
         if glance.now.snapshot != glance.before.snapshot
-            && let Some(snapshot) = server.raft().and_then(Replica::snapshot)
+            && let Some(snapshot) = server.replica().snapshot()
         {
             let state = Digest::of(&snapshot.image);
             self.compare(glance.server, snapshot.last.index, state, "its snapshot")?;
         }
         if glance.now.applied > glance.before.applied {
-            let state = Digest::of(server.service());
+            let state = Digest::of(server.state());
             self.compare(glance.server, glance.now.applied, state, "its state")?;
         }
         Ok(())

@@ -1,12 +1,13 @@
 //! Every state machine is given the same commands.
 
-use crate::check::past::describe;
-use crate::check::{Clash, Glance, Invariant, Property};
-use crate::explain::Rule;
+use super::past::describe;
+use super::{Glance, Invariant};
+use crate::explain::{Clash, Property, Rule};
+use crate::sim::RaftCluster;
 
 /// What was applied first at each index is remembered for all invariants.
 #[derive(Clone, Debug, Default)]
-pub(in crate::check) struct StateMachineSafety;
+pub(super) struct StateMachineSafety;
 
 impl Invariant for StateMachineSafety {
     const PROPERTY: Property = Property {
@@ -18,7 +19,7 @@ impl Invariant for StateMachineSafety {
         },
     };
 
-    fn check(&mut self, glance: &Glance<'_>) -> Result<(), Clash> {
+    fn check<C: RaftCluster>(&mut self, glance: &Glance<'_, C>) -> Result<(), Clash> {
         for entry in glance.applied() {
             let Some(first) = glance.past.committed(entry.index) else {
                 continue;

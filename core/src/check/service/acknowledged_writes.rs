@@ -1,14 +1,14 @@
 //! What a client was told is done stays done.
 
-use crate::check::glance::{Answer, leaders, log_of};
-use crate::check::past::{Committed, Past, describe};
+use crate::check::glance::{Answer, Committed, Past};
+use crate::check::raft::{describe, leaders, log_of};
 use crate::check::zab::{ZabGlance, holds, log_of as zab_log_of};
 use crate::check::{Clash, Glance, Invariant, Property};
 use crate::explain::Rule;
 use crate::ids::{ClientId, ServerId};
 use crate::raft::{Content, Entry, Index};
 use crate::server::{Protocol, ZabTxn};
-use crate::sim::World;
+use crate::sim::{World, ZooKeeperOnRaft};
 use crate::zab::{self, Epoch, Pair};
 use crate::zookeeper::{Command, Request, Txn, Update, Zxid};
 
@@ -93,7 +93,7 @@ impl Invariant for AcknowledgedWrites {
             client: answer.client,
             server: answer.server,
         };
-        for (leader, term) in leaders(answer.world) {
+        for (leader, term) in leaders::<ZooKeeperOnRaft>(answer.world) {
             if term == answer.past.highest_term() {
                 acknowledged.is_in_log_of(answer.world, answer.past, leader)?;
             }
@@ -224,7 +224,7 @@ fn told(client: ClientId, request: &Request) -> String {
 
 impl Acknowledged {
     fn is_in_log_of(&self, world: &World, past: &Past, leader: ServerId) -> Result<(), Clash> {
-        let log = log_of(world, leader);
+        let log = log_of::<ZooKeeperOnRaft>(world, leader);
         if past.is_in(&self.write, log) {
             return Ok(());
         }

@@ -2,7 +2,7 @@
 
 use imbl::OrdMap;
 
-use crate::check::past::describe;
+use crate::check::raft::describe;
 use crate::check::zab::ZabGlance;
 use crate::check::{Clash, Glance, Invariant, Property};
 use crate::explain::Rule;

@@ -334,7 +334,7 @@ fn with_all_rules_on_nothing_is_ever_red() {
         let mut storm = Storm::new(seed, Rules::default());
         storm.rage_while(|_| false);
         assert_eq!(storm.monitor.violations(), [], "seed {seed}");
-        committed += storm.monitor.past.last().number();
+        committed += storm.monitor.raft.past.last().number();
     }
     assert!(committed > 400 * 20, "too little happens: {committed}");
 }
@@ -346,11 +346,11 @@ fn with_all_rules_on_nothing_is_ever_red_while_the_membership_changes() {
         let mut storm = Storm::with_changes(seed, Rules::default());
         storm.rage_while(|_| false);
         assert_eq!(storm.monitor.violations(), [], "seed {seed}");
-        committed += storm.monitor.past.last().number();
+        committed += storm.monitor.raft.past.last().number();
         let logs = storm.world.nodes().iter();
         changed += logs
             .map(|node| {
-                crate::check::glance::log_of(&storm.world, node.id())
+                crate::check::raft::log_of::<crate::sim::ZooKeeperOnRaft>(&storm.world, node.id())
                     .configurations()
                     .count()
             })

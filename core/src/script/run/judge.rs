@@ -7,7 +7,7 @@ use crate::ids::{ClientId, Endpoint, ServerId};
 use crate::raft::Configuration;
 use crate::script::ast::command::ServerRef;
 use crate::script::ast::condition::{ClientState, Condition, Counter, Fact, ServerState};
-use crate::server::{Server, ServerRole};
+use crate::server::{ServerOutline, ServerRole};
 use crate::sim::{ClientNode, Node, World};
 use crate::time::{Duration, Time};
 use crate::view::leader_of;
@@ -140,8 +140,8 @@ fn is_so(fact: &Fact, seen: Seen<'_>) -> bool {
             comparison,
             value,
         } => resolve(*server, world)
-            .and_then(|id| world.server(id))
-            .is_some_and(|server| comparison.compares(count(server, *counter), *value)),
+            .and_then(|id| world.outline(id))
+            .is_some_and(|server| comparison.compares(count(world, &server, *counter), *value)),
         Fact::Violated(invariant) => seen.is_violated(invariant),
         Fact::System { .. }
         | Fact::Client { .. }
@@ -229,18 +229,22 @@ fn resolve(server: ServerRef, world: &World) -> Option<ServerId> {
     server.resolve(leader_of(world)).ok()
 }
 
+/// The leader under which a server serves clients. Under Zab, that requires a finished synchronisation.
+fn serves_under(world: &World, id: ServerId) -> Option<ServerId> {
+    match world.server(id) {
+        Some(server) => server.leader(),
+        None => world.outline(id)?.leader,
+    }
+}
+
 fn leads_a_majority(world: &World) -> bool {
     let Some(leader) = leader_of(world) else {
         return false;
     };
-    let term_of = |server: &Server| server.outline().term;
-    let term = world.server(leader).map(term_of);
-    let follows =
-        |server: &Server| server.leader() == Some(leader) && Some(term_of(server)) == term;
+    let term_of = |id| world.outline(id).map(|it| it.term);
+    let follows = |id| serves_under(world, id) == Some(leader) && term_of(id) == term_of(leader);
     let configuration = world.configuration_of(leader);
-    configuration.is_some_and(|configuration| {
-        configuration.is_majority(|voter| world.server(voter).is_some_and(follows))
-    })
+    configuration.is_some_and(|configuration| configuration.is_majority(follows))
 }
 
 fn caught_up(world: &World) -> bool {
@@ -253,7 +257,7 @@ fn caught_up(world: &World) -> bool {
         .nodes()
         .iter()
         .filter(gets_the_log)
-        .filter_map(|node| Some(node.server()?.applied()));
+        .filter_map(|node| Some(world.outline(node.id())?.applied));
     let first = applied.next();
     applied.all(|index| Some(index) == first)
 }
@@ -262,14 +266,14 @@ fn server_is(world: &World, id: ServerId, state: ServerState) -> bool {
     let Some(node) = world.node(id) else {
         return false;
     };
-    let server = node.server();
-    let has_role = |role| server.is_some_and(|server| server.outline().role == role);
+    let server = world.outline(id);
+    let has_role = |role| server.is_some_and(|server| server.role == role);
     let goes_by = |is_so: fn(&Configuration, ServerId) -> bool| {
         let configuration = server.and_then(|_| world.configuration_of(id));
         configuration.is_some_and(|configuration| is_so(&configuration, id))
     };
     match state {
-        ServerState::Leader => server.is_some_and(Server::leads),
+        ServerState::Leader => world.leads(id),
         ServerState::Follower => has_role(ServerRole::Follower),
         ServerState::Observer => has_role(ServerRole::Observer),
         ServerState::Looking => has_role(ServerRole::Looking),
@@ -278,9 +282,7 @@ fn server_is(world: &World, id: ServerId, state: ServerState) -> bool {
         ServerState::Up => node.is_up(),
         ServerState::Crashed => !node.is_up(),
         ServerState::Paused => node.is_paused(),
-        ServerState::Serving => {
-            !node.is_paused() && server.is_some_and(|server| server.leader().is_some())
-        }
+        ServerState::Serving => !node.is_paused() && serves_under(world, id).is_some(),
         ServerState::Voter => goes_by(Configuration::is_voter),
         ServerState::Learner => {
             goes_by(|configuration, id| configuration.contains(id) && !configuration.is_voter(id))
@@ -289,8 +291,7 @@ fn server_is(world: &World, id: ServerId, state: ServerState) -> bool {
     }
 }
 
-fn count(server: &Server, counter: Counter) -> u64 {
-    let outline = server.outline();
+fn count(world: &World, outline: &ServerOutline, counter: Counter) -> u64 {
     let place = match counter {
         Counter::Term | Counter::Epoch => return outline.term,
         Counter::AcceptedEpoch => return outline.accepted,
@@ -299,7 +300,7 @@ fn count(server: &Server, counter: Counter) -> u64 {
         Counter::Log => outline.last,
         Counter::Snapshot => outline.snapshot,
     };
-    if !server.protocol().traits().zxids {
+    if !world.settings().protocol.traits().zxids {
         return place;
     }
     // Under Zab a place is counted in transactions of the last epoch that the server took part in.

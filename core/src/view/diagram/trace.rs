@@ -2,7 +2,7 @@
 
 use imbl::Vector;
 
-use super::super::build::{Kind, kind, label, of_client};
+use super::super::build::{Kind, kind, of_client};
 use super::{
     Act, Arrow, Commit, Diagram, Fate, Lane, MOST_ARROWS, Span, State, Wedge, count_while, fold,
 };
@@ -121,7 +121,7 @@ impl Diagram {
     /// Whether a server or client is not what it was.
     fn take_lanes(&mut self, world: &World) -> bool {
         let servers = world.nodes().iter().map(|node| {
-            let (term, state) = server_now(node);
+            let (term, state) = server_now(world, node);
             (Endpoint::from(node.id()), term, state)
         });
         let clients = world
@@ -156,9 +156,9 @@ impl Diagram {
     /// Election timers that were set, stopped or ran out.
     fn take_timers(&mut self, world: &World) {
         let timer = match world.settings().protocol {
-            Protocol::Raft => Timer::Raft(raft::Timer::Election),
+            protocol if protocol.runs_raft() => Timer::Raft(raft::Timer::Election),
             Protocol::Zab => Timer::Zab(zab::Timer::Silence),
-            Protocol::Of(_) => Timer::System(0),
+            _ => Timer::System(0),
         };
         for node in world.nodes() {
             let rings = node.rings_at(timer).filter(|_| node.is_up());
@@ -290,9 +290,9 @@ impl Diagram {
 
 /// What an entry of a leader's log holds.
 fn entry_of(world: &World, leader: ServerId, index: Index) -> String {
-    let replica = world.server(leader).and_then(Server::raft);
-    let entry = replica.and_then(|replica| replica.log().range(index, index).next());
-    let text = entry.map_or_else(String::new, |entry| label(&entry.content));
+    let replica = world.replica(leader);
+    let entry = replica.and_then(|replica| replica.log().describe(index));
+    let text = entry.map_or_else(String::new, |(.., label)| label.to_string());
     with_clients(world, &text).unwrap_or(text)
 }
 
@@ -349,15 +349,13 @@ fn concerned(fact: &WorldFact) -> Option<Endpoint> {
 }
 
 /// A server's term or epoch, and what it is.
-fn server_now(node: &Node) -> (u64, State) {
-    if let Some(running) = node.running() {
-        return of_system(node.is_paused(), running);
-    }
-    let Some(server) = node.server() else {
-        return (0, State::Down);
+fn server_now(world: &World, node: &Node) -> (u64, State) {
+    let Some(outline) = world.outline(node.id()) else {
+        let running = node.running();
+        return running.map_or((0, State::Down), |it| of_system(node.is_paused(), it));
     };
-    let outline = server.outline();
-    let state = match (server.zab().map(zab::Replica::phase), outline.role) {
+    let zab = node.server().and_then(Server::zab);
+    let state = match (zab.map(zab::Replica::phase), outline.role) {
         (Some(Phase::Discovery), _) => State::Discovers,
         (Some(Phase::Synchronisation), _) => State::Synchronises,
         (_, ServerRole::Looking | ServerRole::PreCandidate | ServerRole::Candidate) => {

@@ -4,11 +4,10 @@ use std::collections::BTreeMap;
 
 use super::ground::Ground;
 use crate::ids::ServerId;
-use crate::raft::{Index, Log, ProgressState};
+use crate::raft::{AnyLog, Index, ProgressState};
 use crate::sentence::{Part, Sentence, Topic, Urgency, verb, words};
 use crate::sim::Node;
 use crate::zab::SyncMode;
-use crate::zookeeper::Command;
 
 /// So few entries are on their way as a matter of course.
 const USUAL: u64 = 2;
@@ -112,7 +111,7 @@ fn way(ground: Ground<'_>, leader: ServerId, learner: ServerId) -> Option<Way> {
 }
 
 /// The last entry that both logs hold. Only what is not committed can differ.
-fn last_shared(leaders: &Log<Command>, theirs: &Log<Command>, committed: Index) -> Index {
+fn last_shared(leaders: &dyn AnyLog, theirs: &dyn AnyLog, committed: Index) -> Index {
     let mut last = theirs.last_index();
     let settled = committed.max(leaders.base().index);
     while last > settled && leaders.term_at(last) != theirs.term_at(last) {

@@ -6,7 +6,6 @@ use super::leadership::stands;
 use crate::ids::ServerId;
 use crate::raft;
 use crate::sentence::{Sentence, Topic, Urgency, words};
-use crate::server::Server;
 use crate::sim::Node;
 
 pub(super) fn tell(ground: Ground<'_>, leader: ServerId) -> Option<Sentence> {
@@ -43,7 +42,7 @@ pub(super) fn tell(ground: Ground<'_>, leader: ServerId) -> Option<Sentence> {
 
 /// The candidates in a later term than the leader's. A candidate of an earlier term will hear of the leader.
 fn candidate(ground: Ground<'_>, leader: ServerId) -> Option<ServerId> {
-    let term = |id: ServerId| ground.raft(id).map(raft::Replica::term);
+    let term = |id: ServerId| ground.raft(id).map(raft::AnyReplica::term);
     let candidates = ground.nodes().map(Node::id);
     let candidates = candidates.filter(|id| ground.is_awake(*id) && ground.campaigns(*id));
     candidates
@@ -59,7 +58,7 @@ fn is_deaf(ground: Ground<'_>, leader: ServerId, id: ServerId) -> bool {
 /// to disturb.
 fn disturbs(ground: Ground<'_>, id: ServerId) -> bool {
     let peers = || ground.nodes().map(Node::id).filter(|peer| *peer != id);
-    let leads = |peer: &ServerId| ground.server(*peer).is_some_and(Server::leads);
+    let leads = |peer: &ServerId| ground.world.leads(*peer);
     let works = peers().any(|peer| leads(&peer) && ground.can_commit(peer));
     let follows = |peer: &ServerId| ground.is_awake(*peer) && ground.hears_leader(*peer);
     !works || peers().filter(follows).any(|peer| ground.carries(id, peer))

@@ -2,7 +2,7 @@
 
 use super::ground::{Count, Ground, Obstacle, hindrances, reaches_only};
 use crate::ids::ServerId;
-use crate::raft::{AppendOutcome, Index, Message, Progress};
+use crate::raft::{AnyMessage, Index, Progress};
 use crate::sentence::{Part, Sentence, Topic, Urgency, words};
 use crate::server::PeerMessage;
 use crate::sim::Node;
@@ -105,9 +105,9 @@ fn next(ground: Ground<'_>, leader: ServerId) -> Option<Target> {
         return None;
     }
     let any_term = !replica.rules().commit_only_own_term;
-    let mut open = log.range(first, log.last_index());
-    let entry = open.find(|entry| any_term || entry.term == replica.term());
-    Some(Target::Entry(entry.map_or(log.last_index(), |it| it.index)))
+    let mut open = (first.number()..log.last_index().number()).map(Index::new);
+    let entry = open.find(|index| any_term || log.term_at(*index) == Some(replica.term()));
+    Some(Target::Entry(entry.unwrap_or(log.last_index())))
 }
 
 impl Target {
@@ -188,8 +188,9 @@ impl Target {
     /// Whether a message is on its way that says so.
     fn is_confirmed(self, ground: Ground<'_>, voter: ServerId, leader: ServerId) -> bool {
         ground.between(voter, leader).any(|message| match (self, message) {
-            (Self::Entry(index), PeerMessage::Raft(Message::AppendEntriesReply { outcome, .. })) => {
-                matches!(outcome, AppendOutcome::Accepted { match_index } if *match_index >= index)
+            (Self::Entry(index), _) => {
+                let message = ground.world.raft_message(message);
+                message.and_then(AnyMessage::acknowledged) >= Some(index)
             }
             (Self::Transaction(zxid), PeerMessage::Zab(message)) => {
                 matches!(&**message, zab::Message::ToLeader(ToLeader::Ack { zxid: acked }) if *acked == zxid)

@@ -5,17 +5,16 @@ use super::leadership::stands;
 use super::zab_election;
 use crate::ids::ServerId;
 use crate::machine::Protocol;
-use crate::raft::{Ballot, Message, Replica, Role};
+use crate::raft::{AnyMessage, AnyReplica, Ballot, MessageKind, Role};
 use crate::sentence::{Part, Sentence, Topic, Urgency, join, verb, words};
-use crate::server::PeerMessage;
 use crate::sim::Node;
 use crate::time::{Duration, Time};
 
 pub(super) fn tell(ground: Ground<'_>, out: &mut Vec<Sentence>) {
     let under_way = match ground.protocol() {
-        Protocol::Raft => voting(ground),
+        protocol if protocol.runs_raft() => voting(ground),
         Protocol::Zab => zab_election::under_way(ground),
-        Protocol::Of(_) => return,
+        _ => return,
     };
     let (urgency, parts) = if let Some(why) = votes_too_late(ground) {
         (Urgency::Stuck, why)
@@ -42,7 +41,7 @@ fn candidates(ground: Ground<'_>) -> Vec<ServerId> {
     let campaigning = ground.nodes().map(Node::id);
     let campaigning = campaigning.filter(|id| ground.is_awake(*id) && ground.campaigns(*id));
     let campaigning: Vec<ServerId> = campaigning.collect();
-    let term = |id: &ServerId| ground.raft(*id).map(Replica::term);
+    let term = |id: &ServerId| ground.raft(*id).map(AnyReplica::term);
     let latest = campaigning.iter().map(term).max();
     let of_latest = |id: &ServerId| Some(term(id)) == latest;
     campaigning.into_iter().filter(of_latest).collect()
@@ -106,7 +105,7 @@ fn votes(ground: Ground<'_>, candidate: ServerId) -> Vec<Part> {
 }
 
 fn ballot(ground: Ground<'_>, candidate: ServerId, voter: ServerId) -> Option<Ballot> {
-    let mut ballots = ground.raft(candidate)?.ballots();
+    let mut ballots = ground.raft(candidate)?.ballots().iter().copied();
     ballots.find_map(|(id, ballot)| (id == voter).then_some(ballot))
 }
 
@@ -121,16 +120,14 @@ fn can_still_win(ground: Ground<'_>, candidate: ServerId) -> bool {
 }
 
 fn may_vote(ground: Ground<'_>, candidate: ServerId, voter: ServerId) -> bool {
-    let granted = |message: &PeerMessage| {
-        matches!(
-            message,
-            PeerMessage::Raft(
-                Message::RequestVoteReply { granted: true, .. }
-                    | Message::PreVoteReply { granted: true, .. }
+    let granted = |message: &dyn AnyMessage| {
+        message.granted() == Some(true)
+            && matches!(
+                message.kind(),
+                MessageKind::RequestVoteReply | MessageKind::PreVoteReply
             )
-        )
     };
-    if ground.between(voter, candidate).any(granted) {
+    if ground.raft_between(voter, candidate).any(granted) {
         return true;
     }
     let (Some(standing), Some(there)) = (ground.raft(candidate), ground.raft(voter)) else {
@@ -254,7 +251,7 @@ pub(super) fn next_try(ground: Ground<'_>) -> Option<(ServerId, Duration)> {
 /// votes: all of them will stand. Nobody can say while a message is on its way that will set a timer anew.
 fn next_tries(ground: Ground<'_>) -> Option<(Vec<ServerId>, Duration)> {
     let waiting = ground.nodes().filter_map(|node| {
-        let replica = node.server()?.raft()?;
+        let replica = ground.raft(node.id())?;
         let stands = replica.configuration().is_voter(node.id()) && !node.is_paused();
         let deadline = replica.election_deadline().filter(|_| stands)?;
         let rings = node.clock().true_time(deadline);
@@ -278,15 +275,15 @@ fn next_tries(ground: Ground<'_>) -> Option<(Vec<ServerId>, Duration)> {
 /// Whether a message is on its way to a server that may set its election timer anew.
 fn is_about_to_hear(ground: Ground<'_>, id: ServerId) -> bool {
     ground.nodes().any(|node| {
-        ground.between(node.id(), id).any(|message| match message {
-            PeerMessage::Raft(message) => matches!(
-                message,
-                Message::AppendEntries { .. }
-                    | Message::InstallSnapshot { .. }
-                    | Message::RequestVote { .. }
-                    | Message::TimeoutNow { .. }
-            ),
-            _ => false,
+        ground.raft_between(node.id(), id).any(|message| {
+            matches!(
+                message.kind(),
+                MessageKind::AppendEntries
+                    | MessageKind::Heartbeat
+                    | MessageKind::InstallSnapshot
+                    | MessageKind::RequestVote
+                    | MessageKind::TimeoutNow
+            )
         })
     })
 }
@@ -295,8 +292,8 @@ fn is_about_to_hear(ground: Ground<'_>, id: ServerId) -> bool {
 fn next(ground: Ground<'_>) -> Vec<Part> {
     let mut followed = ground
         .nodes()
-        .filter_map(|node| node.server()?.outline().leader);
-    let down = followed.find(|leader| ground.server(*leader).is_none());
+        .filter_map(|node| ground.world.outline(node.id())?.leader);
+    let down = followed.find(|leader| ground.world.outline(*leader).is_none());
     let news = match down {
         Some(leader) => words!["No leader: ", leader, " is down."],
         None => words!["No leader yet."],

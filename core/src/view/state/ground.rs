@@ -5,12 +5,11 @@ use std::collections::BTreeSet;
 
 use crate::ids::{Endpoint, ServerId};
 use crate::quorum::Quorum;
-use crate::raft;
+use crate::raft::{AnyMessage, AnyReplica};
 use crate::sentence::{Part, Say, join, verb, words};
 use crate::server::{PeerMessage, Protocol, Server, ServerRole, ZabTxn};
 use crate::sim::{Body, InFlight, Node, Packet, World};
 use crate::zab;
-use crate::zookeeper::Command;
 
 /// A link that loses this many messages of a million carries nothing.
 const ALL: u32 = 1_000_000;
@@ -71,9 +70,10 @@ impl<'a> Ground<'a> {
 
     /// How many voters decide.
     pub(super) fn quorum(self) -> Quorum {
-        match self.protocol() {
-            Protocol::Raft => self.world.settings().rules.quorum(),
-            Protocol::Zab | Protocol::Of(_) => Quorum::Majority,
+        if self.protocol().runs_raft() {
+            self.world.settings().rules.quorum()
+        } else {
+            Quorum::Majority
         }
     }
 
@@ -94,8 +94,8 @@ impl<'a> Ground<'a> {
         self.world.server(id)
     }
 
-    pub(super) fn raft(self, id: ServerId) -> Option<&'a raft::Replica<Command>> {
-        self.server(id)?.raft()
+    pub(super) fn raft(self, id: ServerId) -> Option<&'a dyn AnyReplica> {
+        self.world.replica(id)
     }
 
     pub(super) fn zab(self, id: ServerId) -> Option<&'a zab::Replica<ZabTxn>> {
@@ -109,14 +109,14 @@ impl<'a> Ground<'a> {
     /// Whether it runs and does not stand still.
     pub(super) fn is_awake(self, id: ServerId) -> bool {
         let node = self.world.node(id);
-        node.is_some_and(|node| node.server().is_some() && !node.is_paused())
+        node.is_some_and(|node| node.is_up() && !node.is_paused())
     }
 
     /// Servers that run and lead, by term or epoch, the latest last.
     pub(super) fn leaders(self) -> Vec<ServerId> {
         let led = |node: &'a Node| {
-            let server = node.server().filter(|server| server.leads())?;
-            Some((server.outline().term, node.id()))
+            let server = self.world.outline(node.id()).filter(|it| it.leads)?;
+            Some((server.term, node.id()))
         };
         let mut leaders: Vec<_> = self.nodes().filter_map(led).collect();
         leaders.sort_unstable();
@@ -156,7 +156,7 @@ impl<'a> Ground<'a> {
             (false, true) => Some(Obstacle::Deaf),
             (true, false) => Some(Obstacle::Mute),
         };
-        if node.server().is_none() {
+        if !node.is_up() {
             Some(Obstacle::Down)
         } else if node.is_paused() {
             Some(Obstacle::Paused)
@@ -173,8 +173,8 @@ impl<'a> Ground<'a> {
 
     /// The term that a server is in, or the last epoch that it has accepted.
     fn term(self, id: ServerId) -> u64 {
-        let server = self.server(id);
-        server.map_or(0, |server| server.outline().accepted)
+        let server = self.world.outline(id);
+        server.map_or(0, |server| server.accepted)
     }
 
     /// The voters, as this server knows them.
@@ -244,9 +244,19 @@ impl<'a> Ground<'a> {
         })
     }
 
+    /// The Raft messages among those of [`Self::between`].
+    pub(super) fn raft_between(
+        self,
+        from: ServerId,
+        to: ServerId,
+    ) -> impl Iterator<Item = &'a dyn AnyMessage> {
+        self.between(from, to)
+            .filter_map(|message| self.world.raft_message(message))
+    }
+
     /// Whether a server hears a leader of its own term or a later one, and so will not stand.
     pub(super) fn hears_leader(self, id: ServerId) -> bool {
-        let leads = |peer: &ServerId| self.server(*peer).is_some_and(Server::leads);
+        let leads = |peer: &ServerId| self.world.leads(*peer);
         let mut leaders = self.nodes().map(Node::id).filter(leads);
         leaders.any(|leader| {
             self.is_awake(leader)
@@ -256,7 +266,7 @@ impl<'a> Ground<'a> {
     }
 
     fn role(self, id: ServerId) -> Option<ServerRole> {
-        Some(self.server(id)?.outline().role)
+        Some(self.world.outline(id)?.role)
     }
 
     /// Whether a server stands for election, or asks whether it should.

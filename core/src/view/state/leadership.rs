@@ -6,7 +6,6 @@ use super::election;
 use super::ground::{Count, Ground, Obstacle, hindrances, reaches_only};
 use crate::ids::ServerId;
 use crate::sentence::{Say, Sentence, Topic, Urgency, verb, words};
-use crate::server::Server;
 use crate::sim::Node;
 
 /// Numbers as words, where a sentence begins with one.
@@ -86,9 +85,7 @@ fn several(ground: Ground<'_>, leaders: &[ServerId]) -> Sentence {
     let number = NUMBERS.get(leaders.len()).copied().unwrap_or("Many");
     let mut parts = words![number, " leaders:"];
     for &leader in leaders {
-        let term = ground
-            .server(leader)
-            .map_or(0, |server| server.outline().term);
+        let term = ground.world.outline(leader).map_or(0, |server| server.term);
         let named = words![" ", leader, format!(" ({} {term})", ground.term_word())];
         if ground.can_commit(leader) {
             let can = format!(" has {} and can commit.", ground.quorum_word());
@@ -196,7 +193,7 @@ fn left_out(ground: Ground<'_>, leader: ServerId) -> Option<Sentence> {
 
 /// Whether the leader is out of reach for a server that follows nobody else, either.
 fn is_lost(ground: Ground<'_>, leader: ServerId, id: ServerId) -> bool {
-    if id == leader || ground.server(id).is_some_and(Server::leads) {
+    if id == leader || ground.world.leads(id) {
         return false;
     }
     if ground.has_connections() {

@@ -11,9 +11,9 @@ pub(super) fn tell(ground: Ground<'_>, out: &mut Vec<Sentence>) {
         return;
     };
     let change = match ground.protocol() {
-        Protocol::Raft => configuration(ground, leader),
+        protocol if protocol.runs_raft() => configuration(ground, leader),
         Protocol::Zab => ensemble(ground, leader),
-        Protocol::Of(_) => return,
+        _ => return,
     };
     let change = change.into_iter().chain(transfer(ground, leader));
     out.extend(change.map(|parts| Sentence {

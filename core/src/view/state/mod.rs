@@ -46,9 +46,12 @@ impl Visitor for Tell<'_> {
 
 /// What there is to say of a cluster now, the most important first; never nothing.
 pub fn state_of(world: &World) -> Vec<Sentence> {
-    if let Some(system) = world.settings().protocol.system() {
-        return system.visit(Tell(world));
-    }
+    let protocol = world.settings().protocol;
+    let own = match protocol.system() {
+        Some(system) if !protocol.runs_raft() => return system.visit(Tell(world)),
+        Some(system) => system.visit(Tell(world)),
+        None => Vec::new(),
+    };
     let ground = Ground { world };
     let mut sentences = Vec::new();
     for tell in [
@@ -61,6 +64,7 @@ pub fn state_of(world: &World) -> Vec<Sentence> {
     ] {
         tell(ground, &mut sentences);
     }
+    sentences.extend(own);
     sentences.sort_by_key(|sentence| sentence.urgency);
     sentences
 }

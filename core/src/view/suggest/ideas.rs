@@ -29,7 +29,21 @@ pub(super) fn of(world: &World) -> Vec<Suggestion> {
     let mut repairs = repairs(world).into_iter();
     ideas.extend(repairs.next());
     if let Some(system) = world.settings().protocol.system() {
-        ideas.extend(system.visit(OfSystem(world)));
+        let mut own = system.visit(OfSystem(world)).into_iter();
+        // A service on Raft also gets Raft's experiments, the first of them right after its own first idea.
+        match leader_of(world) {
+            Some(leader) => {
+                let mut failures = failures(world, leader).into_iter();
+                ideas.extend(own.next());
+                ideas.extend(failures.next());
+                ideas.extend(own);
+                ideas.extend(failures);
+            }
+            None => {
+                ideas.extend(elections(world));
+                ideas.extend(own);
+            }
+        }
         ideas.extend(repairs);
         return ideas;
     }
@@ -206,8 +220,8 @@ fn locks(world: &World) -> Vec<Suggestion> {
 
 /// What a leader's followers, and it itself, may suffer.
 fn failures(world: &World, leader: ServerId) -> Vec<Suggestion> {
-    let down = ids(world, |node| node.server().is_none());
-    let follower = ids(world, |node| node.server().is_some() && node.id() != leader);
+    let down = ids(world, |node| !node.is_up());
+    let follower = ids(world, |node| node.is_up() && node.id() != leader);
     let mut ideas = Vec::new();
     if let Some(follower) = follower.last().filter(|_| !down.is_empty()) {
         ideas.push(idea(
@@ -224,9 +238,7 @@ fn failures(world: &World, leader: ServerId) -> Vec<Suggestion> {
         cut_off(world, leader),
     );
     // A reader who has seen an election after a crash has not yet seen two leaders at once.
-    let is_first = world
-        .server(leader)
-        .is_some_and(|it| it.outline().term <= 1);
+    let is_first = world.outline(leader).is_some_and(|it| it.term <= 1);
     ideas.extend(if is_first {
         [crash, cut_off]
     } else {
@@ -252,9 +264,9 @@ fn cut_off(world: &World, leader: ServerId) -> String {
 /// What may come between a cluster and its leader.
 fn elections(world: &World) -> Vec<Suggestion> {
     match world.settings().protocol {
-        Protocol::Raft => raft_elections(world),
+        protocol if protocol.runs_raft() => raft_elections(world),
         Protocol::Zab => zab_elections(world),
-        Protocol::Of(_) => Vec::new(),
+        _ => Vec::new(),
     }
 }
 
@@ -277,10 +289,10 @@ fn zab_elections(world: &World) -> Vec<Suggestion> {
 }
 
 fn raft_elections(world: &World) -> Vec<Suggestion> {
-    let running = ids(world, |node| node.server().is_some() && !node.is_paused());
+    let running = ids(world, |node| node.is_up() && !node.is_paused());
     let stands = |node: &Node| {
-        let server = node.server();
-        server.is_some_and(|it| it.outline().role == ServerRole::Candidate)
+        let server = world.outline(node.id());
+        server.is_some_and(|it| it.role == ServerRole::Candidate)
     };
     if let Some(candidate) = ids(world, stands).first() {
         let rival = running.iter().rev().find(|id| *id != candidate);
@@ -309,7 +321,7 @@ fn raft_elections(world: &World) -> Vec<Suggestion> {
 }
 
 fn crashes(world: &World) -> Vec<Suggestion> {
-    let running = ids(world, |node| node.server().is_some());
+    let running = ids(world, Node::is_up);
     let crash = |id: &ServerId| idea(format!("crash {id}"), format!("crash {id}"));
     running.iter().rev().map(crash).collect()
 }

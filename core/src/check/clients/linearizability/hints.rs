@@ -11,7 +11,7 @@ use std::sync::Arc;
 
 use crate::check::Pasts;
 use crate::check::clients::history::{Call, History};
-use crate::check::past::Past;
+use crate::check::glance::Past;
 use crate::check::zab::ZabPast;
 use crate::raft::{Content, Index};
 use crate::server::ZabTxn;

@@ -2,8 +2,7 @@
 //!
 //! | file | what it is |
 //! |---|---|
-//! | `search` | Wing and Gong's search with Lowe's memory, for any object |
-//! | `znode` | the object: a single znode |
+//! | `znode` | the model for the search of `check::linearizability`: a single znode |
 //! | `projection` | a history, taken apart by znode |
 //! | `effects` | what one operation says of each znode |
 //! | `hints` | which order is tried first |
@@ -14,7 +13,6 @@
 mod effects;
 mod hints;
 mod projection;
-mod search;
 #[cfg(test)]
 mod tests;
 mod znode;
@@ -26,6 +24,7 @@ use crate::check::clients::linearizable_writes::told_of;
 use crate::check::{Clash, Invariant, Pasts, Property};
 use crate::explain::Rule;
 
+use crate::check::linearizability as search;
 use hints::Hints;
 use projection::{Part, Parts, at_first};
 use search::{Outcome, search};

@@ -5,7 +5,7 @@ use super::znode::{Life, Step, Znode};
 use super::{BUDGET, Hints, Parts};
 use crate::check::Pasts;
 use crate::check::Verdict;
-use crate::check::past::Past;
+use crate::check::glance::Past;
 use crate::check::tests::fixture::*;
 use crate::check::zab::ZabPast;
 use crate::random::{Bits, Random, Stream};

@@ -1,41 +1,56 @@
 //! What was seen of a run so far, as far as more than one invariant needs it.
 
+use std::fmt::Display;
 use std::sync::Arc;
 
 use imbl::{OrdMap, Vector};
 
-use super::glance::{Outline, log_of};
+use super::glance::Outline;
 use crate::ids::ServerId;
 use crate::raft::{Content, Entry, Index, Log, Term};
-use crate::sim::World;
-use crate::zookeeper::Command;
 
 /// The entries that some server has taken for committed: `committed` holds each as it was first
 /// applied anywhere, without a gap, the one after index `unseen` first. What came before was gone
 /// from the logs when it could first have been looked at. `through` says how far they were known to reach in
 /// each term in which they grew; both terms and indexes rise along it.
-#[derive(Clone, Debug, Default)]
-pub(super) struct Past {
+#[derive(Clone, Debug)]
+pub(in crate::check) struct Past<P: Clone> {
     unseen: Index,
-    committed: Vector<Committed>,
+    committed: Vector<Committed<P>>,
     through: OrdMap<Term, Index>,
     highest_term: Term,
 }
 
 /// An entry that a server has applied before any other.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(super) struct Committed {
+pub(in crate::check) struct Committed<P> {
     /// The entry.
-    pub(super) entry: Arc<Entry<Command>>,
+    pub(in crate::check) entry: Arc<Entry<P>>,
     /// The server.
-    pub(super) by: ServerId,
+    pub(in crate::check) by: ServerId,
 }
 
-impl Past {
+impl<P: Clone> Default for Past<P> {
+    fn default() -> Self {
+        Self {
+            unseen: Index::ZERO,
+            committed: Vector::new(),
+            through: OrdMap::new(),
+            highest_term: Term::ZERO,
+        }
+    }
+}
+
+impl<P: Clone> Past<P> {
     /// Remembers what a server has applied that nobody had before.
-    pub(super) fn take_in(&mut self, world: &World, by: ServerId, before: Index, now: &Outline) {
+    pub(in crate::check) fn take_in(
+        &mut self,
+        log: &Log<P>,
+        by: ServerId,
+        before: Index,
+        now: &Outline,
+    ) {
         self.highest_term = self.highest_term.max(now.term);
-        let log = log_of(world, by);
         let first = self.last().max(before).next();
         if now.applied < first {
             return;
@@ -51,13 +66,13 @@ impl Past {
     }
 
     /// Appends a committed entry.
-    pub(super) fn commit(&mut self, by: ServerId, entry: Arc<Entry<Command>>) {
+    pub(in crate::check) fn commit(&mut self, by: ServerId, entry: Arc<Entry<P>>) {
         debug_assert_eq!(entry.index, self.last().next());
         self.committed.push_back(Committed { entry, by });
     }
 
     /// Commitment has reached `index` in `term`. A leader of an earlier term may commit late.
-    pub(super) fn reaches(&mut self, term: Term, index: Index) {
+    pub(in crate::check) fn reaches(&mut self, term: Term, index: Index) {
         if self.through_before(term.next()) >= index {
             return;
         }
@@ -70,7 +85,7 @@ impl Past {
     }
 
     /// How far commitment had reached in the terms before `term`.
-    pub(super) fn through_before(&self, term: Term) -> Index {
+    pub(in crate::check) fn through_before(&self, term: Term) -> Index {
         self.through
             .range(..term)
             .next_back()
@@ -78,25 +93,25 @@ impl Past {
     }
 
     /// The last committed index.
-    pub(super) fn last(&self) -> Index {
+    pub(in crate::check) fn last(&self) -> Index {
         Index::new(self.unseen.number() + self.committed.len() as u64)
     }
 
     /// The committed entry at `index`.
-    pub(super) fn committed(&self, index: Index) -> Option<&Committed> {
+    pub(in crate::check) fn committed(&self, index: Index) -> Option<&Committed<P>> {
         let offset = index.number().checked_sub(self.unseen.next().number())?;
         self.committed.get(usize::try_from(offset).ok()?)
     }
 
     /// Whether what is committed at `index` was gone before it could be looked at.
-    pub(super) fn never_saw(&self, index: Index) -> bool {
+    pub(in crate::check) fn never_saw(&self, index: Index) -> bool {
         index <= self.unseen
     }
 
     /// Whether a log contains a committed entry, and with it, by Log Matching, all that were
     /// committed before. One that begins later stands on a snapshot: it contains the entry if the
     /// last one that it dropped is the committed one of that index.
-    pub(super) fn is_in(&self, committed: &Committed, log: &Log<Command>) -> bool {
+    pub(in crate::check) fn is_in(&self, committed: &Committed<P>, log: &Log<P>) -> bool {
         let (index, base) = (committed.entry.index, log.base());
         if index >= base.index {
             return log.term_at(index) == Some(committed.entry.term);
@@ -106,13 +121,13 @@ impl Past {
     }
 
     /// The highest term that any server was seen in.
-    pub(super) fn highest_term(&self) -> Term {
+    pub(in crate::check) fn highest_term(&self) -> Term {
         self.highest_term
     }
 }
 
 /// An entry in words.
-pub(super) fn describe(entry: &Entry<Command>) -> String {
+pub(in crate::check) fn describe(entry: &Entry<impl Display>) -> String {
     let position = entry.position();
     match &entry.content {
         Content::Noop => format!("{position} (a no-op)"),
@@ -129,7 +144,7 @@ mod tests {
 
     #[test]
     fn a_late_commit_of_an_earlier_term_counts_for_every_later_one() {
-        let mut past = Past::default();
+        let mut past = Past::<()>::default();
         let (term, index) = (Term::new, Index::new);
         past.reaches(term(2), index(3));
         past.reaches(term(5), index(6));

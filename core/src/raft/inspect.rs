@@ -1,0 +1,195 @@
+//! Read-only access to replicas, logs and messages, whatever commands they carry.
+//!
+//! Views and conditions use these trait objects, so their code exists once for all services.
+
+use std::fmt::{self, Display};
+
+use super::{
+    AppendOutcome, Ballot, Configuration, Content, Durable, ForgetError, HardState, Index, Log,
+    LogPosition, Message, MessageKind, PartialSnapshot, Payload, Progress, Reconfiguration,
+    ReconfigureError, Replica, Role, Rules, Settings, Snapshot, Term, TransferError,
+};
+use crate::ids::ServerId;
+use crate::time::{Duration, Time};
+
+/// A running server of a service on Raft.
+pub(crate) trait RaftServer<P: Payload> {
+    fn replica(&self) -> &Replica<P>;
+    /// The last entry that the state machine has applied.
+    fn applied(&self) -> Index;
+    /// The replicated state. Invariants hash it after every entry, so it should keep a running digest.
+    fn state(&self) -> &P::Image;
+    fn reads(&self) -> ReadsOutline;
+    /// Whether the replica has yet to release this read, even if its client has gone.
+    fn read_waits(&self, read: u64) -> bool;
+}
+
+/// How many reads there were since the server booted, numbered from 0, and how many of them wait.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub struct ReadsOutline {
+    /// How many have begun.
+    pub begun: u64,
+    /// How many have not been let go.
+    pub waiting: usize,
+}
+
+/// Declares a trait and implements it for a type with a payload `P`. The methods in the first block forward to the
+/// type's methods of the same name.
+macro_rules! erase_payload {
+    (
+        $(#[$doc:meta])*
+        trait $Trait:ident for $Type:ident {
+            $(fn $name:ident(&self $(, $arg:ident: $Arg:ty)*) -> $Out:ty;)*
+        } and {
+            $($(#[$own_doc:meta])* fn $own:ident(&$this:ident $(, $own_arg:ident: $OwnArg:ty)*) -> $OwnOut:ty $body:block)*
+        }
+    ) => {
+        $(#[$doc])*
+        pub(crate) trait $Trait {
+            $(fn $name(&self $(, $arg: $Arg)*) -> $Out;)*
+            $($(#[$own_doc])* fn $own(&self $(, $own_arg: $OwnArg)*) -> $OwnOut;)*
+        }
+
+        impl<P: Payload + Display> $Trait for $Type<P> {
+            $(fn $name(&self $(, $arg: $Arg)*) -> $Out {
+                Self::$name(self $(, $arg)*)
+            })*
+            $(fn $own(&$this $(, $own_arg: $OwnArg)*) -> $OwnOut $body)*
+        }
+    };
+}
+
+erase_payload! {
+    /// A [`Replica`] of any service.
+    trait AnyReplica for Replica {
+        fn id(&self) -> ServerId;
+        fn settings(&self) -> &Settings;
+        fn rules(&self) -> &Rules;
+        fn role(&self) -> Role;
+        fn term(&self) -> Term;
+        fn voted_for(&self) -> Option<ServerId>;
+        fn leader(&self) -> Option<ServerId>;
+        fn priority(&self) -> u8;
+        fn election_deadline(&self) -> Option<Time>;
+        fn election_timeout(&self) -> Duration;
+        fn log(&self) -> &dyn AnyLog;
+        fn commit_index(&self) -> Index;
+        fn durable_index(&self) -> Index;
+        fn progress(&self, follower: ServerId) -> Option<&Progress>;
+        fn configuration(&self) -> &Configuration;
+        fn configured_at(&self) -> Index;
+        fn staged_change(&self) -> Option<(&Configuration, &[ServerId])>;
+        fn lease_end(&self) -> Option<Time>;
+        fn pending_reads(&self) -> usize;
+        fn transfer_target(&self) -> Option<ServerId>;
+        fn may_transfer(&self, now: Time, to: ServerId) -> Result<(), TransferError>;
+        fn may_forget_leader(&self) -> Result<ServerId, ForgetError>;
+        fn check_reconfiguration(&self, change: &Reconfiguration) -> Result<(), ReconfigureError>;
+        fn check_leave_joint(&self) -> Result<(), ReconfigureError>;
+    } and {
+        fn ballots(&self) -> &[(ServerId, Ballot)] {
+            self.ballot_slice()
+        }
+        /// The state in memory, which may be ahead of the disk.
+        fn persistent(&self) -> Persistent<'_> {
+            Persistent::new(self.hard, &self.log, self.snapshot(), self.partial_snapshot())
+        }
+    }
+}
+
+erase_payload! {
+    /// A [`Log`] of any service.
+    trait AnyLog for Log {
+        fn base(&self) -> LogPosition;
+        fn last_index(&self) -> Index;
+        fn last_position(&self) -> LogPosition;
+        fn term_at(&self, index: Index) -> Option<Term>;
+        fn last_configuration(&self, through: Index) -> Option<(Index, &Configuration)>;
+    } and {
+        /// The term, the kind and the label of an entry.
+        fn describe(&self, index: Index) -> Option<(Term, &'static str, &dyn Display)> {
+            let entry = self.get(index)?;
+            let kind = match entry.content {
+                Content::Noop => "no-op",
+                Content::Command(_) => "command",
+                Content::Configuration(_) => "configuration",
+            };
+            Some((entry.term, kind, &entry.content))
+        }
+    }
+}
+
+erase_payload! {
+    /// A [`Message`] of any service.
+    trait AnyMessage for Message {
+        fn kind(&self) -> MessageKind;
+        fn granted(&self) -> Option<bool>;
+    } and {
+        /// The match index, if this is a reply that accepts entries.
+        fn acknowledged(&self) -> Option<Index> {
+            match self {
+                Self::AppendEntriesReply { outcome: AppendOutcome::Accepted { match_index }, .. } => Some(*match_index),
+                _ => None,
+            }
+        }
+    }
+}
+
+/// The persistent state of Figure 2 and the snapshots, in memory or on disk.
+#[derive(Clone, Copy)]
+pub(crate) struct Persistent<'a> {
+    pub(crate) hard: HardState,
+    pub(crate) log: &'a dyn AnyLog,
+    pub(crate) snapshot: Option<SnapshotMeta<'a>>,
+    /// A snapshot that is being received, and how many of its bytes have arrived.
+    pub(crate) partial: Option<(SnapshotMeta<'a>, u64)>,
+}
+
+/// A [`Snapshot`] without its state.
+#[derive(Clone, Copy)]
+pub(crate) struct SnapshotMeta<'a> {
+    pub(crate) last: LogPosition,
+    pub(crate) configuration: &'a Configuration,
+    pub(crate) size: u64,
+}
+
+impl<'a> Persistent<'a> {
+    pub(crate) fn on_disk<P: Payload + Display>(disk: &'a Durable<P>) -> Self {
+        Self::new(
+            disk.hard,
+            &disk.log,
+            disk.snapshot.as_deref(),
+            disk.partial.as_ref(),
+        )
+    }
+
+    fn new<P: Payload + Display>(
+        hard: HardState,
+        log: &'a Log<P>,
+        snapshot: Option<&'a Snapshot<P>>,
+        partial: Option<&'a PartialSnapshot<P>>,
+    ) -> Self {
+        let meta = |snapshot: &'a Snapshot<P>| SnapshotMeta {
+            last: snapshot.last,
+            configuration: &snapshot.configuration,
+            size: snapshot.size,
+        };
+        Self {
+            hard,
+            log,
+            snapshot: snapshot.map(meta),
+            partial: partial.map(|partial| (meta(&partial.snapshot), partial.stored)),
+        }
+    }
+}
+
+/// The label of an entry.
+impl<P: Display> Display for Content<P> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Noop => f.write_str("no-op"),
+            Self::Command(command) => command.fmt(f),
+            Self::Configuration(configuration) => configuration.fmt(f),
+        }
+    }
+}

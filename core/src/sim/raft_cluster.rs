@@ -1,0 +1,102 @@
+//! How checks, views and faults reach the Raft replicas of a world, whichever service they carry.
+
+use std::fmt::{Debug, Display};
+
+use super::{Node, World, ZooKeeperOnRaft};
+use crate::ids::ServerId;
+use crate::machine::{PeerMessage, Protocol};
+use crate::raft::{self, AnyMessage, AnyReplica, Payload, Persistent, RaftServer};
+use crate::server::ServerOutline;
+
+/// Says where a service on Raft keeps its replicas, disks and messages. A unit struct implements it.
+pub(crate) trait RaftCluster: Copy + Default + Debug + Sync + 'static {
+    /// The commands in the log. `Display` writes their labels.
+    type Command: Payload + Display;
+
+    /// The server on a machine, while it runs.
+    fn server(node: &Node) -> Option<&impl RaftServer<Self::Command>>;
+    fn disk(node: &Node) -> Option<&raft::Durable<Self::Command>>;
+    fn message(message: &PeerMessage) -> Option<&raft::Message<Self::Command>>;
+}
+
+/// A [`RaftCluster`] for code that does not look into commands.
+pub(crate) trait AnyRaftCluster: Sync {
+    fn replica<'a>(&self, node: &'a Node) -> Option<&'a dyn AnyReplica>;
+    fn outline(&self, node: &Node) -> Option<ServerOutline>;
+    fn any_disk<'a>(&self, node: &'a Node) -> Option<Persistent<'a>>;
+    fn any_message<'a>(&self, message: &'a PeerMessage) -> Option<&'a dyn AnyMessage>;
+}
+
+impl<C: RaftCluster> AnyRaftCluster for C {
+    fn replica<'a>(&self, node: &'a Node) -> Option<&'a dyn AnyReplica> {
+        Some(C::server(node)?.replica())
+    }
+
+    fn outline(&self, node: &Node) -> Option<ServerOutline> {
+        let server = C::server(node)?;
+        Some(ServerOutline::of_raft(server.replica(), server.applied()))
+    }
+
+    fn any_disk<'a>(&self, node: &'a Node) -> Option<Persistent<'a>> {
+        C::disk(node).map(Persistent::on_disk)
+    }
+
+    fn any_message<'a>(&self, message: &'a PeerMessage) -> Option<&'a dyn AnyMessage> {
+        Some(C::message(message)?)
+    }
+}
+
+impl Protocol {
+    pub(crate) fn raft(self) -> Option<&'static dyn AnyRaftCluster> {
+        match self {
+            Self::Raft => Some(&ZooKeeperOnRaft),
+            Self::Zab | Self::Of(_) => None,
+        }
+    }
+
+    /// Whether the servers replicate their service with Raft.
+    pub fn runs_raft(self) -> bool {
+        Self::raft(self).is_some()
+    }
+}
+
+impl World {
+    /// The role and progress of a running server. Small systems have no replicated log, and so no outline.
+    pub fn outline(&self, id: ServerId) -> Option<ServerOutline> {
+        let node = self.node(id)?;
+        match node.server() {
+            Some(server) => Some(server.outline()),
+            None => self.settings.protocol.raft()?.outline(node),
+        }
+    }
+
+    /// Whether a server runs and considers itself the leader.
+    pub fn leads(&self, id: ServerId) -> bool {
+        match self.server(id) {
+            Some(server) => server.leads(),
+            None => self.outline(id).is_some_and(|outline| outline.leads),
+        }
+    }
+
+    /// Whether a server runs and knows that its configuration is committed.
+    pub fn is_configuration_committed(&self, id: ServerId) -> bool {
+        if let Some(replica) = self.replica(id) {
+            return replica.configured_at() <= replica.commit_index();
+        }
+        let replica = self.server(id).and_then(crate::server::Server::zab);
+        replica.is_some_and(|replica| replica.membership().pending().is_none())
+    }
+
+    /// The Raft replica of a running server.
+    pub(crate) fn replica(&self, id: ServerId) -> Option<&dyn AnyReplica> {
+        self.settings.protocol.raft()?.replica(self.node(id)?)
+    }
+
+    pub(crate) fn raft_disk(&self, id: ServerId) -> Option<Persistent<'_>> {
+        self.settings.protocol.raft()?.any_disk(self.node(id)?)
+    }
+
+    pub(crate) fn raft_message<'a>(&self, message: &'a PeerMessage) -> Option<&'a dyn AnyMessage> {
+        self.settings.protocol.raft()?.any_message(message)
+    }
+}
