@@ -34,6 +34,14 @@ impl fmt::Debug for Digest {
     }
 }
 
+/// An index or a cursor that only saves work. Digests leave it out.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub(crate) struct Unhashed<T>(pub(crate) T);
+
+impl<T> Hash for Unhashed<T> {
+    fn hash<H: Hasher>(&self, _: &mut H) {}
+}
+
 /// Multiplies and folds each word into the state: not for secrets, only for telling states apart.
 #[derive(Clone, Debug, Default)]
 pub struct PortableHasher {

@@ -16,6 +16,7 @@
 mod explore;
 mod hosted;
 mod list;
+mod log_cursor;
 mod named;
 mod program;
 #[cfg(test)]
@@ -33,6 +34,7 @@ mod token_ring_ac2cf1b;
 pub use explore::{Found, Plan, explore};
 pub(crate) use hosted::{Boot, Hosted, Operation};
 pub(crate) use list::gated;
+pub use log_cursor::LogCursor;
 pub use named::Named;
 pub(crate) use named::named;
 pub use program::{

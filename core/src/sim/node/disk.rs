@@ -2,6 +2,7 @@
 
 use std::collections::VecDeque;
 use std::hash::{Hash, Hasher};
+use std::sync::Arc;
 
 use crate::bandwidth::Bandwidth;
 use crate::ids::{EventId, Zxid};
@@ -25,7 +26,8 @@ struct Pending {
 /// written it without having said so.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Disk {
-    image: Durable,
+    /// Clones of a world share the image until one of them writes.
+    image: Arc<Durable>,
     pending: VecDeque<Pending>,
     latency: Duration,
     block: u64,
@@ -61,7 +63,7 @@ impl Disk {
     ) -> Self {
         Self {
             block: block.max(1),
-            image: blank,
+            image: Arc::new(blank),
             pending: VecDeque::new(),
             latency,
             full: false,
@@ -103,7 +105,7 @@ impl Disk {
             return None;
         }
         let pending = self.pending.pop_front()?;
-        self.image.apply(&pending.write);
+        Arc::make_mut(&mut self.image).apply(&pending.write);
         Some((pending.token, pending.cause))
     }
 
@@ -115,13 +117,13 @@ impl Disk {
     /// The machine stops: of the writes that are not durable, the oldest `keep` survive.
     pub(in crate::sim) fn crash(&mut self, keep: usize) {
         for pending in self.pending.drain(..).take(keep) {
-            self.image.apply(&pending.write);
+            Arc::make_mut(&mut self.image).apply(&pending.write);
         }
     }
 
     /// Everything on it is gone: it is as new.
     pub(in crate::sim) fn wipe(&mut self, blank: Durable) {
-        self.image = blank;
+        self.image = Arc::new(blank);
         self.pending.clear();
     }
 
@@ -133,7 +135,7 @@ impl Disk {
         file: &mut zab::Configuration,
         founded: Zxid,
     ) {
-        let Durable::Zab(image) = &mut self.image else {
+        let Durable::Zab(image) = Arc::make_mut(&mut self.image) else {
             return;
         };
         let known = image.membership.active.version();

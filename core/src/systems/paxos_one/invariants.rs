@@ -1,17 +1,22 @@
 //! What must hold, judged by what the disks of the acceptors say.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
+
+use imbl::OrdMap;
 
 use super::{Ballot, Record, Server, Value};
 use crate::explain::{Clash, Property, Rule};
 use crate::ids::ServerId;
-use crate::systems::{Cluster, Invariant};
+use crate::systems::{Cluster, Invariant, LogCursor};
 
 /// The acceptors that have accepted each proposal so far, and the first value that was chosen.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Memory {
-    accepted: BTreeMap<(Ballot, Value), BTreeSet<ServerId>>,
+    accepted: OrdMap<(Ballot, Value), BTreeSet<ServerId>>,
     chosen: Option<(Ballot, Value)>,
+    /// The first chosen proposal with another value.
+    rival: Option<(Ballot, Value)>,
+    cursor: LogCursor,
     /// The first server that learned a value.
     learned: Option<(ServerId, Value)>,
 }
@@ -45,24 +50,20 @@ pub(super) const ALL: [Invariant<Server>; 2] = [
 /// chosen first, and that differs.
 fn take_in(cluster: &Cluster<'_, Server>, memory: &mut Memory) -> Option<(Ballot, Value)> {
     for seat in &cluster.seats {
-        for record in seat.records {
-            if let Record::Accepted(ballot, value) = *record {
-                memory
-                    .accepted
-                    .entry((ballot, value))
-                    .or_default()
-                    .insert(seat.id);
+        for record in memory.cursor.advance(seat) {
+            let Record::Accepted(ballot, value) = *record else {
+                continue;
+            };
+            let by = memory.accepted.entry((ballot, value)).or_default();
+            by.insert(seat.id);
+            if 2 * by.len() > cluster.seats.len()
+                && memory.chosen.get_or_insert((ballot, value)).1 != value
+            {
+                memory.rival.get_or_insert((ballot, value));
             }
         }
     }
-    let is_chosen = |by: &BTreeSet<ServerId>| 2 * by.len() > cluster.seats.len();
-    let mut chosen = memory
-        .accepted
-        .iter()
-        .filter(|(_, by)| is_chosen(by))
-        .map(|(what, _)| *what);
-    let first = *memory.chosen.get_or_insert(chosen.clone().next()?);
-    chosen.find(|(_, value)| *value != first.1)
+    memory.rival
 }
 
 fn one_chosen_value(cluster: &Cluster<'_, Server>, memory: &mut Memory) -> Result<(), Clash> {

@@ -1,7 +1,10 @@
 //! A client: it buys tickets, one after the other, and keeps them.
 
+use imbl::OrdSet;
+
 use super::fact::Fact;
 use super::{COPIES, Message, Request, Server, State, Timer};
+use crate::digest::Unhashed;
 use crate::ids::ServerId;
 use crate::systems::{Input, Outline, Stance, Turn};
 
@@ -12,13 +15,16 @@ pub struct Client {
     wants: u32,
     /// Its tickets, each with the copy that gave it.
     tickets: Vec<(u32, ServerId)>,
+    /// The numbers of its tickets, as an index for the invariants.
+    numbers: Unhashed<OrdSet<u32>>,
 }
 
 impl Client {
-    pub(super) const fn start() -> Self {
+    pub(super) fn start() -> Self {
         Self {
             wants: 0,
             tickets: Vec::new(),
+            numbers: Unhashed::default(),
         }
     }
 
@@ -28,6 +34,10 @@ impl Client {
 
     pub(super) fn tickets(&self) -> &[(u32, ServerId)] {
         &self.tickets
+    }
+
+    pub(super) const fn numbers(&self) -> &OrdSet<u32> {
+        &self.numbers.0
     }
 
     /// The number of the request that it makes now, or made last.
@@ -50,6 +60,7 @@ impl Client {
             } if order == self.order() && self.is_waiting() => {
                 self.wants -= 1;
                 self.tickets.push((ticket, from));
+                self.numbers.0.insert(ticket);
                 turn.tell(Fact::Got { ticket });
                 turn.done(format!("ticket {ticket}"));
                 if self.is_waiting() {

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use super::client::Client;
 use super::{DISK, Record, Server};
 use crate::explain::{Clash, Property, Rule};
 use crate::ids::{ClientId, ServerId};
@@ -50,6 +51,17 @@ impl Sold {
     }
 }
 
+fn clients<'a>(cluster: &'a Cluster<'_, Server>) -> impl Iterator<Item = &'a Client> {
+    cluster
+        .clients
+        .iter()
+        .filter_map(|(_, program)| match program {
+            Server::Client(client) => Some(client),
+            _ => None,
+        })
+}
+
+/// Every ticket. The invariants walk through these only to describe a violation.
 fn tickets(cluster: &Cluster<'_, Server>) -> impl Iterator<Item = Sold> {
     let clients = cluster.clients.iter();
     clients.flat_map(|(to, program)| {
@@ -69,11 +81,11 @@ fn tickets(cluster: &Cluster<'_, Server>) -> impl Iterator<Item = Sold> {
 fn answers_remembered(cluster: &Cluster<'_, Server>, _: &mut Memory) -> Result<(), Clash> {
     // A copy of an earlier view may not have noticed that it is not the one that counts.
     let latest = cluster.seat(DISK).into_iter().flat_map(|seat| seat.records);
-    let latest = latest.filter_map(|record| match record {
+    let latest = latest.rev().find_map(|record| match record {
         Record::Owner(view, _) => Some(*view),
         Record::Started => None,
     });
-    let latest = latest.max().unwrap_or(1);
+    let latest = latest.unwrap_or(1);
     let mut copies = cluster.seats.iter().filter_map(|seat| match seat.program? {
         Server::Copy(copy) if copy.serves() && copy.view() >= latest => {
             Some((copy.tickets(), seat.id))
@@ -83,6 +95,10 @@ fn answers_remembered(cluster: &Cluster<'_, Server>, _: &mut Memory) -> Result<(
     let Some((known, copy)) = copies.next() else {
         return Ok(());
     };
+    let mut highest = clients(cluster).filter_map(|client| client.numbers().get_max());
+    if highest.all(|ticket| *ticket as usize <= known) {
+        return Ok(());
+    }
     let forgotten = tickets(cluster).find(|sold| sold.ticket as usize > known);
     let Some(sold) = forgotten else {
         return Ok(());
@@ -95,6 +111,22 @@ fn answers_remembered(cluster: &Cluster<'_, Server>, _: &mut Memory) -> Result<(
 }
 
 fn ticket_once(cluster: &Cluster<'_, Server>, _: &mut Memory) -> Result<(), Clash> {
+    // An event gives a client at most one ticket, so a new duplicate is the last ticket of some client.
+    let has_duplicate = |client: &Client| {
+        let owners = |ticket: u32| {
+            clients(cluster)
+                .filter(|it| it.numbers().contains(&ticket))
+                .count()
+        };
+        client.numbers().len() < client.tickets().len()
+            || client
+                .tickets()
+                .last()
+                .is_some_and(|(ticket, _)| owners(*ticket) > 1)
+    };
+    if !clients(cluster).any(has_duplicate) {
+        return Ok(());
+    }
     let mut known: BTreeMap<u32, Sold> = BTreeMap::new();
     for sold in tickets(cluster) {
         if let Some(first) = known.insert(sold.ticket, sold) {

@@ -50,7 +50,7 @@ impl Server {
 
     fn count_vote(&mut self, txn: Txn, from: ServerId, yes: bool, turn: &mut Turn<'_, Self>) {
         let needed = usize::from(self.servers) - 1;
-        let Some(Phase::Asking(votes)) = self.transactions.get_mut(&txn) else {
+        let Some(Phase::Asking(votes)) = self.transactions.get_mut(txn) else {
             return;
         };
         turn.tell(Fact::VoteCounted { txn, from, yes });
@@ -72,7 +72,7 @@ impl Server {
             Phase::Asking(votes) => Some((*txn, needed - votes.len())),
             _ => None,
         };
-        let late: Vec<_> = self.transactions.iter().filter_map(waits).collect();
+        let late: Vec<_> = self.transactions.open().filter_map(waits).collect();
         for (txn, missing) in late {
             self.decide(txn, false, Reason::Late(missing), turn);
         }
@@ -99,7 +99,7 @@ impl Server {
     /// Tells every participant that has not acknowledged a decision.
     fn announce_again(&mut self, turn: &mut Turn<'_, Self>) {
         let mut waits = false;
-        for (txn, phase) in &self.transactions {
+        for (txn, phase) in self.transactions.open() {
             let Phase::Decided(commit, acks) = phase else {
                 continue;
             };
@@ -115,10 +115,11 @@ impl Server {
 
     fn count_ack(&mut self, txn: Txn, from: ServerId, turn: &mut Turn<'_, Self>) {
         let needed = usize::from(self.servers) - 1;
-        let Some(Phase::Decided(_, acks)) = self.transactions.get_mut(&txn) else {
+        let Some(Phase::Decided(_, acks)) = self.transactions.get_mut(txn) else {
             return;
         };
         if acks.insert(from) && acks.len() == needed {
+            self.transactions.close(txn);
             turn.write(Record::Ended(txn));
             turn.tell(Fact::Ended { txn });
         }
@@ -128,7 +129,7 @@ impl Server {
     /// has acknowledged it.
     pub(super) fn go_on_coordinating(&mut self, turn: &mut Turn<'_, Self>) {
         let open = |(txn, phase): (&Txn, &Phase)| matches!(phase, Phase::Begins).then_some(*txn);
-        let open: Vec<Txn> = self.transactions.iter().filter_map(open).collect();
+        let open: Vec<Txn> = self.transactions.open().filter_map(open).collect();
         for txn in open {
             self.decide(txn, false, Reason::Restart, turn);
         }
@@ -148,5 +149,10 @@ impl Server {
             }
         };
         self.transactions.insert(txn, phase);
+        // Only the coordinator has work left after the decision.
+        let is_finished = self.id != super::COORDINATOR && self.decision(txn).is_some();
+        if is_finished || matches!(record, Record::Ended(_)) {
+            self.transactions.close(txn);
+        }
     }
 }

@@ -1,37 +1,30 @@
 //! What must hold, judged by what the disks of the servers say.
 
-use std::collections::BTreeMap;
-use std::hash::{Hash, Hasher};
+use std::collections::BTreeSet;
+
+use imbl::OrdMap;
 
 use super::{Record, Server, Txn};
 use crate::explain::{Clash, Property, Rule};
 use crate::ids::ServerId;
-use crate::systems::{Cluster, Invariant};
+use crate::systems::{Cluster, Invariant, LogCursor};
 
 /// What was seen of each transaction so far.
-#[derive(Clone, PartialEq, Eq, Debug, Default)]
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Memory {
     /// The first server that wrote down each decision.
-    decided: BTreeMap<(Txn, bool), ServerId>,
+    decided: OrdMap<(Txn, bool), ServerId>,
     /// The first server that refused.
-    refused: BTreeMap<Txn, ServerId>,
-    /// How many records of each log have been read.
-    read: BTreeMap<ServerId, usize>,
-}
-
-/// `read` only saves work, so it must not make two states of an exhaustive search differ.
-impl Hash for Memory {
-    fn hash<H: Hasher>(&self, state: &mut H) {
-        (&self.decided, &self.refused).hash(state);
-    }
+    refused: OrdMap<Txn, ServerId>,
+    /// The committed transactions that a server has also aborted or refused.
+    disputed: BTreeSet<Txn>,
+    cursor: LogCursor,
 }
 
 impl Memory {
     fn take_in(&mut self, cluster: &Cluster<'_, Server>) {
         for seat in &cluster.seats {
-            let read = self.read.insert(seat.id, seat.records.len()).unwrap_or(0);
-            // A log is shorter than before if its disk was wiped.
-            for record in seat.records.get(read..).unwrap_or(seat.records) {
+            for record in self.cursor.advance(seat) {
                 match *record {
                     Record::Decided(txn, commit) => {
                         self.decided.entry((txn, commit)).or_insert(seat.id);
@@ -41,14 +34,21 @@ impl Memory {
                     }
                     _ => {}
                 }
+                let txn = record.txn();
+                let is_opposed =
+                    self.decided.contains_key(&(txn, false)) || self.refused.contains_key(&txn);
+                if is_opposed && self.decided.contains_key(&(txn, true)) {
+                    self.disputed.insert(txn);
+                }
             }
         }
     }
 
-    /// The transactions that a server has committed, and which one did it first.
-    fn commits(&self) -> impl Iterator<Item = (Txn, ServerId)> {
-        let decided = self.decided.iter();
-        decided.filter_map(|((txn, commit), by)| commit.then_some((*txn, *by)))
+    /// The disputed transactions, each with the server that committed it first.
+    fn disputed_commits(&self) -> impl Iterator<Item = (Txn, ServerId)> {
+        self.disputed
+            .iter()
+            .map(|txn| (*txn, self.decided[&(*txn, true)]))
     }
 }
 
@@ -79,7 +79,7 @@ pub(super) const ALL: [Invariant<Server>; 2] = [
 
 fn same_decision(cluster: &Cluster<'_, Server>, memory: &mut Memory) -> Result<(), Clash> {
     memory.take_in(cluster);
-    let clash = memory.commits().find_map(|(txn, committed)| {
+    let clash = memory.disputed_commits().find_map(|(txn, committed)| {
         let aborted = memory.decided.get(&(txn, false))?;
         Some((txn, committed, *aborted))
     });
@@ -97,7 +97,7 @@ fn same_decision(cluster: &Cluster<'_, Server>, memory: &mut Memory) -> Result<(
 
 fn unanimous_commit(cluster: &Cluster<'_, Server>, memory: &mut Memory) -> Result<(), Clash> {
     memory.take_in(cluster);
-    let clash = memory.commits().find_map(|(txn, committed)| {
+    let clash = memory.disputed_commits().find_map(|(txn, committed)| {
         let refused = memory.refused.get(&txn)?;
         Some((txn, committed, *refused))
     });

@@ -22,8 +22,9 @@ mod rules;
 mod state_line;
 #[cfg(test)]
 mod tests;
+mod transactions;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use super::{
     Cluster, Idea, Input, Invariant, Manual, Outline, Program, Stance, Start, Turn, named,
@@ -36,6 +37,7 @@ pub use invariants::Memory;
 pub use message::{Message, MessageKind};
 pub use record::{Record, Txn};
 pub use rules::Rules;
+use transactions::Transactions;
 
 /// The server that coordinates.
 const COORDINATOR: ServerId = ServerId::new(1);
@@ -95,7 +97,7 @@ pub struct Server {
     id: ServerId,
     servers: u16,
     rules: Rules,
-    transactions: BTreeMap<Txn, Phase>,
+    transactions: Transactions,
     /// Whether a participant votes no on the next transaction.
     refuses: bool,
 }
@@ -111,20 +113,20 @@ impl Server {
     /// Stops the timer, unless another transaction waits for an answer.
     fn stop_waiting(&self, turn: &mut Turn<'_, Self>) {
         let waits = |phase: &Phase| matches!(phase, Phase::Asking(_) | Phase::Prepared { .. });
-        if !self.transactions.values().any(waits) {
+        if !self.transactions.open().any(|(_, phase)| waits(phase)) {
             turn.stop(Timer::Patience);
         }
     }
 
     /// Its latest transaction.
     fn latest(&self) -> Option<(Txn, &Phase)> {
-        let (txn, phase) = self.transactions.last_key_value()?;
+        let (txn, phase) = self.transactions.last()?;
         Some((*txn, phase))
     }
 
     /// What it has decided about a transaction.
     fn decision(&self, txn: Txn) -> Option<bool> {
-        match self.transactions.get(&txn)? {
+        match self.transactions.get(txn)? {
             Phase::Decided(commit, _) => Some(*commit),
             _ => None,
         }
@@ -166,7 +168,7 @@ impl Program for Server {
             id: start.id,
             servers: start.servers,
             rules: start.rules,
-            transactions: BTreeMap::new(),
+            transactions: Transactions::default(),
             refuses: false,
         };
         for record in start.records {

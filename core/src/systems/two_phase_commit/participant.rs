@@ -16,13 +16,13 @@ impl Server {
                 turn.tell(Fact::WillRefuse);
             }
             Input::Stored(Record::Prepared(txn)) => {
-                if matches!(self.transactions.get(&txn), Some(Phase::Prepares)) {
+                if matches!(self.transactions.get(txn), Some(Phase::Prepares)) {
                     self.promise(txn, turn);
                 }
             }
             Input::Stored(Record::Refused(txn)) => {
                 // An earlier answer would be unsafe: after a crash, the participant could still vote yes.
-                if let Some(Phase::Aborting(waiting)) = self.transactions.get(&txn) {
+                if let Some(Phase::Aborting(waiting)) = self.transactions.get(txn) {
                     for peer in waiting {
                         turn.send(*peer, Message::Decision(txn, false));
                     }
@@ -45,7 +45,7 @@ impl Server {
     }
 
     fn vote(&mut self, txn: Txn, turn: &mut Turn<'_, Self>) {
-        match self.transactions.get(&txn) {
+        match self.transactions.get(txn) {
             None if std::mem::take(&mut self.refuses) => {
                 turn.tell(Fact::VotedNo { txn });
                 self.refuse(txn, turn);
@@ -82,7 +82,7 @@ impl Server {
     }
 
     fn obey(&mut self, txn: Txn, commit: bool, from: ServerId, turn: &mut Turn<'_, Self>) {
-        match self.transactions.get(&txn) {
+        match self.transactions.get(txn) {
             Some(Phase::Decided(..)) => turn.send(super::COORDINATOR, Message::Ack(txn)),
             Some(Phase::Deciding(_) | Phase::Aborting(_)) => {}
             // Nobody can commit what it has not prepared. It happens only if a server forgets its promises.
@@ -106,13 +106,14 @@ impl Server {
     fn end(&mut self, txn: Txn, commit: bool) {
         let phase = Phase::Decided(commit, BTreeSet::new());
         self.transactions.insert(txn, phase);
+        self.transactions.close(txn);
     }
 
     /// The decision has not come. Somebody else may know it.
     fn ask_around(&mut self, turn: &mut Turn<'_, Self>) {
         let waits =
             |(txn, phase): (&Txn, &Phase)| matches!(phase, Phase::Prepared { .. }).then_some(*txn);
-        let open: Vec<Txn> = self.transactions.iter().filter_map(waits).collect();
+        let open: Vec<Txn> = self.transactions.open().filter_map(waits).collect();
         for txn in open {
             if !self.rules.wait_for_decision {
                 turn.tell(Fact::GaveUp { txn });
@@ -133,7 +134,7 @@ impl Server {
 
     /// Another participant asks what was decided (Bernstein, Hadzilacos and Goodman 1987, §7.4).
     fn help(&mut self, txn: Txn, from: ServerId, turn: &mut Turn<'_, Self>) {
-        match self.transactions.get_mut(&txn) {
+        match self.transactions.get_mut(txn) {
             Some(Phase::Decided(commit, _)) => turn.send(from, Message::Decision(txn, *commit)),
             // It has not voted: as long as it never votes yes, nobody can commit.
             None => {
@@ -156,7 +157,7 @@ impl Server {
     /// After a restart it asks about everything that it has promised and not heard of.
     pub(super) fn go_on_taking_part(&mut self, turn: &mut Turn<'_, Self>) {
         let waits = |phase: &Phase| matches!(phase, Phase::Prepared { .. });
-        if self.transactions.values().any(waits) {
+        if self.transactions.open().any(|(_, phase)| waits(phase)) {
             turn.set(Timer::Patience, turn.timeouts.decision);
         }
     }

@@ -79,7 +79,7 @@ fn decided(seat: &Seat<'_, Server>, txn: Txn) -> Option<bool> {
 }
 
 fn is_in_doubt(seat: &Seat<'_, Server>, txn: Txn) -> bool {
-    let phase = seat.program.and_then(|it| it.transactions.get(&txn));
+    let phase = seat.program.and_then(|it| it.transactions.get(txn));
     matches!(phase, Some(Phase::Prepared { .. }))
 }
 
@@ -128,7 +128,7 @@ fn blocked(cluster: &Servers<'_>, txn: Txn) -> Option<Sentence> {
         return None;
     }
     let will_learn = informed(cluster, |server| {
-        let phase = server.transactions.get(&txn);
+        let phase = server.transactions.get(txn);
         matches!(
             phase,
             Some(Phase::Deciding(_) | Phase::Aborting(_) | Phase::Decided(..))
@@ -137,7 +137,7 @@ fn blocked(cluster: &Servers<'_>, txn: Txn) -> Option<Sentence> {
     let waiting = cluster.servers(|seat| {
         seat.is_awake() && is_in_doubt(seat, txn) && !will_learn.contains(&seat.id)
     });
-    let may_abort = |server: &Server| !server.transactions.contains_key(&txn);
+    let may_abort = |server: &Server| server.transactions.get(txn).is_none();
     let may_learn = informed(cluster, may_abort);
     let stuck = cluster.servers(|seat| waiting.contains(&seat.id) && !may_learn.contains(&seat.id));
     if stuck.is_empty() {
@@ -181,7 +181,7 @@ fn blocked(cluster: &Servers<'_>, txn: Txn) -> Option<Sentence> {
 fn progress(cluster: &Servers<'_>, txn: Txn) -> Sentence {
     let name = txn.to_string();
     let coordinator = cluster.program(COORDINATOR);
-    let phase = coordinator.and_then(|it| it.transactions.get(&txn));
+    let phase = coordinator.and_then(|it| it.transactions.get(txn));
     if let Some(Phase::Begins | Phase::Asking(_)) = phase {
         let has_voted =
             |id: ServerId| matches!(phase, Some(Phase::Asking(votes)) if votes.contains(&id));
