@@ -13,7 +13,7 @@
 use std::collections::BTreeSet;
 
 /// An object that operations are carried out on, one at a time.
-pub(super) trait Object: Clone + Ord {
+pub(crate) trait Object: Clone + Ord {
     /// What an operation does, and what its answer says.
     type Step;
 
@@ -24,20 +24,20 @@ pub(super) trait Object: Clone + Ord {
 
 /// An operation, from question to answer. Times are the numbers of events.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(super) struct Interval<S> {
+pub(crate) struct Interval<S> {
     /// When it was asked for.
-    pub(super) asked: u64,
+    pub(crate) asked: u64,
     /// When it was answered; none if it may have happened or not.
-    pub(super) answered: Option<u64>,
+    pub(crate) answered: Option<u64>,
     /// Where it is tried first: before those with a higher hint, and those with none.
-    pub(super) hint: Option<u64>,
+    pub(crate) hint: Option<u64>,
     /// What it does.
-    pub(super) step: S,
+    pub(crate) step: S,
 }
 
 /// What came of a search.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(super) enum Outcome {
+pub(crate) enum Outcome {
     /// An order was found: the positions of the operations in it.
     Order(Vec<usize>),
     /// There is none. In the longest attempt `placed` came first, and then `stuck` had to follow
@@ -89,7 +89,7 @@ struct Frame<O> {
 }
 
 /// Looks for an order, for at most so many states.
-pub(super) fn search<O: Object>(object: &O, calls: &[Interval<O::Step>], budget: usize) -> Outcome {
+pub(crate) fn search<O: Object>(object: &O, calls: &[Interval<O::Step>], budget: usize) -> Outcome {
     let by_question = |answered: bool| {
         let is_of = |place: &usize| calls[*place].answered.is_some() == answered;
         let mut places: Vec<usize> = (0..calls.len()).filter(is_of).collect();

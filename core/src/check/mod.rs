@@ -17,7 +17,7 @@
 
 mod clients;
 mod glance;
-mod linearizability;
+pub(crate) mod linearizability;
 mod lost;
 mod raft;
 mod service;

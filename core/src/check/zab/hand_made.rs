@@ -5,7 +5,7 @@ use super::glance::ZabOutline;
 use super::past::{Seen, ZabPast};
 use super::{Agreement, GlobalPrimaryOrder, Integrity, LegalMessages, ZabGlance};
 use crate::check::glance::Answer;
-use crate::check::past::Past;
+use crate::check::glance::Past;
 use crate::check::service::acknowledged_writes::AcknowledgedWrites;
 use crate::check::service::exactly_once::ExactlyOnce;
 use crate::check::{Clash, Invariant};
