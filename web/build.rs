@@ -8,14 +8,6 @@ use std::path::{Path, PathBuf};
 use std::{env, fs, io};
 
 fn main() -> io::Result<()> {
-    // What `cargo xtask` goes by when it splits a release build in two.
-    let is = |name: &str, value: &str| env::var(name).is_ok_and(|it| it == value);
-    if is("CARGO_CFG_TARGET_ARCH", "wasm32") && is("PROFILE", "release") {
-        println!("cargo::rustc-link-arg-cdylib=--emit-relocs");
-        // Data lie behind the stack. This one ends above 0x11_0000, which stands for "no character" all over
-        // the code, and would be taken for the address of whatever lies there.
-        println!("cargo::rustc-link-arg-cdylib=-zstack-size={}", 0x12_0000);
-    }
     let folder = Path::new("../scenarios").canonicalize()?;
     println!("cargo::rerun-if-changed={}", folder.display());
     let listed = listed(&fs::read_to_string(folder.join("README.md"))?);

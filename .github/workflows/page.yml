@@ -34,9 +34,15 @@ jobs:
           fetch-depth: 0
       - run: cargo xtask test --only semver
 
+  trunk:
+    runs-on: ubuntu-latest
+    steps:
+      - uses: actions/checkout@v5
+      - run: cargo xtask trunk
+
   publish:
     if: github.event_name == 'push' && (github.ref_name == github.event.repository.default_branch || startsWith(github.ref, 'refs/tags/v'))
-    needs: [test, semver]
+    needs: [test, semver, trunk]
     runs-on: ubuntu-latest
     permissions:
       contents: write

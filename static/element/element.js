@@ -5,12 +5,14 @@
 import { contentOf, parsed } from "./content.js";
 import { fetchText } from "./decode.js";
 import { aliasEvents } from "./events.js";
-import { here, load, rest, text } from "./files.js";
+import { here, text } from "./files.js";
 import { containKeys } from "./keys.js";
+import { fragmentNeedsFull, load, loaded, scriptNeedsFull, settingsNeedFull } from "./modules.js";
 import { waitForHands } from "./rest.js";
 import { HEADER, SHOWN } from "./settings.js";
 import { watchSight } from "./sight.js";
-import { reason, still } from "./still.js";
+import { Status } from "./status.js";
+import { reason, serverAt, still } from "./still.js";
 import { panelStyles, styles } from "./sheet.js";
 import { onSchemeChange, schemeAround } from "./theme.js";
 import { unknownSettings } from "./unknown.js";
@@ -19,12 +21,8 @@ import { unknownSettings } from "./unknown.js";
 const SLICE = 12;
 // How long a server stays lit up after something was done to it, in milliseconds.
 const GLOW = 1600;
-const LOST = "The connection was lost before this figure was complete. It tries again by itself.";
 // The lowest figure, in pixels.
 const LOWEST = 200;
-
-// The lines of a script that the first part of the module can run.
-const PLAIN = /^\s*(#.*|(quorumscope|servers|seed|until)\b.*)?$/;
 
 const calm = matchMedia("(prefers-reduced-motion: reduce)");
 
@@ -36,8 +34,7 @@ const breathe = () =>
     channel.port2.postMessage(0);
   });
 
-// A picture that is drawn stands before the rest of the module is asked for. A page that nobody sees
-// has no frames to wait for.
+// Waits for the next frame. A page that nobody sees has no frames to wait for.
 const picture = () => Promise.race([new Promise(requestAnimationFrame), new Promise((done) => setTimeout(done, 200))]);
 
 const division = (className) => Object.assign(document.createElement("div"), { className });
@@ -51,11 +48,21 @@ export class QuorumScope extends HTMLElement {
   #caption = division("caption");
   // On paper: where the living figure is.
   #address = division("address");
-  #waiting = Object.assign(document.createElement("p"), { className: "failed", role: "status" });
+  #status = new Status();
   // Words at the head of a Markdown block that no option of a figure has.
   misread = [];
   #handle;
+  // The WebAssembly module that made the handle.
+  #module;
+  #mounted;
   #ready;
+  // The reader's last click on the still picture, as a function that repeats it.
+  #click;
+  // Calls that wait for the full module, and the attempt to fetch it, which resolves even if it fails.
+  #deferred = [];
+  #upgrading;
+  // Whether one of these calls replaces the run.
+  #isStale = false;
   // Whether the reader can let it play.
   #begun = false;
   // The latest mounting, as a token: one that is overtaken gives up.
@@ -71,9 +78,9 @@ export class QuorumScope extends HTMLElement {
   constructor() {
     super();
     const shadow = this.attachShadow({ mode: "open" });
-    shadow.adoptedStyleSheets = [styles()];
+    shadow.adoptedStyleSheets = [styles(), panelStyles()];
     this.#caption.append(Object.assign(document.createElement("slot"), { name: "caption" }));
-    this.#scope.append(this.#root, this.#caption, this.#address);
+    this.#scope.append(this.#root, this.#status.node, this.#caption, this.#address);
     shadow.append(this.#scope);
     waitForHands(shadow);
     containKeys(shadow);
@@ -94,7 +101,7 @@ export class QuorumScope extends HTMLElement {
       onSchemeChange(() => this.#dye()),
       watchSight(this, (seen, share) => this.#see(seen, share)),
     );
-    this.ready.catch((error) => this.#fail(error));
+    this.#start();
   }
 
   disconnectedCallback() {
@@ -119,44 +126,53 @@ export class QuorumScope extends HTMLElement {
   #unmount() {
     this.#begun = false;
     this.#handle?.unmount();
-    this.#handle = this.#ready = this.#mounting = undefined;
+    this.#handle = this.#mounted = this.#ready = this.#mounting = this.#upgrading = undefined;
+    this.#deferred = [];
+    this.#isStale = false;
+    this.#status.clear();
     delete this.dataset.ready;
     this.removeAttribute("ready");
   }
 
-  // Draws everything anew, in a place that no listener of the last module watches.
-  #mountAgain() {
-    this.#unmount();
-    const root = division("run");
-    this.#root.replaceWith(root);
-    this.#root = root;
-    return this.ready;
+  #start() {
+    if (!this.#mounted) {
+      const mounted = (this.#mounted = this.#mount());
+      mounted.catch((error) => this.#mounted === mounted && this.#fail(error));
+    }
+    return this.#mounted;
   }
 
-  // Says below the picture what the reader waits for; an empty text takes that away.
-  #explain(text) {
-    this.#waiting.remove();
-    this.#waiting.textContent = text;
-    if (text) this.#root.after(this.#waiting);
-  }
-
-  // Resolves with the element once its servers run.
+  // Resolves with the element once its servers run. `load` and `compared` take effect at once from then on, whatever
+  // the protocol, so this fetches the full module.
   get ready() {
-    this.#ready ??= this.#mount();
+    this.#ready ??= Promise.all([this.#start(), load(true).catch(() => {})])
+      .then(() => this.#deferred.length > 0 && this.#upgrade())
+      .then(() => this);
     return this.#ready;
+  }
+
+  // Like `ready`, but fetches nothing that the run does not need, and waits through failed downloads.
+  get started() {
+    if (this.dataset.ready !== undefined) return Promise.resolve(this);
+    return new Promise((done) => this.addEventListener("quorum-ready", () => done(this), { once: true }));
   }
 
   // Runs a line of the command language; returns what was done. Throws when it cannot be done.
   run(line) {
-    return this.#here.run(String(line));
+    return this.#current.run(String(line));
   }
 
   // Does what an acting link says: a line of the language, `again` or `seed next`. Plays, and lights
   // up who is concerned. Rejects with the reason when it cannot be done.
   async act(line) {
-    await this.ready;
+    const mounted = this.#start();
+    if (this.dataset.ready === undefined) this.#status.loading(`Next: ${line}.`);
+    await mounted;
+    const searches = String(line).trim() === "find disaster";
+    if (searches || this.#upgrading) await this.#upgrade();
+    if (searches && !this.#isFull) throw new Error("The search does not load. Check your connection, then try again.");
     this.#parked = false;
-    const done = this.#here.act(String(line));
+    const done = this.#current.act(String(line));
     if (done) {
       this.light(done);
       setTimeout(() => this.light(""), GLOW);
@@ -176,21 +192,21 @@ export class QuorumScope extends HTMLElement {
 
   // The cluster at this instant, as plain data.
   view() {
-    return this.#here.view();
+    return this.#current.view();
   }
 
   play() {
-    this.#here.play();
+    this.#control(() => this.#here.play());
   }
 
   pause() {
     this.#parked = false;
-    this.#here.pause();
+    this.#control(() => this.#here.pause());
   }
 
   // Goes to an instant, in simulated milliseconds.
   seek(ms) {
-    this.#here.seek(Number(ms));
+    this.#control(() => this.#here.seek(Number(ms)));
   }
 
   // Simulates so many milliseconds, whatever the playback does; resolves with the time reached.
@@ -202,7 +218,7 @@ export class QuorumScope extends HTMLElement {
 
   // Starts over with another script. Throws, and changes nothing, when it is of no use.
   load(script) {
-    this.#here.load(String(script));
+    this.#replace(scriptNeedsFull(String(script)), () => this.#here.load(String(script)));
   }
 
   // Whether the run is watched beside its twin under the other protocol.
@@ -211,7 +227,7 @@ export class QuorumScope extends HTMLElement {
   }
 
   set compared(compared) {
-    this.#here.compare(Boolean(compared));
+    this.#apply(compared, () => this.#here.compare(Boolean(compared)));
   }
 
   get playing() {
@@ -264,6 +280,16 @@ export class QuorumScope extends HTMLElement {
     return this.#handle;
   }
 
+  // The handle, for calls that must not reach a run that is about to be replaced.
+  get #current() {
+    if (this.#isStale) throw new Error("The new script is still loading: wait for the promise `ready`.");
+    return this.#here;
+  }
+
+  get #isFull() {
+    return this.#module === loaded.full;
+  }
+
   get #isPage() {
     return this.hasAttribute("page");
   }
@@ -290,60 +316,123 @@ export class QuorumScope extends HTMLElement {
 
   async #mount() {
     const mounting = (this.#mounting = {});
+    this.#status.loading();
     await parsed();
     this.#content ??= contentOf(this);
     this.#lay();
     const { settings, replaced, unknown } = this.#settings();
     if (settings.has("theme")) this.setAttribute("theme", settings.get("theme"));
     this.#changed.clear();
-    if (!this.dataset.ready) {
-      // Until it runs, a figure shows the picture that its page has of it.
-      const slot = Object.assign(document.createElement("slot"), { name: "picture" });
-      slot.append(still(settings.get("servers")));
-      this.#root.replaceChildren(slot);
-    }
-    const [module, script] = await Promise.all([load(), this.#text(settings.get("src"), replaced)]);
-    const show = settings.get("show") ?? "";
-    const tell = () => this.#explain(LOST);
-    const complete = async () => {
-      const isWhole = await rest(tell);
-      if (isWhole) this.shadowRoot.adoptedStyleSheets = [styles(), await panelStyles(tell)];
-      return isWhole;
-    };
-    // The ring of a healthy Raft cluster plays while the second part of the module is on its way. All else needs
-    // both at once.
-    const isEarly = show !== "laboratory" && !settings.has("protocol") && script.text.split("\n").every((line) => PLAIN.test(line));
-    if (!isEarly) await complete();
-    if (this.#mounting !== mounting) return this;
-    // On a slow machine drawing takes several turns, with frames between them.
-    const drawn = new Promise((done) => this.#root.addEventListener("drawn", done, { once: true }));
+    this.#showStill(settings.get("servers"));
     const fragment = this.#isPage ? location.hash : "";
-    const start = settings.get("start") ?? "";
-    try {
-      this.#handle = module.mount(this, this.#root, script.text, fragment, show, start, this.#header(settings));
-      if (!isEarly || !module.join) this.#handle.complete();
-      await Promise.race([drawn, module.broken ?? drawn]);
-    } catch (error) {
-      // A lost connection is no reason to give up.
-      if (!module.isBroken) throw error;
+    const script = await this.#text(settings.get("src"), replaced);
+    const module = await load(settingsNeedFull(settings) || scriptNeedsFull(script.text) || (await fragmentNeedsFull(fragment)));
+    if (this.#mounting === mounting) {
+      await this.#draw(module, script.text, fragment, settings.get("show") ?? "", settings.get("start") ?? "", this.#header(settings));
+      await picture();
+      await breathe();
     }
-    if (isEarly && !module.isBroken) this.#begin(settings);
-    await picture();
-    await breathe();
-    const isWhole = await complete();
-    if (this.#mounting !== mounting) return this.isConnected ? this.ready : this;
-    this.#explain("");
-    if (!isWhole) return this.#mountAgain();
-    this.#handle.complete();
+    if (this.#mounting !== mounting) return this.isConnected ? this.#start() : this;
+    this.#status.clear();
     this.dataset.ready = "";
     this.setAttribute("ready", "");
     if (script.broken) this.#handle.notify(...script.broken);
     for (const notice of unknownSettings(this, unknown, module.nearest)) this.#handle.notify(...notice);
     if (settings.has("compare")) this.#handle.compare(true);
-    if (!this.#begun) this.#begin(settings);
+    this.#begin(settings);
+    this.#click?.();
+    this.#click = undefined;
     this.#adapt();
     this.dispatchEvent(new CustomEvent("quorum-ready", { bubbles: true }));
     return this;
+  }
+
+  // Until it runs, a figure shows the picture that its page has of it, and remembers a click on it.
+  #showStill(servers) {
+    const slot = Object.assign(document.createElement("slot"), { name: "picture" });
+    slot.append(still(servers));
+    slot.addEventListener("click", (event) => {
+      const server = serverAt(event);
+      this.#click = () => {
+        const drawn = server && this.#root.querySelector(`[data-server=${server}], [data-target=${server}], [data-log=${server}]`);
+        if (drawn) drawn.dispatchEvent(new MouseEvent("click", { bubbles: true }));
+        else this.play();
+      };
+      if (this.#mounted) this.#status.loading(server ? `Next: your click on ${server}.` : "Next: play.");
+    });
+    this.#root.replaceChildren(slot);
+  }
+
+  // Makes the handle at once, and resolves when it has drawn. On a slow machine that takes several turns.
+  #draw(module, ...run) {
+    const drawn = new Promise((done) => this.#root.addEventListener("drawn", done, { once: true }));
+    this.#handle = module.mount(this, this.#root, ...run);
+    this.#module = module;
+    return drawn;
+  }
+
+  // Makes a call now if it can. Otherwise the call waits for the full module, and so do those after it.
+  #apply(needsFull, call) {
+    if (!this.#handle || !(needsFull || this.#deferred.length > 0)) return call();
+    if (loaded.full) {
+      this.#useFull();
+      return call();
+    }
+    this.#deferred.push(call);
+    this.#upgrade();
+  }
+
+  // The same for a call that replaces the run.
+  #replace(needsFull, call) {
+    this.#apply(needsFull, call);
+    this.#isStale = this.#deferred.length > 0;
+    if (this.#isStale) this.#handle.pause();
+  }
+
+  // The same for a call that moves within the run.
+  #control(call) {
+    if (this.#isStale) this.#deferred.push(call);
+    else call();
+  }
+
+  #upgrade() {
+    if (this.#upgrading || this.#isFull) return this.#upgrading;
+    const mounting = this.#mounting;
+    const failed = (error) => {
+      this.#upgrading = this.#ready = undefined;
+      this.#report(error, () => this.#upgrade());
+    };
+    this.#status.loading();
+    this.#ready = undefined;
+    this.#upgrading = load(true).then(
+      () => this.#mounting === mounting && this.#useFull(),
+      (error) => this.#mounting === mounting && failed(error),
+    );
+    return this.#upgrading;
+  }
+
+  // Moves the run into the full module, and makes the calls that waited for it.
+  #useFull() {
+    if (this.#isFull) return;
+    const saved = this.#handle.save();
+    this.#handle.unmount();
+    // The listeners of the old module stay on the old root.
+    const root = division("run");
+    this.#root.replaceWith(root);
+    this.#root = root;
+    this.#draw(loaded.full, this.#content.text, "", this.#settings().settings.get("show") ?? "", "", []).then(() => this.#see(...this.#sight));
+    this.#handle.restore(saved);
+    this.#status.clear();
+    this.#upgrading = undefined;
+    this.#isStale = false;
+    for (const call of this.#deferred.splice(0)) {
+      try {
+        call();
+      } catch (error) {
+        // The caller has gone on, and cannot catch it.
+        reportError(error);
+      }
+    }
   }
 
   #begin(settings) {
@@ -376,14 +465,15 @@ export class QuorumScope extends HTMLElement {
     this.#changed.clear();
     if (!this.#handle) return;
     const { settings } = this.#settings();
-    if (changed.includes("show")) this.#handle.show(settings.get("show") ?? "");
+    const needsFull = settingsNeedFull(settings);
+    if (changed.includes("show")) this.#apply(needsFull, () => this.#handle.show(settings.get("show") ?? ""));
     if (changed.includes("speed")) this.#hasten(settings.get("speed") ?? "0.01");
-    if (changed.includes("compare")) this.#handle.compare(settings.has("compare"));
+    if (changed.includes("compare")) this.#apply(needsFull, () => this.#handle.compare(settings.has("compare")));
     if (changed.includes("paused")) settings.has("paused") ? this.pause() : this.play();
     if (changed.some((name) => HEADER.includes(name) || name === "src" || name === "start")) {
       this.#text(settings.get("src")).then(({ text, broken }) => {
         if (broken) this.#handle?.notify(...broken);
-        else this.#handle?.restart(text, this.#header(settings), settings.get("start") ?? "");
+        else this.#replace(needsFull || scriptNeedsFull(text), () => this.#handle?.restart(text, this.#header(settings), settings.get("start") ?? ""));
       });
     }
   }
@@ -416,7 +506,7 @@ export class QuorumScope extends HTMLElement {
     // Its bar is never below the window's edge. A frame may be as high as what is in it, so that its height
     // tells nothing.
     this.#scope.style.setProperty("--most", parent === window && !this.#isPage ? `max(${LOWEST}px, 100svh - 2.5em)` : "");
-    if (wrong) this.ready.then(() => this.#handle?.notify(`The height ${height} cannot be used.`, `A figure is at least ${LOWEST} pixels high: height="300".`));
+    if (wrong) this.started.then(() => this.#handle?.notify(`The height ${height} cannot be used.`, `A figure is at least ${LOWEST} pixels high: height="300".`));
     this.#scope.dataset.show = this.getAttribute("show") ?? "";
     const text = this.getAttribute("caption") ?? "";
     this.#caption.firstChild.textContent = text;
@@ -433,26 +523,37 @@ export class QuorumScope extends HTMLElement {
   }
 
   async #advance(ms) {
-    await this.ready;
+    await this.#start();
+    await this.#upgrading;
     for (let left = ms; ; await breathe()) {
-      left = this.#here.advanceSome(left, SLICE);
+      left = this.#current.advanceSome(left, SLICE);
       if (left <= 0) return this.time;
     }
   }
 
-  #openFragment() {
-    try {
-      this.#handle?.loadFragment(location.hash);
-    } catch {
-      // The element says what is wrong with the link.
-    }
+  async #openFragment() {
+    const fragment = location.hash;
+    const needsFull = !this.#isFull && (await fragmentNeedsFull(fragment));
+    if (fragment !== location.hash) return;
+    this.#replace(needsFull, () => {
+      try {
+        this.#handle?.loadFragment(fragment);
+      } catch {
+        // The element says what is wrong with the link.
+      }
+    });
   }
 
   #fail(error) {
-    const [sentence, cure] = reason(error);
-    console.error(`QuorumScope: ${sentence} ${cure}\n`, error);
     this.#unmount();
-    this.#root.replaceChildren(still(this.getAttribute("servers"), sentence));
+    this.#showStill(this.getAttribute("servers"));
+    this.#report(error, () => this.#start());
+  }
+
+  #report(error, retry) {
+    const [sentence, cure, canRetry] = reason(error);
+    console.error(`QuorumScope: ${sentence} ${cure}\n`, error);
+    this.#status.failed(sentence, canRetry && retry);
     this.dispatchEvent(new CustomEvent("quorum-error", { bubbles: true, detail: { message: String(error?.message ?? error) } }));
   }
 }

@@ -1,24 +1,19 @@
 // The other files where they travel with the script: in quorum-scope.single.js, for pages that cannot
-// load modules, and in the npm package. `inside`, which the build writes before this, resolves with them.
+// load modules, and in the npm package. The build uses this file in place of files.js, and writes inside.js.
+
+const inside = () => import("./inside.js");
 
 // The laboratory and other pages lie beside the script, if its address is known.
 const own = globalThis.document?.currentScript?.src;
 export const here = (file) => new URL(file, own || document.baseURI).href;
 
-let loading;
-export function load() {
-  loading ??= (async () => {
-    const { module, wasm } = await inside();
-    await module.default({ module_or_path: unpacked(wasm) });
-    return module;
-  })();
-  // What a bundler has put into a file of its own may not have come.
-  loading.catch(() => (loading = undefined));
-  return loading;
-}
+export const HAS_PLAIN_MODULE = false;
 
-// There is no second part to wait for.
-export const rest = async () => true;
+export async function instantiate() {
+  const { module, wasm } = await inside();
+  await module.default({ module_or_path: unpacked(wasm) });
+  return module;
+}
 
 // The text of a file that comes with the element, such as a scenario.
 export const text = async (file) => (await inside()).files[file];

@@ -1,41 +1,26 @@
-// Where the other files are, and how the WebAssembly gets into the page. All elements of a page share one
-// module, which is fetched when the first of them needs it.
+// Where the other files are, and how the WebAssembly gets into the page.
 
+import { BASE, FULL_MODULE, PLAIN_MODULE } from "./built.js";
 import { fetchText } from "./decode.js";
 
-export const here = (file) => new URL(file, import.meta.url).href;
+export const here = (file) => new URL(BASE + file, import.meta.url).href;
 
-let loading;
-// How often it was not enough to load the module once. A browser remembers a script that did not load, by
-// its address.
-let again = 0;
+export const HAS_PLAIN_MODULE = PLAIN_MODULE !== FULL_MODULE;
 
-export function load() {
-  loading ??= (async () => {
-    const module = await import(here(`quorumscope-web.js${again ? `?${again}` : ""}`));
-    await module.default({ module_or_path: here("quorumscope-web_bg.wasm") });
+// A browser remembers a failed import by its address, so each retry needs a new one.
+let failures = 0;
+
+export async function instantiate(isFull) {
+  const name = isFull ? FULL_MODULE : PLAIN_MODULE;
+  try {
+    const [module, wasm] = await Promise.all([import(here(`${name}.js${failures ? `?${failures}` : ""}`)), fetch(here(`${name}_bg.wasm`))]);
+    if (!wasm.ok) throw new Error(`Cannot fetch ${wasm.url}: ${wasm.status} ${wasm.statusText}`);
+    await module.default({ module_or_path: wasm });
     return module;
-  })();
-  const latest = loading;
-  // A connection that was down may be back when the next element asks.
-  latest.catch(() => forget(latest));
-  return latest;
-}
-
-function forget(module) {
-  if (loading !== module) return;
-  loading = undefined;
-  again++;
-}
-
-// Fetches what a figure did not need to run, if the module was built in two parts. Calls `tell` whenever
-// that has to be tried again. Resolves with false when a call needed it while it could not be fetched: then
-// the module is broken, and has to be loaded anew.
-export async function rest(tell) {
-  const latest = loading;
-  const isWhole = (await (await latest).join?.(tell)) ?? true;
-  if (!isWhole) forget(latest);
-  return isWhole;
+  } catch (error) {
+    failures++;
+    throw error;
+  }
 }
 
 // The text of a file that comes with the element, such as a scenario.

@@ -171,7 +171,7 @@ export class QuorumQuestion extends HTMLElement {
     again.type = "button";
     again.addEventListener("click", () => this.figure.act("again").then(() => this.figure.pause()));
     try {
-      await this.figure.ready;
+      await this.figure.started;
       bringIntoView(this.figure);
       // The question is about the cluster as its reader met it, whatever was done to it since.
       const before = this.#run;
@@ -241,7 +241,7 @@ export class QuorumQuestion extends HTMLElement {
     const result = this.#said();
     this.#box.append(result);
     this.#reopen();
-    await this.figure.ready;
+    await this.figure.started;
     // A hint is for a reader who has begun and is not done.
     whenever(this.figure, () => this.figure.playing).then(() => {
       for (const { text: said, after, condition } of hints) {

@@ -1,10 +1,6 @@
 // The styles, which all elements of a page share.
 
-import { text } from "./files.js";
-import { STYLE } from "./style.js";
-
-// Between two attempts to fetch the styles of the panels, in milliseconds.
-const PAUSE = 2000;
+import { PANEL_STYLE, STYLE } from "./built.js";
 
 function sheet(text) {
   const made = new CSSStyleSheet();
@@ -15,17 +11,5 @@ function sheet(text) {
 let first;
 export const styles = () => (first ??= sheet(STYLE));
 
-// The styles of what follows the first picture. Calls `tell` when they have to be asked for again.
 let panels;
-export const panelStyles = (tell) => (panels ??= fetched(tell));
-
-async function fetched(tell) {
-  for (;;) {
-    try {
-      return sheet(await text("quorum-scope.panels.css"));
-    } catch {
-      tell();
-      await new Promise((next) => setTimeout(next, PAUSE));
-    }
-  }
-}
+export const panelStyles = () => (panels ??= sheet(PANEL_STYLE));

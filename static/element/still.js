@@ -23,20 +23,29 @@ function ring(servers) {
   return picture;
 }
 
-// The still picture, with a sentence below it where something has to be said.
-export function still(servers, sentence) {
+// The still picture.
+export function still(servers) {
   const picture = document.createElement("div");
   picture.className = "still";
   picture.append(ring(Math.min(Math.max(Math.trunc(servers) || 5, 1), 9)));
-  if (sentence) {
-    const said = Object.assign(document.createElement("p"), { className: "failed", textContent: sentence });
-    said.setAttribute("role", "alert");
-    picture.append(said);
-  }
   return picture;
 }
 
-// Why the element cannot start: a sentence for the reader, and the cure for the page's author.
+// How far from its name a click still means a server, in heights of that name.
+const REACH = 5;
+
+// The server that a click on a still picture means, if any. A picture has only names to go by.
+export function serverAt({ target, clientX, clientY }) {
+  const names = [...(target.closest("svg")?.querySelectorAll("text") ?? [])].flatMap((text) => {
+    const [name] = /^S\d/.exec(text.textContent) ?? [];
+    const { x, y, width, height } = text.getBoundingClientRect();
+    const distance = Math.hypot(x + width / 2 - clientX, y + height / 2 - clientY);
+    return name && distance < REACH * height ? [{ name, distance }] : [];
+  });
+  return names.sort((one, other) => one.distance - other.distance)[0]?.name;
+}
+
+// Why the element cannot start: a sentence for the reader, the cure for the page's author, and whether a retry may help.
 export function reason(error) {
   const text = String(error?.message ?? error);
   if (typeof WebAssembly !== "object") {
@@ -50,9 +59,10 @@ export function reason(error) {
   }
   if (/import|fetch|load|network|40\d|50\d/i.test(text)) {
     return [
-      "This figure cannot run now: one of its files does not load. Check your connection, then reload the page.",
-      "The files quorumscope-web.js, quorumscope-web_bg.wasm and quorumscope-web_rest.wasm have to lie beside quorum-scope.js, on a host that allows this page to load them (Access-Control-Allow-Origin).",
+      "This figure cannot run now: one of its files does not load. Check your connection.",
+      "The files quorumscope-figure* and quorumscope-web* have to lie beside quorum-scope.js, on a host that allows this page to load them (Access-Control-Allow-Origin).",
+      true,
     ];
   }
-  return ["This figure cannot run here.", "Please report the error below."];
+  return ["This figure cannot run here.", "Please report the error below.", true];
 }

@@ -22,6 +22,10 @@ pub mod said;
 pub mod stage;
 pub mod time;
 
+/// Whether this build has everything. The module for plain figures is built without the feature `full`, and the
+/// compiler drops the code behind this condition.
+const FULL: bool = cfg!(feature = "full");
+
 // The release 709ade7 had these modules at the top.
 pub use page::{action, app, desk, element, frames, hands, intent, keys, picture, settings, shell};
 pub use run::{beside, crossing, draft, model, narrator, playback, scenarios, snapshot};

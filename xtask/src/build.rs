@@ -4,7 +4,7 @@ use anyhow::Result;
 use std::path::PathBuf;
 use std::process::{Command, Stdio};
 use xtask::shell::{build_pictures, command, root, run};
-use xtask::tools::{self, WASM_TARGET};
+use xtask::tools::{self, FIGURE, FULL, WASM_TARGET, linked};
 
 /// How Cargo is asked for the program that makes the page.
 const PAGE: &[&str] = &["--package", "xtask-page"];
@@ -20,17 +20,20 @@ pub(crate) fn build() -> Result<()> {
 
 fn build_with(program: &[&str]) -> Result<()> {
     prepare()?;
-    tools::install_shrinkers();
     begin_pictures();
-    println!("Compiling the page for size (several minutes)");
+    println!("Compiling the page's two modules for size (several minutes)");
+    run(&mut compile(&["--profile", "web", "--no-default-features"]))?;
+    // Cargo gives both modules the same file name.
+    std::fs::copy(linked("web", FULL), linked("web", FIGURE))?;
     run(&mut compile(&["--profile", "web"]))?;
     page(program, "small")?;
     println!("The page is in dist/: any web host, or a folder on one, can serve it.");
     Ok(())
 }
 
-/// Installs what even a quick build needs.
+/// Installs the target, and the optional tools from npm.
 pub(crate) fn prepare() -> Result<()> {
+    tools::install_npm_tools();
     tools::install_target()
 }
 

@@ -10,6 +10,7 @@ mod scripts;
 mod semver;
 mod serve;
 mod test;
+mod trunk;
 
 use anyhow::{Result, bail};
 use lexopt::Parser;
@@ -24,6 +25,7 @@ cargo xtask build [--quick]     build the page into the static folder dist/, as 
 cargo xtask package             build the page, and pack it: an archive for any folder, a package for npm
 cargo xtask test [--only STEP]  run every check, or only STEP (may be given more than once):
                                 format scripts lint doc native wasm page browser; hosts and semver only on request
+cargo xtask trunk               check in a browser that `trunk serve` works; installs Trunk if it is missing
 cargo xtask shots [PATH] [...]  take screenshots of the built page; --help tells the options
 cargo xtask publish             put dist/ on the branch gh-pages of the repository's origin
 cargo xtask release TAG         make a release on GitHub with what `package` has made
@@ -35,6 +37,7 @@ enum Task {
     Serve { port: Option<u16> },
     Build { quick: bool },
     Package,
+    Trunk,
     Test { only: Vec<String> },
     Shots(Vec<OsString>),
     Publish,
@@ -61,6 +64,7 @@ impl Task {
         let mut task = match name.as_str() {
             "serve" => Self::Serve { port: None },
             "build" => Self::Build { quick: false },
+            "trunk" => Self::Trunk,
             "package" => Self::Package,
             "test" => Self::Test { only: Vec::new() },
             "shots" => return Ok(Self::Shots(arguments.raw_args()?.collect())),
@@ -94,6 +98,7 @@ impl Task {
             Self::Serve { port } => serve::serve(port),
             Self::Build { quick: true } => build::prepare().and_then(|()| build::quick()),
             Self::Build { quick: false } => build::build(),
+            Self::Trunk => trunk::check(),
             Self::Package => build::package(),
             Self::Test { only } => test::run_steps(&only),
             Self::Shots(options) => browser::shots(options),

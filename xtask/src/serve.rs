@@ -44,7 +44,7 @@ pub(crate) fn serve(port: Option<u16>) -> Result<()> {
     let told = news.clone();
     thread::spawn(move || answer_all(&server, &told));
     let (_watcher, changes) = watch()?;
-    build::prepare()?;
+    xtask::tools::install_target()?;
     loop {
         match build::quick() {
             Ok(()) => {

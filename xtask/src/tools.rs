@@ -1,34 +1,49 @@
 //! What the page needs beside Cargo's packages, and how it is installed when it is missing.
 
-use crate::shell::{command, find, read, root, run};
+use crate::shell::{command, find, read, root, run, target};
 use anyhow::{Context, Result, bail};
+use std::fs;
 use std::path::PathBuf;
 use std::process::Command;
 
 /// The target the page is compiled for.
 pub const WASM_TARGET: &str = "wasm32-unknown-unknown";
 
-/// A program that makes the page smaller, out of an npm package. Without it the page works, and is larger.
-pub struct Shrinker {
-    package: &'static str,
-    version: &'static str,
-    /// Its place in the package.
+/// The name of the module that has everything.
+pub const FULL: &str = "quorumscope-web";
+/// The name of the module for plain figures.
+pub const FIGURE: &str = "quorumscope-figure";
+
+/// Where a module lies after it was compiled with a Cargo profile.
+pub fn linked(profile: &str, module: &str) -> PathBuf {
+    let file = format!("{}.wasm", module.replace('-', "_"));
+    target().join(WASM_TARGET).join(profile).join(file)
+}
+
+/// A program from one of the npm packages that `xtask/tools` pins.
+pub struct Tool {
+    /// Its path in `node_modules`.
     program: &'static str,
+    /// The options of every call.
+    options: &'static [&'static str],
 }
 
 /// Shrinks WebAssembly.
-pub const WASM_OPT: Shrinker = Shrinker {
-    package: "binaryen",
-    version: "132.0.0",
-    program: "bin/wasm-opt",
+pub const WASM_OPT: Tool = Tool {
+    program: "binaryen/bin/wasm-opt",
+    options: &[],
 };
 
-/// Shrinks scripts.
-pub const TERSER: Shrinker = Shrinker {
-    package: "terser",
-    version: "5.51.4",
-    program: "bin/terser",
+/// Bundles and minifies scripts.
+pub const ESBUILD: Tool = Tool {
+    program: "esbuild/bin/esbuild",
+    options: &["--target=es2022", "--log-level=error"],
 };
+
+const MANIFEST: &str = include_str!("../tools/package.json");
+const LOCK: &str = include_str!("../tools/package-lock.json");
+/// A copy of the lock file, written once the installation has succeeded.
+const STAMP: &str = "installed-from";
 
 /// Adds the WebAssembly target to the toolchain.
 pub fn install_target() -> Result<()> {
@@ -47,55 +62,46 @@ pub fn install_target() -> Result<()> {
     run(&mut command("rustup", &["target", "add", WASM_TARGET]))
 }
 
-/// Installs what makes the page small. A failure only makes it larger, so it is told and not returned.
-pub fn install_shrinkers() {
-    let missing = [WASM_OPT, TERSER].into_iter();
-    let missing = missing.filter(|shrinker| shrinker.command().is_none());
-    let packages: Vec<_> = missing
-        .map(
-            |Shrinker {
-                 package, version, ..
-             }| format!("{package}@{version}"),
-        )
-        .collect();
-    if packages.is_empty() {
-        return;
-    }
-    let names = packages.join(" and ");
-    let Some(npm) = find("npm") else {
-        println!("There is no npm to install {names} with: the page works, and is larger");
-        return;
-    };
-    println!("Installing {names} with npm (15 MB, some seconds)");
-    let folder = folder();
-    let installed = std::fs::create_dir_all(&folder)
-        .map_err(anyhow::Error::from)
-        .and_then(|()| {
-            run(command(
-                &npm.to_string_lossy(),
-                &["install", "--no-audit", "--no-fund", "--loglevel=error"],
-            )
-            .arg("--prefix")
-            .arg(&folder)
-            .args(packages))
-        });
-    if let Err(error) = installed {
-        println!("{names} cannot be installed ({error:#}): the page works, and is larger");
+/// Whether [`WASM_OPT`] and [`ESBUILD`] are installed in their pinned versions.
+pub fn has_npm_tools() -> bool {
+    find("node").is_some() && fs::read_to_string(folder().join(STAMP)).is_ok_and(|it| it == LOCK)
+}
+
+/// Installs both tools. The page works without them, so a failure is only printed.
+pub fn install_npm_tools() {
+    if !has_npm_tools()
+        && let Err(error) = npm_ci()
+    {
+        println!(
+            "wasm-opt and esbuild cannot be installed ({error:#}). The page works on a web host, \
+             but it is larger and lacks quorum-scope.single.js, which it needs to open from a disk."
+        );
     }
 }
 
-impl Shrinker {
-    /// How it is called, if it is there in the right version.
-    pub fn command(&self) -> Option<Command> {
-        let package = folder().join("node_modules").join(self.package);
-        let manifest = std::fs::read_to_string(package.join("package.json")).ok()?;
-        if !manifest.contains(&format!("\"version\": \"{}\"", self.version)) {
-            return None;
-        }
-        find("node")?;
-        let mut command = command("node", &[]);
-        command.arg(package.join(self.program));
-        Some(command)
+fn npm_ci() -> Result<()> {
+    find("npm").context("there is no npm")?;
+    let folder = folder();
+    println!(
+        "Installing wasm-opt and esbuild into {} (20 MB, some seconds)",
+        folder.display()
+    );
+    fs::create_dir_all(&folder)?;
+    fs::write(folder.join("package.json"), MANIFEST)?;
+    fs::write(folder.join("package-lock.json"), LOCK)?;
+    let mut npm = command("npm", &["ci", "--ignore-scripts", "--include=dev"]);
+    npm.args(["--no-audit", "--no-fund", "--loglevel=error"]);
+    run(npm.current_dir(&folder))?;
+    Ok(fs::write(folder.join(STAMP), LOCK)?)
+}
+
+impl Tool {
+    /// The command that runs it.
+    pub fn command(&self) -> Command {
+        let mut node = command("node", &[]);
+        node.arg(folder().join("node_modules").join(self.program));
+        node.args(self.options);
+        node
     }
 }
 

@@ -32,6 +32,7 @@ use crate::ids::{EventId, ServerId};
 use crate::raft::Index;
 use crate::server::Protocol;
 use crate::sim::{World, ZooKeeperOnRaft};
+use crate::systems::gated;
 use crate::systems::{Memory, System};
 use crate::time::Time;
 
@@ -403,7 +404,7 @@ impl Monitor {
         }
         match world.settings().protocol {
             Protocol::Raft => {}
-            Protocol::Zab => return self.look_at_zab(world, server),
+            Protocol::Zab => return gated!("zab", self.look_at_zab(world, server)),
             Protocol::Of(system) => return self.look_at_system(world, system),
         }
         if let Some(glance) = self

@@ -6,6 +6,7 @@ use std::hash::{Hash, Hasher};
 use serde::{Serialize, Serializer};
 
 use crate::server::ZabTxn;
+use crate::systems::gated;
 use crate::systems::{self, Protocol, System};
 use crate::zookeeper::Command;
 use crate::{raft, zab};
@@ -163,7 +164,7 @@ impl Durable {
     pub fn apply(&mut self, write: &Write) {
         match (self, write) {
             (Self::Raft(image), Write::Raft(write)) => image.apply(write),
-            (Self::Zab(image), Write::Zab(write)) => image.apply(write),
+            (Self::Zab(image), Write::Zab(write)) => gated!("zab", image.apply(write)),
             (Self::System(log), Write::System(record)) => log.push(record),
             _ => unreachable!("a machine's disk is written by servers of one protocol"),
         }

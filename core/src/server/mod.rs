@@ -29,6 +29,7 @@ use std::collections::BTreeMap;
 use crate::ids::{ConnectionId, ServerId};
 use crate::raft::{self, CompactError, Index, Replica};
 use crate::random::Bits;
+use crate::systems::gated;
 use crate::time::{Duration, Time};
 use crate::zab::{self, RestartError};
 use crate::zookeeper::{self, Command, Service, SessionId, WatchTable};
@@ -126,9 +127,10 @@ impl Server {
                 let settings = (replica, settings.service_rules);
                 ByProtocol::Raft(RaftSide::boot(id, settings, start, now, random))
             }
-            (ByProtocol::Zab(replica), Start::Zab(start)) => {
-                ByProtocol::Zab(ZabSide::boot(id, replica, start, now, random)?)
-            }
+            (ByProtocol::Zab(replica), Start::Zab(start)) => ByProtocol::Zab(gated!(
+                "zab",
+                ZabSide::boot(id, replica, start, now, random)?
+            )),
             _ => unreachable!("a machine runs servers of one protocol"),
         };
         let mut server = Self {
@@ -163,7 +165,7 @@ impl Server {
         {
             // Apply one transaction at a time, so that reads on this server can see every intermediate state.
             while let ByProtocol::Zab(side) = &mut self.protocol
-                && side.apply_one(now, random)
+                && gated!("zab", side.apply_one(now, random))
             {
                 self.follow_replica(now, random, out);
             }
@@ -186,9 +188,9 @@ impl Server {
                 ByProtocol::Raft(side) => side.take(now, random, input),
                 ByProtocol::Zab(side) => match input {
                     Input::Operator(Operator::Reconfigure(change)) => {
-                        self.reconfigure(now, random, &change);
+                        gated!("zab", self.reconfigure(now, random, &change));
                     }
-                    input => side.take(now, random, input),
+                    input => gated!("zab", side.take(now, random, input)),
                 },
             },
         }
@@ -218,7 +220,7 @@ impl Server {
         let now = clocks.elapsed;
         match &mut self.protocol {
             ByProtocol::Raft(side) => side.compact()?,
-            ByProtocol::Zab(side) => side.take_snapshot(now, random),
+            ByProtocol::Zab(side) => gated!("zab", side.take_snapshot(now, random)),
         }
         self.follow_replica(now, random, out);
         Ok(())
@@ -242,10 +244,10 @@ impl Server {
                     self.hear_raft(now, &told, out);
                 }
                 ByProtocol::Zab(side) => {
-                    let told = side.pass_on_outputs(out);
+                    let told = gated!("zab", side.pass_on_outputs(out));
                     self.follow_leadership(now, out);
                     for told in told {
-                        self.hear_zab(now, random, told, out);
+                        gated!("zab", self.hear_zab(now, random, told, out));
                     }
                 }
             }
@@ -371,8 +373,8 @@ impl Server {
     /// Its replica, if it runs Zab.
     pub const fn zab(&self) -> Option<&zab::Replica<ZabTxn>> {
         match &self.protocol {
-            ByProtocol::Raft(_) => None,
-            ByProtocol::Zab(side) => Some(side.replica()),
+            ByProtocol::Zab(side) if cfg!(feature = "zab") => Some(side.replica()),
+            _ => None,
         }
     }
 

@@ -9,6 +9,7 @@ use crate::ids::{ClientId, Endpoint, EventId, MessageId, ServerId};
 use crate::raft::{Configuration, RaftFact};
 use crate::server::ServerFact;
 use crate::systems;
+use crate::systems::gated;
 use crate::time::{Duration, Time};
 use crate::zab::{RestartError, ZabFact};
 
@@ -48,7 +49,7 @@ impl Fact {
     fn explain(&self) -> &dyn Explain {
         match self {
             Self::Raft(fact) => fact,
-            Self::Zab(fact) => fact,
+            Self::Zab(fact) => gated!("zab", fact),
             Self::Server(fact) => fact,
             Self::System(fact) => fact.explain(),
             Self::Client(fact) => fact,

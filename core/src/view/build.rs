@@ -15,6 +15,7 @@ use crate::raft::{
 };
 use crate::server::{Durable, PeerMessage, ServerRole};
 use crate::sim::{Body, Commit, DeadMessage, InFlight, Node, Packet, World};
+use crate::systems::gated;
 use crate::time::Duration;
 
 use super::client::client;
@@ -96,7 +97,10 @@ fn server(world: &World, node: &Node, scope: &Scope) -> ServerView {
     };
     let Some(image) = world.raft_disk(node.id()) else {
         return match node.disk().image() {
-            Durable::Zab(image) => super::zab::server(world, node, image, (disk, clock), scope),
+            Durable::Zab(image) => gated!(
+                "zab",
+                super::zab::server(world, node, image, (disk, clock), scope)
+            ),
             _ => super::system::server(world, node, (disk, clock), scope),
         };
     };

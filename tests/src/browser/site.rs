@@ -1,7 +1,7 @@
 //! The built page on loopback, as a static web host would serve it, and course sites that embed it.
 
 use super::workspace;
-use http::header::{CONTENT_SECURITY_POLICY, CONTENT_TYPE};
+use http::header::{CONTENT_ENCODING, CONTENT_SECURITY_POLICY, CONTENT_TYPE};
 use http::{HeaderValue, Request, Response, StatusCode};
 use http_body_util::Full;
 use hyper::body::{Bytes, Incoming};
@@ -33,6 +33,8 @@ struct Content {
     refused: Mutex<Option<&'static str>>,
     /// The header `Content-Security-Policy`, if there is one.
     policy: Option<HeaderValue>,
+    /// The files compressed so far, by path, if this site compresses.
+    compressed: Option<Mutex<BTreeMap<String, Vec<u8>>>>,
 }
 
 impl Site {
@@ -67,6 +69,18 @@ impl Site {
                 .collect(),
             refused: Mutex::default(),
             policy: None,
+            compressed: None,
+        })
+    }
+
+    /// A folder whose files are compressed as by a web host. The first request for a file pays for that.
+    pub fn compressed(folder: PathBuf) -> Self {
+        Self::serving(Content {
+            folders: vec![(String::new(), folder)],
+            pages: BTreeMap::new(),
+            refused: Mutex::default(),
+            policy: None,
+            compressed: Some(Mutex::default()),
         })
     }
 
@@ -84,6 +98,7 @@ impl Site {
             pages: BTreeMap::new(),
             refused: Mutex::default(),
             policy,
+            compressed: None,
         })
     }
 
@@ -135,12 +150,22 @@ async fn serve(listener: TcpListener, content: Arc<Content>) {
 
 impl Content {
     fn answer(&self, request: &Request<Incoming>) -> Response<Full<Bytes>> {
-        let Some((bytes, media_type)) = self.read(request.uri().path()) else {
+        let Some((mut bytes, media_type)) = self.read(request.uri().path()) else {
             let mut missing = Response::default();
             *missing.status_mut() = StatusCode::NOT_FOUND;
             return missing;
         };
-        let mut file = Response::new(Full::from(bytes));
+        let mut file = Response::default();
+        if let Some(cache) = &self.compressed {
+            let mut cache = cache.lock().unwrap_or_else(PoisonError::into_inner);
+            let entry = cache.entry(request.uri().path().to_owned());
+            let packed =
+                entry.or_insert_with(|| miniz_oxide::deflate::compress_to_vec_zlib(&bytes, 9));
+            bytes.clone_from(packed);
+            file.headers_mut()
+                .insert(CONTENT_ENCODING, HeaderValue::from_static("deflate"));
+        }
+        *file.body_mut() = Full::from(bytes);
         let media_type = HeaderValue::from_static(media_type);
         file.headers_mut().insert(CONTENT_TYPE, media_type);
         if let Some(policy) = &self.policy {

@@ -322,7 +322,7 @@ fn a_chapter_has_a_picture_of_each_figure_before_it_runs() {
         let pictures = page.matches("slot=\"picture\"").count();
         if pictures < figures
             && !std::path::Path::new(dist)
-                .join("quorumscope-web_rest.wasm")
+                .join("quorumscope-figure_bg.wasm")
                 .exists()
         {
             eprintln!("dist/ holds a quick build, which lacks pictures in {chapter}");

@@ -22,6 +22,7 @@ mod hosts;
 mod keys;
 mod laboratory;
 mod lesson;
+mod loading;
 mod log;
 mod packages;
 mod page;

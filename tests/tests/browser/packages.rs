@@ -1,5 +1,4 @@
-//! The page where no web host serves it as it was built: from a disk, in one file, out of a bundle, over a
-//! connection that breaks.
+//! The page where no web host serves it as it was built: from a disk, in one file, out of a bundle, by Trunk.
 
 use quorumscope_tests::browser::{Browser, Site, workspace};
 use serde_json::json;
@@ -79,28 +78,23 @@ fn one_file_works_from_another_origin_and_in_a_sandbox() {
 }
 
 #[test]
-fn a_figure_survives_a_connection_that_breaks_while_it_loads() {
-    const REST: &str = "_rest.wasm";
-    if !workspace().join("dist/quorumscope-web_rest.wasm").exists() {
-        eprintln!("dist/ holds a quick build, which is in one part: nothing can break off");
-        return;
+#[ignore = "needs Trunk: cargo xtask trunk"]
+fn trunk_serves_pages_that_run() {
+    let port = free_port();
+    let mut trunk = Command::new("trunk");
+    trunk.args(["serve", "--dist=target/trunk", &format!("--port={port}")]);
+    let mut trunk = Running(trunk.current_dir(workspace()).spawn().unwrap());
+    // Trunk opens its port after the first build, even if that has failed.
+    while std::net::TcpStream::connect(("127.0.0.1", port)).is_err() {
+        assert_eq!(trunk.0.try_wait().unwrap(), None, "Trunk has ended");
+        std::thread::sleep(std::time::Duration::from_millis(200));
     }
-    let page = "<!doctype html><link rel=icon href=data:,><script type=module src=quorum-scope.js></script>
-        <quorum-scope autoplay></quorum-scope>";
-    let site = Site::dist_below("", &[("/page.html", page)]);
+    let site = Site::folder(workspace().join("target/trunk"), "", &[]);
     let browser = Browser::start(&site);
-    site.refuse(Some(REST));
-    browser.open("page.html");
-    // The first part is enough to play, and the reader is told what is missing.
-    browser.wait_until("$('[data-server]')");
-    browser.wait_until("$('[role=status].failed')?.textContent.includes('connection')");
-    // What needs the second part now breaks off.
-    browser.click("[data-server=S1]");
-    browser.eval("await new Promise(next => setTimeout(next, 500))");
-    site.refuse(None);
-    crash_leader(&browser);
-    assert_eq!(browser.eval("$('[role=status].failed')"), json!(null));
-    browser.errors();
+    for page in ["", "laboratory.html", "elections.html"] {
+        browser.open(&format!("http://127.0.0.1:{port}/{page}"));
+        crash_leader(&browser);
+    }
 }
 
 /// A program that is ended when the test is over.
@@ -130,17 +124,15 @@ fn the_npm_package_works_in_a_project_that_vite_serves_and_builds() {
         env!("CARGO_PKG_VERSION"),
         ".tgz"
     ));
-    if !packed.exists() {
-        eprintln!("there is no npm package to try: cargo xtask package");
-        return;
-    }
+    assert!(
+        packed.exists(),
+        "there is no npm package: cargo xtask package"
+    );
     let folder = workspace().join("target/tests/vite");
     fs::create_dir_all(&folder).unwrap();
-    fs::write(
-        folder.join("package.json"),
-        r#"{ "private": true, "type": "module" }"#,
-    )
-    .unwrap();
+    for file in ["package.json", "package-lock.json"] {
+        fs::copy(workspace().join("tests/vite").join(file), folder.join(file)).unwrap();
+    }
     let main = format!(
         "import \"quorum-scope\";\n{}window.finished = true;\n",
         documented_example()
@@ -150,19 +142,16 @@ fn the_npm_package_works_in_a_project_that_vite_serves_and_builds() {
         <body><quorum-scope></quorum-scope><script type=\"module\" src=\"./main.js\"></script></body></html>";
     fs::write(folder.join("index.html"), page).unwrap();
     let packed = packed.display().to_string();
-    run(
-        &folder,
-        "npm",
-        &[
-            "install",
-            "--no-audit",
-            "--no-fund",
-            "--loglevel=error",
-            "vite@7",
-            "typescript@5",
-            &packed,
-        ],
-    );
+    let npm = if cfg!(windows) { "npm.cmd" } else { "npm" };
+    let options = [
+        "--ignore-scripts",
+        "--no-audit",
+        "--no-fund",
+        "--loglevel=error",
+    ];
+    for task in [&["ci"][..], &["install", "--no-save", &packed]] {
+        run(&folder, npm, &[task, &options].concat());
+    }
     let vite = "node_modules/vite/bin/vite.js";
 
     run(&folder, "node", &[vite, "build", "--logLevel=error"]);

@@ -6,6 +6,7 @@ use quorumscope_core::history::MarkKind;
 use quorumscope_core::ids::EventId;
 use quorumscope_core::script::Protocol;
 
+use crate::FULL;
 use crate::page::action::{Action, Favourite, Tab};
 use crate::page::app::App;
 use crate::page::clipboard;
@@ -30,23 +31,14 @@ impl App {
             self.desk.refused = None;
         }
         match action {
-            Action::Toggle if self.beside.is_none() => {
-                model.toggle();
-            }
-            Action::Complete => self.desk.complete = true,
-            action => self.act_otherwise(shell, model, action),
-        }
-    }
-
-    fn act_otherwise(&mut self, shell: &Rc<Shell>, model: &mut Model, action: Action) {
-        match action {
+            Action::Complete => {}
             Action::Intent(intent) => self.follow_in(model, intent, false),
             Action::Do(favourite) => self.favour(model, favourite),
             Action::Close => self.close(model, shell),
             Action::Load(script, title) => {
                 self.load(model, &script, Some(title));
             }
-            Action::Protocol(protocol) => self.cross(model, protocol),
+            Action::Protocol(protocol) if FULL => self.cross(model, protocol),
             Action::Beside(beside) => self.put_beside(model, beside),
             Action::Twin(intent) => self.follow_in(model, intent, true),
             Action::TwinLog(window) => {
@@ -59,15 +51,17 @@ impl App {
                 self.desk.selected = None;
                 self.desk.why = None;
             }
-            Action::Scenario(scenario) => scenario.fetch(&shell.host, self.on.clone()),
+            Action::Scenario(scenario) if FULL => scenario.fetch(&shell.host, self.on.clone()),
             Action::Notify(notice) => {
                 self.desk.dialog = None;
                 model.notify(notice);
             }
-            Action::CopyScript => clipboard::copy_script(model.script(), shell, self.on.clone()),
+            Action::CopyScript if FULL => {
+                clipboard::copy_script(model.script(), shell, self.on.clone())
+            }
             Action::ShowClients(shown) => self.wants_clients = shown,
             Action::Dismiss => model.dismiss(),
-            Action::Disaster(wish) => self.attend_to_disaster(shell, model, wish),
+            Action::Disaster(wish) if FULL => self.attend_to_disaster(shell, model, wish),
             Action::Answer(chosen) => model.answer(chosen),
             Action::Again => model.again(),
             Action::FullScreen => shell.fill_screen(),
@@ -105,7 +99,7 @@ impl App {
             | Action::Refuse(_)
             | Action::LogWindow(_) => self.lay(model, action),
             _ => {
-                let beside = self.beside.as_mut();
+                let beside = self.beside.as_mut().filter(|_| FULL);
                 if !beside.is_some_and(|beside| beside.travel(model, &action)) {
                     travel(model, action);
                 }
@@ -150,13 +144,13 @@ impl App {
                 model.look();
                 desk.dialog = Some(Dialog::Scenarios);
             }
-            Action::Members(members) => {
+            Action::Members(members) if FULL => {
                 model.look();
                 desk.menu = None;
                 let members = members.unwrap_or_else(|| Members::of(&self.view));
                 desk.dialog = Some(Dialog::Members(members));
             }
-            Action::Settings(draft) => {
+            Action::Settings(draft) if FULL => {
                 model.look();
                 let draft = draft.unwrap_or_else(|| Draft::of(&model.script()));
                 desk.dialog = Some(Dialog::Settings(draft));

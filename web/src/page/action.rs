@@ -63,7 +63,7 @@ pub enum Action {
     Rename(String),
     /// Show other parts, or the whole laboratory.
     Face(Face),
-    /// Show the parts that waited for the whole module.
+    /// Does nothing. Programs for release 0.1 may send it.
     Complete,
     /// Return to where the reader met the run.
     Again,

@@ -12,6 +12,7 @@ use wasm_bindgen::JsValue;
 use yew::platform::{spawn_local, time::sleep};
 use yew::prelude::*;
 
+use crate::FULL;
 use crate::coordination::Scene;
 use crate::fixed::Fixed;
 use crate::page::action::Action;
@@ -107,6 +108,8 @@ impl Component for App {
     fn create(ctx: &Context<Self>) -> Self {
         let shell = &ctx.props().shell;
         *shell.tell.borrow_mut() = ctx.link().callback(|msg| msg);
+        // The first refresh adds the details that the panels need.
+        ctx.link().send_message(Msg::Poked);
         let props = ctx.props();
         let desk = Desk::new(props.face, props.theme, props.scenario);
         let mut model = shell.model.borrow_mut();
@@ -179,6 +182,7 @@ impl Component for App {
     fn view(&self, ctx: &Context<Self>) -> Html {
         let (shell, protocol) = (&ctx.props().shell, self.view.protocol);
         match self.desk.face {
+            Face::Laboratory if !FULL => Html::default(),
             Face::Laboratory => words::under(protocol, layout::page(self, shell)),
             Face::Figure(parts) => {
                 let figure = figure::figure(self, parts, shell);
@@ -231,13 +235,12 @@ impl App {
     }
 
     fn shows_clients(&self) -> bool {
-        self.desk.complete
-            && match self.desk.face {
-                Face::Figure(parts) => parts.clients,
-                Face::Laboratory => {
-                    self.wants_clients && self.beside.is_none() && !offers::is_system(&self.view)
-                }
+        FULL && match self.desk.face {
+            Face::Figure(parts) => parts.clients,
+            Face::Laboratory => {
+                self.wants_clients && self.beside.is_none() && !offers::is_system(&self.view)
             }
+        }
     }
 
     /// The first index of the logs that is drawn.
@@ -259,8 +262,8 @@ impl App {
                 _ => is_eventful(&self.view),
             });
             let moved = match &mut self.beside {
-                Some(beside) => beside.frame(&mut model, now, clock),
-                None => model.frame(now, clock),
+                Some(beside) if FULL => beside.frame(&mut model, now, clock),
+                _ => model.frame(now, clock),
             };
             (moved, model.playback.playing)
         };
@@ -274,8 +277,7 @@ impl App {
     }
 
     /// Takes the view that the stage draws; the panels want details as well.
-    fn look(&mut self, model: &Model, panels: bool) {
-        let details = panels && self.desk.complete;
+    fn look(&mut self, model: &Model, details: bool) {
         // The end of the logs decides which part of them is wanted, and only the new view knows it.
         loop {
             let first = self.log_first();
@@ -286,17 +288,17 @@ impl App {
             }
         }
         if self.desk.shows_time() {
-            self.scribe.follow(model.player(), model.number(), !panels);
+            self.scribe.follow(model.player(), model.number(), !details);
         }
-        if let Some(beside) = &mut self.beside {
-            beside.look(panels);
+        if FULL && let Some(beside) = &mut self.beside {
+            beside.look(details);
         }
     }
 
     /// What to try next. To find that out costs some milliseconds, and buttons that change at every
     /// glance cannot be pressed: it is asked again when the state line says something else.
     fn suggest(&mut self, model: &Model, taken: &Snapshot) -> Vec<Suggestion> {
-        if self.desk.face != Face::Laboratory {
+        if !FULL || self.desk.face != Face::Laboratory {
             return Vec::new();
         }
         let news = taken.state.first().map(Sentence::news);
@@ -329,17 +331,19 @@ impl App {
         let fresh = {
             let mut model = shell.model.borrow_mut();
             let before = self.beside.is_some();
-            beside::attend(&mut self.beside, &mut model, &self.on);
+            if FULL {
+                beside::attend(&mut self.beside, &mut model, &self.on);
+            }
             if before != self.beside.is_some() {
                 self.desk.compare(before, !before);
                 self.suggested = Suggested::default();
             }
-            if let Some(beside) = &mut self.beside {
+            if FULL && let Some(beside) = &mut self.beside {
                 beside.catch_up(&mut model, clock);
             }
             self.look(&model, true);
             let mut taken = snapshot::take(&mut model, &self.desk, &self.view);
-            if let Some(beside) = &mut self.beside {
+            if FULL && let Some(beside) = &mut self.beside {
                 beside.read(&mut model);
                 taken.tapes = beside.tapes(taken.tapes);
                 if self.desk.of_twin {

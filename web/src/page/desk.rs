@@ -18,7 +18,7 @@ use crate::stage::LogWindow;
 pub struct Desk {
     /// Which parts there are.
     pub face: Face,
-    /// Whether the whole module is there. A figure begins with the ring while the rest is on its way.
+    /// Has no effect. Programs for release 0.1 may set it.
     pub complete: bool,
     /// The panel that is shown.
     pub tab: Tab,
@@ -168,7 +168,7 @@ impl Desk {
     pub fn new(face: Face, theme: Theme, scenario: Option<&'static str>) -> Self {
         Self {
             face,
-            complete: false,
+            complete: true,
             tab: Tab::Story,
             drawer: false,
             selected: None,
@@ -195,7 +195,7 @@ impl Desk {
 
     /// Whether the space-time diagram is on the screen.
     pub fn shows_time(&self) -> bool {
-        self.complete && self.face.parts().is_none_or(|parts| parts.time)
+        crate::FULL && self.face.parts().is_none_or(|parts| parts.time)
     }
 
     /// Whether the znodes are on the screen.

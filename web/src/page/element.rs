@@ -147,7 +147,7 @@ impl Handle {
     /// Does what a link in the text around a figure says; gives back what was done.
     pub fn act(&self, line: &str) -> Result<String, JsError> {
         let start = self.shell.start.borrow().clone();
-        let outcome = if line.trim() == "find disaster" {
+        let outcome = if crate::FULL && line.trim() == "find disaster" {
             let mut model = self.shell.model.borrow_mut();
             disaster::find(&self.shell, &mut model).map(|()| String::new())
         } else {
@@ -186,9 +186,31 @@ impl Handle {
         self.shell.tell(Msg::Do(Action::Face(face)));
     }
 
-    /// Shows the parts that wait for the whole module.
-    pub fn complete(&self) {
-        self.shell.tell(Msg::Do(Action::Complete));
+    /// Does nothing. Programs for release 0.1 may call it.
+    pub fn complete(&self) {}
+
+    /// The run and its settings, for [`Self::restore`] in another module of the same build.
+    pub fn save(&self) -> Result<String, JsError> {
+        let shell = &self.shell;
+        let run = shell.model.borrow_mut().save();
+        Ok(serde_json::to_string(&(
+            run,
+            &shell.attributes,
+            &shell.start,
+        ))?)
+    }
+
+    /// Continues a saved run. Only the full module can do that.
+    pub fn restore(&self, saved: &str) -> Result<(), JsError> {
+        if !crate::FULL {
+            return Err(JsError::new("only the full module restores a run"));
+        }
+        let (run, attributes, start): (_, _, String) = serde_json::from_str(saved)?;
+        self.shell.model.replace(Model::restore(&run, &start));
+        self.shell.attributes.replace(attributes);
+        self.shell.start.replace(start);
+        self.shell.changed();
+        Ok(())
     }
 
     /// Whether anybody can see the element: time stands still for those that nobody sees.

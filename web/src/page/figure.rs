@@ -1,5 +1,4 @@
-//! A figure in a page of text: the parts that its author chose, and one quiet line below them. The ring comes
-//! first; the other parts need more of the module than the ring, and follow when it is there.
+//! A figure in a page of text: the parts that its author chose, and one quiet line below them.
 
 use std::rc::Rc;
 
@@ -7,6 +6,7 @@ use quorumscope_core::view::View;
 use web_sys::HtmlAnchorElement;
 use yew::prelude::*;
 
+use crate::FULL;
 use crate::coordination;
 use crate::page::action::Action;
 use crate::page::app::App;
@@ -31,8 +31,6 @@ pub(crate) fn figure(app: &App, parts: Parts, shell: &Rc<Shell>) -> Html {
     let (desk, shown, on) = (&app.desk, &app.snapshot, &app.on);
     let playing = model.playback.playing;
     let (notices, warnings) = (model.notices(), model.warnings());
-    // What does not stand here yet comes with the rest of the module.
-    let complete = desk.complete;
     html! {
         <section class="figure" tabindex="-1" ref={app.root.clone()} aria-label={app.summary()}>
             if !(notices.is_empty() && warnings.is_empty() && shown.failures.is_empty()) {
@@ -41,19 +39,15 @@ pub(crate) fn figure(app: &App, parts: Parts, shell: &Rc<Shell>) -> Html {
                     <NoticeBar notices={notices.to_vec()} failures={shown.failures.clone()} on={on.clone()} />
                 </div>
             }
-            if complete {
-                { for violated(&shown.view) }
+            { for violated(&shown.view) }
+            if FULL {
                 { for model.disaster.as_ref().map(|disaster| disaster::strip(disaster, on)) }
             }
             if !shown.notes.is_empty() || shown.waiting.is_some() || shown.prediction.is_some() {
                 <Lesson shown={shown.clone()} {playing} on={on.clone()} />
             }
             if parts.state {
-                if complete {
-                    <StateLine shown={shown.clone()} on={on.clone()} clients={parts.tree && !parts.clients} />
-                } else {
-                    <div class="state"><div class="news"></div></div>
-                }
+                <StateLine shown={shown.clone()} on={on.clone()} clients={parts.tree && !parts.clients} />
             }
             <div class="parts">
                 if parts.ring {
@@ -61,9 +55,7 @@ pub(crate) fn figure(app: &App, parts: Parts, shell: &Rc<Shell>) -> Html {
                         <Stage view={app.view.clone()} selected={desk.selected.clone()} lit={desk.light.clone()} {playing} menus=true on={app.on_intent.clone()} />
                     </section>
                 }
-                if complete {
-                    { below(app, parts) }
-                }
+                { below(app, parts) }
             </div>
             <footer class="bar">
                 <End last=false asks={shown.asks()} {playing} shell={shell.clone()} on={on.clone()} />
@@ -71,7 +63,7 @@ pub(crate) fn figure(app: &App, parts: Parts, shell: &Rc<Shell>) -> Html {
                 <time>{ clock(app.view.time) }</time>
                 <End last=true asks=false playing=false shell={shell.clone()} on={on.clone()} />
             </footer>
-            if desk.menu.is_some() && complete {
+            if desk.menu.is_some() {
                 <ContextMenu menu={desk.menu.clone()} offers={shown.menu.clone()} refused={desk.refused.clone()} brief=true on={on.clone()} />
             }
             <p class="unseen" aria-live="polite">{ app.narrator.text() }</p>
@@ -84,8 +76,10 @@ fn below(app: &App, parts: Parts) -> Html {
     let (desk, shown, on) = (&app.desk, &app.snapshot, &app.on);
     html! {
         <>
-            { for coordination::room(app) }
-            if let Some(diagram) = app.scribe.diagram.clone().filter(|_| parts.time) {
+            if FULL {
+                { for coordination::room(app) }
+            }
+            if let Some(diagram) = app.scribe.diagram.clone().filter(|_| FULL && parts.time) {
                 <section class="room-time" aria-label="Time">
                     <TimeDiagram {diagram} now={app.view.time} runs={app.view.protocol} lit={desk.light.clone()} on={on.clone()} />
                 </section>
@@ -110,7 +104,7 @@ fn below(app: &App, parts: Parts) -> Html {
                     <Znodes shown={shown.clone()} tree_of={desk.tree_of} lit={desk.light.clone()} brief=true on={on.clone()} />
                 </section>
             }
-            if parts.story {
+            if FULL && parts.story {
                 <section class="room-panels" aria-label="Story">
                     <Story shown={shown.clone()} filter={desk.filter.clone()} lit={desk.light.clone()} brief=true on={on.clone()} />
                 </section>

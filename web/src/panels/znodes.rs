@@ -59,7 +59,7 @@ pub fn Znodes(props: &ZnodesProps) -> Html {
                     { for shown.tree.iter().enumerate().map(|(place, znode)| row(props, znode, place == 0)) }
                 </ul>
             }
-            if !props.brief {
+            if crate::FULL && !props.brief {
                 { key(&shown.tree) }
                 { unmet(shown) }
                 { told(shown) }

@@ -4,6 +4,7 @@
 //! key and the host page's script take the same path, [`Model::run`].
 
 mod lesson;
+mod saved;
 mod start;
 
 use quorumscope_core::history::{Player, RunError, Stop};

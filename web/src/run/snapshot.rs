@@ -117,15 +117,6 @@ impl Marked {
     }
 }
 
-/// Takes a snapshot; of `view`, and of what the open panel needs besides.
-pub fn take(model: &mut Model, desk: &Desk, view: &Rc<View>) -> Snapshot {
-    if desk.complete {
-        whole(model, desk, view)
-    } else {
-        plain(model.player(), view)
-    }
-}
-
 /// What the ring and the tape need.
 fn plain(player: &Player, view: &Rc<View>) -> Snapshot {
     Snapshot {
@@ -159,9 +150,10 @@ fn plain(player: &Player, view: &Rc<View>) -> Snapshot {
     }
 }
 
-fn whole(model: &mut Model, desk: &Desk, view: &Rc<View>) -> Snapshot {
+/// Takes a snapshot; of `view`, and of what the open panel needs besides.
+pub fn take(model: &mut Model, desk: &Desk, view: &Rc<View>) -> Snapshot {
     let inspects = desk.tab == Tab::Inspect || desk.menu.is_some();
-    let facts = if inspects {
+    let facts = if crate::FULL && inspects {
         inspected(model, desk, view)
     } else {
         Vec::new()
@@ -214,8 +206,8 @@ fn whole(model: &mut Model, desk: &Desk, view: &Rc<View>) -> Snapshot {
             .as_ref()
             .and_then(|menu| stage::explained(view, &menu.target)),
         objection: match &desk.dialog {
-            Some(Dialog::Members(members)) => model.refusal(&members.line()),
-            Some(Dialog::Settings(draft)) => draft.objection(),
+            Some(Dialog::Members(members)) if crate::FULL => model.refusal(&members.line()),
+            Some(Dialog::Settings(draft)) if crate::FULL => draft.objection(),
             _ => None,
         },
         shared,

@@ -216,6 +216,7 @@ fn Ring(RingProps { stage: props, size }: &RingProps) -> Html {
             { commit::commit(view, &layout) }
             { transfers(view, &layout) }
             { match view.protocol {
+                Protocol::Zab if !crate::FULL => Html::default(),
                 Protocol::Zab => html! { <>{ zab::votes(view, &layout) }{ zab::synchronisation(view, &layout) }</> },
                 Protocol::Raft | Protocol::Of(_) => Html::default(),
             } }

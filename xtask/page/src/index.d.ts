@@ -29,6 +29,8 @@ type ListenerMethod = <Type extends keyof QuorumEventMap>(
 export interface QuorumScope extends HTMLElement, Settings {
   /** Resolves with the element once its servers run. The members below throw before that. */
   readonly ready: Promise<QuorumScope>;
+  /** Like `ready`, but does not download the full module for a plain Raft figure, and never rejects. */
+  readonly started: Promise<QuorumScope>;
   /** Runs a line of the command language, such as `crash leader`, and returns what was done. */
   run(line: string): string;
   /** Does what a link with `data-quorum` says, and plays. */

@@ -9,7 +9,6 @@
 mod chapter;
 mod colours;
 mod course;
-mod data;
 #[path = "../../../cli/src/examination/edition.rs"]
 #[expect(unreachable_pub, reason = "it is public in the command-line tool")]
 mod edition;
@@ -19,12 +18,9 @@ mod figures;
 #[path = "../../../core/src/view/glossary.rs"]
 #[expect(unreachable_pub, reason = "it is public in the core")]
 mod glossary;
-mod glue;
 mod make;
 mod package;
 mod pages;
-mod profile;
-mod split;
 mod weight;
 
 use anyhow::{Result, bail};

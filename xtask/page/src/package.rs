@@ -1,6 +1,5 @@
 //! What leaves the house beside the page's folder: an archive of it, and a package for npm.
 
-use crate::element::{self, Compiled};
 use anyhow::{Context, Result};
 use serde_json::json;
 use std::fs;
@@ -21,26 +20,21 @@ fn folder() -> PathBuf {
     target().join("package")
 }
 
-/// Writes the modules of the package for npm, which are made of the whole WebAssembly.
-pub(crate) fn write_modules(wasm: &Path, script: &str) -> Result<()> {
-    let folder = folder().join("npm");
-    fs::create_dir_all(&folder)?;
-    let compiled = Compiled {
-        wasm: &fs::read(wasm)?,
-        script,
-    };
-    element::write_modules(&folder, &compiled)
+/// Where the files of the npm package are collected.
+pub(crate) fn npm_folder() -> PathBuf {
+    folder().join("npm")
 }
 
 /// Packs `dist/` into an archive, and the modules into a package for npm; tells where they are.
 pub(crate) fn pack() -> Result<()> {
+    let npm = npm_folder();
+    fs::create_dir_all(&npm)?;
     let archive = folder().join(format!("{NAME}.zip"));
     fs::write(&archive, zipped(&root().join("dist"))?)?;
     println!(
         "The page, for any folder or web host: {}",
         archive.display()
     );
-    let npm = folder().join("npm");
     fs::write(npm.join("index.js"), ENTRY)?;
     fs::write(npm.join("index.d.ts"), include_str!("index.d.ts"))?;
     fs::write(npm.join("view.d.ts"), include_str!("view.d.ts"))?;
@@ -58,8 +52,8 @@ pub(crate) fn pack() -> Result<()> {
         fs::copy(root().join(file), npm.join(file))?;
     }
     fs::write(npm.join("README.md"), include_str!("npm.md"))?;
-    let Some(program) = find("npm") else {
-        println!("There is no npm to pack {} with", npm.display());
+    let Some(program) = find("npm").filter(|_| xtask::tools::has_npm_tools()) else {
+        println!("The npm package is not made, because it needs npm and esbuild");
         return Ok(());
     };
     run(command(

@@ -13,7 +13,7 @@ const POLICY: &str = "default-src 'self'; script-src 'self' 'wasm-unsafe-eval'";
 const BUNDLED: [&str; 4] = ["element", "css", "quorum-scope.css", element::PANELS];
 
 /// Scripts that pages load without `type="module"`, because browsers load no modules from a disk.
-pub(crate) const CLASSIC_SCRIPTS: [&str; 5] = [
+const CLASSIC_SCRIPTS: [&str; 5] = [
     "disk.js",
     "forward.js",
     "frame.js",
@@ -72,17 +72,6 @@ fn copy_all(folder: &Path) -> Result<()> {
     )
 }
 
-/// Has a page fetch one more file at once, in the way in which it fetches another.
-pub(crate) fn preload_like(page: &Path, other: &str, file: &str) -> Result<()> {
-    let html = fs::read_to_string(page)?;
-    let lines = html.split_inclusive('\n').flat_map(|line| {
-        let more = line.contains(other).then(|| line.replace(other, file));
-        std::iter::once(line.to_owned()).chain(more)
-    });
-    fs::write(page, lines.collect::<String>())?;
-    Ok(())
-}
-
 /// The page without the lines that only Trunk reads.
 fn without_trunk(html: &str) -> String {
     let lines = html.split_inclusive('\n');
@@ -97,7 +86,7 @@ fn with_policy(html: &str) -> String {
 }
 
 /// Copies a folder with all that is in it, but for some names.
-fn copy(from: &Path, to: &Path, without: &[&str]) -> Result<()> {
+pub(crate) fn copy(from: &Path, to: &Path, without: &[&str]) -> Result<()> {
     fs::create_dir_all(to)?;
     for entry in fs::read_dir(from)? {
         let entry = entry?;

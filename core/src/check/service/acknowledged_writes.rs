@@ -9,6 +9,7 @@ use crate::ids::{ClientId, ServerId};
 use crate::raft::{Content, Entry, Index};
 use crate::server::{Protocol, ZabTxn};
 use crate::sim::{World, ZooKeeperOnRaft};
+use crate::systems::gated;
 use crate::zab::{self, Epoch, Pair};
 use crate::zookeeper::{Command, Request, Txn, Update, Zxid};
 
@@ -76,7 +77,7 @@ impl Invariant for AcknowledgedWrites {
     fn hear(&mut self, answer: &Answer<'_>) -> Result<(), Clash> {
         match answer.world.settings().protocol {
             Protocol::Raft => {}
-            Protocol::Zab => return self.hear_zab(answer),
+            Protocol::Zab => return gated!("zab", self.hear_zab(answer)),
             Protocol::Of(_) => return Ok(()),
         }
         // Where commands are replicated as such, a write's zxid is its place in the log.

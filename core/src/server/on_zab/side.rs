@@ -9,6 +9,7 @@ use crate::random::Bits;
 use crate::server::on_raft::outbox::Ticket;
 use crate::server::scratch::Scratch;
 use crate::server::{Fact, Input, Output, PeerMessage, Timer, Token, Write};
+use crate::systems::gated;
 use crate::time::{Duration, Time};
 use crate::zab::{
     self, Configuration, Durable, Message, Payload, Phase, Replica, RestartError, ServerState,
@@ -193,7 +194,10 @@ impl ZabSide {
     /// Sends a wish on its way to the leader, which may be this server; whether it is on its way.
     pub(in crate::server) fn request(&mut self, ticket: Option<Ticket>, command: Command) -> bool {
         let asked = Asked { ticket, command };
-        self.replica.request(asked, &mut self.scratch.0).is_ok()
+        gated!(
+            "zab",
+            self.replica.request(asked, &mut self.scratch.0).is_ok()
+        )
     }
 
     /// As leader: broadcasts a transaction; the place that it gets, if it gets one.
@@ -211,7 +215,7 @@ impl ZabSide {
 
     /// Asks the leader when everything that is outstanding now has been delivered here.
     pub(in crate::server) fn sync(&mut self, tag: u64) -> bool {
-        self.replica.sync(tag, &mut self.scratch.0).is_ok()
+        gated!("zab", self.replica.sync(tag, &mut self.scratch.0).is_ok())
     }
 
     /// A session's client was heard from: the leader will be told with the next answer to a ping.
@@ -223,7 +227,10 @@ impl ZabSide {
     /// question is on its way.
     pub(in crate::server) fn revalidate(&mut self, session: SessionId, timeout: Duration) -> bool {
         let out = &mut self.scratch.0;
-        self.replica.revalidate(session, timeout, out).is_ok()
+        gated!(
+            "zab",
+            self.replica.revalidate(session, timeout, out).is_ok()
+        )
     }
 
     /// As leader: answers that question.

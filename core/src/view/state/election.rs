@@ -8,12 +8,13 @@ use crate::machine::Protocol;
 use crate::raft::{AnyMessage, AnyReplica, Ballot, MessageKind, Role};
 use crate::sentence::{Part, Sentence, Topic, Urgency, join, verb, words};
 use crate::sim::Node;
+use crate::systems::gated;
 use crate::time::{Duration, Time};
 
 pub(super) fn tell(ground: Ground<'_>, out: &mut Vec<Sentence>) {
     let under_way = match ground.protocol() {
         protocol if protocol.runs_raft() => voting(ground),
-        Protocol::Zab => zab_election::under_way(ground),
+        Protocol::Zab => gated!("zab", zab_election::under_way(ground)),
         _ => return,
     };
     let (urgency, parts) = if let Some(why) = votes_too_late(ground) {

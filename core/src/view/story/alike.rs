@@ -8,6 +8,7 @@ use crate::ids::{Endpoint, ServerId};
 use crate::raft::{CampaignFact, RaftFact};
 use crate::server::ServerFact;
 use crate::sim::{Death, Fact, Record, WorldFact};
+use crate::systems::gated;
 use crate::zab::{Pair, ServerState, SyncPlan, ZabFact};
 use crate::zookeeper::Zxid;
 
@@ -156,7 +157,7 @@ pub(super) fn alike(record: &Record) -> Option<Alike> {
     let who = record.who;
     match &record.fact {
         Fact::Raft(fact) => raft(fact, who),
-        Fact::Zab(fact) => zab(fact, who),
+        Fact::Zab(fact) => gated!("zab", zab(fact, who)),
         Fact::Server(fact @ ServerFact::SessionExpired { .. }) => {
             Some(Alike::Echo { what: fact.what() })
         }

@@ -1,0 +1,247 @@
+//! Which module a page downloads, and what its reader sees meanwhile. These tests need a release build.
+
+use quorumscope_core::history::Player;
+use quorumscope_core::script::link;
+use quorumscope_core::time::Duration;
+use quorumscope_tests::browser::{Browser, Site};
+use serde_json::{Value, json};
+
+const PLAIN: &str = "quorumscope-figure_bg.wasm";
+const FULL: &str = "quorumscope-web_bg.wasm";
+const FIGURE: &str = "<quorum-scope id=figure show=ring start='until leader'></quorum-scope>";
+const ALL_RUN: &str = "$$('quorum-scope[ready]').length > 0 && !$('quorum-scope:not([ready])')";
+
+/// Holds every download back until the page calls `release()`.
+const HOLD: &str = "<script>
+    const gate = new Promise(done => window.release = done), { fetch: real } = window;
+    window.fetch = async url => (await gate, real(url));
+</script>";
+
+fn site(body: &str) -> Site {
+    assert!(
+        Site::built().join(PLAIN).exists(),
+        "dist/ holds a quick build: cargo xtask build"
+    );
+    // Only `XMLHttpRequest` can make a synchronous request.
+    let page = format!(
+        "<!doctype html><link rel=icon href=data:,><script>delete window.XMLHttpRequest</script>
+        <script type=module src=quorum-scope.js></script>{body}"
+    );
+    Site::dist_below("", &[("/page.html", &page), ("/zab.scope", "protocol zab")])
+}
+
+fn open(site: &Site) -> Browser {
+    let browser = Browser::start(site);
+    browser.open("page.html");
+    browser
+}
+
+fn running(site: &Site) -> Browser {
+    let browser = open(site);
+    browser.wait_until(ALL_RUN);
+    browser
+}
+
+/// The sorted names of the files that the page has downloaded, if they end so.
+fn downloads(browser: &Browser, end: &str) -> Value {
+    browser.eval(&format!(
+        "performance.getEntriesByType('resource').map(it => it.name.split('/').pop()).filter(it => it.endsWith('{end}')).sort()"
+    ))
+}
+
+#[test]
+fn a_raft_figure_downloads_only_the_files_of_its_budget() {
+    let site = site(&FIGURE.replace("ring", "'state ring log tree'"));
+    let browser = running(&site);
+    browser.hover("[data-server=S2]");
+    browser.click("[data-server=S1]");
+    browser.click("[data-command='crash S1']");
+    browser.see("[data-server=S1][data-up=false]");
+    assert_eq!(browser.eval("await figure.started === figure"), true);
+    assert_eq!(
+        downloads(&browser, ""),
+        json!(["quorum-scope.js", "quorumscope-figure.js", PLAIN])
+    );
+}
+
+#[test]
+fn a_page_downloads_one_module_the_smallest_that_will_do() {
+    let site = site(&format!(
+        "{FIGURE}<quorum-scope>protocol&nbsp;2pc</quorum-scope>"
+    ));
+    let browser = Browser::start(&site);
+    let shared = |script| format!("embed.html#run={}", link::encode(script));
+    for (path, module) in [
+        ("index.html", PLAIN),
+        ("elections.html", PLAIN),
+        (&shared("protocol raft\nservers 3"), PLAIN),
+        ("page.html", FULL),
+        (&shared("protocol zab"), FULL),
+        ("embed.html?src=zab.scope", FULL),
+        ("embed.html?protocol=zab", FULL),
+        ("embed.html?show=story", FULL),
+    ] {
+        browser.open(path);
+        browser.wait_until(ALL_RUN);
+        assert_eq!(downloads(&browser, ".wasm"), json!([module]), "{path}");
+    }
+}
+
+#[test]
+fn the_plain_module_runs_every_raft_scenario_to_the_native_digest() {
+    let site = site(FIGURE);
+    let browser = running(&site);
+    let mut compared = 0;
+    for file in std::fs::read_dir(Site::built().join("scenarios")).unwrap() {
+        let text = std::fs::read_to_string(file.unwrap().path()).unwrap();
+        let lines = text.lines().filter(|line| {
+            !["pause", "ask ", "protocol raft"]
+                .iter()
+                .any(|it| line.starts_with(it))
+        });
+        let script = lines.collect::<Vec<_>>().join("\n");
+        if script.contains("\nprotocol ") || script.contains("\noff ") {
+            continue;
+        }
+        let recording = browser.execute(
+            "figure.load(arguments[0]); await figure.advance(2000); return figure.script",
+            &[json!(script)],
+        );
+        let mut native = Player::open(&script).unwrap();
+        // The end of a script interrupts the native player, but not the page.
+        let reached = native.advance(Duration::from_secs(2)).now;
+        native.advance(Duration::from_micros(2_000_000 - reached.as_micros()));
+        assert_eq!(recording, native.script());
+        compared += 1;
+    }
+    assert!(compared > 20, "{compared}");
+    assert_eq!(downloads(&browser, ".wasm"), json!([PLAIN]));
+}
+
+#[test]
+fn the_still_picture_says_that_it_loads_and_remembers_a_click() {
+    let site = site(&format!(
+        "{HOLD}{FIGURE}<a href=#figure data-quorum='crash S3'>crash</a>"
+    ));
+    let browser = Browser::start(&site);
+    for (target, next, outcome) in [
+        (
+            ".still text:nth-of-type(2)",
+            "S2",
+            "$('[data-command=\"crash S2\"]') !== null",
+        ),
+        (".still svg", "play", "figure.playing"),
+        ("[data-quorum]", "crash S3", "!figure.view().servers[2].up"),
+    ] {
+        browser.open("page.html");
+        assert_eq!(
+            browser.text(".loading[role=status]"),
+            "Loading the servers…"
+        );
+        browser.click(target);
+        assert!(browser.text(".loading").contains(next), "{next}");
+        browser.eval("release()");
+        browser.wait_until(&format!("{ALL_RUN} && !$('.loading') && {outcome}"));
+    }
+}
+
+#[test]
+fn a_failed_download_says_so_and_one_retry_starts_all_figures() {
+    let site = site(&format!("{FIGURE}<quorum-scope></quorum-scope>"));
+    for file in [PLAIN, "quorumscope-figure.js"] {
+        site.refuse(Some(file));
+        let browser = open(&site);
+        assert!(
+            browser
+                .text(".failed[role=alert]")
+                .contains("does not load")
+        );
+        site.refuse(None);
+        browser.click(".failed button");
+        browser.wait_until(&format!("{ALL_RUN} && !$('.failed')"));
+        assert!(browser.errors().concat().contains("404"));
+    }
+}
+
+#[test]
+fn a_run_goes_on_while_the_full_module_fails_and_moves_when_the_connection_is_back() {
+    let site = site(FIGURE);
+    let browser = running(&site);
+    site.refuse(Some(FULL));
+    browser.eval("figure.show = 'time'");
+    browser.see(".failed button");
+    browser.eval("figure.run('crash S1'), await figure.advance(100)");
+    site.refuse(None);
+    browser.eval("dispatchEvent(new Event('online'))");
+    browser.wait_until("$('[data-lane]') && !$('.failed') && !figure.view().servers[0].up");
+    assert!(browser.errors().concat().contains("404"));
+}
+
+#[test]
+fn a_run_keeps_its_past_its_future_and_its_start_in_the_full_module() {
+    let script = ">wait 600ms\npause \"Look.\"\nwait 1s\ncrash S5</";
+    let site = site(&FIGURE.replace("></", script));
+    let state = "[figure.view(), figure.script, figure.playing]";
+    for steps in [
+        "",
+        "await figure.advance(900)",
+        "figure.run('crash S1')",
+        "await figure.advance(900); figure.play(); figure.pause(); figure.run('crash S1'); await figure.advance(500); figure.seek(700)",
+    ] {
+        let browser = running(&site);
+        let start = browser.eval(state);
+        browser.execute(steps, &[]);
+        let before = browser.eval(state);
+        browser.eval("figure.show = 'ring time'");
+        browser.wait_until("$('[data-lane]') !== null");
+        assert_eq!(browser.eval(state), before, "{steps}");
+        browser.eval("await figure.advance(900), figure.play(), await figure.advance(2000)");
+        // A command of the reader's leaves the script, so S5 stays up.
+        assert_eq!(
+            browser.eval("figure.view().servers[4].up"),
+            steps.contains("crash")
+        );
+        browser.click("button.again");
+        assert_eq!(browser.eval(state), start, "{steps}");
+    }
+}
+
+#[test]
+fn a_raft_figure_can_change_its_protocol_later() {
+    let site = site(&FIGURE.replace("id=", "page id="));
+    let follow_link = format!(
+        "location.hash = 'run={}'; while (!$('[data-phase]')) await new Promise(requestAnimationFrame)",
+        link::encode("protocol zab")
+    );
+    for steps in [
+        "await figure.ready; figure.load('protocol zab')",
+        "figure.load('protocol zab'); await figure.ready",
+        "figure.load('protocol 2pc'); figure.load('protocol zab'); figure.pause(); await figure.advance(10)",
+        "figure.protocol = 'zab'; await figure.advance(10)",
+        &follow_link,
+    ] {
+        let browser = running(&site);
+        let protocol = browser.execute(&format!("{steps}; return figure.view().protocol"), &[]);
+        assert_eq!(protocol, "zab", "{steps}");
+        browser.see("[data-server][data-phase]");
+    }
+}
+
+#[test]
+fn a_search_for_a_disaster_fetches_the_full_module() {
+    let site = site(&FIGURE.replace("></", ">off majority_quorum</"));
+    let browser = running(&site);
+    browser.eval("await figure.act('find disaster')");
+    browser.see(".disaster");
+    assert_eq!(downloads(&browser, ".wasm"), json!([PLAIN, FULL]));
+}
+
+#[test]
+fn a_script_that_awaits_ready_downloads_only_the_full_module() {
+    let site = site(&format!(
+        "{FIGURE}<script type=module>await figure.ready; figure.compared = true; window.done = figure.compared</script>"
+    ));
+    let browser = open(&site);
+    browser.wait_until("window.done");
+    assert_eq!(downloads(&browser, ".wasm"), json!([FULL]));
+}
