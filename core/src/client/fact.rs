@@ -152,7 +152,7 @@ impl Explain for ClientFact {
             Self::Disconnected {
                 end: ConnectionEnd::Closed,
                 ..
-            } => Some("the server closed the connection, refused it or is down".into()),
+            } => Some("the connection was closed or broke".into()),
             Self::Disconnected {
                 end: ConnectionEnd::Silent,
                 ..

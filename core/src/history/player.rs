@@ -1,5 +1,6 @@
 //! A run being watched and made.
 
+mod annotate;
 mod telling;
 mod tracing;
 mod warnings;

@@ -397,7 +397,7 @@ mod tests {
                     shares: shares(3, 5),
                     of_own_term: true,
                 },
-                "commits entry 6 because S1, S2 and S3 have it: a majority of 5",
+                "commits entry 6 because S1, S2 and S3 have it: a majority of the 5 voters",
             ),
             (
                 RaftFact::BecameLeader {

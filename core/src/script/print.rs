@@ -325,6 +325,7 @@ impl Display for Fact {
             Self::NoLeader => f.write_str("no leader"),
             Self::CaughtUp => f.write_str("caught up"),
             Self::AllUp => f.write_str("all up"),
+            Self::Quorum => f.write_str("quorum"),
             Self::Server { server, state } => write!(f, "{server} {state}"),
             Self::System { who, state } => write!(f, "{who} {state}"),
             Self::Count {

@@ -43,6 +43,8 @@ pub enum Fact {
     Client(ClientFact),
     /// In the world around them.
     World(WorldFact),
+    /// A cause or consequence of the fact before it.
+    Diagnosis(super::Diagnosis),
 }
 
 impl Fact {
@@ -54,6 +56,7 @@ impl Fact {
             Self::System(fact) => fact.explain(),
             Self::Client(fact) => fact,
             Self::World(fact) => fact,
+            Self::Diagnosis(fact) => fact,
         }
     }
 }
@@ -283,7 +286,7 @@ impl Explain for WorldFact {
             Self::Paused { who } => format!("you paused {}", named(*who)),
             Self::Resumed { who, .. } => format!("you resumed {}", named(*who)),
             Self::TimerSet { server, rings_in } => {
-                format!("you set the election timer of {server} to {rings_in}")
+                format!("the election timer of {server} is set to {rings_in}")
             }
             Self::Wiped { server } => format!("you wiped the disk of {server}"),
             Self::DiskLatency { server, latency } => {

@@ -6,6 +6,7 @@
 
 mod clients;
 mod commit;
+mod diagnosis;
 mod fact;
 mod faults;
 mod membership;
@@ -17,6 +18,7 @@ mod raft_cluster;
 mod rules;
 mod service;
 mod settings;
+mod slow_links;
 mod standstill;
 mod systems;
 #[cfg(test)]
@@ -24,6 +26,7 @@ mod tests;
 mod world;
 
 pub use commit::Commit;
+pub use diagnosis::Diagnosis;
 pub use fact::{Fact, Record, WorldFact};
 pub use faults::Impossible;
 pub use network::Network;

@@ -55,6 +55,8 @@ pub struct World {
     /// The message that the event brought.
     pub(super) arrived: Option<Tag>,
     observed: bool,
+    /// The last command that set an election timer. No link is to blame for that timeout.
+    pub(super) forced_timeout: Option<EventId>,
     commit: Option<Commit>,
     records: Vec<Record>,
     pub(super) outputs: Vec<Output>,
@@ -87,6 +89,7 @@ impl World {
             touched: None,
             arrived: None,
             observed: true,
+            forced_timeout: None,
             commit: None,
             records: Vec::new(),
             outputs: Vec::new(),
@@ -241,13 +244,16 @@ impl World {
         self.recorded = true;
         if self.observed {
             let (event, time, cause) = (self.event, self.now, self.cause);
-            self.records.push(Record {
+            let record = Record {
                 event,
                 time,
                 who,
                 cause,
                 fact,
-            });
+            };
+            let diagnosis = self.diagnose(&record);
+            self.records.push(record);
+            self.records.extend(diagnosis);
         }
     }
 

@@ -37,7 +37,7 @@ fn a_participant_that_has_not_voted_can_end_the_wait() {
     );
     assert_says(
         &text,
-        "S2 has voted yes on T1 and cannot hear from S1. S3 has not voted, so it can still abort T1 and end the wait.",
+        "S2 has voted yes on transaction T1 and cannot hear from S1. S3 has not voted, so it can still abort T1 and end the wait.",
         "blocked",
     );
 }

@@ -95,7 +95,9 @@ fn tone(fact: &Fact) -> Tone {
             Weight::Step => Tone::Append,
             Weight::Quiet => Tone::Quiet,
         },
+        Fact::Diagnosis(it) if it.slow_peer().is_some() => Tone::Fault,
         Fact::Server(_)
+        | Fact::Diagnosis(_)
         | Fact::Client(_)
         | Fact::World(WorldFact::ClientStarted { .. } | WorldFact::SessionTakenOver { .. }) => {
             Tone::Client
@@ -189,6 +191,7 @@ fn about(record: &Record) -> About {
     match &record.fact {
         Fact::Raft(fact) => about_raft(fact, &mut about),
         Fact::System(_) => {}
+        Fact::Diagnosis(it) => about.endpoints.extend(it.slow_peer().map(Endpoint::from)),
         Fact::Zab(fact) => about.endpoints.extend(other_of(fact).map(Endpoint::from)),
         Fact::Server(fact) => {
             about.znode = match fact {

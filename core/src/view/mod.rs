@@ -57,9 +57,10 @@ pub use server::{
     BallotView, ClockView, ConfigurationView, DiskView, EntryView, PeerView, ServerView,
     SnapshotView, TimerView, TransferView, Vote,
 };
+pub(crate) use state::has_quorum;
 pub use state::{clients_first, state_of};
-pub(crate) use story::is_heard;
 pub use story::{RowView, story_of};
+pub(crate) use story::{annotated_story_of, is_heard};
 pub use suggest::{Suggestion, suggestions_of};
 pub use system::SystemView;
 pub use tree::{leader_of, tree_of};

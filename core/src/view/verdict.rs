@@ -28,10 +28,10 @@ impl VerdictView {
             Verdict::Stale { misses } => {
                 let newer = history.call(misses).map_or_else(
                     || "a newer state".to_owned(),
-                    |newer| format!("`{}` → {}", newer.label(), answer(newer)),
+                    |newer| format!("the answer {} to {}", answer(newer), newer.label()),
                 );
                 format!(
-                    "stale: client {} had been told {newer} before it was asked; ZooKeeper allows \
+                    "stale: client {} had received {newer} before this read began; ZooKeeper allows \
                      that",
                     misses.client,
                 )

@@ -75,11 +75,14 @@ pub(super) fn why(fact: &ZabFact) -> Option<String> {
         ZabFact::VoteResent { .. } => "it has heard nothing".into(),
         ZabFact::ElectionEnded { vote, how, .. } => match how {
             ElectionEnd::Agreement => format!(
-                "a quorum voted for {}, and no better candidate appeared",
+                "a quorum voted for {}: the newest history wins, and among equal histories the highest server number",
                 vote.leader
             ),
             ElectionEnd::JoinedRound => {
-                format!("a quorum of its round follows {}", vote.leader)
+                format!(
+                    "a quorum has already chosen {} in this election",
+                    vote.leader
+                )
             }
             ElectionEnd::JoinedEnsemble => {
                 format!("a quorum already follows {}", vote.leader)
@@ -96,7 +99,9 @@ pub(super) fn why(fact: &ZabFact) -> Option<String> {
         }
         ZabFact::EpochBegun { .. } => "a quorum has accepted it".into(),
         ZabFact::EpochFinished { .. } => "its log already holds transactions of that epoch".into(),
-        ZabFact::SyncChosen { reason, .. } => why_sync(*reason),
+        ZabFact::SyncChosen {
+            learner, reason, ..
+        } => why_sync(*learner, *reason),
         ZabFact::Truncated { .. } => "the leader does not have the later transactions".into(),
         ZabFact::Established {
             quorum, through, ..
@@ -157,8 +162,8 @@ fn decided(better: Vote, other: Option<Vote>, decider: Decider) -> String {
     match decider {
         Decider::Epoch => format!("epoch {} is later than {}", better.epoch, other.epoch),
         Decider::Zxid => {
-            let (longer, shorter) = (Pair(better.zxid), Pair(other.zxid));
-            format!("a history up to {longer} is longer than one up to {shorter}")
+            let (newer, older) = (Pair(better.zxid), Pair(other.zxid));
+            format!("a history up to {newer} is newer than one up to {older}")
         }
         Decider::Id => format!(
             "the histories are equal, and {} has a higher number than {}",
@@ -168,48 +173,48 @@ fn decided(better: Vote, other: Option<Vote>, decider: Decider) -> String {
     }
 }
 
-fn why_sync(reason: SyncReason) -> String {
+fn why_sync(learner: crate::ids::ServerId, reason: SyncReason) -> String {
     match reason {
         SyncReason::SameZxid { zxid } => format!("both histories end at {}", Pair(zxid)),
         SyncReason::LearnerAhead { last, max } => format!(
-            "the learner's history ends at {}, after the last committed transaction, {}",
+            "{learner}'s history ends at {}, after the last committed transaction, {}",
             Pair(last),
             Pair(max)
         ),
         SyncReason::InCommittedLog { last, min, max } => format!(
-            "the learner's history ends at {}, and the leader has {} to {} in memory",
+            "{learner}'s history ends at {}, and the leader has {} to {} in memory",
             Pair(last),
             Pair(min),
             Pair(max)
         ),
         SyncReason::InLogOnDisk { last, min } => format!(
-            "the learner's history ends at {}, and what the leader has in memory begins at {}, but \
+            "{learner}'s history ends at {}, and what the leader has in memory begins at {}, but \
              its log on disk goes back far enough",
             Pair(last),
             Pair(min)
         ),
         SyncReason::TooFarBehind { last, min } => format!(
-            "the learner's history ends at {}, and what the leader has in memory begins at {}; its \
+            "{learner}'s history ends at {}, and what the leader has in memory begins at {}; its \
              log on disk does not go back far enough",
             Pair(last),
             Pair(min)
         ),
         SyncReason::TooMuch { bytes, limit } => {
-            format!("the learner lacks {bytes} bytes of transactions, and the limit is {limit}")
+            format!("{learner} lacks {bytes} bytes of transactions, and the limit is {limit}")
         }
         SyncReason::TruncationAcrossEpochs { last, next } => format!(
-            "the learner's history ends at {}, and it lacks {} of another epoch: a log cannot be cut \
+            "{learner}'s history ends at {}, and it lacks {} of another epoch: a log cannot be cut \
              back across epochs",
             Pair(last),
             Pair(next)
         ),
         SyncReason::TruncationBelowSnapshot { to, base } => format!(
-            "the learner would have to go back to {}, but its snapshot contains everything up to {}",
+            "{learner} would have to go back to {}, but its snapshot contains everything up to {}",
             Pair(to),
             Pair(base)
         ),
         SyncReason::NothingInCommon { last } => format!(
-            "the learner's history ends at {}, which the leader does not have",
+            "{learner}'s history ends at {}, which the leader does not have",
             Pair(last)
         ),
     }

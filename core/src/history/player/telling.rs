@@ -8,7 +8,7 @@ use crate::script::{Command, Header};
 use crate::sim::{Record, World};
 use crate::view::{
     InvariantView, LineView, RowView, Scope, VerdictView, View, ViolationView, WholeView,
-    digest_of, is_heard, line_of, state_of, story_of, suggestions_of,
+    annotated_story_of, digest_of, is_heard, state_of, suggestions_of,
 };
 
 use super::super::recording::{BEHAVIOUR, Timed};
@@ -18,7 +18,7 @@ use super::super::release::{self, Replay};
 const MAX_CAUSES: usize = 32;
 
 impl Player {
-    fn records_of(&self, event: EventId) -> impl Iterator<Item = &Record> {
+    pub(super) fn records_of(&self, event: EventId) -> impl Iterator<Item = &Record> {
         let replayed = self
             .world()
             .records()
@@ -99,10 +99,15 @@ impl Player {
                 .journal
                 .until(event)
                 .take(limit)
-                .map(line_of)
+                .map(|it| self.annotated_line(it))
                 .collect();
         }
-        replayed.iter().rev().take(limit).map(line_of).collect()
+        replayed
+            .iter()
+            .rev()
+            .take(limit)
+            .map(|it| self.annotated_line(it))
+            .collect()
     }
 
     /// The story up to now, folded, in the order in which it happened: the latest `rows` rows of what
@@ -120,12 +125,16 @@ impl Player {
         } else {
             replayed.iter().rev().take(rows * FACTS).collect()
         };
-        story_of(told.into_iter().rev(), least, rows)
+        annotated_story_of(told.into_iter().rev(), least, rows, |record, line| {
+            self.annotate(record, line)
+        })
     }
 
     /// What was told of one event.
     pub fn lines_of(&self, event: EventId) -> Vec<LineView> {
-        self.records_of(event).map(line_of).collect()
+        self.records_of(event)
+            .map(|it| self.annotated_line(it))
+            .collect()
     }
 
     /// The causal past of an event, newest first: what led to it, what led to that, and so on.
@@ -136,7 +145,7 @@ impl Player {
             .next()
             .and_then(|record| record.cause);
         while let Some(cause) = next.filter(|_| lines.len() < MAX_CAUSES) {
-            lines.extend(self.records_of(cause).map(line_of));
+            lines.extend(self.records_of(cause).map(|it| self.annotated_line(it)));
             next = self
                 .records_of(cause)
                 .next()

@@ -48,7 +48,7 @@ impl Configuration {
 }
 
 impl Shares {
-    /// What they come to: `a majority of 5`; while joint, of each half.
+    /// What they come to: `a majority of the 5 voters`; while joint, of each half.
     pub(in crate::raft) fn extent(self) -> impl fmt::Display {
         let Self { voters, outgoing } = self;
         fmt::from_fn(move |f| match (outgoing, voters) {
@@ -59,7 +59,7 @@ impl Shares {
             }
             (None, Share { of: 1, .. }) => f.write_str("the only server"),
             (None, Share { agree, of, .. }) if is_majority(agree, of) => {
-                write!(f, "a majority of {of}")
+                write!(f, "a majority of the {of} voters")
             }
             (None, Share { agree, of, .. }) => write!(f, "{agree} of {of}"),
         })
@@ -142,7 +142,10 @@ mod tests {
             (shares.extent().to_string(), shares.progress().to_string())
         };
         let pair = |extent: &str, progress: &str| (extent.to_owned(), progress.to_owned());
-        assert_eq!(said(5, 3), pair("a majority of 5", "3 of the 3 it needs"));
+        assert_eq!(
+            said(5, 3),
+            pair("a majority of the 5 voters", "3 of the 3 it needs")
+        );
         assert_eq!(said(4, 2), pair("2 of 4", "2 of the 3 it needs"));
         assert_eq!(said(1, 1), pair("the only server", "1 of the 1 it needs"));
     }

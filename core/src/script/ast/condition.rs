@@ -132,6 +132,8 @@ pub enum Fact {
         /// Its sender and its receiver, if they matter.
         ends: Option<(ServerRef, ServerRef)>,
     },
+    /// `quorum`: some server exchanges messages with a majority that runs and can write to its disks.
+    Quorum,
 }
 
 /// A state of a server.

@@ -117,11 +117,12 @@ fn fact(c: &mut Cursor<'_>) -> Parsed<Fact> {
         c.need_word("up")?;
         return Ok(Fact::AllUp);
     }
-    let of_service: [(&str, Parse); 4] = [
+    let of_service: [(&str, Parse); 5] = [
         ("no", |c| c.need_word("leader").map(|()| Fact::NoLeader)),
         ("caught", |c| c.need_word("up").map(|()| Fact::CaughtUp)),
         ("client", about_client),
         ("znode", znode),
+        ("quorum", |_| Ok(Fact::Quorum)),
     ];
     if let Some(about) = c.one_known(&of_service, |_| Known::ToService)? {
         return about(c);

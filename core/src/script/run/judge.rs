@@ -130,6 +130,7 @@ fn is_so(fact: &Fact, seen: Seen<'_>) -> bool {
         Fact::Leader => leads_a_majority(world),
         Fact::NoLeader => leader_of(world).is_none(),
         Fact::CaughtUp => caught_up(world),
+        Fact::Quorum => crate::view::has_quorum(world),
         Fact::AllUp => world.nodes().iter().all(Node::is_up),
         Fact::Server { server, state } => {
             resolve(*server, world).is_some_and(|id| server_is(world, id, *state))

@@ -474,7 +474,7 @@ impl Generator {
         match self.below(9) {
             0 => Fact::Leader,
             1 => Fact::NoLeader,
-            2 => self.one_of(&[Fact::CaughtUp, Fact::AllUp]),
+            2 => self.one_of(&[Fact::CaughtUp, Fact::AllUp, Fact::Quorum]),
             3 => Fact::Server {
                 server,
                 state: self.one_known(&ServerState::ALL, ServerState::known),

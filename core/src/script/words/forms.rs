@@ -189,6 +189,7 @@ pub static CONDITIONS: &[(&str, &str, &str)] = &[
     ("no leader", "No server that is up leads.", "no leader"),
     ("caught up", "All servers that are up and get the log, as members of the leader's configuration, have applied the same index.", "caught up"),
     ("all up", "No server has crashed.", "all up"),
+    ("quorum", "Some server exchanges messages with a majority of its voters that are up, are not paused and have room on their disks.", "quorum"),
     ("SERVER leader|follower|precandidate|candidate", "The server is up and has this role; precandidate and candidate under Raft only.", "S2 leader"),
     ("SERVER looking|observer", "Under Zab: the server is up and looks for a leader, or observes.", "S2 looking"),
     ("SERVER up|crashed|paused", "The server has not crashed (it may be paused); it has crashed; it is paused.", "S2 crashed"),

@@ -4,3 +4,4 @@ pub(super) mod clients;
 pub(super) mod on_raft;
 mod servers;
 pub(super) mod sockets;
+mod watches;

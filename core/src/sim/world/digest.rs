@@ -60,6 +60,7 @@ impl Hash for World {
             arrived: _,
             // For those who watch.
             observed: _,
+            forced_timeout: _,
             commit: _,
             records: _,
             // Empty between events.

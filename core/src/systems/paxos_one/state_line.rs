@@ -201,7 +201,7 @@ fn no_majority(cluster: &Servers<'_>) -> Option<Sentence> {
         return None;
     }
     let parts = words![
-        "Nothing can be chosen now: only ",
+        "No new ballot can succeed now: only ",
         left,
         " of ",
         cluster.seats.len(),

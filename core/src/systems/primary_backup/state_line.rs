@@ -40,6 +40,10 @@ fn copies(cluster: &Servers<'_>) -> Sentence {
     let Some(primary) = serving.first().copied() else {
         return nobody_serves(cluster, &is(&[State::Claiming]));
     };
+    if cluster.seat(primary).is_some_and(|seat| seat.is_paused) {
+        let parts = words![primary, " is paused, so no copy serves the clients now."];
+        return Sentence::of_system(Urgency::Notable, parts);
+    }
     let other = COPIES[usize::from(primary == COPIES[0])];
     if state(cluster, primary) == Some(State::Alone) {
         let parts = words![
@@ -157,11 +161,18 @@ fn waiting(cluster: &Servers<'_>) -> Option<Sentence> {
 
 /// Without the shared disk, no copy can go on alone.
 fn disk(cluster: &Servers<'_>) -> Option<Sentence> {
-    let mut awake = COPIES
-        .into_iter()
-        .filter(|id| cluster.seat(*id).is_some_and(Seat::is_awake));
-    if awake.all(|copy| cluster.talk(copy, DISK)) {
-        return None;
+    let cut_off = cluster.servers(|seat| {
+        COPIES.contains(&seat.id) && seat.is_awake() && !cluster.talk(seat.id, DISK)
+    });
+    let first = *cut_off.first()?;
+    if cut_off.len() == 1 && cluster.seat(DISK).is_some_and(Seat::is_awake) {
+        let parts = words![
+            first,
+            " cannot reach the shared disk, ",
+            DISK,
+            ", which it needs for a takeover."
+        ];
+        return Some(Sentence::of_system(Urgency::Notable, parts));
     }
     let parts = words![
         "The shared disk, ",

@@ -33,6 +33,7 @@ use crate::ids::ServerId;
 use crate::sentence::Sentence;
 
 pub use fact::Fact;
+pub(crate) use fact::Reason;
 pub use invariants::Memory;
 pub use message::{Message, MessageKind};
 pub use record::{Record, Txn};

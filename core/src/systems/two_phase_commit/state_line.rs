@@ -148,7 +148,7 @@ fn blocked(cluster: &Servers<'_>, txn: Txn) -> Option<Sentence> {
         let parts = words![
             &waiting[..],
             verb(waiting.len(), " has", " have"),
-            format!(" voted yes on {txn} and cannot hear from "),
+            format!(" voted yes on transaction {txn} and cannot hear from "),
             COORDINATOR,
             ". ",
             peer.id,
@@ -161,7 +161,7 @@ fn blocked(cluster: &Servers<'_>, txn: Txn) -> Option<Sentence> {
         &stuck[..],
         verb(stuck.len(), " is blocked. ", " are blocked. "),
         one_of_them,
-        " voted yes on ",
+        " voted yes on transaction ",
         txn.to_string(),
         ", so only the decision of ",
         COORDINATOR,
@@ -266,13 +266,13 @@ fn away(cluster: &Servers<'_>, txn: Txn) -> Option<Sentence> {
             verb(away.len(), " has", " have"),
             " crashed without a vote on ",
             txn.to_string(),
-            ", so it cannot be committed.",
+            ", which cannot be committed without every vote.",
         ]
     } else {
         words![
             &promised[..],
             verb(promised.len(), " has", " have"),
-            " crashed after voting yes on ",
+            " crashed after voting yes on transaction ",
             txn.to_string(),
             ". After a restart, ",
             verb(promised.len(), "it asks", "they ask"),

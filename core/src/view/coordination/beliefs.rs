@@ -69,7 +69,24 @@ pub(super) fn beliefs(client: &Client, service: Option<&Service>) -> Vec<BeliefV
         text: claim.text(path),
         stale: tree_since(zxid).is_some_and(|tree| !claim.holds(tree, path)),
     }));
+    beliefs.extend(refusal(client).map(|(verb, code)| BeliefView {
+        text: format!("its {verb} failed: {}", code.name()),
+        stale: false,
+    }));
     beliefs
+}
+
+/// The client's last request, if it was a write that the tree refused. Recipes expect such answers.
+pub(super) fn refusal(client: &Client) -> Option<(&str, ErrorCode)> {
+    let last = client.operations().next_back()?;
+    let (request, (_, reply)) = (last.request.as_ref()?, last.answer.as_ref()?);
+    let code = ErrorCode::reported(reply)?;
+    let is_refused = matches!(
+        code,
+        ErrorCode::NodeExists | ErrorCode::BadVersion | ErrorCode::NoAuth | ErrorCode::NotEmpty
+    );
+    (is_refused && request.is_write() && request.path().is_none_or(|path| relies_on(client, path)))
+        .then(|| (request.verb(), code))
 }
 
 /// The last claim about each of the znodes that the client heard of last, in path order.

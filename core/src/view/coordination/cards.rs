@@ -10,7 +10,7 @@ use crate::ids::{ClientId, ServerId};
 use crate::sim::{Body, ClientNode, Node, World};
 use crate::time::Duration;
 use crate::view::client::state_name;
-use crate::view::state::is_exclusive;
+use crate::view::state::{has_session_ended, is_exclusive};
 use crate::view::{TimerView, leader_of, sessions_of};
 use crate::zookeeper::frame::ToClient;
 use crate::zookeeper::{EventKind, Service, path};
@@ -51,7 +51,7 @@ pub(super) fn card(
         state: state_name(node),
         server: None,
         cut_from: world.nodes().iter().map(Node::id).filter(is_cut).collect(),
-        session: session(world, service, client),
+        session: session(world, client),
         beliefs: Vec::new(),
         waits_for: None,
         watches: Vec::new(),
@@ -70,7 +70,7 @@ pub(super) fn card(
     card
 }
 
-fn session(world: &World, service: Option<&Service>, client: &Client) -> SessionStatus {
+fn session(world: &World, client: &Client) -> SessionStatus {
     let Some(own) = client.session().map(|it| it.session) else {
         return if client.state().is_over() {
             SessionStatus::Ended
@@ -79,8 +79,7 @@ fn session(world: &World, service: Option<&Service>, client: &Client) -> Session
         };
     };
     let leader = leader_of(world);
-    let is_gone = |it: &Service| it.last_zxid() >= client.last_zxid() && it.session(own).is_none();
-    if !client.has_local_session() && service.is_some_and(is_gone) {
+    if has_session_ended(world, client) {
         return SessionStatus::Ended;
     }
     let mut sessions = leader.into_iter().flat_map(|id| sessions_of(world, id));

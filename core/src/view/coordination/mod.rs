@@ -171,6 +171,7 @@ pub fn coordination_of(world: &World) -> CoordinationView {
     if let Some(service) = service {
         (view.nodes, view.omitted_nodes) = nodes::nodes(world, service.tree(), &view.clients);
     }
+    view.state.extend(state::refusals(world));
     view.state = state::state_line(&view);
     view
 }

@@ -43,6 +43,28 @@ pub(super) fn state_line(view: &CoordinationView) -> Vec<Sentence> {
     [line, urgent, rest, calm].concat()
 }
 
+/// A sentence for each running client whose last write was refused.
+pub(super) fn refusals(world: &crate::sim::World) -> impl Iterator<Item = Sentence> {
+    let running = world
+        .clients()
+        .filter(|(_, node)| !super::cards::has_ended(*node));
+    running.filter_map(|(id, node)| {
+        let (verb, code) = super::beliefs::refusal(node.process())?;
+        Some(Sentence {
+            topic: Topic::Client,
+            urgency: Urgency::Notable,
+            parts: words![
+                id,
+                "'s last request, a ",
+                verb,
+                ", failed with ",
+                code.name(),
+                "."
+            ],
+        })
+    })
+}
+
 fn next_in_queue(view: &CoordinationView, ahead: &NodeView, node: &NodeView) -> Option<Vec<Part>> {
     let follows =
         parent(&ahead.path) == parent(&node.path) && node.position? == ahead.position? + 1;

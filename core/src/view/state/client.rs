@@ -5,9 +5,9 @@ use crate::client::{Client, Operation, State};
 use crate::ids::{ClientId, ServerId};
 use crate::sentence::{Part, Say, Sentence, Topic, Urgency, words};
 use crate::server::Server;
-use crate::sim::{ClientNode, Node};
+use crate::sim::{ClientNode, Node, World};
 use crate::time::Duration;
-use crate::zookeeper::{Request, Session};
+use crate::zookeeper::{Request, Session, Zxid};
 
 /// Longer than a reader waits for something to happen.
 const LONG: Duration = Duration::from_millis(5_000);
@@ -132,6 +132,33 @@ fn no_commit(
     (!reaches).then(|| words![server, cut, leader])
 }
 
+/// A new Raft leader applies earlier openings and expiries of sessions only with the first entry of its term.
+fn is_current(ground: Ground<'_>, leader: ServerId) -> bool {
+    ground
+        .raft(leader)
+        .is_none_or(|it| it.log().term_at(it.commit_index()) == Some(it.term()))
+}
+
+/// Whether a running server has applied the end of a client's session. A server that is behind may lack the session
+/// because it has not applied the opening yet.
+pub(in crate::view) fn has_session_ended(world: &World, client: &Client) -> bool {
+    let Some(own) = client.session().filter(|_| !client.has_local_session()) else {
+        return false;
+    };
+    let ground = Ground { world };
+    // Any answer in the session has a zxid at or after the opening.
+    let knows_opening = client.last_zxid() > Zxid::ZERO
+        || client.state() == State::Expired
+        || (ground.leaders().last())
+            .is_some_and(|it| ground.can_commit(*it) && is_current(ground, *it));
+    let services = ground.nodes().filter_map(Node::server).map(Server::service);
+    let newest = services.max_by_key(|it| it.last_zxid());
+    knows_opening
+        && newest.is_some_and(|it| {
+            it.last_zxid() >= client.last_zxid() && it.session(own.session).is_none()
+        })
+}
+
 /// A session that the leader will end, or has ended without its client knowing.
 fn session(
     ground: Ground<'_>,
@@ -141,17 +168,15 @@ fn session(
 ) -> Option<(Urgency, Vec<Part>)> {
     let client = node.process();
     let own = client.session().filter(|_| !client.has_local_session())?;
-    let server = ground.server(leader)?;
+    let server = ground
+        .server(leader)
+        .filter(|_| is_current(ground, leader))?;
     let Some(session) = server.service().session(own.session) else {
         let believes = matches!(
             client.state(),
             State::Connected | State::Connecting | State::Disconnected
         );
-        // A new leader of Raft applies the opening of a session only with the first entry of its term.
-        let is_current = ground.raft(leader).is_none_or(|replica| {
-            replica.log().term_at(replica.commit_index()) == Some(replica.term())
-        });
-        let seen = is_current && server.service().last_zxid() >= client.last_zxid();
+        let seen = server.service().last_zxid() >= client.last_zxid();
         let unaware = words![
             id,
             "'s session has expired, but ",

@@ -172,7 +172,7 @@ impl<'a> Ground<'a> {
     }
 
     /// The term that a server is in, or the last epoch that it has accepted.
-    fn term(self, id: ServerId) -> u64 {
+    pub(super) fn term(self, id: ServerId) -> u64 {
         let server = self.world.outline(id);
         server.map_or(0, |server| server.accepted)
     }

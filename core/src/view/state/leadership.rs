@@ -38,10 +38,15 @@ pub(super) fn tell(ground: Ground<'_>, out: &mut Vec<Sentence>) {
 
 fn calm(ground: Ground<'_>, leader: ServerId) -> Sentence {
     let what = ground.protocol().traits().entry;
+    // A reader meets a cluster without clients before the log has been explained.
+    let parts = match ground.world.clients().next() {
+        None => words![leader, " leads, and the cluster is ready for writes."],
+        Some(_) => words![leader, " leads, and every ", what, " is committed."],
+    };
     Sentence {
         topic: Topic::Leadership,
         urgency: Urgency::Calm,
-        parts: words![leader, " leads, and every ", what, " is committed."],
+        parts,
     }
 }
 
@@ -116,6 +121,15 @@ fn superseded(ground: Ground<'_>, leader: ServerId, latest: ServerId) -> Sentenc
         " yet. When it does, it steps down"
     ];
     let parts = match commit::doomed(ground, leader, latest) {
+        // This happens only while a rule is off.
+        _ if ground.term(leader) == ground.term(latest) => {
+            let same = words![" lead in the same ", ground.term_word()];
+            words![
+                &[leader, latest][..],
+                same,
+                ", so neither makes the other step down."
+            ]
+        }
         Some(entry) => words![steps_down, " and deletes its uncommitted ", entry, "."],
         None => words![steps_down, "."],
     };

@@ -6,7 +6,6 @@ use super::ground::Ground;
 use crate::client::recipes::{Kind, Progress};
 use crate::ids::ClientId;
 use crate::sentence::{Part, Sentence, Topic, Urgency, verb, words};
-use crate::server::Server;
 
 /// The clients that hold a lock or wait for it.
 #[derive(Default)]
@@ -47,7 +46,9 @@ pub(super) fn tell(ground: Ground<'_>, out: &mut Vec<Sentence>) {
             };
             line.is_election |= running.call().kind == Kind::Election;
             match running.progress() {
-                Progress::Holds if has_session(ground, id) => line.holds.push(id),
+                Progress::Holds if !super::has_session_ended(ground.world, node.process()) => {
+                    line.holds.push(id)
+                }
                 Progress::Holds => line.lost.push(id),
                 Progress::Unsure if running.had_it() => line.unsure.push(id),
                 _ => line.waits.push(id),
@@ -55,23 +56,6 @@ pub(super) fn tell(ground: Ground<'_>, out: &mut Vec<Sentence>) {
         }
     }
     out.extend(lines.into_iter().filter_map(|(path, line)| line.tell(path)));
-}
-
-/// Whether the leader still has a client's session; true while nobody can say.
-fn has_session(ground: Ground<'_>, client: ClientId) -> bool {
-    let session = ground
-        .world
-        .client(client)
-        .and_then(|it| it.process().session());
-    let leader = ground
-        .leaders()
-        .last()
-        .copied()
-        .and_then(|id| ground.server(id));
-    match (session, leader.map(Server::service)) {
-        (Some(own), Some(service)) => service.session(own.session).is_some(),
-        _ => true,
-    }
 }
 
 impl Line {

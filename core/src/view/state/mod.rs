@@ -7,6 +7,8 @@
 
 mod catch_up;
 mod challenge;
+#[cfg(test)]
+mod claim_tests;
 mod client;
 mod commit;
 mod election;
@@ -27,6 +29,7 @@ use crate::sentence::{Sentence, Topic, Urgency};
 use crate::sim::World;
 use crate::systems::{Listed, Visitor};
 
+pub(super) use client::has_session_ended;
 use ground::Ground;
 pub(super) use locks::is_exclusive;
 
@@ -79,4 +82,17 @@ pub fn clients_first(state: &mut [Sentence]) {
         );
         !is_of_client && sentence.urgency >= Urgency::Notable
     });
+}
+
+/// Whether some server could be elected and commit, as far as crashes, pauses, cut links and full disks go.
+pub(crate) fn has_quorum(world: &World) -> bool {
+    let ground = Ground { world };
+    let helps = |id, voter| {
+        matches!(
+            ground.obstacle(id, voter),
+            None | Some(ground::Obstacle::Later)
+        )
+    };
+    let mut servers = ground.nodes().map(crate::sim::Node::id);
+    servers.any(|id| helps(id, id) && ground.decide(id, |voter| helps(id, voter)))
 }

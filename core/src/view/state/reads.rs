@@ -6,7 +6,7 @@ use crate::client::State;
 use crate::ids::ServerId;
 use crate::raft::{Content, Index};
 use crate::sentence::{Part, Sentence, Topic, Urgency, words};
-use crate::zookeeper::{Command, Update};
+use crate::zookeeper::{Command, Request, Update};
 
 pub(super) fn tell(ground: Ground<'_>, out: &mut Vec<Sentence>) {
     let leader = ground.leaders().last().copied();
@@ -17,6 +17,11 @@ pub(super) fn tell(ground: Ground<'_>, out: &mut Vec<Sentence>) {
         let client = node.process();
         let server = client.server();
         if node.is_killed() || client.state() != State::Connected || server == leader {
+            continue;
+        }
+        // A read waits for the client's own write or sync, and so for everything before it.
+        let mut pending = client.operations().filter(|it| it.answer.is_none());
+        if pending.any(|it| it.request.as_ref().is_none_or(Request::is_replicated)) {
             continue;
         }
         let Some(lacks) = missing(ground, leader, server) else {

@@ -19,6 +19,11 @@ impl Wander {
     pub(in crate::view) fn new(protocol: Protocol, seed: u64) -> Self {
         let mut random = Random::new(seed, Stream::Network);
         let servers = [3, 4, 5][Bits(random.draw()).below(3) as usize];
+        let servers = if protocol.system().is_some() {
+            3
+        } else {
+            servers
+        };
         let mut world = World::new(Settings {
             servers,
             seed,
@@ -45,6 +50,25 @@ impl Wander {
     fn server(&mut self) -> ServerId {
         let servers = u64::from(self.world.servers());
         ServerId::new(self.below(servers) as u16 + 1)
+    }
+
+    /// Carries out one of the commands, with a random server for each `S?` and a random client for `C?`. Then some
+    /// time passes. Returns the lines that were possible.
+    pub(in crate::view) fn pick(&mut self, commands: &[&str]) -> Vec<String> {
+        let client = ["A", "B", "C"][self.below(3) as usize];
+        let mut lines = commands[self.below(commands.len() as u64) as usize].replace("C?", client);
+        while lines.contains("S?") {
+            lines = lines.replacen("S?", &self.server().to_string(), 1);
+        }
+        let now = self.world.now();
+        let done = lines
+            .split("; ")
+            .filter(|line| carry_out(&mut self.world, line));
+        let done = done.map(|line| format!("{now} {line}")).collect();
+        let longest = [30_000, 60_000, 400_000][self.below(3) as usize];
+        let span = Duration::from_micros(self.below(longest));
+        self.world.run_until(now + span);
+        done
     }
 
     /// Something happens, or nothing, and then some time passes.

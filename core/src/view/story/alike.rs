@@ -176,6 +176,11 @@ pub(super) fn alike(record: &Record) -> Option<Alike> {
             })
         }
         Fact::System(fact) => Some(together(fact.explain())),
+        // A slow link causes one timeout after the other.
+        Fact::Diagnosis(fact) => {
+            let what = format!("{} {}", who?, fact.slow_peer()?);
+            Some(Alike::Echo { what })
+        }
         Fact::Server(_) | Fact::Client(_) | Fact::World(_) => None,
     }
 }

@@ -5,6 +5,8 @@
 //! every step of the protocol, and with `Quiet` everything, a line a row.
 
 mod alike;
+#[cfg(test)]
+mod cause_tests;
 mod plain;
 #[cfg(test)]
 mod tests;
@@ -31,7 +33,7 @@ const REACH: usize = 16;
 #[derive(Clone, PartialEq, Eq, Debug, Serialize)]
 pub struct RowView {
     /// What it tells, the news first and then the reason. Event, time and rule are those of the first
-    /// fact in it.
+    /// fact in it. A row of commits or repeated elections has the event and time of the last.
     #[serde(flatten)]
     pub line: LineView,
     /// All who did it, S1 first.
@@ -44,7 +46,7 @@ pub struct RowView {
 
 impl fmt::Display for RowView {
     /// The news as a sentence, then the reason as another: `S4 becomes leader of term 1. S3, S4 and S5
-    /// voted for it: a majority of 5.`
+    /// voted for it: a majority of the 5 voters.`
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write_sentence(f, &self.line.text)?;
         let Some(why) = &self.line.why else {
@@ -76,6 +78,16 @@ pub fn story_of<'a>(
     least: Weight,
     rows: usize,
 ) -> Vec<RowView> {
+    annotated_story_of(records, least, rows, |_, _| {})
+}
+
+/// Like [`story_of`], but `annotate` may add to the line of each row.
+pub(crate) fn annotated_story_of<'a>(
+    records: impl IntoIterator<Item = &'a Record>,
+    least: Weight,
+    rows: usize,
+    annotate: impl Fn(&Record, &mut LineView),
+) -> Vec<RowView> {
     let mut open: VecDeque<Open> = VecDeque::new();
     let mut memory = Memory::default();
     for record in records {
@@ -96,6 +108,7 @@ pub fn story_of<'a>(
             line.why = reason;
             std::mem::replace(&mut line.text, news)
         });
+        annotate(record, &mut line);
         open.push_back(Open {
             row: RowView {
                 line,
@@ -150,6 +163,10 @@ fn join(open: &mut VecDeque<Open>, record: &Record, alike: &Alike) -> bool {
         return false;
     };
     row.facts += 1;
+    // The row's sentence is true only from its last fact on.
+    if alike.follows_directly() {
+        (row.line.event, row.line.time, row.line.cause) = (record.event, record.time, record.cause);
+    }
     if let Some(who) = record.who.filter(|who| !row.all.contains(who)) {
         row.all.push(who);
         row.all.sort_unstable();

@@ -1,0 +1,85 @@
+//! Adds to a client's line what only the whole run shows: that a read was stale, or why a connection ended.
+
+use super::Player;
+use crate::check::{Call, Verdict};
+use crate::client::{ClientFact, ConnectionEnd};
+use crate::explain::Explain;
+use crate::ids::{ClientId, Endpoint, ServerId};
+use crate::server::ServerFact;
+use crate::sim::{Fact, Record, WorldFact};
+use crate::view::{LineView, line_of};
+
+impl Player {
+    pub(super) fn annotated_line(&self, record: &Record) -> LineView {
+        let mut line = line_of(record);
+        self.annotate(record, &mut line);
+        line
+    }
+
+    pub(super) fn annotate(&self, record: &Record, line: &mut LineView) {
+        let (Fact::Client(fact), Some(Endpoint::Client(client))) = (&record.fact, record.who)
+        else {
+            return;
+        };
+        match fact {
+            ClientFact::Answered {
+                number,
+                request: Some(request),
+                ..
+            } if !request.is_replicated() => {
+                if let Some(why) = self.why_stale(record, client, *number) {
+                    line.text.push_str(" (a stale read)");
+                    line.why = Some(why);
+                }
+            }
+            ClientFact::Disconnected {
+                server,
+                end: ConnectionEnd::Closed,
+                ..
+            } => {
+                line.why = self.why_closed(record, client, *server).or(line.why.take());
+            }
+            _ => {}
+        }
+    }
+
+    fn why_stale(&self, answer: &Record, client: ClientId, number: u64) -> Option<String> {
+        let replayed = self.world().records().iter().rev();
+        let invoked = self.branch().journal.until(answer.event).chain(replayed).find(|it| {
+            it.who == answer.who
+                && it.event <= answer.event
+                && matches!(it.fact, Fact::Client(ClientFact::Invoked { number: own, .. }) if own == number)
+        })?;
+        let history = self.branch().frontier.monitor.history();
+        let call = history.find(client, invoked.time, number)?;
+        let Verdict::Stale { misses } = call.verdict else {
+            return None;
+        };
+        let newer = history.call(misses).map_or("request".into(), Call::label);
+        Some(format!(
+            "{} answered from its own copy, as ZooKeeper allows, and that copy was older than the answer to {}'s {newer}",
+            call.server, misses.client
+        ))
+    }
+
+    fn why_closed(&self, record: &Record, client: ClientId, server: ServerId) -> Option<String> {
+        self.records_of(record.cause?)
+            .find_map(|cause| match &cause.fact {
+                Fact::Server(fact @ ServerFact::ClosedConnection { connection, .. })
+                    if connection.client_position() == client.position() as u64
+                        && cause.who == Some(server.into()) =>
+                {
+                    Some(format!("{server} closed the connection: {}", fact.why()?))
+                }
+                Fact::World(WorldFact::Crashed {
+                    server: crashed, ..
+                }) if *crashed == server => Some(format!("{server} has crashed")),
+                Fact::World(fact @ WorldFact::MessageDied { from, to, .. })
+                    if [from, to].contains(&&Endpoint::from(client)) =>
+                {
+                    fact.why()
+                }
+                _ => None,
+            })
+    }
+}

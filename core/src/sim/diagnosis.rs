@@ -1,0 +1,129 @@
+//! Causes and consequences that no server or client reports itself.
+//!
+//! A diagnosis is an extra record in the event of the fact that it explains. It changes nothing in the run.
+
+use std::sync::Arc;
+
+use super::fact::{Fact, Record, WorldFact};
+use super::world::World;
+use crate::bandwidth::Bandwidth;
+use crate::explain::{Explain, Rule, Weight};
+use crate::ids::{Endpoint, ServerId};
+use crate::time::Duration;
+
+/// A cause or consequence of the fact that is recorded just before it.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Diagnosis(Arc<Finding>);
+
+#[derive(PartialEq, Eq, Debug)]
+pub(super) enum Finding {
+    Watches {
+        change: WatchChange,
+        /// The first of the watched paths.
+        path: Arc<str>,
+        count: usize,
+    },
+    SlowLink {
+        peer: ServerId,
+        delay: Duration,
+        is_round_trip: bool,
+        /// Set if the bandwidth costs more time than the latency.
+        bandwidth: Option<Bandwidth>,
+    },
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum WatchChange {
+    Lost(ServerId),
+    Restored(ServerId),
+    Expired,
+}
+
+impl Diagnosis {
+    /// The server at the other end, if this is about a slow link.
+    pub(crate) fn slow_peer(&self) -> Option<ServerId> {
+        match *self.0 {
+            Finding::SlowLink { peer, .. } => Some(peer),
+            Finding::Watches { .. } => None,
+        }
+    }
+}
+
+impl World {
+    /// The record that explains `record`, if there is something to add.
+    pub(super) fn diagnose(&mut self, record: &Record) -> Option<Record> {
+        if let Fact::World(WorldFact::TimerSet { .. }) = record.fact {
+            self.forced_timeout = Some(record.event);
+        }
+        let is_forced = (self.forced_timeout)
+            .is_some_and(|event| event == record.event || Some(event) == record.cause);
+        let finding = match record.who? {
+            Endpoint::Client(client) => self.diagnose_watches(client, &record.fact),
+            Endpoint::Server(_) if is_forced => None,
+            Endpoint::Server(server) => self.diagnose_timeout(server, &record.fact),
+        }?;
+        let fact = Fact::Diagnosis(Diagnosis(Arc::new(finding)));
+        Some(Record { fact, ..*record })
+    }
+}
+
+impl Explain for Diagnosis {
+    fn what(&self) -> String {
+        match &*self.0 {
+            Finding::Watches {
+                change,
+                path,
+                count,
+            } => {
+                let watches = match count {
+                    1 => format!("its watch on {}", path.escape_default()),
+                    _ => format!("its {count} watches"),
+                };
+                match change {
+                    WatchChange::Lost(_) => format!("loses {watches} until it reconnects"),
+                    WatchChange::Restored(server) => format!("sets {watches} again at {server}"),
+                    WatchChange::Expired => format!("loses {watches} for good"),
+                }
+            }
+            Finding::SlowLink { peer, .. } => format!("has timed out on a slow link to {peer}"),
+        }
+    }
+
+    fn why(&self) -> Option<String> {
+        Some(match *self.0 {
+            Finding::Watches { change, .. } => match change {
+                WatchChange::Lost(server) => {
+                    format!("{server} keeps a watch only as long as the connection lasts")
+                }
+                WatchChange::Restored(_) => "a new connection begins without watches".into(),
+                WatchChange::Expired => "watches end with their session".into(),
+            },
+            Finding::SlowLink {
+                delay,
+                is_round_trip,
+                bandwidth,
+                ..
+            } => {
+                let cause =
+                    bandwidth.map_or("the latency".into(), |it| format!("the bandwidth of {it}"));
+                let way = if is_round_trip {
+                    "round trip"
+                } else {
+                    "message"
+                };
+                format!("{cause} makes a {way} take {} ms", delay.as_millis())
+            }
+        })
+    }
+
+    fn rule(&self) -> Option<Rule> {
+        self.slow_peer().is_none().then_some(Rule {
+            text: "A client receives no events while it is disconnected, and registers its watches again when it reconnects",
+            source: "ZooKeeper, Programmer's Guide, Watches",
+        })
+    }
+
+    fn weight(&self) -> Weight {
+        Weight::Turn
+    }
+}
