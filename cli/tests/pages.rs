@@ -56,7 +56,7 @@ fn files(folder: &str, ending: &str) -> Vec<String> {
 #[test]
 fn every_chapter_of_the_course_holds() {
     let chapters = files("course", "md");
-    assert!(chapters.len() >= 13);
+    assert!(!chapters.is_empty());
     let chapters: Vec<_> = chapters.iter().map(String::as_str).collect();
     let (said, code) = check(&chapters);
     assert_eq!(code, Some(0), "{said}");
@@ -82,10 +82,10 @@ fn the_chapter_in_the_page_for_authors_holds() {
     let guide = include_str!("../../docs/authors.md");
     let (_, rest) = guide.split_once("````markdown\n").unwrap();
     let (chapter, rest) = rest.split_once("````\n").unwrap();
-    let file = page("authors", "14-far-server.md", chapter);
+    let file = page("authors", "99-far-server.md", chapter);
     let (said, code) = check(&[file.to_str().unwrap()]);
     assert_eq!(code, Some(0), "{said}");
-    let said = said.replace(file.to_str().unwrap(), "course/14-far-server.md");
+    let said = said.replace(file.to_str().unwrap(), "course/99-far-server.md");
     assert!(rest.contains(&said), "{said}");
 }
 

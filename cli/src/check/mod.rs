@@ -7,6 +7,8 @@ mod link;
 mod number;
 mod page;
 mod question;
+#[cfg(test)]
+mod task_tests;
 
 use std::path::Path;
 

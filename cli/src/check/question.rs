@@ -191,7 +191,11 @@ fn unknown_name(because: &Passage) -> Option<Mistake> {
 }
 
 /// What a task waits for, as a step.
-fn read_end(question: &Question, names: &Names, mistakes: &mut Vec<Mistake>) -> Option<Step> {
+pub(super) fn read_end(
+    question: &Question,
+    names: &Names,
+    mistakes: &mut Vec<Mistake>,
+) -> Option<Step> {
     let Some(until) = &question.until else {
         let what = "This task never ends. Add a line `until CONDITION` that says when it is done.";
         mistakes.push(Mistake::new(question.at, what));

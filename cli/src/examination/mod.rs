@@ -133,7 +133,7 @@ mod tests {
             .collect();
         assert_eq!(
             found,
-            ["3d3f709c 2a945f4b"],
+            ["3d3f709c 2a945f4b", "660b88af f32c461c"],
             "Restore any changed or removed entry of course/examination.json. Append a new edition to this list."
         );
     }

@@ -373,7 +373,7 @@ mod tests {
         let folder = std::env::temp_dir().join(format!("chapter-{}", std::process::id()));
         let course = folder.join("course");
         fs::create_dir_all(&course).unwrap();
-        fs::write(course.join("14-far-server.md"), chapter).unwrap();
+        fs::write(course.join("99-far-server.md"), chapter).unwrap();
         fs::write(folder.join("index.html"), LIST).unwrap();
         build(&course, &folder, false).unwrap();
         let page = fs::read_to_string(folder.join("far-server.html")).unwrap();
