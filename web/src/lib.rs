@@ -5,13 +5,16 @@
 //!
 //! | module | what it is |
 //! |---|---|
-//! | [`run`] | a run and how it is watched, without a screen; two of them |
+//! | `browser`, `input` | wrappers around the browser; a reader's and an author's input as data |
 //! | [`said`] | what can be done and said about what is there |
-//! | [`stage`], [`time`], `coordination`, [`panels`] | what is drawn |
+//! | [`run`] | a run, how it is watched, and the actions on it, without a screen |
+//! | `widgets`, [`stage`], [`time`], `coordination`, [`panels`] | what is drawn |
 //! | [`page`] | the element as a whole: its layout, its keys, and what its host page sees |
 
+mod browser;
 mod coordination;
 pub mod fixed;
+mod input;
 mod lettering;
 mod maths;
 mod number;
@@ -21,6 +24,7 @@ pub mod run;
 pub mod said;
 pub mod stage;
 pub mod time;
+mod widgets;
 
 /// Whether this build has everything. The module for plain figures is built without the feature `full`, and the
 /// compiler drops the code behind this condition.

@@ -4,7 +4,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 /// The Rust files in a folder and below it, without tests.
-fn sources(path: &Path) -> Vec<PathBuf> {
+pub(crate) fn sources(path: &Path) -> Vec<PathBuf> {
     if path.file_stem().is_some_and(|name| name == "tests") {
         Vec::new()
     } else if path.is_dir() {

@@ -9,4 +9,5 @@ mod language;
 mod raft_page;
 mod released;
 mod scenarios;
+mod web_layers;
 mod zab_page;

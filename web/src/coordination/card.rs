@@ -6,9 +6,9 @@ use yew::prelude::*;
 use super::layout::{Card, LINE_HEIGHT, PADDING};
 use super::text::{abbreviate, wrap};
 use super::{Props, button, label, rect, title, translate};
+use crate::input::intent::Target;
 use crate::lettering;
 use crate::number::num;
-use crate::page::intent::Target;
 use crate::stage::client_class;
 
 const HEADER: f64 = 36.0;

@@ -8,7 +8,6 @@ mod card;
 mod layout;
 mod lines;
 mod service;
-pub(crate) mod switch;
 mod text;
 
 use std::rc::Rc;
@@ -19,9 +18,8 @@ use yew::prelude::*;
 
 use self::layout::Layout;
 use crate::fixed::Fixed;
+use crate::input::intent::{Intent, Target};
 use crate::number::num;
-use crate::page::app::App;
-use crate::page::intent::{Intent, Target};
 use crate::stage::{Size, use_size};
 
 /// The size of a picture that was never laid out.
@@ -52,16 +50,6 @@ pub(crate) struct Props {
     pub(crate) scene: Fixed<Scene>,
     pub(crate) lit: Rc<About>,
     pub(crate) on: Callback<Intent>,
-}
-
-/// The picture's section of a figure or of the laboratory, if it is shown.
-pub(crate) fn room(app: &App) -> Option<Html> {
-    let scene = app.scene.clone()?;
-    Some(html! {
-        <section class="room-clients" aria-label="Clients and znodes">
-            <Coordination {scene} lit={app.desk.light.clone()} on={app.on_intent.clone()} />
-        </section>
-    })
 }
 
 /// The picture, as large as its container.

@@ -7,8 +7,8 @@ use yew::prelude::*;
 use super::layout::{Frame, LINE_HEIGHT, Layout, PADDING, SERVER_PITCH};
 use super::text::{abbreviate, elide};
 use super::{Props, button, label, rect, title, translate};
+use crate::input::intent::Target;
 use crate::number::num;
-use crate::page::intent::Target;
 use crate::stage::{CROWN, client_class};
 
 pub(super) fn service(props: &Props, layout: &Layout) -> Html {

@@ -7,20 +7,34 @@ use quorumscope_core::ids::EventId;
 use quorumscope_core::script::Protocol;
 
 use crate::FULL;
-use crate::page::action::{Action, Favourite, Tab};
+use crate::browser::clipboard;
+use crate::input::face::Face;
+use crate::input::intent::{Intent, Target};
 use crate::page::app::App;
-use crate::page::clipboard;
-use crate::page::desk::{Closed, Dialog, Menu, Refusal};
-use crate::page::face::Face;
-use crate::page::intent::{Intent, Target};
+use crate::page::search;
 use crate::page::shell::Shell;
+use crate::run::action::{Action, Favourite, Tab};
 use crate::run::crossing;
-use crate::run::disaster::{self, Wish};
+use crate::run::desk::{Closed, Dialog, Menu, Refusal};
+use crate::run::disaster::Wish;
 use crate::run::draft::Draft;
 use crate::run::model::{Model, Notice};
 use crate::run::scenarios::PLAIN;
 use crate::said::members::Members;
 use crate::said::offers;
+
+/// Copies the script of a run, or tells the reader how else to get it.
+fn copy_script(script: String, shell: &Shell, on: yew::Callback<Action>) {
+    let root = shell.root.clone();
+    yew::platform::spawn_local(async move {
+        if !clipboard::copy(&script, &root).await {
+            on.emit(Action::Notify(Notice {
+                title: "The browser does not let this page copy.".to_owned(),
+                errors: vec!["Open Share, select the script, and copy it yourself.".to_owned()],
+            }));
+        }
+    });
+}
 
 impl App {
     /// Does what is asked.
@@ -57,7 +71,7 @@ impl App {
                 model.notify(notice);
             }
             Action::CopyScript if FULL => {
-                clipboard::copy_script(model.script(), shell, self.on.clone())
+                copy_script(model.script(), shell, self.on.clone());
             }
             Action::ShowClients(shown) => self.wants_clients = shown,
             Action::Dismiss => model.dismiss(),
@@ -297,7 +311,7 @@ impl App {
     fn attend_to_disaster(&mut self, shell: &Rc<Shell>, model: &mut Model, wish: Wish) {
         match wish {
             Wish::Find => {
-                if let Err(complaint) = disaster::find(shell, model) {
+                if let Err(complaint) = search::find(shell, model) {
                     model.notify(Notice {
                         title: "There is no disaster to be found.".to_owned(),
                         errors: vec![complaint.text],

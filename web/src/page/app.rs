@@ -13,25 +13,25 @@ use yew::platform::{spawn_local, time::sleep};
 use yew::prelude::*;
 
 use crate::FULL;
+use crate::browser::frames::{Frames, clock, millis};
 use crate::coordination::Scene;
 use crate::fixed::Fixed;
-use crate::page::action::Action;
-use crate::page::desk::{Desk, Theme};
-use crate::page::face::Face;
+use crate::input::face::Face;
+use crate::input::intent::Intent;
 use crate::page::figure;
-use crate::page::frames::{Frames, clock, millis};
 use crate::page::hands::Hands;
-use crate::page::intent::Intent;
 use crate::page::layout;
 use crate::page::shell::Shell;
-use crate::panels::words;
+use crate::run::action::Action;
 use crate::run::beside::{self, Beside};
+use crate::run::desk::{Desk, Theme};
 use crate::run::model::Model;
 use crate::run::narrator::Narrator;
+use crate::run::scribe::Scribe;
 use crate::run::snapshot::{self, Snapshot};
 use crate::said::offers;
-use crate::stage::{LogWindow, end_of};
-use crate::time::Scribe;
+use crate::stage::{LogWindow, end_of, explained};
+use crate::widgets::words;
 
 /// What the root component is made from.
 #[derive(Properties, PartialEq)]
@@ -350,6 +350,8 @@ impl App {
                     taken = beside.snapshot(&mut model, &self.desk, taken);
                 }
             }
+            let menu = self.desk.menu.as_ref();
+            taken.explained = menu.and_then(|menu| explained(&taken.view, &menu.target));
             taken.suggestions = self.suggest(&model, &taken);
             self.scene = self.shows_clients().then(|| scene(&model, &mut taken));
             self.snapshot = Fixed::new(taken);

@@ -12,15 +12,15 @@ use wasm_bindgen::{JsCast, JsError, JsValue};
 use web_sys::HtmlElement;
 use yew::{AppHandle, Callback};
 
-use crate::page::action::Action;
+use crate::browser::frames::{clock, millis};
+use crate::input::face::Face;
+use crate::input::intent;
+use crate::input::settings::{self, Attribute};
 use crate::page::app::{App, AppProps, Msg};
-use crate::page::desk::Theme;
-use crate::page::face::Face;
-use crate::page::frames::{clock, millis};
-use crate::page::intent;
-use crate::page::settings::{self, Attribute};
+use crate::page::search;
 use crate::page::shell::Shell;
-use crate::run::disaster;
+use crate::run::action::Action;
+use crate::run::desk::Theme;
 use crate::run::model::{Model, Notice};
 use crate::run::playback::Speed;
 use crate::run::scenarios::PLAIN;
@@ -149,7 +149,7 @@ impl Handle {
         let start = self.shell.start.borrow().clone();
         let outcome = if crate::FULL && line.trim() == "find disaster" {
             let mut model = self.shell.model.borrow_mut();
-            disaster::find(&self.shell, &mut model).map(|()| String::new())
+            search::find(&self.shell, &mut model).map(|()| String::new())
         } else {
             self.shell.model.borrow_mut().follow_link(line, &start)
         };

@@ -7,11 +7,10 @@ use web_sys::HtmlAnchorElement;
 use yew::prelude::*;
 
 use crate::FULL;
-use crate::coordination;
-use crate::page::action::Action;
+use crate::input::face::Parts;
 use crate::page::app::App;
-use crate::page::face::Parts;
 use crate::page::shell::Shell;
+use crate::page::switch;
 use crate::panels::disaster;
 use crate::panels::lesson::Lesson;
 use crate::panels::menu::ContextMenu;
@@ -22,6 +21,7 @@ use crate::panels::story::Story;
 use crate::panels::tape::Scrubber;
 use crate::panels::transport::{PAUSE, PLAY};
 use crate::panels::znodes::Znodes;
+use crate::run::action::Action;
 use crate::stage::{LogGrid, Stage};
 use crate::time::TimeDiagram;
 
@@ -77,7 +77,7 @@ fn below(app: &App, parts: Parts) -> Html {
     html! {
         <>
             if FULL {
-                { for coordination::room(app) }
+                { for switch::room(app) }
             }
             if let Some(diagram) = app.scribe.diagram.clone().filter(|_| FULL && parts.time) {
                 <section class="room-time" aria-label="Time">

@@ -5,13 +5,15 @@ use std::rc::Rc;
 
 use wasm_bindgen::JsCast;
 use wasm_bindgen::prelude::Closure;
-use web_sys::{Document, Element, EventTarget, HtmlElement, KeyboardEvent, ShadowRoot};
+use web_sys::{Document, Element, EventTarget, KeyboardEvent};
 use yew::Callback;
 
-use crate::page::action::Action;
-use crate::page::frames::window;
-use crate::page::keys::{self, Focus, Press};
+use crate::browser::frames::window;
 use crate::page::shell::Shell;
+use crate::run::action::Action;
+use crate::run::keys::{self, Focus, Press};
+
+pub use crate::browser::focus::{focused_within, rove};
 
 /// The keyboard. An element hears the keys that are pressed while the focus is in it, and keeps those
 /// that it uses from the page around it; one that fills the page also hears those that are pressed on
@@ -129,36 +131,5 @@ fn focus(event: &KeyboardEvent, by_pointer: bool) -> Focus {
         Focus::Control
     } else {
         Focus::Page
-    }
-}
-
-/// What has the focus within the element that `part` belongs to. Seen from the document, that is the
-/// element itself.
-pub fn focused_within(part: &Element) -> Option<Element> {
-    let root: ShadowRoot = part.get_root_node().dyn_into().ok()?;
-    root.active_element()
-}
-
-/// Moves the focus by `step` among the parts of `group` that `selector` finds, and makes the new
-/// one the group's stop for the Tab key.
-pub fn rove(group: &Element, selector: &str, step: i32) {
-    let Ok(items) = group.query_selector_all(selector) else {
-        return;
-    };
-    let items: Vec<HtmlElement> = (0..items.length())
-        .filter_map(|place| items.item(place)?.dyn_into().ok())
-        .collect();
-    let focused = focused_within(group);
-    let here = items
-        .iter()
-        .position(|item| Some(item.as_ref()) == focused.as_ref());
-    let there = here
-        .map_or(0, |here| here as i32 + step)
-        .clamp(0, (items.len() as i32 - 1).max(0)) as usize;
-    for (place, item) in items.iter().enumerate() {
-        item.set_tab_index(if place == there { 0 } else { -1 });
-    }
-    if let Some(item) = items.get(there) {
-        let _ = item.focus();
     }
 }

@@ -2,13 +2,12 @@
 
 use yew::prelude::*;
 
-use crate::coordination::{self, switch::switch};
-use crate::page::action::Tab;
 use crate::page::app::App;
-use crate::page::desk::{Desk, Dialog, Refusal};
+use crate::page::pair;
 use crate::page::shell::Shell;
+use crate::page::switch::{self, switch};
 use crate::panels::clients::Clients;
-use crate::panels::compare::{self, Compare};
+use crate::panels::compare::Compare;
 use crate::panels::console::Console;
 use crate::panels::disaster;
 use crate::panels::header::Header;
@@ -24,6 +23,8 @@ use crate::panels::tabs::Tabs;
 use crate::panels::transport::Transport;
 use crate::panels::znodes::Znodes;
 use crate::panels::{members, scenarios, settings};
+use crate::run::action::Tab;
+use crate::run::desk::{Desk, Dialog, Refusal};
 use crate::said::offers;
 use crate::stage::{LogGrid, Stage};
 use crate::time::TimeDiagram;
@@ -57,14 +58,14 @@ pub(crate) fn page(app: &App, shell: &Shell) -> Html {
                 <Lesson shown={app.snapshot.clone()} playing={model.playback.playing} scenario={desk.scenario} on={on.clone()} />
             </div>
             { match &app.beside {
-                Some(beside) => compare::rooms(app, beside, model.playback.playing),
+                Some(beside) => pair::rooms(app, beside, model.playback.playing),
                 None => html! {
                     <>
                         <StateLine shown={app.snapshot.clone()} on={on.clone()} />
                         if !offers::is_system(&app.view) {
                             { switch(app) }
                         }
-                        { coordination::room(app).unwrap_or_else(|| rooms(app, model.playback.playing)) }
+                        { switch::room(app).unwrap_or_else(|| rooms(app, model.playback.playing)) }
                     </>
                 },
             } }
@@ -152,7 +153,7 @@ fn panels(app: &App) -> Html {
         <aside class="room-panels" aria-label="Panels">
             <Tabs tab={desk.tab} compares={app.beside.is_some()} serves={!offers::is_system(&app.view)} on={app.on.clone()} />
             if app.beside.is_some() && desk.tab != Tab::Compare {
-                { compare::side(app) }
+                { pair::side(app) }
             }
             <div class="panel" role="tabpanel" aria-label={desk.tab.name()}>{ panel }</div>
             <Tries shown={app.snapshot.clone()} on={app.on.clone()} />

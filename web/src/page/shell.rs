@@ -7,9 +7,9 @@ use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{CustomEvent, CustomEventInit, Event, HtmlElement, SvgElement};
 use yew::{AttrValue, Callback};
 
+use crate::browser::focus::focused_within;
+use crate::input::settings::{self, Attribute};
 use crate::page::app::Msg;
-use crate::page::hands::focused_within;
-use crate::page::settings::{self, Attribute};
 use crate::run::model::Model;
 
 /// The attribute of an element that fills the window.

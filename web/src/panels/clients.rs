@@ -9,15 +9,15 @@ use yew::prelude::*;
 use super::histories;
 use super::operation::OperationForm;
 use super::parts::{badge, clock};
-use super::words::worded;
 use crate::fixed::Fixed;
-use crate::page::action::Action;
-use crate::page::desk::Refusal;
-use crate::page::intent::{Intent, Target};
+use crate::input::intent::{Intent, Target};
+use crate::run::action::Action;
+use crate::run::desk::Refusal;
 use crate::run::snapshot::Snapshot;
 use crate::said::facts;
 use crate::said::{offers, watches};
 use crate::stage::client_class;
+use crate::widgets::words::worded;
 
 /// Properties of [`Clients`].
 #[derive(Properties, PartialEq)]

@@ -5,12 +5,12 @@ use wasm_bindgen::JsCast;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
-use super::words::worded;
 use crate::fixed::Fixed;
-use crate::page::action::Action;
+use crate::run::action::Action;
 use crate::run::model::Exchange;
 use crate::run::snapshot::Snapshot;
 use crate::said::completion::{self, Place};
+use crate::widgets::words::worded;
 
 /// Lines of the transcript that stand over the field.
 const LINES_SHOWN: usize = 4;

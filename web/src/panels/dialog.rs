@@ -3,7 +3,7 @@
 use web_sys::HtmlDialogElement;
 use yew::prelude::*;
 
-use crate::page::action::Action;
+use crate::run::action::Action;
 
 /// Properties of [`Modal`].
 #[derive(Properties, PartialEq)]

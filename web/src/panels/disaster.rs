@@ -2,7 +2,7 @@
 
 use yew::prelude::*;
 
-use crate::page::action::Action;
+use crate::run::action::Action;
 use crate::run::disaster::{Disaster, Stage, Wish};
 
 /// The strip above the cluster.

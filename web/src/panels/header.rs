@@ -4,8 +4,8 @@ use quorumscope_core::script::Protocol;
 use yew::prelude::*;
 
 use super::parts::{CORNERS, icon};
-use crate::page::action::Action;
-use crate::page::desk::Theme;
+use crate::run::action::Action;
+use crate::run::desk::Theme;
 
 /// Properties of [`Header`].
 #[derive(Properties, PartialEq)]

@@ -6,10 +6,10 @@ use quorumscope_core::view::glossary;
 use yew::prelude::*;
 
 use super::dialog::Modal;
-use super::words::Words;
-use crate::page::action::Action;
-use crate::page::keys::HELP;
+use crate::run::action::Action;
+use crate::run::keys::HELP;
 use crate::stage::{SIGNS, Sign};
+use crate::widgets::words::Words;
 
 /// Properties of [`Help`].
 #[derive(Properties, PartialEq)]

@@ -6,8 +6,8 @@ use quorumscope_core::view::{ClientView, OperationView, View};
 use yew::prelude::*;
 
 use super::parts::{badge, clock};
+use crate::browser::frames::millis;
 use crate::number::fine;
-use crate::page::frames::millis;
 
 /// How many operations are shown, the most recent of all clients.
 const SHOWN: usize = 16;

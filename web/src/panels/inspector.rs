@@ -3,15 +3,15 @@
 use yew::prelude::*;
 
 use super::offer;
-use super::words::{Words, worded};
 use crate::fixed::Fixed;
-use crate::page::action::Action;
-use crate::page::desk::Refusal;
-use crate::page::intent::Target;
+use crate::input::intent::Target;
+use crate::run::action::Action;
+use crate::run::desk::Refusal;
 use crate::run::snapshot::Snapshot;
 use crate::said::facts::Fact;
 use crate::said::offers::Offer;
 use crate::said::operators::MEMBERS;
+use crate::widgets::words::{Words, worded};
 
 /// Properties of [`Inspector`].
 #[derive(Properties, PartialEq)]

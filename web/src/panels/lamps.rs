@@ -5,8 +5,8 @@ use std::rc::Rc;
 use quorumscope_core::view::{InvariantView, View};
 use yew::prelude::*;
 
-use super::words::worded;
-use crate::page::action::Action;
+use crate::run::action::Action;
+use crate::widgets::words::worded;
 
 /// Properties of [`Lamps`].
 #[derive(Properties)]

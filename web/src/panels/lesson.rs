@@ -4,11 +4,11 @@ use quorumscope_core::history::{Lesson as Place, Note, Prediction, Waiting};
 use quorumscope_core::script::Choice;
 use yew::prelude::*;
 
-use super::words::worded;
 use crate::fixed::Fixed;
-use crate::page::action::Action;
+use crate::run::action::Action;
 use crate::run::scenarios;
 use crate::run::snapshot::Snapshot;
+use crate::widgets::words::worded;
 
 /// Properties of [`Lesson`].
 #[derive(Properties, PartialEq)]

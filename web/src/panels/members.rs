@@ -5,12 +5,12 @@ use yew::prelude::*;
 
 use super::dialog::Modal;
 use super::offer;
-use super::words::worded;
-use crate::page::action::Action;
-use crate::page::desk::Refusal;
-use crate::page::intent::Intent;
+use crate::input::intent::Intent;
+use crate::run::action::Action;
+use crate::run::desk::Refusal;
 use crate::said::members::{self, Members, Part, Way};
 use crate::said::{offers, operators};
+use crate::widgets::words::worded;
 
 /// A part for each server, the way there, the command that does it, and what stands against it.
 pub fn dialog(

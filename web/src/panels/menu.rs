@@ -5,10 +5,10 @@ use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
 
 use super::offer;
-use crate::page::action::Action;
-use crate::page::desk::{Menu, Refusal};
-use crate::page::hands::{focused_within, rove};
-use crate::page::intent::Intent;
+use crate::browser::focus::{focused_within, rove};
+use crate::input::intent::Intent;
+use crate::run::action::Action;
+use crate::run::desk::{Menu, Refusal};
 use crate::said::offers::Offer;
 use crate::said::operators::MEMBERS;
 use crate::stage::focus;

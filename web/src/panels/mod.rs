@@ -25,5 +25,4 @@ pub mod story;
 pub mod tabs;
 pub(crate) mod tape;
 pub mod transport;
-pub(crate) mod words;
 pub mod znodes;

@@ -4,9 +4,9 @@ use quorumscope_core::history::Failure;
 use yew::prelude::*;
 
 use super::parts::clock;
-use super::words::worded;
-use crate::page::action::Action;
+use crate::run::action::Action;
 use crate::run::model::Notice;
+use crate::widgets::words::worded;
 
 /// Properties of [`NoticeBar`].
 #[derive(Properties, PartialEq)]

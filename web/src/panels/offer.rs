@@ -2,11 +2,11 @@
 
 use yew::prelude::*;
 
-use super::words::worded;
+use crate::widgets::words::worded;
 
-use crate::page::action::Action;
-use crate::page::desk::Refusal;
-use crate::page::intent::Intent;
+use crate::input::intent::Intent;
+use crate::run::action::Action;
+use crate::run::desk::Refusal;
 use crate::said::offers::Offer;
 
 /// The offers by what they are about: first those that are wanted most, which are of no group.

@@ -9,9 +9,9 @@ use yew::prelude::*;
 
 use super::offer;
 use super::parts::typed;
-use crate::page::action::Action;
-use crate::page::desk::Refusal;
-use crate::page::intent::Intent;
+use crate::input::intent::Intent;
+use crate::run::action::Action;
+use crate::run::desk::Refusal;
 use crate::said::asks::{Ask, Slot, Values, inner_name, takes};
 use crate::said::offers;
 

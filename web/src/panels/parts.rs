@@ -1,19 +1,13 @@
 //! Small things that several panels are made of.
 
 use quorumscope_core::ids::ClientId;
-use quorumscope_core::time::Time;
 use quorumscope_core::view::{About, Tone};
 use web_sys::{Element, HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
-use crate::page::clipboard;
+use crate::browser::clipboard;
 use crate::stage::client_class;
-
-/// A time on the run's clock: seconds with three decimals, so that its width stays the same.
-pub(crate) fn clock(time: Time) -> String {
-    let millis = time.as_micros() / 1_000;
-    format!("{}.{:03} s", millis / 1_000, millis % 1_000)
-}
+pub(crate) use crate::widgets::{clock, icon};
 
 /// The class that gives a tone its colour.
 pub(super) fn tone_class(tone: Tone) -> &'static str {
@@ -112,15 +106,11 @@ pub(super) fn Copy(props: &CopyProps) -> Html {
 pub(crate) const CORNERS: &str =
     "M1 1h4v1.6H2.6V5H1zM9 1h4v4h-1.6V2.6H9zM1 9h1.6v2.4H5V13H1zM11.4 9H13v4H9v-1.6h2.4z";
 
-/// An icon: a path in a square of 14.
-pub(crate) fn icon(path: &'static str) -> Html {
-    html! { <svg class="icon" width="14" height="14" viewBox="0 0 14 14" aria-hidden="true"><path d={path} fill="currentColor" /></svg> }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
     use quorumscope_core::ids::ServerId;
+    use quorumscope_core::time::Time;
 
     #[test]
     fn a_time_keeps_three_decimals() {

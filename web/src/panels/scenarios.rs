@@ -4,7 +4,7 @@ use quorumscope_core::script::Protocol;
 use yew::prelude::*;
 
 use super::dialog::Modal;
-use crate::page::action::Action;
+use crate::run::action::Action;
 use crate::run::scenarios::{PLAIN, SCENARIOS, Scenario, groups};
 
 /// A cluster without a script.

@@ -5,7 +5,7 @@ use yew::prelude::*;
 
 use super::dialog::Modal;
 use super::parts::typed;
-use crate::page::action::Action;
+use crate::run::action::Action;
 use crate::run::draft::{Draft, Field};
 use crate::run::scenarios::PLAIN;
 

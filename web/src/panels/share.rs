@@ -7,8 +7,8 @@ use yew::prelude::*;
 
 use super::dialog::Modal;
 use super::parts::Copy;
-use crate::page::action::Action;
-use crate::page::picture;
+use crate::browser::picture;
+use crate::run::action::Action;
 
 /// Properties of [`Share`].
 #[derive(Properties, PartialEq)]

@@ -5,12 +5,12 @@ use std::rc::Rc;
 use quorumscope_core::view::{Part, Sentence, Topic, clients_first};
 use yew::prelude::*;
 
-use super::words::Words;
 use crate::fixed::Fixed;
-use crate::page::action::Action;
-use crate::page::intent::{Intent, Target};
+use crate::input::intent::{Intent, Target};
+use crate::run::action::Action;
 use crate::run::snapshot::Snapshot;
 use crate::stage::client_class;
+use crate::widgets::words::Words;
 
 /// Sentences that are shown at once; their room is reserved, so that nothing below them moves.
 const SHOWN: usize = 2;
@@ -38,7 +38,7 @@ pub fn StateLine(props: &StateProps) -> Html {
 }
 
 /// The first `shown` sentences of a state, and the others on request.
-pub(super) fn line(state: &[Sentence], shown: usize, on: &Callback<Action>) -> Html {
+pub(crate) fn line(state: &[Sentence], shown: usize, on: &Callback<Action>) -> Html {
     let leave = on.reform(|_: PointerEvent| Action::Light(Rc::default()));
     let others = state.get(shown..).unwrap_or_default();
     let mut words = Words::default();

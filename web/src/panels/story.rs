@@ -8,11 +8,11 @@ use web_sys::{Element, HtmlInputElement};
 use yew::prelude::*;
 
 use super::parts::{clock, tone_class, touches, typed};
-use super::words::{Words, worded};
 use crate::fixed::Fixed;
-use crate::page::action::Action;
-use crate::page::desk::Filter;
+use crate::run::action::Action;
+use crate::run::desk::Filter;
 use crate::run::snapshot::Snapshot;
+use crate::widgets::words::{Words, worded};
 
 /// Properties of [`Story`].
 #[derive(Properties, PartialEq)]

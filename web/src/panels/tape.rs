@@ -6,10 +6,10 @@ use web_sys::HtmlElement;
 use yew::prelude::*;
 
 use super::parts::clock;
+use crate::browser::frames::millis as milliseconds;
 use crate::fixed::Fixed;
 use crate::number::fine;
-use crate::page::action::Action;
-use crate::page::frames::millis as milliseconds;
+use crate::run::action::Action;
 use crate::run::snapshot::{Marked, Snapshot};
 use crate::stage::term_class;
 

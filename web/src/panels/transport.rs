@@ -9,7 +9,7 @@ use super::parts::{clock, icon};
 use super::tape::Scrubber;
 use crate::fixed::Fixed;
 use crate::number::fine;
-use crate::page::action::Action;
+use crate::run::action::Action;
 use crate::run::playback::{NOTCH, SLOWEST, Speed};
 use crate::run::snapshot::Snapshot;
 

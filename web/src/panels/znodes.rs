@@ -9,14 +9,14 @@ use yew::prelude::*;
 
 use super::operation::OperationForm;
 use super::parts::{badge, clock, typed};
-use super::words::{Words, worded};
 use crate::fixed::Fixed;
-use crate::page::action::Action;
-use crate::page::desk::Refusal;
-use crate::page::intent::{Intent, Target};
+use crate::input::intent::{Intent, Target};
+use crate::run::action::Action;
+use crate::run::desk::Refusal;
 use crate::run::snapshot::Snapshot;
 use crate::said::offers;
 use crate::said::watches::server_of;
+use crate::widgets::words::{Words, worded};
 
 /// Digits at the end of a sequential znode's name.
 const COUNTER: usize = 10;
@@ -329,7 +329,7 @@ fn walk(tree: &NodeRef) -> Callback<KeyboardEvent> {
         };
         event.prevent_default();
         if let Some(tree) = tree.cast::<web_sys::Element>() {
-            crate::page::hands::rove(&tree, "[role=treeitem]", step);
+            crate::browser::focus::rove(&tree, "[role=treeitem]", step);
         }
     })
 }

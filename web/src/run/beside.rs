@@ -13,15 +13,15 @@ use quorumscope_core::view::{About, Scope, Sentence, Suggestion, View, state_of}
 use yew::Callback;
 
 use crate::fixed::Fixed;
-use crate::page::action::Action;
-use crate::page::desk::Desk;
-use crate::page::intent::Intent;
+use crate::input::intent::Intent;
+use crate::run::action::Action;
+use crate::run::desk::Desk;
+use crate::run::log_window::{LogWindow, end_of};
 use crate::run::model::{Model, Notice};
 use crate::run::playback::{FIRST_SLICE, SLICE_MS};
+use crate::run::scribe::Scribe;
 use crate::run::snapshot::{self, Marked, Snapshot};
 use crate::said::offers;
-use crate::stage::{LogWindow, end_of};
-use crate::time::Scribe;
 
 /// What a frame may spend on each of two runs.
 pub const FRAME_BUDGET_MS: f64 = 4.5;

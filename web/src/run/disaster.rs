@@ -3,26 +3,21 @@
 //! It works in slices between the frames, so it needs no thread, and pages that are opened as files have it,
 //! too. Nothing of it is entered before it is asked for.
 
-use std::rc::Rc;
-
 use quorumscope_core::script::{self, Script, Step};
 use quorumscope_core::search::{Progress, Search};
 use quorumscope_core::time::{Duration, Time};
-use yew::platform::{spawn_local, time::sleep};
 
-use crate::page::action::Action;
-use crate::page::app::Msg;
-use crate::page::frames::{clock, millis};
-use crate::page::shell::Shell;
+use crate::browser::frames::{clock, millis};
 use crate::run::model::{Complaint, Met, Model};
 use crate::run::playback::Speed;
+
+// Released under this path.
+pub use crate::page::search::find;
 
 /// How long one slice takes, in milliseconds: half a frame.
 const SLICE_MS: f64 = 8.0;
 /// How many events happen between two looks at the clock.
 const EVENTS: u32 = 50;
-/// How often the reader is told how far the search is, in milliseconds.
-const TELL_MS: f64 = 250.0;
 
 /// How long a run is watched before its first step.
 const LEAD_IN: Duration = Duration::from_millis(10);
@@ -73,7 +68,7 @@ pub enum Stage {
 
 impl Disaster {
     /// Searches for one slice. Whether there is more to do.
-    fn go_on(&mut self) -> bool {
+    pub(crate) fn go_on(&mut self) -> bool {
         let deadline = clock() + SLICE_MS;
         while clock() < deadline {
             let Stage::Searching { search, steps } = &mut self.stage else {
@@ -146,8 +141,8 @@ impl Disaster {
     }
 }
 
-/// Begins to search among the runs of a cluster like that of `model`.
-pub fn find(shell: &Rc<Shell>, model: &mut Model) -> Result<(), Complaint> {
+/// Gives `model` a new search. Returns whether it replaces one that was still running.
+pub(crate) fn start(model: &mut Model) -> Result<bool, Complaint> {
     let complaint = |text: &str| Complaint {
         column: None,
         text: text.to_owned(),
@@ -172,28 +167,5 @@ pub fn find(shell: &Rc<Shell>, model: &mut Model) -> Result<(), Complaint> {
             steps: None,
         },
     });
-    if !is_searching {
-        spawn_local(go_on(shell.clone()));
-    }
-    Ok(())
-}
-
-/// Searches until something is found, the reader stops it, or the element is gone.
-async fn go_on(shell: Rc<Shell>) {
-    let mut told = 0.0;
-    while shell.host.is_connected() {
-        let goes_on = match &mut shell.model.borrow_mut().disaster {
-            Some(disaster) => disaster.go_on(),
-            None => return,
-        };
-        if !goes_on {
-            let play = Wish::Play { has_rule: false };
-            return shell.tell(Msg::Do(Action::Disaster(play)));
-        }
-        if clock() - told > TELL_MS {
-            shell.changed();
-            told = clock();
-        }
-        sleep(std::time::Duration::ZERO).await;
-    }
+    Ok(is_searching)
 }

@@ -132,7 +132,7 @@ impl Draft {
 
     /// Why no cluster can have these settings.
     pub fn objection(&self) -> Option<String> {
-        match crate::page::settings::apply(&self.script(), &[]) {
+        match crate::input::settings::apply(&self.script(), &[]) {
             Err(notice) => notice.errors.into_iter().next(),
             Ok(script) => {
                 let errors = Player::open(&script).err()?.errors;

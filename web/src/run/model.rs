@@ -14,8 +14,8 @@ use quorumscope_core::sim;
 use quorumscope_core::time::{Duration, Time};
 use quorumscope_core::view::{Scope, View, WholeView, state_of};
 
-use crate::page::intent::Target;
-use crate::page::settings::{self, Attribute};
+use crate::input::intent::Target;
+use crate::input::settings::{self, Attribute};
 use crate::run::beside;
 use crate::run::disaster::Disaster;
 use crate::run::playback::{FIRST_SLICE, FRAME_BUDGET_MS, Playback, SLICE_MS, Speed};

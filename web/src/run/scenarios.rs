@@ -7,7 +7,7 @@ use web_sys::HtmlElement;
 use yew::Callback;
 use yew::platform::spawn_local;
 
-use crate::page::action::Action;
+use crate::run::action::Action;
 use crate::run::model::Notice;
 
 /// A script that comes with the page.

@@ -15,15 +15,14 @@ use quorumscope_core::view::{
 };
 use yew::AttrValue;
 
-use crate::page::action::Tab;
-use crate::page::desk::{Desk, Dialog};
-use crate::page::face::Face;
-use crate::page::intent::Target;
+use crate::input::face::Face;
+use crate::input::intent::Target;
+use crate::run::action::Tab;
+use crate::run::desk::{Desk, Dialog};
 use crate::run::model::{Exchange, Model};
 use crate::said::facts::{self, Details, Fact};
 use crate::said::offers::{self, Offer};
 use crate::said::watches;
-use crate::stage;
 
 /// How many milliseconds pass between two snapshots while the run plays.
 pub const INTERVAL_MS: f64 = 100.0;
@@ -201,10 +200,8 @@ pub fn take(model: &mut Model, desk: &Desk, view: &Rc<View>) -> Snapshot {
             }
             Face::Figure(_) => offers::brief(menu),
         },
-        explained: desk
-            .menu
-            .as_ref()
-            .and_then(|menu| stage::explained(view, &menu.target)),
+        // The page adds the sentence, which belongs to the stage.
+        explained: None,
         objection: match &desk.dialog {
             Some(Dialog::Members(members)) if crate::FULL => model.refusal(&members.line()),
             Some(Dialog::Settings(draft)) if crate::FULL => draft.objection(),

@@ -9,7 +9,7 @@ use quorumscope_core::view::{
 };
 use quorumscope_core::zab::Pair;
 
-use crate::page::intent::Target;
+use crate::input::intent::Target;
 use crate::said::members;
 use crate::said::offers;
 use crate::said::zab_facts;

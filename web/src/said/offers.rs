@@ -7,8 +7,9 @@ use quorumscope_core::ids::{ClientId, Endpoint, MessageId, ServerId};
 use quorumscope_core::script::Protocol;
 use quorumscope_core::view::{ClientView, LinkView, MessageView, ServerView, SystemView, View};
 
-use crate::page::action::Favourite;
-use crate::page::intent::Target;
+use crate::input::Favourite;
+use crate::input::intent::Target;
+pub use crate::input::leader;
 use crate::said::asks::RECIPES;
 use crate::said::facts;
 use crate::said::operators;
@@ -127,15 +128,6 @@ pub fn link(view: &View, a: Endpoint, b: Endpoint) -> Option<&LinkView> {
 /// The message in flight of this name.
 pub fn message(view: &View, id: MessageId) -> Option<&MessageView> {
     view.messages.iter().find(|message| message.id == id)
-}
-
-/// The leader with the highest term, among the servers that are up.
-pub fn leader(view: &View) -> Option<&ServerView> {
-    let leaders = view
-        .servers
-        .iter()
-        .filter(|server| server.up && server.role == "leader");
-    leaders.max_by_key(|server| server.term)
 }
 
 /// A client that can be asked for something.

@@ -2,7 +2,7 @@
 
 use quorumscope_core::view::{ServerView, View};
 
-use crate::page::settings::MAX_SERVERS;
+use crate::input::settings::MAX_SERVERS;
 use crate::said::members::{self, Members, Part};
 use crate::said::offers::{self, Offer, gentle};
 

@@ -5,7 +5,7 @@ use quorumscope_core::view::{View, WatchView};
 
 use super::facts::{Fact, fact};
 use super::offers;
-use crate::page::intent::Target;
+use crate::input::intent::Target;
 
 /// The most watches that are listed.
 const MAX_LISTED: usize = 8;

@@ -185,7 +185,7 @@ const fn state(state: ServerState) -> &'static str {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::page::intent::Target;
+    use crate::input::intent::Target;
     use quorumscope_core::history::Player;
     use quorumscope_core::time::Time;
     use quorumscope_core::view::Scope;

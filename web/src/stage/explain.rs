@@ -12,7 +12,7 @@ use super::apart::{Groups, named};
 use super::poll::{Answer, answers, quorums};
 use super::subject::Subject;
 use super::{link, phrase};
-use crate::page::intent::Target;
+use crate::input::intent::Target;
 use crate::said::facts;
 use crate::said::offers;
 

@@ -17,8 +17,8 @@ use super::link;
 use super::marks::Stops;
 use super::pointed::Pointed;
 use super::subject::Subject;
-use crate::page::frames::window;
-use crate::page::intent::{Intent, Target};
+use crate::browser::frames::window;
+use crate::input::intent::{Intent, Target};
 use crate::said::offers;
 
 /// How far a pressed pointer moves before it draws instead of clicking.

@@ -8,7 +8,7 @@ use wasm_bindgen::prelude::Closure;
 use web_sys::{Element, Event};
 use yew::prelude::*;
 
-use crate::page::frames::window;
+use crate::browser::frames::window;
 
 /// What a pointer or the focus is on. Several events may come between two pictures, so the hands do not
 /// ask the picture that they are on, but `latest`.

@@ -10,7 +10,7 @@ use yew::prelude::*;
 
 use super::signs::{self, SIGNS, Sign};
 use super::{message, phrase};
-use crate::panels::words::Term;
+use crate::widgets::words::Term;
 
 /// What a row explains.
 #[derive(Clone, Copy)]

@@ -19,12 +19,12 @@ use super::hover::use_hover;
 use super::log_hands::{GridHands, Grip, Pointing};
 use super::log_row::{LogRow, same_log};
 use super::log_sheet::Sheet;
-use super::log_window::{LogWindow, end_of};
 use super::log_words::{Hint, hint};
 use super::pointed::focus;
 use super::size::use_size;
+use crate::input::intent::{Intent, Target};
 use crate::number::num;
-use crate::page::intent::{Intent, Target};
+use crate::run::log_window::{LogWindow, end_of};
 
 /// See [`LogGrid`].
 #[derive(Properties, Clone)]

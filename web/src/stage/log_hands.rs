@@ -11,9 +11,9 @@ use yew::prelude::*;
 use super::hover::{Hover, is_by_keyboard};
 use super::log_grid::LogGridProps;
 use super::log_sheet::Sheet;
-use super::log_window::LogWindow;
 use super::pointed::Pointed;
-use crate::page::intent::{Intent, Target};
+use crate::input::intent::{Intent, Target};
+use crate::run::log_window::LogWindow;
 
 /// What lasts while hands are on the grid.
 #[derive(Default)]

@@ -1,6 +1,6 @@
 //! Where the log's columns and rows lie.
 
-use super::log_window::LogWindow;
+use crate::run::log_window::LogWindow;
 
 /// Columns that have room for an operation in words: the widest that holds the whole log is taken.
 const WORDED: [f64; 3] = [140.0, 118.0, 100.0];

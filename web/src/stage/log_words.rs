@@ -4,7 +4,7 @@ use quorumscope_core::ids::ServerId;
 use quorumscope_core::view::{EntryView, PeerView, ServerView, View, meaning_of};
 use quorumscope_core::zab::Pair;
 
-use crate::page::intent::Target;
+use crate::input::intent::Target;
 use crate::said::offers;
 
 /// An explanation beside a pointer.

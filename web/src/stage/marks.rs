@@ -6,7 +6,7 @@ use std::rc::Rc;
 use quorumscope_core::ids::{ClientId, Endpoint, MessageId, ServerId};
 use quorumscope_core::view::{About, View};
 
-use crate::page::intent::Target;
+use crate::input::intent::Target;
 
 /// The marks of one picture.
 #[derive(Clone, PartialEq, Debug)]

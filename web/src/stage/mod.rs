@@ -23,7 +23,6 @@ mod log_grid;
 mod log_hands;
 mod log_row;
 mod log_sheet;
-mod log_window;
 mod log_words;
 mod marks;
 mod message;
@@ -56,8 +55,8 @@ use self::link::Links;
 use self::marks::{Marks, Stops};
 use self::message::{MessageMark, MessageMarkProps};
 use self::server::{Face, ServerNode};
+use crate::input::intent::{Intent, Target};
 use crate::number::num;
-use crate::page::intent::{Intent, Target};
 use crate::said::offers;
 
 pub(crate) use explain::thing as explained;
@@ -69,11 +68,11 @@ pub(crate) use signs::{SIGNS, Sign};
 use size::use_resizing;
 pub(crate) use size::use_size;
 
+pub use crate::run::log_window::LogWindow;
+pub(crate) use crate::run::log_window::end_of;
 pub use log_grid::{LogGrid, LogGridProps};
 #[cfg(not(target_family = "wasm"))]
 pub(crate) use log_sheet::columns_of;
-pub use log_window::LogWindow;
-pub(crate) use log_window::end_of;
 pub(crate) use pointed::focus;
 
 /// The size of a stage that was never seen.

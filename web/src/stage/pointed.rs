@@ -9,7 +9,7 @@ use web_sys::{Element, HtmlElement, SvgElement};
 use yew::prelude::*;
 
 use super::subject::Subject;
-use crate::page::intent::Target;
+use crate::input::intent::Target;
 
 /// The attributes that name things.
 const NAMED: [&str; 6] = [

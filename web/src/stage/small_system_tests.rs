@@ -11,7 +11,7 @@ use quorumscope_core::view::{Scope, View};
 
 use super::subject::Subject;
 use super::{explain, log_words};
-use crate::page::intent::Target;
+use crate::input::intent::Target;
 use crate::said::facts;
 
 /// Phrases of the page that are true only of ZooKeeper's service on Raft or Zab.

@@ -6,7 +6,7 @@ use quorumscope_core::ids::{Endpoint, MessageId, ServerId};
 use web_sys::Element;
 
 use super::pointed;
-use crate::page::intent::Target;
+use crate::input::intent::Target;
 
 /// What a tip is about.
 #[derive(Clone, PartialEq, Debug)]

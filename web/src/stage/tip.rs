@@ -9,8 +9,8 @@ use super::explain::explained;
 use super::geometry::{LINE, Layout, Point, Size};
 use super::message;
 use super::subject::Subject;
+use crate::input::intent::Target;
 use crate::number::num;
-use crate::page::intent::Target;
 
 /// How wide a character is, on average, and how many are on a line at most.
 const CHARACTER: f64 = 6.9;

@@ -12,7 +12,7 @@ use yew::prelude::*;
 
 use super::chart::{Chart, Thing};
 use super::words::about;
-use crate::page::action::Action;
+use crate::run::action::Action;
 use crate::stage::Hover;
 
 /// How near the line of now a hand must be to take it.

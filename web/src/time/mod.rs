@@ -10,7 +10,6 @@ mod axis;
 mod chart;
 mod hands;
 mod lanes;
-mod scribe;
 mod words;
 
 use std::rc::Rc;
@@ -24,16 +23,15 @@ use self::arrows::Messages;
 use self::chart::Chart;
 use self::hands::{Grip, Hands, Pointing};
 
+use crate::browser::frames::millis;
+use crate::browser::picture;
 use crate::fixed::Fixed;
 use crate::number::num;
-use crate::page::action::Action;
-use crate::page::frames::millis;
-use crate::page::picture;
-use crate::panels::parts::{clock, icon};
+use crate::run::action::Action;
 use crate::stage::{Size, use_hover, use_size};
+use crate::widgets::{clock, icon};
 
 pub(crate) use self::chart::height_of;
-pub(crate) use self::scribe::Scribe;
 
 /// The size of a diagram that was never seen.
 const UNSEEN: Size = Size {

@@ -6,7 +6,7 @@ use quorumscope_core::time::Time;
 use quorumscope_core::view::{About, Arrow, Diagram, Fate, State, Wedge};
 
 use super::chart::Thing;
-use crate::panels::parts::clock;
+use crate::widgets::clock;
 
 /// What a wedge is called. Zab has no election timers.
 pub(crate) const fn name_of_timer(runs: Protocol) -> &'static str {

@@ -129,7 +129,7 @@ fn place(tip: &HtmlElement) {
         word.get_bounding_client_rect(),
         tip.get_bounding_client_rect(),
     );
-    let window = crate::page::frames::window();
+    let window = crate::browser::frames::window();
     let width = window.inner_width().ok().and_then(|width| width.as_f64());
     let most = width.unwrap_or(own.right()) - own.width() - GAP;
     let left = word.left().min(most).max(GAP);

@@ -6,12 +6,12 @@ use quorumscope_core::explain::Weight;
 use quorumscope_core::ids::{EventId, ServerId};
 use quorumscope_core::view::{About, LineView, Tone};
 
-use crate::page::action::Tab;
-use crate::page::face::Face;
-use crate::page::intent::Target;
+use crate::input::face::Face;
+use crate::input::intent::Target;
+use crate::run::action::Tab;
 use crate::run::draft::Draft;
+use crate::run::log_window::LogWindow;
 use crate::said::members::Members;
-use crate::stage::LogWindow;
 
 /// What lies open.
 #[expect(clippy::struct_excessive_bools, reason = "each is a thing of its own")]

@@ -7,16 +7,18 @@ use quorumscope_core::script::Protocol;
 use quorumscope_core::time::Time;
 use quorumscope_core::view::About;
 
-use crate::page::desk::{Filter, Refusal};
-use crate::page::face::Face;
-use crate::page::intent::Intent;
+use crate::input::face::Face;
+use crate::input::intent::Intent;
+use crate::run::desk::{Filter, Refusal};
 use crate::run::disaster::Wish;
 use crate::run::draft::Draft;
+use crate::run::log_window::LogWindow;
 use crate::run::model::Notice;
 use crate::run::playback::Speed;
 use crate::run::scenarios::Scenario;
 use crate::said::members::Members;
-use crate::stage::LogWindow;
+
+pub use crate::input::Favourite;
 
 /// Something to do.
 #[derive(Clone, PartialEq, Debug)]
@@ -135,21 +137,6 @@ impl Action {
             Self::Light(_) | Self::Intent(Intent::Hover(_)) | Self::Twin(Intent::Hover(_))
         )
     }
-}
-
-/// One of the things a lecturer does all the time: a key each.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Favourite {
-    /// A client's write, through a client that is started if there is none.
-    Write,
-    /// Crash the leader and boot it from its disk.
-    RestartLeader,
-    /// Spread the election timers.
-    SpreadTimers,
-    /// Align the election timers.
-    AlignTimers,
-    /// Bring all servers back.
-    BringBack,
 }
 
 /// The panels beside the stage.

@@ -3,7 +3,7 @@
 use quorumscope_core::figure::ALL_PARTS;
 use quorumscope_core::script;
 
-use crate::run::model::Notice;
+use crate::input::settings::Notice;
 
 /// What an element shows.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -4,9 +4,10 @@ use quorumscope_core::ids::ClientId;
 use quorumscope_core::view::View;
 use yew::prelude::*;
 
-use crate::page::action::Action;
+use crate::coordination::Coordination;
 use crate::page::app::App;
 use crate::panels::znodes;
+use crate::run::action::Action;
 use crate::said::{facts, offers};
 
 pub(crate) fn switch(app: &App) -> Html {
@@ -47,4 +48,14 @@ fn lock_example(view: &View) -> Vec<String> {
         (offers::runs(client) && !is_busy).then(|| vec![lock])
     });
     clients.take(3).flatten().collect()
+}
+
+/// The picture's section of a figure or of the laboratory, if it is shown.
+pub(crate) fn room(app: &App) -> Option<Html> {
+    let scene = app.scene.clone()?;
+    Some(html! {
+        <section class="room-clients" aria-label="Clients and znodes">
+            <Coordination {scene} lit={app.desk.light.clone()} on={app.on_intent.clone()} />
+        </section>
+    })
 }

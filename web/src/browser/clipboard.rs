@@ -4,13 +4,9 @@ use js_sys::{Function, Reflect};
 use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{Element, HtmlElement, HtmlTextAreaElement};
-use yew::Callback;
 
-use crate::page::action::Action;
-use crate::page::frames::window;
-use crate::page::hands::focused_within;
-use crate::page::settings::Notice;
-use crate::page::shell::Shell;
+use crate::browser::focus::focused_within;
+use crate::browser::frames::window;
 
 /// Copies `text`, and returns whether the browser allowed it. While a modal dialog is open, `container` must
 /// be inside it, because nothing outside can be selected.
@@ -20,19 +16,6 @@ pub(crate) async fn copy(text: &str, container: &Element) -> bool {
         return true;
     }
     copy_by_selection(text, container).unwrap_or(false)
-}
-
-/// Copies the script of a run, or tells the reader how else to get it.
-pub(crate) fn copy_script(script: String, shell: &Shell, on: Callback<Action>) {
-    let root = shell.root.clone();
-    yew::platform::spawn_local(async move {
-        if !copy(&script, &root).await {
-            on.emit(Action::Notify(Notice {
-                title: "The browser does not let this page copy.".to_owned(),
-                errors: vec!["Open Share, select the script, and copy it yourself.".to_owned()],
-            }));
-        }
-    });
 }
 
 /// Copies from a temporary field with `execCommand`, which needs a recent click but no permission.

@@ -3,7 +3,7 @@
 //! The letters are those of older Raft pages, so that lecture notes carry over; `.` and `PageDown`
 //! are what presenter remotes send.
 
-use crate::page::action::{Action, Favourite};
+use crate::run::action::{Action, Favourite};
 
 /// A key that was pressed, and where the focus was.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

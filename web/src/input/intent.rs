@@ -6,7 +6,7 @@
 use quorumscope_core::ids::{ClientId, Endpoint, MessageId, ServerId};
 use quorumscope_core::view::{About, View};
 
-use crate::said::offers::leader;
+use crate::input::leader;
 
 /// A thing on the page that can be selected, lit up and acted upon.
 #[derive(Clone, PartialEq, Debug)]

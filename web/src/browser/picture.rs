@@ -50,7 +50,7 @@ fn save(root: &Element, drawing: &str) -> Result<(), JsValue> {
 
 /// Writes the look that `from` and all it holds have on the page into `onto`.
 fn dress(from: &Element, onto: &Element) -> Result<(), JsValue> {
-    let window = crate::page::frames::window();
+    let window = crate::browser::frames::window();
     let (sources, copies) = (from.query_selector_all("*")?, onto.query_selector_all("*")?);
     for place in 0..sources.length() {
         let pair = sources.item(place).zip(copies.item(place));

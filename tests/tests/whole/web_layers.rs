@@ -1,0 +1,55 @@
+//! Imports between the folders of `web/src` point one way.
+
+use std::fs;
+use std::path::Path;
+
+use crate::architecture::sources;
+
+/// A folder may import those before it. The files beside `lib.rs` import no folder.
+const WEB_LAYERS: &[&str] = &[
+    "browser",
+    "input",
+    "said",
+    "run",
+    "widgets",
+    "stage",
+    "time",
+    "panels",
+    "coordination",
+    "page",
+];
+
+/// Keeps a released path; no code of `run` calls it.
+const RE_EXPORT: &str = "pub use crate::page::search::find;";
+
+#[test]
+fn a_folder_of_the_page_imports_only_the_folders_below_it() {
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../web/src");
+    let layer = |name: &str| WEB_LAYERS.iter().position(|it| *it == name);
+    let mut found = Vec::new();
+    for file in sources(&root) {
+        let top = file.strip_prefix(&root).unwrap().iter().next().unwrap();
+        let top = top.to_str().unwrap();
+        assert!(
+            layer(top).is_some() || root.join(top).is_file(),
+            "add `{top}` to WEB_LAYERS"
+        );
+        // Any other name is a group or a re-export of `lib.rs`, and could hide a cycle.
+        let is_allowed = |path: &str| {
+            let name = path.split([':', ';', ' ']).next().unwrap();
+            match layer(name) {
+                Some(imported) => Some(imported) <= layer(top),
+                None => name.starts_with("FULL") || root.join(format!("{name}.rs")).is_file(),
+            }
+        };
+        let text = fs::read_to_string(&file).unwrap();
+        let code = text.lines().take_while(|line| *line != "mod tests {");
+        for (number, line) in (1..).zip(code.map(str::trim)) {
+            let is_exempt = line.starts_with("//") || line == RE_EXPORT;
+            if !is_exempt && !line.split("crate::").skip(1).all(is_allowed) {
+                found.push(format!("{}:{number}: {line}", file.display()));
+            }
+        }
+    }
+    assert!(found.is_empty(), "\n{}", found.join("\n"));
+}

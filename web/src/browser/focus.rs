@@ -1,0 +1,35 @@
+//! Finds and moves the keyboard focus inside the shadow root.
+
+use wasm_bindgen::JsCast;
+use web_sys::{Element, HtmlElement, ShadowRoot};
+
+/// What has the focus within the element that `part` belongs to. Seen from the document, that is the
+/// element itself.
+pub fn focused_within(part: &Element) -> Option<Element> {
+    let root: ShadowRoot = part.get_root_node().dyn_into().ok()?;
+    root.active_element()
+}
+
+/// Moves the focus by `step` among the parts of `group` that `selector` finds, and makes the new
+/// one the group's stop for the Tab key.
+pub fn rove(group: &Element, selector: &str, step: i32) {
+    let Ok(items) = group.query_selector_all(selector) else {
+        return;
+    };
+    let items: Vec<HtmlElement> = (0..items.length())
+        .filter_map(|place| items.item(place)?.dyn_into().ok())
+        .collect();
+    let focused = focused_within(group);
+    let here = items
+        .iter()
+        .position(|item| Some(item.as_ref()) == focused.as_ref());
+    let there = here
+        .map_or(0, |here| here as i32 + step)
+        .clamp(0, (items.len() as i32 - 1).max(0)) as usize;
+    for (place, item) in items.iter().enumerate() {
+        item.set_tab_index(if place == there { 0 } else { -1 });
+    }
+    if let Some(item) = items.get(there) {
+        let _ = item.focus();
+    }
+}

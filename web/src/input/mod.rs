@@ -1,0 +1,31 @@
+//! Input from readers and authors as plain data: pointer targets, shortcuts, attributes and links.
+
+pub mod face;
+pub mod intent;
+pub mod settings;
+
+use quorumscope_core::view::{ServerView, View};
+
+/// One of the things a lecturer does all the time: a key each.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Favourite {
+    /// A client's write, through a client that is started if there is none.
+    Write,
+    /// Crash the leader and boot it from its disk.
+    RestartLeader,
+    /// Spread the election timers.
+    SpreadTimers,
+    /// Align the election timers.
+    AlignTimers,
+    /// Bring all servers back.
+    BringBack,
+}
+
+/// The leader with the highest term, among the servers that are up.
+pub fn leader(view: &View) -> Option<&ServerView> {
+    let leaders = view
+        .servers
+        .iter()
+        .filter(|server| server.up && server.role == "leader");
+    leaders.max_by_key(|server| server.term)
+}

@@ -1,0 +1,151 @@
+//! Side by side: both rings with their state lines, logs and diagrams.
+
+use std::rc::Rc;
+
+use quorumscope_core::script::Protocol;
+use quorumscope_core::view::{About, View};
+use yew::prelude::*;
+
+use crate::input::intent::{Intent, Target};
+use crate::page::app::App;
+use crate::panels::state;
+use crate::run::action::Action;
+use crate::run::beside::{Beside, in_the_other};
+use crate::stage::{LogGrid, LogWindow, Stage};
+use crate::time::TimeDiagram;
+use crate::widgets::icon;
+
+/// What is drawn of one of the two runs.
+struct Half {
+    state: Html,
+    view: Rc<View>,
+    selected: Option<Target>,
+    lit: Rc<About>,
+    log: LogWindow,
+    on_intent: Callback<Intent>,
+    on_window: Callback<LogWindow>,
+}
+
+/// Both runs, Raft's first.
+pub(crate) fn rooms(app: &App, beside: &Beside, playing: bool) -> Html {
+    let desk = &app.desk;
+    let half = |of_twin: bool| {
+        let here = desk.of_twin == of_twin;
+        let lit = if desk.light_of_twin == of_twin {
+            desk.light.clone()
+        } else {
+            in_the_other(&desk.light)
+        };
+        let selected = desk.selected.clone().filter(|_| here);
+        if of_twin {
+            let on = app.on.reform(|action| match action {
+                Action::Intent(intent) => Action::Twin(intent),
+                other => other,
+            });
+            Half {
+                state: state::line(&beside.shown.state, 1, &on),
+                view: beside.view.clone(),
+                selected,
+                lit,
+                log: beside.log,
+                on_intent: beside.on_intent.clone(),
+                on_window: beside.on_window.clone(),
+            }
+        } else {
+            let log = LogWindow {
+                first: app.log_first(),
+                ..desk.log
+            };
+            Half {
+                state: state::line(&app.snapshot.state, 1, &app.on),
+                view: app.view.clone(),
+                selected,
+                lit,
+                log,
+                on_intent: app.on_intent.clone(),
+                on_window: app.on_window.clone(),
+            }
+        }
+    };
+    let mut halves = [half(false), half(true)];
+    if halves[0].view.protocol > halves[1].view.protocol {
+        halves.reverse();
+    }
+    html! {
+        <>
+            <div class="pair">{ for halves.into_iter().map(|half| run(half, playing)) }</div>
+            { diagrams(app, beside) }
+        </>
+    }
+}
+
+/// What happened in both, one above the other on one axis, Raft's first.
+fn diagrams(app: &App, beside: &Beside) -> Option<Html> {
+    let own = (app.view.protocol, app.scribe.diagram.clone()?);
+    let twins = (beside.view.protocol, beside.scribe.diagram.clone()?);
+    let both = if own.0 < twins.0 {
+        [own, twins]
+    } else {
+        [twins, own]
+    };
+    let others = [both[1].1.clone(), both[0].1.clone()];
+    let diagrams = both.into_iter().zip(others);
+    Some(html! {
+        <div class="times">
+            { for diagrams.map(|((protocol, diagram), other)| html! {
+                <section class="room-time" key={protocol.name()} aria-label={format!("Time under {protocol}")}>
+                    <TimeDiagram {diagram} {other} now={app.view.time} runs={protocol}
+                        lit={in_the_other(&app.desk.light)} pitch=15.0 on={app.on.clone()} />
+                </section>
+            }) }
+        </div>
+    })
+}
+
+/// One of the two: its ring, and its logs below.
+fn run(half: Half, playing: bool) -> Html {
+    let protocol = half.view.protocol;
+    let name = protocol.title();
+    html! {
+        <section class="half" key={protocol.name()} data-half={protocol.name()} aria-label={name}>
+            <div class="which"><h2>{ name }</h2>{ half.state }</div>
+            <section class="room-stage" aria-label={format!("Cluster under {name}")}>
+                <Stage view={half.view.clone()} selected={half.selected.clone()} lit={half.lit.clone()} {playing} on={half.on_intent.clone()} />
+            </section>
+            <section class="room-logs" aria-label={format!("Replicated log under {name}")}>
+                <LogGrid
+                    view={half.view}
+                    selected={half.selected}
+                    lit={half.lit}
+                    on={half.on_intent}
+                    first={half.log.first}
+                    count={half.log.count}
+                    follow={half.log.follow}
+                    on_scroll={half.on_window}
+                />
+            </section>
+        </section>
+    }
+}
+
+/// Whose panels are shown, where there are two runs.
+pub(crate) fn side(app: &App) -> Html {
+    let own = app.view.protocol;
+    let on = &app.on;
+    let one = |(name, protocol): (&'static str, Protocol)| {
+        let of_twin = protocol != own;
+        let onclick = on.reform(move |_: MouseEvent| Action::Side(of_twin));
+        let pressed = (app.desk.of_twin == of_twin).to_string();
+        html! { <button key={name} type="button" aria-pressed={pressed} {onclick}>{ protocol.title() }</button> }
+    };
+    html! {
+        <div class="side">
+            <span>{ "Shown here" }</span>
+            <span class="protocol" role="group" aria-label="The run that the panels show">{ for Protocol::OF_SERVICE.into_iter().map(one) }</span>
+            <button type="button" class="square" aria-label="Close side by side" title="Close side by side" onclick={on.reform(|_: MouseEvent| Action::Beside(false))}>{ icon(CROSS) }</button>
+        </div>
+    }
+}
+
+/// A cross.
+const CROSS: &str = "M3 2 7 6 11 2 12 3 8 7 12 11 11 12 7 8 3 12 2 11 6 7 2 3z";
