@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use std::io::Write;
 use std::ops::RangeInclusive;
 
-const FRAMES: u32 = 180;
+const FRAMES: u32 = 240;
 const ROUNDS: usize = 3;
 
 /// Addresses, and the milliseconds of script that a frame may take there.
