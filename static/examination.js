@@ -144,7 +144,7 @@ class Asked {
     this.rightChoice = question.key[seed - 1];
     this.name = `Question ${place + 1}`;
     this.heading = made("h2", this.name, { tabIndex: -1 });
-    this.section = made("section");
+    this.section = made("section", "", { className: "exercise" });
     const block = question.block.cloneNode(true);
     const code = block.querySelector("code");
     code.textContent = code.textContent.replace(/^seed 1$/m, `seed ${seed}`);

@@ -9,6 +9,7 @@ const ADDRESS = /^#present-(\d+)(?:$|[?&])/;
 let beats;
 let place = 0;
 
+const blocks = () => main.querySelectorAll(":scope > :not(.exercise), .exercise > *");
 const named = (link) => document.getElementById(link.hash.slice(1))?.closest("quorum-scope");
 
 // Cuts the chapter into beats. A beat has its text, and the figure that the text is about.
@@ -21,7 +22,7 @@ function cut() {
     if (beat.shown.length > 0 || beat.figure) all.push({ ...beat, figure: beat.figure ?? latest });
     beat = { shown: [], length: 0 };
   };
-  for (const block of main.children) {
+  for (const block of blocks()) {
     if (block.matches("nav, noscript, .part, [data-quorum-lives]")) continue;
     if (block.matches("quorum-scope")) {
       if (beat.figure && beat.figure !== block) close();
@@ -75,7 +76,7 @@ function fit(figure) {
 function go(to) {
   place = Math.min(Math.max(to, 0), beats.length - 1);
   const { shown, figure } = beats[place];
-  for (const block of main.children) block.toggleAttribute("data-beat", block === figure || shown.includes(block));
+  for (const block of blocks()) block.toggleAttribute("data-beat", block === figure || shown.includes(block));
   main.classList.toggle("alone", !figure);
   restart.hidden = !figure;
   if (figure) fit(figure);

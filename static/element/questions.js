@@ -3,7 +3,7 @@
 // right.
 
 import { containKeys } from "./keys.js";
-import { bringIntoView } from "./links.js";
+import { echo, reveal } from "./reveal.js";
 import { styles } from "./sheet.js";
 import { quoted } from "./typography.js";
 
@@ -46,6 +46,12 @@ const written = (text) => `"${text.replace(/["\\]/g, "\\$&")}"`;
 
 const made = (name, className, textContent = "") => Object.assign(document.createElement(name), { className, textContent });
 
+// Sets the text of an element. Words between backticks become code.
+function withCode(element, text) {
+  element.replaceChildren(...text.split(/`([^`]+)`/).map((part, place) => (place % 2 ? made("code", "", part) : part)).filter(Boolean));
+  return element;
+}
+
 // Resolves once `holds()` is true, which is looked at whenever the figure changes; rejects when so much simulated time
 // has passed without it.
 function whenever(figure, holds, limit = Infinity) {
@@ -64,33 +70,6 @@ function whenever(figure, holds, limit = Infinity) {
   });
 }
 
-// Says at the edge of the window what a question says out of sight: its reader looks at the figure. It goes once the
-// place itself has been in sight, and as soon as the reader does anything else.
-function echo(place, figure, words) {
-  const note = made("button", "echo", words);
-  note.type = "button";
-  // The place itself tells those who listen.
-  note.tabIndex = -1;
-  note.ariaHidden = "true";
-  note.addEventListener("click", () => bringIntoView(place));
-  const away = new AbortController();
-  const go = (event) => {
-    if (event?.composedPath().includes(note)) return;
-    note.remove();
-    watch.disconnect();
-    away.abort();
-  };
-  const look = (entries) => {
-    const isOver = ({ target, intersectionRatio }) => (target === place ? intersectionRatio > 0.9 : intersectionRatio === 0);
-    if (!place.isConnected || entries.some(isOver)) go();
-    else place.after(note);
-  };
-  const watch = new IntersectionObserver(look, { threshold: [0, 0.95] });
-  watch.observe(place);
-  watch.observe(figure);
-  for (const name of ["pointerdown", "keydown"]) addEventListener(name, go, { capture: true, signal: away.signal });
-}
-
 // How long a verdict may take, in simulated milliseconds.
 const PATIENCE = 10_000;
 
@@ -101,6 +80,8 @@ export class QuorumQuestion extends HTMLElement {
   isAnswered = false;
   // The number of the run that the figure shows, once it has told it.
   #run;
+  // Aborted when the question opens again.
+  #attempt;
   #box = made("section", "question");
 
   connectedCallback() {
@@ -126,16 +107,18 @@ export class QuorumQuestion extends HTMLElement {
   }
 
   begin() {
+    this.#attempt?.abort();
+    this.#attempt = new AbortController();
     this.isAnswered = false;
     const { kind, text: said, choices } = this.question;
     const heading = made("p", "asked");
-    heading.append(made("b", "", kind === "task" ? "Your turn. " : "Before you go on. "), said);
+    heading.append(made("b", "", kind === "task" ? "Your turn. " : "Before you go on. "), withCode(made("span", ""), said));
     this.#box.replaceChildren(heading);
     if (kind === "task") return this.#task();
     const list = made("ul", "");
     for (const [place, choice] of choices.entries()) {
       const item = made("li", "");
-      const button = made("button", "", choice.text);
+      const button = withCode(made("button", ""), choice.text);
       button.type = "button";
       button.addEventListener("click", () => this.choose(place));
       item.append(made("span", "mark"), button);
@@ -149,8 +132,7 @@ export class QuorumQuestion extends HTMLElement {
   #said(words = "") {
     const place = this.#box.querySelector("[role=status]") ?? made("p", "result");
     place.setAttribute("role", "status");
-    place.textContent = words;
-    return place;
+    return withCode(place, words);
   }
 
   // Takes the choice at this place for the answer, if there is one. A page that cancels the event has the answer
@@ -169,10 +151,14 @@ export class QuorumQuestion extends HTMLElement {
     const result = this.#said("Watch the figure.");
     const again = made("button", "retry", "Ask me again");
     again.type = "button";
-    again.addEventListener("click", () => this.figure.act("again").then(() => this.figure.pause()));
+    again.addEventListener("click", async () => {
+      await this.figure.act("again");
+      this.figure.pause();
+      this.begin();
+    });
     try {
       await this.figure.started;
-      bringIntoView(this.figure);
+      reveal(this, this.figure);
       // The question is about the cluster as its reader met it, whatever was done to it since.
       const before = this.#run;
       await this.figure.act("again");
@@ -186,21 +172,30 @@ export class QuorumQuestion extends HTMLElement {
       this.figure.pause();
       this.judge(place);
       const reason = this.#box.querySelector(".right em")?.textContent ?? "";
-      echo(result, this.figure, `${result.textContent} ${reason}`);
+      this.#announce(`${result.textContent} ${reason}`);
     } catch (error) {
       this.#said(error.message === "too late" ? `This run went another way: “${until}” did not come about.` : error.message);
     }
   }
 
-  // A verdict is about one run. When the figure starts again, the question is open again.
+  // Shows a verdict together with the figure, unless the reader has gone elsewhere.
+  #announce(words) {
+    const { top, bottom } = this.figure.getBoundingClientRect();
+    if (bottom < 0 || top > innerHeight) return;
+    echo(this, this.figure, words, this.#attempt.signal);
+    reveal(this, this.figure);
+  }
+
+  // A verdict is about one run. When the figure starts again, the question is open again. Playing a disaster and
+  // returning from it leave the verdict alone.
   #reopen(judged = this.#run) {
-    const look = ({ detail: { run } }) => {
-      if (!(judged >= 0)) judged = run;
-      if (run <= judged) return;
-      this.figure.removeEventListener("quorum-change", look);
-      this.begin();
+    let wasDisaster = false;
+    const look = ({ detail: { run, disaster } }) => {
+      if (!(judged >= 0) || disaster || wasDisaster) judged = run;
+      wasDisaster = disaster;
+      if (run > judged) this.begin();
     };
-    this.figure.addEventListener("quorum-change", look);
+    this.figure.addEventListener("quorum-change", look, { signal: this.#attempt.signal });
   }
 
   // Judges the choice at this place by what the cluster is like now, and gives the reasons.
@@ -213,7 +208,7 @@ export class QuorumQuestion extends HTMLElement {
       choice.item.querySelector(".mark").textContent = right ? "✓" : isChosen ? "✗" : "";
       // Choices that differ in a name only have the same reason, and the right one gives it.
       const repeats = !right && this.question.choices.some((other) => other.because === choice.because && this.figure.holds(other.condition));
-      if ((right || isChosen) && choice.because && !repeats) choice.item.append(made("em", "", this.#filled(choice.because)));
+      if ((right || isChosen) && choice.because && !repeats) choice.item.append(withCode(made("em", ""), this.#filled(choice.because)));
       if (isChosen) isRight = right;
     }
     this.#said(isRight ? "You were right." : "It came out differently.");
@@ -231,9 +226,9 @@ export class QuorumQuestion extends HTMLElement {
   }
 
   #hint(words) {
-    const hint = made("p", "hint", words);
+    const hint = withCode(made("p", "hint"), words);
     this.#box.append(hint);
-    echo(hint, this.figure, words);
+    echo(this, this.figure, hint.textContent, this.#attempt.signal);
   }
 
   async #task() {
@@ -267,7 +262,7 @@ export class QuorumQuestion extends HTMLElement {
     this.figure.pause();
     // Without a reason of its own, what the cluster is like now says why that was right.
     this.#said(`✓ Done. ${this.#filled(because || "{state}")}`).classList.add("done");
-    echo(result, this.figure, result.textContent);
+    this.#announce(result.textContent);
     this.isAnswered = true;
     this.dispatchEvent(new CustomEvent("quorum-answered", { bubbles: true, composed: true, detail: { right: true } }));
   }

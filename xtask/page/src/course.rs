@@ -47,7 +47,7 @@ struct Chapter {
 }
 
 /// Where a figure or a question stands in a text.
-const PLACE: &str = "<!-- block -->\n";
+pub(crate) const PLACE: &str = "<!-- block -->\n";
 
 /// Writes the chapters in `from` into `folder`, beside the built page, and their list into its first
 /// page. Only a build that `draws` waits for new pictures.
@@ -143,6 +143,7 @@ impl Chapter {
         } else {
             html::push_html(&mut chapter.body, text.into_iter());
         }
+        chapter.body = crate::exercises::group(&chapter.body, &chapter.blocks);
         Ok(chapter)
     }
 

@@ -86,8 +86,13 @@ impl Block {
     }
 
     /// Whether it is a question about another figure.
-    fn is_figure(&self) -> bool {
+    pub(crate) fn is_figure(&self) -> bool {
         !self.script.trim().is_empty() || !self.options.is_empty()
+    }
+
+    /// `ask` or `task`, if the block has a question.
+    pub(crate) fn question_kind(&self) -> Option<&str> {
+        self.question.first().map(|(kind, _)| kind.as_str())
     }
 
     fn shows(&self, part: &str) -> bool {

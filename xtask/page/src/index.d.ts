@@ -9,7 +9,7 @@ export type Settings = Record<HEADER[number] | SHOWN[number], string | number | 
 /** The events under their short names, which do not bubble. Times are simulated milliseconds. */
 export interface QuorumEventMap {
   ready: CustomEvent<unknown>;
-  change: CustomEvent<{ time: number; playing: boolean; run: number }>;
+  change: CustomEvent<{ time: number; playing: boolean; run: number; disaster?: boolean }>;
   violation: CustomEvent<{ time: number; invariant: string; what: string }>;
   error: CustomEvent<{ message: string }>;
 }

@@ -13,6 +13,7 @@ mod course;
 #[expect(unreachable_pub, reason = "it is public in the command-line tool")]
 mod edition;
 mod element;
+mod exercises;
 mod figures;
 // The same file as the element's. The whole core would take longer to compile than the course to be built.
 #[path = "../../../core/src/view/glossary.rs"]
