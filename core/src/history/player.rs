@@ -1,6 +1,7 @@
 //! A run being watched and made.
 
 mod annotate;
+mod causes;
 mod telling;
 mod tracing;
 mod warnings;

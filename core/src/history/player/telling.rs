@@ -14,9 +14,6 @@ use crate::view::{
 use super::super::recording::{BEHAVIOUR, Timed};
 use super::super::release::{self, Replay};
 
-/// The longest causal past that is told.
-const MAX_CAUSES: usize = 32;
-
 impl Player {
     pub(super) fn records_of(&self, event: EventId) -> impl Iterator<Item = &Record> {
         let replayed = self
@@ -135,23 +132,6 @@ impl Player {
         self.records_of(event)
             .map(|it| self.annotated_line(it))
             .collect()
-    }
-
-    /// The causal past of an event, newest first: what led to it, what led to that, and so on.
-    pub fn causes(&self, event: EventId) -> Vec<LineView> {
-        let mut lines = Vec::new();
-        let mut next = self
-            .records_of(event)
-            .next()
-            .and_then(|record| record.cause);
-        while let Some(cause) = next.filter(|_| lines.len() < MAX_CAUSES) {
-            lines.extend(self.records_of(cause).map(|it| self.annotated_line(it)));
-            next = self
-                .records_of(cause)
-                .next()
-                .and_then(|record| record.cause);
-        }
-        lines
     }
 
     /// The branch as a script that can be opened again, and ends in the same state.

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::beliefs::beliefs;
+use super::requests::{failure, is_handled, trigger};
 use super::{CardView, ClientWatchView, EventView, SessionStatus, WatchStatus};
 use crate::client::recipes::{Kind, Progress};
 use crate::client::{Client, State};
@@ -39,6 +40,7 @@ pub(super) fn card(
     let inbox = client.notices().skip(older).map(|notice| EventView {
         time: notice.time,
         path: notice.event.path.to_string(),
+        handled: is_handled(client, notice.time, &notice.event.path),
         change: match notice.event.kind {
             EventKind::NodeCreated => "was created",
             EventKind::NodeDeleted => "was deleted",
@@ -54,6 +56,7 @@ pub(super) fn card(
         session: session(world, client),
         beliefs: Vec::new(),
         waits_for: None,
+        failure: None,
         watches: Vec::new(),
         inbox: inbox.collect(),
         omitted_events: client.notices().nth(older).map_or(0, |it| it.number - 1),
@@ -61,6 +64,7 @@ pub(super) fn card(
     if !has_ended(node) {
         card.server = client.connection().map(|_| client.server());
         card.beliefs = beliefs(client, service);
+        card.failure = failure(client);
         card.watches = watches(world, node);
         card.waits_for = waits_for(world, service, client, &card.watches);
         if node.is_paused() {
@@ -124,6 +128,7 @@ fn watches(world: &World, node: ClientNode<'_>) -> Vec<ClientWatchView> {
         .map(|(path, status)| ClientWatchView {
             path: path.to_string(),
             status,
+            trigger: trigger(world, client, path),
         })
         .collect()
 }

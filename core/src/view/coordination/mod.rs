@@ -5,6 +5,7 @@
 mod beliefs;
 mod cards;
 mod nodes;
+mod requests;
 mod state;
 #[cfg(test)]
 mod tests;
@@ -74,6 +75,8 @@ pub struct CardView {
     pub beliefs: Vec<BeliefView>,
     /// The end of the sentence "It waits for …".
     pub waits_for: Option<String>,
+    /// Its recipe's latest write with the reason, if that write was refused.
+    pub failure: Option<String>,
     /// Its watches, in path order.
     pub watches: Vec<ClientWatchView>,
     /// The latest events that it has received, oldest first.
@@ -115,6 +118,8 @@ pub struct ClientWatchView {
     pub path: String,
     /// Where the watch is.
     pub status: WatchStatus,
+    /// A request that would fire the watch, as it follows `client B` in a command.
+    pub trigger: Option<String>,
 }
 
 /// Where a watch is in its life.
@@ -142,6 +147,8 @@ pub struct EventView {
     pub path: String,
     /// What happened to the node: `was deleted`.
     pub change: &'static str,
+    /// Whether the client has looked at the node or its parent since.
+    pub handled: bool,
 }
 
 /// The tree and the clients of a world. A small system has neither.
