@@ -87,6 +87,17 @@ impl Browser {
         self.prefer(&[("prefers-color-scheme", scheme.name())]);
     }
 
+    /// Changes the viewport of a screen with a mouse.
+    #[track_caller]
+    pub fn resize(&self, width: u32, height: u32) {
+        let screen = Screen {
+            width,
+            height,
+            touch: false,
+        };
+        self.show_on(screen, Scheme::Light);
+    }
+
     /// Sets media features, such as `("prefers-reduced-motion", "reduce")`, in place of those set before.
     #[track_caller]
     pub fn prefer(&self, features: &[(&str, &str)]) {

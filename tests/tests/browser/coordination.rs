@@ -76,3 +76,14 @@ fn the_panels_show_a_watch_that_a_follower_holds() {
             .contains(&format!("watches /app at {follower}"))
     );
 }
+
+#[test]
+fn a_suggestion_fires_the_watch_and_a_read_handles_the_event() {
+    let page = example("Try a watch");
+    page.push("fire A's watch");
+    page.advance(1_000);
+    page.see(".co-event");
+    page.run("client A get /app/colour");
+    page.advance(200);
+    page.see(".co-handled");
+}

@@ -7,7 +7,7 @@ use quorumscope_tests::browser::{Browser, Site};
 use serde_json::{Value, json};
 
 /// The pages of all chapters, by the names of their files, which begin with a number.
-fn chapters() -> Vec<String> {
+pub(crate) fn chapters() -> Vec<String> {
     let files = std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../course"))
         .expect("the course has chapters");
     let mut names: Vec<_> = files
@@ -24,7 +24,7 @@ fn chapters() -> Vec<String> {
 
 /// Opens a chapter, with all figures in real time.
 #[track_caller]
-fn open(browser: &Browser, chapter: &str) {
+pub(crate) fn open(browser: &Browser, chapter: &str) {
     browser.open(&format!("{chapter}.html"));
     browser.wait_until(
         "$$('quorum-scope').length > 0 && $$('quorum-scope').every(one => one.dataset.ready !== undefined)",
@@ -36,7 +36,7 @@ fn open(browser: &Browser, chapter: &str) {
 }
 
 /// Answers a question with its first choice, and says how each was judged.
-const ANSWER: &str = "
+pub(crate) const ANSWER: &str = "
     const question = $$('quorum-question')[arguments[0]];
     const inside = selector => [...question.shadowRoot.querySelectorAll(selector)];
     inside('li button')[0].click();
@@ -128,6 +128,8 @@ fn a_question_and_a_task_are_open_again_when_their_figure_starts_again() {
 fn an_answer_brings_the_figure_into_view_and_its_verdict_is_read_there() {
     let site = Site::dist();
     let browser = Browser::start(&site);
+    // Too narrow for two columns.
+    browser.resize(900, 650);
     open(&browser, "majorities");
     browser.execute("$('#split').speed = 0.1", &[]);
     let is_seen = |thing: &str| {
@@ -137,15 +139,18 @@ fn an_answer_brings_the_figure_into_view_and_its_verdict_is_read_there() {
     };
     browser.click("quorum-question >>> li button");
     browser.wait_until(&is_seen("#split"));
-    browser.wait_until("$('quorum-question >>> .echo') !== null");
-    browser.wait_until(&is_seen("quorum-question >>> .echo"));
+    browser.wait_until("$('#split >>> .echo') !== null");
+    browser.wait_until(&is_seen("#split >>> .echo"));
     assert_eq!(browser.eval(&is_seen("#split >>> .room-stage")), true);
-    let said = browser.text("quorum-question >>> .echo");
+    let is_below = "$('#split >>> .bar').getBoundingClientRect().bottom <= $('#split >>> .echo').getBoundingClientRect().top";
+    assert_eq!(browser.eval(is_below), true);
+    let said = browser.text("#split >>> .echo");
     assert!(said.contains("Three of five are a majority."), "{said}");
     // It leads to the question itself.
-    browser.click("quorum-question >>> .echo");
+    browser.click("#split >>> .echo");
     browser.wait_until(&is_seen("quorum-question >>> .result"));
-    browser.wait_until("$('quorum-question >>> .echo') === null");
+    browser.eval("$('quorum-question >>> .retry').click()");
+    browser.wait_until("$('#split >>> .echo') === null");
 }
 
 #[test]
@@ -190,7 +195,7 @@ fn a_chapter_is_presented_beat_by_beat_and_returns_to_its_page() {
     browser.click("header button");
     let seen = || {
         browser
-            .eval("$$('main > *').filter(one => one.checkVisibility()).map(one => one.localName)")
+            .eval("$$(':is(main, .exercise) > :not(.exercise)').filter(one => one.checkVisibility()).map(one => one.localName)")
     };
     assert_eq!(seen()[0], "h1");
     // On to the first question, which stands beside the figure that it is about.

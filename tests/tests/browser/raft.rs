@@ -165,10 +165,12 @@ fn a_violated_invariant_stands_out_and_leads_to_the_clash() {
 fn a_cluster_begins_with_the_settings_of_the_dialog() {
     let page = Page::still();
     page.click(".cluster");
+    page.click("dialog summary");
     page.choose("dialog select[name=lease-reads]", "on");
     page.click("dialog button.primary:enabled");
     assert!(page.text(".notice[role=status]").contains("check-quorum"));
     page.click(".cluster");
+    page.click("dialog summary");
     page.choose("dialog select[name=check-quorum]", "on");
     page.click("dialog button.primary:enabled");
     page.wait_until("$('dialog') === null");

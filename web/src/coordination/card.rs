@@ -22,6 +22,7 @@ enum Style {
     Quiet,
     Wrong,
     Event,
+    Handled,
 }
 
 /// One statement on a card, broken into lines.
@@ -67,6 +68,12 @@ fn statements(client: &CardView, hidden_lines: usize) -> Vec<(&'static str, Styl
             .clone()
             .map(|it| ("waits for", Style::Plain, it)),
     );
+    all.extend(
+        client
+            .failure
+            .clone()
+            .map(|it| ("failed", Style::Wrong, it)),
+    );
     if hidden_lines > 0 {
         all.push((
             "lines",
@@ -74,7 +81,7 @@ fn statements(client: &CardView, hidden_lines: usize) -> Vec<(&'static str, Styl
             format!("{hidden_lines} more, not drawn"),
         ));
     }
-    if client.inbox.is_empty() {
+    if client.inbox.is_empty() && client.failure.is_none() {
         all.push(("inbox", Style::Quiet, "empty".to_owned()));
     } else if client.omitted_events > 0 {
         all.push((
@@ -87,7 +94,11 @@ fn statements(client: &CardView, hidden_lines: usize) -> Vec<(&'static str, Styl
     all.extend(events.map(|it| {
         (
             "inbox",
-            Style::Event,
+            if it.handled {
+                Style::Handled
+            } else {
+                Style::Event
+            },
             format!("{} {}", abbreviate(&it.path), it.change),
         )
     }));
@@ -156,6 +167,7 @@ fn row(row: &Row, width: f64) -> Html {
         Style::Quiet => "co-quiet",
         Style::Wrong => "co-wrong",
         Style::Event => "co-event",
+        Style::Handled => "co-quiet co-handled",
     };
     let left = if width < NARROW {
         PADDING

@@ -8,6 +8,7 @@ mod card;
 mod layout;
 mod lines;
 mod service;
+mod suggest;
 mod text;
 
 use std::rc::Rc;

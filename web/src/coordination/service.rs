@@ -115,7 +115,10 @@ fn node(props: &Props, node: &NodeView, frame: Frame, is_narrow: bool) -> Html {
     let owner = node
         .owner
         .map(|owner| format!("ephemeral, owned by {owner}"));
-    let whole = [Some(node.path.clone()), detail.clone(), owner];
+    let prefix = node
+        .position
+        .map(|_| "which finds it by its prefix if an answer is lost".to_owned());
+    let whole = [Some(node.path.clone()), detail.clone(), owner, prefix];
     let whole: Vec<_> = whole.into_iter().flatten().collect();
     let (x, middle) = (frame.x + inset, frame.y + frame.height / 2.0);
     let top = middle - if detail.is_some() { 8.0 } else { 0.0 };

@@ -7,6 +7,15 @@ pub(super) fn elide(word: &str, room: f64, size: f64) -> String {
     if width(word, size) <= room {
         return word.to_owned();
     }
+    // One ellipsis is enough: an abbreviated name keeps its number.
+    if let Some((front, number)) = word.split_once("-…") {
+        let ends = front.char_indices().rev();
+        let mut shorter =
+            ends.map(|(end, _)| format!("{}…{number}", front[..end].trim_end_matches('-')));
+        if let Some(fitting) = shorter.find(|it| width(it, size) <= room) {
+            return fitting;
+        }
+    }
     let letters: Vec<char> = word.chars().collect();
     let most = letters.len().min((3.0 * room / size) as usize);
     let mut shorter = (0..most).rev().map(|kept| {
@@ -34,13 +43,11 @@ pub(super) fn wrap(text: &str, indent: f64, room: f64, size: f64) -> Vec<String>
     lines
 }
 
-/// Writes `/printer/A1x1-lock-0000000002` as `lock-…02`.
+/// Writes `/printer/A1x1-lock-0000000002` as `A1x1-lock-…02`.
 pub(super) fn abbreviate(path: &str) -> String {
-    match path.rsplit_once("-00000000") {
-        Some((front, number)) if number.len() == 2 => {
-            let word = front.rsplit(['-', '/']).next().unwrap_or_default();
-            format!("{word}-…{number}")
-        }
+    let name = path.rsplit('/').next().unwrap_or_default();
+    match name.rsplit_once("-00000000") {
+        Some((front, number)) if number.len() == 2 => format!("{front}-…{number}"),
         _ => path.to_owned(),
     }
 }

@@ -277,6 +277,9 @@ impl App {
 
     /// Watches both protocols, or one.
     fn put_beside(&mut self, model: &mut Model, beside: bool) {
+        if beside && offers::is_system(&self.view) {
+            self.load(model, "", Some(PLAIN));
+        }
         model.compare(beside);
         self.desk.compare(!beside, beside);
     }
@@ -284,6 +287,14 @@ impl App {
     /// Starts over under another protocol; what means nothing there is said. Of two that were
     /// watched side by side, that one goes on alone.
     fn cross(&mut self, model: &mut Model, protocol: Protocol) {
+        let current = self.view.protocol;
+        // Only Raft and Zab share their operations and numbers of servers.
+        if protocol != current && protocol.system().or(current.system()).is_some() {
+            model.compare(false);
+            self.load(model, &format!("protocol {protocol}\n"), Some(PLAIN));
+            self.desk.tab = Tab::Story;
+            return;
+        }
         if let Some(beside) = self.beside.take() {
             self.put_beside(model, false);
             if model.player().world().settings().protocol != protocol {

@@ -1,5 +1,6 @@
 //! The root component: owns what lies on the desk, draws frames, and does what it is told.
 
+use std::cell::OnceCell;
 use std::rc::Rc;
 
 use quorumscope_core::ids::ServerId;
@@ -22,6 +23,7 @@ use crate::page::figure;
 use crate::page::hands::Hands;
 use crate::page::layout;
 use crate::page::shell::Shell;
+use crate::panels::pickers::OnResize;
 use crate::run::action::Action;
 use crate::run::beside::{self, Beside};
 use crate::run::desk::{Desk, Theme};
@@ -84,6 +86,7 @@ pub struct App {
     pub(crate) on: Callback<Action>,
     pub(crate) on_intent: Callback<Intent>,
     pub(crate) on_window: Callback<LogWindow>,
+    pub(crate) on_resize: OnceCell<OnResize>,
     pub(crate) root: NodeRef,
     /// Takes the run down for the space-time diagram.
     pub(crate) scribe: Scribe,
@@ -134,6 +137,7 @@ impl Component for App {
             on_window: ctx
                 .link()
                 .callback(|window| Msg::Do(Action::LogWindow(window))),
+            on_resize: OnceCell::new(),
             root: NodeRef::default(),
             scribe,
             beside: None,
@@ -354,6 +358,9 @@ impl App {
             taken.explained = menu.and_then(|menu| explained(&taken.view, &menu.target));
             taken.suggestions = self.suggest(&model, &taken);
             self.scene = self.shows_clients().then(|| scene(&model, &mut taken));
+            if FULL && let Some(scene) = &self.scene {
+                scene.prepend_suggestions(&mut taken.suggestions);
+            }
             self.snapshot = Fixed::new(taken);
             model.fresh_violations(&self.view)
         };
@@ -375,6 +382,7 @@ impl App {
             ("time", time.clone()),
             ("playing", playing.into()),
             ("run", run.into()),
+            ("disaster", shell.model.borrow().disaster.is_some().into()),
         ];
         shell.emit("quorum-change", &detail);
         for violation in self.view.violations.iter().rev().take(fresh_violations) {

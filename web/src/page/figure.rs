@@ -32,7 +32,7 @@ pub(crate) fn figure(app: &App, parts: Parts, shell: &Rc<Shell>) -> Html {
     let playing = model.playback.playing;
     let (notices, warnings) = (model.notices(), model.warnings());
     html! {
-        <section class="figure" tabindex="-1" ref={app.root.clone()} aria-label={app.summary()}>
+        <section class="figure" tabindex="-1" ref={app.root.clone()} role="group" aria-label={app.summary()}>
             if !(notices.is_empty() && warnings.is_empty() && shown.failures.is_empty()) {
                 <div class="notices">
                     { warning_bar(&warnings, on) }
@@ -51,7 +51,7 @@ pub(crate) fn figure(app: &App, parts: Parts, shell: &Rc<Shell>) -> Html {
             }
             <div class="parts">
                 if parts.ring {
-                    <section class="room-stage" aria-label="Cluster">
+                    <section class="room-stage" role="group" aria-label="Cluster">
                         <Stage view={app.view.clone()} selected={desk.selected.clone()} lit={desk.light.clone()} {playing} menus=true on={app.on_intent.clone()} />
                     </section>
                 }
@@ -80,12 +80,12 @@ fn below(app: &App, parts: Parts) -> Html {
                 { for switch::room(app) }
             }
             if let Some(diagram) = app.scribe.diagram.clone().filter(|_| FULL && parts.time) {
-                <section class="room-time" aria-label="Time">
+                <section class="room-time" role="group" aria-label="Time">
                     <TimeDiagram {diagram} now={app.view.time} runs={app.view.protocol} lit={desk.light.clone()} on={on.clone()} />
                 </section>
             }
             if parts.log {
-                <section class={classes!("room-logs", parts.yields.then_some("yields"))} aria-label="Logs">
+                <section class={classes!("room-logs", parts.yields.then_some("yields"))} role="group" aria-label="Logs">
                     <LogGrid
                         view={app.view.clone()}
                         selected={desk.selected.clone()}
@@ -100,12 +100,12 @@ fn below(app: &App, parts: Parts) -> Html {
                 </section>
             }
             if parts.tree {
-                <section class="room-panels" aria-label="Znodes">
+                <section class="room-panels" role="group" aria-label="Znodes">
                     <Znodes shown={shown.clone()} tree_of={desk.tree_of} lit={desk.light.clone()} brief=true on={on.clone()} />
                 </section>
             }
             if FULL && parts.story {
-                <section class="room-panels" aria-label="Story">
+                <section class="room-panels" role="group" aria-label="Story">
                     <Story shown={shown.clone()} filter={desk.filter.clone()} lit={desk.light.clone()} brief=true on={on.clone()} />
                 </section>
             }

@@ -1,5 +1,7 @@
 //! How the page is laid out: what stands where, not how it looks.
 
+use std::rc::Rc;
+
 use yew::prelude::*;
 
 use crate::page::app::App;
@@ -16,6 +18,7 @@ use crate::panels::inspector::Inspector;
 use crate::panels::lesson::Lesson;
 use crate::panels::menu::ContextMenu;
 use crate::panels::notice::{NoticeBar, warning_bar};
+use crate::panels::pickers::OnResize;
 use crate::panels::share::Share;
 use crate::panels::state::{StateLine, Tries};
 use crate::panels::story::Story;
@@ -23,30 +26,34 @@ use crate::panels::tabs::Tabs;
 use crate::panels::transport::Transport;
 use crate::panels::znodes::Znodes;
 use crate::panels::{members, scenarios, settings};
-use crate::run::action::Tab;
+use crate::run::action::{Action, Tab};
 use crate::run::desk::{Desk, Dialog, Refusal};
+use crate::run::draft::Draft;
+use crate::run::scenarios::PLAIN;
 use crate::said::offers;
 use crate::stage::{LogGrid, Stage};
 use crate::time::TimeDiagram;
 
 /// The whole element.
-pub(crate) fn page(app: &App, shell: &Shell) -> Html {
+pub(crate) fn page(app: &App, shell: &Rc<Shell>) -> Html {
     let model = shell.model.borrow();
     let desk = &app.desk;
     let on = &app.on;
     let drawer = desk.drawer.then_some("open");
     html! {
         <section class="qs" tabindex="-1" ref={app.root.clone()} aria-label={app.summary()} data-drawer={drawer} data-beside={app.beside.is_some().then_some("")}>
-            <Header
-                folder={shell.folder()}
-                protocol={app.view.protocol}
-                beside={app.beside.is_some()}
-                servers={app.view.servers.len()}
-                scenario={desk.scenario}
-                theme={desk.theme}
-                drawer={desk.drawer}
-                on={on.clone()}
-            />
+            <ContextProvider<OnResize> context={app.on_resize.get_or_init(|| on_resize(shell, on)).clone()}>
+                <Header
+                    folder={shell.folder()}
+                    protocol={app.view.protocol}
+                    beside={app.beside.is_some()}
+                    servers={app.view.servers.len()}
+                    scenario={desk.scenario}
+                    theme={desk.theme}
+                    drawer={desk.drawer}
+                    on={on.clone()}
+                />
+            </ContextProvider<OnResize>>
             <div class="strips">
                 { warning_bar(&model.warnings(), on) }
                 <NoticeBar notices={model.notices().to_vec()} failures={app.snapshot.failures.clone()} on={on.clone()} />
@@ -84,6 +91,15 @@ pub(crate) fn page(app: &App, shell: &Shell) -> Html {
             <p class="unseen" aria-live="polite">{ app.narrator.text() }</p>
         </section>
     }
+}
+
+/// Starts over with the same settings and another number of servers.
+fn on_resize(shell: &Rc<Shell>, on: &Callback<Action>) -> OnResize {
+    let shell = shell.clone();
+    OnResize(on.reform(move |servers| {
+        let draft = Draft::of(&shell.model.borrow_mut().script());
+        Action::Load(draft.with(Draft::SERVERS, servers).script().into(), PLAIN)
+    }))
 }
 
 /// What was refused, unless it was asked for in a dialog over the page.

@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use quorumscope_core::compare::Figures;
 use quorumscope_core::script::Protocol;
 use quorumscope_core::view::{About, View};
 use yew::prelude::*;
@@ -11,6 +12,7 @@ use crate::page::app::App;
 use crate::panels::state;
 use crate::run::action::Action;
 use crate::run::beside::{Beside, in_the_other};
+use crate::said::offers;
 use crate::stage::{LogGrid, LogWindow, Stage};
 use crate::time::TimeDiagram;
 use crate::widgets::icon;
@@ -73,7 +75,7 @@ pub(crate) fn rooms(app: &App, beside: &Beside, playing: bool) -> Html {
     }
     html! {
         <>
-            <div class="pair">{ for halves.into_iter().map(|half| run(half, playing)) }</div>
+            <div class="pair" data-crowded={(app.view.servers.len() > 5).then_some("")}>{ for halves.into_iter().enumerate().map(|(place, half)| run(half, beside.shown.figures.iter().flatten().nth(place), playing)) }</div>
             { diagrams(app, beside) }
         </>
     }
@@ -103,12 +105,12 @@ fn diagrams(app: &App, beside: &Beside) -> Option<Html> {
 }
 
 /// One of the two: its ring, and its logs below.
-fn run(half: Half, playing: bool) -> Html {
+fn run(half: Half, figures: Option<&Figures>, playing: bool) -> Html {
     let protocol = half.view.protocol;
     let name = protocol.title();
     html! {
         <section class="half" key={protocol.name()} data-half={protocol.name()} aria-label={name}>
-            <div class="which"><h2>{ name }</h2>{ half.state }</div>
+            <div class="which"><h2>{ name }</h2>{ half.state }{ summary(&half.view, figures) }</div>
             <section class="room-stage" aria-label={format!("Cluster under {name}")}>
                 <Stage view={half.view.clone()} selected={half.selected.clone()} lit={half.lit.clone()} {playing} on={half.on_intent.clone()} />
             </section>
@@ -125,6 +127,27 @@ fn run(half: Half, playing: bool) -> Html {
                 />
             </section>
         </section>
+    }
+}
+
+/// The longest time without a leader, and where a client is connected, which explains a difference in reply times.
+fn summary(view: &View, figures: Option<&Figures>) -> Html {
+    let gap = figures.map(|it| (it.longest_leaderless.as_micros() + 500) / 1_000);
+    let route = offers::working_client(view).and_then(|client| {
+        let (id, server) = (client.id, client.server?);
+        Some(if server == offers::leader(view)?.id {
+            format!("{id} writes directly to the leader.")
+        } else {
+            format!("{id} writes through {server}, which adds a round trip.")
+        })
+    });
+    html! {
+        <p class="summary">
+            if let Some(gap) = gap {
+                { "Longest gap without a leader: " }<b>{ format!("{gap} ms") }</b><br />
+            }
+            { route }
+        </p>
     }
 }
 

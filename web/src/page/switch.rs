@@ -47,14 +47,18 @@ fn lock_example(view: &View) -> Vec<String> {
         let is_busy = client.paused || client.recipes.iter().any(facts::is_alive);
         (offers::runs(client) && !is_busy).then(|| vec![lock])
     });
-    clients.take(3).flatten().collect()
+    // They ask in turn, so that the queue has the order of the cards and no lines cross.
+    clients
+        .take(3)
+        .collect::<Vec<_>>()
+        .join(&"wait 200ms".to_owned())
 }
 
 /// The picture's section of a figure or of the laboratory, if it is shown.
 pub(crate) fn room(app: &App) -> Option<Html> {
     let scene = app.scene.clone()?;
     Some(html! {
-        <section class="room-clients" aria-label="Clients and znodes">
+        <section class="room-clients" role="group" aria-label="Clients and znodes">
             <Coordination {scene} lit={app.desk.light.clone()} on={app.on_intent.clone()} />
         </section>
     })

@@ -52,7 +52,7 @@ pub fn Compare(props: &CompareProps) -> Html {
                 <p class="refusal" role="status">{ props.refused.clone() }</p>
             </div>
             { table(&props.shown) }
-            <h3>{ "What became of it" }</h3>
+            <h3>{ "Changes of leader" }</h3>
             <ol class="differences">{ for props.shown.story.iter().map(|one| difference(one, on)) }</ol>
             { left(&props.shown) }
         </div>

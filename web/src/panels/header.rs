@@ -4,6 +4,7 @@ use quorumscope_core::script::Protocol;
 use yew::prelude::*;
 
 use super::parts::{CORNERS, icon};
+use super::pickers::{self, OnResize};
 use crate::run::action::Action;
 use crate::run::desk::Theme;
 
@@ -36,16 +37,18 @@ pub fn Header(props: &HeaderProps) -> Html {
         let on = on.clone();
         move |_: MouseEvent| on.emit(action.clone())
     };
+    let on_resize = use_context::<OnResize>();
     let theme = format!("Theme: {}", props.theme.name());
     html! {
         <header class="top">
             <h1><a href={format!("{}index.html", props.folder)}>{ "Quorum" }<b>{ "Scope" }</b></a></h1>
             <a class="course" href={format!("{}index.html", props.folder)}>{ "Course" }</a>
-            { protocols(props.protocol, props.beside, on) }
+            { pickers::system(props.protocol, props.beside, on) }
             { scenario(props.scenario, on) }
-            <button type="button" class="cluster" title="Settings of this cluster: servers, times, rules, and the seed of all that is random" aria-haspopup="dialog" onclick={button(Action::Settings(None))}>
+            { for on_resize.map(|on| pickers::servers(props.protocol, props.servers, &on)) }
+            <button type="button" class="cluster" title="Settings: seed, timeouts, network and rules" aria-haspopup="dialog" onclick={button(Action::Settings(None))}>
                 { icon(SLIDERS) }
-                <span>{ format!("{} servers", props.servers) }</span>
+                <span>{ "Settings" }</span>
             </button>
             <span class="grow"></span>
             <button type="button" class="drawer-open" aria-expanded={props.drawer.to_string()} onclick={button(Action::Drawer)}>{ "Panels" }</button>
@@ -64,32 +67,6 @@ const fn sign(theme: Theme) -> &'static str {
         Theme::Dark => "●",
     }
 }
-
-/// What the servers run; the other begins a new run with the same work.
-fn protocols(current: Protocol, beside: bool, on: &Callback<Action>) -> Html {
-    if let Protocol::Of(system) = current {
-        let manual = system.manual();
-        return html! { <span class="protocol"><b title={manual.about}>{ manual.title }</b></span> };
-    }
-    let one = |(name, protocol): (&'static str, Protocol)| {
-        let title = protocol.title();
-        let onclick = on.reform(move |_: MouseEvent| Action::Protocol(protocol));
-        let says =
-            format!("{title}: the same servers, seed, faults and operations, from the beginning");
-        html! {
-            <button key={name} type="button" data-protocol={name} aria-pressed={(!beside && protocol == current).to_string()} title={says} {onclick}>{ title }</button>
-        }
-    };
-    html! {
-        <span class="protocol" role="group" aria-label="Protocol">
-            { for Protocol::OF_SERVICE.into_iter().map(one) }
-            <button type="button" data-protocol="both" aria-pressed={beside.to_string()} title={BOTH} onclick={on.reform(move |_: MouseEvent| Action::Beside(!beside))}>{ "Both" }</button>
-        </span>
-    }
-}
-
-/// What the button says that shows both protocols.
-const BOTH: &str = "Side by side: both protocols on the same seed, faults and operations";
 
 /// Two sliders.
 const SLIDERS: &str = "M1 3h6V1h2v2h4v1.5H9v2H7v-2H1zM1 9.5h2v-2h2v2h8V11H5v2H3v-2H1z";

@@ -104,7 +104,7 @@ const OTHERS: [Row; 9] = [
         "its role. Under Zab also what it does before it serves clients: it votes for a server, enters a new epoch (discovery), or is brought up to date (sync)",
     ),
     (
-        "2 of 3 needed",
+        "has 2, needs 3",
         "how many votes it has received, and how many it needs",
     ),
     (

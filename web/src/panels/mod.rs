@@ -17,6 +17,7 @@ pub mod notice;
 mod offer;
 mod operation;
 pub(crate) mod parts;
+pub(crate) mod pickers;
 pub mod scenarios;
 pub mod settings;
 pub mod share;

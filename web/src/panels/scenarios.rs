@@ -4,6 +4,7 @@ use quorumscope_core::script::Protocol;
 use yew::prelude::*;
 
 use super::dialog::Modal;
+use super::parts::typed;
 use crate::run::action::Action;
 use crate::run::scenarios::{PLAIN, SCENARIOS, Scenario, groups};
 
@@ -20,6 +21,29 @@ const NONE: Scenario = Scenario {
 
 /// The scripts by group; one click starts. The scripts of the small system that is running come first.
 pub fn dialog(current: Option<&'static str>, protocol: Protocol, on: &Callback<Action>) -> Html {
+    html! { <Modal title="Scenarios" on={on.clone()}><List {current} {protocol} on={on.clone()} /></Modal> }
+}
+
+#[derive(Properties, PartialEq)]
+struct ListProps {
+    current: Option<&'static str>,
+    protocol: Protocol,
+    on: Callback<Action>,
+}
+
+/// The scenarios that contain every word of the search field.
+#[function_component]
+fn List(props: &ListProps) -> Html {
+    let (current, protocol, on) = (props.current, props.protocol, &props.on);
+    let query = use_state_eq(String::new);
+    let setter = query.setter();
+    let oninput = move |event: InputEvent| setter.set(typed(&event).to_ascii_lowercase());
+    let matches = |it: &&Scenario| {
+        let text = [it.group, it.title, it.about, it.file]
+            .join(" ")
+            .to_ascii_lowercase();
+        query.split_whitespace().all(|word| text.contains(word))
+    };
     let system = protocol.system();
     let entry = |scenario: &'static Scenario| {
         let title = scenario.title;
@@ -34,14 +58,21 @@ pub fn dialog(current: Option<&'static str>, protocol: Protocol, on: &Callback<A
         html! { <li key={title}><button type="button" aria-current={current} {onclick}><b>{ title }</b><span>{ scenario.about }</span></button></li> }
     };
     let is_own = |it: &&Scenario| system.is_some() && it.protocol == Some(protocol.name());
-    let groups = groups().map(|group| {
+    let groups = groups().filter_map(|group| {
         let name = group[0].group;
-        html! { <section key={name}><h3>{ name }</h3><ul>{ for group.iter().filter(|it| !is_own(it)).map(entry) }</ul></section> }
+        let mut found = group.iter().filter(|it| matches(it) && !is_own(it)).peekable();
+        found.peek()?;
+        Some(html! { <section key={name}><h3>{ name }</h3><ul>{ for found.map(entry) }</ul></section> })
     });
+    let count = SCENARIOS.iter().filter(matches).count();
     html! {
-        <Modal title="Scenarios" on={on.clone()}>
-            <ul>{ for std::iter::once(&NONE).chain(SCENARIOS.iter().filter(is_own)).map(entry) }</ul>
+        <>
+            <p class="search">
+                <input type="search" aria-label="Search the scenarios" placeholder="Search: lock, partition, Paxos …" {oninput} />
+                <span role="status">{ format!("{count} of {}", SCENARIOS.len()) }</span>
+            </p>
+            <ul>{ for std::iter::once(&NONE).chain(SCENARIOS.iter().filter(is_own).filter(matches)).map(entry) }</ul>
             <div class="groups">{ for groups }</div>
-        </Modal>
+        </>
     }
 }

@@ -20,12 +20,12 @@ pub fn dialog(draft: &Draft, objection: Option<&String>, on: &Callback<Action>) 
     };
     html! {
         <Modal title="Settings" on={on.clone()}>
-            <p class="hint">{ "A new cluster begins with them; the run that is shown ends. Bold is not as usual." }</p>
+            <p class="hint">{ "These settings start a new run. Values that differ from the default are bold." }</p>
             <form class="settings" {onsubmit}>
                 { protocol(draft, on) }
-                { section(draft, false, on) }
-                <h3>{ "Rules of the protocol" }</h3>
-                { section(draft, true, on) }
+                { section(draft, is_basic, on) }
+                { folded("Timeouts, network and storage", draft, |it| !is_basic(it) && !it.is_rule(), on) }
+                { folded("Rules of the protocol", draft, Field::is_rule, on) }
                 <p class="done">
                     <span class="refusal" role="status">{ objection }</span>
                     <button type="submit" class="primary" disabled={objection.is_some()}>{ "Start over" }</button>
@@ -60,10 +60,28 @@ fn protocol(draft: &Draft, on: &Callback<Action>) -> Html {
     }
 }
 
-/// The fields that are rules, or those that are not.
-fn section(draft: &Draft, rules: bool, on: &Callback<Action>) -> Html {
+fn is_basic(field: &Field) -> bool {
+    matches!(field.name(), "servers" | "seed")
+}
+
+/// A section that opens on request. Its heading counts the values that differ from the default.
+fn folded(title: &str, draft: &Draft, includes: fn(&Field) -> bool, on: &Callback<Action>) -> Html {
+    let changed = draft
+        .fields
+        .iter()
+        .filter(|it| includes(it) && it.value != it.usual)
+        .count();
+    html! {
+        <details class="more">
+            <summary>{ title }if changed > 0 { <b>{ format!(" · {changed} changed") }</b> }</summary>
+            { section(draft, includes, on) }
+        </details>
+    }
+}
+
+fn section(draft: &Draft, includes: fn(&Field) -> bool, on: &Callback<Action>) -> Html {
     let fields = draft.fields.iter().enumerate();
-    let fields = fields.filter(|(_, field)| field.is_rule() == rules);
+    let fields = fields.filter(|(_, field)| includes(field));
     html! { <div class="columns">{ for fields.map(|(place, field)| row(draft, place, field, on)) }</div> }
 }
 

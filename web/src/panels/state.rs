@@ -97,7 +97,15 @@ fn sentence(sentence: &Sentence, words: &mut Words, on: &Callback<Action>) -> Ht
 #[function_component]
 pub fn Tries(props: &StateProps) -> Html {
     let one = |suggestion: &quorumscope_core::view::Suggestion| {
-        let line = suggestion.line.clone();
+        // The recording keeps the word `leader`, so a later comparison strikes the leader of the other run, too.
+        let line = match suggestion.line.split_once(' ') {
+            Some((verb @ ("crash" | "isolate"), _))
+                if suggestion.label.ends_with(", the leader") =>
+            {
+                format!("{verb} leader")
+            }
+            _ => suggestion.line.clone(),
+        };
         let onclick = props
             .on
             .reform(move |_: MouseEvent| Action::Try(vec![line.clone()]));

@@ -82,10 +82,10 @@ fn Buttons(props: &ButtonsProps) -> Html {
     html! {
         <div class="buttons" role="group" aria-label="Playback">
             { button(label, "play", path, Action::Toggle) }
-            { button("Back to the previous turn", "turn", TURN_BACK, Action::PreviousTurn) }
+            { button("Previous key moment", "turn", TURN_BACK, Action::PreviousTurn) }
             { button("Step back", "step", BACK, Action::StepBack) }
             { button("Step forward", "step", STEP, Action::Step) }
-            { button("On to the next turn", "turn", TURN, Action::NextTurn) }
+            { button("Next key moment", "turn", TURN, Action::NextTurn) }
         </div>
     }
 }

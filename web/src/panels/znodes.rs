@@ -165,13 +165,26 @@ fn row(props: &ZnodesProps, znode: &ZnodeView, first: bool) -> Html {
         let on = props.on.clone();
         move |event: MouseEvent| {
             event.prevent_default();
-            let (x, y) = (f64::from(event.client_x()), f64::from(event.client_y()));
+            let (mut x, mut y) = (f64::from(event.client_x()), f64::from(event.client_y()));
+            // A click by keyboard has no position.
+            if event.client_x() == 0 && event.client_y() == 0 {
+                let row = event
+                    .target_unchecked_into::<web_sys::Element>()
+                    .get_bounding_client_rect();
+                (x, y) = (row.left(), row.bottom());
+            }
             on.emit(Action::Intent(Intent::Menu {
                 target: target.clone(),
                 x,
                 y,
             }));
         }
+    };
+    // A figure has no inspector.
+    let onclick = if props.brief {
+        Callback::from(menu.clone())
+    } else {
+        Callback::from(move |_: MouseEvent| select())
     };
     let held: Vec<_> = znode.on.iter().map(ToString::to_string).collect();
     html! {
@@ -185,7 +198,7 @@ fn row(props: &ZnodesProps, znode: &ZnodeView, first: bool) -> Html {
                 tabindex={if first { "0" } else { "-1" }}
                 data-znode={znode.path.clone()}
                 data-on={held.join(" ")}
-                onclick={move |_: MouseEvent| select()}
+                {onclick}
                 onpointerenter={move |_: PointerEvent| hover()}
                 oncontextmenu={menu}
             >
@@ -194,8 +207,8 @@ fn row(props: &ZnodesProps, znode: &ZnodeView, first: bool) -> Html {
                 <span class="unseen">{ says }</span>
                 <span class="data">{ znode.data.as_ref().map(|data| format!("{data:?}")) }</span>
                 { kind(znode) }
-                { for watches(props, &znode.path) }
                 { owner(znode) }
+                { for watches(props, &znode.path) }
                 <span class="version">{ format!("v{}", znode.version) }</span>
                 <span class="flashes">{ for flashes(props, &znode.path) }</span>
             </button>
@@ -238,7 +251,7 @@ fn wire(view: &View, watch: &WatchView) -> Html {
     let title = format!("Client {who} has a watch here and is told when this changes: {kinds}");
     html! {
         <span key={who.clone()} class="wire" data-watcher={who} {title}>
-            { for watch.client.map(badge) }{ " " }<span class="unseen">{ "watches " }</span>{ kinds }
+            { for watch.client.map(badge) }{ " watches " }{ kinds }
             { for server_of(view, watch).map(|server| format!(" at {server}")) }
         </span>
     }
@@ -291,7 +304,7 @@ fn owner(znode: &ZnodeView) -> Html {
     let who = znode
         .client
         .map_or_else(|| html! { { session.clone() } }, badge);
-    html! { <span class="owner" {title}><span class="unseen">{ "of " }</span>{ who }</span> }
+    html! { <span class="owner" {title}>{ "owner " }{ who }</span> }
 }
 
 /// The sign of a difference from the leader's tree, its class, and the same in words.

@@ -45,7 +45,7 @@ pub struct Disaster {
     /// How far it is.
     pub stage: Stage,
     /// The run that was there before.
-    before: Met,
+    pub(super) before: Met,
 }
 
 /// How far a search is.

@@ -49,6 +49,9 @@ impl Field {
 }
 
 impl Draft {
+    /// The place of the number of servers among the fields.
+    pub(crate) const SERVERS: usize = 0;
+
     /// The settings that a script begins with.
     pub fn of(text: &str) -> Self {
         let header = script::parse(text).map_or_else(|_| Header::default(), |script| script.header);

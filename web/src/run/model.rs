@@ -219,7 +219,11 @@ impl Model {
     pub fn follow_link(&mut self, line: &str, start: &str) -> Result<String, Complaint> {
         let done = match line.trim() {
             "again" => {
-                self.again();
+                // The text and its questions speak of the author's run, not of a disaster.
+                match self.disaster.take() {
+                    Some(disaster) => self.return_to(disaster.before),
+                    None => self.again(),
+                }
                 String::new()
             }
             "seed next" => {

@@ -193,10 +193,8 @@ pub fn take(model: &mut Model, desk: &Desk, view: &Rc<View>) -> Snapshot {
         offers: offered(model, view, desk.selected.as_ref()),
         menu: match desk.face {
             Face::Laboratory => menu,
-            Face::Figure(parts)
-                if parts.clients && matches!(target, Some(Target::Znode { .. })) =>
-            {
-                offers::reads(menu)
+            Face::Figure(_) if matches!(target, Some(Target::Znode { .. })) => {
+                menu.into_iter().filter(|it| it.group.is_none()).collect()
             }
             Face::Figure(_) => offers::brief(menu),
         },

@@ -336,7 +336,7 @@ pub fn of_sessions(view: &View, target: &Target, sessions: &[SessionView]) -> Ve
             .map_or_else(|| session.id.clone(), |client| format!("client {client}"));
         match session.left {
             Some(left) => fact(
-                format!("expires session of {holder} in"),
+                format!("session of {holder} expires in"),
                 format!("{} of {}", millis(left), session.timeout),
             ),
             None => fact(format!("session of {holder}"), session.timeout),

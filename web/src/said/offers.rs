@@ -102,12 +102,6 @@ pub fn brief(offers: Vec<Offer>) -> Vec<Offer> {
     offers.into_iter().filter(is_brief).collect()
 }
 
-/// What a figure of the clients offers for a znode: to read and to watch it. A write would bypass the figure's task.
-pub(crate) fn reads(mut offers: Vec<Offer>) -> Vec<Offer> {
-    offers.retain(|offer| offer.line.split(' ').nth(2) == Some("get"));
-    offers
-}
-
 /// The server of this name.
 pub fn server(view: &View, id: ServerId) -> Option<&ServerView> {
     view.servers.iter().find(|server| server.id == id)
@@ -171,14 +165,17 @@ fn for_server(view: &View, server: &ServerView) -> Vec<Offer> {
     }
     let disk = [
         if server.disk.full {
-            gentle("as usual", format!("disk {id} ok"))
+            gentle("Make room on its disk", format!("disk {id} ok"))
         } else {
-            harmful("full", format!("disk {id} full"))
+            harmful("Fill its disk", format!("disk {id} full"))
         },
-        harmful("50 ms a write", format!("disk {id} 50ms")),
-        harmful("100 kB/s", format!("disk {id} bandwidth 100kB/s")),
+        harmful("Slow writes to 50 ms", format!("disk {id} 50ms")),
+        harmful(
+            "Limit it to 100 kB/s",
+            format!("disk {id} bandwidth 100kB/s"),
+        ),
     ];
-    offers.extend(disk.map(|offer| offer.in_row("Disk").in_group(DISK)));
+    offers.extend(disk.map(|offer| offer.in_group(DISK)));
     if server.system.is_none() {
         offers.extend(operators::offers(view, server));
     }
@@ -297,11 +294,11 @@ fn for_link(link: &LinkView) -> Vec<Offer> {
     if let (Endpoint::Server(a), Endpoint::Server(b)) = (a, b) {
         offers.push(if link.bandwidth.is_unlimited() {
             harmful(
-                "Narrow, 100 kB/s",
+                "Limit to 100 kB/s",
                 format!("link {a} {b} bandwidth 100kB/s"),
             )
         } else {
-            gentle("As usual", format!("link {a} {b} normal"))
+            gentle("Remove the limit", format!("link {a} {b} normal"))
         });
     }
     offers
@@ -323,37 +320,36 @@ fn for_message(message: &MessageView) -> Vec<Offer> {
     ]
 }
 
+/// Read, watch, change and delete, as each running client or as a new one.
 fn for_znode(view: &View, path: &str) -> Vec<Offer> {
-    let Some(client) = working_client(view) else {
+    let running = view
+        .clients
+        .iter()
+        .filter(|it| runs(it))
+        .map(|it| (it.id, it.id.to_string()));
+    let new = free_client(view).map(|id| (id, format!("{id} (new)")));
+    let clients: Vec<_> = running.chain(new).collect();
+    let Some(&(id, _)) = clients.first() else {
         return Vec::new();
     };
-    let id = client.id;
-    let told = |of: &str, line: String| gentle(&format!("Tell {id} {of}"), line).in_group(WATCH);
-    let mut offers = vec![
-        gentle("Read it", format!("client {id} get {path}")),
-        // A beginner does not know that this is called a watch, and the other kinds can wait.
-        gentle(
-            &format!("Set a watch: tell {id} of the next change"),
-            format!("client {id} get {path} watch"),
-        ),
-    ];
     let znode = view.znodes.iter().find(|znode| znode.path == path);
     let next = znode.map_or(0, |znode| znode.version).saturating_add(1);
-    let change = format!("set {path} \"value {next}\"");
-    offers.push(gentle("Change its data", format!("client {id} {change}")));
+    let path = path_argument(path);
+    let mut offers = Vec::new();
+    let mut add_row = |row: &str, offer: fn(&str, String) -> Offer, request: String| {
+        offers.extend(
+            clients
+                .iter()
+                .map(|(id, label)| offer(label, format!("client {id} {request}")).in_row(row)),
+        );
+    };
+    add_row("Read as", gentle, format!("get {path}"));
+    add_row("Watch as", gentle, format!("get {path} watch"));
+    add_row("Change as", gentle, format!("set {path} \"value {next}\""));
     if path != "/" {
-        offers.push(harmful("Delete", format!("client {id} delete {path}")));
+        add_row("Delete as", harmful, format!("delete {path}"));
     }
-    for (row, request) in [
-        ("Read as", format!("get {path}")),
-        ("Watch as", format!("get {path} watch")),
-        ("Change as", change),
-    ] {
-        let others = view.clients.iter().filter(|it| runs(it) && it.id != id);
-        offers.extend(others.map(|it| {
-            gentle(&it.id.to_string(), format!("client {} {request}", it.id)).in_row(row)
-        }));
-    }
+    let told = |of: &str, line: String| gentle(&format!("Tell {id} {of}"), line).in_group(WATCH);
     offers.extend([
         told(
             "when a child is created or deleted",
@@ -366,6 +362,18 @@ fn for_znode(view: &View, path: &str) -> Vec<Offer> {
         ),
     ]);
     offers
+}
+
+/// A path as an argument of a command, quoted if it needs to be.
+pub(crate) fn path_argument(path: &str) -> String {
+    if path
+        .bytes()
+        .all(|it| it.is_ascii_alphanumeric() || b"/-_.".contains(&it))
+    {
+        path.to_owned()
+    } else {
+        format!("\"{}\"", path.replace('\\', "\\\\").replace('"', "\\\""))
+    }
 }
 
 /// Whether the servers run a small system, which has no sessions, znodes or members that change.

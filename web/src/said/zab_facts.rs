@@ -135,7 +135,7 @@ fn broadcast(server: &ServerView, zab: &ZabView) -> Vec<Fact> {
     }
     let learner = |learner: &LearnerView| {
         let told = learning(server, zab, *learner);
-        fact(format!("learner {}", learner.server), told)
+        fact(format!("progress of {}", learner.server), told)
     };
     facts.extend(zab.learners.iter().map(learner));
     facts

@@ -35,8 +35,8 @@ pub(crate) struct Guest {
 }
 
 impl Guest {
-    /// What is drawn of `client`.
-    pub(crate) fn of(client: &ClientView) -> Self {
+    /// What is drawn of `client`, with room for `spare` more characters than usual below it.
+    pub(crate) fn of(client: &ClientView, spare: usize) -> Self {
         let last = client.operations.last();
         let mut recipes = client.recipes.iter().rev();
         // A dead program pursues nothing, though its session may go on for a while.
@@ -46,7 +46,7 @@ impl Guest {
             ("connected", Some(recipe)) => (pursues(recipe), false),
             (state, None) if state == "connected" || client.system.is_some() => last
                 .map_or((String::new(), false), |last| {
-                    (under(last), last.ok == Some(false))
+                    (under(last, FITS + spare), last.ok == Some(false))
                 }),
             (state, _) => (
                 state.to_owned(),
@@ -100,9 +100,9 @@ fn found(operation: &OperationView) -> Option<&str> {
 
 /// An operation in a few characters: what it found, or else what it does to which path, and how it
 /// stands.
-fn under(operation: &OperationView) -> String {
+fn under(operation: &OperationView, fits: usize) -> String {
     if let Some(data) = found(operation) {
-        return shortened(data, FITS);
+        return shortened(data, fits);
     }
     let mark = match operation.ok {
         None => "…",
@@ -117,7 +117,7 @@ fn under(operation: &OperationView) -> String {
         .unwrap_or_default()
         .trim_start();
     let words: Vec<_> = last.split(' ').take(2).collect();
-    let text = shortened(&words.join(" "), FITS - 2);
+    let text = shortened(&words.join(" "), fits - 2);
     if text.ends_with(mark) {
         return text;
     }
@@ -200,15 +200,18 @@ mod tests {
     #[test]
     fn an_operation_is_cut_to_what_fits() {
         let told = |text: &str, ok, outcome: Option<&str>| {
-            under(&OperationView {
-                number: 1,
-                text: text.to_owned(),
-                invoked: Time::ZERO,
-                answered: None,
-                ok,
-                outcome: outcome.map(str::to_owned),
-                verdict: None,
-            })
+            under(
+                &OperationView {
+                    number: 1,
+                    text: text.to_owned(),
+                    invoked: Time::ZERO,
+                    answered: None,
+                    ok,
+                    outcome: outcome.map(str::to_owned),
+                    verdict: None,
+                },
+                FITS,
+            )
         };
         let shown = |text, ok| told(text, ok, None);
         assert_eq!(shown("set /app \"hello\"", Some(true)), "set /app ✓");

@@ -153,6 +153,8 @@ pub(crate) struct LegendProps {
     pub(crate) view: Rc<View>,
     /// Which marks are there.
     pub(crate) signs: u32,
+    /// Whether time runs. Messages then take only free rows, so that the list stands still.
+    pub(crate) playing: bool,
     /// How many rows there is room for.
     pub(crate) most: usize,
 }
@@ -164,7 +166,7 @@ impl PartialEq for LegendProps {
             let last = view.messages.last();
             (view.messages.len(), last.map(|message| message.id))
         };
-        (self.most, self.signs) == (other.most, other.signs)
+        (self.most, self.signs, self.playing) == (other.most, other.signs, other.playing)
             && messages(&self.view) == messages(&other.view)
     }
 }
@@ -175,7 +177,11 @@ pub(crate) fn Legend(props: &LegendProps) -> Html {
     let rows = use_mut_ref(Rows::default);
     let shown = use_mut_ref(Rc::<[Row]>::default);
     let mut all: std::cell::RefMut<'_, Rows> = RefCell::borrow_mut(&rows);
-    if all.see(&seen(&props.view, props.signs), props.most) {
+    let mut seen = seen(&props.view, props.signs);
+    if props.playing && all.0.len() >= props.most {
+        seen.retain(|row| matches!(row, Row::Sign(_)) || all.0.iter().any(|(it, _)| it == row));
+    }
+    if all.see(&seen, props.most) {
         *shown.borrow_mut() = all.0.iter().map(|(sign, _)| *sign).collect();
     }
     let rows = shown.borrow().clone();

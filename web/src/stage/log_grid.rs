@@ -150,18 +150,19 @@ fn members(view: &View) -> usize {
         .count()
 }
 
-/// Of a server that is down: the last entry of its log that a running server has, too, and knows to be
-/// committed.
+/// Of a server that is down: the last entry of its log that all its running holders know to be committed.
+/// So a crashed server never seems to know more than a running one.
 fn settled(view: &View, server: &ServerView) -> u64 {
     if server.up {
         return 0;
     }
     let is_settled = |index: u64, term: u64| {
-        let mut running = view.servers.iter().filter(|other| other.up);
-        running.any(|other| {
-            let mut log = other.log.iter();
-            log.any(|entry| entry.committed && (entry.index, entry.term) == (index, term))
-        })
+        let running = view.servers.iter().filter(|other| other.up);
+        let entries = running.flat_map(|other| &other.log);
+        let mut copies = entries
+            .filter(|it| (it.index, it.term) == (index, term))
+            .peekable();
+        copies.peek().is_some() && copies.all(|it| it.committed)
     };
     let mut log = server.log.iter().rev();
     let last = log.find(|entry| is_settled(entry.index, entry.term));

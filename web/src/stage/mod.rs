@@ -135,6 +135,9 @@ const SPARES: Size = Size {
     height: 200.0,
 };
 
+/// Below this width, the style sheet puts the legend under the ring or hides it.
+const PHONE: f64 = 600.0;
+
 /// Where the legend begins and how high a row of it is, as the style sheet has it.
 const LEGEND_TOP: f64 = 12.0;
 const LEGEND_ROW: f64 = 22.0;
@@ -145,14 +148,17 @@ const LEGEND_ROW: f64 = 22.0;
 pub fn Stage(props: &StageProps) -> Html {
     let host = use_node_ref();
     let size = use_size(&host, UNSEEN);
-    let legend =
-        |size: Size| !props.menus && size.width >= SPARES.width && size.height >= SPARES.height;
+    let legend = |size: Size| {
+        !props.menus
+            && (size.width < PHONE || size.width >= SPARES.width)
+            && size.height >= SPARES.height
+    };
     html! {
         <div class="stage" ref={host}>
             if let Some(size) = size {
                 <Ring stage={props.clone()} {size} />
                 if legend(size) {
-                    <Legend key={props.view.protocol.name()} view={Rc::clone(&props.view)} signs={signs::shown(&props.view)} most={((size.height - LEGEND_TOP) / LEGEND_ROW) as usize} />
+                    <Legend key={props.view.protocol.name()} view={Rc::clone(&props.view)} playing={props.playing} signs={signs::shown(&props.view)} most={((size.height - LEGEND_TOP) / LEGEND_ROW) as usize} />
                 }
             }
         </div>
@@ -330,7 +336,7 @@ fn clients(view: &View, layout: &Layout, marks: &Marks) -> Html {
     let nodes = view.clients.iter().filter_map(|client| {
         let endpoint = Endpoint::from(client.id);
         Some(html! {
-            <ClientNode key={client.id.position()} guest={Guest::of(client)}
+            <ClientNode key={client.id.position()} guest={Guest::of(client, layout.spare_letters(layout.place(endpoint)?))}
                 at={layout.place(endpoint)?} terse={layout.terse}
                 mark={marks.of(endpoint)} />
         })

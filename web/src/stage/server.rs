@@ -94,7 +94,7 @@ impl Face {
             return None;
         }
         if let ([(have, need)], Words::All) = (&self.quorums[..], words) {
-            return Some(format!("{have} of {need} needed"));
+            return Some(format!("has {have}, needs {need}"));
         }
         let quorums = self.quorums.iter();
         let counts: Vec<_> = quorums

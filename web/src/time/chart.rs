@@ -75,7 +75,12 @@ fn scale(width: f64) -> f64 {
 
 impl Chart {
     /// Lays a diagram out in a room of this size; `other` is one that shares its axis.
-    pub(crate) fn new(diagram: Rc<Diagram>, other: Option<&Diagram>, size: Size) -> Self {
+    pub(crate) fn new(
+        diagram: Rc<Diagram>,
+        other: Option<&Diagram>,
+        size: Size,
+        zoom: f64,
+    ) -> Self {
         let Size { width, height } = size;
         let scale = scale(width);
         let head = HEAD * scale;
@@ -83,7 +88,7 @@ impl Chart {
         let pitch = room.clamp(PITCH.0, PITCH.1 * scale);
         let pace = if width < 420.0 { 1.1 } else { 1.4 * scale };
         Self {
-            axis: Axis::new(&diagram, other, pace),
+            axis: Axis::new(&diagram, other, pace * zoom),
             width: (width - head).max(1.0),
             height,
             scroll: 0.0,
@@ -231,7 +236,7 @@ mod tests {
             width: 700.0,
             height: 200.0,
         };
-        Chart::new(Rc::new(tracer.diagram().unwrap().clone()), None, size)
+        Chart::new(Rc::new(tracer.diagram().unwrap().clone()), None, size, 1.0)
     }
 
     #[test]

@@ -85,7 +85,13 @@ pub fn TimeDiagram(props: &TimeDiagramProps) -> Html {
         return html! { <div class="time-room" ref={host} ~style={height}></div> };
     };
     let other = props.other.as_ref().map(|other| &***other);
-    let mut chart = Chart::new((*props.diagram).clone(), other, size);
+    // A small system decides within a few round trips, and has no election timers to show.
+    let zoom = if props.runs.system().is_some() && !props.runs.runs_raft() {
+        2.5
+    } else {
+        1.0
+    };
+    let mut chart = Chart::new((*props.diagram).clone(), other, size, zoom);
     chart.scroll = follow(&mut grip.borrow_mut(), &chart, props.now);
     let hands = Hands {
         chart: Rc::new(chart),

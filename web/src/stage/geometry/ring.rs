@@ -96,8 +96,14 @@ pub(super) fn of_radius(size: Size, servers: usize, words: Words, ring: f64) -> 
         servers: Vec::with_capacity(servers),
         clients: Vec::new(),
     };
+    // Two servers stand side by side in a wide picture, where they can be larger.
+    let first = if servers == 2 && size.width > size.height {
+        0.75
+    } else {
+        0.0
+    };
     for position in 0..servers {
-        let bearing = TAU * position as f64 / servers as f64;
+        let bearing = (TAU * first + TAU * position as f64 / servers as f64) % TAU;
         let at = layout.centre + Point::towards(bearing) * ring;
         let label = Label::beside(at, bearing, node, size.width, words);
         layout.servers.push(Spot { at, bearing, label });

@@ -67,6 +67,27 @@ fn operation(at: Point) -> Area {
     Area::around(at + Point::new(0.0, 36.0), 98.0, 16.0)
 }
 
+impl Layout {
+    /// How many more characters than usual fit under the client at `at` without touching anything.
+    pub(crate) fn spare_letters(&self, at: Point) -> usize {
+        let label = |at: Point, letters: usize| {
+            Area::around(
+                at + Point::new(0.0, 36.0),
+                98.0 + 7.0 * letters as f64,
+                16.0,
+            )
+        };
+        let fits = |letters: &usize| {
+            let own = label(at, *letters);
+            let others = self.clients.iter().filter(|it| it.at != at);
+            let others = others.flat_map(|it| [area(it.at, false), label(it.at, *letters)]);
+            let servers = self.servers.iter().flat_map(|it| ring::areas(self, it));
+            own.outside(self.size) < 0.5 && servers.chain(others).all(|it| own.overlap(it) < 0.5)
+        };
+        [12, 8, 5, 2].into_iter().find(fits).unwrap_or(0)
+    }
+}
+
 /// Places all clients, in the order of `seats`. Whether they fit.
 pub(super) fn place(layout: &mut Layout, seats: &[Seat]) -> bool {
     let mut search = Search::new(layout);

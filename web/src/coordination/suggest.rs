@@ -1,0 +1,73 @@
+//! What to try next while the picture of the clients is shown.
+
+use quorumscope_core::view::{CardView, Suggestion, WatchStatus};
+
+use super::Scene;
+use crate::said::offers::{self, path_argument};
+
+/// As many buttons as the "Try" bar has room for.
+const MAX_SUGGESTIONS: usize = 3;
+
+impl Scene {
+    /// Puts ideas about watches and locks before those about the cluster.
+    pub(crate) fn prepend_suggestions(&self, suggestions: &mut Vec<Suggestion>) {
+        let watch = self.connected().find_map(|it| self.watch_ideas(it));
+        let ideas = self
+            .release()
+            .into_iter()
+            .chain(watch.into_iter().flatten());
+        let mut all: Vec<_> = ideas
+            .map(|(label, line)| Suggestion { label, line })
+            .collect();
+        suggestions.retain(|it| all.iter().all(|own| own.line != it.line));
+        all.append(suggestions);
+        all.truncate(MAX_SUGGESTIONS);
+        *suggestions = all;
+    }
+
+    fn connected(&self) -> impl Iterator<Item = &CardView> {
+        self.view
+            .clients
+            .iter()
+            .filter(|it| it.state == "connected")
+    }
+
+    fn release(&self) -> Option<(String, String)> {
+        let node = self.view.nodes.iter().find(|it| it.grant.is_some())?;
+        let id = self.connected().find(|it| Some(it.id) == node.owner)?.id;
+        let path = path_argument(node.path.rsplit_once('/')?.0);
+        Some((
+            format!("let {id} release {path}"),
+            format!("client {id} release {path}"),
+        ))
+    }
+
+    /// Fires a watch of `card`, or crashes its server. The watches of a lock fire when it is released.
+    fn watch_ideas(&self, card: &CardView) -> Option<[(String, String); 2]> {
+        let id = card.id;
+        let other = self.connected().map(|it| it.id).find(|it| *it != id);
+        let writer = other.or_else(|| offers::free_client(&self.cluster))?;
+        card.watches.iter().find_map(|watch| {
+            let WatchStatus::Held(server) = watch.status else {
+                return None;
+            };
+            let mut nodes = self.view.nodes.iter();
+            if nodes
+                .any(|it| it.path == watch.path && (it.position.is_some() || it.grant.is_some()))
+            {
+                return None;
+            }
+            let request = watch.trigger.as_ref()?;
+            Some([
+                (
+                    format!("fire {id}'s watch"),
+                    format!("client {writer} {request}"),
+                ),
+                (
+                    format!("crash its server, {server}"),
+                    format!("crash {server}"),
+                ),
+            ])
+        })
+    }
+}
