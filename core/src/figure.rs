@@ -139,7 +139,10 @@ pub fn reach(player: &mut Player, source: &str, start: &str) -> Result<(), Strin
         player.set_up();
         return Ok(());
     }
-    let step = read_start(start)?;
+    let step = read_start(
+        start,
+        &script::Names::for_grammar(player.world().settings().protocol),
+    )?;
     let outcome = player.pass(&step);
     let is_time_reached = matches!(step, Step::Wait(span) if player.now() == Time::ZERO + span);
     match outcome {
@@ -191,7 +194,7 @@ pub fn show_what_waits(player: &mut Player) {
 }
 
 /// The step that takes a run to its start.
-fn read_start(start: &str) -> Result<Step, String> {
+fn read_start(start: &str, names: &script::Names) -> Result<Step, String> {
     let line = if Normalized::new(start)
         .text
         .trim_start()
@@ -203,7 +206,8 @@ fn read_start(start: &str) -> Result<Step, String> {
     } else {
         return Err(START_FORMS.to_owned());
     };
-    let step = script::parse_line(&line, 1).map_err(|error| error.problem.to_string())?;
+    let step =
+        script::parse_line_with(&line, 1, names).map_err(|error| error.problem.to_string())?;
     step.ok_or_else(|| START_FORMS.to_owned())
 }
 

@@ -15,10 +15,10 @@
 //! | [`raft`] | the Raft replica, a pure state machine |
 //! | [`zab`] | the Zab replica, a pure state machine |
 //! | [`zookeeper`] | the coordination service: znodes, sessions, transactions |
+//! | [`spec`], [`systems`] | the description of a protocol; the list of all protocols, and the small systems |
 //! | [`machine`] | the contract between a program and the machine that it runs on |
 //! | [`server`] | one coordination server: a replica, the service, its client connections |
 //! | [`client`] | the client library as a state machine |
-//! | [`systems`] | small systems that stand on their own: two-phase commit |
 //! | [`sim`] | the world: clock, network, disks, faults, event queue |
 //! | [`check`] | invariants, evaluated after every event |
 //! | [`script`] | the command language |
@@ -35,7 +35,9 @@ pub mod client;
 pub mod compare;
 mod compat;
 mod defaults;
+mod dice;
 pub mod digest;
+mod erased;
 pub mod explain;
 pub mod figure;
 pub mod history;
@@ -51,6 +53,7 @@ pub mod search;
 pub mod sentence;
 pub mod server;
 pub mod sim;
+pub mod spec;
 pub mod systems;
 pub mod time;
 pub mod traits;

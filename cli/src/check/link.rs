@@ -3,6 +3,7 @@
 use std::path::Path;
 
 use quorumscope_core::history::{Player, RunError};
+use quorumscope_core::script::{Names, Protocol, parse_line_with};
 use quorumscope_core::script::{nearest, parse_line};
 use quorumscope_core::time::Duration;
 
@@ -112,6 +113,12 @@ fn with_arrows(line: &Passage) -> Passage {
 pub(super) fn misread(line: &Passage) -> Option<Mistake> {
     let error = match line.text() {
         "again" | "seed next" => return None,
+        text if Protocol::NAMES
+            .iter()
+            .any(|(_, it)| parse_line_with(text, 1, &Names::for_grammar(*it)).is_ok()) =>
+        {
+            return None;
+        }
         text => parse_line(text, 1).err()?,
     };
     let at = line.origin_of(1, error.column);

@@ -4,7 +4,7 @@
 use quorumscope_core::ids::{ClientId, ServerId};
 use quorumscope_core::raft::Transition;
 use quorumscope_core::script::{
-    ClientAction, Command, Condition, Disk, Percent, Quality, Step, holds, parse_line,
+    ClientAction, Command, Condition, Disk, Names, Percent, Quality, Step, holds, parse_line_with,
 };
 use quorumscope_core::server::Protocol;
 use quorumscope_core::sim::World;
@@ -283,7 +283,8 @@ fn switch_by_membership(trial: &mut Trial) {
 /// Waits until something comes about. What did not, within `patience`, is the error.
 pub(super) fn wait_until(trial: &mut Trial, what: &str, patience: Duration) -> Result<(), Failed> {
     let line = format!("until {what} within {patience}");
-    let step = parse_line(&line, 1).ok().flatten();
+    let names = Names::for_grammar(trial.world.settings().protocol);
+    let step = parse_line_with(&line, 1, &names).ok().flatten();
     let demand = step.expect("the line is well formed");
     let Step::Until { condition, .. } = &demand else {
         return Ok(());

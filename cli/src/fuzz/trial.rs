@@ -4,9 +4,12 @@ use quorumscope_core::check::Monitor;
 use quorumscope_core::client::Client;
 use quorumscope_core::client::recipes::{Progress, Running};
 use quorumscope_core::history::{Player, Recording, Timed};
-use quorumscope_core::script::{Command, Header, Located, Script, Step, execute, parse_command};
+use quorumscope_core::script::{
+    Command, Header, Located, Names, Script, Step, execute, parse_command_with,
+};
 use quorumscope_core::server::Server;
 use quorumscope_core::sim::World;
+use quorumscope_core::spec::Ability;
 use quorumscope_core::time::Time;
 use quorumscope_core::view::digest_of;
 use quorumscope_core::view::{Scope, View};
@@ -42,7 +45,7 @@ pub fn run_seed(seed: u64, options: &Options) -> Outcome {
 fn run(seed: u64, options: &Options) -> (Trial, Result<(), calm::Failed>) {
     let mut dice = Dice::new(seed);
     let header = plan::header(seed, options, &mut dice);
-    if header.protocol.system().is_some() {
+    if !header.protocol.has(Ability::Znodes) {
         return small::run(header, options.duration);
     }
     let clocks = plan::Clocks::of(&header);
@@ -129,7 +132,8 @@ impl Trial {
 
     /// The same, with the command as a line of the language.
     pub(super) fn order(&mut self, line: &str) -> bool {
-        self.command(&parse_command(line).expect("the line is well formed"))
+        let names = Names::for_grammar(self.world.settings().protocol);
+        self.command(&parse_command_with(line, &names).expect("the line is well formed"))
     }
 
     pub(super) fn outcome(mut self, seed: u64, failed: Option<calm::Failed>) -> Outcome {
@@ -156,7 +160,7 @@ impl Trial {
             self.tally.answers += u64::from(is_answered);
             self.tally.reads += u64::from(is_answered && is_read);
         }
-        if self.world.settings().protocol.system().is_some() {
+        if !self.world.settings().protocol.has(Ability::Znodes) {
             // These clients finish their requests in order, so the number of the last answered one is the count.
             for client in View::of(&self.world, &Scope::default()).clients {
                 let last = client.operations.iter().rfind(|it| it.answered.is_some());

@@ -4,6 +4,7 @@
 
 use std::hash::{Hash, Hasher};
 
+use super::service_client::{ClientEvent, ServiceClient};
 use super::{Fact, Input, Output, PeerMessage, Timer, ToClient, ToServer};
 use crate::client::{self, Client, ClientFact};
 use crate::ids::{ConnectionId, ServerId};
@@ -27,6 +28,8 @@ pub(crate) enum ClientProgram {
         /// The server that the client heard from last.
         heard: Option<ServerId>,
     },
+    /// A client of another service.
+    Hosted(ServiceClient),
 }
 
 /// An input in the words of the client's program. The machine only queues it and hands it over.
@@ -34,12 +37,15 @@ pub(crate) enum ClientProgram {
 pub(crate) enum ClientInput {
     Service(client::Input),
     System(Input),
+    Hosted(ClientEvent),
 }
 
 /// What a client asks its machine to do. A timer is named by its place in the program's table.
 pub(crate) enum ClientOutput {
     Open(ConnectionId, ServerId),
     Frame(ConnectionId, ToServer),
+    /// Send a frame of another service.
+    Request(ConnectionId, PeerMessage),
     Close(ConnectionId),
     /// Send a datagram.
     Send(ServerId, PeerMessage),
@@ -71,7 +77,8 @@ impl ClientProgram {
                 running.step(now, random, input, &mut outputs);
                 outputs.into_iter().map(ClientOutput::from).collect()
             }
-            (Self::Service { .. } | Self::System { .. }, _) => {
+            (Self::Hosted(client), ClientInput::Hosted(event)) => client.step(now, random, event),
+            _ => {
                 unreachable!("all machines of a run belong to one system")
             }
         }
@@ -84,6 +91,15 @@ impl ClientProgram {
                 ClientInput::Service(client::Input::Timer(client::Timer::ALL[place as usize]))
             }
             Self::System { .. } => ClientInput::System(Input::Timer(Timer::System(place))),
+            Self::Hosted(_) => ClientInput::Hosted(ClientEvent::Timer(place)),
+        }
+    }
+
+    /// The input which says that a connection was refused, was closed by the server, or broke.
+    pub(crate) const fn disconnected(&self, connection: ConnectionId) -> ClientInput {
+        match self {
+            Self::Hosted(_) => ClientInput::Hosted(ClientEvent::Disconnected(connection)),
+            _ => ClientInput::Service(client::Input::Disconnected(connection)),
         }
     }
 
@@ -91,7 +107,7 @@ impl ClientProgram {
     pub(crate) const fn timer_after_pause(&self, nth: u8) -> u8 {
         match self {
             Self::Service { .. } => client::Timer::AFTER_PAUSE[nth as usize] as u8,
-            Self::System { .. } => nth,
+            Self::System { .. } | Self::Hosted(_) => nth,
         }
     }
 
@@ -104,6 +120,7 @@ impl ClientProgram {
                 .chain(client.probe())
                 .collect(),
             Self::System { .. } => Vec::new(),
+            Self::Hosted(client) => client.open.clone(),
         }
     }
 
@@ -115,19 +132,26 @@ impl ClientProgram {
                 xid_offsets,
             } => (client, machine, xid_offsets).hash(state),
             Self::System { running, heard } => (running, machine, heard).hash(state),
+            Self::Hosted(client) => (client, machine).hash(state),
         }
     }
 }
 
 impl ClientInput {
+    /// A frame of a service other than ZooKeeper has arrived.
+    pub(crate) fn response(message: systems::Message) -> Option<Self> {
+        let systems::Message::Service(message) = message else {
+            return None;
+        };
+        Some(Self::Hosted(ClientEvent::Response {
+            connection: message.connection?,
+            response: message.content,
+        }))
+    }
+
     /// A frame has arrived over a connection.
     pub(crate) const fn frame(connection: ConnectionId, frame: ToClient) -> Self {
         Self::Service(client::Input::Frame { connection, frame })
-    }
-
-    /// A connection was refused, was closed by the server, or broke.
-    pub(crate) const fn disconnected(connection: ConnectionId) -> Self {
-        Self::Service(client::Input::Disconnected(connection))
     }
 }
 
@@ -137,6 +161,7 @@ impl Hash for ClientInput {
         match self {
             Self::Service(input) => input.hash(state),
             Self::System(input) => input.hash(state),
+            Self::Hosted(event) => event.hash(state),
         }
     }
 }

@@ -4,11 +4,17 @@
 //! those of small systems. What each of them has of its own has a variant here, so that the world can carry it without knowing it.
 
 mod client;
+mod message;
+pub(crate) mod payload;
+mod program;
 mod protocol;
+pub(crate) mod server_fact;
+pub(crate) mod service_client;
 
+use self::payload::{Forward, ZabTxn};
+use self::server_fact::ServerFact;
 use crate::ids::{ClientId, ConnectionId, ServerId};
 use crate::raft::{self, Reconfiguration};
-use crate::server::{Forward, ServerFact, ZabTxn};
 use crate::systems;
 use crate::time::Time;
 use crate::zab::{self, Channel};
@@ -216,6 +222,20 @@ impl Clocks {
         Self {
             elapsed: time,
             wall: time,
+        }
+    }
+}
+
+impl<P: raft::Payload> From<Operator> for raft::Input<P> {
+    fn from(operator: Operator) -> Self {
+        match operator {
+            Operator::SetElectionTimer(at) => Self::SetElectionTimer { at },
+            Operator::Reconfigure(change) => Self::Reconfigure(change),
+            Operator::LeaveJoint => Self::LeaveJoint,
+            Operator::Transfer(to) => Self::Transfer { to },
+            Operator::ForgetLeader => Self::ForgetLeader,
+            Operator::SetPriority(priority) => Self::SetPriority { priority },
+            Operator::Request(_) => unreachable!("only servers of small systems are asked that"),
         }
     }
 }

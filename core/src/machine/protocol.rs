@@ -5,9 +5,10 @@ use std::hash::{Hash, Hasher};
 
 use serde::{Serialize, Serializer};
 
-use crate::server::ZabTxn;
-use crate::systems::gated;
-use crate::systems::{self, Protocol, System};
+use super::ZabTxn;
+use crate::spec::Ability;
+use crate::systems::service::DiskWrite;
+use crate::systems::{self, Protocol, Record, gated};
 use crate::zookeeper::Command;
 use crate::{raft, zab};
 
@@ -17,7 +18,7 @@ pub enum Known {
     /// All servers.
     #[default]
     Everywhere,
-    /// Only those that run this.
+    /// Only those that run this. Every service on Raft's replica counts as running Raft.
     Under(Protocol),
     /// Those of ZooKeeper's service, whichever protocol they run.
     ToService,
@@ -30,9 +31,26 @@ impl Known {
     pub fn under(self, protocol: Protocol) -> bool {
         match self {
             Self::Everywhere => true,
-            Self::Under(own) => own == protocol,
-            Self::ToService => protocol.system().is_none(),
+            Self::Under(own) => {
+                own == protocol
+                    || own.has(Ability::Znodes)
+                        && own.spec().replication == protocol.spec().replication
+            }
+            Self::ToService => protocol.has(Ability::Znodes),
             Self::ToSystems => protocol.system().is_some(),
+        }
+    }
+}
+
+impl Ability {
+    /// The servers that an error names as having the ability.
+    pub(crate) const fn known(self) -> Known {
+        let [(_, first), (_, second)] = Protocol::OF_SERVICE;
+        match (first.has(self), second.has(self)) {
+            (true, true) => Known::ToService,
+            (true, false) => Known::Under(first),
+            (false, true) => Known::Under(second),
+            (false, false) => Known::ToSystems,
         }
     }
 }
@@ -130,16 +148,14 @@ impl Protocol {
 
     /// How many servers there are unless a script says that.
     pub fn usual_servers(self) -> u16 {
-        self.system()
-            .map_or(5, |system| system.manual().usual_servers())
+        let spec = self.spec();
+        spec.usual_servers
+            .clamp(*spec.manual.servers.start(), *spec.manual.servers.end())
     }
 
-    /// The small system, if it is one.
-    pub const fn system(self) -> Option<System> {
-        match self {
-            Self::Raft | Self::Zab => None,
-            Self::Of(system) => Some(system),
-        }
+    /// Whether it has an ability.
+    pub const fn has(self, ability: Ability) -> bool {
+        self.spec().has(ability)
     }
 }
 
@@ -196,25 +212,34 @@ impl Write {
                 zab::Write::Snapshot { snapshot, .. } => snapshot.state.size(),
                 _ => 0,
             },
+            Self::System(Record::Service(write)) => write.get().snapshot_bytes(),
             Self::System(_) => 0,
         }
     }
 
     /// Bytes that it writes; a record without entries or state is small.
     pub fn bytes(&self) -> u64 {
-        let entries: usize = match self {
-            Self::Raft(raft::Write::Append { entries }) => {
-                entries.iter().map(|entry| entry.size()).sum()
-            }
+        let entries = match self {
+            Self::Raft(write) => write.entry_bytes(),
             Self::Zab(write) => match &**write {
                 zab::Write::Append { entries } => entries
                     .iter()
-                    .map(|entry| zab::Payload::size(&entry.txn))
+                    .map(|entry| zab::Payload::size(&entry.txn) as u64)
                     .sum(),
                 _ => 0,
             },
-            Self::Raft(_) | Self::System(_) => 0,
+            Self::System(Record::Service(write)) => write.get().entry_bytes(),
+            Self::System(_) => 0,
         };
-        self.snapshot_bytes() + entries as u64
+        self.snapshot_bytes() + entries
+    }
+
+    /// The lowest index of a log that it changes, where logs have indexes.
+    pub(crate) fn first_index(&self) -> Option<raft::Index> {
+        match self {
+            Self::Raft(write) => write.first_index(),
+            Self::System(Record::Service(write)) => write.get().first_index(),
+            Self::Zab(_) | Self::System(_) => None,
+        }
     }
 }

@@ -3,6 +3,7 @@
 use crate::ids::{ClientId, MessageId};
 use crate::server::{Known, Protocol};
 use crate::sim;
+use crate::spec::{Ability, Spec};
 use crate::systems::System;
 
 /// The names that are known; the default knows none, and then any well-formed name is accepted.
@@ -25,6 +26,31 @@ pub struct Names {
 }
 
 impl Names {
+    /// Accepts the operations and conditions of this protocol, and any well-formed name. The default knows only those
+    /// of ZooKeeper and the small systems.
+    pub fn for_grammar(protocol: Protocol) -> Self {
+        Self {
+            protocol: (!protocol.spec().operations.is_empty()).then_some(protocol),
+            ..Self::default()
+        }
+    }
+
+    pub(super) fn spec(&self) -> &'static Spec {
+        self.protocol.unwrap_or_default().spec()
+    }
+
+    /// Whether the servers may have an ability.
+    pub(super) fn allows(&self, ability: Ability) -> bool {
+        self.protocol.is_none_or(|it| it.has(ability))
+    }
+
+    /// The servers that know a word which needs this ability.
+    pub(super) fn needing(&self, ability: Option<Ability>) -> Known {
+        ability
+            .filter(|it| !self.allows(*it))
+            .map_or(Known::Everywhere, Ability::known)
+    }
+
     /// The rules that can be switched off, as far as they are known.
     pub(super) fn rules(&self) -> Option<impl Iterator<Item = &'static str> + use<>> {
         let rules = sim::rules(self.rules?);
@@ -40,6 +66,6 @@ impl Names {
     /// The small systems that may run here: all of them where that is not known.
     pub(super) fn systems(&self) -> impl Iterator<Item = System> {
         let all = System::ALL.iter().copied();
-        all.filter(|system| !self.bars(Some(Protocol::Of(*system))))
+        all.filter(|system| !self.bars(Some(Protocol::from(*system))))
     }
 }

@@ -1,5 +1,6 @@
 //! Every value of the language as text that parses to the same value.
 
+mod call;
 pub(super) mod operation;
 
 use std::fmt::{Display, Formatter, Result};
@@ -196,6 +197,7 @@ impl Display for Command {
             Self::OfRun { protocol, command } => write!(f, "{} {command}", protocol.name()),
             Self::Timers(Timers::Spread) => f.write_str("spread timers"),
             Self::Timers(Timers::Align) => f.write_str("align timers"),
+            Self::Call { client, call } => write!(f, "client {client} {call}"),
             Self::Request { who, name } => write!(f, "request {who} {name}"),
             Self::Client { client, action } => write!(f, "client {client}{action}"),
         }
@@ -327,6 +329,11 @@ impl Display for Fact {
             Self::AllUp => f.write_str("all up"),
             Self::Quorum => f.write_str("quorum"),
             Self::Server { server, state } => write!(f, "{server} {state}"),
+            Self::Service {
+                client: Some(client),
+                call,
+            } => write!(f, "client {client} {call}"),
+            Self::Service { client: None, call } => write!(f, "{call}"),
             Self::System { who, state } => write!(f, "{who} {state}"),
             Self::Count {
                 server,

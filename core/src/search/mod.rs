@@ -10,10 +10,10 @@
 //! | `storm` | a random run as a script: faults, and clients at work |
 //! | `shrink` | a shorter script that violates the same |
 
-mod dice;
 mod shrink;
 mod storm;
 
+use crate::dice;
 use crate::history::{Attempt, Ended};
 use crate::script::{Header, Script};
 use crate::time::{Duration, Time};

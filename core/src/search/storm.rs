@@ -7,8 +7,8 @@
 mod small;
 
 use super::dice::Dice;
-use crate::script::{Header, Script, Step, parse_command};
-use crate::systems::System;
+use crate::script::{Header, Names, Protocol, Script, Step, parse_command_with};
+use crate::spec::Ability;
 use crate::time::{Duration, Time};
 
 /// By then most clusters have elected their first leader.
@@ -56,8 +56,7 @@ const FAULTS: [(u64, Fault); 8] = [
 struct Storm {
     dice: Dice,
     servers: u16,
-    /// The small system that the servers run, if it is one: it has no leader.
-    system: Option<System>,
+    protocol: Protocol,
     length: Duration,
     lines: Vec<(u64, String)>,
 }
@@ -72,14 +71,22 @@ pub fn storm(header: &Header, seed: u64, length: Duration) -> Script {
     let mut storm = Storm {
         dice: Dice::new(seed),
         servers: header.servers,
-        system: header.protocol.system(),
+        protocol: header.protocol,
         length,
         lines: Vec::new(),
     };
-    if let Some(system) = storm.system {
+    if let Some(system) = storm.protocol.system() {
         storm.exercise(system, &header);
     } else {
-        storm.strike(&FAULTS, &[40, 150, 500]);
+        let protocol = storm.protocol;
+        let mut faults = FAULTS.to_vec();
+        // Under ZooKeeper, a seed keeps its lines whichever protocol runs them, and the world refuses some.
+        faults.retain(|(_, fault)| match fault {
+            Fault::Depose => protocol.has(Ability::Leader),
+            Fault::Elections => protocol.has(Ability::Campaigns) || protocol.has(Ability::Znodes),
+            _ => true,
+        });
+        storm.strike(&faults, &[40, 150, 500]);
         for client in ["A", "B", READER] {
             storm.work(client);
         }
@@ -87,9 +94,10 @@ pub fn storm(header: &Header, seed: u64, length: Duration) -> Script {
     let mut lines = storm.lines;
     lines.retain(|(at, _)| Duration::from_millis(*at) < length);
     lines.sort_by_key(|(at, _)| *at);
+    let names = Names::for_grammar(header.protocol);
     let step = |(at, line): (u64, String)| Step::Command {
         at: Some(Time::from_millis(at)),
-        command: parse_command(&line).expect("a storm is made of well-formed lines"),
+        command: parse_command_with(&line, &names).expect("a storm is made of well-formed lines"),
     };
     Script::new(header, lines.into_iter().map(step).collect())
 }
@@ -110,7 +118,7 @@ impl Storm {
 
     /// The leader as often as not.
     fn victim(&mut self) -> String {
-        if self.system.is_none() && self.dice.percent(50) {
+        if self.protocol.has(Ability::Leader) && self.dice.percent(50) {
             "leader".into()
         } else {
             self.server()
@@ -200,7 +208,7 @@ impl Storm {
         if groups.iter().any(Vec::is_empty) {
             return None;
         }
-        if self.system.is_none() {
+        if self.protocol.has(Ability::ClientConnections) {
             for client in ["A", "B", READER] {
                 groups[self.dice.below(2) as usize].push(client.into());
             }
@@ -226,6 +234,9 @@ impl Storm {
                     continue;
                 }
                 6..9 => format!("connect {}", self.server()),
+                _ if let Some(service) = self.protocol.service() => {
+                    service.workload(&mut self.dice)
+                }
                 _ if client == READER => format!("get {path} linearizable"),
                 9..30 => format!("create {path}"),
                 30..45 => format!("create {path} ephemeral"),

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::on_raft::outbox::Boot;
+use super::Boot;
 use super::{ByProtocol, Fact, Output, Server, ServerFact, Settings};
 use crate::ids::{ConnectionId, ServerId};
 use crate::time::{Duration, Time};

@@ -10,9 +10,7 @@
 //! (Hunt et al., "ZooKeeper", 2010, §2.3, §4.4).
 
 mod connection;
-mod fact;
 mod leading;
-mod message;
 mod on_raft;
 mod on_zab;
 mod outline;
@@ -34,20 +32,20 @@ use crate::time::{Duration, Time};
 use crate::zab::{self, RestartError};
 use crate::zookeeper::{self, Command, Service, SessionId, WatchTable};
 
+pub use crate::machine::payload::{Asked, Boot, Effect, Forward, Ticket, ZabTxn};
+pub use crate::machine::server_fact::{CloseReason, ServerFact};
 pub use crate::machine::{
     ByProtocol, Clocks, Durable, Fact, Input, Known, Operator, Output, PeerMessage, Protocol,
     Timer, Token, Write,
 };
 pub use crate::raft::ReadsOutline;
 use connection::{Connection, Serving};
-pub use fact::{CloseReason, ServerFact};
 use leading::Leading;
 use on_raft::outbox::Outbox;
-pub use on_raft::outbox::{Boot, Forward, Ticket};
 use on_raft::side::RaftSide;
 pub use on_raft::side::RaftStart;
 use on_zab::side::ZabSide;
-pub use on_zab::side::{Asked, Effect, ZabStart, ZabTxn};
+pub use on_zab::side::ZabStart;
 pub use outline::{ServerOutline, ServerRole};
 use reads::Reads;
 use session::Applied;

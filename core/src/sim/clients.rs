@@ -4,6 +4,7 @@ use std::hash::{Hash, Hasher};
 
 use super::fact::{Fact, WorldFact};
 use super::faults::Impossible;
+use super::host::ClientState;
 use super::network::in_flight::Body;
 use super::queue::{Alarm, Due};
 use super::standstill::Standstill;
@@ -66,6 +67,12 @@ impl World {
             return Err(Impossible::ClientKilled(id));
         }
         self.check_session(id)?;
+        if self
+            .client_outline(id)
+            .is_some_and(|it| it.state == ClientState::Closed)
+        {
+            return Err(Impossible::SessionClosed(id));
+        }
         Ok(machine)
     }
 
@@ -103,6 +110,9 @@ impl World {
             ClientOutput::Open(connection, server) => self.open_wire(connection, client, server),
             ClientOutput::Frame(connection, frame) => {
                 self.send_to_server(connection, Body::ToServer(connection, Box::new(frame)));
+            }
+            ClientOutput::Request(connection, message) => {
+                self.send_to_server(connection, Body::Peer(message))
             }
             ClientOutput::Close(connection) => self.client_closes(connection),
             ClientOutput::Send(to, message) => self.send_beside(from, to.into(), message),

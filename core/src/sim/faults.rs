@@ -6,12 +6,14 @@ use thiserror::Error;
 
 use super::fact::WorldFact;
 use super::node::place_of;
+use super::process::Process;
 use super::settings::MAX_SERVERS;
 use super::world::World;
 use crate::bandwidth::Bandwidth;
 use crate::ids::{ClientId, Endpoint, MessageId, ServerId};
 use crate::raft::{self, ReconfigureError};
 use crate::server::{Input, Operator, Protocol, Server, Timer};
+use crate::spec::Ability;
 use crate::time::{Duration, Time};
 use crate::zab;
 
@@ -161,17 +163,18 @@ impl World {
         self.begin(self.now, None);
     }
 
-    /// What only one protocol has.
-    pub(super) fn check_protocol(
+    /// Refuses an act that needs an ability which the servers lack.
+    pub(crate) fn check_ability(
         &self,
-        protocol: Protocol,
+        ability: Ability,
         what: &'static str,
     ) -> Result<(), Impossible> {
-        if self.settings.protocol == protocol {
-            Ok(())
-        } else {
-            Err(Impossible::OtherProtocol { what, protocol })
+        if self.settings.protocol.has(ability) {
+            return Ok(());
         }
+        let mut all = Protocol::NAMES.into_iter().map(|(_, protocol)| protocol);
+        let protocol = all.find(|it| it.has(ability)).unwrap_or_default();
+        Err(Impossible::OtherProtocol { what, protocol })
     }
 
     pub(super) fn check_server(&self, server: ServerId) -> Result<(), Impossible> {
@@ -280,7 +283,10 @@ impl World {
     /// A server takes a snapshot of its state and drops what of its log that stands for.
     pub fn take_snapshot(&mut self, server: ServerId) -> Result<(), Impossible> {
         self.check_awake(server)?;
-        if let Some(Err(why)) = self.server(server).map(Server::would_snapshot) {
+        if let Some(Err(why)) = self.nodes[server.position()]
+            .process()
+            .map(Process::would_snapshot)
+        {
             return Err(Impossible::NothingToSnapshot { server, why });
         }
         let zab = self.server(server).and_then(Server::zab);
@@ -294,7 +300,7 @@ impl World {
 
     /// The election timer of a server runs down now.
     pub fn time_out(&mut self, server: ServerId) -> Result<(), Impossible> {
-        self.check_protocol(Protocol::Raft, ELECTION_TIMER)?;
+        self.check_ability(Ability::Campaigns, ELECTION_TIMER)?;
         self.check_up(server)?;
         if !self.election_timer_runs(server) {
             return Err(Impossible::LeaderHasNoTimer(server));
@@ -336,7 +342,7 @@ impl World {
 
     /// Moves the two election timers that ring first so far apart that the vote will not be split.
     pub fn spread_timers(&mut self) -> Result<(), Impossible> {
-        self.check_protocol(Protocol::Raft, ELECTION_TIMER)?;
+        self.check_ability(Ability::Campaigns, ELECTION_TIMER)?;
         let timers = self.election_timers();
         let [(first, server), (second, other), ..] = timers[..] else {
             return Err(Impossible::TooFewTimers);
@@ -354,7 +360,7 @@ impl World {
 
     /// Lets the two election timers that ring first ring together: the vote will be split.
     pub fn align_timers(&mut self) -> Result<(), Impossible> {
-        self.check_protocol(Protocol::Raft, ELECTION_TIMER)?;
+        self.check_ability(Ability::Campaigns, ELECTION_TIMER)?;
         let timers = self.election_timers();
         let [(first, _), (_, other), ..] = timers[..] else {
             return Err(Impossible::TooFewTimers);

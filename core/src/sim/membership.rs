@@ -7,7 +7,8 @@ use super::settings::MAX_SERVERS;
 use super::world::World;
 use crate::ids::ServerId;
 use crate::raft::{AnyReplica, Configuration, Reconfiguration};
-use crate::server::{Durable, Input, Operator, Protocol, Server};
+use crate::server::{Durable, Input, Operator, Server};
+use crate::spec::Ability;
 use crate::zab;
 
 impl World {
@@ -86,7 +87,7 @@ impl World {
         voters: Vec<ServerId>,
         observers: Vec<ServerId>,
     ) -> Result<(), Impossible> {
-        self.check_protocol(Protocol::Zab, "a configuration file")?;
+        self.check_ability(Ability::ConfigurationFiles, "a configuration file")?;
         for named in std::iter::once(&server).chain(&voters).chain(&observers) {
             self.check_server(*named)?;
         }
@@ -130,7 +131,7 @@ impl World {
 
     /// Asks `server`, which has to lead, to end a joint configuration.
     pub fn leave_joint(&mut self, server: ServerId) -> Result<(), Impossible> {
-        self.check_protocol(Protocol::Raft, "a joint configuration")?;
+        self.check_ability(Ability::JointConsensus, "a joint configuration")?;
         self.check_awake(server)?;
         if let Some(leader) = self.replica(server) {
             let checked = leader.check_leave_joint();

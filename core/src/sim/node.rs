@@ -9,21 +9,22 @@ use std::hash::{Hash, Hasher};
 use super::network::in_flight::InFlight;
 use super::node::clock::Clock;
 use super::node::disk::Disk;
+use super::process::{AnyProcess, Process};
 use super::queue::Alarm;
 use super::settings::Settings;
 use crate::ids::{EventId, ServerId};
 use crate::random::{Random, Stream};
 use crate::server::{Durable, Input, Protocol, Server, Timer};
+use crate::spec::Ability;
 use crate::systems::Running;
 use crate::time::Time;
 use crate::{raft, zab};
 
 /// How many timers a server has.
 const fn timers(protocol: Protocol) -> usize {
-    match protocol {
-        Protocol::Raft => 3,
-        Protocol::Zab => 3 + OF_ZAB.len(),
-        Protocol::Of(system) => OF_SYSTEMS + system.timers(),
+    match protocol.spec().timers {
+        0 if protocol.has(Ability::Campaigns) => 3,
+        own => OF_SYSTEMS + own,
     }
 }
 
@@ -53,6 +54,18 @@ pub(super) enum Occupant {
     Server(Server),
     /// A server of a small system.
     System(Box<Running>),
+    /// A server of another service.
+    Hosted(AnyProcess),
+}
+
+impl Occupant {
+    pub(super) fn process_mut(&mut self) -> &mut dyn Process {
+        match self {
+            Self::Server(server) => server,
+            Self::System(running) => &mut **running,
+            Self::Hosted(process) => process.get_mut(),
+        }
+    }
 }
 
 /// Everything of a run is of one protocol: which one tells no two states apart.
@@ -61,6 +74,7 @@ impl Hash for Occupant {
         match self {
             Self::Server(server) => server.hash(state),
             Self::System(running) => running.hash(state),
+            Self::Hosted(process) => process.hash(state),
         }
     }
 }
@@ -145,6 +159,15 @@ impl Node {
             Some(Occupant::System(running)) => Some(running),
             _ => None,
         }
+    }
+
+    /// The server of any protocol, while it runs.
+    pub(crate) fn process(&self) -> Option<&dyn Process> {
+        Some(match self.occupant.as_ref()? {
+            Occupant::Server(server) => server,
+            Occupant::System(running) => &**running,
+            Occupant::Hosted(process) => process.get(),
+        })
     }
 
     /// Its disk.

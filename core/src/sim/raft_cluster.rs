@@ -7,6 +7,7 @@ use crate::ids::ServerId;
 use crate::machine::{PeerMessage, Protocol};
 use crate::raft::{self, AnyMessage, AnyReplica, Payload, Persistent, RaftServer};
 use crate::server::ServerOutline;
+use crate::spec::Replication;
 
 /// Says where a service on Raft keeps its replicas, disks and messages. A unit struct implements it.
 pub(crate) trait RaftCluster: Copy + Default + Debug + Sync + 'static {
@@ -22,7 +23,6 @@ pub(crate) trait RaftCluster: Copy + Default + Debug + Sync + 'static {
 /// A [`RaftCluster`] for code that does not look into commands.
 pub(crate) trait AnyRaftCluster: Sync {
     fn replica<'a>(&self, node: &'a Node) -> Option<&'a dyn AnyReplica>;
-    fn outline(&self, node: &Node) -> Option<ServerOutline>;
     fn any_disk<'a>(&self, node: &'a Node) -> Option<Persistent<'a>>;
     fn any_message<'a>(&self, message: &'a PeerMessage) -> Option<&'a dyn AnyMessage>;
 }
@@ -30,11 +30,6 @@ pub(crate) trait AnyRaftCluster: Sync {
 impl<C: RaftCluster> AnyRaftCluster for C {
     fn replica<'a>(&self, node: &'a Node) -> Option<&'a dyn AnyReplica> {
         Some(C::server(node)?.replica())
-    }
-
-    fn outline(&self, node: &Node) -> Option<ServerOutline> {
-        let server = C::server(node)?;
-        Some(ServerOutline::of_raft(server.replica(), server.applied()))
     }
 
     fn any_disk<'a>(&self, node: &'a Node) -> Option<Persistent<'a>> {
@@ -50,24 +45,21 @@ impl Protocol {
     pub(crate) fn raft(self) -> Option<&'static dyn AnyRaftCluster> {
         match self {
             Self::Raft => Some(&ZooKeeperOnRaft),
-            Self::Zab | Self::Of(_) => None,
+            Self::Zab => None,
+            Self::Of(_) => self.service()?.raft(),
         }
     }
 
     /// Whether the servers replicate their service with Raft.
     pub fn runs_raft(self) -> bool {
-        Self::raft(self).is_some()
+        self.spec().replication == Replication::Raft
     }
 }
 
 impl World {
     /// The role and progress of a running server. Small systems have no replicated log, and so no outline.
     pub fn outline(&self, id: ServerId) -> Option<ServerOutline> {
-        let node = self.node(id)?;
-        match node.server() {
-            Some(server) => Some(server.outline()),
-            None => self.settings.protocol.raft()?.outline(node),
-        }
+        self.node(id)?.process()?.outline()
     }
 
     /// Whether a server runs and considers itself the leader.

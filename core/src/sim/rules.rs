@@ -5,7 +5,6 @@ use thiserror::Error;
 use super::Settings;
 use crate::explain::RuleInfo;
 use crate::machine::Protocol;
-use crate::zookeeper;
 
 /// A name that is no rule's.
 #[derive(Clone, PartialEq, Eq, Debug, Error)]
@@ -19,11 +18,8 @@ pub struct UnknownRule {
 
 /// Every rule that can be switched off under a protocol, the protocol's first.
 pub fn rules(protocol: Protocol) -> impl Iterator<Item = &'static RuleInfo> {
-    let of_service = match protocol.system() {
-        None => zookeeper::Rules::list(),
-        Some(_) => &[],
-    };
-    protocol.rules().iter().chain(of_service)
+    let spec = protocol.spec();
+    spec.replica_rules.iter().chain(spec.rules)
 }
 
 fn names(protocol: Protocol) -> Vec<&'static str> {
@@ -34,28 +30,21 @@ impl Settings {
     /// Switches the rule called `name` on or off.
     pub fn switch_rule(&mut self, name: &str, on: bool) -> Result<(), UnknownRule> {
         let protocol = self.protocol;
-        let is_of_protocol = match protocol {
-            Protocol::Raft => self.rules.switch(name, on).is_ok(),
-            Protocol::Zab => self.zab_rules.switch(name, on).is_ok(),
-            Protocol::Of(system) => {
-                let rule = system.rules().iter().find(|rule| rule.name == name);
-                let Some(rule) = rule else {
-                    let name = name.into();
-                    return Err(UnknownRule { name, protocol });
-                };
-                self.system_rules_off.retain(|off| *off != name);
-                if !on {
-                    self.system_rules_off.push(rule.name);
-                }
-                return Ok(());
-            }
-        };
-        if is_of_protocol || self.service_rules.switch(name, on).is_ok() {
-            Ok(())
-        } else {
+        let Some(rule) = rules(protocol).find(|rule| rule.name == name) else {
             let name = name.into();
-            Err(UnknownRule { name, protocol })
+            return Err(UnknownRule { name, protocol });
+        };
+        // No two tables share a name, so at most one of them knows the rule.
+        let has_field = self.rules.switch(name, on).is_ok()
+            || self.zab_rules.switch(name, on).is_ok()
+            || self.service_rules.switch(name, on).is_ok();
+        if !has_field {
+            self.system_rules_off.retain(|off| *off != name);
+            if !on {
+                self.system_rules_off.push(rule.name);
+            }
         }
+        Ok(())
     }
 }
 
@@ -70,15 +59,18 @@ mod tests {
                 protocol,
                 ..Settings::default()
             };
-            let of_both = Protocol::NAMES.map(|(_, protocol)| names(protocol));
+            let own = Protocol::NAMES.iter().flat_map(|(_, it)| it.rules());
+            let all: Vec<_> = own.chain(crate::zookeeper::Rules::list()).collect();
             for rule in rules(protocol) {
                 let mut settings = usual.clone();
                 settings.switch_rule(rule.name, false).unwrap();
                 assert_ne!(settings, usual, "{} has no effect", rule.name);
-                let namesakes = of_both.iter().flatten().filter(|it| **it == rule.name);
-                let of_service = zookeeper::Rules::list().iter();
-                let twice = of_service.filter(|it| it.name == rule.name).count();
-                assert_eq!(namesakes.count(), 1 + twice);
+                assert_eq!(
+                    all.iter().filter(|it| it.name == rule.name).count(),
+                    1,
+                    "{}",
+                    rule.name
+                );
             }
         }
         let error = Settings::default().switch_rule("be_nice", false);

@@ -8,6 +8,7 @@ use crate::bandwidth::Bandwidth;
 use crate::defaults::defaults;
 use crate::ids::ServerId;
 use crate::server::{self, ByProtocol, Durable, Protocol};
+use crate::spec::{Ability, Replication};
 use crate::systems::{Log, Manual, System, Timeouts};
 use crate::time::{Duration, Time};
 use crate::zookeeper::{self, Ensemble, Members, Service};
@@ -143,15 +144,15 @@ fn numbers(manual: &Manual) -> String {
 impl Settings {
     /// Whether servers can run with these settings at all.
     pub fn validate(&self) -> Result<(), SettingsError> {
-        if let Some(system) = self.protocol.system() {
-            return if system.manual().servers.contains(&self.servers) {
-                Ok(())
-            } else {
-                Err(SettingsError::Servers { system })
-            };
+        if let Protocol::Of(system) = self.protocol
+            && !system.manual().servers.contains(&self.servers)
+        {
+            return Err(SettingsError::Servers { system });
         }
-        match self.replica() {
-            ByProtocol::Raft(replica) => {
+        match self.protocol.spec().replication {
+            Replication::Own => {}
+            Replication::Raft => {
+                let replica = self.raft_settings();
                 replica.validate()?;
                 let answer = (self.link.latency.0 + self.storage) * 2;
                 let limit = replica.election_timeout.1;
@@ -159,7 +160,8 @@ impl Settings {
                     return Err(SettingsError::VotesTooLate { answer, limit });
                 }
             }
-            ByProtocol::Zab(replica) => {
+            Replication::Zab => {
+                let replica = self.zab_settings();
                 replica.validate()?;
                 let voters = self.founders()?.voters().count();
                 let answer = self.link.latency.0 * 2 + self.storage;
@@ -181,9 +183,10 @@ impl Settings {
 
     /// What the service begins with that every server knows of the ensemble.
     pub(super) fn ensemble(&self) -> Ensemble {
-        let observers = match self.protocol {
-            Protocol::Zab => self.observers.min(self.servers),
-            Protocol::Raft | Protocol::Of(_) => 0,
+        let observers = if self.protocol.has(Ability::Observers) {
+            self.observers.min(self.servers)
+        } else {
+            0
         };
         let voters = self.servers - observers;
         let ids = |numbers: RangeInclusive<u16>| numbers.map(ServerId::new);
@@ -206,14 +209,20 @@ impl Settings {
                 let state = Service::of(self.ensemble(), self.service_rules);
                 Durable::Zab(zab::Durable::with_state(configuration, state))
             }
-            Protocol::Of(system) => Durable::System(Log::new(system)),
+            Protocol::Of(system) => Durable::System(match self.protocol.service() {
+                Some(service) => service.blank_disk(),
+                None => Log::new(system),
+            }),
         }
     }
 
     /// What each server is told.
-    pub(super) fn server(&self) -> server::Settings {
+    pub(super) fn server(&self, start: &server::Start) -> server::Settings {
         server::Settings {
-            replica: self.replica(),
+            replica: match start {
+                server::Start::Raft(_) => ByProtocol::Raft(self.raft_settings()),
+                server::Start::Zab(_) => ByProtocol::Zab(self.zab_settings()),
+            },
             tick: self.tick,
             sweep: self.sweep,
             superuser: self.superuser,
@@ -221,16 +230,17 @@ impl Settings {
         }
     }
 
-    fn replica(&self) -> ByProtocol<raft::Settings, zab::Settings> {
-        match self.protocol {
-            Protocol::Raft | Protocol::Of(_) => ByProtocol::Raft(raft::Settings {
-                snapshot_chunk: self.snapshot_chunk,
-                ..self.raft
-            }),
-            Protocol::Zab => ByProtocol::Zab(zab::Settings {
-                tick: self.tick,
-                ..self.zab
-            }),
+    pub(crate) fn raft_settings(&self) -> raft::Settings {
+        raft::Settings {
+            snapshot_chunk: self.snapshot_chunk,
+            ..self.raft
+        }
+    }
+
+    fn zab_settings(&self) -> zab::Settings {
+        zab::Settings {
+            tick: self.tick,
+            ..self.zab
         }
     }
 

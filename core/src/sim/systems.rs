@@ -5,9 +5,12 @@ use super::fact::WorldFact;
 use super::faults::Impossible;
 use super::network::in_flight::{Body, Death, InFlight, Parcel};
 use super::node::{Node, Occupant};
+use super::process::Process;
 use super::world::World;
 use crate::ids::{ClientId, Endpoint, ServerId};
-use crate::machine::{ClientInput, ClientProgram, Durable, Input, Operator, PeerMessage};
+use crate::machine::{
+    ClientInput, ClientProgram, Clocks, Durable, Input, Operator, Output, PeerMessage,
+};
 use crate::random::Bits;
 use crate::rules::Switches;
 use crate::systems::{Boot, Cluster, Hosted, Listed, Running, Seat, System, Visitor};
@@ -45,6 +48,12 @@ impl<'a> SystemClient<'a> {
     }
 }
 
+impl Process for Running {
+    fn step(&mut self, clocks: Clocks, random: Bits, input: Input, out: &mut Vec<Output>) {
+        self.step(clocks.elapsed, random, input, out);
+    }
+}
+
 impl Node {
     /// What the disk of a machine holds that runs this program.
     pub(crate) fn records<P: Listed>(&self) -> &[P::Record] {
@@ -71,7 +80,7 @@ impl World {
             random: Bits(node.random.draw()),
         };
         let mut outputs = std::mem::take(&mut self.outputs);
-        let running = Running::boot(log, &boot, &mut outputs);
+        let running = Running::boot(log, &boot, &mut |effect| outputs.push(effect.into()));
         node.occupant = Some(Occupant::System(Box::new(running)));
         self.touch(id);
         self.carry_out(id, &mut outputs);
@@ -86,7 +95,11 @@ impl World {
                 running: Box::new(running),
                 heard: None,
             };
-            let machine = ClientMachine::new(program, system.timers(), self.client_stream(id));
+            let machine = ClientMachine::new(
+                program,
+                self.settings.protocol.spec().client_timers,
+                self.client_stream(id),
+            );
             self.clients.insert(id, machine);
         }
     }
@@ -176,6 +189,9 @@ impl World {
             }
         }
 
+        if let Some(service) = self.settings.protocol.service() {
+            return service.recovery_check(self);
+        }
         let system = self.settings.protocol.system();
         system.map_or_else(Vec::new, |system| system.visit(Check(self)))
     }

@@ -13,15 +13,17 @@ use super::network::client_wires::Wire;
 use super::network::in_flight::{Body, Death, Fate, InFlight, Parcel, Tag};
 use super::network::messages::BodyKind;
 use super::network::peer_wires::{PeerEnd, PeerWires};
-use super::node::{Node, Occupant, Waiting, place_of, timer_at};
+use super::node::{Node, Waiting, place_of, timer_at};
 use super::queue::{Due, Queue};
 use super::service::sockets::Socket;
 use super::settings::Settings;
 use crate::ids::{ClientId, ConnectionId, Endpoint, EventId, ServerId};
-use crate::machine::{self, Input, Output, Protocol, Timer};
+use crate::machine::{self, Input, Output, Timer};
+use crate::message_kinds::Purpose;
 use crate::raft::Index;
 use crate::random::Bits;
 use crate::server::Server;
+use crate::spec::Ability;
 use crate::time::Time;
 
 /// The server that the last event happened at, and what it did to its log.
@@ -106,10 +108,11 @@ impl World {
         for id in ids {
             world.boot(id);
         }
-        match world.settings.protocol {
-            Protocol::Raft => world.hasten_first_timers(),
-            Protocol::Zab => {}
-            Protocol::Of(system) => world.start_system_clients(system),
+        if world.settings.protocol.has(Ability::Campaigns) {
+            world.hasten_first_timers();
+        }
+        if let Some(system) = world.settings.protocol.system() {
+            world.start_system_clients(system);
         }
         world
     }
@@ -272,9 +275,9 @@ impl World {
     fn arrive(&mut self, message: InFlight) {
         self.arrived = Some(message.tag());
         let (Endpoint::Server(from), Endpoint::Server(to)) = (message.from, message.to) else {
-            return match message.body {
-                Body::Peer(_) => self.arrive_beside(message),
-                _ => self.arrive_over_connection(message),
+            return match message.connection() {
+                None => self.arrive_beside(message),
+                Some(_) => self.arrive_over_connection(message),
             };
         };
         if matches!(message.body, Body::Wire(..)) {
@@ -310,7 +313,13 @@ impl World {
     ) {
         let Tag { id, from, to, kind } = message;
         // A cut link is reported once. Lost requests, answers and events are reported each time, because nobody sends them again.
-        let is_sent_again = !matches!(kind, BodyKind::Frame(frame) if frame.has_cargo());
+        let is_sent_again = match kind {
+            BodyKind::Frame(frame) => !frame.has_cargo(),
+            _ => {
+                kind.row().purpose != Purpose::Client
+                    || !self.settings.protocol.has(Ability::ClientConnections)
+            }
+        };
         let told_before = why == Death::Cut
             && is_sent_again
             && !kind.row().is_routine
@@ -354,15 +363,11 @@ impl World {
         let random = Bits(node.random.draw());
         let clocks = node.clock.read(self.now);
         let mut outputs = std::mem::take(&mut self.outputs);
-        match occupant {
-            Occupant::Server(server) => {
-                if self.network.has_bandwidth {
-                    server.enable_pacing();
-                }
-                server.step(clocks, random, input, &mut outputs);
-            }
-            Occupant::System(running) => running.step(clocks.elapsed, random, input, &mut outputs),
+        let process = occupant.process_mut();
+        if self.network.has_bandwidth {
+            process.enable_pacing();
         }
+        process.step(clocks, random, input, &mut outputs);
         self.touched = Some(Touched {
             server: id,
             log_from: None,
@@ -390,7 +395,12 @@ impl World {
                     self.network.send(self.now, parcel, &mut self.queue);
                 }
                 Output::Answer { client, message } => {
-                    self.send_beside(from, client.into(), message);
+                    match message.of_service().and_then(|it| it.connection) {
+                        Some(connection) => {
+                            self.send_to_client(connection, Body::Peer(message), cause)
+                        }
+                        None => self.send_beside(from, client.into(), message),
+                    }
                 }
                 Output::Connect { to, channel } => self.dial(PeerEnd::new(id, to, channel)),
                 Output::Disconnect { peer, channel } => {

@@ -4,11 +4,10 @@
 
 use std::collections::VecDeque;
 
-use super::{Input, Listed, Named, Output, Program, Start, Timeouts, Turn};
+use super::{Fact, Input, Listed, Message, Named, Output, Program, Record, Start, Timeouts, Turn};
 use crate::ids::{ClientId, Endpoint, ServerId};
 use crate::random::Bits;
 use crate::rules::Switches;
-use crate::server::{self, Operator, PeerMessage, Timer, Token, Write};
 use crate::time::{Duration, Time};
 
 /// How many requests a client keeps for display, unless more are open.
@@ -25,6 +24,24 @@ pub(crate) struct Operation {
     pub(crate) asked: Time,
     /// When it was done, and what came of it.
     pub(crate) done: Option<(Time, String)>,
+}
+
+/// An input for a program of any system.
+pub(crate) enum Event {
+    Message(Endpoint, Box<Message>),
+    Timer(u8),
+    Stored,
+    Request(&'static str),
+}
+
+/// An output of a program of any system.
+pub(crate) enum Effect {
+    Send(Endpoint, Message),
+    /// Sets the timer at this place, or cancels it.
+    Timer(u8, Option<Time>),
+    /// The nth write since the boot.
+    Write(u64, Record),
+    Fact(Fact),
 }
 
 /// A program, and what it has written that its disk has not confirmed.
@@ -47,7 +64,7 @@ impl<P: Listed> Hosted<P> {
     pub(crate) fn boot(
         records: &[P::Record],
         boot: &Boot<'_>,
-        outputs: &mut Vec<server::Output>,
+        outputs: &mut dyn FnMut(Effect),
     ) -> Self {
         let start = Start {
             id: boot.id,
@@ -129,8 +146,8 @@ impl<P: Listed> Hosted<P> {
         &mut self,
         now: Time,
         random: Bits,
-        input: server::Input,
-        outputs: &mut Vec<server::Output>,
+        input: Event,
+        outputs: &mut dyn FnMut(Effect),
     ) {
         let mut wanted = Vec::new();
         let mut turn = Turn {
@@ -139,7 +156,7 @@ impl<P: Listed> Hosted<P> {
             timeouts: self.timeouts,
             outputs: &mut wanted,
         };
-        if let server::Input::Client { client, message } = input {
+        if let Event::Message(Endpoint::Client(client), message) = input {
             if let (Some(clients), Some(message)) = (P::CLIENTS, P::unwrap(*message)) {
                 (clients.serve)(&mut self.program, client, message, &mut turn);
             }
@@ -149,72 +166,50 @@ impl<P: Listed> Hosted<P> {
         self.ask_for(now, wanted, outputs);
     }
 
-    /// An input in the program's own words. None of those that only ZooKeeper's servers get.
-    fn read(&mut self, input: server::Input) -> Option<Input<P>> {
+    /// An input in the program's own words.
+    fn read(&mut self, input: Event) -> Option<Input<P>> {
         Some(match input {
-            server::Input::Peer {
-                from,
-                message: PeerMessage::System(message),
-            } => Input::Message {
+            Event::Message(Endpoint::Server(from), message) => Input::Message {
                 from,
                 message: P::unwrap(*message)?,
             },
-            server::Input::Timer(Timer::System(place)) => {
-                Input::Timer(*P::Timer::ALL.get(usize::from(place))?)
-            }
-            server::Input::Stored(_) => Input::Stored(self.unsaved.pop_front()?),
-            server::Input::Operator(Operator::Request(name)) => {
-                Input::Request(P::Request::of_name(name)?)
-            }
-            _ => return None,
+            Event::Timer(place) => Input::Timer(*P::Timer::ALL.get(usize::from(place))?),
+            Event::Stored => Input::Stored(self.unsaved.pop_front()?),
+            Event::Request(name) => Input::Request(P::Request::of_name(name)?),
+            Event::Message(Endpoint::Client(_), _) => return None,
         })
     }
 
     /// Passes on what the program wants done.
-    fn ask_for(&mut self, now: Time, wanted: Vec<Output<P>>, outputs: &mut Vec<server::Output>) {
-        outputs.extend(wanted.into_iter().filter_map(|output| {
-            Some(match output {
-                Output::Send(to, message) => {
-                    let message = PeerMessage::System(Box::new(P::wrap(message)));
-                    match to {
-                        Endpoint::Server(to) => server::Output::Send { to, message },
-                        Endpoint::Client(client) => server::Output::Answer { client, message },
-                    }
-                }
+    fn ask_for(&mut self, now: Time, wanted: Vec<Output<P>>, outputs: &mut dyn FnMut(Effect)) {
+        for output in wanted {
+            match output {
+                Output::Send(to, message) => outputs(Effect::Send(to, P::wrap(message))),
                 Output::Done(outcome) => {
                     let open = self.operations.iter_mut().find(|it| it.done.is_none());
                     debug_assert!(
                         open.is_some(),
                         "`done` was called, but no request of this client is open"
                     );
-                    open?.done = Some((now, outcome));
-                    return None;
+                    if let Some(open) = open {
+                        open.done = Some((now, outcome));
+                    }
                 }
                 Output::Timer(timer, after) => {
                     let place = timer.place();
                     if place == 0 {
                         self.patience = after.unwrap_or_default();
                     }
-                    let timer = Timer::System(place as u8);
-                    match after {
-                        Some(after) => server::Output::SetTimer {
-                            timer,
-                            at: now + after,
-                        },
-                        None => server::Output::CancelTimer(timer),
-                    }
+                    outputs(Effect::Timer(place as u8, after.map(|after| now + after)));
                 }
                 Output::Write(record) => {
                     self.unsaved.push_back(record.clone());
                     self.written += 1;
-                    server::Output::Persist {
-                        token: Token(self.written),
-                        write: Write::System(P::record(record)),
-                    }
+                    outputs(Effect::Write(self.written, P::record(record)));
                 }
-                Output::Fact(fact) => server::Output::Fact(server::Fact::System(P::fact(fact))),
-            })
-        }));
+                Output::Fact(fact) => outputs(Effect::Fact(P::fact(fact))),
+            }
+        }
     }
 }
 

@@ -7,7 +7,8 @@
 /// error messages stay the same. Only the calls into its code are left out, and the linker drops that code.
 macro_rules! systems {
     (
-        service { $($(#[$how:meta])* $Service:ident $service:literal $protocol:ident $(if $service_feature:literal)?;)* }
+        zookeeper { $($(#[$how:meta])* $Service:ident $service:literal $protocol:ident $(if $service_feature:literal)?;)* }
+        services { $($(#[$what:meta])* $Hosted:ident $hosted:literal $folder:ident $(if $hosted_feature:literal)?;)* }
         $($(#[$about:meta])* $Name:ident $name:literal $room:ident $(if $feature:literal)?;)*
     ) => {
         $(pub mod $room;)*
@@ -16,7 +17,7 @@ macro_rules! systems {
         #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
         pub enum Protocol {
             $($(#[$how])* $Service,)*
-            /// A small system.
+            /// A small system, or a service other than ZooKeeper.
             Of(System),
         }
 
@@ -26,8 +27,12 @@ macro_rules! systems {
                 [$(($service, Self::$Service)),*];
 
             /// All of them, by their names in the command language.
-            pub const NAMES: [(&'static str, Self); [$($service,)* $($name),*].len()] =
-                [$(($service, Self::$Service),)* $(($name, Self::Of(System::$Name))),*];
+            pub const NAMES: [(&'static str, Self); [$($service,)* $($name,)* $($hosted,)*].len()] =
+                [
+                    $(($service, Self::$Service),)*
+                    $(($name, Self::Of(System::$Name)),)*
+                    $(($hosted, Self::Of(System::$Hosted)),)*
+                ];
 
             /// The name in the command language.
             pub const fn name(self) -> &'static str {
@@ -42,31 +47,57 @@ macro_rules! systems {
                 match self {
                     $(Self::$Service => cfg!(all($(feature = $service_feature)?)),)*
                     $(Self::Of(System::$Name) => cfg!(all($(feature = $feature)?)),)*
+                    $(Self::Of(System::$Hosted) => cfg!(all($(feature = $hosted_feature)?)),)*
+                }
+            }
+
+            /// Its abilities, limits, operations and conditions.
+            pub const fn spec(self) -> &'static $crate::spec::Spec {
+                use $crate::spec::Spec;
+                match self {
+                    $(Self::$Service => &Spec::$protocol,)*
+                    $(Self::Of(System::$Name) => const {
+                        &Spec::small_system(
+                            <$room::Server as Program>::MANUAL,
+                            <<$room::Server as Program>::Rules as $crate::rules::Switches>::LIST,
+                            <$room::Server as Program>::TIMERS,
+                            <$room::Server as Program>::CLIENTS.is_some(),
+                        )
+                    },)*
+                    $(Self::Of(System::$Hosted) => &$crate::$folder::SPEC,)*
+                }
+            }
+
+            /// The small system, if it is one.
+            pub const fn system(self) -> Option<System> {
+                match self {
+                    $(Self::Of(System::$Name) => Some(System::$Name),)*
+                    _ => None,
                 }
             }
 
             /// The name for people.
             pub const fn title(self) -> &'static str {
-                match self {
-                    $(Self::$Service => stringify!($Service),)*
-                    Self::Of(system) => system.manual().title,
-                }
+                self.spec().manual.title
             }
 
             /// Its words and mechanisms.
             pub const fn traits(self) -> &'static $crate::traits::Traits {
-                match self {
-                    $(Self::$Service => &$crate::$protocol::traits::TRAITS,)*
-                    Self::Of(_) => &$crate::traits::Traits::OF_SMALL_SYSTEMS,
-                }
+                self.spec().traits
             }
 
-            /// Its rules that can be switched off, without those of ZooKeeper's service.
+            /// Its own rules that can be switched off. [`crate::sim::rules`] adds those that it shares with others.
             pub const fn rules(self) -> &'static [$crate::explain::RuleInfo] {
                 match self {
-                    $(Self::$Service => $crate::$protocol::Rules::list(),)*
+                    $(Self::$Service)|* => self.spec().replica_rules,
                     Self::Of(system) => system.rules(),
                 }
+            }
+        }
+
+        impl From<System> for Protocol {
+            fn from(system: System) -> Self {
+                Self::Of(system)
             }
         }
 
@@ -80,35 +111,38 @@ macro_rules! systems {
             N::ALL.iter().map(|it| (it.name(), it.name())).collect()
         }
 
-        /// A small system.
+        /// A small system, or a service other than ZooKeeper. A service has no [`Program`].
         #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
         pub enum System {
             $($(#[$about])* $Name,)*
+            // Services are numbered apart, so that another small system does not change their digests.
+            $($(#[$what])* $Hosted = 100 + ServiceNumber::$Hosted as isize,)*
+        }
+
+        enum ServiceNumber {
+            $($Hosted,)*
         }
 
         impl System {
-            /// All of them.
+            /// All small systems.
             pub const ALL: &'static [Self] = &[$(Self::$Name),*];
 
             /// Its name in the command language.
             pub const fn name(self) -> &'static str {
                 match self {
                     $(Self::$Name => $name,)*
+                    $(Self::$Hosted => $hosted,)*
                 }
             }
 
             /// What is said of it as a whole.
             pub const fn manual(self) -> &'static Manual {
-                match self {
-                    $(Self::$Name => &<$room::Server as Program>::MANUAL,)*
-                }
+                &Protocol::Of(self).spec().manual
             }
 
             /// The rules that can be switched off.
             pub const fn rules(self) -> &'static [$crate::explain::RuleInfo] {
-                match self {
-                    $(Self::$Name => <<$room::Server as Program>::Rules as $crate::rules::Switches>::LIST,)*
-                }
+                Protocol::Of(self).spec().rules
             }
 
             /// What must hold at every instant.
@@ -118,6 +152,7 @@ macro_rules! systems {
                         let invariants = <$room::Server as Program>::INVARIANTS.iter();
                         invariants.map(|invariant| &invariant.property).collect()
                     })*
+                    $(Self::$Hosted => Vec::new(),)*
                 }
             }
 
@@ -125,6 +160,7 @@ macro_rules! systems {
             pub fn requests(self) -> Vec<(&'static str, &'static str)> {
                 match self {
                     $(Self::$Name => names::<<$room::Server as Program>::Request>(),)*
+                    $(Self::$Hosted => Vec::new(),)*
                 }
             }
 
@@ -132,13 +168,18 @@ macro_rules! systems {
             pub fn states(self) -> Vec<(&'static str, &'static str)> {
                 match self {
                     $(Self::$Name => names::<<$room::Server as Program>::State>(),)*
+                    $(Self::$Hosted => Vec::new(),)*
                 }
             }
 
             /// Lets a visitor see the type of its program.
+            ///
+            /// # Panics
+            /// If it is not one of [`Self::ALL`].
             pub fn visit<V: Visitor>(self, visitor: V) -> V::Seen {
                 match self {
                     $(Self::$Name => gated!($($feature)?, visitor.visit::<$room::Server>()),)*
+                    $(Self::$Hosted => panic!("a service has no program"),)*
                 }
             }
         }
@@ -225,6 +266,8 @@ macro_rules! systems {
         #[derive(Clone, PartialEq, Eq, Hash, Debug)]
         pub enum Message {
             $(#[doc = concat!("Of `", $name, "`.")] $Name($room::Message),)*
+            /// Of a service.
+            Service(ServiceMessage),
         }
 
         impl Message {
@@ -232,6 +275,7 @@ macro_rules! systems {
             pub fn kind(&self) -> MessageKind {
                 match self {
                     $(Self::$Name(message) => MessageKind::$Name(message.kind()),)*
+                    Self::Service(message) => message.kind(),
                 }
             }
 
@@ -239,6 +283,7 @@ macro_rules! systems {
             pub fn says_yes(&self) -> Option<bool> {
                 match self {
                     $(Self::$Name(message) => message.says_yes(),)*
+                    Self::Service(message) => message.content.get().says_yes(),
                 }
             }
 
@@ -246,6 +291,7 @@ macro_rules! systems {
             pub fn number(&self) -> u64 {
                 match self {
                     $(Self::$Name(message) => message.number(),)*
+                    Self::Service(message) => message.content.get().term().unwrap_or(0),
                 }
             }
 
@@ -253,6 +299,7 @@ macro_rules! systems {
             pub fn fields(&self) -> Vec<(&'static str, String)> {
                 match self {
                     $(Self::$Name(message) => gated!($($feature)?, message.fields()),)*
+                    Self::Service(message) => message.content.get().fields(),
                 }
             }
         }
@@ -261,6 +308,9 @@ macro_rules! systems {
         #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
         pub enum MessageKind {
             $(#[doc = concat!("Of `", $name, "`.")] $Name($room::MessageKind),)*
+            /// Of the Raft replica in a service.
+            Raft(System, $crate::raft::MessageKind),
+            $(#[doc = concat!("Of `", $hosted, "`.")] $Hosted($crate::$folder::MessageKind),)*
         }
 
         impl MessageKind {
@@ -268,6 +318,7 @@ macro_rules! systems {
             pub fn all() -> impl Iterator<Item = Self> {
                 let none = std::iter::empty();
                 $(let none = none.chain($room::MessageKind::ALL.iter().copied().map(Self::$Name));)*
+                $(let none = none.chain($crate::$folder::MessageKind::ALL.iter().copied().map(Self::$Hosted));)*
                 none
             }
 
@@ -275,6 +326,8 @@ macro_rules! systems {
             pub const fn row(self) -> &'static Row {
                 match self {
                     $(Self::$Name(kind) => kind.row(),)*
+                    Self::Raft(_, kind) => kind.row(),
+                    $(Self::$Hosted(kind) => kind.row(),)*
                 }
             }
 
@@ -282,6 +335,8 @@ macro_rules! systems {
             pub const fn told(self, yes: bool) -> (&'static str, &'static str) {
                 match self {
                     $(Self::$Name(kind) => kind.told(yes),)*
+                    Self::Raft(_, kind) => kind.told(yes),
+                    $(Self::$Hosted(kind) => kind.told(yes),)*
                 }
             }
 
@@ -294,29 +349,42 @@ macro_rules! systems {
             pub const fn system(self) -> System {
                 match self {
                     $(Self::$Name(_) => System::$Name,)*
+                    Self::Raft(system, _) => system,
+                    $(Self::$Hosted(_) => System::$Hosted,)*
                 }
             }
         }
 
         goes_by_its_name!(MessageKind);
 
+        $(impl From<$crate::$folder::MessageKind> for service::Kind {
+            fn from(kind: $crate::$folder::MessageKind) -> Self {
+                Self::Own(MessageKind::$Hosted(kind))
+            }
+        })*
+
         /// A record of any system, on its way to a disk.
         #[derive(Clone, PartialEq, Eq, Hash, Debug)]
         pub enum Record {
             $(#[doc = concat!("Of `", $name, "`.")] $Name(<$room::Server as Program>::Record),)*
+            /// Of a service.
+            Service(ServiceWrite),
         }
 
         /// What a disk holds: the records of a server, the oldest first.
         #[derive(Clone, PartialEq, Eq, Hash, Debug)]
         pub enum Log {
             $(#[doc = concat!("Of `", $name, "`.")] $Name(Vec<<$room::Server as Program>::Record>),)*
+            /// Of a service.
+            Service(ServiceDisk),
         }
 
         impl Log {
-            /// An empty disk.
+            /// An empty disk of a small system.
             pub const fn new(system: System) -> Self {
                 match system {
                     $(System::$Name => Self::$Name(Vec::new()),)*
+                    $(System::$Hosted => panic!("a service has no program"),)*
                 }
             }
 
@@ -325,6 +393,7 @@ macro_rules! systems {
             pub fn push(&mut self, record: &Record) {
                 match (self, record) {
                     $((Self::$Name(log), Record::$Name(record)) => log.push(record.clone()),)*
+                    (Self::Service(disk), Record::Service(write)) => disk.get_mut().apply_any(write),
                     _ => unreachable!("a machine's disk is written by servers of one system"),
                 }
             }
@@ -341,6 +410,7 @@ macro_rules! systems {
             pub fn new(system: System) -> Self {
                 match system {
                     $(System::$Name => Self::$Name(Default::default()),)*
+                    $(System::$Hosted => panic!("a service has no program"),)*
                 }
             }
         }
@@ -349,6 +419,8 @@ macro_rules! systems {
         #[derive(Clone, PartialEq, Eq, Hash, Debug)]
         pub enum Fact {
             $(#[doc = concat!("Of `", $name, "`.")] $Name(<$room::Server as Program>::Fact),)*
+            /// Of a service.
+            Service(ServiceFact),
         }
 
         impl Fact {
@@ -356,6 +428,7 @@ macro_rules! systems {
             pub fn explain(&self) -> &dyn Explain {
                 match self {
                     $(Self::$Name(fact) => gated!($($feature)?, fact),)*
+                    Self::Service(fact) => fact.get(),
                 }
             }
         }
@@ -367,19 +440,11 @@ macro_rules! systems {
         }
 
         impl System {
-            /// How many timers a server or client has.
-            pub(crate) const fn timers(self) -> usize {
-                match self {
-                    $(Self::$Name => <$room::Server as Program>::TIMERS,)*
-                }
-            }
-        }
-
-        impl System {
             /// How many clients there are beside the servers.
             pub fn clients(self) -> usize {
                 let clients = match self {
                     $(Self::$Name => <$room::Server as Program>::CLIENTS.map(|clients| clients.count),)*
+                    $(Self::$Hosted => None,)*
                 };
                 clients.unwrap_or(0)
             }
@@ -390,10 +455,11 @@ macro_rules! systems {
             pub(crate) fn boot(
                 log: &Log,
                 boot: &Boot<'_>,
-                outputs: &mut Vec<$crate::server::Output>,
+                outputs: &mut dyn FnMut(Effect),
             ) -> Self {
                 match log {
                     $(Log::$Name(records) => gated!($($feature)?, Self::$Name(Hosted::boot(records, boot, outputs))),)*
+                    Log::Service(_) => panic!("a service has no program"),
                 }
             }
 
@@ -409,6 +475,7 @@ macro_rules! systems {
                         let clients = Hosted::clients(servers, off, timeouts);
                         clients.map(|(id, client)| (id, Self::$Name(client))).collect()
                     }),)*
+                    $(System::$Hosted => Vec::new(),)*
                 }
             }
 
@@ -457,12 +524,12 @@ macro_rules! systems {
             }
 
             /// The server takes an input in.
-            pub(crate) fn step(
+            pub(crate) fn handle(
                 &mut self,
                 now: $crate::time::Time,
                 random: $crate::random::Bits,
-                input: $crate::server::Input,
-                outputs: &mut Vec<$crate::server::Output>,
+                input: Event,
+                outputs: &mut dyn FnMut(Effect),
             ) {
                 match self {
                     $(Self::$Name(hosted) => gated!($($feature)?, hosted.step(now, random, input, outputs)),)*

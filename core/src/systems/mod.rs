@@ -11,6 +11,7 @@
 //! | `timeouts` | the settings of small systems |
 //! | `list` | makes one type of each kind out of the list |
 //! | `hosted` | a program on a machine of the world |
+//! | `service`, `on_raft` | the messages, disks and facts of other services, such as etcd |
 //! | `explore` | visits every state that a small cluster can get into |
 
 mod explore;
@@ -18,9 +19,11 @@ mod hosted;
 mod list;
 mod log_cursor;
 mod named;
+mod on_raft;
 mod program;
 #[cfg(test)]
 mod sentence_tests;
+pub(crate) mod service;
 #[cfg(test)]
 mod tests;
 #[cfg(test)]
@@ -31,25 +34,29 @@ mod timeouts;
 #[allow(dead_code, unreachable_pub, clippy::pedantic)]
 mod token_ring_ac2cf1b;
 
+pub use crate::spec::Manual;
 pub use explore::{Found, Plan, explore};
-pub(crate) use hosted::{Boot, Hosted, Operation};
+pub(crate) use hosted::{Boot, Effect, Event, Hosted, Operation};
 pub(crate) use list::gated;
 pub use log_cursor::LogCursor;
 pub use named::Named;
 pub(crate) use named::named;
 pub use program::{
-    Clients, Cluster, Idea, Input, Invariant, Manual, Outline, Output, Program, Seat, Speech,
-    Stance, Start, Turn,
+    Clients, Cluster, Idea, Input, Invariant, Outline, Output, Program, Seat, Speech, Stance,
+    Start, Turn,
 };
+pub use service::{ServiceDisk, ServiceFact, ServiceMessage, ServiceWrite};
 pub use timeouts::Timeouts;
 
 list::systems! {
-    service {
+    zookeeper {
         /// Its servers replicate commands by Raft.
         #[default]
-        Raft "raft" raft;
+        Raft "raft" ZOOKEEPER_ON_RAFT;
         /// Its servers replicate transactions by Zab.
-        Zab "zab" zab if "zab";
+        Zab "zab" ZOOKEEPER_ON_ZAB if "zab";
+    }
+    services {
     }
     /// A coordinator asks all others whether they can commit, and then tells them to.
     TwoPhaseCommit "2pc" two_phase_commit if "small-systems";

@@ -5,7 +5,6 @@
 
 use std::fmt::{Debug, Display};
 use std::hash::Hash;
-use std::ops::RangeInclusive;
 
 use super::{Named, Timeouts};
 use crate::explain::{Clash, Explain, Property};
@@ -13,6 +12,7 @@ use crate::ids::{ClientId, Endpoint, ServerId};
 use crate::random::Bits;
 use crate::rules::Switches;
 use crate::sentence::Sentence;
+use crate::spec::Manual;
 use crate::time::{Duration, Time};
 
 /// A program that runs on every machine of a small system.
@@ -98,24 +98,6 @@ pub trait Speech: Clone + Eq + Hash + Debug {
     fn number(&self) -> u64;
     /// Its fields, by name.
     fn fields(&self) -> Vec<(&'static str, String)>;
-}
-
-/// What is said of a system as a whole.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Manual {
-    /// Its name for people: `Two-phase commit`.
-    pub title: &'static str,
-    /// What its servers do together, in one sentence.
-    pub about: &'static str,
-    /// How many servers it makes sense with.
-    pub servers: RangeInclusive<u16>,
-}
-
-impl Manual {
-    /// How many servers there are unless a script says that.
-    pub fn usual_servers(&self) -> u16 {
-        5.clamp(*self.servers.start(), *self.servers.end())
-    }
 }
 
 /// A property that must hold, and how it is checked.

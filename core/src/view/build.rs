@@ -15,7 +15,7 @@ use crate::raft::{
 };
 use crate::server::{Durable, PeerMessage, ServerRole};
 use crate::sim::{Body, Commit, DeadMessage, InFlight, Node, Packet, World};
-use crate::systems::gated;
+use crate::systems::{self, gated};
 use crate::time::Duration;
 
 use super::client::client;
@@ -55,6 +55,7 @@ impl View {
             None => world
                 .clients()
                 .map(|(id, node)| client(world, id, node))
+                .chain(super::service::clients(world))
                 .collect(),
         };
         Self {
@@ -438,7 +439,10 @@ pub(super) fn kind(body: &Body) -> Kind {
         Body::Peer(PeerMessage::System(message)) => Kind {
             reply: body.kind().row().is_reply,
             positive: message.says_yes(),
-            term: Some(message.number()),
+            term: match &**message {
+                systems::Message::Service(message) => message.content.get().term(),
+                message => Some(message.number()),
+            },
             family,
         },
         Body::Peer(_) | Body::ToServer(..) | Body::Wire(_, Packet::Open | Packet::Frame(_)) => {
@@ -496,12 +500,16 @@ fn links(world: &World) -> Vec<LinkView> {
         let server = super::system::server_of(world, client, seen);
         (Endpoint::from(client), Endpoint::from(server))
     });
+    let hosted = world.service_clients().filter_map(|(client, _)| {
+        Some((client.into(), world.client_outline(client)?.server?.into()))
+    });
     let cut = network.cuts().filter_map(|(a, b)| match (a, b) {
         (Endpoint::Client(_), Endpoint::Server(_)) => Some((a, b)),
         (Endpoint::Server(_), Endpoint::Client(_)) => Some((b, a)),
         _ => None,
     });
-    let clients: BTreeSet<(Endpoint, Endpoint)> = in_use.chain(beside).chain(cut).collect();
+    let clients: BTreeSet<(Endpoint, Endpoint)> =
+        in_use.chain(beside).chain(hosted).chain(cut).collect();
     between_servers
         .chain(clients)
         .map(|(a, b)| {

@@ -31,6 +31,11 @@ pub fn digest_of(world: &World) -> Digest {
     ));
     for server in &view.servers {
         hasher.server(server);
+        if let Some(service) = view.protocol.service()
+            && let Some(state) = world.node(server.id).and_then(|it| service.observable(it))
+        {
+            hasher.line(format_args!("{state}"));
+        }
         if let Some(running) = world.server(server.id) {
             hasher.tree(running.service().tree());
         }

@@ -18,6 +18,7 @@ mod glossary;
 mod lines;
 mod message;
 mod server;
+mod service;
 mod state;
 mod story;
 mod suggest;

@@ -160,7 +160,15 @@ impl Handle {
     /// Whether a condition holds now; throws when it cannot be read.
     pub fn holds(&self, condition: &str) -> Result<bool, JsError> {
         let claim = format!("until {condition}");
-        match script::parse_line(&claim, 1) {
+        let protocol = self
+            .shell
+            .model
+            .borrow()
+            .player()
+            .world()
+            .settings()
+            .protocol;
+        match script::parse_line_with(&claim, 1, &script::Names::for_grammar(protocol)) {
             Ok(Some(Step::Until { condition, .. })) => {
                 let model = self.shell.model.borrow();
                 Ok(model.player().holds(&condition))

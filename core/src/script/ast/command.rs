@@ -11,6 +11,7 @@ use crate::ids::{ClientId, Endpoint, MessageId, ServerId};
 use crate::raft::Transition;
 use crate::script::parse::error::Impossible;
 use crate::server::Protocol;
+use crate::spec::Call;
 use crate::time::Duration;
 
 /// A server, as a person names it.
@@ -245,6 +246,13 @@ pub enum Command {
         client: ClientId,
         /// The action that the client performs.
         action: ClientAction,
+    },
+    /// An operation of a service other than ZooKeeper.
+    Call {
+        /// The client that performs it.
+        client: ClientId,
+        /// The operation and its arguments.
+        call: Call,
     },
 }
 

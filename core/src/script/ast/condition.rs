@@ -6,8 +6,9 @@
 use super::command::{EndpointRef, ServerRef};
 use crate::ids::ClientId;
 use crate::raft;
-use crate::server::{Known, Protocol};
+use crate::server::Known;
 use crate::sim::BodyKind;
+use crate::spec::{Ability, Call};
 use crate::systems;
 use crate::time::Duration;
 use crate::zab;
@@ -134,6 +135,13 @@ pub enum Fact {
     },
     /// `quorum`: some server exchanges messages with a majority that runs and can write to its disks.
     Quorum,
+    /// A condition that a service other than ZooKeeper defines.
+    Service {
+        /// The client that it is about, if any.
+        client: Option<ClientId>,
+        /// The condition and its arguments.
+        call: Call,
+    },
 }
 
 /// A state of a server.
@@ -308,24 +316,37 @@ impl ServerState {
 impl ServerState {
     /// The servers that know it.
     pub const fn known(self) -> Known {
-        match self {
-            Self::PreCandidate | Self::Candidate | Self::Learner | Self::Joint => {
-                Known::Under(Protocol::Raft)
-            }
-            Self::Looking | Self::Observer => Known::Under(Protocol::Zab),
-            Self::Leader | Self::Follower | Self::Serving | Self::Voter => Known::ToService,
-            Self::Up | Self::Crashed | Self::Paused => Known::Everywhere,
+        match self.ability() {
+            Some(ability) => ability.known(),
+            None => Known::Everywhere,
         }
+    }
+
+    pub(in crate::script) const fn ability(self) -> Option<Ability> {
+        Some(match self {
+            Self::PreCandidate | Self::Candidate => Ability::Campaigns,
+            Self::Learner | Self::Joint => Ability::JointConsensus,
+            Self::Looking => Ability::Epochs,
+            Self::Observer => Ability::Observers,
+            Self::Leader | Self::Follower | Self::Serving => Ability::Leader,
+            Self::Voter => Ability::Membership,
+            Self::Up | Self::Crashed | Self::Paused => return None,
+        })
     }
 }
 
 impl Counter {
     /// The servers that know it.
     pub const fn known(self) -> Known {
+        self.ability().known()
+    }
+
+    pub(in crate::script) const fn ability(self) -> Ability {
         match self {
-            Self::Term | Self::Committed => Known::Under(Protocol::Raft),
-            Self::Epoch | Self::AcceptedEpoch => Known::Under(Protocol::Zab),
-            Self::Applied | Self::Log | Self::Snapshot => Known::ToService,
+            Self::Term | Self::Committed => Ability::Campaigns,
+            Self::Epoch | Self::AcceptedEpoch => Ability::Epochs,
+            Self::Applied | Self::Log => Ability::Leader,
+            Self::Snapshot => Ability::Snapshots,
         }
     }
 }

@@ -15,6 +15,7 @@ use crate::script::parse::cursor::{Cursor, Parsed};
 use crate::script::parse::error::Error;
 use crate::server::{Known, Protocol};
 use crate::sim;
+use crate::spec::Ability;
 use crate::systems::System;
 use crate::time::Duration;
 
@@ -138,7 +139,7 @@ settings! {
         "How many entries lie between two snapshots; 0 for none by itself";
     SnapshotKeep "snapshot-keep" under Raft: Count("a number of entries", 0, MAX_ENTRIES) in raft.snapshot_keep,
         "How many entries stay in a log though a snapshot stands for them";
-    SnapshotChunk "snapshot-chunk" under Service: Count("a number of bytes", 1, MAX_BYTES) in snapshot_chunk,
+    SnapshotChunk "snapshot-chunk" under Snapshots: Count("a number of bytes", 1, MAX_BYTES) in snapshot_chunk,
         "How many bytes of a snapshot go in one message at most, and in one write to a disk whose bandwidth is unlimited";
     Membership "membership" under Raft: Membership in raft.membership,
         "When a change of members goes through a joint configuration: joint-when-needed, always-joint, or single-server for never";
@@ -229,22 +230,24 @@ enum Whose {
     Datagrams,
     /// ZooKeeper's service and the small systems that have clients.
     Clients,
+    Snapshots,
 }
 
 const fn known(whose: &[Whose]) -> Known {
     match whose {
         [Whose::Raft | Whose::Datagrams, ..] => Known::Under(Protocol::Raft),
         [Whose::Zab, ..] => Known::Under(Protocol::Zab),
-        [Whose::Service | Whose::Clients, ..] => Known::ToService,
+        [Whose::Service | Whose::Clients | Whose::Snapshots, ..] => Known::ToService,
         [Whose::System(system), ..] => Known::Under(Protocol::Of(*system)),
         [] => Known::Everywhere,
     }
 }
 
 fn applies_to(whose: &[Whose], protocol: Protocol) -> bool {
-    match (whose, protocol.system()) {
-        ([Whose::Datagrams], Some(_)) => true,
-        ([Whose::Clients], Some(system)) => system.clients() > 0,
+    match whose {
+        [Whose::Datagrams] => protocol.has(Ability::Datagrams),
+        [Whose::Clients] => protocol.has(Ability::Clients),
+        [Whose::Snapshots] => protocol.has(Ability::Snapshots),
         _ => known(whose).under(protocol),
     }
 }
@@ -302,6 +305,9 @@ impl Header {
             seed: self.seed,
             ..sim::Settings::default()
         };
+        if let Some(service) = self.protocol.service() {
+            service.configure(&mut world);
+        }
         for setting in &self.settings {
             setting.apply(&mut world);
         }

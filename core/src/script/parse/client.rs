@@ -1,22 +1,46 @@
 //! The grammar of what clients do.
 
+use super::call::call;
 use super::command::servers;
-use super::cursor::{Cursor, Parsed};
+use super::cursor::{Cursor, Parsed, needed};
 use super::operation::{get, operation};
+use crate::ids::ClientId;
 use crate::script::ast::command::{ClientAction, Command};
 use crate::script::ast::recipe::recipe;
 use crate::script::limits::MAX_TIME;
+use crate::spec::{Ability, Call};
 use crate::time::Duration;
 
 /// `client A …`, after the word `client`.
 pub(in crate::script) fn client(c: &mut Cursor<'_>) -> Parsed<Command> {
     let client = c.client()?;
+    if let Some(call) = service_operation(c)? {
+        return Ok(Command::Call { client, call });
+    }
     let action = action(c)?.unwrap_or(ClientAction::Open {
         server: None,
         timeout: None,
         read_only: false,
     });
     Ok(Command::Client { client, action })
+}
+
+/// An operation of a service, which may follow the name of its command-line client.
+fn service_operation(c: &mut Cursor<'_>) -> Parsed<Option<Call>> {
+    let spec = c.names().spec();
+    let has_tool = spec.tool.is_some_and(|tool| c.word(tool));
+    match call(c, spec.operations)? {
+        None if has_tool => c.unexpected(),
+        call => Ok(call),
+    }
+}
+
+/// `etcdctl put k v` or `put k v`: short for `client A put k v`.
+pub(super) fn tool_line(c: &mut Cursor<'_>) -> Parsed<Command> {
+    needed(c.names().spec().tool)?;
+    let call = needed(service_operation(c)?)?;
+    let client = needed(ClientId::from_position(0))?;
+    Ok(Command::Call { client, call })
 }
 
 /// `read A /app linearizable`, after the word `read`: short for `client A get /app linearizable`.
@@ -40,6 +64,8 @@ fn action(c: &mut Cursor<'_>) -> Parsed<Option<ClientAction>> {
         }
     } else if c.word("servers") {
         ClientAction::Servers(servers(c)?)
+    } else if !c.names().allows(Ability::Znodes) {
+        return Ok(None);
     } else if c.word("takeover") {
         ClientAction::TakeOver { of: c.client()? }
     } else if c.word("recipe") {
@@ -60,7 +86,7 @@ fn open(c: &mut Cursor<'_>) -> Parsed<ClientAction> {
     } else {
         None
     };
-    let read_only = c.word("read-only");
+    let read_only = c.names().allows(Ability::Znodes) && c.word("read-only");
     Ok(ClientAction::Open {
         server,
         timeout,

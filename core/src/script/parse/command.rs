@@ -1,13 +1,14 @@
 //! The grammar of commands.
 
-use super::client::{client, read};
+use super::client::{client, read, tool_line};
 use super::cursor::{Cursor, Parsed};
 use super::error::Impossible;
 use crate::raft::Transition;
 use crate::script::ast::command::{Command, Disk, EndpointRef, Quality, ServerRef, Timers};
 use crate::script::ast::value;
 use crate::script::limits::MAX_TIME;
-use crate::server::{Known, Protocol};
+use crate::server::Protocol;
+use crate::spec::Ability;
 use crate::systems::System;
 use crate::time::Duration;
 
@@ -125,25 +126,26 @@ const TO_A_MESSAGE: [(&str, Parse); 6] = [
     }),
 ];
 
-/// The servers that know a command.
-fn known(word: &str) -> Known {
-    match word {
-        "timeout" | "transfer" | "forget" | "priority" | "leave" | "spread" | "align" => {
-            Known::Under(Protocol::Raft)
-        }
-        // Servers that run Raft learn from the log who belongs to the cluster.
-        "configure" => Known::Under(Protocol::Zab),
-        "snapshot" | "add" | "reconfigure" | "raft" | "zab" | "client" | "read" => Known::ToService,
-        "request" => Known::ToSystems,
-        _ => Known::Everywhere,
-    }
+/// The ability that a command needs.
+fn needs(word: &str) -> Option<Ability> {
+    Some(match word {
+        "timeout" | "transfer" | "forget" | "priority" | "spread" | "align" => Ability::Campaigns,
+        "leave" => Ability::JointConsensus,
+        "configure" => Ability::ConfigurationFiles,
+        "snapshot" => Ability::Snapshots,
+        "add" | "reconfigure" => Ability::Membership,
+        "client" => Ability::ClientConnections,
+        "raft" | "zab" | "read" => Ability::Znodes,
+        "request" => Ability::Requests,
+        _ => return None,
+    })
 }
 
 /// One command.
 pub(in crate::script) fn command(c: &mut Cursor<'_>) -> Parsed<Command> {
-    let known = c.one_known(&COMMANDS, |(word, _)| known(word))?;
+    let known = c.one_able(&COMMANDS, |(word, _)| needs(word))?;
     let Some(parse) = known.or_else(|| c.one_of(&TO_A_MESSAGE)) else {
-        return c.unexpected();
+        return tool_line(c);
     };
     let command = parse(c)?;
     match command.check() {
@@ -264,7 +266,7 @@ fn reconfigure(c: &mut Cursor<'_>) -> Parsed<Command> {
         ("joint", Transition::Joint),
         ("explicit", Transition::Explicit),
     ];
-    let transition = c.one_known(&transitions, |_| Some(Protocol::Raft))?;
+    let transition = c.one_able(&transitions, |_| Ability::JointConsensus)?;
     Ok(Command::Reconfigure {
         voters,
         learners,

@@ -1,5 +1,6 @@
 //! The grammar of conditions: `not` and `for` belong to one fact or bracket, `and` joins before `or`.
 
+use super::call::call;
 use super::cursor::{Cursor, Parsed, needed};
 use super::error::Problem;
 use crate::ids::ClientId;
@@ -8,7 +9,7 @@ use crate::script::ast::condition::{
 };
 use crate::script::limits::{MAX_BRACKETS, MAX_TIME};
 use crate::script::{EndpointRef, ServerRef};
-use crate::server::Known;
+use crate::spec::Ability;
 use crate::systems::System;
 use crate::time::Duration;
 
@@ -117,6 +118,9 @@ fn fact(c: &mut Cursor<'_>) -> Parsed<Fact> {
         c.need_word("up")?;
         return Ok(Fact::AllUp);
     }
+    if let Some(call) = call(c, c.names().spec().conditions)? {
+        return Ok(Fact::Service { client: None, call });
+    }
     let of_service: [(&str, Parse); 5] = [
         ("no", |c| c.need_word("leader").map(|()| Fact::NoLeader)),
         ("caught", |c| c.need_word("up").map(|()| Fact::CaughtUp)),
@@ -124,7 +128,12 @@ fn fact(c: &mut Cursor<'_>) -> Parsed<Fact> {
         ("znode", znode),
         ("quorum", |_| Ok(Fact::Quorum)),
     ];
-    if let Some(about) = c.one_known(&of_service, |_| Known::ToService)? {
+    let needs = |(word, _): &(&str, Parse)| match *word {
+        "no" | "caught" | "quorum" => Ability::Leader,
+        "client" => Ability::ClientConnections,
+        _ => Ability::Znodes,
+    };
+    if let Some(about) = c.one_able(&of_service, needs)? {
         return about(c);
     }
     if c.word("violated") {
@@ -141,7 +150,7 @@ fn fact(c: &mut Cursor<'_>) -> Parsed<Fact> {
 
 /// `leader` alone is a fact of its own; before anything else it names a server.
 fn about_server(c: &mut Cursor<'_>, server: ServerRef) -> Parsed<Fact> {
-    if let Some(state) = c.one_known(&ServerState::ALL, |(_, state)| state.known())? {
+    if let Some(state) = c.one_able(&ServerState::ALL, |(_, state)| state.ability())? {
         return Ok(Fact::Server { server, state });
     }
     if server != ServerRef::Leader
@@ -151,7 +160,7 @@ fn about_server(c: &mut Cursor<'_>, server: ServerRef) -> Parsed<Fact> {
         let who = server.into();
         return Ok(Fact::System { who, state });
     }
-    if let Some(counter) = c.one_known(&Counter::ALL, |(_, counter)| counter.known())? {
+    if let Some(counter) = c.one_able(&Counter::ALL, |(_, counter)| counter.ability())? {
         let comparison = c.one_of(&Comparison::ALL).unwrap_or(Comparison::AtLeast);
         let value = c.count("a number", 0, u64::MAX)?;
         return Ok(Fact::Count {
@@ -184,6 +193,9 @@ fn state_of_system(c: &mut Cursor<'_>) -> Option<&'static str> {
 
 fn about_client(c: &mut Cursor<'_>) -> Parsed<Fact> {
     let client = c.client()?;
+    if !c.names().allows(Ability::Znodes) {
+        return about_service_client(c, client);
+    }
     if c.word("answered") {
         let error = if c.word("ok") {
             None
@@ -217,6 +229,21 @@ fn about_client(c: &mut Cursor<'_>) -> Parsed<Fact> {
         Some(state) => Ok(Fact::Client { client, state }),
         None => c.unexpected(),
     }
+}
+
+fn about_service_client(c: &mut Cursor<'_>, client: ClientId) -> Parsed<Fact> {
+    if let Some(call) = call(c, c.names().spec().client_conditions)? {
+        let client = Some(client);
+        return Ok(Fact::Service { client, call });
+    }
+    if c.word("at") {
+        let server = c.server()?;
+        return Ok(Fact::At { client, server });
+    }
+    let state = needed(c.one_able(&ClientState::ALL, |(_, state)| {
+        matches!(state, ClientState::Expired | ClientState::Denied).then_some(Ability::Znodes)
+    })?)?;
+    Ok(Fact::Client { client, state })
 }
 
 fn znode(c: &mut Cursor<'_>) -> Parsed<Fact> {

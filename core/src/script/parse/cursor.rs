@@ -12,6 +12,7 @@ use super::typography::{Normalized, is_invisible};
 use crate::script::ast::value::Reading;
 use crate::script::names::Names;
 use crate::server::Known;
+use crate::spec::Ability;
 
 /// Why a line cannot be read further.
 pub(in crate::script) enum Stop {
@@ -128,6 +129,7 @@ impl<'a> Cursor<'a> {
             Kind::Text(text) => Found::Text(text.clone()),
         });
         let suggestion = match &found {
+            _ if let Some(equivalent) = self.equivalent() => Some(equivalent.to_owned()),
             Some(Found::Word(word)) => {
                 let known = |expected: &Expected| expected.candidates(self.names);
                 let candidates = self.expected.iter().flat_map(known);
@@ -316,7 +318,13 @@ impl<'a> Cursor<'a> {
         for row @ (word, value) in table {
             let known = of(row).into();
             if self.names.bars(known) {
-                if self.first_word() == Some(word) {
+                // Two protocols may use the same word.
+                let is_allowed =
+                    |other: &(&'static str, T)| other.0 == *word && !self.names.bars(of(other));
+                if self.first_word() == Some(word)
+                    && !table.iter().any(is_allowed)
+                    && self.equivalent().is_none()
+                {
                     let what = word;
                     return self.refuse_here(Problem::OtherProtocol { what, known });
                 }
@@ -325,6 +333,39 @@ impl<'a> Cursor<'a> {
             }
         }
         Ok(None)
+    }
+
+    /// The same with a table whose words may need an ability.
+    pub(in crate::script) fn one_able<T: Copy, A: Into<Option<Ability>>>(
+        &mut self,
+        table: &[(&'static str, T)],
+        needs: impl Fn(&(&'static str, T)) -> A,
+    ) -> Parsed<Option<T>> {
+        let names = self.names;
+        self.one_known(table, |row| names.needing(needs(row).into()))
+    }
+
+    /// Tries an alternative spelling, which errors and completion do not offer.
+    pub(in crate::script) fn unlisted<T>(&mut self, parse: impl FnOnce(&mut Self) -> T) -> T {
+        let (at, listed) = (self.at, self.expected.len());
+        let parsed = parse(self);
+        if self.at == at {
+            self.expected.truncate(listed);
+        }
+        parsed
+    }
+
+    /// The service's replacement for the word of ZooKeeper that stands here, if the replacement could stand here.
+    fn equivalent(&self) -> Option<&'static str> {
+        let found = self.first_word()?;
+        let fits = |text: &'static str| {
+            text.split(' ')
+                .any(|word| self.expected.contains(&Expected::Word(word)))
+        };
+        let mut equivalents = self.names.spec().equivalents.iter();
+        equivalents
+            .find(|(word, text)| *word == found && fits(text))
+            .map(|(_, text)| *text)
     }
 
     /// Reads the end of the line.

@@ -5,7 +5,7 @@ use super::error::Problem;
 use crate::ids::ServerId;
 use crate::script::ast::operation::Operation;
 use crate::script::limits::MAX_TIME;
-use crate::server::Protocol;
+use crate::spec::Ability;
 use crate::time::Duration;
 use crate::zookeeper::{Acl, CreateMode, Reconfig, WatchKind, Zxid};
 
@@ -78,7 +78,7 @@ pub(in crate::script) fn operation(c: &mut Cursor<'_>) -> Parsed<Option<Operatio
 
 /// Whether a read is to be linearizable, which only Raft's can be.
 fn linearizable(c: &mut Cursor<'_>) -> Parsed<bool> {
-    let word = c.one_known(&[("linearizable", ())], |_| Some(Protocol::Raft))?;
+    let word = c.one_able(&[("linearizable", ())], |_| Ability::ReadIndex)?;
     Ok(word.is_some())
 }
 

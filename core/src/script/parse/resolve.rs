@@ -95,6 +95,7 @@ impl Command {
             Self::OfRun { command, .. } => command.servers_mut(),
             Self::RestartAll
             | Self::Add { .. }
+            | Self::Call { .. }
             | Self::HealAll
             | Self::Network { .. }
             | Self::Drop { .. }

@@ -10,7 +10,9 @@ use crate::script::ast::command::{
     ClientAction, Command, Disk, EndpointRef, Quality, ServerRef, Timers,
 };
 use crate::script::parse::error::Impossible as NoCluster;
+use crate::sim::host::ClientEvent;
 use crate::sim::{self, LinkSettings, Opening, World};
+use crate::spec::Ability;
 use crate::view::leader_of;
 use crate::zookeeper::{FrameTooLarge, PathError, Request};
 
@@ -127,6 +129,7 @@ pub fn execute(world: &mut World, command: &Command) -> Result<Command, Refused>
         Command::Timers(Timers::Spread) => world.spread_timers()?,
         Command::Timers(Timers::Align) => world.align_timers()?,
         Command::Request { who, name } => world.request(end(*who), name)?,
+        Command::Call { client, call } => super::service::execute(world, *client, call)?,
         Command::Client { client, action } => tell_client(world, *client, action)?,
     }
     Ok(command)
@@ -224,6 +227,9 @@ fn change_link(
 }
 
 fn tell_client(world: &mut World, client: ClientId, action: &ClientAction) -> Result<(), Refused> {
+    if world.settings().protocol.service().is_some() {
+        return Ok(tell_service_client(world, client, action)?);
+    }
     match action {
         ClientAction::Open {
             server,
@@ -275,12 +281,35 @@ fn tell_client(world: &mut World, client: ClientId, action: &ClientAction) -> Re
     Ok(())
 }
 
+fn tell_service_client(
+    world: &mut World,
+    client: ClientId,
+    action: &ClientAction,
+) -> Result<(), sim::Impossible> {
+    let event = match action {
+        ClientAction::Open {
+            server,
+            timeout,
+            read_only: false,
+        } => return world.start_client(client, server.map(id), *timeout),
+        ClientAction::Kill => return world.kill_client(client),
+        ClientAction::Close => ClientEvent::Close,
+        ClientAction::Connect { server } => ClientEvent::Connect(id(*server)),
+        ClientAction::Servers(servers) => ClientEvent::Servers(ids(servers)),
+        _ => return world.check_ability(Ability::Znodes, "this operation"),
+    };
+    world.instruct_client(client, event)
+}
+
 /// The warning about a command that is about to start a client whose session timeout is too short for the network.
 pub(crate) fn warning(world: &World, command: &Command) -> Option<String> {
     let Command::Client { client, action } = command else {
         return None;
     };
     let settings = world.settings();
+    if !settings.protocol.has(Ability::Znodes) {
+        return None;
+    }
     let timeout = match action {
         ClientAction::Open {
             read_only: true, ..

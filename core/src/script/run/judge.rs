@@ -8,7 +8,7 @@ use crate::raft::Configuration;
 use crate::script::ast::command::ServerRef;
 use crate::script::ast::condition::{ClientState, Condition, Counter, Fact, ServerState};
 use crate::server::{ServerOutline, ServerRole};
-use crate::sim::{ClientNode, Node, World};
+use crate::sim::{Node, World};
 use crate::time::{Duration, Time};
 use crate::view::leader_of;
 use crate::zookeeper::{Data, ErrorCode, Response, Zxid};
@@ -143,6 +143,10 @@ fn is_so(fact: &Fact, seen: Seen<'_>) -> bool {
         } => resolve(*server, world)
             .and_then(|id| world.outline(id))
             .is_some_and(|server| comparison.compares(count(world, &server, *counter), *value)),
+        Fact::Service { client, call } => {
+            let service = world.settings().protocol.service();
+            service.is_some_and(|it| it.holds(world, *client, call))
+        }
         Fact::Violated(invariant) => seen.is_violated(invariant),
         Fact::System { .. }
         | Fact::Client { .. }
@@ -165,9 +169,9 @@ fn is_so_beside(fact: &Fact, world: &World) -> bool {
         }
         Fact::Client { client, state } => client_is(world, *client, *state),
         Fact::At { client, server } => resolve(*server, world).is_some_and(|server| {
-            let process = world.client(*client).map(ClientNode::process);
-            client_is(world, *client, ClientState::Connected)
-                && process.is_some_and(|process| process.server() == server)
+            let at = world.client(*client).map(|it| it.process().server());
+            let at = at.or_else(|| world.client_outline(*client)?.server);
+            client_is(world, *client, ClientState::Connected) && at == Some(server)
         }),
         Fact::Notified {
             client,
@@ -320,6 +324,9 @@ fn holds_what(world: &World, id: ClientId, path: &str) -> bool {
 }
 
 fn client_is(world: &World, id: ClientId, state: ClientState) -> bool {
+    if let Some(outline) = world.client_outline(id) {
+        return super::service::client_is(outline, state);
+    }
     let Some(node) = world.client(id) else {
         return false;
     };

@@ -66,12 +66,18 @@ fn any_line(c: &mut Cursor<'_>, header: bool) -> Parsed<()> {
 
 /// The first word of a line is explained by what the line does, another by what it names.
 fn hint(expected: Expected, is_first: bool, names: &Names) -> String {
+    let of_operation = |word| {
+        let mut operations = names.spec().operations.iter();
+        operations
+            .find(|it| it.name == word)
+            .map_or_else(String::new, |it| it.text.to_owned())
+    };
     match expected {
         Expected::Word(word) if is_first => FORMS
             .iter()
             .find(|form| form.word() == word)
-            .map_or_else(String::new, |form| form.text.to_owned()),
-        Expected::Word(_) => String::new(),
+            .map_or_else(|| of_operation(word), |form| form.text.to_owned()),
+        Expected::Word(word) => of_operation(word),
         other => other.describe(names),
     }
 }

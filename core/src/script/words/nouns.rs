@@ -15,7 +15,7 @@ use crate::script::parse::error::Problem;
 use crate::script::parse::expected::Expected;
 use crate::script::parse::lexer::Kind;
 use crate::script::parse::quantity::refuse_comma;
-use crate::server::Known;
+use crate::spec::Ability;
 use crate::time::{Duration, Time};
 use crate::zookeeper::{Acl, ErrorCode, Zxid};
 
@@ -25,7 +25,7 @@ impl Cursor<'_> {
             return Ok(Some(server.into()));
         }
         // Small systems know no leaders.
-        let may_lead = !self.names().bars(Known::ToService);
+        let may_lead = self.names().allows(Ability::Leader);
         Ok((may_lead && self.word("leader")).then_some(ServerRef::Leader))
     }
 

@@ -16,37 +16,13 @@ use std::collections::VecDeque;
 use std::hash::Hash;
 
 use crate::ids::{ConnectionId, ServerId};
+use crate::machine::payload::{Boot, Forward, Ticket};
 use crate::server::{ByProtocol, Output, PeerMessage, Server};
 use crate::time::{Duration, Time};
 use crate::zookeeper::{Command, Request, Update};
 
 /// So many outstanding commands are repeated with each new one, however long they have waited.
 const FEW: usize = 16;
-
-/// Names one boot of a server: numbers begin again with each. A random number, because no clock is
-/// sure to show a later time after a restart than before it.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-pub struct Boot(pub u64);
-
-/// Commands on their way to the leader.
-#[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub struct Forward {
-    /// The origin's boot.
-    pub boot: Boot,
-    /// The number of the first command; the others follow it.
-    pub first: u64,
-    /// The outstanding commands, oldest first: all of them, unless the leader is slow to commit them.
-    pub commands: Vec<Command>,
-}
-
-/// By which a server knows a request again that comes back as a transaction.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub struct Ticket {
-    /// The server's boot.
-    pub boot: Boot,
-    /// The how many-th request it is.
-    pub number: u64,
-}
 
 /// A command that is not applied yet.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]

@@ -3,27 +3,14 @@
 use super::outbox::Outbox;
 use crate::ids::{ConnectionId, ServerId};
 use crate::raft::{
-    self, CompactError, Configuration, Content, Durable, Index, Payload, Replica, Role, Rules,
-    Snapshot,
+    self, CompactError, Configuration, Content, Durable, Index, Replica, Role, Rules, Snapshot,
 };
 use crate::random::Bits;
 use crate::server::scratch::Scratch;
 use crate::server::session::{Applied, Kind};
-use crate::server::{Fact, Input, Operator, Output, PeerMessage, Timer, Token, Write};
+use crate::server::{Fact, Input, Output, PeerMessage, Timer, Token, Write};
 use crate::time::{Duration, Time};
 use crate::zookeeper::{self, Command, Ending, Ensemble, Service, SessionId, Update, Xid, Zxid};
-
-impl Payload for Command {
-    type Image = Service;
-
-    fn size(&self) -> usize {
-        Command::size(self)
-    }
-
-    fn image_size(image: &Service) -> u64 {
-        image.size()
-    }
-}
 
 /// A replica of a log of commands, and the service that carries them out.
 ///
@@ -310,20 +297,6 @@ impl RaftSide {
     /// Whether it leads and is handing over: nothing can be proposed meanwhile.
     pub(in crate::server) fn hands_over(&self) -> bool {
         self.replica.transfer_target().is_some()
-    }
-}
-
-impl From<Operator> for raft::Input<Command> {
-    fn from(operator: Operator) -> Self {
-        match operator {
-            Operator::SetElectionTimer(at) => Self::SetElectionTimer { at },
-            Operator::Reconfigure(change) => Self::Reconfigure(change),
-            Operator::LeaveJoint => Self::LeaveJoint,
-            Operator::Transfer(to) => Self::Transfer { to },
-            Operator::ForgetLeader => Self::ForgetLeader,
-            Operator::SetPriority(priority) => Self::SetPriority { priority },
-            Operator::Request(_) => unreachable!("only servers of small systems are asked that"),
-        }
     }
 }
 

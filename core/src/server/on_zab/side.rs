@@ -1,90 +1,18 @@
 //! What of a server speaks Zab: the replica, which holds the state, and the transactions that
 //! travel.
 
-use std::sync::Arc;
-
 use super::revalidation::Arrivals;
 use crate::ids::ServerId;
+use crate::machine::payload::{Asked, Effect, Ticket, ZabTxn};
 use crate::random::Bits;
-use crate::server::on_raft::outbox::Ticket;
 use crate::server::scratch::Scratch;
 use crate::server::{Fact, Input, Output, PeerMessage, Timer, Token, Write};
 use crate::systems::gated;
 use crate::time::{Duration, Time};
 use crate::zab::{
-    self, Configuration, Durable, Message, Payload, Phase, Replica, RestartError, ServerState,
-    ToLeader,
+    self, Configuration, Durable, Message, Phase, Replica, RestartError, ServerState, ToLeader,
 };
-use crate::zookeeper::{Change, Command, Reply, Service, SessionId, Txn, TxnHeader, Xid, Zxid};
-
-/// Session, xid, time, origin and ticket, in front of every transaction.
-const TXN_HEADER: usize = 8 + 4 + 8 + 2 + 16;
-
-/// A transaction as Zab replicates it: prepared by the leader, and the same for everybody.
-#[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub struct ZabTxn {
-    /// The session that asked, or that is opened or closed.
-    pub session: SessionId,
-    /// The request's number within the session.
-    pub xid: Xid,
-    /// The leader's clock when it prepared the transaction.
-    pub time: Time,
-    /// The server that took the request in.
-    pub origin: ServerId,
-    /// By which the origin knows its request again; none for what the leader wants by itself.
-    pub ticket: Option<Ticket>,
-    /// What changes.
-    pub txn: Txn,
-}
-
-/// A client's wish on its way to the leader.
-#[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub struct Asked {
-    /// By which the origin knows its request again.
-    pub ticket: Option<Ticket>,
-    /// The wish.
-    pub command: Command,
-}
-
-/// What a transaction has done.
-#[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub struct Effect {
-    /// The reply for the requesting client.
-    pub reply: Reply,
-    /// What has changed, in order.
-    pub changes: Arc<[Change]>,
-}
-
-impl Payload for ZabTxn {
-    type State = Service;
-    type Effect = Effect;
-    type Request = Asked;
-
-    fn size(&self) -> usize {
-        TXN_HEADER + self.txn.size()
-    }
-
-    fn apply(&self, zxid: Zxid, state: &mut Service) -> Effect {
-        let mut changes = Vec::new();
-        let reply = state.apply(&self.header(zxid), &self.txn, &mut changes);
-        Effect {
-            reply,
-            changes: changes.into(),
-        }
-    }
-}
-
-impl ZabTxn {
-    /// The transaction's header: the requesting session, the xid, the zxid and the time.
-    pub(in crate::server) const fn header(&self, zxid: Zxid) -> TxnHeader {
-        TxnHeader {
-            session: self.session,
-            xid: self.xid,
-            zxid,
-            time: self.time,
-        }
-    }
-}
+use crate::zookeeper::{Command, Service, SessionId, Zxid};
 
 /// What a server that runs Zab starts from.
 #[derive(Clone, Debug)]

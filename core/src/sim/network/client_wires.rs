@@ -2,7 +2,7 @@
 
 use super::in_flight::{Body, Death, InFlight, Parcel};
 use crate::ids::{ClientId, ConnectionId, Endpoint, EventId, ServerId};
-use crate::machine::{ClientInput, Input};
+use crate::machine::{ClientInput, Input, PeerMessage};
 use crate::sim::world::World;
 
 /// A connection, as the network knows it. Each end is open until it closes or learns that the other
@@ -119,8 +119,8 @@ impl World {
 
     /// A frame was lost: nothing that follows it on its connection can be delivered in order.
     pub(in crate::sim) fn break_connection_of(&mut self, lost: &InFlight) {
-        if let Body::ToServer(connection, _) | Body::ToClient(connection, _) = &lost.body
-            && let Some(wire) = self.wires.get_mut(connection)
+        if !matches!(lost.body, Body::Closed(_) | Body::Wire(..))
+            && let Some(wire) = lost.connection().and_then(|it| self.wires.get_mut(&it))
         {
             wire.torn = true;
         }
@@ -129,10 +129,7 @@ impl World {
 
     /// A frame, or the news that the other end has closed, arrives.
     pub(in crate::sim) fn arrive_over_connection(&mut self, message: InFlight) {
-        let (Body::ToServer(connection, _)
-        | Body::ToClient(connection, _)
-        | Body::Closed(connection)) = message.body
-        else {
+        let Some(connection) = message.connection() else {
             return;
         };
         let Some(wire) = self.wires.get(&connection).copied() else {
@@ -153,15 +150,19 @@ impl World {
     fn arrive_at_server(&mut self, server: ServerId, wire: Wire, message: InFlight) {
         let up = self.nodes[server.position()].is_up();
         match message.body {
-            Body::ToServer(..) if !up => {
+            Body::ToServer(..) | Body::Peer(_) if !up => {
                 // The machine answers for the process that is not there.
-                if let Body::ToServer(connection, _) = message.body {
+                if let Some(connection) = message.connection() {
                     let cause = self.origin();
                     self.server_closes(connection, cause);
                 }
                 self.die(&message, Death::DeadServer);
             }
-            Body::ToServer(..) if !wire.server_open => self.refuse_frame(&message),
+            Body::ToServer(..) | Body::Peer(_) if !wire.server_open => self.refuse_frame(&message),
+            Body::Peer(PeerMessage::System(message)) => {
+                let client = wire.client;
+                self.input(server, Input::Client { client, message });
+            }
             Body::ToServer(connection, frame) => {
                 let frame = *frame;
                 self.input(server, Input::Frame { connection, frame });
@@ -181,15 +182,22 @@ impl World {
             return;
         }
         match message.body {
-            Body::ToClient(..) if !wire.client_open => self.refuse_frame(&message),
+            Body::ToClient(..) | Body::Peer(_) if !wire.client_open => self.refuse_frame(&message),
+            Body::Peer(PeerMessage::System(message)) => {
+                if let Some(input) = ClientInput::response(*message) {
+                    self.reach_process(client, input);
+                }
+            }
             Body::ToClient(connection, frame) => {
                 let frame = *frame;
                 self.reach_process(client, ClientInput::frame(connection, frame));
             }
             Body::Closed(connection) => {
                 self.forget_connection(connection);
-                if wire.client_open {
-                    self.reach_process(client, ClientInput::disconnected(connection));
+                if wire.client_open
+                    && let Some(machine) = self.clients.get(&client)
+                {
+                    self.reach_process(client, machine.program.disconnected(connection));
                 }
             }
             _ => {}

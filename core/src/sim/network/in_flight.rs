@@ -118,7 +118,7 @@ impl InFlight {
     /// The connection it travels over, in order, if it does.
     pub(in crate::sim) fn connection(&self) -> Option<ConnectionId> {
         match self.body {
-            Body::Peer(_) => None,
+            Body::Peer(ref message) => message.of_service()?.connection,
             Body::ToServer(connection, _)
             | Body::ToClient(connection, _)
             | Body::Closed(connection)

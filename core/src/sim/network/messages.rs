@@ -137,7 +137,10 @@ impl Body {
                 PeerMessage::Raft(message) => BodyKind::Raft(message.kind()),
                 PeerMessage::Zab(message) => BodyKind::Zab(message.kind()),
                 PeerMessage::Forward(_) => BodyKind::Server(ServerKind::Forward),
-                PeerMessage::System(message) => BodyKind::System(message.kind()),
+                PeerMessage::System(message) => match message.kind() {
+                    systems::MessageKind::Raft(_, kind) => BodyKind::Raft(kind),
+                    kind => BodyKind::System(kind),
+                },
                 PeerMessage::Touch(_) => BodyKind::Server(ServerKind::Touch),
             },
             Self::Wire(_, Packet::Open) => BodyKind::Server(ServerKind::Open),
@@ -261,7 +264,7 @@ impl World {
     pub fn duplicate_message(&mut self, id: MessageId) -> Result<(), Impossible> {
         let message = self.flying(id)?;
         let kind = message.body.kind();
-        if !matches!(message.body, Body::Peer(_)) {
+        if message.connection().is_some() {
             return Err(Impossible::ConnectionsDoNotDuplicate(id));
         }
         self.begin_act();

@@ -4,10 +4,11 @@ use std::collections::BTreeMap;
 
 use crate::client::{self, Client, Input, State, Timer};
 use crate::ids::{ClientId, ConnectionId, Endpoint, ServerId};
-use crate::machine::{ClientInput, ClientProgram, Protocol};
+use crate::machine::{ClientInput, ClientProgram};
 use crate::random::Bits;
 use crate::sim::clients::ClientMachine;
 use crate::sim::{Impossible, Node, World, WorldFact};
+use crate::spec::Ability;
 use crate::time::Duration;
 use crate::zookeeper::frame::{Credentials, ToClient};
 use crate::zookeeper::{Request, SessionId, WatchEvent, Xid, negotiate};
@@ -157,6 +158,9 @@ impl World {
             session_of,
         } = opening;
         let protocol = self.settings.protocol;
+        if let Some(service) = protocol.service() {
+            return self.open_service_client(service, id, opening);
+        }
         if protocol.system().is_some() {
             return Err(Impossible::NoSuchClientInSystem(id));
         }
@@ -292,7 +296,7 @@ impl World {
     /// The same; a client that nobody has started yet is started by it.
     pub fn ask_client(&mut self, id: ClientId, input: Input) -> Result<(), Impossible> {
         self.check_input(&input)?;
-        if self.client(id).is_none() {
+        if self.client(id).is_none() && self.settings.protocol.service().is_none() {
             self.start_client(id, None, None)?;
         }
         self.tell_client(id, input)
@@ -310,7 +314,7 @@ impl World {
                 Ok(())
             }
             Input::Request(Request::Linearizable(_)) => {
-                self.check_protocol(Protocol::Raft, "a linearizable read")
+                self.check_ability(Ability::ReadIndex, "a linearizable read")
             }
             _ => Ok(()),
         }

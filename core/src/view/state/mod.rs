@@ -50,9 +50,12 @@ impl Visitor for Tell<'_> {
 /// What there is to say of a cluster now, the most important first; never nothing.
 pub fn state_of(world: &World) -> Vec<Sentence> {
     let protocol = world.settings().protocol;
-    let own = match protocol.system() {
-        Some(system) if !protocol.runs_raft() => return system.visit(Tell(world)),
-        Some(system) => system.visit(Tell(world)),
+    if let Some(system) = protocol.system() {
+        return system.visit(Tell(world));
+    }
+    let own = match protocol.service() {
+        Some(service) if !protocol.runs_raft() => return service.state_line(world),
+        Some(service) => service.state_line(world),
         None => Vec::new(),
     };
     let ground = Ground { world };

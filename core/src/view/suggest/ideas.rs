@@ -28,8 +28,13 @@ pub(super) fn of(world: &World) -> Vec<Suggestion> {
     let mut ideas = Vec::new();
     let mut repairs = repairs(world).into_iter();
     ideas.extend(repairs.next());
-    if let Some(system) = world.settings().protocol.system() {
-        let mut own = system.visit(OfSystem(world)).into_iter();
+    let protocol = world.settings().protocol;
+    let own = match protocol.service() {
+        Some(service) => Some(service.ideas(world)),
+        None => protocol.system().map(|it| it.visit(OfSystem(world))),
+    };
+    if let Some(own) = own {
+        let mut own = own.into_iter().map(|it| idea(it.label, it.line));
         // A service on Raft also gets Raft's experiments, the first of them right after its own first idea.
         match leader_of(world) {
             Some(leader) => {
@@ -81,13 +86,10 @@ pub(super) fn of(world: &World) -> Vec<Suggestion> {
 struct OfSystem<'a>(&'a World);
 
 impl Visitor for OfSystem<'_> {
-    type Seen = Vec<Suggestion>;
+    type Seen = Vec<Idea>;
 
-    fn visit<P: Listed>(self) -> Vec<Suggestion> {
-        let ideas = P::ideas(&self.0.cluster::<P>()).into_iter();
-        ideas
-            .map(|Idea { label, line }| idea(label, line))
-            .collect()
+    fn visit<P: Listed>(self) -> Vec<Idea> {
+        P::ideas(&self.0.cluster::<P>())
     }
 }
 

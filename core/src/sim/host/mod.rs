@@ -1,0 +1,90 @@
+//! How a service joins the world: it describes itself in a [`Spec`](crate::spec::Spec) and implements [`Service`].
+//!
+//! Unlike a small system, a service has operations with arguments, clients that start and crash, connections, and a
+//! disk format of its own. `docs/your-own-system.md` lists the steps.
+
+mod client;
+mod registry;
+mod server;
+mod world;
+
+use super::{AnyRaftCluster, Settings, World};
+use crate::explain::Explain;
+use crate::ids::{ClientId, ConnectionId};
+use crate::machine::PeerMessage;
+use crate::sentence::Sentence;
+use crate::spec::Call;
+use crate::systems::service::AnyMessage;
+use crate::systems::{self, Idea, Protocol, ServiceMessage, System};
+
+pub(crate) use crate::dice::Dice;
+pub(crate) use crate::erased::Value;
+pub(crate) use crate::machine::service_client::{
+    ClientEvent, ClientOutline, ClientState, OperationOutline,
+};
+pub(crate) use crate::systems::service::{Kind, Message, Storage};
+pub(crate) use client::{Client, ClientContext, ClientInput, ClientStart};
+pub(crate) use registry::AnyService;
+pub(crate) use server::{Boot, Context, Server, ServerInput};
+
+/// The types of a service, and what it says about a running cluster. A unit struct implements it.
+pub(crate) trait Service: Value + Copy {
+    const SYSTEM: System;
+    /// Gives Raft's invariants, views and faults access to the replicas, if the service runs on Raft.
+    const RAFT: Option<&'static dyn AnyRaftCluster> = None;
+
+    type Server: Server<Self>;
+    type Client: Client<Self>;
+    /// A datagram between servers. It may be lost, duplicated or overtaken.
+    type Message: Message + Value;
+    /// A frame from a client. Frames arrive in order, or their connection breaks.
+    type Request: Message + Value;
+    /// A frame to a client.
+    type Response: Message + Value;
+    type Disk: Storage;
+    /// What servers and clients tell the story.
+    type Fact: Explain + Value;
+    /// What an application asks of its client.
+    type Operation: Value;
+
+    /// Changes the defaults of settings, before the `set` lines of a script apply.
+    fn configure(_settings: &mut Settings) {}
+
+    /// Converts a call of one of the operations in the service's description.
+    fn operation(call: &Call) -> Self::Operation;
+
+    /// Whether one of the conditions in the service's description holds.
+    fn holds(world: &World, client: Option<ClientId>, condition: &Call) -> bool;
+
+    /// The sentences of the state line. Those about Raft are added.
+    fn state_line(world: &World) -> Vec<Sentence>;
+
+    /// What a reader could try next, the most instructive first.
+    fn ideas(world: &World) -> Vec<Idea>;
+
+    /// The visible state of a server. Recordings hold its digest, so the format must never change.
+    fn observable(server: &Self::Server) -> String;
+
+    /// An operation for a random run, without `client A`.
+    fn workload(dice: &mut Dice) -> String {
+        dice.one(Protocol::from(Self::SYSTEM).spec().operations)
+            .example
+            .to_owned()
+    }
+
+    /// See [`systems::Program::recovery_check`].
+    fn recovery_check(_world: &World) -> Vec<String> {
+        Vec::new()
+    }
+}
+
+fn envelope<S: Service>(
+    connection: Option<ConnectionId>,
+    content: impl Message + Value,
+) -> PeerMessage {
+    PeerMessage::System(Box::new(systems::Message::Service(ServiceMessage {
+        system: S::SYSTEM,
+        connection,
+        content: AnyMessage::new(content),
+    })))
+}

@@ -1,0 +1,125 @@
+//! Finds the code of a service from its protocol.
+
+use super::client::HostedClient;
+use super::server::HostedServer;
+use super::{Boot, Client, ClientContext, ClientStart, Context, Dice, Server, Service};
+use crate::ids::ClientId;
+use crate::machine::service_client::AnyClient;
+use crate::machine::{ClientOutput, Output};
+use crate::random::Bits;
+use crate::sentence::Sentence;
+use crate::sim::process::AnyProcess;
+use crate::sim::{AnyRaftCluster, Impossible, Node, Settings, World};
+use crate::spec::Call;
+use crate::systems::{Idea, Log, Protocol, ServiceDisk, System};
+use crate::time::Time;
+
+/// Every service, or `None` if its Cargo feature is off.
+const SERVICES: &[Option<&dyn AnyService>] = &[];
+
+impl Protocol {
+    /// The service, unless the protocol is ZooKeeper's or a small system.
+    pub(crate) fn service(self) -> Option<&'static dyn AnyService> {
+        let Self::Of(system) = self else {
+            return None;
+        };
+        SERVICES
+            .iter()
+            .flatten()
+            .copied()
+            .find(|it| it.system() == system)
+    }
+}
+
+/// [`Service`] without its types.
+pub(crate) trait AnyService {
+    fn system(&self) -> System;
+    fn raft(&self) -> Option<&'static dyn AnyRaftCluster>;
+    fn configure(&self, settings: &mut Settings);
+    fn blank_disk(&self) -> Log;
+    fn boot(&self, boot: Boot<'_>, node: &mut Node, now: Time, out: &mut Vec<Output>)
+    -> AnyProcess;
+    fn start_client(
+        &self,
+        start: ClientStart<'_>,
+        now: Time,
+        random: Bits,
+        out: &mut Vec<ClientOutput>,
+    ) -> AnyClient;
+    fn call(&self, world: &mut World, client: ClientId, call: &Call) -> Result<(), Impossible>;
+    fn holds(&self, world: &World, client: Option<ClientId>, condition: &Call) -> bool;
+    fn state_line(&self, world: &World) -> Vec<Sentence>;
+    fn ideas(&self, world: &World) -> Vec<Idea>;
+    fn observable(&self, node: &Node) -> Option<String>;
+    fn workload(&self, dice: &mut Dice) -> String;
+    fn recovery_check(&self, world: &World) -> Vec<String>;
+}
+
+impl<S: Service> AnyService for S {
+    fn system(&self) -> System {
+        S::SYSTEM
+    }
+
+    fn raft(&self) -> Option<&'static dyn AnyRaftCluster> {
+        S::RAFT
+    }
+
+    fn configure(&self, settings: &mut Settings) {
+        <S as Service>::configure(settings);
+    }
+
+    fn blank_disk(&self) -> Log {
+        Log::Service(ServiceDisk::new(S::Disk::default()))
+    }
+
+    fn boot(
+        &self,
+        boot: Boot<'_>,
+        node: &mut Node,
+        now: Time,
+        out: &mut Vec<Output>,
+    ) -> AnyProcess {
+        let mut cx = Context::new(node.clock.read(now), Bits(node.random.draw()), out);
+        let disk = node.disk_of::<S>().expect("this service made the disk");
+        AnyProcess::new(HostedServer::<S>(Server::<S>::boot(boot, disk, &mut cx)))
+    }
+
+    fn start_client(
+        &self,
+        start: ClientStart<'_>,
+        now: Time,
+        random: Bits,
+        out: &mut Vec<ClientOutput>,
+    ) -> AnyClient {
+        let mut cx = ClientContext::new(now, random, out);
+        AnyClient::new(HostedClient::<S>(Client::<S>::start(start, &mut cx)))
+    }
+
+    fn call(&self, world: &mut World, client: ClientId, call: &Call) -> Result<(), Impossible> {
+        world.submit::<S>(client, S::operation(call))
+    }
+
+    fn holds(&self, world: &World, client: Option<ClientId>, condition: &Call) -> bool {
+        <S as Service>::holds(world, client, condition)
+    }
+
+    fn state_line(&self, world: &World) -> Vec<Sentence> {
+        <S as Service>::state_line(world)
+    }
+
+    fn ideas(&self, world: &World) -> Vec<Idea> {
+        <S as Service>::ideas(world)
+    }
+
+    fn observable(&self, node: &Node) -> Option<String> {
+        node.server_of::<S>().map(<S as Service>::observable)
+    }
+
+    fn workload(&self, dice: &mut Dice) -> String {
+        <S as Service>::workload(dice)
+    }
+
+    fn recovery_check(&self, world: &World) -> Vec<String> {
+        <S as Service>::recovery_check(world)
+    }
+}

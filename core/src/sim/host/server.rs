@@ -1,0 +1,195 @@
+//! The server of a service, and its adapter to [`Process`].
+
+use std::marker::PhantomData;
+
+use super::{Service, Storage, Value, envelope};
+use crate::ids::{ClientId, ConnectionId, ServerId};
+use crate::machine::{Clocks, Fact, Input, Operator, Output, PeerMessage, Timer, Token, Write};
+use crate::raft::{self, CompactError};
+use crate::random::{Bits, Random};
+use crate::server::ServerOutline;
+use crate::sim::Settings;
+use crate::sim::process::Process;
+use crate::systems::{self, Record, ServiceFact, ServiceWrite};
+use crate::time::Time;
+
+/// A server without I/O: it acts only through its [`Context`].
+pub(crate) trait Server<S: Service>: Value {
+    /// Starts from the writes that the disk has confirmed.
+    fn boot(boot: Boot<'_>, disk: &S::Disk, cx: &mut Context<'_, S>) -> Self;
+
+    fn step(&mut self, input: ServerInput<S>, cx: &mut Context<'_, S>);
+
+    /// The role of the server, and how far its log has come.
+    fn outline(&self) -> ServerOutline;
+
+    /// Whether [`ServerInput::Snapshot`] would have an effect.
+    fn would_snapshot(&self) -> Result<(), CompactError> {
+        Ok(())
+    }
+
+    /// Tells the server that links have a bandwidth.
+    fn enable_pacing(&mut self) {}
+}
+
+pub(crate) struct Boot<'a> {
+    pub(crate) id: ServerId,
+    /// The members, unless the disk names others. A server that was added later knows none.
+    pub(crate) configuration: raft::Configuration,
+    pub(crate) settings: &'a Settings,
+}
+
+pub(crate) enum ServerInput<S: Service> {
+    Message {
+        from: ServerId,
+        message: S::Message,
+    },
+    /// The first request opens its connection.
+    Request {
+        connection: ConnectionId,
+        request: S::Request,
+    },
+    Disconnected(ConnectionId),
+    Timer(Timer),
+    /// The disk has confirmed all writes up to this one.
+    Stored(Token),
+    Operator(Operator),
+    /// An operator asks for a snapshot.
+    Snapshot,
+}
+
+/// The clock, network, timers and disk of a server, for one step.
+pub(crate) struct Context<'a, S> {
+    /// The server's monotonic clock.
+    pub(crate) now: Time,
+    pub(crate) random: Bits,
+    out: &'a mut Vec<Output>,
+    service: PhantomData<S>,
+}
+
+impl<'a, S: Service> Context<'a, S> {
+    pub(super) fn new(clocks: Clocks, random: Bits, out: &'a mut Vec<Output>) -> Self {
+        Self {
+            now: clocks.elapsed,
+            random,
+            out,
+            service: PhantomData,
+        }
+    }
+
+    pub(crate) fn send(&mut self, to: ServerId, message: S::Message) {
+        let message = envelope::<S>(None, message);
+        self.out.push(Output::Send { to, message });
+    }
+
+    pub(crate) fn respond(&mut self, connection: ConnectionId, response: S::Response) {
+        if let Some(client) = ClientId::from_position(connection.client_position() as usize) {
+            let message = envelope::<S>(Some(connection), response);
+            self.out.push(Output::Answer { client, message });
+        }
+    }
+
+    /// Closes a connection after the responses that were already sent.
+    pub(crate) fn close(&mut self, connection: ConnectionId) {
+        self.out.push(Output::Close(connection));
+    }
+
+    pub(crate) fn set_timer(&mut self, timer: Timer, at: Time) {
+        self.out.push(Output::SetTimer { timer, at });
+    }
+
+    pub(crate) fn cancel_timer(&mut self, timer: Timer) {
+        self.out.push(Output::CancelTimer(timer));
+    }
+
+    /// Until [`ServerInput::Stored`] confirms the write, a crash may lose it.
+    pub(crate) fn persist(&mut self, token: Token, write: <S::Disk as Storage>::Write) {
+        let write = Write::System(Record::Service(ServiceWrite::new(write)));
+        self.out.push(Output::Persist { token, write });
+    }
+
+    pub(crate) fn tell(&mut self, fact: S::Fact) {
+        let fact = systems::Fact::Service(ServiceFact::new(fact));
+        self.out.push(Output::Fact(Fact::System(fact)));
+    }
+
+    /// Carries out an output of a Raft replica, or returns it if it is meant for the state machine.
+    pub(crate) fn raft<P: raft::Payload>(
+        &mut self,
+        output: raft::Output<P>,
+    ) -> Option<raft::Output<P>>
+    where
+        S::Message: From<raft::Message<P>>,
+        S::Disk: Storage<Write = raft::Write<P>>,
+    {
+        match output {
+            raft::Output::Send { to, message } => self.send(to, message.into()),
+            raft::Output::SetTimer { timer, at } => self.set_timer(Timer::Raft(timer), at),
+            raft::Output::CancelTimer { timer } => self.cancel_timer(Timer::Raft(timer)),
+            raft::Output::Persist { token, write } => self.persist(Token(token.number()), write),
+            raft::Output::Fact(fact) => self.out.push(Output::Fact(Fact::Raft(fact))),
+            raft::Output::Commit { .. }
+            | raft::Output::Install { .. }
+            | raft::Output::Read { .. } => return Some(output),
+        }
+        None
+    }
+}
+
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub(super) struct HostedServer<S: Service>(pub(super) S::Server);
+
+impl<S: Service> ServerInput<S> {
+    fn of(input: Input) -> Option<Self> {
+        let open = |message| match message {
+            systems::Message::Service(message) => Some(message),
+            _ => None,
+        };
+        Some(match input {
+            Input::Peer {
+                from,
+                message: PeerMessage::System(message),
+            } => Self::Message {
+                from,
+                message: open(*message)?.content.into_inner(),
+            },
+            Input::Client { message, .. } => {
+                let frame = open(*message)?;
+                Self::Request {
+                    connection: frame.connection?,
+                    request: frame.content.into_inner(),
+                }
+            }
+            Input::Disconnected(connection) => Self::Disconnected(connection),
+            Input::Timer(timer) => Self::Timer(timer),
+            Input::Stored(token) => Self::Stored(token),
+            Input::Operator(operator) => Self::Operator(operator),
+            _ => return None,
+        })
+    }
+}
+
+impl<S: Service> Process for HostedServer<S> {
+    fn step(&mut self, clocks: Clocks, random: Bits, input: Input, out: &mut Vec<Output>) {
+        if let Some(input) = ServerInput::of(input) {
+            self.0.step(input, &mut Context::new(clocks, random, out));
+        }
+    }
+
+    fn outline(&self) -> Option<ServerOutline> {
+        Some(self.0.outline())
+    }
+
+    fn enable_pacing(&mut self) {
+        self.0.enable_pacing();
+    }
+
+    fn would_snapshot(&self) -> Result<(), CompactError> {
+        self.0.would_snapshot()
+    }
+
+    fn take_snapshot(&mut self, clocks: Clocks, random: &mut Random, out: &mut Vec<Output>) {
+        let mut cx = Context::new(clocks, Bits(random.draw()), out);
+        self.0.step(ServerInput::Snapshot, &mut cx);
+    }
+}

@@ -1,0 +1,35 @@
+//! The contract between the world and every server that it runs.
+//!
+//! There are three adapters: for ZooKeeper's server (`service`), for every `Program` (`systems`), and for every
+//! `Service` (`host`).
+
+use crate::erased::erased;
+use crate::machine::{Clocks, Input, Output};
+use crate::raft::CompactError;
+use crate::random::{Bits, Random};
+use crate::server::ServerOutline;
+
+/// A running server. The defaults suit a server without a leader and without snapshots.
+pub(crate) trait Process {
+    /// Handles one input, and appends its effects to `out`. `random` is one fresh draw.
+    fn step(&mut self, clocks: Clocks, random: Bits, input: Input, out: &mut Vec<Output>);
+
+    /// The role of the server, and how far its log has come.
+    fn outline(&self) -> Option<ServerOutline> {
+        None
+    }
+
+    /// Tells the server that links have a bandwidth.
+    fn enable_pacing(&mut self) {}
+
+    /// Whether there is anything to take a snapshot of.
+    fn would_snapshot(&self) -> Result<(), CompactError> {
+        Ok(())
+    }
+
+    fn take_snapshot(&mut self, _clocks: Clocks, _random: &mut Random, _out: &mut Vec<Output>) {}
+}
+
+erased! {
+    pub(crate) struct AnyProcess(ProcessObject: Process);
+}

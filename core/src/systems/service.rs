@@ -1,0 +1,118 @@
+//! The messages, disks and facts of services, as the world carries them. `sim::host` has the rest of the contract.
+
+use super::{Fact, MessageKind, System};
+use crate::erased::{Value, erased};
+use crate::explain::Explain;
+use crate::ids::ConnectionId;
+use crate::raft;
+
+/// What the network and a reader may know of a message.
+pub(crate) trait Message {
+    fn kind(&self) -> Kind;
+
+    /// The rows that the inspector shows.
+    fn fields(&self) -> Vec<(&'static str, String)>;
+
+    /// Whether a reply grants the request.
+    fn says_yes(&self) -> Option<bool> {
+        None
+    }
+
+    /// The term whose colour the message has.
+    fn term(&self) -> Option<u64> {
+        None
+    }
+
+    /// The words that follow its name in a sentence: `with entry 5`.
+    fn summary(&self) -> Option<String> {
+        None
+    }
+
+    /// Its size without headers.
+    fn payload_bytes(&self) -> u64 {
+        0
+    }
+}
+
+/// The kind of a message. Raft's messages keep their kinds under every service.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Kind {
+    Raft(raft::MessageKind),
+    Own(MessageKind),
+}
+
+/// The contents of a disk. The default is an empty disk.
+pub(crate) trait Storage: Value + Default {
+    type Write: DiskWrite + Value;
+
+    /// Makes a write durable.
+    fn apply(&mut self, write: &Self::Write);
+}
+
+/// What a disk and the invariants may know of a write.
+pub(crate) trait DiskWrite {
+    /// The bytes of log entries that it writes.
+    fn entry_bytes(&self) -> u64;
+    /// The bytes of a snapshot that it writes.
+    fn snapshot_bytes(&self) -> u64;
+    /// The lowest index of the log that it changes.
+    fn first_index(&self) -> Option<raft::Index>;
+}
+
+/// [`Storage`] without its types.
+pub(crate) trait AnyStorage {
+    fn apply_any(&mut self, write: &ServiceWrite);
+}
+
+impl<T: Storage> AnyStorage for T {
+    fn apply_any(&mut self, write: &ServiceWrite) {
+        self.apply(write.downcast().expect("only one service writes to a disk"));
+    }
+}
+
+/// A message of a service.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub struct ServiceMessage {
+    pub(crate) system: System,
+    /// The client connection that carries it. Messages between servers have none.
+    pub(crate) connection: Option<ConnectionId>,
+    pub(crate) content: AnyMessage,
+}
+
+impl ServiceMessage {
+    pub(super) fn kind(&self) -> MessageKind {
+        match self.content.get().kind() {
+            Kind::Raft(kind) => MessageKind::Raft(self.system, kind),
+            Kind::Own(kind) => kind,
+        }
+    }
+}
+
+erased! {
+    pub(crate) struct AnyMessage(MessageObject: Message);
+}
+
+erased! {
+    /// The contents of a disk of a service.
+    pub struct ServiceDisk(DiskObject: AnyStorage);
+}
+
+erased! {
+    /// A write to a disk of a service.
+    pub struct ServiceWrite(WriteObject: DiskWrite);
+}
+
+erased! {
+    /// Something that happened in a server or client of a service.
+    pub struct ServiceFact(FactObject: Explain);
+}
+
+impl Fact {
+    /// The fact of a service, in its own type.
+    pub(crate) fn downcast<T: 'static>(&self) -> Option<&T> {
+        match self {
+            Self::Service(fact) => fact.downcast(),
+            _ => None,
+        }
+    }
+}
