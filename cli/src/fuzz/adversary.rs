@@ -8,6 +8,7 @@ use quorumscope_core::script::{
 };
 use quorumscope_core::server::Protocol;
 use quorumscope_core::sim::World;
+use quorumscope_core::spec::Ability;
 use quorumscope_core::time::{Duration, Time};
 use quorumscope_core::view::leader_of;
 
@@ -148,9 +149,10 @@ impl Adversary {
                 &[0, 5, 20, 60]
             }),
             at_new_leaders: dice.one(&[0, 0, 20, 80]),
-            at_learners: match protocol {
-                Protocol::Raft | Protocol::Of(_) => 0,
-                Protocol::Zab => dice.one(&[0, 0, 30, 150, 400]),
+            at_learners: if protocol.has(Ability::Epochs) {
+                dice.one(&[0, 0, 30, 150, 400])
+            } else {
+                0
             },
             glimpses: Vec::new(),
             rivals_until: Time::ZERO,

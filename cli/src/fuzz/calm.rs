@@ -6,8 +6,8 @@ use quorumscope_core::raft::Transition;
 use quorumscope_core::script::{
     ClientAction, Command, Condition, Disk, Names, Percent, Quality, Step, holds, parse_line_with,
 };
-use quorumscope_core::server::Protocol;
 use quorumscope_core::sim::World;
+use quorumscope_core::spec::Ability;
 use quorumscope_core::time::Duration;
 use quorumscope_core::view::leader_of;
 
@@ -228,10 +228,12 @@ fn ask_for_voters(everyone: &[ServerId], trial: &mut Trial) {
     let now = now.map_or_else(Vec::new, |now| now.voters().to_vec());
     let first = (1..=everyone.len()).rev().map(|more| &everyone[..more]);
     let any = everyone.chunks(1);
-    let none = match trial.world.settings().protocol {
-        Protocol::Zab => Some(&everyone[..0]),
-        Protocol::Raft | Protocol::Of(_) => None,
-    };
+    let has_files = trial
+        .world
+        .settings()
+        .protocol
+        .has(Ability::ConfigurationFiles);
+    let none = has_files.then_some(&everyone[..0]);
     for more in first.chain(any).chain(none) {
         let voters = everyone
             .iter()

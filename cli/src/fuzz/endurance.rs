@@ -2,8 +2,8 @@
 //! server restarts or is lost, disks are slow. Its clients are served all the same.
 
 use quorumscope_core::ids::ServerId;
-use quorumscope_core::server::Protocol;
 use quorumscope_core::sim::Node;
+use quorumscope_core::spec::Ability;
 use quorumscope_core::time::Duration;
 use quorumscope_core::view::leader_of;
 
@@ -47,9 +47,8 @@ pub(super) fn endure(trial: &mut Trial, seed: u64) -> Result<(), Failed> {
     if trial.world.servers() > 2 {
         burdens.extend([Burden::ServerLost, Burden::LeaderSleeps]);
     }
-    match trial.world.settings().protocol {
-        Protocol::Zab => burdens.push(Burden::SlowDisks),
-        Protocol::Raft | Protocol::Of(_) => {}
+    if trial.world.settings().protocol.has(Ability::Epochs) {
+        burdens.push(Burden::SlowDisks);
     }
     match dice.one(&burdens) {
         Burden::ClockSetBack => clock_set_back(trial, &mut dice),

@@ -4,8 +4,8 @@
 use quorumscope_core::client::State;
 use quorumscope_core::ids::{ClientId, ServerId};
 use quorumscope_core::script::{Command, Step, parse_line};
-use quorumscope_core::server::Protocol;
 use quorumscope_core::sim::{ClientNode, Node, World};
+use quorumscope_core::spec::Ability;
 use quorumscope_core::time::{Duration, Time};
 
 use super::dice::{Beside, Dice};
@@ -244,10 +244,8 @@ fn clock_set(world: &World, dice: &mut Dice) -> String {
 /// All disks are on one storage network, and that is slow for a while. Raft's election timeouts allow for
 /// less than Zab's limits.
 fn slow_disks(world: &World, dice: &mut Dice) -> String {
-    let most = match world.settings().protocol {
-        Protocol::Raft | Protocol::Of(_) => 100_000,
-        Protocol::Zab => 400_000,
-    };
+    let has_epochs = world.settings().protocol.has(Ability::Epochs);
+    let most = if has_epochs { 400_000 } else { 100_000 };
     let (latency, end) = (dice.span(20_000, most), dice.span(200_000, 2_000_000));
     let servers = world.nodes().iter().map(Node::id);
     let lines = servers

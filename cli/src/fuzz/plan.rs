@@ -3,8 +3,8 @@
 use quorumscope_core::bandwidth::Bandwidth;
 use quorumscope_core::raft::{Membership, PreVote};
 use quorumscope_core::script::{Header, Percent, Setting, Span};
-use quorumscope_core::server::Protocol;
 use quorumscope_core::sim::Settings;
+use quorumscope_core::spec::Replication;
 use quorumscope_core::time::Duration;
 
 use super::Options;
@@ -88,10 +88,10 @@ pub(super) fn header(seed: u64, options: &Options, dice: &mut Dice) -> Header {
     membership(&mut settings, dice);
     elections(&mut settings, dice);
     logs(&mut settings, dice);
-    match options.protocol {
-        Protocol::Zab => histories(&mut settings, dice),
-        Protocol::Of(_) => timeouts(&mut settings, dice),
-        Protocol::Raft => {}
+    match options.protocol.spec().replication {
+        Replication::Zab => histories(&mut settings, dice),
+        Replication::Own => timeouts(&mut settings, dice),
+        Replication::Raft => {}
     }
     hardware(&mut settings, &mut Beside::Settings.dice(seed));
     settings.retain(|setting| setting.applies_to(options.protocol));

@@ -52,7 +52,8 @@ fn came(ledger: &Ledger, place: usize, protocol: Protocol) -> String {
     let by = list(&leadership.by);
     let how = match protocol {
         Protocol::Raft => format!("Elected by {by}"),
-        Protocol::Zab | Protocol::Of(_) => format!("{by} took over its history"),
+        Protocol::Of(_) => unreachable!("only Raft and Zab have a twin"),
+        Protocol::Zab => format!("{by} took over its history"),
     };
     if place == 0 {
         let since = leadership.from.time.since(Time::ZERO);
@@ -101,7 +102,8 @@ fn kept(ledger: &Ledger, leadership: &Leadership, protocol: Protocol, now: Event
             };
             format!(" {what} {was} uncommitted and {is} in {leader}'s log: {it} {stays}, {fate}.")
         }
-        Protocol::Zab | Protocol::Of(_) => format!(
+        Protocol::Of(_) => unreachable!("only Raft and Zab have a twin"),
+        Protocol::Zab => format!(
             " {what} {was} uncommitted and {is} in {leader}'s history: {}{it} {is} committed, \
              before anything new is broadcast.",
             taken_over(ledger, leadership)
@@ -141,7 +143,8 @@ fn lost(ledger: &Ledger, leadership: &Leadership, protocol: Protocol, now: Event
     };
     let (holdings, goes, gone) = match protocol {
         Protocol::Raft => ("log", "overwritten", "overwritten"),
-        Protocol::Zab | Protocol::Of(_) => ("history", "cut off", "cut off by TRUNC"),
+        Protocol::Of(_) => unreachable!("only Raft and Zab have a twin"),
+        Protocol::Zab => ("history", "cut off", "cut off by TRUNC"),
     };
     let fate = match first.loss(ledger, leadership, now) {
         Loss::Gone => "in no log any more".to_owned(),
@@ -174,7 +177,8 @@ fn named(entries: &[&Uncommitted], protocol: Protocol) -> String {
     };
     let (one, many) = match protocol {
         Protocol::Raft => ("Entry", "Entries"),
-        Protocol::Zab | Protocol::Of(_) => ("Transaction", "Transactions"),
+        Protocol::Of(_) => unreachable!("only Raft and Zab have a twin"),
+        Protocol::Zab => ("Transaction", "Transactions"),
     };
     if entries.len() == 1 {
         return format!("{one} {} ({})", place(first), first.label);

@@ -322,8 +322,9 @@ fn count(done: &[bool]) -> usize {
 
 /// What belongs to the first run and to its twin: Raft's first.
 pub(super) fn in_order<T>(first: &Player, [own, twins]: [T; 2]) -> [T; 2] {
-    match first.world().settings().protocol {
-        Protocol::Raft => [own, twins],
-        Protocol::Zab | Protocol::Of(_) => [twins, own],
+    if first.world().settings().protocol.runs_raft() {
+        [own, twins]
+    } else {
+        [twins, own]
     }
 }

@@ -155,8 +155,8 @@ impl Default for Header {
     fn default() -> Self {
         Self {
             format: FORMAT_VERSION,
-            protocol: Protocol::Raft,
-            servers: Protocol::Raft.usual_servers(),
+            protocol: Protocol::default(),
+            servers: Protocol::default().usual_servers(),
             seed: 1,
             behaviour: None,
             settings: Vec::new(),

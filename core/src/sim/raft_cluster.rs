@@ -43,10 +43,10 @@ impl<C: RaftCluster> AnyRaftCluster for C {
 
 impl Protocol {
     pub(crate) fn raft(self) -> Option<&'static dyn AnyRaftCluster> {
-        match self {
-            Self::Raft => Some(&ZooKeeperOnRaft),
-            Self::Zab => None,
-            Self::Of(_) => self.service()?.raft(),
+        match self.service() {
+            Some(service) => service.raft(),
+            None if self.runs_raft() => Some(&ZooKeeperOnRaft),
+            None => None,
         }
     }
 

@@ -98,3 +98,123 @@ fn no_code_takes_one_protocol_to_be_the_opposite_of_another() {
     ];
     assert_absent(&["core/src", "cli/src", "web/src"], &[], &questions);
 }
+
+/// The modules of the core up to the world. Each may import only those before it.
+const CORE_LAYERS: &str = "defaults erased time bandwidth ids digest random dice explain sentence rules message_kinds \
+    traits quorum raft zab zookeeper spec systems client machine server sim";
+
+/// This file imports the folders of the services, as the macro in `systems/list.rs` does.
+const REGISTRY: &str = "core/src/sim/host/registry.rs";
+
+/// Code that belongs to ZooKeeper, to a list of all protocols, or to the comparison of Raft with Zab.
+const NOT_SHARED: [&str; 9] = [
+    "core/src/server/",
+    "core/src/systems/",
+    "core/src/spec/",
+    "core/src/compare/",
+    "core/src/check/clients/",
+    "core/src/check/service/",
+    "core/src/check/zab/",
+    "cli/src/bench.rs",
+    "etcd",
+];
+
+/// The path and the code of each file in a folder, without comments and tests.
+fn code_in(folder: &str) -> Vec<(String, String)> {
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
+    let files = sources(&root.join(folder)).into_iter().map(|file| {
+        let text = fs::read_to_string(&file).unwrap();
+        let lines = text.lines().take_while(|line| *line != "mod tests {");
+        let code: Vec<_> = lines
+            .filter(|line| !line.trim().starts_with("//"))
+            .collect();
+        let path = file.strip_prefix(&root).unwrap().to_string_lossy();
+        (path.replace('\\', "/"), code.join("\n"))
+    });
+    files.filter(|(path, _)| !path.contains("tests")).collect()
+}
+
+/// The first segment of each path that follows `root`, also within a group: `crate::{a::{b, c}, d}` gives `a` and `d`.
+fn imports<'a>(code: &'a str, root: &str) -> Vec<&'a str> {
+    let name = |text: &'a str| {
+        text.trim_start()
+            .split(|c: char| !c.is_alphanumeric() && c != '_')
+            .next()
+    };
+    let mut names = Vec::new();
+    for rest in code.split(root).skip(1) {
+        names.extend(name(rest));
+        let mut depth = 0;
+        for (at, c) in rest.char_indices() {
+            depth += i32::from(c == '{') - i32::from(c == '}');
+            match (depth, c) {
+                (0, _) => break,
+                (1, '{' | ',') => names.extend(name(&rest[at + 1..])),
+                _ => {}
+            }
+        }
+    }
+    names.retain(|name| !name.is_empty());
+    names
+}
+
+#[test]
+fn imports_point_one_way_from_the_world_down() {
+    assert_eq!(
+        imports("use crate::{a::{b, c},\n d}; crate::e::f(g, h)", "crate::"),
+        ["a", "d", "e"]
+    );
+    let layer = |name: &str| CORE_LAYERS.split(' ').position(|it| it == name);
+    let mut found = Vec::new();
+    for (path, code) in code_in("core/src") {
+        let module = path.trim_end_matches(".rs").trim_end_matches("/mod");
+        let segments: Vec<_> = module.split('/').skip(2).collect();
+        let Some(own) = layer(segments[0]).filter(|_| path != REGISTRY) else {
+            continue;
+        };
+        for root in ["crate::", &"super::".repeat(segments.len())] {
+            let names = imports(&code, root).into_iter();
+            let upward = names.filter(|name| layer(name).is_none_or(|it| it > own));
+            found.extend(upward.map(|name| format!("{path} imports {name}")));
+        }
+    }
+    assert!(found.is_empty(), "\n{}", found.join("\n"));
+}
+
+/// The lines of shared code that name a variant of an enum, import its variants, or rename it.
+fn shared_lines_naming(name: &str) -> Vec<String> {
+    let patterns =
+        ["::Raft", "::Zab", "::Of", "::Own", "::*", "::{", " as "].map(|it| format!("{name}{it}"));
+    let mut found = Vec::new();
+    for (path, code) in ["core/src", "cli/src", "web/src", "picture/src"]
+        .into_iter()
+        .flat_map(code_in)
+    {
+        if NOT_SHARED.iter().all(|it| !path.contains(it)) {
+            let code = code.replace("ByProtocol", "");
+            let lines = code
+                .lines()
+                .filter(|line| patterns.iter().any(|it| line.contains(it)));
+            found.extend(lines.map(|line| format!("{path}: {}", line.trim())));
+        }
+    }
+    found
+}
+
+/// Ask for an `Ability` instead. Code that shows the inside of a replica matches on `Replication`.
+#[test]
+fn shared_code_rarely_names_a_protocol_and_never_joins_two_in_one_arm() {
+    for (name, limit) in [("Protocol", 25), ("Replication", 40)] {
+        let lines = shared_lines_naming(name);
+        assert!(
+            lines.len() <= limit,
+            "{} lines:\n{}",
+            lines.len(),
+            lines.join("\n")
+        );
+        let joined = lines
+            .iter()
+            .find(|line| line.contains(&format!(" | {name}::")));
+        assert_eq!(joined, None);
+    }
+}

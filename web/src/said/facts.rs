@@ -1,7 +1,7 @@
 //! What the inspector says of a thing: its facts, and which of them the last event changed.
 
 use quorumscope_core::ids::ServerId;
-use quorumscope_core::script::Protocol;
+use quorumscope_core::spec::Replication;
 use quorumscope_core::time::Duration;
 use quorumscope_core::view::{
     ClientView, LinkView, MessageView, OperationView, RecipeView, ServerView, SessionView,
@@ -99,13 +99,13 @@ pub fn runs_down(name: &str) -> bool {
 }
 
 fn of_server(server: &ServerView) -> Vec<Fact> {
-    let mut facts = match server.protocol {
-        Protocol::Raft => of_replica(server),
-        Protocol::Zab => server
+    let mut facts = match server.protocol.spec().replication {
+        Replication::Raft => of_replica(server),
+        Replication::Zab => server
             .zab
             .as_ref()
             .map_or_else(Vec::new, |zab| zab_facts::of_server(server, zab)),
-        Protocol::Of(_) => return of_program(server),
+        Replication::Own => return of_program(server),
     };
     facts.extend([
         fact("snapshot", snapshot(server)),

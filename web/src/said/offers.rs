@@ -4,7 +4,7 @@
 //! says why it is refused.
 
 use quorumscope_core::ids::{ClientId, Endpoint, MessageId, ServerId};
-use quorumscope_core::script::Protocol;
+use quorumscope_core::spec::Replication;
 use quorumscope_core::view::{ClientView, LinkView, MessageView, ServerView, SystemView, View};
 
 use crate::input::Favourite;
@@ -384,12 +384,12 @@ pub fn is_system(view: &View) -> bool {
 /// Why what a lecturer does under Raft cannot be done here.
 pub fn has_no_meaning(view: &View, wanted: Favourite) -> Option<&'static str> {
     let of_timers = matches!(wanted, Favourite::SpreadTimers | Favourite::AlignTimers);
-    match view.protocol {
-        Protocol::Raft => None,
-        Protocol::Zab => of_timers.then_some(
+    match view.protocol.spec().replication {
+        Replication::Raft => None,
+        Replication::Zab => of_timers.then_some(
             "Under Zab a vote is compared and not granted: the best history wins, whoever begins, and no vote is split.",
         ),
-        Protocol::Of(_) => (wanted != Favourite::BringBack).then_some(
+        Replication::Own => (wanted != Favourite::BringBack).then_some(
             "It is meant for Raft and Zab. Click a server or client to see what you can ask it for.",
         ),
     }

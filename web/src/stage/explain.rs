@@ -1,7 +1,7 @@
 //! One sentence about each thing, arc and mark on the stage: what it is at this very instant.
 
 use quorumscope_core::ids::{Endpoint, ServerId};
-use quorumscope_core::script::Protocol;
+use quorumscope_core::spec::Replication;
 use quorumscope_core::time::Duration;
 use quorumscope_core::view::{
     ClientView, DeathView, LinkView, MessageView, ServerView, SystemView, TimerView, View,
@@ -146,15 +146,15 @@ fn timer(server: &ServerView) -> Option<String> {
     let id = server.id;
     if let Some(timer) = server.timer {
         let left = left(timer);
-        return Some(match (server.protocol, server.role) {
-            (Protocol::Of(_), _) => system_timer(id.into(), &left, server.system.as_ref()?),
-            (Protocol::Zab, _) => {
+        return Some(match (server.protocol.spec().replication, server.role) {
+            (Replication::Own, _) => system_timer(id.into(), &left, server.system.as_ref()?),
+            (Replication::Zab, _) => {
                 format!("If {id} hears nothing from its leader for {left}, it looks for a new one.")
             }
-            (Protocol::Raft, "candidate") => format!(
+            (Replication::Raft, "candidate") => format!(
                 "{id}'s election timer: {left} left. When it runs out, {id} tries again in the next term."
             ),
-            (Protocol::Raft, _) => format!(
+            (Replication::Raft, _) => format!(
                 "{id}'s election timer: {left} left. When it runs out, {id} asks for votes."
             ),
         });

@@ -42,7 +42,7 @@ mod zab;
 use std::rc::Rc;
 
 use quorumscope_core::ids::{ClientId, Endpoint, ServerId};
-use quorumscope_core::script::Protocol;
+use quorumscope_core::spec::Ability;
 use quorumscope_core::view::{About, View};
 use yew::prelude::*;
 
@@ -220,11 +220,10 @@ fn Ring(RingProps { stage: props, size }: &RingProps) -> Html {
             <Links view={Rc::clone(view)} layout={Rc::clone(&layout)} marks={Rc::clone(&marks)} />
             { commit::commit(view, &layout) }
             { transfers(view, &layout) }
-            { match view.protocol {
-                Protocol::Zab if !crate::FULL => Html::default(),
-                Protocol::Zab => html! { <>{ zab::votes(view, &layout) }{ zab::synchronisation(view, &layout) }</> },
-                Protocol::Raft | Protocol::Of(_) => Html::default(),
-            } }
+            if crate::FULL && view.protocol.has(Ability::Epochs) {
+                { zab::votes(view, &layout) }
+                { zab::synchronisation(view, &layout) }
+            }
             { deaths(view, &layout) }
             { messages(view, &layout, &marks) }
             { timer::arcs(view, &layout) }

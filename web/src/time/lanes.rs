@@ -4,6 +4,7 @@ use std::fmt::Write;
 
 use quorumscope_core::ids::Endpoint;
 use quorumscope_core::script::Protocol;
+use quorumscope_core::spec::Replication;
 use quorumscope_core::time::{Duration, Time};
 use quorumscope_core::view::{Past, State};
 use yew::prelude::*;
@@ -217,10 +218,10 @@ pub(crate) fn marks(chart: &Chart, now: Time) -> Html {
 
 /// What the cluster was busy with: a band above the lanes for each phase.
 pub(crate) fn phases(chart: &Chart, runs: Protocol) -> Html {
-    let names_broadcast = match runs {
-        Protocol::Raft => false,
-        Protocol::Zab => true,
-        Protocol::Of(_) => return Html::default(),
+    let names_broadcast = match runs.spec().replication {
+        Replication::Raft => false,
+        Replication::Zab => true,
+        Replication::Own => return Html::default(),
     };
     let (top, foot) = chart.edges();
     let phases = chart.diagram.phases();

@@ -2,6 +2,7 @@
 
 use quorumscope_core::ids::Endpoint;
 use quorumscope_core::script::Protocol;
+use quorumscope_core::spec::Replication;
 use quorumscope_core::time::Time;
 use quorumscope_core::view::{About, Arrow, Diagram, Fate, State, Wedge};
 
@@ -10,10 +11,10 @@ use crate::widgets::clock;
 
 /// What a wedge is called. Zab has no election timers.
 pub(crate) const fn name_of_timer(runs: Protocol) -> &'static str {
-    match runs {
-        Protocol::Raft => "election timer",
-        Protocol::Zab => "timer for its leader",
-        Protocol::Of(_) => "waits for an answer",
+    match runs.spec().replication {
+        Replication::Raft => "election timer",
+        Replication::Zab => "timer for its leader",
+        Replication::Own => "waits for an answer",
     }
 }
 
@@ -38,8 +39,8 @@ pub(crate) fn explain(diagram: &Diagram, thing: Thing, runs: Protocol) -> Option
             let mut timers = diagram.running.iter().chain(&diagram.timers);
             let timer = timers.find(|it| (it.server, it.set) == (server, set))?;
             Some((
-                match runs {
-                    Protocol::Of(_) => format!("{server} waits for an answer"),
+                match runs.spec().replication {
+                    Replication::Own => format!("{server} waits for an answer"),
                     _ => format!("{server}'s {}", name_of_timer(runs)),
                 },
                 of_timer(timer, diagram.to, runs),
@@ -80,10 +81,10 @@ pub(crate) fn explain(diagram: &Diagram, thing: Thing, runs: Protocol) -> Option
 /// What a timer is for, and what came of it.
 fn of_timer(timer: &Wedge, now: Time, runs: Protocol) -> String {
     let (set, rings) = (clock(timer.set), clock(timer.rings));
-    let then = match runs {
-        Protocol::Raft => "stands for election",
-        Protocol::Zab => "looks for a new leader",
-        Protocol::Of(_) => {
+    let then = match runs.spec().replication {
+        Replication::Raft => "stands for election",
+        Replication::Zab => "looks for a new leader",
+        Replication::Own => {
             return format!(
                 "From {set} to {rings}. If no answer has come by then, it acts by itself."
             );

@@ -10,8 +10,9 @@ use crate::client::ClientFact;
 use crate::explain::{Explain, Weight};
 use crate::ids::{Endpoint, ServerId};
 use crate::raft::{self, Index, RaftFact};
-use crate::server::{Protocol, Server, ServerRole, Timer};
+use crate::server::{Server, ServerRole, Timer};
 use crate::sim::{ClientNode, DeadMessage, Fact, InFlight, Node, Record, World, WorldFact};
+use crate::spec::Replication;
 use crate::systems::{Running, Stance};
 use crate::time::Time;
 use crate::view::Family;
@@ -155,10 +156,10 @@ impl Diagram {
 
     /// Election timers that were set, stopped or ran out.
     fn take_timers(&mut self, world: &World) {
-        let timer = match world.settings().protocol {
-            protocol if protocol.runs_raft() => Timer::Raft(raft::Timer::Election),
-            Protocol::Zab => Timer::Zab(zab::Timer::Silence),
-            _ => Timer::System(0),
+        let timer = match world.settings().protocol.spec().replication {
+            Replication::Raft => Timer::Raft(raft::Timer::Election),
+            Replication::Zab => Timer::Zab(zab::Timer::Silence),
+            Replication::Own => Timer::System(0),
         };
         for node in world.nodes() {
             let rings = node.rings_at(timer).filter(|_| node.is_up());

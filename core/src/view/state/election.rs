@@ -4,18 +4,18 @@ use super::ground::{Count, Ground, Obstacle, hindrances};
 use super::leadership::stands;
 use super::zab_election;
 use crate::ids::ServerId;
-use crate::machine::Protocol;
 use crate::raft::{AnyMessage, AnyReplica, Ballot, MessageKind, Role};
 use crate::sentence::{Part, Sentence, Topic, Urgency, join, verb, words};
 use crate::sim::Node;
+use crate::spec::Replication;
 use crate::systems::gated;
 use crate::time::{Duration, Time};
 
 pub(super) fn tell(ground: Ground<'_>, out: &mut Vec<Sentence>) {
-    let under_way = match ground.protocol() {
-        protocol if protocol.runs_raft() => voting(ground),
-        Protocol::Zab => gated!("zab", zab_election::under_way(ground)),
-        _ => return,
+    let under_way = match ground.protocol().spec().replication {
+        Replication::Raft => voting(ground),
+        Replication::Zab => gated!("zab", zab_election::under_way(ground)),
+        Replication::Own => return,
     };
     let (urgency, parts) = if let Some(why) = votes_too_late(ground) {
         (Urgency::Stuck, why)

@@ -3,17 +3,17 @@
 use super::commit::transaction;
 use super::ground::Ground;
 use crate::ids::ServerId;
-use crate::machine::Protocol;
 use crate::sentence::{Part, Sentence, Topic, Urgency, verb, words};
+use crate::spec::Replication;
 
 pub(super) fn tell(ground: Ground<'_>, out: &mut Vec<Sentence>) {
     let Some(leader) = ground.leaders().last().copied() else {
         return;
     };
-    let change = match ground.protocol() {
-        protocol if protocol.runs_raft() => configuration(ground, leader),
-        Protocol::Zab => ensemble(ground, leader),
-        _ => return,
+    let change = match ground.protocol().spec().replication {
+        Replication::Raft => configuration(ground, leader),
+        Replication::Zab => ensemble(ground, leader),
+        Replication::Own => return,
     };
     let change = change.into_iter().chain(transfer(ground, leader));
     out.extend(change.map(|parts| Sentence {

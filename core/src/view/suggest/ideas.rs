@@ -4,8 +4,9 @@ use super::Suggestion;
 use crate::client::State;
 use crate::client::recipes::{Progress, Running};
 use crate::ids::{ClientId, ServerId};
-use crate::server::{Protocol, Server, ServerRole};
+use crate::server::{Server, ServerRole};
 use crate::sim::{Node, World};
+use crate::spec::Replication;
 use crate::systems::{Idea, Listed, Visitor};
 use crate::view::leader_of;
 use crate::view::tree::shown;
@@ -265,10 +266,10 @@ fn cut_off(world: &World, leader: ServerId) -> String {
 
 /// What may come between a cluster and its leader.
 fn elections(world: &World) -> Vec<Suggestion> {
-    match world.settings().protocol {
-        protocol if protocol.runs_raft() => raft_elections(world),
-        Protocol::Zab => zab_elections(world),
-        _ => Vec::new(),
+    match world.settings().protocol.spec().replication {
+        Replication::Raft => raft_elections(world),
+        Replication::Zab => zab_elections(world),
+        Replication::Own => Vec::new(),
     }
 }
 
