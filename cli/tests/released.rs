@@ -114,6 +114,13 @@ fn assert_extends(now: &Value, then: &Value, path: &str) {
                 assert_extends(now.get(key).expect(&path), then, &path);
             }
         }
+        // A reworded sentence may be cut into other parts, but it still links to all that it named.
+        Value::Array(parts) if path.ends_with(".parts") => {
+            let is_link = |part: &&Value| part.as_object().is_some_and(|it| it.len() > 1);
+            for link in parts.iter().filter(is_link) {
+                assert!(now.as_array().expect(path).contains(link), "{path}: {link}");
+            }
+        }
         Value::Array(items) => {
             for (place, then) in items.iter().enumerate() {
                 // New invariants may stand between the released ones.

@@ -28,7 +28,7 @@ fn events_also_arrive_under_their_short_names_and_do_not_bubble() {
     );
     let expected = json!({
         "ready": [false],
-        "change": [false, "time", "playing", "run"],
+        "change": [false, "time", "playing", "run", "disaster"],
         "violation": [false, "time", "invariant", "what"],
     });
     page.wait_until("heard.violation");
