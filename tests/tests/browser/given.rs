@@ -1,0 +1,1 @@
+//! The state that a lecturer gives, edited in the log grid.
