@@ -107,10 +107,17 @@ mod tests {
         Line(u8, String),
     }
 
-    /// The constants are what wasm32 gives too; the browser tests assert the same of whole runs.
+    /// Stored recordings hold such digests, so neither the hasher nor a new compiler may change them.
     #[test]
     fn the_digest_of_a_value_is_pinned() {
-        assert_eq!(Digest::of(&Shape::Point), Digest::of(&Shape::Point));
+        let line = Shape::Line(1, "ab".into());
+        assert_eq!(Digest::of(&Shape::Point).to_string(), "efab387329c28e5b");
+        assert_eq!(Digest::of(&line).to_string(), "75e2fa72e2578c2c");
+        assert_eq!(Digest::of(&[1u64, 2][..]).to_string(), "2f4d27a52d15acea");
+    }
+
+    #[test]
+    fn different_values_have_different_digests() {
         assert_ne!(
             Digest::of(&Shape::Point),
             Digest::of(&Shape::Line(0, String::new()))
