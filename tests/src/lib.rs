@@ -10,3 +10,8 @@ pub mod released;
 pub mod scripts;
 pub mod search;
 pub mod shared;
+
+/// Runs the examples of the guide to the library.
+#[cfg(doctest)]
+#[doc = include_str!("../../docs/library.md")]
+struct LibraryGuide;
