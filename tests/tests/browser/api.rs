@@ -100,41 +100,6 @@ fn a_change_is_told_after_every_action_and_while_time_runs() {
 }
 
 #[test]
-fn the_view_has_what_its_documentation_lists() {
-    let (page, leader) = Page::led();
-    page.run(&format!("client A open {leader}"));
-    page.run("client A create /app hello");
-    page.advance(300);
-    let documentation = include_str!("../../../docs/embedding.md");
-    let rows = documentation
-        .split_once("## The view")
-        .and_then(|(_, after)| after.split_once("\n## "))
-        .expect("the documentation has a section on the view")
-        .0;
-    let view = page.view();
-    let mut compared = 0;
-    for row in rows.lines().filter(|line| line.starts_with("| `")) {
-        let mut cells = row.split('|').skip(1);
-        let fields = cells.next().unwrap();
-        let holds = cells.next().unwrap();
-        for field in ticked(fields) {
-            assert!(view.get(field).is_some(), "the view has no {field}");
-        }
-        let Some(first) = view[ticked(fields)[0]].get(0) else {
-            continue;
-        };
-        for field in ticked(&outside_brackets(holds)) {
-            assert!(
-                first.get(field).is_some(),
-                "{fields}: there is no {field} in {first}"
-            );
-            compared += 1;
-        }
-    }
-    assert!(compared > 40, "only {compared} fields were compared");
-}
-
-#[test]
 fn load_starts_over() {
     let page = Page::at("laboratory.html?paused");
     page.advance(100);
@@ -176,26 +141,4 @@ fn an_element_that_is_taken_off_and_put_back_starts_over() {
     page.wait_until("$$('[data-server]').length === 5");
     page.advance(10);
     assert_eq!(page.view()["time"], 10);
-}
-
-/// What stands between backticks.
-fn ticked(text: &str) -> Vec<&str> {
-    text.split('`').skip(1).step_by(2).collect()
-}
-
-/// The text without what is in brackets.
-fn outside_brackets(text: &str) -> String {
-    let mut depth = 0_u32;
-    text.chars()
-        .filter(|&character| {
-            if character == '(' {
-                depth += 1;
-            }
-            let outside = depth == 0;
-            if character == ')' {
-                depth = depth.saturating_sub(1);
-            }
-            outside
-        })
-        .collect()
 }

@@ -9,4 +9,5 @@ mod language;
 mod protocol_pages;
 mod released;
 mod scenarios;
+mod view_page;
 mod web_layers;
