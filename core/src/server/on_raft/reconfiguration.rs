@@ -1,4 +1,8 @@
-//! How a server that runs Raft keeps what a client was promised of the ensemble.
+//! A client's `reconfig` under Raft.
+//!
+//! The outcome depends on which servers are up to date, and only the leader knows that. So the leader stamps the
+//! command with it, as with the time, and every server decides alike. The request then stays in the replicated state
+//! until a leader has carried it out.
 
 use super::side::RaftSide;
 use crate::ids::ServerId;

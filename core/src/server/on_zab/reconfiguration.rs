@@ -1,4 +1,4 @@
-//! What a leader that runs Zab makes of a client's wish for another ensemble.
+//! A client's `reconfig` under Zab. The leader decides it, because only the leader knows which servers are up to date.
 
 use super::side::ZabSide;
 use crate::zab::{Configuration, ProposeError};
