@@ -18,7 +18,7 @@ jobs:
     runs-on: ubuntu-latest
     steps:
       - uses: actions/checkout@v5
-      - run: cargo xtask test
+      - run: cargo xtask test --all
       - uses: actions/upload-artifact@v4
         with:
           name: page

@@ -1,12 +1,11 @@
 //! Chromium and its driver: where they are, how they get there, and screenshots through them.
 
-use crate::build;
-use anyhow::{Result, ensure};
+use crate::{apt, build};
+use anyhow::{Context, Result, ensure};
 use std::env;
 use std::ffi::OsString;
 use std::path::PathBuf;
-use std::process::Command;
-use xtask::shell::{command, find, read, run};
+use xtask::shell::{command, find, run};
 
 const HOW_TO: &str = "\
 the browser tests need Chromium and its ChromeDriver, of the same version; install them with
@@ -30,28 +29,8 @@ pub(crate) fn install() -> Result<PathBuf> {
         println!("  Chromium's driver: {}", driver.display());
         return Ok(driver);
     }
-    let apt = find("apt-get").and_then(|_| as_root("apt-get"));
-    if let Some(mut update) = apt {
-        println!("  Chromium and its driver: installing them with apt (about a minute)");
-        run(update.args(["update", "-q"]))?;
-        let mut install = as_root("apt-get").unwrap_or(update);
-        run(install
-            .args(["install", "-q", "-y", "--no-install-recommends"])
-            .args(["chromium", "chromium-driver"]))?;
-    }
-    driver().ok_or_else(|| anyhow::anyhow!(HOW_TO))
-}
-
-/// A command with the rights of the administrator, if it needs no password.
-pub(crate) fn as_root(program: &str) -> Option<Command> {
-    let mut root = if read(&mut command("id", &["-u"]))? == "0" {
-        command(program, &[])
-    } else {
-        read(&mut command("sudo", &["-n", "true"]))?;
-        command("sudo", &["-n", "DEBIAN_FRONTEND=noninteractive", program])
-    };
-    root.env("DEBIAN_FRONTEND", "noninteractive");
-    Some(root)
+    apt::install(&["chromium", "chromium-driver"]).context(HOW_TO)?;
+    driver().context(HOW_TO)
 }
 
 /// Takes screenshots of the page that is in `dist/`.

@@ -7,18 +7,10 @@ use xtask::shell::{build_pictures, command, root, run};
 use xtask::tools::{self, FIGURE, FULL, WASM_TARGET, linked};
 
 /// How Cargo is asked for the program that makes the page.
-const PAGE: &[&str] = &["--package", "xtask-page"];
-/// The same with what the tests need of its package. What it is built on takes minutes to compile, and Cargo
-/// compiles it again when the features are others.
-pub(crate) const PAGE_AND_TESTS: &[&str] =
-    &["--package", "xtask-page", "--features", "test-runner"];
+pub(crate) const PAGE: &[&str] = &["--package", "xtask-page"];
 
 /// Builds the small page in `dist/`, and tells what a reader downloads.
 pub(crate) fn build() -> Result<()> {
-    build_with(PAGE)
-}
-
-fn build_with(program: &[&str]) -> Result<()> {
     prepare()?;
     begin_pictures();
     println!("Compiling the page's two modules for size (several minutes)");
@@ -26,7 +18,7 @@ fn build_with(program: &[&str]) -> Result<()> {
     // Cargo gives both modules the same file name.
     std::fs::copy(linked("web", FULL), linked("web", FIGURE))?;
     run(&mut compile(&["--profile", "web"]))?;
-    page(program, "small")?;
+    page("small")?;
     println!("The page is in dist/: any web host, or a folder on one, can serve it.");
     Ok(())
 }
@@ -40,18 +32,13 @@ pub(crate) fn prepare() -> Result<()> {
 /// Builds `dist/` for trying things out: soon there, large, and with every check of a debug build.
 pub(crate) fn quick() -> Result<()> {
     run(&mut compile(&[]))?;
-    page(PAGE, "quick")
+    page("quick")
 }
 
 /// Builds the small page, and packs it for other places.
 pub(crate) fn package() -> Result<()> {
-    package_with(PAGE)
-}
-
-/// The same with the program that the tests build, too.
-pub(crate) fn package_with(program: &[&str]) -> Result<()> {
-    build_with(program)?;
-    page(program, "package")
+    build()?;
+    page("package")
 }
 
 /// Begins to compile the program that draws the still pictures of the chapters. The page keeps one core busy
@@ -70,9 +57,9 @@ fn compile(options: &[&str]) -> Command {
 }
 
 /// Runs the program that makes the page.
-fn page(program: &[&str], what: &str) -> Result<()> {
+fn page(what: &str) -> Result<()> {
     let mut cargo = command("cargo", &["run", "--locked"]);
-    run(cargo.args(program).args(["--", what]))
+    run(cargo.args(PAGE).args(["--", what]))
 }
 
 /// The folder that holds the built page.

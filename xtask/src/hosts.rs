@@ -1,8 +1,8 @@
 //! What the browser tests of course sites need: site generators of `PyPI`, libraries of npm, and
 //! Firefox and `WebKit`. All of it goes into `target/hosts` or comes with the system's packages.
 
-use crate::browser::as_root;
-use anyhow::{Context, Result, bail, ensure};
+use crate::apt;
+use anyhow::{Context, Result, ensure};
 use std::fs;
 use std::path::{Path, PathBuf};
 use xtask::shell::{command, find, root, run};
@@ -49,10 +49,15 @@ pub(crate) fn install() -> Result<()> {
 }
 
 fn install_generators() -> Result<()> {
-    let python = folder().join("python/bin/python");
+    let python = folder().join(if cfg!(windows) {
+        "python/Scripts/python.exe"
+    } else {
+        "python/bin/python"
+    });
     if !python.exists() {
-        let system =
-            find("python3").context("there is no python3; install Python 3.11 or later")?;
+        let system = find("python3")
+            .or_else(|| find("python"))
+            .context("there is no python3; install Python 3.11 or later")?;
         println!("  Python's packages: making a place for them (some seconds)");
         let system = system.to_string_lossy();
         run(command(&system, &["-m", "venv"]).arg(folder().join("python")))?;
@@ -112,16 +117,8 @@ fn install_engines() -> Result<()> {
         return Ok(());
     }
     let names = packages.join(" ");
-    println!("  {names}: installing with apt (about a minute)");
-    let apt = || as_root("apt-get").filter(|_| find("apt-get").is_some());
-    let Some(mut update) = apt() else {
-        bail!("install these packages, or what your system calls them: {names}");
-    };
-    run(update.args(["update", "-q"]))?;
-    let mut install = apt().unwrap_or(update);
-    run(install
-        .args(["install", "-q", "-y", "--no-install-recommends"])
-        .args(packages))
+    apt::install(&packages)
+        .with_context(|| format!("install these packages, or what your system calls them: {names}"))
 }
 
 /// Fills `target` unless it was filled from these very pins before.
@@ -138,6 +135,11 @@ fn install_once(
     if target.exists() {
         fs::remove_dir_all(target).with_context(|| target.display().to_string())?;
     }
+    println!(
+        "  Installing the packages of {} into {}",
+        pins.display(),
+        target.display()
+    );
     install(target)?;
     fs::write(note, wanted)?;
     Ok(())

@@ -2,6 +2,7 @@
 //!
 //! Each task says what it does and how long the slow parts take, and leaves alone what is already there.
 
+mod apt;
 mod browser;
 mod build;
 mod hosts;
@@ -23,8 +24,9 @@ cargo xtask serve [--port N]    build the page, serve it on loopback, build it a
 cargo xtask build [--quick]     build the page into the static folder dist/, as small as it gets
                                 --quick: for trying things out; soon there, and large
 cargo xtask package             build the page, and pack it: an archive for any folder, a package for npm
-cargo xtask test [--only STEP]  run every check, or only STEP (may be given more than once):
-                                format scripts lint doc native wasm page browser; hosts and semver only on request
+cargo xtask test [--all]        run the checks: format scripts lint doc native page browser
+                                --all: also the slow ones: searches wasm windows hosts
+cargo xtask test --only STEP    run only STEP (may be given more than once); the step semver runs only this way
 cargo xtask trunk               check in a browser that `trunk serve` works; installs Trunk if it is missing
 cargo xtask shots [PATH] [...]  take screenshots of the built page; --help tells the options
 cargo xtask publish             put dist/ on the branch gh-pages of the repository's origin
@@ -38,7 +40,7 @@ enum Task {
     Build { quick: bool },
     Package,
     Trunk,
-    Test { only: Vec<String> },
+    Test { all: bool, only: Vec<String> },
     Shots(Vec<OsString>),
     Publish,
     Release { tag: String },
@@ -66,7 +68,10 @@ impl Task {
             "build" => Self::Build { quick: false },
             "trunk" => Self::Trunk,
             "package" => Self::Package,
-            "test" => Self::Test { only: Vec::new() },
+            "test" => Self::Test {
+                all: false,
+                only: Vec::new(),
+            },
             "shots" => return Ok(Self::Shots(arguments.raw_args()?.collect())),
             "publish" => Self::Publish,
             "release" => Self::Release {
@@ -78,7 +83,8 @@ impl Task {
             match (&mut task, argument) {
                 (Self::Serve { port }, Long("port")) => *port = Some(arguments.value()?.parse()?),
                 (Self::Build { quick }, Long("quick")) => *quick = true,
-                (Self::Test { only }, Long("only")) => {
+                (Self::Test { all, .. }, Long("all")) => *all = true,
+                (Self::Test { only, .. }, Long("only")) => {
                     let step = arguments.value()?.string()?;
                     test::check_name(&step)?;
                     only.push(step);
@@ -100,7 +106,7 @@ impl Task {
             Self::Build { quick: false } => build::build(),
             Self::Trunk => trunk::check(),
             Self::Package => build::package(),
-            Self::Test { only } => test::run_steps(&only),
+            Self::Test { all, only } => test::run_steps(all, &only),
             Self::Shots(options) => browser::shots(options),
             Self::Publish => publish::publish(),
             Self::Release { tag } => publish::release(&tag),

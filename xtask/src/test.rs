@@ -3,7 +3,7 @@
 use crate::{browser, build, hosts, scripts, semver};
 use anyhow::{Result, bail};
 use std::env::consts::EXE_SUFFIX;
-use std::thread::{self, JoinHandle};
+use std::thread;
 use std::time::{Duration, Instant};
 use std::{fmt, fs};
 use xtask::shell::{EVERYTHING, FEATURES, command, run, run_and_read, target};
@@ -14,58 +14,91 @@ struct Step {
     /// What `--only` takes.
     name: &'static str,
     holds: &'static str,
+    tier: Tier,
     check: fn(&mut Tests) -> Result<()>,
 }
 
-const STEPS: [Step; 10] = [
+/// When a step runs without being named.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Tier {
+    Always,
+    /// With `--all`.
+    Slow,
+    /// Never: the step needs the repository's history, and a tool that takes a quarter of an hour to compile.
+    OnRequest,
+}
+
+const STEPS: [Step; 12] = [
     Step {
         name: "format",
         holds: "rustfmt has nothing to change",
+        tier: Tier::Always,
         check: format,
     },
     Step {
         name: "scripts",
         holds: "ESLint and the type checker find nothing in the JavaScript files",
+        tier: Tier::Always,
         check: |_| scripts::check(),
     },
     Step {
         name: "lint",
         holds: "clippy finds nothing, natively and for WebAssembly",
+        tier: Tier::Always,
         check: lint,
     },
     Step {
         name: "doc",
         holds: "the documentation builds without a warning",
+        tier: Tier::Always,
         check: doc,
     },
     Step {
         name: "native",
         holds: "the tests that need no set-up",
+        tier: Tier::Always,
         check: native,
-    },
-    Step {
-        name: "wasm",
-        holds: "the tests that are compiled to WebAssembly, in headless Chromium",
-        check: wasm,
     },
     Step {
         name: "page",
         holds: "the page builds and is packed; its weight against the budget",
-        check: |_| build::package_with(build::PAGE_AND_TESTS),
+        tier: Tier::Always,
+        check: |_| build::package(),
     },
     Step {
         name: "browser",
         holds: "the tests that drive the built page, in headless Chromium",
+        tier: Tier::Always,
         check: in_browser,
     },
     Step {
-        name: HOSTS,
+        name: "searches",
+        holds: "long random runs and exhaustive searches",
+        tier: Tier::Slow,
+        check: searches,
+    },
+    Step {
+        name: "wasm",
+        holds: "the tests that are compiled to WebAssembly, in headless Chromium",
+        tier: Tier::Slow,
+        check: wasm,
+    },
+    Step {
+        name: "windows",
+        holds: "everything compiles for Windows",
+        tier: Tier::Slow,
+        check: windows,
+    },
+    Step {
+        name: "hosts",
         holds: "the recipes for course sites, other browsers, accessibility",
+        tier: Tier::Slow,
         check: in_hosts,
     },
     Step {
-        name: SEMVER,
+        name: "semver",
         holds: "the Rust API holds all that the last release had",
+        tier: Tier::OnRequest,
         check: |_| semver::check(),
     },
 ];
@@ -79,25 +112,30 @@ pub(crate) fn check_name(name: &str) -> Result<()> {
     Ok(())
 }
 
-/// Runs every step, or only those named; an error if one failed.
-pub(crate) fn run_steps(only: &[String]) -> Result<()> {
-    let chosen = |step: &&Step| {
-        let asked = only.iter().any(|name| name == step.name);
-        asked || (only.is_empty() && ![HOSTS, SEMVER].contains(&step.name))
+fn select(all: bool, only: &[String]) -> Vec<&'static Step> {
+    let is_chosen = |step: &&Step| match step.tier {
+        _ if only.iter().any(|name| name == step.name) => true,
+        Tier::Always => all || only.is_empty(),
+        Tier::Slow => all,
+        Tier::OnRequest => false,
     };
-    let steps: Vec<_> = STEPS.iter().filter(chosen).collect();
+    STEPS.iter().filter(is_chosen).collect()
+}
+
+/// Runs the usual steps, all steps, or only those named; an error if one failed.
+pub(crate) fn run_steps(all: bool, only: &[String]) -> Result<()> {
+    let steps = select(all, only);
     let named = |name| steps.iter().copied().find(|step| step.name == name);
+    // A question about packages comes now, while the person is still watching.
+    if let Some(Err(error)) = named("browser").map(|_| browser::install()) {
+        println!("{error:#}\nThe other steps run all the same.");
+    }
+    // The page keeps only one core busy, so it is built beside the steps before it. The target is installed first,
+    // because two steps must not install it at once.
+    let page = named("page").filter(|_| tools::install_target().is_ok());
+    let mut page = page.map(|step| thread::spawn(|| step.run()));
     let mut outcomes = Vec::new();
-    let mut page: Option<JoinHandle<Outcome>> = None;
     for step in &steps {
-        // The page keeps only one core busy, so it is built beside the native tests. The set-up comes first, because
-        // two steps must not install the same thing at once. If it fails, a later step says why.
-        if step.name == "native"
-            && let Some(later) = named("page")
-            && tools::install_target().and(browser::install()).is_ok()
-        {
-            page = Some(thread::spawn(|| later.run()));
-        }
         outcomes.push(match page.take_if(|_| step.name == "page") {
             Some(page) => page.join().expect("a step returns its errors"),
             None => step.run(),
@@ -233,47 +271,60 @@ fn format(_: &mut Tests) -> Result<()> {
     run(&mut rustfmt)
 }
 
+/// The features of benchmarks and of the second model checker, which only the linter and the long searches need.
+const RARE_FEATURES: &str = "quorumscope-tests/benches,quorumscope-tests/cross-check";
+
+/// Runs a task of Cargo on every native target.
+fn on_native_targets(task: &str, options: &[&str]) -> Result<()> {
+    // `--all-targets` leaves out the tests that drive the page.
+    for targets in ["--all-targets", "--test=browser"] {
+        let mut cargo = command("cargo", &[task, "--locked", "--features", FEATURES]);
+        run(cargo.args(NATIVE).arg(targets).args(options))?;
+    }
+    Ok(())
+}
+
 fn lint(_: &mut Tests) -> Result<()> {
     tools::install_target()?;
-    let deny = ["--all-targets", "--", "-D", "warnings"];
-    let mut native = command("cargo", &["clippy", "--locked", "--features", FEATURES]);
-    native.args(["--features", "quorumscope-tests/benches"]);
-    run(native.args(NATIVE).args(deny))?;
-    let mut browser = command("cargo", &["clippy", "--locked"]);
-    // No selection of all targets includes the tests that drive the page.
-    browser.args(["--features", FEATURES, "--test", "browser"]);
-    browser.args(["--features", "quorumscope-tests/benches"]);
-    browser.args(NATIVE);
-    run(browser.args(["--", "-D", "warnings"]))?;
-    run(command("cargo", &["clippy", "--locked"])
-        .args(PAGE)
-        .args(deny))
+    on_native_targets("clippy", &["--features", RARE_FEATURES, "--", "-Dwarnings"])?;
+    let mut page = command("cargo", &["clippy", "--locked", "--all-targets"]);
+    run(page.args(PAGE).args(["--", "-Dwarnings"]))
 }
 
 fn doc(_: &mut Tests) -> Result<()> {
-    tools::install_target()?;
-    let native = ["doc", "--locked", "--no-deps", "--features", FEATURES];
-    let page = ["doc", "--locked", "--no-deps"];
-    run(command("cargo", &native)
-        .args(NATIVE)
-        .env("RUSTDOCFLAGS", "-D warnings"))?;
-    run(command("cargo", &page)
-        .args(PAGE)
-        .env("RUSTDOCFLAGS", "-D warnings"))
+    let mut cargo = command("cargo", &["doc", "--locked", "--no-deps", "--workspace"]);
+    cargo.args(["--features", FEATURES]);
+    run(cargo.env("RUSTDOCFLAGS", "-D warnings"))
 }
 
 fn native(tests: &mut Tests) -> Result<()> {
     // Of the page these are the tests that need no browser: geometry, playback, what is offered and said.
-    let mut cargo = command("cargo", &["test", "--locked"]);
-    run_and_read(cargo.args(EVERYTHING), |line| tests.read(line))?;
-    let mut cargo = command("cargo", &["test", "--locked"]);
-    run_and_read(cargo.args(build::PAGE_AND_TESTS), |line| tests.read(line))
+    let results = [&EVERYTHING, build::PAGE].map(|packages| {
+        let mut cargo = command("cargo", &["test", "--locked", "--no-fail-fast"]);
+        run_and_read(cargo.args(packages), |line| tests.read(line))
+    });
+    results.into_iter().collect()
+}
+
+/// Runs the native tests that are marked `#[ignore]`.
+fn searches(tests: &mut Tests) -> Result<()> {
+    let mut cargo = command("cargo", &["test", "--locked", "--no-fail-fast", "--tests"]);
+    cargo.args(EVERYTHING);
+    cargo.args(["--features", "quorumscope-tests/cross-check"]);
+    run_and_read(cargo.args(["--", "--ignored"]), |line| tests.read(line))
+}
+
+fn windows(_: &mut Tests) -> Result<()> {
+    const TARGET: &str = "x86_64-pc-windows-gnu";
+    tools::add_target(TARGET)?;
+    on_native_targets("check", &["--target", TARGET])
 }
 
 fn wasm(tests: &mut Tests) -> Result<()> {
     tools::install_target()?;
     let driver = browser::install()?;
-    run(command("cargo", &["build", "--locked"]).args(build::PAGE_AND_TESTS))?;
+    let mut runner = command("cargo", &["build", "--locked", "--features", "test-runner"]);
+    run(runner.args(build::PAGE))?;
     let mut cargo = command("cargo", &["test", "--locked"]);
     // These few tests take longer to compile than to run.
     for package in ["core", "tests", "web"] {
@@ -290,12 +341,6 @@ fn wasm(tests: &mut Tests) -> Result<()> {
     cargo.env("CHROMEDRIVER", driver);
     run_and_read(&mut cargo, |line| tests.read(line))
 }
-
-/// The step that installs site generators and two more browsers, and is run only when it is asked for.
-const HOSTS: &str = "hosts";
-
-/// The step that compiles `cargo-semver-checks` and an earlier release, and is run only when it is asked for.
-const SEMVER: &str = "semver";
 
 fn in_browser(tests: &mut Tests) -> Result<()> {
     drive(tests, &[], &["--skip", "hosts::"])
@@ -315,7 +360,7 @@ fn in_hosts(tests: &mut Tests) -> Result<()> {
 /// Runs those of the browser tests that `filter` leaves, built with more `features`.
 fn drive(tests: &mut Tests, features: &[&str], filter: &[&str]) -> Result<()> {
     if !build::dist().exists() {
-        build::package_with(build::PAGE_AND_TESTS)?;
+        build::package()?;
     }
     let driver = browser::install()?;
     let mut cargo = command("cargo", &["test", "--locked"]);
@@ -328,7 +373,22 @@ fn drive(tests: &mut Tests, features: &[&str], filter: &[&str]) -> Result<()> {
 
 #[cfg(test)]
 mod tests {
-    use super::Tests;
+    use super::{STEPS, Tests, select};
+
+    fn names(all: bool, only: &[&str]) -> Vec<&'static str> {
+        let only: Vec<_> = only.iter().map(|&name| name.to_owned()).collect();
+        select(all, &only).iter().map(|step| step.name).collect()
+    }
+
+    #[test]
+    fn slow_steps_run_with_all_or_by_name() {
+        assert_eq!(
+            names(false, &[]).join(" "),
+            "format scripts lint doc native page browser"
+        );
+        assert_eq!(names(false, &["hosts", "lint"]), ["lint", "hosts"]);
+        assert_eq!(names(true, &["semver"]).len(), STEPS.len());
+    }
 
     #[test]
     fn reports_of_several_test_programs_add_up() {

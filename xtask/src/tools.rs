@@ -47,19 +47,24 @@ const STAMP: &str = "installed-from";
 
 /// Adds the WebAssembly target to the toolchain.
 pub fn install_target() -> Result<()> {
+    add_target(WASM_TARGET)
+}
+
+/// Adds a target to the toolchain, unless it is there.
+pub fn add_target(target: &str) -> Result<()> {
     let sysroot = read(&mut command("rustc", &["--print", "sysroot"]))
         .context("rustc does not run; install Rust from https://rustup.rs")?;
-    let library = PathBuf::from(sysroot).join("lib/rustlib").join(WASM_TARGET);
+    let library = PathBuf::from(sysroot).join("lib/rustlib").join(target);
     if library.exists() {
         return Ok(());
     }
     if find("rustup").is_none() {
         bail!(
-            "this Rust has no library for {WASM_TARGET}, and without rustup none can be added; install Rust from https://rustup.rs"
+            "this Rust has no library for {target}, and without rustup none can be added; install Rust from https://rustup.rs"
         );
     }
-    println!("Adding {WASM_TARGET} to the toolchain (20 MB, some seconds)");
-    run(&mut command("rustup", &["target", "add", WASM_TARGET]))
+    println!("Adding {target} to the toolchain (20 MB, some seconds)");
+    run(&mut command("rustup", &["target", "add", target]))
 }
 
 /// Whether [`WASM_OPT`] and [`ESBUILD`] are installed in their pinned versions.

@@ -11,13 +11,13 @@ use fantoccini::{Client, ClientBuilder};
 use hyper_util::client::legacy::connect::HttpConnector;
 use serde_json::{Value, json};
 use std::path::Path;
+use std::process::Command;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use tokio::runtime::{self, Runtime};
 
-/// Flags with which Chromium runs for root, without a screen, and talks to nobody on its own.
-const FLAGS: [&str; 13] = [
+/// Flags with which Chromium runs without a screen, and talks to nobody on its own.
+const FLAGS: [&str; 12] = [
     "--headless",
-    "--no-sandbox",
     "--disable-gpu",
     "--disable-quic",
     "--disable-dev-shm-usage",
@@ -105,8 +105,17 @@ fn idle() -> MutexGuard<'static, Vec<Arc<Chromium>>> {
     IDLE.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
+/// Chromium refuses to start its sandbox for root.
+fn is_root() -> bool {
+    let id = Command::new("id").arg("-u").output();
+    id.is_ok_and(|id| id.stdout.trim_ascii() == b"0")
+}
+
 fn capabilities(profile: &Path) -> fantoccini::wd::Capabilities {
     let mut flags: Vec<_> = FLAGS.map(str::to_owned).into();
+    if is_root() {
+        flags.push("--no-sandbox".to_owned());
+    }
     flags.push(format!("--user-data-dir={}", profile.display()));
     let mut options = json!({
         "args": flags,

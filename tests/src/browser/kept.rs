@@ -1,7 +1,6 @@
 //! Processes that end with the test program, however that ends.
 
 use std::io::{self, BufRead, BufReader};
-use std::os::unix::process::CommandExt;
 use std::path::Path;
 use std::process::{Child, Command, Stdio};
 use tempfile::TempDir;
@@ -10,13 +9,9 @@ use tempfile::TempDir;
 /// program.
 pub(super) struct Kept {
     process: Child,
-    keeper: Child,
+    keeper: Keeper,
     folder: TempDir,
 }
-
-/// A script that waits until its input closes, which happens when the process at the other end of the pipe exits. It
-/// then kills the process group and removes the folder.
-const KEEPER: &str = r#"read -r _; kill -s KILL -- "-$1"; rm -rf -- "$2""#;
 
 impl Kept {
     /// Starts a command that `cargo xtask test --only browser` installs.
@@ -44,26 +39,15 @@ impl Kept {
 
     #[track_caller]
     fn spawn(command: &mut Command, folder: TempDir) -> Self {
-        let process = command
+        let process = Keeper::prepare(command)
             .stdin(Stdio::null())
             .stderr(Stdio::null())
-            // A group of its own, which everything that it starts belongs to.
-            .process_group(0)
             .spawn()
             .unwrap_or_else(|error| {
                 let program = command.get_program().display();
                 panic!("cannot start {program}: {error}; cargo xtask test --only browser")
             });
-        let keeper = Command::new("sh")
-            .args(["-c", KEEPER, "keeper", &process.id().to_string()])
-            .arg(folder.path())
-            .stdin(Stdio::piped())
-            .stdout(Stdio::null())
-            .stderr(Stdio::null())
-            // What interrupts this program must not interrupt it.
-            .process_group(0)
-            .spawn()
-            .unwrap_or_else(|error| panic!("cannot start sh: {error}"));
+        let keeper = Keeper::start(process.id(), folder.path());
         Self {
             process,
             keeper,
@@ -79,9 +63,61 @@ impl Kept {
 
 impl Drop for Kept {
     fn drop(&mut self) {
-        drop(self.keeper.stdin.take());
-        // Both fail only when the process was waited for before.
-        let _kept = self.keeper.wait();
+        self.keeper.kill();
+        // This fails only when the process was waited for before.
         let _ended = self.process.wait();
+    }
+}
+
+/// A shell that kills a process group and removes its folder, even if this program is killed first.
+#[cfg(unix)]
+struct Keeper(Child);
+
+#[cfg(unix)]
+impl Keeper {
+    /// The script waits until its input closes, which also happens when the process at the other end of the pipe exits.
+    const SCRIPT: &str = r#"read -r _; kill -s KILL -- "-$1"; rm -rf -- "$2""#;
+
+    /// Gives a command a process group of its own, which its children join and Ctrl-C does not reach.
+    fn prepare(command: &mut Command) -> &mut Command {
+        std::os::unix::process::CommandExt::process_group(command, 0)
+    }
+
+    fn start(process: u32, folder: &Path) -> Self {
+        let shell = Self::prepare(&mut Command::new("sh"))
+            .args(["-c", Self::SCRIPT, "keeper", &process.to_string()])
+            .arg(folder)
+            .stdin(Stdio::piped())
+            .stdout(Stdio::null())
+            .stderr(Stdio::null())
+            .spawn();
+        Self(shell.unwrap_or_else(|error| panic!("cannot start sh: {error}")))
+    }
+
+    fn kill(&mut self) {
+        // `wait` closes the shell's input first.
+        let _ended = self.0.wait();
+    }
+}
+
+/// The id of a process whose tree `taskkill` ends. On Windows, Ctrl-C reaches the whole tree by itself.
+#[cfg(windows)]
+struct Keeper(u32);
+
+#[cfg(windows)]
+impl Keeper {
+    fn prepare(command: &mut Command) -> &mut Command {
+        command
+    }
+
+    fn start(process: u32, _folder: &Path) -> Self {
+        Self(process)
+    }
+
+    fn kill(&mut self) {
+        let mut taskkill = Command::new("taskkill");
+        taskkill.args(["/T", "/F", "/PID", &self.0.to_string()]);
+        // This fails only when the process has ended already.
+        let _ended = taskkill.output();
     }
 }

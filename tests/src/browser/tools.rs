@@ -1,14 +1,20 @@
 //! What the tests of course sites use beside a browser: site generators and libraries, where
-//! `cargo xtask test --only browser` puts them.
+//! `cargo xtask test --only hosts` puts them.
 
 use super::workspace;
+use std::env::consts::EXE_SUFFIX;
 use std::path::PathBuf;
 
 /// Python, for a site generator that is installed.
 #[track_caller]
 pub fn python(generator: &str) -> PathBuf {
     packages(generator);
-    installed("python/bin/python", "Python")
+    let program = if cfg!(windows) {
+        "python/Scripts/python.exe"
+    } else {
+        "python/bin/python"
+    };
+    installed(program, "Python")
 }
 
 /// The Python packages of a site generator.
@@ -28,13 +34,15 @@ pub fn node_package(name: &str) -> PathBuf {
 pub fn program(names: &[&str]) -> PathBuf {
     let path = std::env::var_os("PATH").unwrap_or_default();
     let folders: Vec<_> = std::env::split_paths(&path).collect();
-    let files = names
-        .iter()
-        .flat_map(|name| folders.iter().map(move |folder| folder.join(name)));
+    let files = names.iter().flat_map(|name| {
+        folders
+            .iter()
+            .map(move |folder| folder.join(format!("{name}{EXE_SUFFIX}")))
+    });
     let mut there = files.filter(|file| file.is_file());
     there.next().unwrap_or_else(|| {
         panic!(
-            "{} is not installed, which this test needs: cargo xtask test --only browser",
+            "{} is not installed, which this test needs: cargo xtask test --only hosts",
             names[0]
         )
     })
@@ -45,7 +53,7 @@ fn installed(path: &str, name: &str) -> PathBuf {
     let path = workspace().join("target/hosts").join(path);
     assert!(
         path.exists(),
-        "{name} is not installed, which this test needs: cargo xtask test --only browser"
+        "{name} is not installed, which this test needs: cargo xtask test --only hosts"
     );
     path
 }

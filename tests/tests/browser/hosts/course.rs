@@ -180,8 +180,13 @@ impl Sources {
     /// Puts a folder of an npm package into the site.
     #[track_caller]
     pub(crate) fn link(&self, package: &str, path: &str) {
+        #[cfg(unix)]
+        use std::os::unix::fs::symlink;
+        #[cfg(windows)]
+        use std::os::windows::fs::symlink_dir as symlink;
+
         let target = self.folder.join(path);
-        std::os::unix::fs::symlink(tools::node_package(package), &target)
+        symlink(tools::node_package(package), &target)
             .unwrap_or_else(|error| panic!("cannot link {}: {error}", target.display()));
     }
 }
