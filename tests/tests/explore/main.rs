@@ -64,6 +64,7 @@ fn explorations() -> [Bounds; 9] {
 }
 
 #[test]
+#[ignore = "a long search: cargo xtask test --all"]
 fn no_order_of_events_within_small_bounds_breaks_safety() {
     for bounds in explorations() {
         let explored = explore::<Cluster>(&bounds);
@@ -121,6 +122,7 @@ fn rules_and_what_they_are_for() -> [(&'static str, Bounds, &'static str); 6] {
 }
 
 #[test]
+#[ignore = "a long search: cargo xtask test --all"]
 fn without_a_rule_the_shortest_run_that_misses_it_is_found() {
     for (rule, mut bounds, property) in rules_and_what_they_are_for() {
         bounds.rules.switch(rule, false).unwrap();
@@ -139,6 +141,7 @@ fn without_a_rule_the_shortest_run_that_misses_it_is_found() {
 
 #[cfg(feature = "cross-check")]
 #[test]
+#[ignore = "a long search: cargo xtask test --all"]
 fn another_model_checker_finds_the_same_states() {
     // Of each kind of start and of each kind of event one; the rest takes too long.
     let [elections, _, heartbeat, crash, .., copy] = explorations();
@@ -153,6 +156,7 @@ fn another_model_checker_finds_the_same_states() {
 
 #[cfg(feature = "cross-check")]
 #[test]
+#[ignore = "a long search: cargo xtask test --all"]
 fn another_model_checker_finds_what_a_rule_is_for() {
     for (rule, mut bounds, property) in rules_and_what_they_are_for() {
         // The run without this rule is the longest by far.

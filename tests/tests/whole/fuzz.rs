@@ -13,6 +13,7 @@ use quorumscope_core::view::Scope;
 const STRIDE: usize = 8;
 
 #[test]
+#[ignore = "a long search: cargo xtask test --all"]
 fn in_a_thousand_random_runs_every_promise_is_kept() {
     let options = Options {
         duration: Duration::from_secs(5),
@@ -27,6 +28,24 @@ fn in_a_thousand_random_runs_every_promise_is_kept() {
     assert!(tally.entries > 20_000, "{tally:?}");
     assert!(tally.recipes > 1_000, "{tally:?}");
     assert!(tally.undecided < 5, "{tally:?}");
+}
+
+#[test]
+fn in_a_few_random_runs_every_promise_is_kept_and_a_rule_is_missed() {
+    for (protocol, rule) in [
+        (Protocol::Raft, "up_to_date_vote"),
+        (Protocol::Zab, "sync_before_ack"),
+    ] {
+        let options = Options {
+            protocol,
+            duration: Duration::from_secs(5),
+            ..Options::default()
+        };
+        let summary = run_seeds(0..60, &options, false, |_| {});
+        assert_eq!(summary.findings.into_values().next(), None);
+        assert!(summary.tally.entries > 1_000, "{:?}", summary.tally);
+        assert_missed(rule, protocol, 100);
+    }
 }
 
 #[test]
@@ -47,6 +66,7 @@ fn a_cluster_that_recovers_slowly_for_a_good_reason_is_not_called_stuck() {
 }
 
 #[test]
+#[ignore = "a long search: cargo xtask test --all"]
 fn in_two_hundred_random_runs_of_zab_every_promise_is_kept() {
     let options = Options {
         protocol: Protocol::Zab,
@@ -117,6 +137,7 @@ fn assert_missed(rule: &str, protocol: Protocol, within: u64) {
 }
 
 #[test]
+#[ignore = "a long search: cargo xtask test --all"]
 fn without_each_rule_what_it_guards_is_violated_within_a_thousand_runs_and_the_script_shows_it() {
     for rule in sim::rules(Protocol::Raft).map(|rule| rule.name) {
         assert_missed(rule, Protocol::Raft, 1_000);
@@ -142,6 +163,7 @@ const MISSED_UNDER_ZAB: [(&str, u64); 13] = [
 ];
 
 #[test]
+#[ignore = "a long search: cargo xtask test --all"]
 fn without_a_rule_of_zab_what_it_guards_is_violated_within_its_seeds_and_the_script_shows_it() {
     for (rule, within) in MISSED_UNDER_ZAB {
         assert_missed(rule, Protocol::Zab, within);

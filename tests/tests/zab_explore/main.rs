@@ -54,6 +54,7 @@ fn explorations() -> [Bounds; 5] {
 }
 
 #[test]
+#[ignore = "a long search: cargo xtask test --all"]
 fn no_order_of_events_within_small_bounds_breaks_zab() {
     for bounds in explorations() {
         let began = Instant::now();
@@ -101,6 +102,7 @@ fn rules_and_what_they_are_for() -> [(&'static str, Bounds, &'static str); 8] {
 }
 
 #[test]
+#[ignore = "a long search: cargo xtask test --all"]
 fn without_a_rule_the_shortest_run_that_misses_it_is_found() {
     for (rule, mut bounds, property) in rules_and_what_they_are_for() {
         bounds.rules.switch(rule, false).unwrap();
