@@ -115,7 +115,7 @@ fn assert_extends(now: &Value, then: &Value, path: &str) {
             }
         }
         // A reworded sentence may be cut into other parts, but it still links to all that it named.
-        Value::Array(parts) if path.ends_with(".parts") => {
+        Value::Array(parts) if path.rsplit('.').next() == Some("parts") => {
             let is_link = |part: &&Value| part.as_object().is_some_and(|it| it.len() > 1);
             for link in parts.iter().filter(is_link) {
                 assert!(now.as_array().expect(path).contains(link), "{path}: {link}");

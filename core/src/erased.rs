@@ -39,6 +39,7 @@ macro_rules! erased {
         }
 
         #[allow(dead_code, reason = "no box needs every accessor")]
+        #[allow(clippy::implied_bounds_in_impls, reason = "only some traits imply it")]
         impl $Name {
             pub(crate) fn new(value: impl $Trait + $crate::erased::Value) -> Self {
                 Self(Box::new(value))

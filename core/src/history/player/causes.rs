@@ -67,8 +67,9 @@ mod tests {
     fn the_past_of_an_election_has_the_votes_of_its_majority_and_no_others() {
         let mut player = Player::open("").unwrap();
         player.run("until leader").unwrap();
-        let event = player.world().event();
-        let causes = player.causes(event);
+        let latest = player.causes(player.world().event());
+        let elected = latest.iter().find(|it| it.text.contains("becomes leader"));
+        let causes = player.causes(elected.unwrap().event);
         let records = causes.iter().flat_map(|it| player.records_of(it.event));
         let votes =
             records.filter(|it| matches!(it.fact, Fact::Raft(RaftFact::VoteGranted { .. })));

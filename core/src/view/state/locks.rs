@@ -47,7 +47,7 @@ pub(super) fn tell(ground: Ground<'_>, out: &mut Vec<Sentence>) {
             line.is_election |= running.call().kind == Kind::Election;
             match running.progress() {
                 Progress::Holds if !super::has_session_ended(ground.world, node.process()) => {
-                    line.holds.push(id)
+                    line.holds.push(id);
                 }
                 Progress::Holds => line.lost.push(id),
                 Progress::Unsure if running.had_it() => line.unsure.push(id),

@@ -48,7 +48,7 @@ impl Layout {
     fn across(&self, first: usize, count: usize) -> Curve {
         let step = TAU / self.servers.len() as f64;
         let half = step * count as f64 / 2.0;
-        let middle = step * (first as f64 - 0.5) + half;
+        let middle = self.servers[0].bearing + step * (first as f64 - 0.5) + half;
         // How far each side reaches towards the other, along the way out through the group's middle.
         let clear = CLEAR * self.node;
         let near = self.ring * maths::cos(half - step / 2.0) - clear;
