@@ -13,6 +13,7 @@ mod notice;
 mod operations;
 pub mod recipes;
 mod search;
+mod walk;
 mod watches;
 
 use std::collections::VecDeque;
@@ -28,12 +29,15 @@ use notice::Notices;
 use operations::Pending;
 use recipes::Running;
 use search::Search;
+use walk::Walks;
 use watches::Watches;
 
 pub use fact::{ClientFact, ConnectionEnd};
 pub use io::{Input, Output, Timer};
 pub use notice::{Notice, REMEMBERED_NOTICES};
 pub use operations::Operation;
+pub(crate) use walk::Purpose;
+pub use walk::Walk;
 
 /// How many operations a client remembers for display, unless more are unanswered.
 pub const REMEMBERED_OPERATIONS: usize = 50;
@@ -136,6 +140,7 @@ pub struct Client {
     invoked: u64,
     unsent: VecDeque<Pending>,
     sent: VecDeque<Pending>,
+    walks: Walks,
 }
 
 impl Client {
@@ -184,6 +189,7 @@ impl Client {
             invoked: 0,
             unsent: VecDeque::new(),
             sent: VecDeque::new(),
+            walks: Walks::default(),
         };
         client.connect(now, out);
         client

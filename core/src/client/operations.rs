@@ -120,6 +120,7 @@ impl Client {
         operation.answer = Some((now, reply));
         operation.zxid = zxid;
         self.answer_recipe(now, number, &heard, out);
+        self.answer_walk(now, number, &heard, out);
     }
 
     /// Operations of one client are answered in the order in which they were sent

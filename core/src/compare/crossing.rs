@@ -56,7 +56,7 @@ pub(super) fn header(protocol: Protocol, mut header: Header, left: &mut Vec<Stri
     header.settings.retain(|setting| {
         let stays = is_known(setting);
         if !stays {
-            left.push(format!("set {setting}"));
+            left.push(setting.line());
         }
         stays
     });

@@ -9,7 +9,7 @@ use super::figures::Figures;
 use super::ledger::Ledger;
 use super::story::{self, Difference};
 use crate::history::{Player, Stop};
-use crate::script::{Errors, Protocol, Script};
+use crate::script::{self, Errors, Problem, Protocol, Script};
 use crate::time::{Duration, Time};
 
 /// Two runs on one clock: the watched run, which the caller owns, and its twin.
@@ -79,11 +79,28 @@ const fn other(protocol: Protocol) -> Result<Protocol, NoTwin> {
     }
 }
 
+/// Raft and Zab can reach different states, so the state of one says nothing about the other.
+fn no_given_state() -> Errors {
+    let reason = "this run starts from a given state, which belongs to one protocol. Remove its `given` lines to compare \
+                  Raft with Zab";
+    let errors = vec![script::Error {
+        line: 1,
+        column: 1,
+        width: 0,
+        problem: Problem::because(reason),
+    }];
+    let left_out = 0;
+    Errors { errors, left_out }
+}
+
 impl Comparison {
     /// A twin at its beginning, for the run of `first`.
     pub fn beside(first: &Player) -> Result<Self, NoTwin> {
         let mut left = Vec::new();
         let protocol = other(first.world().settings().protocol)?;
+        if !first.world().settings().given.is_empty() {
+            return Err(NoTwin::Script(no_given_state()));
+        }
         let header = crossing::header(protocol, first.header().clone(), &mut left);
         let twin = Player::open(&Script::new(header, Vec::new()).to_string())?;
         Ok(Self {

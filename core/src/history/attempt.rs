@@ -33,6 +33,7 @@ impl Attempt {
     pub fn new(script: Script, limit: Time) -> Option<Self> {
         let settings = script.header.world().ok()?;
         settings_warnings(&settings).ok()?;
+        settings.given.complete(&settings).ok()?;
         let mut world = World::new(settings);
         world.observe(false);
         Some(Self {

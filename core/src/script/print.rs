@@ -31,7 +31,7 @@ impl Display for Header {
             writeln!(f, "behaviour {behaviour}")?;
         }
         for setting in &self.settings {
-            writeln!(f, "set {setting}")?;
+            writeln!(f, "{}", setting.line())?;
         }
         for rule in &self.rules_off {
             writeln!(f, "off {rule}")?;
@@ -107,6 +107,7 @@ impl Display for EndpointRef {
 }
 
 impl Display for Command {
+    #[expect(clippy::too_many_lines, reason = "a line for each command")]
     fn fmt(&self, f: &mut Formatter<'_>) -> Result {
         match self {
             Self::Crash { server, keep } => {
@@ -198,6 +199,34 @@ impl Display for Command {
             Self::Timers(Timers::Spread) => f.write_str("spread timers"),
             Self::Timers(Timers::Align) => f.write_str("align timers"),
             Self::Call { client, call } => write!(f, "client {client} {call}"),
+            Self::DropKind {
+                kind,
+                ends,
+                lasting,
+            } => {
+                write!(f, "drop {}{kind}", if *lasting { "all " } else { "" })?;
+                option(f, " ", ends.map(|(from, to)| format!("{from} -> {to}")))
+            }
+            Self::DropNone => f.write_str("drop none"),
+            Self::ClientLatency { client, latency } => {
+                let (latency, normal) = (*latency, Quality::default());
+                write!(f, "link {client} {}", Quality { latency, ..normal })
+            }
+            Self::ListAll {
+                client,
+                path,
+                watch,
+            } => {
+                write!(
+                    f,
+                    "client {client} ls -R {}{}",
+                    if *watch { "-w " } else { "" },
+                    Path(path)
+                )
+            }
+            Self::DeleteAll { client, path } => {
+                write!(f, "client {client} deleteall {}", Path(path))
+            }
             Self::Request { who, name } => write!(f, "request {who} {name}"),
             Self::Client { client, action } => write!(f, "client {client}{action}"),
         }
@@ -361,6 +390,29 @@ impl Display for Fact {
             Self::Holds { client, path } => write!(f, "client {client} holds {}", Path(path)),
             Self::Read { client, path, data } => {
                 write!(f, "client {client} read {} = {}", Path(path), Quoted(data))
+            }
+            Self::Entry {
+                server,
+                index,
+                counter,
+                comparison,
+                value,
+            } => {
+                write!(f, "{server} entry {index} {counter}")?;
+                option(
+                    f,
+                    " ",
+                    Some(comparison).filter(|it| **it != Comparison::Equal),
+                )?;
+                write!(f, " {value}")
+            }
+            Self::Voted { server, candidate } => {
+                write!(f, "{server} voted")?;
+                option(f, " ", *candidate)
+            }
+            Self::Chosen(value) => {
+                f.write_str("chosen")?;
+                option(f, " ", *value)
             }
             Self::Violated(invariant) => write!(f, "violated {invariant}"),
             Self::Answered { client, error } => {

@@ -2,4 +2,6 @@
 
 mod as_typed;
 mod errors;
+mod given;
 mod round_trip;
+mod shell;

@@ -224,6 +224,15 @@ impl Server {
         Ok(())
     }
 
+    /// Under Raft: applies the entries that a given state says are committed.
+    pub(crate) fn recall_commit(&mut self, through: crate::raft::Index, out: &mut Vec<Output>) {
+        if let ByProtocol::Raft(side) = &mut self.protocol {
+            side.recall_commit(through);
+            // Applying no-ops draws nothing.
+            self.follow_replica(self.clocks.elapsed, Bits(0), out);
+        }
+    }
+
     /// What the clients of this server wait for may have been carried out in what a snapshot passed
     /// over; nobody here can tell them what came of it, so their connections end, as when a
     /// ZooKeeper server synchronises by a snapshot.

@@ -30,6 +30,8 @@ pub(super) enum Finding {
         /// Set if the bandwidth costs more time than the latency.
         bandwidth: Option<Bandwidth>,
     },
+    /// A sentence about how the script or the reader has arranged the world. It explains no other fact.
+    Remark(String),
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -44,12 +46,23 @@ impl Diagnosis {
     pub(crate) fn slow_peer(&self) -> Option<ServerId> {
         match *self.0 {
             Finding::SlowLink { peer, .. } => Some(peer),
-            Finding::Watches { .. } => None,
+            Finding::Watches { .. } | Finding::Remark(_) => None,
         }
+    }
+
+    /// Whether this is about an arrangement of the world, and not about a server or client.
+    pub(crate) fn is_remark(&self) -> bool {
+        matches!(*self.0, Finding::Remark(_))
     }
 }
 
 impl World {
+    /// Records an arrangement that has no [`WorldFact`]. That type is public and cannot gain variants.
+    pub(super) fn remark(&mut self, what: String) {
+        let remark = Diagnosis(Arc::new(Finding::Remark(what)));
+        self.record(None, Fact::Diagnosis(remark));
+    }
+
     /// The record that explains `record`, if there is something to add.
     pub(super) fn diagnose(&mut self, record: &Record) -> Option<Record> {
         if let Fact::World(WorldFact::TimerSet { .. }) = record.fact {
@@ -86,11 +99,13 @@ impl Explain for Diagnosis {
                 }
             }
             Finding::SlowLink { peer, .. } => format!("has timed out on a slow link to {peer}"),
+            Finding::Remark(what) => what.clone(),
         }
     }
 
     fn why(&self) -> Option<String> {
         Some(match *self.0 {
+            Finding::Remark(_) => return None,
             Finding::Watches { change, .. } => match change {
                 WatchChange::Lost(server) => {
                     format!("{server} keeps a watch only as long as the connection lasts")
@@ -117,7 +132,7 @@ impl Explain for Diagnosis {
     }
 
     fn rule(&self) -> Option<Rule> {
-        self.slow_peer().is_none().then_some(Rule {
+        matches!(*self.0, Finding::Watches { .. }).then_some(Rule {
             text: "A client receives no events while it is disconnected, and registers its watches again when it reconnects",
             source: "ZooKeeper, Programmer's Guide, Watches",
         })

@@ -9,6 +9,7 @@ pub(super) mod client_wires;
 pub(super) mod in_flight;
 pub(super) mod messages;
 pub(super) mod peer_wires;
+pub(super) mod steering;
 pub(super) mod traffic;
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -19,6 +20,7 @@ use slab::Slab;
 use super::network::in_flight::{
     DeadMessage, Death, Doom, Fate, InFlight, Lane, Parcel, Tag, run_into_wall,
 };
+use super::network::steering::Steering;
 use super::network::traffic::Traffic;
 use super::queue::{Due, Queue};
 use super::settings::{LinkSettings, Settings};
@@ -54,6 +56,7 @@ pub struct Network {
     /// The cut links at which a death was told.
     mourned: BTreeSet<(Endpoint, Endpoint)>,
     traffic: Traffic,
+    steering: Steering,
 }
 
 impl Hash for Network {
@@ -71,6 +74,7 @@ impl Hash for Network {
             next_plan,
             random,
             connection_random,
+            steering,
             // `links` and `busy` show a bandwidth.
             has_bandwidth: _,
             // Only looked at.
@@ -80,6 +84,7 @@ impl Hash for Network {
         } = self;
         (links, servers, client_latency, cuts, lanes, busy).hash(state);
         (next_id, next_plan, random, connection_random).hash(state);
+        steering.hash(state);
         // Messages that become due together by one act are planned in the order of their slots.
         flying.vacant_key().hash(state);
         for entry in flying {
@@ -107,6 +112,7 @@ impl Network {
             deaths: VecDeque::new(),
             mourned: BTreeSet::new(),
             traffic: Traffic::default(),
+            steering: Steering::default(),
         }
     }
 
@@ -152,7 +158,8 @@ impl Network {
         queue: &mut Queue,
     ) {
         let latency = Bits(self.connection_random.draw());
-        let flight = latency.between(self.client_latency.0, self.client_latency.1);
+        let (least, most) = self.latency_between(parcel.from, parcel.to);
+        let flight = latency.between(least, most);
         let lane = self.lanes.entry((connection, parcel.from)).or_default();
         *lane = (*lane).max(now + flight);
         let arrives = *lane;
@@ -162,7 +169,8 @@ impl Network {
     /// Sends a message between a client and a server of a small system.
     pub(super) fn send_beside(&mut self, now: Time, parcel: Parcel, queue: &mut Queue) {
         let latency = Bits(self.connection_random.draw());
-        let flight = latency.between(self.client_latency.0, self.client_latency.1);
+        let (least, most) = self.latency_between(parcel.from, parcel.to);
+        let flight = latency.between(least, most);
         self.launch(now, parcel, now + flight, None, queue);
     }
 
@@ -240,6 +248,10 @@ impl Network {
         };
         if !self.cuts.is_empty() && self.is_cut(from, to) {
             run_into_wall(&mut message);
+        }
+        if self.steering.drops(&message) {
+            let (at, why) = (message.middle(), Death::Dropped);
+            message.doom = Some(Doom { at, why });
         }
         let slot = self.flying.insert(message);
         self.schedule(slot, queue);

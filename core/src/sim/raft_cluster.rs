@@ -1,23 +1,31 @@
 //! How checks, views and faults reach the Raft replicas of a world, whichever service they carry.
 
 use std::fmt::{Debug, Display};
+use std::sync::Arc;
 
 use super::{Node, World, ZooKeeperOnRaft};
+use crate::erased::Value;
 use crate::ids::ServerId;
-use crate::machine::{PeerMessage, Protocol};
-use crate::raft::{self, AnyMessage, AnyReplica, Payload, Persistent, RaftServer};
+use crate::machine::{PeerMessage, Protocol, Write};
+use crate::raft::{self, AnyMessage, AnyReplica, HardState, Payload, Persistent, RaftServer};
 use crate::server::ServerOutline;
 use crate::spec::Replication;
+use crate::systems::{Record, ServiceWrite};
 
 /// Says where a service on Raft keeps its replicas, disks and messages. A unit struct implements it.
 pub(crate) trait RaftCluster: Copy + Default + Debug + Sync + 'static {
     /// The commands in the log. `Display` writes their labels.
-    type Command: Payload + Display;
+    type Command: Payload<Image: Value> + Value + Display;
 
     /// The server on a machine, while it runs.
     fn server(node: &Node) -> Option<&impl RaftServer<Self::Command>>;
     fn disk(node: &Node) -> Option<&raft::Durable<Self::Command>>;
     fn message(message: &PeerMessage) -> Option<&raft::Message<Self::Command>>;
+
+    /// A write of the replica, as a disk takes it.
+    fn write(write: raft::Write<Self::Command>) -> Write {
+        Write::System(Record::Service(ServiceWrite::new(write)))
+    }
 }
 
 /// A [`RaftCluster`] for code that does not look into commands.
@@ -25,6 +33,8 @@ pub(crate) trait AnyRaftCluster: Sync {
     fn replica<'a>(&self, node: &'a Node) -> Option<&'a dyn AnyReplica>;
     fn any_disk<'a>(&self, node: &'a Node) -> Option<Persistent<'a>>;
     fn any_message<'a>(&self, message: &'a PeerMessage) -> Option<&'a dyn AnyMessage>;
+    /// The writes that leave this term and vote on a disk, and no-ops of these terms.
+    fn given_writes(&self, hard: HardState, terms: &[u16]) -> Vec<Write>;
 }
 
 impl<C: RaftCluster> AnyRaftCluster for C {
@@ -38,6 +48,20 @@ impl<C: RaftCluster> AnyRaftCluster for C {
 
     fn any_message<'a>(&self, message: &'a PeerMessage) -> Option<&'a dyn AnyMessage> {
         Some(C::message(message)?)
+    }
+
+    fn given_writes(&self, hard: HardState, terms: &[u16]) -> Vec<Write> {
+        let entry = |(index, term): (u64, &u16)| raft::Entry {
+            term: raft::Term::new((*term).into()),
+            index: raft::Index::new(index),
+            content: raft::Content::Noop,
+        };
+        let entries = (1..).zip(terms).map(entry).map(Arc::new).collect();
+        let writes = [
+            raft::Write::HardState(hard),
+            raft::Write::Append { entries },
+        ];
+        writes.map(C::write).into()
     }
 }
 

@@ -4,6 +4,7 @@ use std::ops::RangeInclusive;
 
 use thiserror::Error;
 
+use super::GivenState;
 use crate::bandwidth::Bandwidth;
 use crate::defaults::defaults;
 use crate::ids::ServerId;
@@ -67,6 +68,8 @@ defaults! {
         pub system_rules_off: Vec<&'static str> = Vec::new(),
         /// The timeouts of small systems.
         pub timeouts: Timeouts = Timeouts::default(),
+        /// The state that the servers start from.
+        pub given: GivenState = GivenState::default(),
     }
 }
 

@@ -68,11 +68,11 @@ pub struct World {
 }
 
 impl World {
-    /// A world in which all servers have just booted with empty disks.
+    /// A world in which all servers have just booted, with empty disks or from the given state.
     ///
     /// # Panics
     /// If `settings.servers` is not between 1 and [`MAX_SERVERS`](super::MAX_SERVERS), or none of them
-    /// is to vote.
+    /// is to vote, or the given state is one that [`script::read`](crate::script::read) refuses.
     pub fn new(settings: Settings) -> Self {
         assert!((1..=super::MAX_SERVERS).contains(&settings.servers));
         let ids = (1..=settings.servers).map(ServerId::new);
@@ -99,14 +99,19 @@ impl World {
             taken_in: None,
             settings,
         };
-        world.tell(
-            None,
-            WorldFact::Started {
-                servers: world.settings.servers,
-            },
-        );
+        let given = world.settings.given.complete(&world.settings);
+        let given = given.expect("the given state was checked when its script was read");
+        if given.is_empty() {
+            let servers = world.settings.servers;
+            world.tell(None, WorldFact::Started { servers });
+        } else {
+            world.write_given_disks(&given);
+        }
         for id in ids {
             world.boot(id);
+        }
+        for server in given.iter().filter(|it| it.committed > 0) {
+            world.recall_commit(server);
         }
         if world.settings.protocol.has(Ability::Campaigns) {
             world.hasten_first_timers();

@@ -518,7 +518,7 @@ fn links(world: &World) -> Vec<LinkView> {
                     let link = network.link(a, b);
                     (link.latency, link.loss_ppm, link.bandwidth)
                 }
-                _ => (network.client_latency(), 0, Bandwidth::UNLIMITED),
+                _ => (network.latency_between(a, b), 0, Bandwidth::UNLIMITED),
             };
             let (cut_from_a, cut_from_b) = (network.is_cut(a, b), network.is_cut(b, a));
             LinkView {

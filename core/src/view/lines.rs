@@ -95,6 +95,7 @@ fn tone(fact: &Fact) -> Tone {
             Weight::Step => Tone::Append,
             Weight::Quiet => Tone::Quiet,
         },
+        Fact::Diagnosis(it) if it.is_remark() => Tone::Quiet,
         Fact::Diagnosis(it) if it.slow_peer().is_some() => Tone::Fault,
         Fact::Server(_)
         | Fact::Diagnosis(_)

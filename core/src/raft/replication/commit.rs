@@ -121,6 +121,12 @@ impl<P: Payload> Replica<P> {
         Err(ProposeError::TooMuchUncommitted { bytes, limit })
     }
 
+    /// Takes entries of the log for committed without a leader's word, when a run starts from a given state.
+    pub(crate) fn recall_commit(&mut self, through: Index, out: &mut Vec<Output<P>>) {
+        self.commit_index = through;
+        out.push(Output::Commit { through });
+    }
+
     pub(in crate::raft) fn commit(
         &mut self,
         through: Index,

@@ -11,6 +11,7 @@ use crate::ids::{ClientId, Endpoint, MessageId, ServerId};
 use crate::raft::Transition;
 use crate::script::parse::error::Impossible;
 use crate::server::Protocol;
+use crate::sim::BodyKind;
 use crate::spec::Call;
 use crate::time::Duration;
 
@@ -253,6 +254,40 @@ pub enum Command {
         client: ClientId,
         /// The operation and its arguments.
         call: Call,
+    },
+    /// Loses the messages of one kind that are on their way.
+    DropKind {
+        /// The kind of message.
+        kind: BodyKind,
+        /// The sender and the receiver, if they matter.
+        ends: Option<(ServerRef, ServerRef)>,
+        /// Whether later messages are lost, too, until [`Command::DropNone`] or [`Command::HealAll`].
+        lasting: bool,
+    },
+    /// Ends every lasting [`Command::DropKind`].
+    DropNone,
+    /// Changes how long messages take between one client and every server, both ways.
+    ClientLatency {
+        /// The client, which need not run yet.
+        client: ClientId,
+        /// The latency; `None` for that of the settings.
+        latency: Option<Span>,
+    },
+    /// Lists a subtree, with one request for each znode.
+    ListAll {
+        /// The client that asks.
+        client: ClientId,
+        /// The root of the subtree.
+        path: String,
+        /// Whether each request sets a watch on the znode's children.
+        watch: bool,
+    },
+    /// Lists a subtree, and then deletes it.
+    DeleteAll {
+        /// The client that asks.
+        client: ClientId,
+        /// The root of the subtree.
+        path: String,
     },
 }
 

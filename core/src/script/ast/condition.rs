@@ -142,6 +142,28 @@ pub enum Fact {
         /// The condition and its arguments.
         call: Call,
     },
+    /// `S2 entry 5 term 3`: the server's log has this entry, with such a term. Of a crashed server, the disk counts.
+    Entry {
+        /// Whose log. The word `leader` makes the fact false while there is none.
+        server: ServerRef,
+        /// The index. Under Zab, the position among the transactions that the log holds, from 1.
+        index: u64,
+        /// [`Counter::Term`], or under Zab [`Counter::Epoch`].
+        counter: Counter,
+        /// How the entry's term compares with `value`.
+        comparison: Comparison,
+        /// With what it is compared.
+        value: u64,
+    },
+    /// `S2 voted S1`: the server has voted in its current term. Of a crashed server, the disk counts.
+    Voted {
+        /// The voter. The word `leader` makes the fact false while there is none.
+        server: ServerRef,
+        /// The candidate, if it matters.
+        candidate: Option<ServerRef>,
+    },
+    /// `chosen red`: the disks of a majority show that they accepted a value in one ballot; this value, if it is said.
+    Chosen(Option<&'static str>),
 }
 
 /// A state of a server.

@@ -14,7 +14,7 @@ use crate::script::names::Names;
 use crate::script::parse::cursor::{Cursor, Parsed};
 use crate::script::parse::error::Error;
 use crate::server::{Known, Protocol};
-use crate::sim;
+use crate::sim::{self, Given, given};
 use crate::spec::Ability;
 use crate::systems::System;
 use crate::time::Duration;
@@ -49,6 +49,8 @@ macro_rules! settings {
         #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
         pub enum Setting {
             $(#[doc = concat!($text, ".")] $variant($kind),)*
+            /// The state that one server starts from. It is written as a `given` line, without `set`.
+            Given(Given),
         }
 
         /// How each setting is read.
@@ -71,6 +73,10 @@ macro_rules! settings {
             pub fn apply(self, to: &mut sim::Settings) {
                 match self {
                     $(Self::$variant(value) => to.$($field).+.put(value),)*
+                    Self::Given(given) => {
+                        to.given.0.retain(|it| it.server != given.server);
+                        to.given.0.push(given);
+                    }
                 }
             }
 
@@ -78,12 +84,18 @@ macro_rules! settings {
             pub const fn name(&self) -> &'static str {
                 match self {
                     $(Self::$variant(_) => $name,)*
+                    Self::Given(_) => "given",
                 }
             }
 
             const fn whose(&self) -> &'static [Whose] {
                 match self {
                     $(Self::$variant(_) => &[$(Whose::$protocol $((System::$system))?)?],)*
+                    Self::Given(given) => match given.kind {
+                        given::Kind::Raft => &[Whose::Raft],
+                        given::Kind::Zab => &[Whose::Zab],
+                        given::Kind::Paxos => &[Whose::System(System::PaxosOne)],
+                    },
                 }
             }
 
@@ -91,13 +103,15 @@ macro_rules! settings {
             pub const fn text(&self) -> &'static str {
                 match self {
                     $(Self::$variant(_) => $text,)*
+                    Self::Given(_) => "The state that a server starts from",
                 }
             }
 
-            /// The value.
+            /// The value. Of a given state, it is the number of the server.
             pub const fn value(&self) -> Value {
                 match self {
                     $(Self::$variant(value) => Value::$kind(*value),)*
+                    Self::Given(given) => Value::Count(given.server.number() as u32),
                 }
             }
         }
@@ -263,6 +277,14 @@ impl Setting {
         applies_to(self.whose(), protocol)
     }
 
+    /// The line of a header that makes this setting.
+    pub(crate) fn line(&self) -> String {
+        match self {
+            Self::Given(given) => given.to_string(),
+            _ => format!("set {self}"),
+        }
+    }
+
     /// Reads a name and a value.
     pub(in crate::script) fn parse(cursor: &mut Cursor<'_>) -> Parsed<Self> {
         let protocol = cursor.names().protocol;
@@ -280,7 +302,10 @@ impl Setting {
 /// `latency 10ms..15ms`
 impl fmt::Display for Setting {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{} {}", self.name(), self.value())
+        match self {
+            Self::Given(given) => given.fmt(f),
+            _ => write!(f, "{} {}", self.name(), self.value()),
+        }
     }
 }
 

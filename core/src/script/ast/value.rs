@@ -7,7 +7,7 @@
 use std::fmt;
 
 use crate::bandwidth::{Bandwidth, UNITS};
-use crate::script::limits::{MAX_BANDWIDTH, MAX_CLOCK_OFFSET, MAX_DRIFT_PPM};
+use crate::script::limits::{MAX_BANDWIDTH, MAX_CLOCK_OFFSET, MAX_DATA, MAX_DRIFT_PPM};
 use crate::script::parse::error::Problem;
 use crate::time::Duration;
 
@@ -149,6 +149,49 @@ pub(in crate::script) fn bandwidth(word: &str) -> Reading<Bandwidth> {
         return Err(out_of_range("a bandwidth", word, least, most));
     }
     Ok(Some(Bandwidth::new(value)))
+}
+
+/// The units of sizes. A longer name comes before the names that it ends with.
+pub(in crate::script) const SIZES: [(&str, u64); 7] = [
+    ("MiB", 1 << 20),
+    ("KiB", 1 << 10),
+    ("GB", 1_000_000_000),
+    ("MB", 1_000_000),
+    ("kB", 1_000),
+    ("KB", 1_000),
+    ("B", 1),
+];
+
+/// Data that are given by their size consist of this letter.
+pub(in crate::script) const FILLER: &str = "x";
+
+/// `10kB`: the size of a znode's data, in bytes.
+pub(in crate::script) fn size(word: &str) -> Reading<usize> {
+    let unit = |(unit, bytes): &(&str, u64)| Some((word.strip_suffix(unit)?, *bytes));
+    let Some((number, bytes)) = SIZES.iter().find_map(unit) else {
+        return Ok(None);
+    };
+    // `decimal` needs a power of ten, so the number is read in millionths of its unit.
+    let Some(parts) = decimal(number, 1_000_000, "a size", "a byte")? else {
+        return Ok(None);
+    };
+    let parts = parts.saturating_mul(bytes);
+    let size = data_size(parts / 1_000_000)?;
+    if !parts.is_multiple_of(1_000_000) {
+        let (what, finest) = ("a size", "a byte");
+        return Err(Problem::TooFine { what, finest });
+    }
+    Ok(Some(size))
+}
+
+/// Refuses more data than a znode holds.
+pub(in crate::script) fn data_size(bytes: u64) -> Result<usize, Problem> {
+    let size = usize::try_from(bytes).ok().filter(|size| *size <= MAX_DATA);
+    size.ok_or(Problem::TooMuch {
+        what: "the data of a znode",
+        limit: MAX_DATA,
+        unit: "bytes",
+    })
 }
 
 /// `10ms..15ms` or `10ms`.

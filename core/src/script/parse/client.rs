@@ -4,6 +4,7 @@ use super::call::call;
 use super::command::servers;
 use super::cursor::{Cursor, Parsed, needed};
 use super::operation::{get, operation};
+use super::shell;
 use crate::ids::ClientId;
 use crate::script::ast::command::{ClientAction, Command};
 use crate::script::ast::recipe::recipe;
@@ -16,6 +17,11 @@ pub(in crate::script) fn client(c: &mut Cursor<'_>) -> Parsed<Command> {
     let client = c.client()?;
     if let Some(call) = service_operation(c)? {
         return Ok(Command::Call { client, call });
+    }
+    if c.names().allows(Ability::Znodes)
+        && let Some(command) = shell::after_client(c, client)?
+    {
+        return Ok(command);
     }
     let action = action(c)?.unwrap_or(ClientAction::Open {
         server: None,
@@ -35,11 +41,14 @@ fn service_operation(c: &mut Cursor<'_>) -> Parsed<Option<Call>> {
     }
 }
 
-/// `etcdctl put k v` or `put k v`: short for `client A put k v`.
+/// A line of the service's own tool, such as `ls /` or `etcdctl put k v`. Client A runs it.
 pub(super) fn tool_line(c: &mut Cursor<'_>) -> Parsed<Command> {
+    let client = needed(ClientId::from_position(0))?;
+    if c.names().allows(Ability::Znodes) {
+        return needed(shell::shell_line(c, client)?);
+    }
     needed(c.names().spec().tool)?;
     let call = needed(service_operation(c)?)?;
-    let client = needed(ClientId::from_position(0))?;
     Ok(Command::Call { client, call })
 }
 

@@ -1,11 +1,12 @@
 //! The grammar of commands.
 
 use super::client::{client, read, tool_line};
+use super::condition::{message_ends, message_kind};
 use super::cursor::{Cursor, Parsed};
 use super::error::Impossible;
 use crate::raft::Transition;
 use crate::script::ast::command::{Command, Disk, EndpointRef, Quality, ServerRef, Timers};
-use crate::script::ast::value;
+use crate::script::ast::value::{self, Span};
 use crate::script::limits::MAX_TIME;
 use crate::server::Protocol;
 use crate::spec::Ability;
@@ -98,11 +99,7 @@ const COMMANDS: [(&str, Parse); 29] = [
 
 /// What can be done to a message on its way.
 const TO_A_MESSAGE: [(&str, Parse); 6] = [
-    ("drop", |c| {
-        Ok(Command::Drop {
-            message: c.message()?,
-        })
-    }),
+    ("drop", drop),
     ("hold", |c| {
         Ok(Command::Hold {
             message: c.message()?,
@@ -325,7 +322,9 @@ fn clock(c: &mut Cursor<'_>) -> Parsed<Command> {
 }
 
 fn link(c: &mut Cursor<'_>) -> Parsed<Command> {
-    let from = c.server()?;
+    let Some(from) = c.try_server()? else {
+        return client_link(c);
+    };
     let both = !c.word("->");
     let to: ServerRef = c.server()?;
     Ok(Command::Link {
@@ -333,6 +332,29 @@ fn link(c: &mut Cursor<'_>) -> Parsed<Command> {
         to,
         both,
         quality: quality(c)?,
+    })
+}
+
+/// `A latency 100ms` or `A normal`. A client's connection loses and reorders nothing, so it has only a latency.
+fn client_link(c: &mut Cursor<'_>) -> Parsed<Command> {
+    if !c.names().allows(Ability::Clients) {
+        return c.unexpected();
+    }
+    let client = c.client()?;
+    let latency = if c.word("latency") {
+        Some(latency(c)?)
+    } else {
+        c.need_word("normal")?;
+        None
+    };
+    Ok(Command::ClientLatency { client, latency })
+}
+
+fn latency(c: &mut Cursor<'_>) -> Parsed<Span> {
+    let least = Duration::from_micros(1);
+    c.span(|word, span| {
+        value::within("a latency", word, span.least(), least, MAX_TIME)?;
+        value::within("a latency", word, span.most(), least, MAX_TIME)
     })
 }
 
@@ -344,11 +366,7 @@ fn quality(c: &mut Cursor<'_>) -> Parsed<Quality> {
     }
     loop {
         if quality.latency.is_none() && c.word("latency") {
-            let least = Duration::from_micros(1);
-            quality.latency = Some(c.span(|word, span| {
-                value::within("a latency", word, span.least(), least, MAX_TIME)?;
-                value::within("a latency", word, span.most(), least, MAX_TIME)
-            })?);
+            quality.latency = Some(latency(c)?);
         } else if quality.loss.is_none() && c.word("loss") {
             quality.loss = Some(c.percent()?);
         } else if quality.duplicate.is_none() && c.word("duplicate") {
@@ -363,6 +381,22 @@ fn quality(c: &mut Cursor<'_>) -> Parsed<Quality> {
             return Ok(quality);
         }
     }
+}
+
+fn drop(c: &mut Cursor<'_>) -> Parsed<Command> {
+    if let Some(message) = c.try_message()? {
+        return Ok(Command::Drop { message });
+    }
+    if c.word("none") {
+        return Ok(Command::DropNone);
+    }
+    let lasting = c.word("all");
+    let (kind, ends) = (message_kind(c)?, message_ends(c)?);
+    Ok(Command::DropKind {
+        kind,
+        ends,
+        lasting,
+    })
 }
 
 fn delay(c: &mut Cursor<'_>) -> Parsed<Command> {

@@ -3,14 +3,17 @@
 use super::call::call;
 use super::cursor::{Cursor, Parsed, needed};
 use super::error::Problem;
+use super::given::paxos_value;
 use crate::ids::ClientId;
 use crate::script::ast::condition::{
     ClientState, Comparison, Condition, Counter, EVENTS, Fact, ServerState, message_kinds,
 };
 use crate::script::limits::{MAX_BRACKETS, MAX_TIME};
-use crate::script::{EndpointRef, ServerRef};
+use crate::script::{EndpointRef, Protocol, ServerRef};
+use crate::sim::BodyKind;
 use crate::spec::Ability;
 use crate::systems::System;
+use crate::systems::paxos_one::Value;
 use crate::time::Duration;
 
 type Parse = fn(&mut Cursor<'_>) -> Parsed<Fact>;
@@ -136,6 +139,13 @@ fn fact(c: &mut Cursor<'_>) -> Parsed<Fact> {
     if let Some(about) = c.one_able(&of_service, needs)? {
         return about(c);
     }
+    if c.one_known(&[("chosen", ())], |_| {
+        Some(Protocol::from(System::PaxosOne))
+    })?
+    .is_some()
+    {
+        return Ok(Fact::Chosen(paxos_value(c).map(Value::word)));
+    }
     if c.word("violated") {
         return c.invariant().map(Fact::Violated);
     }
@@ -170,10 +180,29 @@ fn about_server(c: &mut Cursor<'_>, server: ServerRef) -> Parsed<Fact> {
             value,
         });
     }
-    if server == ServerRef::Leader {
-        return Ok(Fact::Leader);
+    let of_disk = [("entry", Ability::Leader), ("voted", Ability::Campaigns)];
+    match c.one_able(&of_disk, |(_, ability)| *ability)? {
+        Some(Ability::Leader) => entry(c, server),
+        Some(_) => Ok(Fact::Voted {
+            server,
+            candidate: c.try_server()?,
+        }),
+        None if server == ServerRef::Leader => Ok(Fact::Leader),
+        None => c.unexpected(),
     }
-    c.unexpected()
+}
+
+/// `5 term = 3`, after the word `entry`.
+fn entry(c: &mut Cursor<'_>, server: ServerRef) -> Parsed<Fact> {
+    let index = c.count("an index", 1, u64::MAX)?;
+    let counters = [("term", Counter::Term), ("epoch", Counter::Epoch)];
+    Ok(Fact::Entry {
+        server,
+        index,
+        counter: needed(c.one_able(&counters, |(_, counter)| counter.ability())?)?,
+        comparison: c.one_of(&Comparison::ALL).unwrap_or(Comparison::Equal),
+        value: c.count("a number", 0, u64::MAX)?,
+    })
 }
 
 /// A client of a small system: those of ZooKeeper's service have the word `client` before them.
@@ -258,15 +287,19 @@ fn znode(c: &mut Cursor<'_>) -> Parsed<Fact> {
 }
 
 fn message(c: &mut Cursor<'_>) -> Parsed<Fact> {
-    let Some(kind) = c.one_known(&message_kinds(), |(_, kind)| kind.protocol())? else {
-        return c.unexpected();
-    };
-    let ends = match c.try_server()? {
-        Some(from) => {
-            c.need_word("->")?;
-            Some((from, c.server()?))
-        }
-        None => None,
-    };
+    let (kind, ends) = (message_kind(c)?, message_ends(c)?);
     Ok(Fact::Message { kind, ends })
+}
+
+pub(super) fn message_kind(c: &mut Cursor<'_>) -> Parsed<BodyKind> {
+    needed(c.one_known(&message_kinds(), |(_, kind)| kind.protocol())?)
+}
+
+/// `S1 -> S2`, if it stands here.
+pub(super) fn message_ends(c: &mut Cursor<'_>) -> Parsed<Option<(ServerRef, ServerRef)>> {
+    let Some(from) = c.try_server()? else {
+        return Ok(None);
+    };
+    c.need_word("->")?;
+    Ok(Some((from, c.server()?)))
 }

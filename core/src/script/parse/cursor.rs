@@ -164,6 +164,15 @@ impl<'a> Cursor<'a> {
         }
     }
 
+    /// The word or quoted text after the token that stands here.
+    pub(in crate::script) fn second_token(&self) -> Option<&str> {
+        match &self.tokens.get(self.at + 1)?.kind {
+            Kind::Word(word) => Some(word),
+            Kind::Text(text) => Some(text),
+            Kind::Symbol(_) => None,
+        }
+    }
+
     /// Whether the word that stands here is compared with a number: `committed` is a state of one system and a number
     /// of another.
     pub(in crate::script) fn is_compared(&self) -> bool {
@@ -177,6 +186,17 @@ impl<'a> Cursor<'a> {
     /// Stops at what stands here, which cannot be accepted.
     pub(in crate::script) fn refuse_here<T>(&self, problem: Problem) -> Parsed<T> {
         Err(Stop::Refused(self.at, problem))
+    }
+
+    /// How many tokens have been read.
+    pub(in crate::script) const fn position(&self) -> usize {
+        self.at
+    }
+
+    /// Stops at the token that stood at an earlier [`Self::position`].
+    #[expect(clippy::unused_self, reason = "says where the line stops")]
+    pub(in crate::script) fn refuse_at<T>(&self, position: usize, problem: Problem) -> Parsed<T> {
+        Err(Stop::Refused(position, problem))
     }
 
     /// Notes that the word here is read as data, although its author may have meant an option.

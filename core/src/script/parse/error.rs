@@ -129,7 +129,7 @@ pub enum Problem {
         known: Known,
     },
     /// The protocol is chosen after something that depends on it.
-    #[error("the protocol comes before every \"set\" and \"off\"")]
+    #[error("the protocol comes before every \"set\", \"off\" and \"given\"")]
     LateProtocol,
     /// A header line that was there before.
     #[error("\"{what}\" is given a second time; the first is on line {first}")]
@@ -188,6 +188,17 @@ pub enum Problem {
     Impossible(#[from] Impossible),
 }
 
+impl Problem {
+    /// A problem that a sentence describes. This type is public and cannot gain variants.
+    pub(crate) fn because(reason: &str) -> Self {
+        Self::Unexpected(Unexpected {
+            expected: Vec::new(),
+            found: None,
+            suggestion: Some(reason.to_owned()),
+        })
+    }
+}
+
 /// Why a well-formed command cannot be done by any cluster.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]
 pub enum Impossible {
@@ -215,7 +226,7 @@ pub struct Unexpected {
     pub expected: Vec<String>,
     /// What stands there; `None` at the end of the line.
     pub found: Option<Found>,
-    /// An expected word that is nearly what was found.
+    /// An expected word that is nearly what was found. If nothing is expected or found, the reason for the error.
     pub suggestion: Option<String>,
 }
 
@@ -236,6 +247,9 @@ const SHOWN: usize = 40;
 
 impl fmt::Display for Unexpected {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if let ([], None, Some(reason)) = (&*self.expected, &self.found, &self.suggestion) {
+            return f.write_str(reason);
+        }
         f.write_str("expected ")?;
         match self.expected.as_slice() {
             many if many.len() > LISTED && many.iter().any(|word| word == "\"crash\"") => {

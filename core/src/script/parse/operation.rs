@@ -2,8 +2,10 @@
 
 use super::cursor::{Cursor, Parsed, needed};
 use super::error::Problem;
+use super::expected::Expected;
 use crate::ids::ServerId;
 use crate::script::ast::operation::Operation;
+use crate::script::ast::value::{self, FILLER};
 use crate::script::limits::MAX_TIME;
 use crate::spec::Ability;
 use crate::time::Duration;
@@ -222,8 +224,7 @@ fn create(c: &mut Cursor<'_>) -> Parsed<Operation> {
     let mut acl = acl(c)?;
     if acl.is_none() {
         if flags.kind.is_none() && !flags.sequential {
-            warn_of_option(c);
-            data = c.try_data()?;
+            data = self::data(c)?;
         }
         if data.is_some() {
             read_flags(c, &mut flags)?;
@@ -277,7 +278,7 @@ fn create_kind(c: &mut Cursor<'_>, sequential: bool) -> Parsed<Option<CreateMode
     Ok(None)
 }
 
-const fn mode(kind: Option<CreateMode>, sequential: bool) -> CreateMode {
+pub(super) const fn mode(kind: Option<CreateMode>, sequential: bool) -> CreateMode {
     match (kind, sequential) {
         (Some(CreateMode::Ephemeral), true) => CreateMode::EphemeralSequential,
         (Some(CreateMode::PersistentWithTtl(ttl)), true) => {
@@ -289,8 +290,33 @@ const fn mode(kind: Option<CreateMode>, sequential: bool) -> CreateMode {
     }
 }
 
+fn data(c: &mut Cursor<'_>) -> Parsed<Option<String>> {
+    if let Some(data) = sized_data(c)? {
+        return Ok(Some(data));
+    }
+    warn_of_option(c);
+    c.try_data()
+}
+
+/// `size 10kB`. Without a number after it, the word `size` is data.
+pub(super) fn sized_data(c: &mut Cursor<'_>) -> Parsed<Option<String>> {
+    if c.first_word() != Some("size")
+        || !c
+            .second_token()
+            .is_some_and(|it| it.starts_with(|c: char| c.is_ascii_digit()))
+    {
+        return Ok(None);
+    }
+    c.need_word("size")?;
+    let size = c.read_quantity(
+        Expected::Count("a size such as 100B, 10kB or 1MB"),
+        value::size,
+    )?;
+    Ok(Some(FILLER.repeat(needed(size)?)))
+}
+
 /// Data that look like an option, of this or another operation or as `zkCli.sh` has it, are hardly meant as data.
-fn warn_of_option(c: &mut Cursor<'_>) {
+pub(super) fn warn_of_option(c: &mut Cursor<'_>) {
     let is_option = |word: &&str| {
         OPTIONS.contains(word) || word.starts_with('-') && word.ends_with(char::is_alphabetic)
     };
@@ -306,8 +332,7 @@ fn set(c: &mut Cursor<'_>) -> Parsed<Operation> {
     let mut version = version(c)?;
     let mut data = None;
     if version.is_none() {
-        warn_of_option(c);
-        data = c.try_data()?;
+        data = self::data(c)?;
         if data.is_some() {
             version = self::version(c)?;
         }

@@ -3,6 +3,7 @@
 use super::error::{Found, Problem, Unexpected};
 use super::lexer::{Kind, Token};
 use crate::bandwidth;
+use crate::script::ast::value;
 
 /// The most words of one quantity: `10 ms .. 15 ms`.
 const MAX_WORDS: usize = 5;
@@ -12,6 +13,7 @@ const SEPARATORS: [&str; 3] = ["...", "..", "-"];
 
 fn is_unit(word: &str) -> bool {
     matches!(word, "s" | "ms" | "us" | "%" | "ppm")
+        || value::SIZES.iter().any(|(unit, _)| *unit == word)
         || bandwidth::UNITS.iter().any(|(unit, _)| *unit == word)
 }
 

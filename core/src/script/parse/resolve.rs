@@ -26,9 +26,11 @@ impl Command {
     pub(in crate::script) fn check(&self) -> Result<(), Impossible> {
         match self {
             Self::Cut { from, to, .. } | Self::Heal { from, to, .. } => check_link(*from, *to),
-            Self::Link { from, to, .. } => {
-                check_link(EndpointRef::Server(*from), EndpointRef::Server(*to))
-            }
+            Self::Link { from, to, .. }
+            | Self::DropKind {
+                ends: Some((from, to)),
+                ..
+            } => check_link(EndpointRef::Server(*from), EndpointRef::Server(*to)),
             Self::Partition { groups } => check_groups(groups),
             Self::Reconfigure {
                 voters, learners, ..
@@ -92,11 +94,18 @@ impl Command {
                 | ClientAction::Recipe(_)
                 | ClientAction::Release { .. } => vec![],
             },
+            Self::DropKind { ends, .. } => {
+                ends.iter_mut().flat_map(|(from, to)| [from, to]).collect()
+            }
             Self::OfRun { command, .. } => command.servers_mut(),
             Self::RestartAll
             | Self::Add { .. }
             | Self::Call { .. }
             | Self::HealAll
+            | Self::DropNone
+            | Self::ClientLatency { .. }
+            | Self::ListAll { .. }
+            | Self::DeleteAll { .. }
             | Self::Network { .. }
             | Self::Drop { .. }
             | Self::Hold { .. }

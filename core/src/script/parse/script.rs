@@ -6,17 +6,19 @@ use super::command::command;
 use super::cursor::{Cursor, Parsed};
 use super::error::{Error, Errors, Problem};
 use super::expected::nearest;
+use super::given;
 use super::settings::{cause, settings_warnings};
+use super::shell::is_set_of_znode;
 use super::step::{HEADER, HeaderLine, SERVERS, header_line, step};
 use super::typography::is_invisible;
 use crate::script::ast::command::Command;
-use crate::script::ast::setting::OBSERVERS;
+use crate::script::ast::setting::{OBSERVERS, Setting};
 use crate::script::ast::{Header, Located, Script, Step};
 use crate::script::limits::{MAX_ERRORS, MAX_LINE, MAX_SCRIPT_BYTES, MAX_STEPS, MAX_TIME};
 use crate::script::names::Names;
 use crate::script::words::forms::{FORMS, Group};
 use crate::server::Protocol;
-use crate::sim;
+use crate::sim::{self, given::Flaw};
 use crate::time::{Duration, Time};
 
 /// Reads a script, or says everything that is wrong with it.
@@ -39,7 +41,7 @@ pub(crate) fn read_with_warnings(
         ..Names::default()
     });
     reader.lines(text);
-    let settings = reader.settings();
+    let settings = reader.settings(text);
     let warnings = std::mem::take(&mut reader.warnings);
     let script = reader.finish()?;
     Ok((script, settings.expect("a header without errors"), warnings))
@@ -118,7 +120,15 @@ fn too_long(text: &str, line: u32) -> Option<Error> {
 /// Header lines and steps are told apart by their first word.
 fn refuse_header_line(c: &mut Cursor<'_>) -> Parsed<()> {
     match c.first_word() {
-        Some(word) if HEADER.contains(&word) => {
+        Some("given") => {
+            // A line that is wrong in itself is told so first.
+            c.need_word("given")?;
+            given::given(c)?;
+            let reason = "\"given\" sets the state that a run starts from, so it belongs in the header of a script, \
+                          before its first step";
+            c.refuse_at(0, Problem::because(reason))
+        }
+        Some(word) if HEADER.contains(&word) && !is_set_of_znode(c) => {
             let word = word.to_owned();
             c.refuse_here(Problem::HeaderLine { word })
         }
@@ -129,7 +139,7 @@ fn refuse_header_line(c: &mut Cursor<'_>) -> Parsed<()> {
 /// Whether a line with this first word belongs behind the header.
 fn begins_step(word: &str) -> bool {
     let mut forms = FORMS.iter().filter(|form| form.group != Group::Header);
-    forms.any(|form| form.word() == word)
+    !HEADER.contains(&word) && forms.any(|form| form.word() == word)
 }
 
 /// What has been read so far.
@@ -198,13 +208,17 @@ impl Reader {
     }
 
     /// What the cluster is made of, unless the header is wrong.
-    fn settings(&mut self) -> Option<sim::Settings> {
+    fn settings(&mut self, text: &str) -> Option<sim::Settings> {
         if self.is_doubtful {
             return None;
         }
         let settings = self.header.world().ok()?;
         match settings_warnings(&settings) {
             Ok(faults) => {
+                if let Err(flaw) = settings.given.complete(&settings) {
+                    self.refuse_state(text, &flaw);
+                    return None;
+                }
                 for fault in faults {
                     self.warn(self.line_of(&fault), Problem::Settings(fault).to_string());
                 }
@@ -216,6 +230,28 @@ impl Reader {
                 None
             }
         }
+    }
+
+    /// Reports a given state that cannot arise, on the line of the server that shows it.
+    fn refuse_state(&mut self, text: &str, flaw: &Flaw) {
+        let own = self.given.get(&format!("given {}", flaw.server)).copied();
+        let text = text.strip_prefix('\u{feff}').unwrap_or(text);
+        let located = own.and_then(|line| {
+            let text = text.lines().nth(line as usize - 1)?;
+            given::locate(text, line, &self.names, flaw)
+        });
+        match located {
+            Some(error) => self.error(error),
+            None => {
+                let lines = self
+                    .given
+                    .iter()
+                    .filter(|(subject, _)| subject.starts_with("given"));
+                let first = lines.map(|(_, line)| *line).min().unwrap_or(1);
+                self.error_at(first, Problem::because(&flaw.reason));
+            }
+        }
+        self.errors.errors.sort_by_key(|error| error.line);
     }
 
     fn warn(&mut self, line: u32, value: String) {
@@ -306,6 +342,12 @@ impl Reader {
     }
 
     fn header_line(&mut self, line: u32, read: HeaderLine) {
+        if let HeaderLine::Given(servers) = read {
+            for given in servers {
+                self.header_line(line, HeaderLine::Set(Setting::Given(given)));
+            }
+            return;
+        }
         let what = read.subject();
         if let Some(&first) = self.given.get(&what) {
             self.is_doubtful = true;
@@ -318,7 +360,7 @@ impl Reader {
             HeaderLine::Format if self.first < Some(line) => {
                 self.error_at(line, Problem::LateFormat);
             }
-            HeaderLine::Format => {}
+            HeaderLine::Format | HeaderLine::Given(_) => {}
             HeaderLine::Protocol(_)
                 if !(self.header.settings.is_empty() && self.header.rules_off.is_empty()) =>
             {

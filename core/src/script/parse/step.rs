@@ -5,11 +5,14 @@ use super::condition::{awaited, condition};
 use super::cursor::{Cursor, Parsed};
 use super::error::Problem;
 use super::expected::nearest;
+use super::given::given;
+use super::shell::is_set_of_znode;
 use crate::script::ast::command::Command;
 use crate::script::ast::setting::Setting;
 use crate::script::ast::{Choice, Step};
 use crate::script::limits::{FORMAT_VERSION, MAX_CHOICES, MAX_SERVERS, MAX_TIME};
 use crate::server::Protocol;
+use crate::sim::Given;
 use crate::time::{Duration, Time};
 
 /// A line of the header.
@@ -22,10 +25,11 @@ pub(in crate::script) enum HeaderLine {
     Behaviour(u32),
     Set(Setting),
     Off(String),
+    Given(Vec<Given>),
 }
 
 /// The first words of header lines.
-pub(in crate::script) const HEADER: [&str; 7] = [
+pub(in crate::script) const HEADER: [&str; 8] = [
     "quorumscope",
     "protocol",
     "servers",
@@ -33,6 +37,7 @@ pub(in crate::script) const HEADER: [&str; 7] = [
     "behaviour",
     "set",
     "off",
+    "given",
 ];
 
 impl HeaderLine {
@@ -44,6 +49,8 @@ impl HeaderLine {
             Self::Servers(_) => "servers".to_owned(),
             Self::Seed(_) => "seed".to_owned(),
             Self::Behaviour(_) => "behaviour".to_owned(),
+            Self::Set(Setting::Given(given)) => format!("given {}", given.server),
+            Self::Given(_) => "given".to_owned(),
             Self::Set(setting) => format!("set {}", setting.name()),
             Self::Off(rule) => format!("off {rule}"),
         }
@@ -67,10 +74,12 @@ pub(in crate::script) fn header_line(c: &mut Cursor<'_>) -> Parsed<Option<Header
     } else if c.word("behaviour") {
         let behaviour = c.count("a behaviour number", 0, u32::MAX.into())?;
         HeaderLine::Behaviour(behaviour as u32)
-    } else if c.word("set") {
+    } else if !is_set_of_znode(c) && c.word("set") {
         HeaderLine::Set(Setting::parse(c)?)
     } else if c.word("off") {
         HeaderLine::Off(c.rule()?)
+    } else if c.word("given") {
+        HeaderLine::Given(given(c)?)
     } else {
         return Ok(None);
     };

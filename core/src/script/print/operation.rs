@@ -4,6 +4,7 @@ use std::fmt::{Display, Formatter, Result};
 
 use super::option;
 use crate::script::ast::operation::Operation;
+use crate::script::ast::value::FILLER;
 use crate::script::parse::lexer::{Path, Quoted};
 use crate::time::Duration;
 use crate::zookeeper::{Acl, CreateMode, WatchKind};
@@ -18,7 +19,7 @@ impl Display for Operation {
                 acl,
             } => {
                 write!(f, "create {}", Path(path))?;
-                option(f, " ", data.as_deref().map(Quoted))?;
+                option(f, " ", data.as_deref().map(Data))?;
                 option(f, " ", mode_words(*mode))?;
                 option(f, " acl ", acl.as_ref().map(List))
             }
@@ -32,7 +33,7 @@ impl Display for Operation {
                 version,
             } => {
                 write!(f, "set {}", Path(path))?;
-                option(f, " ", data.as_deref().map(Quoted))?;
+                option(f, " ", data.as_deref().map(Data))?;
                 option(f, " version ", *version)
             }
             Self::SetAcl { path, acl, version } => {
@@ -121,6 +122,21 @@ const fn kind_word(kind: WatchKind) -> &'static str {
         WatchKind::Data => " data",
         WatchKind::Children => " children",
         WatchKind::Any => "",
+    }
+}
+
+/// The data of a write. Long filler is written by its size, which keeps a recording short.
+struct Data<'a>(&'a str);
+
+impl Display for Data<'_> {
+    fn fmt(&self, f: &mut Formatter<'_>) -> Result {
+        match self.0.len() {
+            size if size < 100 || !self.0.trim_start_matches(FILLER).is_empty() => {
+                Quoted(self.0).fmt(f)
+            }
+            size if size.is_multiple_of(1_000) => write!(f, "size {}kB", size / 1_000),
+            size => write!(f, "size {size}B"),
+        }
     }
 }
 

@@ -2,8 +2,8 @@
 
 use thiserror::Error;
 
-use crate::client::Input;
 use crate::client::recipes::Call;
+use crate::client::{Input, Purpose};
 use crate::ids::{ClientId, Endpoint, ServerId};
 use crate::raft::Reconfiguration;
 use crate::script::ast::command::{
@@ -11,7 +11,7 @@ use crate::script::ast::command::{
 };
 use crate::script::parse::error::Impossible as NoCluster;
 use crate::sim::host::ClientEvent;
-use crate::sim::{self, LinkSettings, Opening, World};
+use crate::sim::{self, Filter, LinkSettings, Opening, World};
 use crate::spec::Ability;
 use crate::view::leader_of;
 use crate::zookeeper::{FrameTooLarge, PathError, Request};
@@ -35,6 +35,7 @@ pub enum Refused {
 
 /// Carries a command out, and answers what a recording keeps of it: the same, with `leader`
 /// replaced by who leads now.
+#[expect(clippy::too_many_lines, reason = "an arm for each command")]
 pub fn execute(world: &mut World, command: &Command) -> Result<Command, Refused> {
     let command = command.resolved(leader_of(world))?;
     match &command {
@@ -60,7 +61,7 @@ pub fn execute(world: &mut World, command: &Command) -> Result<Command, Refused>
         Command::Cut { from, to, both } => world.cut(end(*from), end(*to), *both)?,
         Command::Heal { from, to, both } => world.heal(end(*from), end(*to), *both)?,
         Command::HealEndpoint { endpoint } => world.heal_all(Some(end(*endpoint)))?,
-        Command::HealAll => world.heal_all(None)?,
+        Command::HealAll => heal_all(world)?,
         Command::Partition { groups } => {
             let groups: Vec<Vec<Endpoint>> = groups
                 .iter()
@@ -128,6 +129,24 @@ pub fn execute(world: &mut World, command: &Command) -> Result<Command, Refused>
         }
         Command::Timers(Timers::Spread) => world.spread_timers()?,
         Command::Timers(Timers::Align) => world.align_timers()?,
+        Command::DropKind {
+            kind,
+            ends,
+            lasting,
+        } => {
+            let (kind, ends) = (*kind, ends.map(|(from, to)| (id(from), id(to))));
+            world.drop_kind(Filter { kind, ends }, *lasting)?;
+        }
+        Command::DropNone => world.drop_none(),
+        Command::ClientLatency { client, latency } => {
+            world.set_client_latency(*client, latency.map(|it| (it.least(), it.most())))?;
+        }
+        Command::ListAll {
+            client,
+            path,
+            watch,
+        } => walk(world, *client, path, Purpose::List { watch: *watch })?,
+        Command::DeleteAll { client, path } => walk(world, *client, path, Purpose::Delete)?,
         Command::Request { who, name } => world.request(end(*who), name)?,
         Command::Call { client, call } => super::service::execute(world, *client, call)?,
         Command::Client { client, action } => tell_client(world, *client, action)?,
@@ -174,6 +193,23 @@ fn bring_all_back(world: &mut World) -> Result<(), sim::Impossible> {
         world.resume(server)?;
     }
     Ok(())
+}
+
+fn heal_all(world: &mut World) -> Result<(), sim::Impossible> {
+    if world.network().drops_a_kind() {
+        world.drop_none();
+        if world.network().cuts().next().is_none() {
+            return Ok(());
+        }
+    }
+    world.heal_all(None)
+}
+
+fn walk(world: &mut World, client: ClientId, path: &str, purpose: Purpose) -> Result<(), Refused> {
+    world.check_ability(Ability::Znodes, "this operation")?;
+    let root = path.into();
+    purpose.request(&root).validate()?;
+    Ok(world.begin_walk(client, root, purpose)?)
 }
 
 fn change_disk(world: &mut World, server: ServerId, disk: Disk) -> Result<(), sim::Impossible> {

@@ -1,5 +1,6 @@
 //! Whether a condition holds of a world.
 
+use super::stored;
 use crate::check::Monitor;
 use crate::client::State;
 use crate::client::recipes::Progress;
@@ -147,6 +148,19 @@ fn is_so(fact: &Fact, seen: Seen<'_>) -> bool {
             let service = world.settings().protocol.service();
             service.is_some_and(|it| it.holds(world, *client, call))
         }
+        Fact::Entry {
+            server,
+            index,
+            comparison,
+            value,
+            ..
+        } => resolve(*server, world)
+            .and_then(|id| stored::entry_term(world, id, *index))
+            .is_some_and(|term| comparison.compares(term, *value)),
+        Fact::Voted { server, candidate } => resolve(*server, world)
+            .and_then(|id| stored::vote(world, id))
+            .is_some_and(|vote| candidate.is_none_or(|it| resolve(it, world) == Some(vote))),
+        Fact::Chosen(value) => stored::is_chosen(world, *value),
         Fact::Violated(invariant) => seen.is_violated(invariant),
         Fact::System { .. }
         | Fact::Client { .. }

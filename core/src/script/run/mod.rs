@@ -3,3 +3,4 @@
 pub(super) mod execute;
 pub(super) mod judge;
 mod service;
+mod stored;

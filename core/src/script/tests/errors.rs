@@ -259,7 +259,7 @@ fn an_error_says_everything_that_could_stand_there() {
             "expect client A answered NONODES",
             "expected \"ok\" or the name of an error such as NONODE, found \"NONODES\"; did you mean \"NONODE\"?",
         ),
-        ("drop 42", "expected a message such as m42, found \"42\""),
+        ("hold 42", "expected a message such as m42, found \"42\""),
         ("client AA", "expected a client (A to Z), found \"AA\""),
         (
             "client A create /c container sequential",
@@ -311,11 +311,11 @@ fn an_error_says_everything_that_could_stand_there() {
         ),
         (
             "expect S1",
-            "expected \"leader\", \"follower\", \"precandidate\", \"candidate\", \"up\", \"crashed\", \"paused\", \"serving\", \"voter\", \"learner\", \"joint\", \"term\", \"committed\", \"applied\", \"log\" or \"snapshot\", found the end of the line",
+            "expected \"leader\", \"follower\", \"precandidate\", \"candidate\", \"up\", \"crashed\", \"paused\", \"serving\", \"voter\", \"learner\", \"joint\", \"term\", \"committed\", \"applied\", \"log\", \"snapshot\", \"entry\" or \"voted\", found the end of the line",
         ),
         (
             "ask \"?\" choice \"a\" if leader",
-            "expected \"leader\", \"follower\", \"precandidate\", \"candidate\", \"up\", \"crashed\", \"paused\", \"serving\", \"voter\", \"learner\", \"joint\", \"term\", \"committed\", \"applied\", \"log\", \"snapshot\", \"and\", \"or\" or \"choice\", found the end of the line",
+            "expected \"leader\", \"follower\", \"precandidate\", \"candidate\", \"up\", \"crashed\", \"paused\", \"serving\", \"voter\", \"learner\", \"joint\", \"term\", \"committed\", \"applied\", \"log\", \"snapshot\", \"entry\", \"voted\", \"and\", \"or\" or \"choice\", found the end of the line",
         ),
         ("at 1s say \"x\"", "expected a command, found \"say\""),
         (
@@ -472,7 +472,7 @@ fn what_only_another_protocol_knows_is_refused_where_it_stands() {
         ),
         (
             "quorumscope 1\nset tick 50ms\nprotocol zab\n".to_owned(),
-            "line 3, column 1: the protocol comes before every \"set\" and \"off\"",
+            "line 3, column 1: the protocol comes before every \"set\", \"off\" and \"given\"",
         ),
     ] {
         assert_eq!(parse(&script).unwrap_err().to_string(), error);

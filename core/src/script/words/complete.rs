@@ -108,7 +108,7 @@ mod tests {
     #[test]
     fn every_kind_of_name_is_completed() {
         for (line, expected) in [
-            ("cr", &["crash"][..]),
+            ("cr", &["crash", "create"][..]),
             ("crash ", &["S1", "S2", "S3", "leader"]),
             ("crash S", &["S1", "S2", "S3"]),
             ("crash S1 ", &["keep"]),
@@ -165,6 +165,8 @@ mod tests {
                     "applied",
                     "log",
                     "snapshot",
+                    "entry",
+                    "voted",
                     "for",
                     "and",
                     "or",

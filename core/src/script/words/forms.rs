@@ -81,12 +81,15 @@ use Group::{Clients, Header, Lesson, Membership, Messages, Network, Servers, Tim
 #[rustfmt::skip]
 pub static FORMS: &[Form] = &[
     form(Header, "quorumscope 1", "Says which version of the language the script is written in; 1 if it is not said. It is the first line.", "quorumscope 1"),
-    form(Header, "protocol PROTOCOL", "Chooses what the servers run: raft, zab or a small system; raft if it is not said. It comes before every set and off.", "protocol zab"),
+    form(Header, "protocol PROTOCOL", "Chooses what the servers run: raft, zab or a small system; raft if it is not said. It comes before every set, off and given.", "protocol zab"),
     form(Header, "servers COUNT", "Says how many servers there are; 5 if it is not said.", "servers 3"),
     form(Header, "seed NUMBER", "Chooses every random choice of the run; 1 if it is not said.", "seed 42"),
-    form(Header, "behaviour NUMBER", "Notes the behaviour that the script was recorded with, so that a release that behaves differently can say so.", "behaviour 1"),
+    form(Header, "behaviour NUMBER", "Notes the behaviour number of the release that made a recording. If the digest at its end differs, this number tells an older release from an edited recording.", "behaviour 1"),
     form(Header, "set SETTING VALUE", "Changes a setting.", "set latency 20ms..40ms"),
     form(Header, "off RULE", "Switches a rule of the protocol off.", "off up_to_date_vote"),
+    form(Header, "given SERVER … [term NUMBER] [vote SERVER] [committed INDEX] [log TERM …]", "Under Raft: starts these servers with this term, vote and commit index, and with entries of these terms.", "given S1 term 3 vote S1 log 1 1 2"),
+    form(Header, "given SERVER … [epoch NUMBER] [accepted-epoch NUMBER] [log EPOCH …]", "Under Zab: starts these servers with these epochs, and with transactions of these epochs.", "given S1 epoch 2 accepted-epoch 3 log 1 1 2"),
+    form(Header, "given SERVER … [promised BALLOT] [accepted BALLOT VALUE]", "Under paxos-one: starts these acceptors with this promise and this accepted value.", "given S1 promised 3.S2 accepted 2.S1 red"),
 
     form(Time, "at TIME COMMAND", "Gives a command after every event at or before that time.", "at 120ms crash S1"),
     form(Time, "wait DURATION", "Lets simulated time pass.", "wait 100ms"),
@@ -133,12 +136,16 @@ pub static FORMS: &[Form] = &[
     form(Network, "heal ENDPOINT ENDPOINT", "Heals a link, both ways.", "heal S1 S2"),
     form(Network, "heal ENDPOINT -> ENDPOINT", "Heals a link one way.", "heal S1 -> S2"),
     form(Network, "heal ENDPOINT", "Heals every link of a server or client.", "heal S1"),
-    form(Network, "heal all", "Heals every link.", "heal all"),
+    form(Network, "heal all", "Heals every link, and ends every `drop all`.", "heal all"),
     form(Network, "link SERVER SERVER QUALITY", "Changes how a link between two servers carries messages, both ways.", "link S1 S2 latency 10ms..20ms loss 5%"),
     form(Network, "link SERVER -> SERVER QUALITY", "Changes how a link between two servers carries messages, one way.", "link S1 -> S2 reorder 10%"),
     form(Network, "network QUALITY", "Changes how every link between two servers carries messages.", "network loss 5%"),
+    form(Network, "link CLIENT latency SPAN|normal", "Changes how long messages take between one client and every server, both ways.", "link A latency 100ms"),
 
     form(Messages, "drop MESSAGE", "Loses a message on its way.", "drop m42"),
+    form(Messages, "drop KIND [SERVER -> SERVER]", "Loses every such message that is on its way now.", "drop RequestVote S1 -> S2"),
+    form(Messages, "drop all KIND [SERVER -> SERVER]", "Loses every such message from now on, until `drop none` or `heal all`.", "drop all AppendEntries"),
+    form(Messages, "drop none", "Ends every `drop all`.", "drop none"),
     form(Messages, "hold MESSAGE", "Stops a message on its way until it is released.", "hold m42"),
     form(Messages, "release MESSAGE", "Lets a held message go on.", "release m42"),
     form(Messages, "delay MESSAGE DURATION", "Makes a message arrive so much later.", "delay m42 30ms"),
@@ -180,6 +187,13 @@ pub static FORMS: &[Form] = &[
     form(Clients, "client CLIENT recipe RECIPE", "Begins a recipe: what applications build from znodes.", "client A recipe lock /locks/printer"),
     form(Clients, "client CLIENT release PATH", "Lets go of what the client's recipes about a znode hold, or wait for.", "client A release /locks/printer"),
     form(Clients, "client CLIENT sync PATH", "Makes the client's server catch up with the leader.", "client A sync /app"),
+    form(Clients, "create [-e] [-s] [-c] [-t MILLISECONDS] PATH [DATA] [ACL]", "Creates a znode: ephemeral, sequential, a container, or with a time to live.", "create -e -s /locks/n-"),
+    form(Clients, "ls [-w] [-R] [-s] PATH", "Lists the children of a znode: with a watch, with all their descendants, or with its stat.", "ls -R /app"),
+    form(Clients, "get [-w] [-s] PATH", "Reads the data of a znode: with a watch, or with its stat.", "get -w /app"),
+    form(Clients, "set [-v VERSION] [-s] PATH DATA", "Replaces the data of a znode: only at this version, or showing its stat.", "set -v 3 /app hello"),
+    form(Clients, "stat [-w] PATH", "Reads the stat of a znode; -w sets a watch, even if the znode does not exist.", "stat /app"),
+    form(Clients, "delete [-v VERSION] PATH", "Deletes a znode without children: only at this version.", "delete -v 3 /app"),
+    form(Clients, "deleteall PATH", "Deletes a znode and all its descendants.", "deleteall /app"),
 ];
 
 /// Every condition: how it is written, and when it holds.
@@ -203,6 +217,9 @@ pub static CONDITIONS: &[(&str, &str, &str)] = &[
     ("SERVER snapshot [COMPARISON] NUMBER", "The last entry that its snapshot stands for is this or a higher one, or compares as it says; 0 without a snapshot.", "S2 snapshot < 7"),
     ("SERVER epoch [COMPARISON] NUMBER", "Under Zab: the epoch that it last took part in is this or a later one, or compares as it says.", "S2 epoch 2"),
     ("SERVER accepted-epoch [COMPARISON] NUMBER", "Under Zab: the epoch that it has accepted last is this or a later one, or compares as it says.", "S2 accepted-epoch = 2"),
+    ("SERVER entry INDEX term|epoch [COMPARISON] NUMBER", "Its log holds this entry, with exactly this term or epoch, or with one that compares as it says.", "S2 entry 5 term 3"),
+    ("SERVER voted [SERVER]", "Under Raft: it has voted in its current term; for this candidate, if one is said.", "S2 voted S1"),
+    ("chosen [VALUE]", "Under paxos-one: a majority has accepted a value in one ballot, whether any server knows that or not; this value, if one is said.", "chosen red"),
     ("client CLIENT connected", "The client has a session and a connection.", "client A connected"),
     ("client CLIENT idle", "The client is connected and every operation has been answered.", "client A idle"),
     ("client CLIENT disconnected", "The client has no connection; its session may live.", "client A disconnected"),
@@ -262,12 +279,21 @@ mod tests {
             let example = form.example;
             assert!(example.starts_with(form.word()), "{example}");
             if form.group == Group::Header {
-                let printed = parse(example).unwrap().to_string();
+                let protocol = match form.text.split_once(':') {
+                    Some((under, _)) if form.word() == "given" => {
+                        under.to_lowercase().replace("under", "protocol")
+                    }
+                    _ => String::new(),
+                };
+                let script = parse(&format!("{protocol}\n{example}"));
+                let printed = script.unwrap().to_string();
                 assert!(printed.contains(&format!("{example}\n")), "{printed}");
             } else {
                 let step = parse_line(example, 1).unwrap().unwrap();
                 let whole = match example.strip_prefix("read A ") {
                     Some(what) => format!("client A get {what}"),
+                    // A line of zkCli is printed as a `client` command.
+                    None if form.group == Clients && form.word() != "client" => continue,
                     None => example.to_owned(),
                 };
                 assert_eq!(step.to_string(), whole);

@@ -72,6 +72,10 @@ impl Cursor<'_> {
     }
 
     pub(in crate::script) fn message(&mut self) -> Parsed<MessageId> {
+        self.try_message().and_then(needed)
+    }
+
+    pub(in crate::script) fn try_message(&mut self) -> Parsed<Option<MessageId>> {
         let message = |word: &str| {
             let digits = word.strip_prefix('m')?;
             let canonical = digits == "0" || digits.starts_with(|c: char| ('1'..='9').contains(&c));
@@ -79,7 +83,6 @@ impl Cursor<'_> {
             Some(MessageId::new(number))
         };
         self.read_word(Expected::Message, |word| Ok(message(word)))
-            .and_then(needed)
     }
 
     pub(in crate::script) fn path(&mut self) -> Parsed<String> {

@@ -111,6 +111,10 @@ impl RaftSide {
         self.replica.step(now, random, input, &mut self.scratch.0);
     }
 
+    pub(in crate::server) fn recall_commit(&mut self, through: Index) {
+        self.replica.recall_commit(through, &mut self.scratch.0);
+    }
+
     /// Proposes a command; whether the replica takes it on.
     pub(in crate::server) fn propose(&mut self, now: Time, command: Command) -> bool {
         let proposed = self.replica.propose(now, command, &mut self.scratch.0);

@@ -121,6 +121,11 @@ impl Disk {
         }
     }
 
+    /// Puts a record on the disk at once, as if it had been written before the run.
+    pub(in crate::sim) fn preload(&mut self, write: &Write) {
+        Arc::make_mut(&mut self.image).apply(write);
+    }
+
     /// Everything on it is gone: it is as new.
     pub(in crate::sim) fn wipe(&mut self, blank: Durable) {
         self.image = Arc::new(blank);

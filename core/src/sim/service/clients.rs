@@ -1,8 +1,10 @@
 //! ZooKeeper's clients in the world: how they start, what they can be asked, and what an onlooker sees of them.
 
+use std::sync::Arc;
+
 use std::collections::BTreeMap;
 
-use crate::client::{self, Client, Input, State, Timer};
+use crate::client::{self, Client, Input, Purpose, State, Timer};
 use crate::ids::{ClientId, ConnectionId, Endpoint, ServerId};
 use crate::machine::{ClientInput, ClientProgram};
 use crate::random::Bits;
@@ -221,7 +223,7 @@ impl World {
         timeout: Duration,
     ) -> Result<(), Impossible> {
         let patience = client::silence_limit(negotiate(timeout, self.settings.tick));
-        let answer = self.least_handshake();
+        let answer = self.least_handshake(client);
         if answer < patience {
             return Ok(());
         }
@@ -233,7 +235,7 @@ impl World {
     }
 
     /// How long a client waits at least until the leader has committed that its session is open or goes on.
-    fn least_handshake(&self) -> Duration {
+    fn least_handshake(&self, client: ClientId) -> Duration {
         let ids = || self.nodes.iter().map(|node| Endpoint::from(node.id()));
         let pairs = ids().flat_map(|one| ids().map(move |other| (one, other)));
         let latencies = pairs
@@ -247,7 +249,7 @@ impl World {
             Some(quickest) if !self.nodes.iter().any(decides_alone) => quickest * 2,
             _ => Duration::ZERO,
         };
-        self.network.client_latency().0 * 2 + others
+        self.network.latency_between(client.into(), client.into()).0 * 2 + others
     }
 
     /// The session of a client, which another may go on with.
@@ -300,6 +302,26 @@ impl World {
             self.start_client(id, None, None)?;
         }
         self.tell_client(id, input)
+    }
+
+    /// Has a client walk through a subtree. A client that has never run is started first.
+    pub(crate) fn begin_walk(
+        &mut self,
+        id: ClientId,
+        root: Arc<str>,
+        purpose: Purpose,
+    ) -> Result<(), Impossible> {
+        let last = self
+            .client(id)
+            .and_then(|it| it.process().operations().next_back());
+        let after = last.map_or(0, |operation| operation.number);
+        self.ask_client(id, purpose.request(&root).into())?;
+        if let Some(ClientProgram::Service { client, .. }) =
+            self.clients.get_mut(&id).map(|it| &mut it.program)
+        {
+            client.begin_walk(root, purpose, after);
+        }
+        Ok(())
     }
 
     /// What some client could do here.

@@ -20,6 +20,10 @@ impl RaftCluster for ZooKeeperOnRaft {
         node.disk().image().raft()
     }
 
+    fn write(write: raft::Write<Command>) -> crate::machine::Write {
+        crate::machine::Write::Raft(write)
+    }
+
     fn message(message: &PeerMessage) -> Option<&raft::Message<Command>> {
         match message {
             PeerMessage::Raft(message) => Some(message),

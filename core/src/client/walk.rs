@@ -1,0 +1,168 @@
+//! `ls -R` and `deleteall`. ZooKeeper has no such requests, so a client makes them of many (`ZKUtil`).
+//!
+//! Neither is atomic: another client may change the subtree between two requests.
+
+use std::hash::{Hash, Hasher};
+use std::sync::Arc;
+
+use super::{Client, Output};
+use crate::time::Time;
+use crate::zookeeper::{ANY_VERSION, ErrorCode, Reply, Request, Response};
+
+/// How many znodes one `multi` deletes, as in `zkCli.sh`.
+const BATCH: usize = 1_000;
+
+/// How many finished walks a client remembers for display.
+const REMEMBERED_WALKS: usize = 8;
+
+/// A walk through a subtree, breadth first, which may then delete the subtree from its leaves up.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub struct Walk {
+    number: u64,
+    purpose: Purpose,
+    /// The root, and the znodes that were found below it.
+    paths: Vec<Arc<str>>,
+    /// How many of `paths` have been asked for their children.
+    listed: usize,
+    /// How many of `paths`, from the end, have been asked to be deleted.
+    deleted: usize,
+    /// The operation that it waits for. A paused client has not numbered the first one yet.
+    waits_for: Option<u64>,
+    /// The number of the client's last operation before the walk.
+    after: u64,
+    outcome: Option<Result<(), ErrorCode>>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub(crate) enum Purpose {
+    List { watch: bool },
+    Delete,
+}
+
+/// The walks of a client, oldest first.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub(super) struct Walks(Vec<Walk>);
+
+/// A client without walks keeps the digest that stored recordings hold.
+impl Hash for Walks {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        for walk in &self.0 {
+            walk.hash(state);
+        }
+    }
+}
+
+impl Purpose {
+    /// The request for the children of a znode on the way.
+    pub(crate) fn request(self, path: &Arc<str>) -> Request {
+        Request::Children {
+            path: path.clone(),
+            watch: self == Self::List { watch: true },
+        }
+    }
+}
+
+impl Walk {
+    /// Its number within the client, from 1.
+    pub const fn number(&self) -> u64 {
+        self.number
+    }
+
+    /// Once it has ended: the paths of the subtree, or the first error.
+    pub fn outcome(&self) -> Option<Result<&[Arc<str>], ErrorCode>> {
+        Some(self.outcome?.map(|()| &*self.paths))
+    }
+
+    fn is_answered_by(&self, number: u64, request: &Request) -> bool {
+        self.outcome.is_none()
+            && self.waits_for.map_or_else(
+                || number > self.after && *request == self.purpose.request(&self.paths[0]),
+                |awaited| awaited == number,
+            )
+    }
+
+    /// Takes in a reply, and returns the next request.
+    fn advance(&mut self, reply: &Reply) -> Option<Request> {
+        if let Ok(Response::Children { names, .. }) = reply {
+            let parent = self.paths[self.listed - 1].trim_end_matches('/').to_owned();
+            self.paths
+                .extend(names.iter().map(|name| format!("{parent}/{name}").into()));
+        }
+        match ErrorCode::reported(reply) {
+            // Another client has deleted this descendant since its parent was listed.
+            Some(ErrorCode::NoNode) if self.listed > 1 && self.deleted == 0 => {
+                self.listed -= 1;
+                self.paths.remove(self.listed);
+            }
+            Some(code) => {
+                self.outcome = Some(Err(code));
+                return None;
+            }
+            None => {}
+        }
+        if let Some(path) = self.paths.get(self.listed) {
+            self.listed += 1;
+            return Some(self.purpose.request(path));
+        }
+        if self.purpose != Purpose::Delete || self.deleted == self.paths.len() {
+            self.outcome = Some(Ok(()));
+            return None;
+        }
+        let delete = |path: &Arc<str>| Request::Delete {
+            path: path.clone(),
+            version: ANY_VERSION,
+        };
+        let batch = self.paths.iter().rev().skip(self.deleted).take(BATCH);
+        let batch: Vec<_> = batch.map(delete).collect();
+        self.deleted += batch.len();
+        Some(Request::Multi(batch.into()))
+    }
+}
+
+impl Client {
+    /// Begins a walk whose first request has just been given to the client, after its operation `after`.
+    pub(crate) fn begin_walk(&mut self, root: Arc<str>, purpose: Purpose, after: u64) {
+        let walks = &mut self.walks.0;
+        let number = walks.last().map_or(1, |last| last.number + 1);
+        if walks.len() >= REMEMBERED_WALKS && walks[0].outcome.is_some() {
+            walks.remove(0);
+        }
+        walks.push(Walk {
+            number,
+            purpose,
+            paths: vec![root],
+            listed: 1,
+            deleted: 0,
+            waits_for: None,
+            after,
+            outcome: None,
+        });
+    }
+
+    /// Lets the walk go on that has waited for this answer, if there is one.
+    pub(super) fn answer_walk(
+        &mut self,
+        now: Time,
+        number: u64,
+        reply: &Reply,
+        out: &mut Vec<Output>,
+    ) {
+        let place = self.walks.0.iter().position(|walk| {
+            let operation = self.operations.iter().find(|it| it.number == number);
+            let request = operation.and_then(|it| it.request.as_ref());
+            request.is_some_and(|request| walk.is_answered_by(number, request))
+        });
+        if let Some(walk) = place.map(|place| &mut self.walks.0[place])
+            && let Some(request) = walk.advance(reply)
+        {
+            // A client whose session is over answers at once, inside `invoke`.
+            walk.waits_for = Some(self.invoked + 1);
+            self.invoke(now, Some(request), out);
+        }
+    }
+
+    /// Its walks through subtrees, oldest first; of those that have ended, the latest.
+    pub fn walks(&self) -> impl DoubleEndedIterator<Item = &Walk> {
+        self.walks.0.iter()
+    }
+}

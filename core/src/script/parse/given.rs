@@ -1,0 +1,185 @@
+//! The grammar of `given` lines.
+
+use super::cursor::{Cursor, Parsed, needed};
+use super::error::{Error, Problem};
+use super::expected::Expected;
+use crate::ids::ServerId;
+use crate::script::ast::value;
+use crate::script::names::Names;
+use crate::sim::Given;
+use crate::sim::given::{Flaw, Kind, Part};
+use crate::spec::Ability;
+use crate::systems::Named;
+use crate::systems::paxos_one::{Ballot, Value};
+
+/// The token at which each part of a line stands.
+type Places = Vec<(Part, usize)>;
+
+/// The state of each server that the line names, after the word `given`.
+pub(in crate::script) fn given(c: &mut Cursor<'_>) -> Parsed<Vec<Given>> {
+    let (servers, places) = read(c)?;
+    match servers[0].check() {
+        Ok(()) => Ok(servers),
+        Err(flaw) => refuse(c, &places, &flaw),
+    }
+}
+
+/// The error for a flaw that shows only when all lines are known. `text` is the line of the flaw's server.
+pub(super) fn locate(text: &str, line: u32, names: &Names, flaw: &Flaw) -> Option<Error> {
+    let refused = Cursor::read_line(text, line, names, |c| {
+        c.need_word("given")?;
+        let (_, places) = read(c)?;
+        refuse::<()>(c, &places, flaw)
+    });
+    refused.err()
+}
+
+/// Stops at the part that a flaw is about, or at the first server if the line leaves that part out.
+fn refuse<T>(c: &Cursor<'_>, places: &Places, flaw: &Flaw) -> Parsed<T> {
+    let place = places.iter().find(|(part, _)| *part == flaw.part);
+    c.refuse_at(
+        place.unwrap_or(&places[0]).1,
+        Problem::because(&flaw.reason),
+    )
+}
+
+fn read(c: &mut Cursor<'_>) -> Parsed<(Vec<Given>, Places)> {
+    let Some(kind) = Kind::of(c.names().protocol.unwrap_or_default()) else {
+        return c.refuse_last(Problem::because(
+            "these servers cannot start from a given state; only those of Raft, Zab and paxos-one can",
+        ));
+    };
+    let mut places = vec![(Part::Server, c.position())];
+    let mut servers = vec![needed(server(c)?)?];
+    while let Some(server) = server(c)? {
+        if servers.contains(&server) {
+            return c.refuse_last(Problem::because(&format!("{server} is named twice")));
+        }
+        servers.push(server);
+    }
+    let mut given = Given::blank(kind, servers[0]);
+    let parts: &[(&str, Part)] = match kind {
+        Kind::Raft => &[
+            ("term", Part::Term),
+            ("vote", Part::Vote),
+            ("committed", Part::Committed),
+            ("log", Part::Entry(0)),
+        ],
+        Kind::Zab => &[
+            ("epoch", Part::Term),
+            ("accepted-epoch", Part::AcceptedEpoch),
+            ("log", Part::Entry(0)),
+        ],
+        Kind::Paxos => &[("promised", Part::Promised), ("accepted", Part::Accepted)],
+    };
+    while let Some(part) = c.one_of(parts) {
+        if places.iter().any(|(known, _)| *known == part) {
+            return c.refuse_last(Problem::because(match part {
+                Part::Vote => "a server has only one vote in a term",
+                _ => "this word is on the line twice",
+            }));
+        }
+        places.push((part, c.position()));
+        read_part(c, part, &mut given, &mut places)?;
+    }
+    if matches!(c.first_word(), Some("leader" | "follower" | "candidate")) {
+        return c.refuse_here(Problem::because(
+            "a role cannot be given, because it is not on a disk. Under Raft, the step `timeout S1` starts an election",
+        ));
+    }
+    let of = |server| {
+        given.server = server;
+        given
+    };
+    Ok((servers.into_iter().map(of).collect(), places))
+}
+
+fn read_part(c: &mut Cursor<'_>, part: Part, given: &mut Given, places: &mut Places) -> Parsed<()> {
+    let (what, most) = (term_name(given.kind), Given::MAX_TERM.into());
+    match part {
+        Part::Term => given.term = Some(c.count(what, 0, most)? as u16),
+        Part::AcceptedEpoch => given.accepted_epoch = Some(c.count(what, 0, most)? as u16),
+        Part::Vote => given.vote = Some(needed(server(c)?)?),
+        Part::Committed if !c.names().allows(Ability::Znodes) => {
+            return c.refuse_last(Problem::because(
+                "a commit index can be given only under `protocol raft`",
+            ));
+        }
+        Part::Committed => {
+            given.committed = c.count("an index", 0, Given::MAX_ENTRIES as u64)? as u16
+        }
+        Part::Promised => given.promised = Some(ballot(c)?),
+        Part::Accepted => given.accepted = Some((ballot(c)?, needed(paxos_value(c))?)),
+        Part::Entry(_) | Part::Server => log(c, given, places)?,
+    }
+    Ok(())
+}
+
+const fn term_name(kind: Kind) -> &'static str {
+    match kind {
+        Kind::Zab => "an epoch",
+        Kind::Raft | Kind::Paxos => "a term",
+    }
+}
+
+/// A server of any number, because the line `servers` may come later.
+fn server(c: &mut Cursor<'_>) -> Parsed<Option<ServerId>> {
+    match c.try_numbered_server()? {
+        None => c.unlisted(Cursor::try_new_server),
+        known => Ok(known),
+    }
+}
+
+/// `1 1 2`. Commas and square brackets are allowed, because logs are often written as `[1, 1, 2]`.
+fn log(c: &mut Cursor<'_>, given: &mut Given, places: &mut Places) -> Parsed<()> {
+    let what = term_name(given.kind);
+    let terms = |word: &str| {
+        let numbers = word.split([',', '[', ']']).filter(|it| !it.is_empty());
+        numbers
+            .map(|it| value::count(what, it, 1, Given::MAX_TERM.into()))
+            .collect::<Result<Option<Vec<_>>, _>>()
+    };
+    while let Some(terms) = c.read_word(Expected::Count(what), terms)? {
+        for term in terms {
+            places.push((Part::Entry(given.log().len()), c.position() - 1));
+            if !given.append(term as u16) {
+                return c.refuse_last(Problem::TooMuch {
+                    what: "a given log",
+                    limit: Given::MAX_ENTRIES,
+                    unit: "entries",
+                });
+            }
+        }
+    }
+    Ok(())
+}
+
+/// `2.S1`: the second round of S1.
+fn ballot(c: &mut Cursor<'_>) -> Parsed<Ballot> {
+    let ballot = c.read_word(
+        Expected::Count("a ballot such as 2.S1 (round 2 of S1)"),
+        |word| {
+            let (round, by) = word.split_once(".S").unwrap_or_default();
+            let round = value::count("a round", round, 1, Given::MAX_TERM.into())?;
+            let by = value::count(
+                "the number of a server",
+                by,
+                1,
+                crate::sim::MAX_SERVERS.into(),
+            )?;
+            Ok(round.zip(by).map(|(round, by)| Ballot {
+                round: round as u32,
+                by: ServerId::new(by as u16),
+            }))
+        },
+    );
+    needed(ballot?)
+}
+
+/// `red`, if a value of Paxos stands here.
+pub(super) fn paxos_value(c: &mut Cursor<'_>) -> Option<Value> {
+    Value::ALL
+        .iter()
+        .copied()
+        .find(|value| c.word(value.word()))
+}

@@ -1,0 +1,278 @@
+//! The lines of ZooKeeper's own shell, `zkCli.sh`. They are recorded as the `client` commands that they stand for.
+
+use super::cursor::{Cursor, Parsed, needed};
+use super::error::Problem;
+use super::expected::Expected;
+use super::operation::{mode, sized_data, warn_of_option};
+use crate::ids::ClientId;
+use crate::script::ast::command::{ClientAction, Command};
+use crate::script::ast::operation::Operation;
+use crate::script::ast::value;
+use crate::script::limits::MAX_TIME;
+use crate::zookeeper::{CreateMode, Version, WatchKind};
+
+/// The commands that help and completion offer, each with its options.
+const EVERYDAY: [(&str, &[&str]); 7] = [
+    ("create", &["-e", "-s", "-c", "-t"]),
+    ("ls", &["-w", "-R", "-s"]),
+    ("get", &["-w", "-s"]),
+    ("set", &["-v", "-s"]),
+    ("stat", &["-w"]),
+    ("delete", &["-v"]),
+    ("deleteall", &[]),
+];
+
+const OTHERS: [(&str, &[&str]); 10] = [
+    ("getAcl", &["-s"]),
+    ("setAcl", &["-v", "-s"]),
+    ("addWatch", &["-m"]),
+    ("removewatches", &["-c", "-d", "-a"]),
+    ("getEphemerals", &[]),
+    ("getAllChildrenNumber", &[]),
+    ("sync", &[]),
+    ("addauth", &[]),
+    ("whoami", &[]),
+    ("config", &["-w", "-s"]),
+];
+
+/// The commands that mean something after `client A` in the language's own grammar, too.
+const SHARED: [&str; 8] = [
+    "create", "get", "set", "delete", "sync", "addauth", "whoami", "config",
+];
+
+/// The options that exclude each other.
+const RIVALS: [[&str; 2]; 5] = [
+    ["-c", "-e"],
+    ["-c", "-s"],
+    ["-c", "-t"],
+    ["-e", "-t"],
+    ["-c", "-d"],
+];
+
+/// The options of one line. As in the shell, they may stand before, between or after the arguments.
+#[derive(Default)]
+struct Options {
+    known: &'static [&'static str],
+    given: Vec<&'static str>,
+    version: Option<Version>,
+    ttl: Option<i64>,
+    is_persistent: bool,
+}
+
+impl Options {
+    fn has(&self, option: &str) -> bool {
+        self.given.contains(&option)
+    }
+
+    /// An option that was given already and excludes this one.
+    fn rival_of(&self, option: &str) -> Option<&'static str> {
+        let excludes =
+            |given: &&str| RIVALS.contains(&[given, option]) || RIVALS.contains(&[option, given]);
+        self.given.iter().copied().find(excludes)
+    }
+
+    fn read(&mut self, c: &mut Cursor<'_>) -> Parsed<()> {
+        while let Some(&option) = self
+            .known
+            .iter()
+            .find(|it| !self.has(it) && self.rival_of(it).is_none() && c.word(it))
+        {
+            self.given.push(option);
+            match option {
+                "-v" if c.unlisted(|c| c.word("-1")) => {}
+                "-v" => self.version = Some(c.count("a version", 0, i32::MAX as u64)? as i32),
+                "-t" => {
+                    let most = MAX_TIME.as_micros() / 1_000;
+                    self.ttl = Some(c.count("a time to live in milliseconds", 1, most)? as i64);
+                }
+                "-m" => {
+                    self.is_persistent =
+                        needed(c.one_of(&[("PERSISTENT", true), ("PERSISTENT_RECURSIVE", false)]))?
+                }
+                _ => {}
+            }
+        }
+        match c
+            .first_word()
+            .and_then(|word| Some((word, self.rival_of(word)?)))
+        {
+            Some((word, rival)) => c.refuse_here(Problem::because(&format!(
+                "{rival} and {word} cannot be combined"
+            ))),
+            None => Ok(()),
+        }
+    }
+
+    /// Reads an argument and the options after it.
+    fn after<'a, T>(
+        &mut self,
+        c: &mut Cursor<'a>,
+        read: fn(&mut Cursor<'a>) -> Parsed<T>,
+    ) -> Parsed<T> {
+        let argument = read(c)?;
+        self.read(c)?;
+        Ok(argument)
+    }
+}
+
+/// Whether the line goes on with the shell's `set`, and not with the `set` of a header.
+pub(super) fn is_set_of_znode(c: &Cursor<'_>) -> bool {
+    c.first_word() == Some("set")
+        && c.second_token()
+            .is_some_and(|it| it.starts_with(['/', '-']))
+}
+
+/// A line of the shell after `client A`. A line that the language's own grammar can begin is left to that grammar.
+pub(super) fn after_client(c: &mut Cursor<'_>, client: ClientId) -> Parsed<Option<Command>> {
+    let is_shared = c.first_word().is_some_and(|word| SHARED.contains(&word));
+    if is_shared && !c.second_token().is_some_and(|it| it.starts_with('-')) {
+        return Ok(None);
+    }
+    c.unlisted(|c| shell_line(c, client))
+}
+
+/// A line of the shell, if one begins here.
+pub(super) fn shell_line(c: &mut Cursor<'_>, client: ClientId) -> Parsed<Option<Command>> {
+    let find = |c: &mut Cursor<'_>, table: &[(&'static str, _)]| {
+        table.iter().copied().find(|(verb, _)| c.word(verb))
+    };
+    let Some((verb, known)) = find(c, &EVERYDAY).or_else(|| c.unlisted(|c| find(c, &OTHERS)))
+    else {
+        return Ok(None);
+    };
+    let mut options = Options {
+        known,
+        ..Options::default()
+    };
+    options.read(c)?;
+    let operation = match verb {
+        "whoami" => Operation::WhoAmI,
+        "config" => Operation::Config {
+            watch: options.has("-w"),
+        },
+        "getEphemerals" => Operation::Ephemerals {
+            prefix: c.try_path()?,
+        },
+        "addauth" => Operation::AddAuth {
+            scheme: c.data()?,
+            credential: c.data()?,
+        },
+        _ => {
+            let path = options.after(c, Cursor::path)?;
+            if verb == "deleteall" {
+                return Ok(Some(Command::DeleteAll { client, path }));
+            }
+            if options.has("-R") {
+                let watch = options.has("-w");
+                return Ok(Some(Command::ListAll {
+                    client,
+                    path,
+                    watch,
+                }));
+            }
+            on_path(c, verb, path, options)?
+        }
+    };
+    let action = ClientAction::Request(operation);
+    Ok(Some(Command::Client { client, action }))
+}
+
+fn on_path(
+    c: &mut Cursor<'_>,
+    verb: &str,
+    path: String,
+    mut options: Options,
+) -> Parsed<Operation> {
+    let (watch, linearizable) = (options.has("-w"), false);
+    Ok(match verb {
+        "create" => {
+            let data = options.after(c, data)?;
+            let has_acl = data.is_some() && !c.is_at_end();
+            let acl = has_acl.then(|| options.after(c, Cursor::acl)).transpose()?;
+            let kind = match options.ttl {
+                Some(millis) => Some(CreateMode::PersistentWithTtl(millis)),
+                None if options.has("-c") => Some(CreateMode::Container),
+                None => options.has("-e").then_some(CreateMode::Ephemeral),
+            };
+            let mode = mode(kind, options.has("-s"));
+            Operation::Create {
+                path,
+                data,
+                mode,
+                acl,
+            }
+        }
+        "set" => Operation::Set {
+            path,
+            data: Some(needed(options.after(c, data)?)?),
+            version: options.version,
+        },
+        "setAcl" => Operation::SetAcl {
+            path,
+            acl: options.after(c, Cursor::acl)?,
+            version: options.version,
+        },
+        "delete" => Operation::Delete {
+            path,
+            version: options.version,
+        },
+        "ls" => Operation::Children {
+            path,
+            watch,
+            linearizable,
+        },
+        "get" => Operation::Get {
+            path,
+            watch,
+            linearizable,
+        },
+        "stat" => Operation::Exists {
+            path,
+            watch,
+            linearizable,
+        },
+        "getAcl" => Operation::GetAcl { path },
+        "getAllChildrenNumber" => Operation::Descendants { path },
+        "addWatch" => Operation::AddWatch {
+            path,
+            recursive: !options.is_persistent,
+        },
+        "removewatches" => {
+            let kinds = [("-c", WatchKind::Children), ("-d", WatchKind::Data)];
+            let kind = kinds.iter().find(|(option, _)| options.has(option));
+            let kind = kind.map_or(WatchKind::Any, |(_, kind)| *kind);
+            Operation::RemoveWatch { path, kind }
+        }
+        _ => Operation::Sync { path },
+    })
+}
+
+/// Data as the shell takes them: any word that is no option, in single quotes or without.
+fn data(c: &mut Cursor<'_>) -> Parsed<Option<String>> {
+    if let Some(data) = sized_data(c)? {
+        return Ok(Some(data));
+    }
+    let is_option = |word: &str| {
+        word.starts_with(['-', '\u{2013}', '\u{2014}']) && word.ends_with(char::is_alphabetic)
+    };
+    if c.first_word().is_some_and(is_option) {
+        return c.unexpected();
+    }
+    warn_of_option(c);
+    if let Some(data) = c.try_data()? {
+        return Ok(Some(data));
+    }
+    c.read_word(Expected::Data, |word| {
+        // A word in curly quotes is read again, with plain ones.
+        if word.contains(['\u{2018}', '\u{201c}', '\u{201e}']) {
+            return Ok(None);
+        }
+        let data = match word.strip_prefix('\'') {
+            Some(rest) => (rest.strip_suffix('\'')).ok_or_else(|| {
+                Problem::because("data with spaces or symbols need double quotes here")
+            })?,
+            None => word,
+        };
+        value::data_size(data.len() as u64).map(|_| Some(data.to_owned()))
+    })
+}

@@ -1,0 +1,55 @@
+//! Writes a given state to the disks of a new world.
+
+use super::{Given, Kind};
+use crate::machine::Write;
+use crate::raft::{HardState, Term};
+use crate::sim::World;
+use crate::sim::service::given::zab_writes;
+use crate::systems::paxos_one::Record;
+use crate::systems::{self, gated};
+
+impl World {
+    /// Fills the disks, before any server boots, and says so in the story.
+    pub(in crate::sim) fn write_given_disks(&mut self, servers: &[Given]) {
+        for given in servers {
+            let writes = match given.kind {
+                Kind::Raft => {
+                    let hard = HardState {
+                        term: Term::new(given.current_term().into()),
+                        voted_for: given.vote,
+                    };
+                    let raft = self.settings.protocol.raft();
+                    raft.map_or_else(Vec::new, |it| it.given_writes(hard, given.log()))
+                }
+                Kind::Zab => gated!("zab", zab_writes(given)),
+                Kind::Paxos => gated!("small-systems", paxos_writes(given, servers)),
+            };
+            for write in &writes {
+                self.nodes[given.server.position()].disk.preload(write);
+            }
+        }
+        let what = match servers.len() {
+            1 => "one server starts from the given state".to_owned(),
+            count => format!("{count} servers start from the given state"),
+        };
+        self.remark(what);
+    }
+}
+
+fn paxos_writes(given: &Given, servers: &[Given]) -> Vec<Write> {
+    // A proposer must never use a ballot twice, so it remembers the highest one that any acceptor has seen from it.
+    let seen = servers
+        .iter()
+        .flat_map(|it| [it.promised, it.accepted.map(|(ballot, _)| ballot)]);
+    let tried = seen.flatten().filter(|it| it.by == given.server).max();
+    let is_news = |promised: &_| given.accepted.is_none_or(|(ballot, _)| ballot < *promised);
+    let records = [
+        tried.map(Record::Tried),
+        given
+            .accepted
+            .map(|(ballot, value)| Record::Accepted(ballot, value)),
+        given.promised.filter(is_news).map(Record::Promised),
+    ];
+    let write = |record| Write::System(systems::Record::PaxosOne(record));
+    records.into_iter().flatten().map(write).collect()
+}

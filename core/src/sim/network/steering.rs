@@ -1,0 +1,143 @@
+//! Standing orders for the network: kinds of messages that are lost, and clients with a latency of their own.
+
+use std::collections::BTreeMap;
+use std::fmt;
+use std::hash::{Hash, Hasher};
+
+use super::Network;
+use super::in_flight::InFlight;
+use super::messages::BodyKind;
+use crate::ids::{ClientId, Endpoint, ServerId};
+use crate::sim::{Impossible, World};
+use crate::spec::Ability;
+use crate::time::Duration;
+
+/// Messages of one kind, between any servers or from one to another.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub(crate) struct Filter {
+    pub(crate) kind: BodyKind,
+    pub(crate) ends: Option<(ServerId, ServerId)>,
+}
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct Steering {
+    dropped: Vec<Filter>,
+    latencies: BTreeMap<ClientId, (Duration, Duration)>,
+}
+
+/// A network without standing orders keeps the digest that stored recordings hold.
+impl Hash for Steering {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        if !(self.dropped.is_empty() && self.latencies.is_empty()) {
+            (&self.dropped, &self.latencies).hash(state);
+        }
+    }
+}
+
+impl Filter {
+    pub(crate) fn matches(self, message: &InFlight) -> bool {
+        let ends = (message.from, message.to);
+        message.body.kind() == self.kind
+            && self
+                .ends
+                .is_none_or(|(from, to)| ends == (from.into(), to.into()))
+    }
+}
+
+/// `AppendEntries from S1 to S2`
+impl fmt::Display for Filter {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self.ends {
+            Some((from, to)) => write!(f, "{} from {from} to {to}", self.kind),
+            None => self.kind.fmt(f),
+        }
+    }
+}
+
+impl Steering {
+    pub(super) fn drops(&self, message: &InFlight) -> bool {
+        self.dropped.iter().any(|filter| filter.matches(message))
+    }
+}
+
+impl Network {
+    /// The shortest and longest time that a frame takes between these ends, one of which is a client.
+    pub(crate) fn latency_between(&self, one: Endpoint, other: Endpoint) -> (Duration, Duration) {
+        let own = match (one, other) {
+            (Endpoint::Client(client), _) | (_, Endpoint::Client(client)) => {
+                self.steering.latencies.get(&client)
+            }
+            _ => None,
+        };
+        own.copied().unwrap_or(self.client_latency)
+    }
+
+    /// Whether some kind of message is lost whenever it is sent.
+    pub(crate) const fn drops_a_kind(&self) -> bool {
+        !self.steering.dropped.is_empty()
+    }
+}
+
+impl World {
+    /// Loses the matching messages that are on their way, and with `lasting` all later ones.
+    pub(crate) fn drop_kind(&mut self, filter: Filter, lasting: bool) -> Result<(), Impossible> {
+        if let Some((from, to)) = filter.ends {
+            self.check_server(from)?;
+            self.check_server(to)?;
+        }
+        let matching = self.network.flying().filter(|it| filter.matches(it));
+        let mut messages: Vec<_> = matching.map(|it| it.id).collect();
+        messages.sort_unstable();
+        if lasting {
+            self.begin_act();
+            let dropped = &mut self.network.steering.dropped;
+            if !dropped.contains(&filter) {
+                dropped.push(filter);
+            }
+            self.remark(format!("you made the network lose every {filter}"));
+        } else if messages.is_empty() {
+            self.begin_act();
+            self.remark(format!("no {filter} is on its way, so nothing is dropped"));
+        }
+        for message in messages {
+            // A lost packet breaks its connection, which takes the later packets along.
+            if self.network.message(message).is_some() {
+                self.drop_message(message)?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Ends every lasting [`Self::drop_kind`].
+    pub(crate) fn drop_none(&mut self) {
+        self.begin_act();
+        self.network.steering.dropped.clear();
+        self.remark("you let the network carry every kind of message again".into());
+    }
+
+    /// Gives the links of one client a latency, or that of the settings again. The client need not run yet.
+    pub(crate) fn set_client_latency(
+        &mut self,
+        client: ClientId,
+        latency: Option<(Duration, Duration)>,
+    ) -> Result<(), Impossible> {
+        self.check_ability(Ability::Clients, "a link of a client")?;
+        if !self.settings.protocol.has(Ability::ClientConnections) {
+            self.check_client(client)?;
+        }
+        self.begin_act();
+        let latencies = &mut self.network.steering.latencies;
+        match latency {
+            Some(latency) => latencies.insert(client, latency),
+            None => latencies.remove(&client),
+        };
+        let (least, most) = latency.unwrap_or(self.network.client_latency);
+        let span = if least == most {
+            least.to_string()
+        } else {
+            format!("{least} to {most}")
+        };
+        self.remark(format!("you set the latency of client {client} to {span}"));
+        Ok(())
+    }
+}
