@@ -18,6 +18,7 @@ use crate::run::crossing;
 use crate::run::desk::{Closed, Dialog, Menu, Refusal};
 use crate::run::disaster::Wish;
 use crate::run::draft::Draft;
+use crate::run::given::StartingState;
 use crate::run::model::{Model, Notice};
 use crate::run::scenarios::PLAIN;
 use crate::said::members::Members;
@@ -92,9 +93,11 @@ impl App {
                     model.play();
                 }
             }
-            Action::Type(line) => {
-                // What is wrong with the line is shown beneath it, from the transcript.
-                let _ = model.run(&line);
+            // What is wrong with the line is shown beneath it, from the transcript.
+            Action::Type(line) if FULL => model.type_line(&line),
+            Action::EditState(edits) if FULL => {
+                model.pause();
+                self.desk.editing = edits.then(|| StartingState::of(model.player())).flatten();
             }
             Action::Why(event) => self.explain(model, event),
             Action::Show(_)
@@ -116,6 +119,9 @@ impl App {
                 let beside = self.beside.as_mut().filter(|_| FULL);
                 if !beside.is_some_and(|beside| beside.travel(model, &action)) {
                     travel(model, action);
+                }
+                if FULL {
+                    model.print_answers();
                 }
             }
         }
@@ -357,6 +363,7 @@ impl App {
         model.begin_at("");
         self.desk.scenario = scenario;
         self.desk.dialog = None;
+        self.desk.editing = None;
         self.desk.selected = None;
         self.desk.why = None;
         self.desk.menu = None;

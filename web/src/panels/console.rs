@@ -244,7 +244,7 @@ fn Transcript(props: &TranscriptProps) -> Html {
     let transcript = &props.shown.transcript;
     let from = transcript.len().saturating_sub(LINES_SHOWN);
     html! {
-        <div role="log" aria-label="Commands that were run">
+        <div class="scrollback" role="log" tabindex={(!transcript.is_empty()).then_some("0")} aria-label="Commands that were run">
             <ol class="transcript">{ for transcript.iter().enumerate().skip(from).map(|(place, exchange)| exchange_line(place, exchange)) }</ol>
         </div>
     }
@@ -252,7 +252,19 @@ fn Transcript(props: &TranscriptProps) -> Html {
 
 fn exchange_line(place: usize, exchange: &Exchange) -> Html {
     match &exchange.outcome {
-        Ok(done) => html! { <li key={place} class="done"><code>{ done }</code></li> },
+        Ok(done) => {
+            let (done, answer) = done
+                .split_once('\n')
+                .map_or((&**done, None), |(done, answer)| (done, Some(answer)));
+            html! {
+                <li key={place} class="done">
+                    <code>{ done }</code>
+                    if let Some(answer) = answer {
+                        <samp>{ answer }</samp>
+                    }
+                </li>
+            }
+        }
         Err(complaint) => html! {
             <li key={place} class="refused">
                 <code>{ &exchange.line }</code>

@@ -5,6 +5,7 @@ pub mod compare;
 pub mod console;
 mod dialog;
 pub(crate) mod disaster;
+pub mod given;
 pub mod header;
 pub mod help;
 mod histories;

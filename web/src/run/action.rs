@@ -127,6 +127,8 @@ pub enum Action {
     LogWindow(LogWindow),
     /// Show the picture of the clients in the laboratory, or the ring.
     ShowClients(bool),
+    /// Begin to edit the state that the run starts from, or give that up.
+    EditState(bool),
 }
 
 impl Action {

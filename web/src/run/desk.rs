@@ -10,6 +10,7 @@ use crate::input::face::Face;
 use crate::input::intent::Target;
 use crate::run::action::Tab;
 use crate::run::draft::Draft;
+use crate::run::given::StartingState;
 use crate::run::log_window::LogWindow;
 use crate::said::members::Members;
 
@@ -54,6 +55,8 @@ pub struct Desk {
     pub console: bool,
     /// Counts the requests to put the cursor into the console.
     pub console_asked: u32,
+    /// The starting state with which editing began, while the log grid is being edited.
+    pub editing: Option<StartingState>,
 }
 
 /// A menu, where it was asked for.
@@ -190,6 +193,7 @@ impl Desk {
             scenario,
             console: false,
             console_asked: 0,
+            editing: None,
         }
     }
 

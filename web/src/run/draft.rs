@@ -87,6 +87,7 @@ impl Draft {
                 now.value().to_string(),
             )
         }));
+        fields.extend(header.settings.iter().filter_map(given));
         let rules = protocol.rules().iter().map(|rule| (rule.name, rule.text));
         fields.extend(rules.map(|(name, text)| {
             let is_off = header.rules_off.iter().any(|off| off == name);
@@ -153,6 +154,16 @@ fn field(line: &str, text: &'static str, usual: &str, value: String) -> Field {
         words: Vec::new(),
         value,
     }
+}
+
+/// A `given` line as a field. An empty field leaves the line out.
+fn given(setting: &Setting) -> Option<Field> {
+    let Setting::Given(given) = setting else {
+        return None;
+    };
+    let line = format!("given {}", given.server());
+    let value = given.to_string()[line.len()..].trim().to_owned();
+    Some(field(&line, setting.text(), "", value))
 }
 
 /// The words that a setting may be.

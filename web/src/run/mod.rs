@@ -6,6 +6,7 @@ pub mod crossing;
 pub mod desk;
 pub mod disaster;
 pub mod draft;
+pub mod given;
 pub mod keys;
 pub(crate) mod log_window;
 pub mod model;

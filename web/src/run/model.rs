@@ -3,6 +3,7 @@
 //! Everything that reaches the player from the page goes through here: the console, a click, a
 //! key and the host page's script take the same path, [`Model::run`].
 
+mod console;
 mod lesson;
 mod saved;
 mod start;
@@ -37,6 +38,7 @@ pub struct Model {
     pub playback: Playback,
     /// What was typed, clicked and called, oldest first.
     transcript: Vec<Exchange>,
+    console: console::Console,
     /// What the page has to say about what it was given.
     notices: Vec<Notice>,
     /// The warnings that the reader has put away.
@@ -138,6 +140,7 @@ impl Model {
             player,
             playback: Playback::default(),
             transcript: Vec::new(),
+            console: console::Console::default(),
             notices: Vec::new(),
             dismissed: Vec::new(),
             paused_by_looking: false,
@@ -373,14 +376,27 @@ impl Model {
                 _ => error.to_string(),
             },
         });
-        if self.transcript.len() == TRANSCRIPT_LIMIT {
-            self.transcript.remove(0);
-        }
-        self.transcript.push(Exchange {
+        self.note(Exchange {
             line: line.to_owned(),
             outcome: outcome.clone(),
         });
+        self.attend_to_console();
         outcome
+    }
+
+    fn note(&mut self, exchange: Exchange) {
+        if self.transcript.len() == TRANSCRIPT_LIMIT {
+            self.transcript.remove(0);
+            self.console.scroll();
+        }
+        self.transcript.push(exchange);
+    }
+
+    /// Prints the answers that have come, and stops time again if it ran only for them.
+    fn attend_to_console(&mut self) {
+        if crate::FULL && self.print_answers() {
+            self.pause();
+        }
     }
 
     /// Why a command cannot be carried out now: the same words that running it would give.
@@ -483,7 +499,9 @@ impl Model {
     }
 
     fn advance(&mut self, by: Duration) -> Option<&'static str> {
-        match self.player.advance(by).stop? {
+        let stop = self.player.advance(by).stop;
+        self.attend_to_console();
+        match stop? {
             Stop::Waits => Some("pause"),
             Stop::Violation => Some("violation"),
             // A script that is through lets its cluster run on.
@@ -527,6 +545,7 @@ impl Model {
 
     /// Stops time.
     pub fn pause(&mut self) {
+        self.console.pauses_after_answers = false;
         self.stop_at = None;
         self.paused_by_looking = false;
         self.playback.playing = false;

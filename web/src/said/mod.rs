@@ -6,5 +6,6 @@ pub mod facts;
 pub mod members;
 pub mod offers;
 pub mod operators;
+pub(crate) mod shell;
 pub(crate) mod watches;
 pub mod zab_facts;

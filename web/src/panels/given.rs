@@ -1,0 +1,253 @@
+//! The log grid while a lecturer edits the state that the run starts from.
+
+use quorumscope_core::script::Protocol;
+use quorumscope_core::sim::Given;
+use quorumscope_core::spec::Ability;
+use wasm_bindgen::JsCast;
+use web_sys::{Element, HtmlElement, HtmlInputElement};
+use yew::prelude::*;
+
+use super::parts::typed;
+use crate::run::action::Action;
+use crate::run::given::{Cell, StartingState};
+use crate::stage::term_class;
+use crate::widgets::words::worded;
+
+/// Properties of [`EditableLogs`].
+#[derive(Properties, PartialEq)]
+pub struct EditableLogsProps {
+    /// The state with which editing began, while it lasts.
+    pub editing: Option<StartingState>,
+    /// What the servers run. Only a replicated log can be edited.
+    pub protocol: Protocol,
+    /// What the reader wants.
+    pub on: Callback<Action>,
+    /// The grid of the running cluster.
+    pub children: Html,
+}
+
+/// The grid of the running cluster with a button to edit it, or the editor in its place.
+#[function_component]
+pub fn EditableLogs(props: &EditableLogsProps) -> Html {
+    let button = use_node_ref();
+    let was_editing = use_mut_ref(|| false);
+    use_effect_with(props.editing.is_some(), {
+        let button = button.clone();
+        move |is_editing| {
+            if was_editing.replace(*is_editing)
+                && let Some(button) = button.cast::<HtmlElement>()
+            {
+                let _ = button.focus();
+            }
+        }
+    });
+    if let Some(state) = &props.editing {
+        return html! { <Editor state={state.clone()} on={props.on.clone()} /> };
+    }
+    let onclick = props.on.reform(|_: MouseEvent| Action::EditState(true));
+    html! {
+        <div class="editable">
+            { props.children.clone() }
+            if props.protocol.runs_raft() || props.protocol.has(Ability::Epochs) {
+                <button ref={button} type="button" class="edit-state" title="Edit the logs, and start a run from them" {onclick}>{ "Edit" }</button>
+            }
+        </div>
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct EditorProps {
+    state: StartingState,
+    on: Callback<Action>,
+}
+
+/// What the handlers of the cells share.
+#[derive(Clone)]
+struct Grid {
+    state: UseStateHandle<StartingState>,
+    /// The cell that gets the focus after the next drawing.
+    wanted: std::rc::Rc<std::cell::RefCell<Option<Cell>>>,
+    faulty: Option<Cell>,
+}
+
+#[function_component]
+fn Editor(props: &EditorProps) -> Html {
+    let state = use_state(|| props.state.clone());
+    let form = use_node_ref();
+    let wanted = use_mut_ref(|| Some((0, state.fields.len())));
+    use_effect({
+        let (form, wanted) = (form.clone(), wanted.clone());
+        move || {
+            let cell = wanted.take();
+            cell.and_then(|cell| focus(&form.cast()?, cell));
+        }
+    });
+    let script = use_memo((*state).clone(), StartingState::script);
+    let objection = script.as_ref().as_ref().err();
+    let faulty = objection.and_then(|it| it.cell);
+    let grid = Grid {
+        state: state.clone(),
+        wanted,
+        faulty,
+    };
+    let onsubmit = {
+        let (on, script) = (props.on.clone(), script.clone());
+        move |event: SubmitEvent| {
+            event.prevent_default();
+            if let Ok(script) = &*script {
+                on.emit(Action::Load(script.as_str().into(), "A given state"));
+            }
+        }
+    };
+    let escape = props.on.filter_reform(|event: KeyboardEvent| {
+        (event.key() == "Escape").then(|| {
+            event.prevent_default();
+            Action::EditState(false)
+        })
+    });
+    let onkeydown = move |event| {
+        escape.emit(event);
+    };
+    let (fields, unit) = (state.fields, state.fields[0]);
+    let longest = state.rows.iter().map(Vec::len).max().unwrap_or(0);
+    html! {
+        <form class="given" aria-label="Starting state" ref={form} {onsubmit} {onkeydown}>
+            <div class="cells">
+                <table>
+                    <tr>
+                        <th scope="col">{ "Start" }</th>
+                        { for fields.iter().map(|field| html! { <th scope="col">{ field.trim_end_matches("-epoch") }</th> }) }
+                        { for (1..=longest + 1 - fields.len()).map(|index| html! { <th scope="col">{ index }</th> }) }
+                    </tr>
+                    { for (0..state.rows.len()).map(|row| grid.row(row)) }
+                </table>
+            </div>
+            <div class="done">
+                <p id="given-verdict" role="status" class={objection.map_or("hint", |_| "refusal")}>
+                    { match objection {
+                        Some(objection) => worded(&sentence(&objection.reason)),
+                        None => format!("Type the {unit} of each entry. Space moves on, and Backspace removes an entry.").into(),
+                    } }
+                </p>
+                <button type="button" onclick={props.on.reform(|_: MouseEvent| Action::EditState(false))}>{ "Cancel" }</button>
+                <button type="submit" class="primary" disabled={objection.is_some()}>{ "Start from here" }</button>
+            </div>
+        </form>
+    }
+}
+
+fn sentence(reason: &str) -> String {
+    let (first, rest) = reason.split_at_checked(1).unwrap_or(("", reason));
+    format!("{}{rest}.", first.to_ascii_uppercase())
+}
+
+fn focus(form: &Element, (row, column): Cell) -> Option<()> {
+    let cell = form
+        .query_selector(&format!("[data-cell=\"{row}:{column}\"]"))
+        .ok()??;
+    cell.dyn_into::<HtmlElement>().ok()?.focus().ok()
+}
+
+impl Grid {
+    /// Changes the state, and then moves the focus if a cell is said.
+    fn edit(&self, then: Option<Cell>, change: impl FnOnce(&mut StartingState)) {
+        let mut state = (*self.state).clone();
+        change(&mut state);
+        self.wanted.replace(then);
+        self.state.set(state);
+    }
+
+    /// The last cell of a row. It is empty and appends an entry, unless the log is full.
+    fn last_column(&self, row: usize) -> usize {
+        let most = self.state.fields.len() + Given::MAX_ENTRIES - 1;
+        self.state.rows[row].len().min(most)
+    }
+
+    fn row(&self, row: usize) -> Html {
+        let (length, fields) = (self.state.rows[row].len(), self.state.fields.len());
+        let (adding, removing) = (self.clone(), self.clone());
+        let add = move |_| adding.edit(None, |state| state.append(row));
+        let remove = move |_| removing.edit(None, |state| state.remove((row, length - 1)));
+        let server = format!("S{}", row + 1);
+        html! {
+            <tr>
+                <th scope="row">
+                    <span>{ &server }</span>
+                    <button type="button" aria-label={format!("Remove the last entry of {server}")} disabled={length == fields} onclick={remove}>{ "−" }</button>
+                    <button type="button" aria-label={format!("Add an entry to {server}")} disabled={length > self.last_column(row)} onclick={add}>{ "+" }</button>
+                </th>
+                { for (0..=self.last_column(row)).map(|column| html! { <td>{ self.cell((row, column), &server) }</td> }) }
+            </tr>
+        }
+    }
+
+    fn cell(&self, cell @ (row, column): Cell, server: &str) -> Html {
+        let fields = self.state.fields;
+        let value = self.state.rows[row]
+            .get(column)
+            .cloned()
+            .unwrap_or_default();
+        let (label, class, placeholder) = match fields.get(column) {
+            Some(&field @ "vote") => (format!("{server} {field}"), classes!("field"), "–"),
+            Some(&field @ "committed") => (format!("{server} {field}"), classes!("field"), "0"),
+            Some(field) => (format!("{server} {field}"), classes!("field"), "auto"),
+            None => {
+                let label = format!("{server} entry {}", column + 1 - fields.len());
+                (label, classes!(value.parse().ok().map(term_class)), "")
+            }
+        };
+        let is_vote = fields.get(column) == Some(&"vote");
+        let oninput = {
+            let grid = self.clone();
+            move |event: InputEvent| {
+                let mut text: String = typed(&event).chars().filter(char::is_ascii_digit).collect();
+                if is_vote && !text.is_empty() {
+                    text.insert(0, 'S');
+                }
+                // Yew leaves a refused character in the field, because the value that it knows has not changed.
+                event
+                    .target_unchecked_into::<HtmlInputElement>()
+                    .set_value(&text);
+                if !text.is_empty() || column < grid.state.rows[row].len() {
+                    grid.edit(None, |state| state.set(cell, text));
+                }
+            }
+        };
+        let onkeydown = {
+            let grid = self.clone();
+            move |event: KeyboardEvent| grid.key(cell, &event)
+        };
+        let onfocus =
+            |event: FocusEvent| event.target_unchecked_into::<HtmlInputElement>().select();
+        let is_faulty = self.faulty == Some(cell);
+        html! {
+            <input type="text" inputmode="numeric" maxlength="4" autocomplete="off" {class} {value} {placeholder}
+                aria-label={label} aria-invalid={is_faulty.then_some("true")} aria-describedby={is_faulty.then_some("given-verdict")}
+                data-cell={format!("{row}:{column}")} {oninput} {onkeydown} {onfocus} />
+        }
+    }
+
+    fn key(&self, cell @ (row, column): Cell, event: &KeyboardEvent) {
+        let is_empty = self.state.rows[row]
+            .get(column)
+            .is_none_or(String::is_empty);
+        let is_entry = column >= self.state.fields.len();
+        let (to, removes) = match event.key().as_str() {
+            "ArrowUp" => ((row.saturating_sub(1), column), false),
+            "ArrowDown" => (((row + 1).min(self.state.rows.len() - 1), column), false),
+            "ArrowLeft" => ((row, column.saturating_sub(1)), false),
+            "ArrowRight" | " " | "," => ((row, column + 1), false),
+            "Backspace" if is_entry && is_empty => {
+                ((row, (column - 1).max(self.state.fields.len())), true)
+            }
+            "Delete" if is_entry => (cell, true),
+            _ => return,
+        };
+        event.prevent_default();
+        self.edit(Some((to.0, to.1.min(self.last_column(to.0)))), |state| {
+            if removes {
+                state.remove(cell);
+            }
+        });
+    }
+}

@@ -1,0 +1,178 @@
+//! The state that a run starts from, while a lecturer edits it in the log grid.
+
+use quorumscope_core::history::Player;
+use quorumscope_core::script::{self, Header, Setting};
+use quorumscope_core::sim::Given;
+use quorumscope_core::spec::Ability;
+use quorumscope_core::view::{Scope, ServerView};
+
+/// A given state as it stands in the cells of the grid. An empty cell is left out of its `given` line.
+#[derive(Clone, PartialEq, Debug)]
+pub struct StartingState {
+    /// The header of the run, without its `given` lines.
+    header: Header,
+    /// The words of a `given` line that have a column before the log.
+    pub(crate) fields: &'static [&'static str],
+    /// For each server: a cell for each field, and then one for each entry.
+    pub(crate) rows: Vec<Vec<String>>,
+}
+
+/// A row and a column of the grid, from 0.
+pub(crate) type Cell = (usize, usize);
+
+/// Why no run can start from a state.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub(crate) struct Objection {
+    pub(crate) cell: Option<Cell>,
+    pub(crate) reason: String,
+}
+
+impl StartingState {
+    /// The given state of a run, or else the logs as they are now. `None` if its servers have no replicated log.
+    pub(crate) fn of(player: &Player) -> Option<Self> {
+        let mut header = player.header().clone();
+        let protocol = header.protocol;
+        let fields: &[&str] = match (protocol.runs_raft(), protocol.has(Ability::Znodes)) {
+            (true, true) => &["term", "vote", "committed"],
+            (true, false) => &["term", "vote"],
+            _ if protocol.has(Ability::Epochs) => &["epoch", "accepted-epoch"],
+            _ => return None,
+        };
+        let mut rows = vec![vec![String::new(); fields.len()]; header.servers.into()];
+        header.behaviour = None;
+        header.settings.retain(|setting| {
+            let Setting::Given(given) = setting else {
+                return true;
+            };
+            rows[given.server().position()] = row(given, fields);
+            false
+        });
+        let servers = player.view(&Scope::default()).servers;
+        let is_whole =
+            |it: &ServerView| it.snapshot.base == 0 && it.log.len() <= Given::MAX_ENTRIES;
+        if player.world().settings().given.is_empty() && servers.iter().all(is_whole) {
+            for (row, server) in rows.iter_mut().zip(servers) {
+                row.extend(server.log.iter().map(|entry| entry.term.to_string()));
+            }
+        }
+        Some(Self {
+            header,
+            fields,
+            rows,
+        })
+    }
+
+    /// Puts a text into a cell. The cell after the last entry appends an entry.
+    pub(crate) fn set(&mut self, (row, column): Cell, text: String) {
+        let row = &mut self.rows[row];
+        match row.get_mut(column) {
+            Some(cell) => *cell = text,
+            None => row.push(text),
+        }
+    }
+
+    /// Appends an entry with the term of the one before it.
+    pub(crate) fn append(&mut self, row: usize) {
+        let log = &self.rows[row][self.fields.len()..];
+        let term = log.last().cloned().unwrap_or_else(|| "1".to_owned());
+        self.rows[row].push(term);
+    }
+
+    /// Removes an entry, so that later entries move up.
+    pub(crate) fn remove(&mut self, (row, column): Cell) {
+        if (self.fields.len()..self.rows[row].len()).contains(&column) {
+            self.rows[row].remove(column);
+        }
+    }
+
+    /// The script of a run that starts from this state, or the reason why there is none.
+    pub(crate) fn script(&self) -> Result<String, Objection> {
+        let mut text = self.header.to_string();
+        // The line and column of each cell in the script.
+        let mut places = Vec::new();
+        for (row, cells) in self.rows.iter().enumerate() {
+            let Some(last) = cells.iter().rposition(|cell| !cell.is_empty()) else {
+                continue;
+            };
+            let number = text.lines().count() + 1;
+            let mut line = format!("given S{}", row + 1);
+            for (column, cell) in cells[..=last].iter().enumerate() {
+                match self.fields.get(column) {
+                    Some(_) if cell.is_empty() => continue,
+                    Some(field) => line.extend([" ", field]),
+                    None if cell.is_empty() => {
+                        return Err(Objection {
+                            cell: Some((row, column)),
+                            reason:
+                                "a log has no gaps. Fill this cell, or press Backspace to remove it"
+                                    .to_owned(),
+                        });
+                    }
+                    None if column == self.fields.len() => line += " log",
+                    None => {}
+                }
+                places.push(((number, line.len() + 2), (row, column)));
+                line.extend([" ", cell]);
+            }
+            text.extend([&line, "\n"]);
+        }
+        let Err(errors) = script::read(&text) else {
+            return Ok(text);
+        };
+        let error = &errors.errors[0];
+        let (line, column) = (error.line as usize, error.column as usize);
+        let exact = places.iter().find(|(place, _)| *place == (line, column));
+        let on_line = places.iter().find(|(place, _)| place.0 == line);
+        Err(Objection {
+            cell: exact
+                .map(|(_, cell)| *cell)
+                .or(on_line.map(|(_, cell)| (cell.0, 0))),
+            reason: error.problem.to_string(),
+        })
+    }
+}
+
+fn row(given: &Given, fields: &[&str]) -> Vec<String> {
+    let field = |name: &&str| match *name {
+        "vote" => given.vote().map(|it| it.to_string()),
+        "committed" => (given.committed() > 0).then(|| given.committed().to_string()),
+        "accepted-epoch" => given.accepted_epoch().map(|it| it.to_string()),
+        _ => given.term().map(|it| it.to_string()),
+    };
+    let fields = fields.iter().map(field).map(Option::unwrap_or_default);
+    fields
+        .chain(given.log().iter().map(u16::to_string))
+        .collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn state(script: &str) -> StartingState {
+        StartingState::of(&Player::open(script).unwrap()).unwrap()
+    }
+
+    #[test]
+    fn the_given_lines_of_a_run_come_back_with_its_settings() {
+        for lines in [
+            "protocol raft\nservers 3\nseed 4\nset loss 5%\ngiven S1 term 3 vote S1 committed 1 log 1 2\ngiven S3 log 1\n",
+            "protocol zab\nservers 1\nseed 1\ngiven S1 epoch 2 accepted-epoch 3 log 1\n",
+        ] {
+            assert_eq!(state(lines).script(), Ok(format!("quorumscope 1\n{lines}")));
+        }
+    }
+
+    #[test]
+    fn an_objection_names_the_cell_that_shows_it() {
+        let edited = |cell, text: &str| {
+            let mut state = state("servers 3\ngiven S1 S3 log 1 1 2");
+            state.set(cell, text.to_owned());
+            state.script().err().map(|objection| objection.cell)
+        };
+        assert_eq!(edited((2, 4), "2"), Some(Some((2, 4))));
+        assert_eq!(edited((0, 3), ""), Some(Some((0, 3))));
+        assert_eq!(edited((1, 2), "7"), Some(Some((1, 2))));
+        assert_eq!(edited((0, 5), ""), None);
+    }
+}

@@ -1,0 +1,93 @@
+//! Answers in the words of ZooKeeper's shell, `zkCli.sh`.
+
+use std::sync::Arc;
+
+use quorumscope_core::ids::ClientId;
+use quorumscope_core::zookeeper::{
+    ErrorCode, Reply, Request, Response, SessionId, Stat, WatchEvent,
+};
+
+/// The shell prints nothing for a plain success. Here the answer comes later than the prompt, so it needs a word.
+pub(crate) const DONE: &str = "OK";
+
+/// The most characters of data that are printed.
+const DATA_SHOWN: usize = 500;
+
+/// The answer to a request. `with_stat` is the option `-s`.
+pub(crate) fn answer(request: &Request, reply: &Reply, with_stat: bool) -> String {
+    let (text, own) = match reply {
+        Err(code) => return error(*code, request.path().map_or("", |path| path)),
+        Ok(Response::Created { path, .. }) => return format!("Created {path}"),
+        Ok(Response::Stat(own)) if with_stat || !request.is_write() => return stat(own),
+        Ok(Response::Stat(_) | Response::Deleted | Response::Checked | Response::Done) => {
+            return DONE.to_owned();
+        }
+        Ok(Response::Synced { .. }) => return "Sync is OK".to_owned(),
+        Ok(Response::Data { data, stat }) => (
+            data.as_ref()
+                .map_or("null".to_owned(), |it| shortened(it.bytes())),
+            stat,
+        ),
+        Ok(response @ (Response::Children { stat, .. } | Response::Acl { stat, .. })) => {
+            (response.to_string(), stat)
+        }
+        Ok(response) => return response.to_string(),
+    };
+    if with_stat {
+        format!("{text}\n{}", stat(own))
+    } else {
+        text
+    }
+}
+
+fn shortened(data: &[u8]) -> String {
+    let text = String::from_utf8_lossy(data);
+    match text.char_indices().nth(DATA_SHOWN) {
+        Some((end, _)) => format!("{}… ({} bytes)", &text[..end], data.len()),
+        None => text.into_owned(),
+    }
+}
+
+pub(crate) fn error(code: ErrorCode, path: &str) -> String {
+    let words = match code {
+        ErrorCode::NoNode => "Node does not exist:",
+        ErrorCode::NodeExists => "Node already exists:",
+        ErrorCode::NotEmpty => "Node not empty:",
+        ErrorCode::BadVersion => "version No is not valid :",
+        ErrorCode::NoAuth => "Insufficient permission :",
+        ErrorCode::NoChildrenForEphemerals => "Ephemerals cannot have children:",
+        _ if path.is_empty() => return format!("KeeperErrorCode = {code}"),
+        _ => return format!("KeeperErrorCode = {code} for {path}"),
+    };
+    format!("{words} {path}")
+}
+
+/// Times count from the start of the run.
+fn stat(stat: &Stat) -> String {
+    format!(
+        "cZxid = {:#x}\nctime = {}\nmZxid = {:#x}\nmtime = {}\npZxid = {:#x}\ncversion = {}\ndataVersion = {}\naclVersion = {}\n\
+         ephemeralOwner = {}\ndataLength = {}\nnumChildren = {}",
+        stat.czxid.number(),
+        stat.ctime,
+        stat.mzxid.number(),
+        stat.mtime,
+        stat.pzxid.number(),
+        stat.cversion,
+        stat.version,
+        stat.aversion,
+        stat.owner.unwrap_or(SessionId::new(0)),
+        stat.data_length,
+        stat.num_children
+    )
+}
+
+/// One path a line, each znode before its descendants.
+pub(crate) fn subtree(paths: &[Arc<str>]) -> String {
+    let mut paths = paths.to_vec();
+    paths.sort_by(|one, other| one.split('/').cmp(other.split('/')));
+    paths.join("\n")
+}
+
+pub(crate) fn event(client: ClientId, WatchEvent { kind, path }: &WatchEvent) -> String {
+    format!("WATCHER {client}:: WatchedEvent state:SyncConnected type:{kind:?} path:{path}")
+}
