@@ -112,7 +112,7 @@ impl World {
                 self.send_to_server(connection, Body::ToServer(connection, Box::new(frame)));
             }
             ClientOutput::Request(connection, message) => {
-                self.send_to_server(connection, Body::Peer(message))
+                self.send_to_server(connection, Body::Peer(message));
             }
             ClientOutput::Close(connection) => self.client_closes(connection),
             ClientOutput::Send(to, message) => self.send_beside(from, to.into(), message),

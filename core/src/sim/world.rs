@@ -402,7 +402,7 @@ impl World {
                 Output::Answer { client, message } => {
                     match message.of_service().and_then(|it| it.connection) {
                         Some(connection) => {
-                            self.send_to_client(connection, Body::Peer(message), cause)
+                            self.send_to_client(connection, Body::Peer(message), cause);
                         }
                         None => self.send_beside(from, client.into(), message),
                     }

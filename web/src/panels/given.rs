@@ -116,7 +116,7 @@ fn Editor(props: &EditorProps) -> Html {
                 <table>
                     <tr>
                         <th scope="col">{ "Start" }</th>
-                        { for fields.iter().map(|field| html! { <th scope="col">{ field.trim_end_matches("-epoch") }</th> }) }
+                        { for fields.iter().map(|field| html! { <th scope="col">{ field.trim_end_matches("-epoch").replace("committed", "commit") }</th> }) }
                         { for (1..=longest + 1 - fields.len()).map(|index| html! { <th scope="col">{ index }</th> }) }
                     </tr>
                     { for (0..state.rows.len()).map(|row| grid.row(row)) }

@@ -122,7 +122,7 @@ impl Draft {
         }
         for field in &self.fields {
             let value = field.value.trim();
-            if value == field.usual {
+            if value == field.usual || self.is_of_removed_server(field) {
                 continue;
             }
             text += &field.line;
@@ -132,6 +132,16 @@ impl Draft {
             text += "\n";
         }
         text
+    }
+
+    /// Whether a field is the `given` line of a server that the cluster no longer has.
+    fn is_of_removed_server(&self, field: &Field) -> bool {
+        let number = |text: &str| text.trim().parse::<u16>().ok();
+        let server = field.line.strip_prefix("given S").and_then(number);
+        let servers = number(&self.fields[Self::SERVERS].value);
+        server
+            .zip(servers)
+            .is_some_and(|(server, servers)| server > servers)
     }
 
     /// Why no cluster can have these settings.
@@ -189,6 +199,15 @@ mod tests {
             "quorumscope 1\nservers 3\nset heartbeat 40ms\noff persist_vote\n"
         );
         assert_eq!(draft.objection(), None);
+    }
+
+    #[test]
+    fn a_given_state_stays_for_the_servers_that_stay() {
+        let draft = Draft::of("given S1 S5 log 1 2").with(Draft::SERVERS, "3".to_owned());
+        assert_eq!(
+            draft.script(),
+            "quorumscope 1\nservers 3\ngiven S1 log 1 2\n"
+        );
     }
 
     #[test]

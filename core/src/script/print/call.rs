@@ -21,14 +21,14 @@ impl fmt::Display for Call {
                 Argument::Text(text)
                     if matches!(param.kind, Type::Text) && self.needs_quotes(text) =>
                 {
-                    write!(f, " {}", Quoted(text))?
+                    write!(f, " {}", Quoted(text))?;
                 }
                 Argument::Text(text) => write!(f, " {text}")?,
                 Argument::Integer(number) => write!(f, " {number}")?,
                 Argument::Duration(duration) => write!(f, " {duration}")?,
                 Argument::Server(server) => write!(f, " {server}")?,
                 Argument::Calls(calls) => {
-                    calls.iter().try_for_each(|call| write!(f, " ({call})"))?
+                    calls.iter().try_for_each(|call| write!(f, " ({call})"))?;
                 }
             }
         }
