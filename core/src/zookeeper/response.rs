@@ -111,6 +111,9 @@ impl MultiFailure {
     }
 }
 
+/// The most characters of data that a sentence quotes.
+const DATA_SHOWN: usize = 100;
+
 /// The answer in a few words: `/app`, `"hello" version 3`, `[a, b]`, `ok`.
 impl fmt::Display for Response {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -121,7 +124,11 @@ impl fmt::Display for Response {
                 None => write!(f, "null version {}", stat.version),
                 Some(data) => {
                     let text = String::from_utf8_lossy(data.bytes());
-                    write!(f, "{text:?} version {}", stat.version)
+                    match text.char_indices().nth(DATA_SHOWN) {
+                        Some((end, _)) => write!(f, "{:?}… ({} bytes)", &text[..end], data.len())?,
+                        None => write!(f, "{text:?}")?,
+                    }
+                    write!(f, " version {}", stat.version)
                 }
             },
             Self::Children { names: paths, .. } | Self::Paths(paths) => {

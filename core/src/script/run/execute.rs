@@ -196,7 +196,7 @@ fn bring_all_back(world: &mut World) -> Result<(), sim::Impossible> {
 }
 
 fn heal_all(world: &mut World) -> Result<(), sim::Impossible> {
-    if world.network().drops_a_kind() {
+    if !world.network().dropped_kinds().is_empty() {
         world.drop_none();
         if world.network().cuts().next().is_none() {
             return Ok(());

@@ -5,7 +5,7 @@ use crate::history::Player;
 use crate::ids::ClientId;
 use crate::script::{Command, Step, parse, parse_command};
 use crate::time::Duration;
-use crate::view::digest_of;
+use crate::view::{digest_of, state_of, suggestions_of};
 use crate::zookeeper::ErrorCode;
 
 #[test]
@@ -141,4 +141,35 @@ fn one_client_has_a_latency_of_its_own() {
          client A get /; client B get /; wait 99ms; expect client B idle and not client A idle; wait 1ms; \
          expect client A idle; link A normal; wait 60ms; get /; until client A idle within 12ms",
     ));
+}
+
+#[test]
+fn the_state_line_names_what_is_dropped_and_offers_to_end_it() {
+    let player = played(
+        "servers 3",
+        "drop all RequestVote; drop all PreVote S1 -> S2; wait 1s",
+    );
+    assert_eq!(
+        state_of(player.world())[1].to_string(),
+        "The network loses every RequestVote and every PreVote from S1 to S2."
+    );
+    assert_eq!(suggestions_of(player.world())[0].line, "drop none");
+}
+
+#[test]
+fn large_data_are_stored_whole_and_told_by_their_size() {
+    let player = played(
+        "servers 3",
+        "until leader; create /a size 10kB; get /a; until client A idle",
+    );
+    let client = player
+        .world()
+        .client(ClientId::from_letter('A').unwrap())
+        .unwrap();
+    let read = client.process().operations().next_back().unwrap();
+    let told = read.answer.clone().unwrap().1.unwrap().to_string();
+    assert_eq!(
+        told,
+        format!("\"{}\"… (10000 bytes) version 0", "x".repeat(100))
+    );
 }

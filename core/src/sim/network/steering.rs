@@ -72,9 +72,9 @@ impl Network {
         own.copied().unwrap_or(self.client_latency)
     }
 
-    /// Whether some kind of message is lost whenever it is sent.
-    pub(crate) const fn drops_a_kind(&self) -> bool {
-        !self.steering.dropped.is_empty()
+    /// The messages that are lost whenever they are sent.
+    pub(crate) fn dropped_kinds(&self) -> &[Filter] {
+        &self.steering.dropped
     }
 }
 

@@ -25,7 +25,7 @@ mod tests;
 pub(super) mod wander;
 mod zab_election;
 
-use crate::sentence::{Sentence, Topic, Urgency};
+use crate::sentence::{Part, Sentence, Topic, Urgency, join, words};
 use crate::sim::World;
 use crate::systems::{Listed, Visitor};
 
@@ -49,6 +49,21 @@ impl Visitor for Tell<'_> {
 
 /// What there is to say of a cluster now, the most important first; never nothing.
 pub fn state_of(world: &World) -> Vec<Sentence> {
+    let mut sentences = of_processes(world);
+    // Nothing in the picture shows a `drop all`, so it comes right after the trouble that it may cause.
+    if let Some(first) = sentences.first()
+        && !world.network().dropped_kinds().is_empty()
+    {
+        let kinds = world.network().dropped_kinds().iter();
+        let kinds = kinds.map(|kind| vec![Part::Text(format!("every {kind}"))]);
+        let parts = words!("The network loses ", join(kinds.collect()), ".");
+        let urgency = first.urgency.min(Urgency::Calm);
+        sentences.insert(1, Sentence::of_system(urgency, parts));
+    }
+    sentences
+}
+
+fn of_processes(world: &World) -> Vec<Sentence> {
     let protocol = world.settings().protocol;
     if let Some(system) = protocol.system() {
         return system.visit(Tell(world));

@@ -57,7 +57,11 @@ pub fn suggestions_of(world: &World) -> Vec<Suggestion> {
         }
         is_new
     };
-    let ideas = ideas::of(&world).into_iter();
+    let stop_dropping = (!world.network().dropped_kinds().is_empty()).then(|| Suggestion {
+        label: "stop dropping messages".into(),
+        line: "drop none".into(),
+    });
+    let ideas = stop_dropping.into_iter().chain(ideas::of(&world));
     ideas.filter(makes_news).take(MOST).collect()
 }
 
