@@ -52,6 +52,10 @@ pub trait Program: Clone + Eq + Hash + Debug + Sized + 'static {
     fn requests(&self) -> &'static [Self::Request];
     /// How a screen shows a server.
     fn outline(&self) -> Outline<Self::State>;
+    /// What a server holds only in memory, for the picture of the disks. Each phrase completes "It loses …".
+    fn volatile(&self) -> Vec<String> {
+        vec!["all state that it has not written down".into()]
+    }
     /// The number whose colour a record has in the log: of its transaction, its ballot, its view.
     fn number_of(record: &Self::Record) -> u64;
     /// The state line: what there is to say of the cluster now, never nothing.

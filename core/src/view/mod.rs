@@ -17,9 +17,11 @@ mod fields;
 mod glossary;
 mod lines;
 mod message;
+mod operations;
 mod server;
 mod service;
 mod state;
+mod storage;
 mod story;
 mod suggest;
 mod system;
@@ -54,12 +56,14 @@ pub use fields::details_of_message;
 pub use glossary::{Piece, Reader, Word, glossary, meaning_of};
 pub use lines::{LineView, Tone, line_of};
 pub use message::{CommitView, DeathView, MessageView};
+pub use operations::{BarView, CopyView, HistoryView, Judgement};
 pub use server::{
     BallotView, ClockView, ConfigurationView, DiskView, EntryView, PeerView, ServerView,
     SnapshotView, TimerView, TransferView, Vote,
 };
 pub(crate) use state::has_quorum;
 pub use state::{clients_first, state_of};
+pub use storage::{CompartmentView, MachineView, RecordView, StorageView, storage_of};
 pub use story::{RowView, story_of};
 pub(crate) use story::{annotated_story_of, is_heard};
 pub use suggest::{Suggestion, suggestions_of};

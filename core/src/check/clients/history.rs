@@ -6,6 +6,7 @@
 //! 1990, §2). An operation that no server has answered may have happened or not, at any time after
 //! it was asked for: so has one whose connection broke, and one whose process was killed.
 
+use std::cmp::Ordering;
 use std::sync::Arc;
 
 use imbl::{OrdMap, OrdSet, Vector};
@@ -404,6 +405,18 @@ impl History {
         self.order.iter().filter_map(|id| self.calls.get(id))
     }
 
+    /// The operations that were asked for up to an event, the latest first.
+    pub(crate) fn calls_until(&self, event: EventId) -> impl Iterator<Item = &Call> {
+        let later = self.order.binary_search_by(|id| match self.calls.get(id) {
+            Some(call) if call.event > event => Ordering::Greater,
+            _ => Ordering::Less,
+        });
+        let (Ok(end) | Err(end)) = later;
+        (0..end)
+            .rev()
+            .filter_map(|it| self.calls.get(&self.order[it]))
+    }
+
     /// Whether every operation since the ensemble began is remembered.
     pub fn is_complete(&self) -> bool {
         self.complete
@@ -471,6 +484,15 @@ impl Call {
             Ending::Answered { reply, .. } => Some(reply),
             Ending::Open | Ending::Unknown => None,
         }
+    }
+
+    /// For a stale read, allowed or not: the operation whose answer had told what it misses.
+    pub(crate) fn misses(&self) -> Option<CallId> {
+        let is_judged = matches!(
+            self.verdict,
+            Verdict::Stale { .. } | Verdict::Violation { .. }
+        );
+        Some(self.floor.missed_by(self).filter(|_| is_judged)?.by)
     }
 
     /// Whether a server that can only be read from has turned it away: the ensemble never had it.

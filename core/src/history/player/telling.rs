@@ -7,8 +7,8 @@ use crate::ids::EventId;
 use crate::script::{Command, Header};
 use crate::sim::{Record, World};
 use crate::view::{
-    InvariantView, LineView, RowView, Scope, VerdictView, View, ViolationView, WholeView,
-    annotated_story_of, digest_of, is_heard, state_of, suggestions_of,
+    HistoryView, InvariantView, LineView, RowView, Scope, VerdictView, View, ViolationView,
+    WholeView, annotated_story_of, digest_of, is_heard, state_of, suggestions_of,
 };
 
 use super::super::recording::{BEHAVIOUR, Timed};
@@ -48,6 +48,12 @@ impl Player {
             view.invariants = self.invariants(&view.violations);
         }
         view
+    }
+
+    /// The latest operations of the clients, with the order that explains them. `view` is the view of this instant.
+    pub fn history_view(&self, view: &View) -> HistoryView {
+        let history = self.branch().frontier.monitor.history();
+        HistoryView::of(self.world(), history, &view.clients)
     }
 
     /// The invariants, and which of them are violated.
@@ -123,7 +129,7 @@ impl Player {
             replayed.iter().rev().take(rows * FACTS).collect()
         };
         annotated_story_of(told.into_iter().rev(), least, rows, |record, line| {
-            self.annotate(record, line)
+            self.annotate(record, line);
         })
     }
 

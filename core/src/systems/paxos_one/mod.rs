@@ -229,6 +229,13 @@ impl Program for Server {
         }
     }
 
+    fn volatile(&self) -> Vec<String> {
+        let learned = self.learned.map(|it| format!("the news that {} is chosen", it.word()));
+        let proposal = self.proposer.wanted.filter(|_| learned.is_none());
+        let proposal = proposal.map(|it| format!("the request to propose {}", it.word()));
+        learned.into_iter().chain(proposal).collect()
+    }
+
     fn number_of(record: &Record) -> u64 {
         match record {
             Record::Accepted(_, value) => value.number(),

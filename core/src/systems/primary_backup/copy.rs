@@ -321,6 +321,17 @@ impl Copy {
         turn.send(from, state);
     }
 
+    pub(super) fn volatile(&self) -> Vec<String> {
+        let role = matches!(self.part, Part::Primary { .. } | Part::Alone | Part::Backup);
+        let tickets = match self.inputs.len() {
+            0 => None,
+            1 => Some("its record of 1 ticket".to_owned()),
+            count => Some(format!("its record of {count} tickets")),
+        };
+        let role = role.then(|| "its role".to_owned());
+        role.into_iter().chain(tickets).collect()
+    }
+
     pub(super) fn outline(&self) -> Outline<State> {
         let state = self.state();
         Outline {

@@ -164,6 +164,13 @@ impl Program for Server {
         }
     }
 
+    fn volatile(&self) -> Vec<String> {
+        match self {
+            Self::Copy(copy) => copy.volatile(),
+            Self::Disk(_) | Self::Client(_) => Vec::new(),
+        }
+    }
+
     fn number_of(record: &Record) -> u64 {
         match record {
             Record::Owner(view, _) => (*view).into(),

@@ -12,6 +12,7 @@ mod tests;
 
 use serde::Serialize;
 
+pub(super) use self::nodes::quoted;
 use super::{Sentence, TimerView};
 use crate::ids::{ClientId, ServerId};
 use crate::server::Server;

@@ -84,7 +84,7 @@ fn sequence_number(name: &str) -> Option<&str> {
 }
 
 /// The beginning of some data, in quotation marks.
-pub(super) fn quoted(data: &Data) -> String {
+pub(in crate::view) fn quoted(data: &Data) -> String {
     let text = String::from_utf8_lossy(data.bytes());
     match text.char_indices().nth(MAX_VALUE) {
         Some((end, _)) => format!("{:?}…", &text[..end]),
