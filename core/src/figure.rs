@@ -15,6 +15,8 @@ pub const ALL_PARTS: &[&str] = &[
     "state",
     "ring",
     "clients",
+    "history",
+    "disk",
     "log",
     "time",
     "tree",

@@ -54,7 +54,10 @@ pub fn parts(show: &str) -> Result<Parts, Problem> {
     let (face, notice) = Face::read(show);
     let laboratory = || Notice {
         title: "There is no picture of the laboratory.".to_owned(),
-        errors: vec!["It can show state, ring, clients, time, log, tree and story.".to_owned()],
+        errors: vec![
+            "It can show state, ring, clients, history, disk, time, log, tree and story."
+                .to_owned(),
+        ],
     };
     match notice.or_else(|| face.parts().is_none().then(laboratory)) {
         Some(notice) => Err(Problem::Unusable(notice)),

@@ -95,6 +95,10 @@ pub fn draw(still: &Still, parts: Parts, paper: Paper) -> String {
     let inner = width - 2.0 * EDGE;
     let state = if parts.clients {
         still.state_of_clients()
+    } else if parts.history {
+        still.state_of_history()
+    } else if parts.disk {
+        still.state_of_disks()
     } else {
         still.state(parts.tree)
     };
@@ -103,10 +107,7 @@ pub fn draw(still: &Still, parts: Parts, paper: Paper) -> String {
     }
     // What stands below the ring is made first: the ring has the room that is left.
     let mut below = Vec::new();
-    let clients = parts
-        .clients
-        .then(|| sheet.clients(still, parts, width))
-        .flatten();
+    let pictures = sheet.pictures(still, parts, width);
     if parts.time {
         let diagram = still.time(inner);
         below.extend(diagram.and_then(|(markup, _)| sheet.pen.redraw(&markup)));
@@ -117,10 +118,9 @@ pub fn draw(still: &Still, parts: Parts, paper: Paper) -> String {
     }
     if parts.ring {
         let taken: f64 = below.iter().map(|part| part.height + GAP).sum();
-        let taken = taken
-            + clients
-                .as_ref()
-                .map_or(0.0, |it| it.height * width / it.width);
+        let taken = pictures
+            .iter()
+            .fold(taken, |sum, it| sum + it.height * width / it.width);
         // As in a figure that runs, the ring has twice the room of a text.
         let texts = f64::from(u8::from(parts.tree) + u8::from(parts.story));
         let share = 2.0 / (2.0 + texts);
@@ -133,8 +133,8 @@ pub fn draw(still: &Still, parts: Parts, paper: Paper) -> String {
             sheet.place(&ring, 0.0, width);
         }
     }
-    if let Some(clients) = &clients {
-        sheet.place(clients, 0.0, width);
+    for picture in &pictures {
+        sheet.place(picture, 0.0, width);
     }
     for part in &below {
         sheet.y += GAP;
@@ -166,17 +166,38 @@ impl Sheet {
         self.y += drawing.height * scale;
     }
 
-    /// The picture of the clients. On paper of a given height it shrinks to its share of the room.
-    fn clients(&self, still: &Still, parts: Parts, width: f64) -> Option<Drawing> {
+    /// The pictures of the clients, the history and the disks. They share the room equally with the other parts.
+    fn pictures(&self, still: &Still, parts: Parts, width: f64) -> Vec<Drawing> {
         let others = [parts.ring, parts.time, parts.log, parts.tree, parts.story];
-        let share = if others.contains(&true) { 0.5 } else { 1.0 };
+        let shares = [
+            others.contains(&true),
+            parts.clients,
+            parts.history,
+            parts.disk,
+        ];
+        let shares = f64::from(shares.map(u8::from).iter().sum::<u8>());
         let room = self
             .paper
             .height
-            .map(|height| ((height - self.y) * share).max(LEAST));
-        let mut drawing = self
-            .pen
-            .redraw(&still.clients(width, room.unwrap_or(LEAST)))?;
+            .map(|height| ((height - self.y) / shares).max(LEAST));
+        // The clients fill the height that they are given, and the others take only what they need.
+        let (least, most) = (room.unwrap_or(LEAST), room.unwrap_or(f64::MAX));
+        let markups = [
+            parts.clients.then(|| still.clients(width, least)),
+            parts
+                .history
+                .then(|| still.history(width, most, !parts.ring)),
+            parts.disk.then(|| still.disks(width, most)),
+        ];
+        let markups = markups.into_iter().flatten();
+        markups
+            .filter_map(|it| self.shrunk(&it, width, room))
+            .collect()
+    }
+
+    /// A picture that shrinks to the height `room`, if the paper has a height.
+    fn shrunk(&self, markup: &str, width: f64, room: Option<f64>) -> Option<Drawing> {
+        let mut drawing = self.pen.redraw(markup)?;
         if let Some(room) = room {
             let wider = drawing.width.max(drawing.height * width / room);
             let left = rounded((wider - drawing.width) / 2.0);

@@ -7,12 +7,13 @@ use roxmltree::Node;
 use crate::selector::{Selector, parts};
 
 /// The sheets that say how drawings look.
-const SHEETS: [&str; 5] = [
+const SHEETS: [&str; 6] = [
     include_str!("../../static/css/tokens.css"),
     include_str!("../../static/css/stage.css"),
     include_str!("../../static/css/log.css"),
     include_str!("../../static/css/time.css"),
     include_str!("../../static/css/coordination.css"),
+    include_str!("../../static/css/pictures.css"),
 ];
 
 /// A property and its value.

@@ -16,6 +16,7 @@ const WEB_LAYERS: &[&str] = &[
     "time",
     "panels",
     "coordination",
+    "pictures",
     "page",
 ];
 

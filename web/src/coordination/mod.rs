@@ -9,7 +9,7 @@ mod layout;
 mod lines;
 mod service;
 mod suggest;
-mod text;
+pub(crate) mod text;
 
 use std::rc::Rc;
 
@@ -84,18 +84,25 @@ fn picture(props: &Props, size: Size) -> Html {
     }
 }
 
-/// A shape that opens the menu of `target` by pointer or keyboard.
 fn button(props: &Props, target: Target, class: Classes, content: Html) -> Html {
+    menu_button(&props.lit, &props.on, target, class, content)
+}
+
+/// A shape that opens the menu of `target` by pointer or keyboard.
+pub(crate) fn menu_button(
+    lit: &About,
+    on: &Callback<Intent>,
+    target: Target,
+    class: Classes,
+    content: Html,
+) -> Html {
     let about = target.about();
     let is_lit = match about.znode {
-        Some(_) => about.znode == props.lit.znode,
-        None => about
-            .endpoints
-            .iter()
-            .all(|it| props.lit.endpoints.contains(it)),
+        Some(_) => about.znode == lit.znode,
+        None => about.endpoints.iter().all(|it| lit.endpoints.contains(it)),
     };
     let name = target.name();
-    let open = props.on.reform(move |(x, y)| Intent::Menu {
+    let open = on.reform(move |(x, y)| Intent::Menu {
         target: target.clone(),
         x,
         y,
@@ -119,20 +126,20 @@ fn button(props: &Props, target: Target, class: Classes, content: Html) -> Html 
     }
 }
 
-fn rect(class: &'static str, [x, y, width, height]: [f64; 4], radius: f64) -> Html {
+pub(crate) fn rect(class: &'static str, [x, y, width, height]: [f64; 4], radius: f64) -> Html {
     let [x, y, width, height, rx] = [x, y, width, height, radius].map(|it| num(it).to_string());
     html! { <rect {class} {x} {y} {width} {height} {rx} /> }
 }
 
-fn label(class: &'static str, x: f64, y: f64, text: &str) -> Html {
+pub(crate) fn label(class: &'static str, x: f64, y: f64, text: &str) -> Html {
     html! { <text {class} x={num(x).to_string()} y={num(y).to_string()}>{ text }</text> }
 }
 
 /// The tooltip of the enclosing shape, which is also its name for screen readers.
-fn title(text: &str) -> Html {
+pub(crate) fn title(text: &str) -> Html {
     html! { <title>{ text }</title> }
 }
 
-fn translate(x: f64, y: f64) -> String {
+pub(crate) fn translate(x: f64, y: f64) -> String {
     format!("translate({} {})", num(x), num(y))
 }

@@ -3,7 +3,7 @@
 use crate::lettering::width;
 
 /// Shortens a word in its middle, because paths and numbered names differ at their end.
-pub(super) fn elide(word: &str, room: f64, size: f64) -> String {
+pub(crate) fn elide(word: &str, room: f64, size: f64) -> String {
     if width(word, size) <= room {
         return word.to_owned();
     }
@@ -29,7 +29,7 @@ pub(super) fn elide(word: &str, room: f64, size: f64) -> String {
 }
 
 /// Breaks a text into lines. The first line begins at `indent`, and stays empty if no word fits there.
-pub(super) fn wrap(text: &str, indent: f64, room: f64, size: f64) -> Vec<String> {
+pub(crate) fn wrap(text: &str, indent: f64, room: f64, size: f64) -> Vec<String> {
     let (mut lines, mut line, mut left) = (Vec::new(), String::new(), room - indent);
     for word in text.split(' ').map(|word| elide(word, room, size)) {
         if width(&line, size) + width(&word, size) > left {

@@ -34,6 +34,10 @@ pub struct Parts {
     pub yields: bool,
     /// The tree with a card for each client.
     pub clients: bool,
+    /// A bar for each operation of the clients, with the order that explains them.
+    pub history: bool,
+    /// The memory and the disk of each server.
+    pub disk: bool,
 }
 
 impl Face {
@@ -47,6 +51,8 @@ impl Face {
         story: false,
         yields: true,
         clients: false,
+        history: false,
+        disk: false,
     });
 
     /// Reads the attribute `show`. A word that means nothing is left out, and the notice names it.
@@ -58,6 +64,8 @@ impl Face {
                 "state" => parts.state = true,
                 "ring" => parts.ring = true,
                 "clients" => parts.clients = true,
+                "history" => parts.history = true,
+                "disk" => parts.disk = true,
                 "log" => parts.log = true,
                 "time" => parts.time = true,
                 "tree" => parts.tree = true,

@@ -23,6 +23,7 @@ use crate::page::figure;
 use crate::page::hands::Hands;
 use crate::page::layout;
 use crate::page::shell::Shell;
+use crate::page::switch::Pictures;
 use crate::panels::pickers::OnResize;
 use crate::run::action::Action;
 use crate::run::beside::{self, Beside};
@@ -96,6 +97,8 @@ pub struct App {
     pub(crate) wants_clients: bool,
     /// What that picture shows, while it is on the screen.
     pub(crate) scene: Option<Fixed<Scene>>,
+    /// The history and the disks, while they are on the screen.
+    pub(crate) pictures: Pictures,
     snapped_at: f64,
     suggested: Suggested,
     seen: bool,
@@ -143,6 +146,7 @@ impl Component for App {
             beside: None,
             wants_clients: false,
             scene: None,
+            pictures: Pictures::default(),
             snapped_at: 0.0,
             suggested: Suggested::default(),
             seen: true,
@@ -357,6 +361,10 @@ impl App {
             let menu = self.desk.menu.as_ref();
             taken.explained = menu.and_then(|menu| explained(&taken.view, &menu.target));
             taken.suggestions = self.suggest(&model, &taken);
+            if FULL {
+                let face = self.beside.is_none().then_some(self.desk.face);
+                self.pictures.take(face, model.player(), &mut taken);
+            }
             self.scene = self.shows_clients().then(|| scene(&model, &mut taken));
             if FULL && let Some(scene) = &self.scene {
                 scene.prepend_suggestions(&mut taken.suggestions);

@@ -69,9 +69,7 @@ pub(crate) fn page(app: &App, shell: &Rc<Shell>) -> Html {
                 None => html! {
                     <>
                         <StateLine shown={app.snapshot.clone()} on={on.clone()} />
-                        if !offers::is_system(&app.view) {
-                            { switch(app) }
-                        }
+                        { switch(app) }
                         { switch::room(app).unwrap_or_else(|| rooms(app, model.playback.playing)) }
                     </>
                 },

@@ -3,6 +3,7 @@
 pub(crate) mod act;
 pub mod app;
 pub mod element;
+mod examples;
 pub(crate) mod figure;
 pub mod hands;
 pub(crate) mod layout;

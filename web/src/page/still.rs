@@ -9,7 +9,8 @@ use std::task::{Context, Poll, Waker};
 use quorumscope_core::explain::Weight;
 use quorumscope_core::history::Tracer;
 use quorumscope_core::view::{
-    Scope, View, WatchView, ZnodeView, clients_first, coordination_of, state_of, tree_of,
+    Scope, View, WatchView, ZnodeView, clients_first, coordination_of, state_of, storage_of,
+    tree_of,
 };
 use yew::prelude::*;
 
@@ -17,6 +18,7 @@ use crate::coordination::{Coordination, Scene};
 use crate::fixed::Fixed;
 use crate::lettering;
 use crate::panels::parts::clock;
+use crate::pictures::{Disks, History, HistoryScene};
 use crate::run::model::Model;
 use crate::run::snapshot::{all_watches, foremost};
 use crate::stage::{LogGrid, LogWindow, Size, Stage, columns_of, end_of};
@@ -67,6 +69,41 @@ impl Still {
         let (lit, on) = (Rc::default(), Callback::noop());
         drawn(
             html! { <Coordination {scene} {lit} {on} /> },
+            Size { width, height },
+        )
+    }
+
+    /// The state line above a history.
+    pub fn state_of_history(&self) -> Vec<String> {
+        let state = self.model.player().history_view(&self.view).state;
+        state.iter().map(ToString::to_string).collect()
+    }
+
+    /// The clients' operations as bars, below the servers' copies if `copies` is set.
+    pub fn history(&self, width: f64, height: f64, copies: bool) -> String {
+        let scene = Fixed::new(HistoryScene {
+            cluster: self.view.clone(),
+            view: self.model.player().history_view(&self.view),
+        });
+        let (lit, on) = (Rc::default(), Callback::noop());
+        drawn(
+            html! { <History {scene} {copies} {lit} {on} /> },
+            Size { width, height },
+        )
+    }
+
+    /// The state line above the disks.
+    pub fn state_of_disks(&self) -> Vec<String> {
+        let state = storage_of(self.model.player().world()).state;
+        state.iter().map(ToString::to_string).collect()
+    }
+
+    /// The memory and the disk of each server.
+    pub fn disks(&self, width: f64, height: f64) -> String {
+        let view = Fixed::new(storage_of(self.model.player().world()));
+        let (lit, on) = (Rc::default(), Callback::noop());
+        drawn(
+            html! { <Disks {view} {lit} {on} /> },
             Size { width, height },
         )
     }

@@ -1,37 +1,119 @@
-//! The laboratory's switch between the ring and the picture of the clients, with two examples to begin with.
+//! The pictures that can take the place of the ring, the laboratory's switch between them, and examples to begin with.
 
+use std::cell::Cell;
+use std::rc::Rc;
+
+use quorumscope_core::history::Player;
 use quorumscope_core::ids::ClientId;
-use quorumscope_core::view::View;
+use quorumscope_core::spec::Ability;
+use quorumscope_core::view::{StorageView, View, storage_of};
 use yew::prelude::*;
 
 use crate::coordination::Coordination;
+use crate::fixed::Fixed;
+use crate::input::face::Face;
 use crate::page::app::App;
+use crate::page::examples;
 use crate::panels::znodes;
+use crate::pictures::{Disks, History, HistoryScene};
 use crate::run::action::Action;
+use crate::run::snapshot::Snapshot;
 use crate::said::{facts, offers};
 
+/// A position of the laboratory's switch.
+#[derive(Clone, Copy, PartialEq, Eq, Default)]
+enum Position {
+    #[default]
+    Servers,
+    Clients,
+    History,
+    Disks,
+}
+
+/// The pictures `history` and `disk`. Each is computed only while it is shown.
+#[derive(Default)]
+pub(crate) struct Pictures {
+    /// Set by the buttons of the switch.
+    position: Rc<Cell<Position>>,
+    history: Option<Fixed<HistoryScene>>,
+    disks: Option<Fixed<StorageView>>,
+}
+
+impl Pictures {
+    /// Takes the pictures that `face` shows, and gives the snapshot their state line. Side by side there is no face.
+    pub(crate) fn take(&mut self, face: Option<Face>, player: &Player, snapshot: &mut Snapshot) {
+        let (history, disks) = match face {
+            Some(Face::Figure(parts)) => (parts.history, parts.disk),
+            Some(Face::Laboratory) => (
+                self.position.get() == Position::History && has_history(&snapshot.view),
+                self.position.get() == Position::Disks,
+            ),
+            None => (false, false),
+        };
+        self.disks = disks.then(|| {
+            let view = storage_of(player.world());
+            snapshot.state.clone_from(&view.state);
+            Fixed::new(view)
+        });
+        self.history = history.then(|| {
+            let cluster = snapshot.view.clone();
+            let view = player.history_view(&cluster);
+            snapshot.state.clone_from(&view.state);
+            Fixed::new(HistoryScene { cluster, view })
+        });
+    }
+}
+
+fn has_history(view: &View) -> bool {
+    view.protocol.has(Ability::Clients)
+}
+
 pub(crate) fn switch(app: &App) -> Html {
-    let shows_clients = app.scene.is_some();
-    let side = |name: &'static str, clients: bool| {
+    let shown = match &app.pictures {
+        _ if app.scene.is_some() => Position::Clients,
+        Pictures {
+            history: Some(_), ..
+        } => Position::History,
+        Pictures { disks: Some(_), .. } => Position::Disks,
+        _ => Position::Servers,
+    };
+    let side = |name: &'static str, position: Position| {
+        let chosen = app.pictures.position.clone();
+        let onclick = app.on.reform(move |_: MouseEvent| {
+            chosen.set(position);
+            Action::ShowClients(position == Position::Clients)
+        });
+        html! { <button type="button" aria-pressed={(position == shown).to_string()} {onclick}>{ name }</button> }
+    };
+    let example = |name: &'static str, lines: Vec<String>| {
+        let disabled = lines.is_empty();
         let onclick = app
             .on
-            .reform(move |_: MouseEvent| Action::ShowClients(clients));
-        html! { <button type="button" aria-pressed={(clients == shows_clients).to_string()} {onclick}>{ name }</button> }
+            .reform(move |_: MouseEvent| Action::Try(lines.clone()));
+        html! { <button type="button" class="co-example" {disabled} {onclick}>{ name }</button> }
     };
-    let example = |name: &'static str, lines: fn(&View) -> Vec<String>| {
-        let view = app.view.clone();
-        let onclick = app
-            .on
-            .reform(move |_: MouseEvent| Action::Try(lines(&view)));
-        html! { <button type="button" class="co-example" {onclick}>{ name }</button> }
-    };
+    let view = &*app.view;
+    let has_znodes = view.protocol.has(Ability::Znodes);
     html! {
         <div class="co-switch">
-            if shows_clients {
-                { example("Try a watch", znodes::example) }
-                { example("Try a lock", lock_example) }
+            if shown == Position::Clients {
+                { example("Try a watch", znodes::example(view)) }
+                { example("Try a lock", lock_example(view)) }
+            } else if shown == Position::History && has_znodes {
+                { example("Try a stale read", examples::stale_read(view)) }
+            } else if shown == Position::Disks && has_znodes {
+                { example("Try a slow disk", examples::slow_disk(view)) }
             }
-            <div role="group" aria-label="Picture">{ side("Servers", false) }{ side("Clients and znodes", true) }</div>
+            <div role="group" aria-label="Picture">
+                { side("Servers", Position::Servers) }
+                if !offers::is_system(view) {
+                    { side("Clients and znodes", Position::Clients) }
+                }
+                if has_history(view) {
+                    { side("History", Position::History) }
+                }
+                { side("Disks", Position::Disks) }
+            </div>
         </div>
     }
 }
@@ -54,12 +136,30 @@ fn lock_example(view: &View) -> Vec<String> {
         .join(&"wait 200ms".to_owned())
 }
 
-/// The picture's section of a figure or of the laboratory, if it is shown.
+/// The pictures' sections of a figure or of the laboratory, if any is shown.
 pub(crate) fn room(app: &App) -> Option<Html> {
-    let scene = app.scene.clone()?;
-    Some(html! {
-        <section class="room-clients" role="group" aria-label="Clients and znodes">
-            <Coordination {scene} lit={app.desk.light.clone()} on={app.on_intent.clone()} />
-        </section>
+    let (lit, on) = (&app.desk.light, &app.on_intent);
+    let Pictures { history, disks, .. } = &app.pictures;
+    let copies = !app.desk.face.parts().is_some_and(|parts| parts.ring);
+    (app.scene.is_some() || history.is_some() || disks.is_some()).then(|| {
+        html! {
+            <>
+                if let Some(scene) = app.scene.clone() {
+                    <section class="room-clients" role="group" aria-label="Clients and znodes">
+                        <Coordination {scene} lit={lit.clone()} on={on.clone()} />
+                    </section>
+                }
+                if let Some(scene) = history.clone() {
+                    <section class="room-picture" role="group" aria-label="History">
+                        <History {scene} {copies} lit={lit.clone()} on={on.clone()} />
+                    </section>
+                }
+                if let Some(view) = disks.clone() {
+                    <section class="room-picture" role="group" aria-label="Disks">
+                        <Disks {view} lit={lit.clone()} on={on.clone()} />
+                    </section>
+                }
+            </>
+        }
     })
 }

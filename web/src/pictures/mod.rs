@@ -1,0 +1,64 @@
+//! The pictures `history` and `disk`. They share their shapes and text fitting with the picture of the clients.
+#![allow(
+    clippy::cast_precision_loss,
+    reason = "what is lost of a time or a count is far less than a pixel"
+)]
+
+mod disk;
+mod history;
+mod timeline;
+
+use yew::prelude::*;
+
+pub(crate) use self::disk::Disks;
+pub(crate) use self::history::{History, HistoryScene};
+use crate::coordination::label;
+use crate::number::num;
+use crate::stage::Size;
+
+/// The size of a picture that was never laid out.
+const DEFAULT_SIZE: Size = Size {
+    width: 760.0,
+    height: 400.0,
+};
+/// A picture that is too high shrinks this far. Below that it would be illegible, so it scrolls.
+const MIN_SCALE: f64 = 0.85;
+const LINE_HEIGHT: f64 = 17.0;
+const MARGIN: f64 = 8.0;
+/// Below this width a picture uses its layout for phones.
+const NARROW: f64 = 520.0;
+
+/// The scales at which a picture is tried, the largest first. It grows on a projector, but keeps a page's width.
+fn scales(size: Size) -> impl Iterator<Item = f64> {
+    let all = [1.8, 1.6, 1.4, 1.25, 1.1, 1.0, 0.92, MIN_SCALE].into_iter();
+    all.filter(move |it| *it <= 1.0 || size.width / it >= 700.0)
+}
+
+/// A drawing in its own units, and the room that it has.
+struct Canvas {
+    room: Size,
+    scale: f64,
+    /// The size of the drawing, which is centred in the room.
+    drawn: Size,
+}
+
+impl Canvas {
+    fn svg(&self, class: &'static str, label: String, content: Html) -> Html {
+        let width = self.room.width / self.scale;
+        let height = self.drawn.height;
+        let left = (width - self.drawn.width) / 2.0;
+        html! {
+            <svg class={classes!("picture", class)} role="group" aria-label={label}
+                height={num((height * self.scale).floor()).to_string()} viewBox={format!("0 0 {} {}", num(width), num(height))}>
+                <g transform={crate::coordination::translate(left, 0.0)}>{ content }</g>
+            </svg>
+        }
+    }
+}
+
+/// Lines of text below each other. `y` is the top of the first.
+fn paragraph(class: &'static str, x: f64, y: f64, lines: &[String]) -> Html {
+    let line =
+        |(row, text): (usize, &String)| label(class, x, y + (row as f64 + 0.5) * LINE_HEIGHT, text);
+    html! { <>{ for lines.iter().enumerate().map(line) }</> }
+}

@@ -1,0 +1,118 @@
+//! Places the bars of a history.
+//!
+//! Operations take milliseconds and lie seconds apart, so the axis is not to scale. It keeps the order of all calls and
+//! answers, which is all that linearizability depends on, and gives each bar room for its text.
+
+use std::collections::BTreeMap;
+
+use quorumscope_core::ids::ClientId;
+use quorumscope_core::time::Time;
+use quorumscope_core::view::{BarView, Judgement};
+
+use crate::coordination::text::elide;
+use crate::lettering;
+
+/// The width of a stretch in which no operation runs, and the least and most that any other stretch gets.
+const IDLE: f64 = 16.0;
+const STRETCH: (f64, f64) = (10.0, 150.0);
+/// The widest that a bar's text may make it.
+const MAX_TEXT: f64 = 170.0;
+
+/// A bar with its place. `index` is its position in the view.
+pub(super) struct Placed {
+    pub(super) index: usize,
+    pub(super) left: f64,
+    pub(super) right: f64,
+    /// Its row within its client's lane. Operations that overlap get rows of their own.
+    pub(super) row: usize,
+    pub(super) lines: [String; 2],
+}
+
+pub(super) struct Timeline {
+    pub(super) bars: Vec<Placed>,
+    /// The place of each call and answer.
+    moments: BTreeMap<Time, f64>,
+}
+
+/// The request, then its data or its answer.
+fn lines(bar: &BarView) -> [String; 2] {
+    let detail = match (&bar.result, &bar.argument, bar.judgement) {
+        (Some(result), ..) => format!("→ {result}"),
+        (None, Some(argument), _) => argument.clone(),
+        (None, None, Judgement::Pending) => "…".into(),
+        (None, None, Judgement::Unknown) => "?".into(),
+        (None, None, _) => "→ ok".into(),
+    };
+    [
+        elide(&bar.text, MAX_TEXT, 12.0),
+        elide(&detail, MAX_TEXT, 12.0),
+    ]
+}
+
+impl Timeline {
+    /// Places the operations at `indexes` from 0 on. `stretch` scales the width that time itself takes.
+    pub(super) fn new(all: &[BarView], indexes: &[usize], now: Time, stretch: f64) -> Self {
+        // An operation may begin and end in one instant, and still needs two places.
+        let span = |bar: &BarView| {
+            let open = (bar.judgement == Judgement::Pending).then_some(now);
+            let end = bar.ended.or(open).unwrap_or(bar.invoked).as_micros();
+            (
+                bar.invoked,
+                Time::from_micros(end.max(bar.invoked.as_micros() + 1)),
+            )
+        };
+        let spans: Vec<_> = indexes.iter().map(|it| span(&all[*it])).collect();
+        let texts: Vec<_> = indexes.iter().map(|it| lines(&all[*it])).collect();
+        let mut times: Vec<_> = spans.iter().flat_map(|it| [it.0, it.1]).collect();
+        times.sort();
+        times.dedup();
+        let mut moments = BTreeMap::new();
+        for time in times {
+            let mut x = moments
+                .last_key_value()
+                .map_or(0.0, |(last, x): (&Time, &f64)| {
+                    let is_busy = spans.iter().any(|it| it.0 <= *last && time <= it.1);
+                    let millis = time.since(*last).as_micros() as f64 / 1_000.0;
+                    let busy = (stretch * 20.0 * millis.sqrt())
+                        .clamp(STRETCH.0, STRETCH.1 * stretch.max(0.5));
+                    x + if is_busy { busy } else { IDLE }
+                });
+            for ((from, _), lines) in spans.iter().zip(&texts).filter(|(it, _)| it.1 == time) {
+                let widths = lines.iter().map(|it| lettering::width(it, 12.0));
+                x = x.max(moments[from] + widths.fold(60.0, f64::max) + 12.0);
+            }
+            moments.insert(time, x);
+        }
+        let mut ends: BTreeMap<ClientId, Vec<Time>> = BTreeMap::new();
+        let bars = indexes.iter().zip(spans).zip(texts);
+        let bars = bars.map(|((index, (from, to)), lines)| {
+            let ends = ends.entry(all[*index].client).or_default();
+            let row = ends.iter().position(|it| *it <= from).unwrap_or(ends.len());
+            ends.resize(ends.len().max(row + 1), to);
+            ends[row] = to;
+            Placed {
+                index: *index,
+                left: moments[&from],
+                right: moments[&to],
+                row,
+                lines,
+            }
+        });
+        Self {
+            bars: bars.collect(),
+            moments,
+        }
+    }
+
+    pub(super) fn width(&self) -> f64 {
+        self.moments.last_key_value().map_or(0.0, |(_, x)| *x)
+    }
+
+    /// The place of a time, unless it lies outside the drawn operations.
+    pub(super) fn x(&self, time: Time) -> Option<f64> {
+        let (before, left) = self.moments.range(..=time).next_back()?;
+        let (after, right) = self.moments.range(time..).next()?;
+        let whole = after.since(*before).as_micros().max(1);
+        Some(left + (right - left) * time.since(*before).as_micros() as f64 / whole as f64)
+    }
+}
