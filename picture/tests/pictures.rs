@@ -120,6 +120,36 @@ fn the_clients_are_drawn_with_owner_watch_and_belief() {
 }
 
 #[test]
+fn a_history_and_the_disks_are_drawn_with_their_verdicts() {
+    let script = "quorumscope 1\nservers 3\ntimeout S1\nuntil leader\nclient A open S1\nclient B open S3\n\
+        client A create /a \"<&>\"\nwait 200ms\ncut S1 -> S3\nclient A set /a new\nuntil client A idle\nwait 1ms\n\
+        disk S1 full\nclient A delete /a\nclient B get /a\n";
+    let still = open(script, &[], "until client B read /a = \"<&>\" and S1 log 6").unwrap();
+    let history = ["stale, allowed", "→ \"<&>\"", "That is allowed: S3"];
+    let disk = [
+        "If S1 crashes now, it loses entry 6.",
+        "6 delete /a",
+        "full",
+    ];
+    for (show, expected) in [("history", history), ("disk", disk)] {
+        for height in [None, Some(300.0)] {
+            let paper = Paper {
+                width: 640.0,
+                height,
+                colours: Colours::Light,
+            };
+            let picture = draw(&still, parts(show).unwrap(), paper);
+            let tree = Document::parse(&picture).unwrap();
+            let texts = tree.descendants().filter(roxmltree::Node::is_text);
+            let text: String = texts.filter_map(|it| it.text()).collect();
+            for part in expected {
+                assert!(text.contains(part), "{part}: {text}");
+            }
+        }
+    }
+}
+
+#[test]
 fn what_cannot_be_drawn_is_said() {
     let never = open("quorumscope 1\nservers 1\ncrash S1\n", &[], "until leader");
     assert!(matches!(never, Err(Problem::NeverThere(_))));

@@ -83,7 +83,8 @@ pub(crate) fn switch(app: &App) -> Html {
             chosen.set(position);
             Action::ShowClients(position == Position::Clients)
         });
-        html! { <button type="button" aria-pressed={(position == shown).to_string()} {onclick}>{ name }</button> }
+        let label = (position == Position::Clients).then_some("Clients and znodes");
+        html! { <button type="button" aria-label={label} title={label} aria-pressed={(position == shown).to_string()} {onclick}>{ name }</button> }
     };
     let example = |name: &'static str, lines: Vec<String>| {
         let disabled = lines.is_empty();
@@ -107,7 +108,7 @@ pub(crate) fn switch(app: &App) -> Html {
             <div role="group" aria-label="Picture">
                 { side("Servers", Position::Servers) }
                 if !offers::is_system(view) {
-                    { side("Clients and znodes", Position::Clients) }
+                    { side("Clients", Position::Clients) }
                 }
                 if has_history(view) {
                     { side("History", Position::History) }

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use quorumscope_core::view::{About, CompartmentView, MachineView, RecordView, StorageView};
 use yew::prelude::*;
 
-use super::{Canvas, DEFAULT_SIZE, LINE_HEIGHT, MARGIN, NARROW, paragraph, scales};
+use super::{Canvas, DEFAULT_SIZE, LINE_HEIGHT, MARGIN, MIN_SCALE, NARROW, paragraph, scales};
 use crate::coordination::text::{elide, wrap};
 use crate::coordination::{label, menu_button, rect, title, translate};
 use crate::fixed::Fixed;
@@ -35,7 +35,7 @@ pub(crate) fn Disks(props: &Props) -> Html {
     html! { <div class="co-host" ref={host}><div>{ for size.map(|size| picture(props, size)) }</div></div> }
 }
 
-/// The measures of a row. They depend on the width alone, so nothing moves when a sentence changes.
+/// The measures of a row. There is room for the usual sentences, so rows seldom move when one changes.
 struct Row {
     width: f64,
     /// The left edges of the memory and of the disk.
@@ -46,9 +46,9 @@ struct Row {
 }
 
 impl Row {
-    fn new(width: f64) -> Self {
+    fn new(width: f64, servers: &[MachineView]) -> Self {
         let (left, gap, value_lines, loss_lines) = match width {
-            ..NARROW => (MARGIN + 34.0, 34.0, 2, 3),
+            ..NARROW => (MARGIN + 34.0, 42.0, 2, 2),
             ..760.0 => (MARGIN + 42.0, 52.0, 1, 2),
             _ => (MARGIN + 42.0, 52.0, 1, 1),
         };
@@ -56,12 +56,13 @@ impl Row {
             width: (width - left - gap - MARGIN) / 2.0,
             height: value_lines as f64 * LINE_HEIGHT + CHIP + 11.0,
         };
+        let lines = servers.iter().map(|it| loss(it, width - left).len());
         Self {
             width,
             edges: [left, left + compartment.width + gap],
             compartment,
             value_lines,
-            loss_lines,
+            loss_lines: lines.fold(loss_lines, usize::max),
         }
     }
 
@@ -74,20 +75,29 @@ impl Row {
     }
 }
 
+fn loss(server: &MachineView, room: f64) -> Vec<String> {
+    wrap(&server.loss, 0.0, room - MARGIN, 12.0)
+}
+
 fn picture(props: &Props, room: Size) -> Html {
     let servers = &props.view.servers;
     let height = |row: &Row| HEADER + servers.len() as f64 * row.height();
-    let at = |scale: f64| (scale, Row::new((room.width / scale).min(MAX_WIDTH)));
+    let at = |scale: f64| {
+        (
+            scale,
+            Row::new((room.width / scale).min(MAX_WIDTH), servers),
+        )
+    };
     let fitting = scales(room)
         .map(at)
         .find(|(scale, row)| height(row) * scale <= room.height);
-    let (scale, row) = fitting.unwrap_or_else(|| at(super::MIN_SCALE));
+    let (scale, row) = fitting.unwrap_or_else(|| at(MIN_SCALE));
     let drawn = Size {
         width: row.width,
         height: height(&row),
     };
     let headings = if row.width < NARROW {
-        ["Memory: lost", "Disk: survives"]
+        ["Memory", "Disk"]
     } else {
         ["Memory: lost in a crash", "Disk: survives a crash"]
     };
@@ -117,12 +127,7 @@ fn machine(props: &Props, server: &MachineView, row: &Row) -> Html {
         </>
     };
     let absent = classes!((!server.up).then_some("co-absent"));
-    let mut loss = wrap(&server.loss, 0.0, row.width - memory - MARGIN, 12.0);
-    if loss.len() > row.loss_lines {
-        // The first sentence names the writes. The memory shows the rest.
-        let first = server.loss.split_inclusive(". ").next().unwrap_or_default();
-        loss = wrap(first, 0.0, row.width - memory - MARGIN, 12.0);
-    }
+    let loss = loss(server, row.width - memory);
     let at_risk = server.unsaved.is_some().then_some("pi-risk");
     // Both compartments share one keyed list, so that a record glides when it is saved.
     let records = [(&server.disk, true), (&server.memory, false)]
@@ -157,7 +162,7 @@ fn machine(props: &Props, server: &MachineView, row: &Row) -> Html {
 fn values(compartment: &CompartmentView, left: f64, row: &Row) -> Html {
     let unbroken = |it: &String| it.replace(' ', "\u{a0}");
     let values: Vec<_> = compartment.values.iter().map(unbroken).collect();
-    let mut lines = wrap(&values.join(", "), 0.0, row.inner() + 8.0, 11.5);
+    let mut lines = wrap(&values.join("\u{a0}· "), 0.0, row.inner() + 8.0, 11.5);
     // Without records, their line is free for values.
     let room = row.value_lines + usize::from(compartment.records.is_empty());
     if lines.len() > room {
@@ -177,7 +182,7 @@ fn channel(server: &MachineView, from: f64, to: f64, y: f64) -> Html {
             1_000_000.. => format!("{} s", num(it.as_millis() as f64 / 1_000.0)),
             micros => format!("{} ms", num(micros as f64 / 1_000.0)),
         });
-    let time = if to - from < 40.0 {
+    let time = if to - from < 50.0 {
         time.replace(' ', "")
     } else {
         time

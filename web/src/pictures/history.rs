@@ -7,12 +7,13 @@ use quorumscope_core::time::Time;
 use quorumscope_core::view::{About, BarView, CopyView, HistoryView, Judgement, View};
 use yew::prelude::*;
 
-use super::timeline::{Placed, Timeline};
-use super::{Canvas, DEFAULT_SIZE, LINE_HEIGHT, MARGIN, NARROW, paragraph, scales};
+use super::timeline::{BOLD, Placed, Timeline};
+use super::{Canvas, DEFAULT_SIZE, LINE_HEIGHT, MARGIN, MIN_SCALE, NARROW, paragraph, scales};
 use crate::coordination::text::{elide, wrap};
 use crate::coordination::{label, menu_button, rect, title, translate};
 use crate::fixed::Fixed;
 use crate::input::intent::{Intent, Target};
+use crate::lettering;
 use crate::number::num;
 use crate::said::offers;
 use crate::stage::{Size, client_class, use_size};
@@ -30,6 +31,9 @@ const LEGEND: f64 = 22.0;
 const MAX_WIDTH: f64 = 980.0;
 /// Clients without operations get a lane until there are this many lanes.
 const IDLE_LANES: usize = 3;
+
+/// The smallest share of its scale that the picture shrinks to, and the least stretch of time.
+const TIGHTEST: (f64, f64) = (MIN_SCALE, 0.2);
 
 /// What the picture shows, taken at one instant.
 pub(crate) struct HistoryScene {
@@ -94,22 +98,24 @@ impl Layout {
         let usual = usual.canvas.drawn.height - (usual.bottom - usual.top) + 3.0 * PITCH;
         let largest = scales(room).find(|it| *it <= 1.0 || usual * it <= room.height);
         let largest = largest.unwrap_or(1.0);
-        loop {
-            let attempts = [(1.0, 1.0), (1.0, 0.4), (0.92, 0.4), (super::MIN_SCALE, 0.2)];
-            let mut layouts = attempts
-                .into_iter()
-                .map(|(share, stretch)| Self::new(props, room, largest * share, &indexes, stretch));
-            if let Some(layout) = layouts.find(Self::fits) {
-                return layout;
-            }
-            match indexes.iter().position(|it| !kept.contains(&Some(*it))) {
-                Some(oldest) => indexes.remove(oldest),
-                None => break,
-            };
+        let attempt = |indexes: &[usize], (share, stretch)| {
+            Some(Self::new(props, room, largest * share, indexes, stretch)).filter(Self::fits)
+        };
+        while attempt(&indexes, TIGHTEST).is_none()
+            && let Some(oldest) = indexes.iter().position(|it| !kept.contains(&Some(*it)))
+        {
+            indexes.remove(oldest);
         }
-        let least = Self::new(props, room, 1.0, &indexes, 0.2).timeline.width() + LEFT + MARGIN;
-        let scale = (room.width / least).min(super::MIN_SCALE);
-        Self::new(props, room, scale, &indexes, 0.2)
+        let mut attempts = [(1.0, 1.0), (1.0, 0.4), (0.92, 0.4), TIGHTEST].into_iter();
+        attempts
+            .find_map(|it| attempt(&indexes, it))
+            .unwrap_or_else(|| {
+                let least = Self::new(props, room, 1.0, &indexes, TIGHTEST.1)
+                    .timeline
+                    .width();
+                let scale = (room.width / (LEFT + least + MARGIN)).min(MIN_SCALE);
+                Self::new(props, room, scale, &indexes, TIGHTEST.1)
+            })
     }
 
     fn fits(&self) -> bool {
@@ -220,7 +226,7 @@ impl Layout {
                     { rect("co-frame", [x, y, pitch - 6.0, COPY.height], 7.0) }
                     { label("co-name", x + 8.0, y + 12.0, &format!("{} ", copy.server)) }
                     { label(if is_fault { "pi-state pi-fault" } else { "pi-state" }, x + pitch - 14.0, y + 12.0, state) }
-                    { label("pi-value", x + 8.0, y + 28.0, &elide(value, pitch - 18.0, 12.0)) }
+                    { label("pi-value", x + 8.0, y + 28.0, &elide(value, pitch - 16.0, BOLD)) }
                 </>
             };
             let is_down = offers::server(cluster, copy.server).is_none_or(|it| !it.up);
@@ -244,7 +250,14 @@ impl Layout {
     }
 
     fn lane(&self, props: &Props, client: ClientId, top: f64) -> Html {
-        let server = offers::client(&props.scene.cluster, client).and_then(|it| it.server);
+        let server = offers::client(&props.scene.cluster, client).and_then(|it| {
+            let word = if it.state == "connecting" {
+                "→"
+            } else {
+                "at"
+            };
+            Some(format!("{word} {}", it.server?))
+        });
         let name = html! {
             <>
                 { rect("co-frame", [MARGIN, top + 10.0, 28.0, 26.0], 6.0) }
@@ -255,7 +268,7 @@ impl Layout {
             <g class={client_class(client)}>
                 { self.rule(top) }
                 { menu_button(&props.lit, &props.on, Target::Client(client), classes!("co-holder"), name) }
-                { for server.map(|it| label("pi-at", MARGIN + 14.0, top + 46.0, &format!("at {it}"))) }
+                { for server.map(|it| label("pi-at", MARGIN + 14.0, top + 46.0, &it)) }
             </g>
         }
     }
@@ -298,7 +311,7 @@ impl Layout {
             _ => None,
         };
         let took = bar.ended.map(|it| it.since(bar.invoked).as_millis());
-        let took = took.filter(|_| width > crate::lettering::width(&placed.lines[1], 12.0) + 56.0);
+        let took = took.filter(|_| width > lettering::width(&placed.lines[1], BOLD) + 60.0);
         html! {
             <g key={format!("{} {} {}", bar.client, bar.invoked.as_micros(), bar.number)} transform={translate(0.0, self.y(bar, placed))}
                 class={classes!("pi-bar", client_class(bar.client))} data-judgement={word(bar.judgement)}>

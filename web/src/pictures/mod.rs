@@ -12,7 +12,7 @@ use yew::prelude::*;
 
 pub(crate) use self::disk::Disks;
 pub(crate) use self::history::{History, HistoryScene};
-use crate::coordination::label;
+use crate::coordination::{label, translate};
 use crate::number::num;
 use crate::stage::Size;
 
@@ -50,7 +50,7 @@ impl Canvas {
         html! {
             <svg class={classes!("picture", class)} role="group" aria-label={label}
                 height={num((height * self.scale).floor()).to_string()} viewBox={format!("0 0 {} {}", num(width), num(height))}>
-                <g transform={crate::coordination::translate(left, 0.0)}>{ content }</g>
+                <g transform={translate(left, 0.0)}>{ content }</g>
             </svg>
         }
     }

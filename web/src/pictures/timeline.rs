@@ -14,9 +14,13 @@ use crate::lettering;
 
 /// The width of a stretch in which no operation runs, and the least and most that any other stretch gets.
 const IDLE: f64 = 16.0;
-const STRETCH: (f64, f64) = (10.0, 150.0);
-/// The widest that a bar's text may make it.
+const STRETCH: (f64, f64) = (10.0, 240.0);
+/// The least and the most room for a bar's text.
+const MIN_TEXT: f64 = 66.0;
 const MAX_TEXT: f64 = 170.0;
+
+/// Values are bold, and so as wide as plain text of this size.
+pub(super) const BOLD: f64 = 13.5;
 
 /// A bar with its place. `index` is its position in the view.
 pub(super) struct Placed {
@@ -28,10 +32,16 @@ pub(super) struct Placed {
     pub(super) lines: [String; 2],
 }
 
+/// The places of the answers and of the calls of one instant. A call that follows an answer at once stands apart from it.
+#[derive(Clone, Copy)]
+struct Moment {
+    answers: f64,
+    calls: f64,
+}
+
 pub(super) struct Timeline {
     pub(super) bars: Vec<Placed>,
-    /// The place of each call and answer.
-    moments: BTreeMap<Time, f64>,
+    moments: BTreeMap<Time, Moment>,
 }
 
 /// The request, then its data or its answer.
@@ -45,7 +55,7 @@ fn lines(bar: &BarView) -> [String; 2] {
     };
     [
         elide(&bar.text, MAX_TEXT, 12.0),
-        elide(&detail, MAX_TEXT, 12.0),
+        elide(&detail, MAX_TEXT, BOLD),
     ]
 }
 
@@ -66,22 +76,24 @@ impl Timeline {
         let mut times: Vec<_> = spans.iter().flat_map(|it| [it.0, it.1]).collect();
         times.sort();
         times.dedup();
-        let mut moments = BTreeMap::new();
+        let mut moments = BTreeMap::<Time, Moment>::new();
         for time in times {
-            let mut x = moments
-                .last_key_value()
-                .map_or(0.0, |(last, x): (&Time, &f64)| {
-                    let is_busy = spans.iter().any(|it| it.0 <= *last && time <= it.1);
-                    let millis = time.since(*last).as_micros() as f64 / 1_000.0;
-                    let busy = (stretch * 20.0 * millis.sqrt())
-                        .clamp(STRETCH.0, STRETCH.1 * stretch.max(0.5));
-                    x + if is_busy { busy } else { IDLE }
-                });
+            let mut answers = moments.last_key_value().map_or(0.0, |(last, moment)| {
+                let is_busy = spans.iter().any(|it| it.0 <= *last && time <= it.1);
+                let millis = time.since(*last).as_micros() as f64 / 1_000.0;
+                let busy = (stretch * (17.0 * millis.sqrt()).min(STRETCH.1)).max(STRETCH.0);
+                moment.calls + if is_busy { busy } else { IDLE }
+            });
+            let mut gap = 0.0;
             for ((from, _), lines) in spans.iter().zip(&texts).filter(|(it, _)| it.1 == time) {
-                let widths = lines.iter().map(|it| lettering::width(it, 12.0));
-                x = x.max(moments[from] + widths.fold(60.0, f64::max) + 12.0);
+                let text = lettering::width(&lines[0], 12.0).max(lettering::width(&lines[1], BOLD));
+                answers = answers.max(moments[from].calls + text.max(MIN_TEXT) + 12.0);
+                if spans.iter().any(|it| it.0 == time) {
+                    gap = IDLE;
+                }
             }
-            moments.insert(time, x);
+            let calls = answers + gap;
+            moments.insert(time, Moment { answers, calls });
         }
         let mut ends: BTreeMap<ClientId, Vec<Time>> = BTreeMap::new();
         let bars = indexes.iter().zip(spans).zip(texts);
@@ -92,8 +104,8 @@ impl Timeline {
             ends[row] = to;
             Placed {
                 index: *index,
-                left: moments[&from],
-                right: moments[&to],
+                left: moments[&from].calls,
+                right: moments[&to].answers,
                 row,
                 lines,
             }
@@ -105,14 +117,20 @@ impl Timeline {
     }
 
     pub(super) fn width(&self) -> f64 {
-        self.moments.last_key_value().map_or(0.0, |(_, x)| *x)
+        self.moments
+            .last_key_value()
+            .map_or(0.0, |(_, it)| it.calls)
     }
 
     /// The place of a time, unless it lies outside the drawn operations.
     pub(super) fn x(&self, time: Time) -> Option<f64> {
         let (before, left) = self.moments.range(..=time).next_back()?;
         let (after, right) = self.moments.range(time..).next()?;
-        let whole = after.since(*before).as_micros().max(1);
+        if before == after {
+            return Some(left.answers);
+        }
+        let (left, right) = (left.calls, right.answers);
+        let whole = after.since(*before).as_micros();
         Some(left + (right - left) * time.since(*before).as_micros() as f64 / whole as f64)
     }
 }

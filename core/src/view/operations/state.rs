@@ -78,11 +78,15 @@ pub(super) fn state_line(
         news.swap(0, 1);
     }
     let mut line: Vec<_> = news.into_iter().flatten().map(sentence).collect();
-    // A cluster that is stuck explains why a client waits, so it stays in sight.
+    // A cluster that is stuck explains why a client waits, so it stays in sight. So does a client that reconnects.
     let is_waiting = waiting(all).is_some();
-    let (stuck, rest): (Vec<_>, Vec<_>) = cluster
-        .into_iter()
-        .partition(|it| is_waiting && it.urgency == Urgency::Stuck);
+    let (stuck, rest): (Vec<_>, Vec<_>) = cluster.into_iter().partition(|it| {
+        if is_waiting {
+            it.urgency == Urgency::Stuck
+        } else {
+            it.topic == Topic::Client
+        }
+    });
     let later = line.split_off(line.len().min(1));
     [line, stuck, later, rest].concat()
 }

@@ -21,6 +21,8 @@ pub(super) struct Contents {
     pub(super) disk: CompartmentView,
     /// Writes that the disk has not finished.
     pub(super) unsaved: Vec<String>,
+    /// What the protocol calls a record of its replicated log. A small system has no such log.
+    pub(super) record_word: Option<&'static str>,
     /// State that is never written.
     pub(super) volatile: Vec<String>,
 }
@@ -62,9 +64,11 @@ pub(super) fn of(world: &World, node: &Node) -> Contents {
     let mut contents = Contents::default();
     if let Some(disk) = world.raft_disk(node.id()) {
         let memory = world.replica(node.id()).map(|it| it.persistent());
+        contents.record_word = Some("entry");
         raft(&mut contents, disk, memory);
     } else if let Some(disk) = node.disk().image().zab() {
         let replica = node.server().and_then(Server::zab);
+        contents.record_word = Some("transaction");
         gated!("zab", zab(&mut contents, disk, replica));
     } else if let Some(system) = world.settings().protocol.system() {
         return system.visit(SmallSystem(node));
@@ -106,7 +110,7 @@ fn add_knowledge(contents: &mut Contents, world: &World, node: &Node) {
     let mut paths = shown(server.service().tree()).map(|(path, _)| path);
     match (paths.next(), paths.next()) {
         (Some(path), None) => {
-            contents.add_volatile(path.to_string(), format!("its copy of {path}"));
+            contents.add_volatile(format!("znode {path}"), format!("its copy of {path}"));
         }
         (Some(_), Some(_)) => contents.add_volatile("the znodes".into(), "its copy of the znodes"),
         (None, _) => {}

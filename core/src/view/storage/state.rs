@@ -26,7 +26,10 @@ pub(super) fn loss(node: &Node, contents: &Contents) -> String {
     let cost = match (list(&contents.unsaved), list(&contents.volatile)) {
         (Some(unsaved), Some(volatile)) => format!("{unsaved}. It also loses {volatile}"),
         (Some(unsaved), None) => unsaved,
-        (None, Some(volatile)) => format!("no write, only {volatile}"),
+        (None, Some(volatile)) => match contents.record_word {
+            Some(record) => format!("no {record}, only {volatile}"),
+            None => volatile,
+        },
         (None, None) => "nothing".into(),
     };
     format!("If {id} crashes now, it loses {cost}.")
@@ -36,7 +39,7 @@ pub(super) fn loss(node: &Node, contents: &Contents) -> String {
 pub(super) fn state_line(servers: &[MachineView], cluster: Vec<Sentence>) -> Vec<Sentence> {
     let (urgency, parts) = match (at_risk(servers), crashed(servers)) {
         (Some(parts), _) | (None, Some(parts)) => (Urgency::Notable, parts),
-        (None, None) => (Urgency::Calm, words!["Every write has reached its disk."]),
+        (None, None) => (Urgency::Calm, words!["No server is waiting for its disk."]),
     };
     // A small system's sentences have no glossary, because it explains the words of Raft.
     let is_system = cluster.iter().all(|it| it.topic == Topic::System);

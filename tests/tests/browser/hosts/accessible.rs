@@ -35,6 +35,31 @@ const PAGE: &str = r#"<!doctype html>
           client A create /app "hello"
         </script>
       </quorum-scope>
+      <quorum-scope show="state history" start="until client B read /app = hello">
+        <script type="text/plain">
+          servers 3
+          timeout S1
+          until leader
+          client A open S1
+          client B open S3
+          client A create /app "hello"
+          wait 200ms
+          cut S1 -> S3
+          client A set /app "again"
+          until client A idle
+          wait 1ms
+          client B get /app
+        </script>
+      </quorum-scope>
+      <quorum-scope show="state disk" start="until S2 log 1 and S3 crashed">
+        <script type="text/plain">
+          servers 3
+          timeout S1
+          until leader
+          disk S2 80ms
+          crash S3
+        </script>
+      </quorum-scope>
     </main>
   </body>
 </html>"#;
@@ -67,7 +92,7 @@ const PREPARE: &str = "
 ";
 
 /// What is opened one after the other, each to be judged.
-const STEPS: [&str; 14] = [
+const STEPS: [&str; 17] = [
     "",
     "drawer()",
     "press('[role=tab]:nth-child(2)')",
@@ -81,6 +106,9 @@ const STEPS: [&str; 14] = [
     "escape(); press('.scenario button')",
     "escape(); press('.cluster')",
     "escape(); press('.command')",
+    "press('.co-switch [role=group] :nth-child(3)')",
+    "press('.co-switch [role=group] :nth-child(4)')",
+    "press('.co-switch [role=group] :nth-child(1)')",
     "press('[data-protocol=both]')",
 ];
 
