@@ -12,6 +12,7 @@ use crate::panels::clients::Clients;
 use crate::panels::compare::Compare;
 use crate::panels::console::Console;
 use crate::panels::disaster;
+use crate::panels::given::EditableLogs;
 use crate::panels::header::Header;
 use crate::panels::help::Help;
 use crate::panels::inspector::Inspector;
@@ -124,16 +125,18 @@ fn rooms(app: &App, playing: bool) -> Html {
                 </section>
             }
             <section class="room-logs" aria-label="Logs">
-                <LogGrid
-                    view={app.view.clone()}
-                    selected={desk.selected.clone()}
-                    lit={desk.light.clone()}
-                    {on}
-                    first={app.log_first()}
-                    count={desk.log.count}
-                    follow={desk.log.follow}
-                    on_scroll={app.on_window.clone()}
-                />
+                <EditableLogs editing={desk.editing.clone()} protocol={app.view.protocol} on={app.on.clone()}>
+                    <LogGrid
+                        view={app.view.clone()}
+                        selected={desk.selected.clone()}
+                        lit={desk.light.clone()}
+                        {on}
+                        first={app.log_first()}
+                        count={desk.log.count}
+                        follow={desk.log.follow}
+                        on_scroll={app.on_window.clone()}
+                    />
+                </EditableLogs>
             </section>
         </>
     }
