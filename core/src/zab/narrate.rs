@@ -293,7 +293,7 @@ pub(super) fn why_looking(reason: &LookingReason) -> String {
             epoch,
             zxid,
         } => format!(
-            "{follower} has a longer history, up to {} in epoch {epoch}",
+            "{follower} has a newer history, up to {} in epoch {epoch}",
             Pair(*zxid)
         ),
         LookingReason::HigherEpochAccepted { by, accepted } => {

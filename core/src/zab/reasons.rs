@@ -27,20 +27,20 @@ rule! {
     NEWER_CONFIGURATION "a looking server that learns a newer configuration starts its election again", "FastLeaderElection.WorkerReceiver";
     NEW_EPOCH "a leader's epoch is above every epoch that a quorum has accepted", "Zab §4.1, Phase 1; Leader.getEpochToPropose";
     PROMISE "a server follows no leader of an earlier epoch than the one it has accepted", "Zab §4.1, Phase 1; Learner.registerWithLeader";
-    RETRY "a learner tries several times to connect, because its leader may not know yet that it was elected", "Learner.connectToLeader";
-    SYNC_CHOICE "a learner with the leader's last zxid gets an empty DIFF; one that is not far behind gets the missing transactions, after it has deleted those that the leader does not have; any other gets the whole state", "LearnerHandler.syncFollower";
+    RETRY "a follower tries several times to connect, because its leader may not know yet that it was elected", "Learner.connectToLeader";
+    SYNC_CHOICE "a follower with the leader's last zxid gets an empty DIFF; one that is not far behind gets the missing transactions, after it has deleted those that the leader does not have; any other gets the whole state", "LearnerHandler.syncFollower";
     ESTABLISH "a leader may propose once a quorum has taken over its history", "Zab §4.1, Phase 2; Leader.waitForNewLeaderAck";
     PROPOSE "a leader gives each transaction the next zxid of its epoch and sends it to all followers, in order", "Zab §4.1, Phase 3; Leader.propose";
     COMMIT "a leader commits a transaction when a quorum has it on disk, and everything before it is committed", "Zab §4.1, Phase 3; Leader.tryToCommit";
     DELIVER "a follower applies transactions as they are committed, in the order in which they were proposed", "Zab §4.1, Phase 3; Follower.processPacket";
-    LIMITS "leader and learner give each other up after a silence of syncLimit ticks, or of initLimit ticks while they start", "Leader.lead; LearnerHandler.ping";
+    LIMITS "leader and follower give each other up after a silence of syncLimit ticks, or of initLimit ticks while they start", "Leader.lead; LearnerHandler.ping";
     STEP_DOWN "a leader that hears from no quorum stops leading", "Leader.lead";
     OVERFLOW "an epoch ends before its counter overflows", "ZOOKEEPER-1277";
     DESIGNATED "a leader that a reconfiguration removes hands over to the member that has acknowledged most", "Leader.getDesignatedLeader";
     SNAPSHOT "a snapshot is written while transactions are applied; applying them again after a restart does no harm", "ZooKeeperServer.takeSnapshot";
     FINISH_EPOCH "a server that has saved the whole history of an epoch belongs to that epoch, even if it crashed before it wrote the epoch down", "QuorumPeer.loadDataBase";
-    NOT_LEADING "only a leader listens to learners", "Leader.LearnerCnxAcceptor";
-    CONFIGURATION_VERSION "a leader refuses a learner that knows a newer configuration in force", "LearnerHandler.run";
+    NOT_LEADING "only a leader listens to followers", "Leader.LearnerCnxAcceptor";
+    CONFIGURATION_VERSION "a leader refuses a follower that knows a newer configuration in force", "LearnerHandler.run";
 }
 
 pub(super) fn why(fact: &ZabFact) -> Option<String> {

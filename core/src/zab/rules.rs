@@ -46,32 +46,32 @@ rules! {
 
     /// A learner that receives NEWLEADER assumes that it now has the leader's whole history.
     newleader_after_payload NEWLEADER_AFTER_PAYLOAD
-    "NEWLEADER is sent after all that the learner lacks",
+    "NEWLEADER is sent after all that the follower lacks",
     "ZOOKEEPER-3104";
 
     /// The acknowledgement of NEWLEADER vouches for the whole initial history.
     log_before_newleader_ack LOG_BEFORE_NEWLEADER_ACK
-    "a learner writes the transactions of a DIFF before it acknowledges NEWLEADER",
+    "a follower writes the transactions of a DIFF before it acknowledges NEWLEADER",
     "ZOOKEEPER-3911, ZOOKEEPER-3023";
 
     /// What was handed to the disk is not yet on it.
     fsync_before_newleader_ack FSYNC_BEFORE_NEWLEADER_ACK
-    "a learner acknowledges NEWLEADER when its disk has confirmed the history",
+    "a follower acknowledges NEWLEADER when its disk has confirmed the history",
     "ZOOKEEPER-4646, ZOOKEEPER-4685, ZOOKEEPER-4785";
 
     /// A current epoch with a short log would win elections against complete ones.
     epoch_after_transactions EPOCH_AFTER_TRANSACTIONS
-    "a learner writes the current epoch after the history that belongs to it",
+    "a follower writes the current epoch after the history that belongs to it",
     "ZOOKEEPER-4643";
 
     /// A COMMIT may come right after NEWLEADER was acknowledged.
     keep_uncommitted_staged KEEP_UNCOMMITTED_STAGED
-    "a learner that acknowledges NEWLEADER applies only what is committed and keeps the rest for its COMMIT",
+    "a follower that acknowledges NEWLEADER applies only what is committed and keeps the rest for its COMMIT",
     "ZOOKEEPER-4394";
 
     /// A hole in one server's committed log spreads to every learner that synchronises from that log.
     contiguous_committed_log CONTIGUOUS_COMMITTED_LOG
-    "a committed log has no holes, and no learner takes a transaction that does not follow its last",
+    "a committed log has no holes, and no follower takes a transaction that does not follow its last",
     "ZOOKEEPER-4925";
 
     /// A log writer that outlives its role writes into the history of the next.
@@ -87,7 +87,7 @@ rules! {
 
     /// What a leader has committed and not yet applied is missing from its committed log.
     cut_only_uncommitted CUT_ONLY_UNCOMMITTED
-    "a leader has a learner cut only what is not committed, applied or not",
+    "a leader has a follower cut only what is not committed, applied or not",
     "this implementation; ZooKeeper's LearnerHandler cuts back to maxCommittedLog";
 
     /// The members before and after may have no server in common.

@@ -115,7 +115,7 @@ pub(super) fn OperationForm(props: &OperationFormProps) -> Html {
             { for part.map(|part| list(&form, &ask, &part, &paths)) }
             <datalist id={(*paths).clone()}>{ for props.view.znodes.iter().map(|znode| html! { <option value={znode.path.clone()} /> }) }</datalist>
             { offer::refusal(props.refused.as_ref().filter(mine)) }
-            <p class="line"><code title={ask.text}>{ whole }</code><button type="submit" class="primary">{ "Send" }</button></p>
+            <p class="line"><code title={ask.text.replace('`', "")}>{ whole }</code><button type="submit" class="primary">{ "Send" }</button></p>
         </form>
     }
 }
@@ -229,7 +229,7 @@ fn asks(form: &Form) -> Html {
             { for Ask::all().into_iter().map(|(title, asks)| html! {
                 <optgroup label={title}>
                     { for asks.into_iter().map(|ask| html! {
-                        <option selected={ask.verb == form.verb} title={ask.text} value={ask.verb.clone()}>{ ask.verb }</option>
+                        <option selected={ask.verb == form.verb} title={ask.text.replace('`', "")} value={ask.verb.clone()}>{ ask.verb }</option>
                     }) }
                 </optgroup>
             }) }

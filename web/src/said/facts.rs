@@ -337,7 +337,8 @@ pub fn of_sessions(view: &View, target: &Target, sessions: &[SessionView]) -> Ve
         match session.left {
             Some(left) => fact(
                 format!("session of {holder} expires in"),
-                format!("{} of {}", millis(left), session.timeout),
+                // The leader rounds each deadline up to a tick, so more than the timeout can be left.
+                format!("{} (timeout {})", millis(left), session.timeout),
             ),
             None => fact(format!("session of {holder}"), session.timeout),
         }

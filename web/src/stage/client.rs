@@ -95,7 +95,8 @@ fn pursues(recipe: &RecipeView) -> String {
 fn found(operation: &OperationView) -> Option<&str> {
     let reads = operation.ok == Some(true) && operation.text.starts_with("get ");
     let outcome = operation.outcome.as_deref().filter(|_| reads)?;
-    outcome.rsplit_once(" version ").map(|(data, _)| data)
+    let (data, _) = outcome.rsplit_once(" version ")?;
+    Some(if data == "null" { "no data" } else { data })
 }
 
 /// An operation in a few characters: what it found, or else what it does to which path, and how it

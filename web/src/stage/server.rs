@@ -93,8 +93,13 @@ impl Face {
         if self.quorums.is_empty() || self.role == "leader" && !self.is_prospective() {
             return None;
         }
-        if let ([(have, need)], Words::All) = (&self.quorums[..], words) {
-            return Some(format!("has {have}, needs {need}"));
+        // "1 of 3" would be read as a share of all servers.
+        if let [(have, need)] = self.quorums[..] {
+            return Some(match words {
+                Words::All => format!("has {have}, needs {need}"),
+                _ if have < need => format!("{} to go", need - have),
+                _ => format!("has {have}"),
+            });
         }
         let quorums = self.quorums.iter();
         let counts: Vec<_> = quorums

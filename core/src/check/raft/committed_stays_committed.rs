@@ -70,7 +70,7 @@ fn is_held<C: RaftCluster>(
         .max_by_key(|server| *server == glance.server)
         .unwrap_or(threat);
     Err(Clash {
-        what: format!("entry {index} was committed, and {have} of {of} servers have it"),
+        what: format!("entry {index} was committed, and then only {have} of {of} servers had it"),
         facts: [
             (committed.by, format!("committed {entry}")),
             (without, format!("is without entry {index}")),

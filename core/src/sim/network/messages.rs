@@ -21,7 +21,7 @@ message_kinds! {
             "F passes the request of a client on to T." as "forwarded request";
         /// Sessions whose clients were heard from.
         Touch = asks("Touch", "t", Family::Beat, Purpose::Upkeep).routine(),
-            "F tells T which sessions are alive.";
+            "F tells T which sessions are alive." as "live sessions";
         /// A server dials.
         Open = asks("Open", "o", Family::Beat, Purpose::Connection),
             "F opens a connection to T." as "opens a connection";
