@@ -17,6 +17,29 @@ pub struct Signature {
     pub text: &'static str,
     /// An example that begins with the name.
     pub example: &'static str,
+    /// Refuses arguments that have the right types but make no sense, alone or together.
+    pub(crate) check: fn(&Call) -> Result<(), Mistake>,
+}
+
+/// Why the check of a [`Signature`] refuses a call.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub(crate) struct Mistake {
+    /// The word at fault, or `None` if something is missing.
+    pub(crate) found: Option<String>,
+    /// The words that follow "expected" in the error.
+    pub(crate) expected: &'static str,
+}
+
+impl Mistake {
+    pub(crate) fn at(found: &str, expected: &'static str) -> Self {
+        let found = Some(found.to_owned());
+        Self { found, expected }
+    }
+
+    pub(crate) const fn missing(expected: &'static str) -> Self {
+        let found = None;
+        Self { found, expected }
+    }
 }
 
 /// A parameter of a [`Signature`].
@@ -94,7 +117,13 @@ impl Signature {
             params,
             text,
             example,
+            check: |_| Ok(()),
         }
+    }
+
+    /// The same row with a check, which the parser runs on every call.
+    pub(crate) const fn checked(self, check: fn(&Call) -> Result<(), Mistake>) -> Self {
+        Self { check, ..self }
     }
 
     /// How it is written: `get KEY [END] [--rev NUMBER]`.

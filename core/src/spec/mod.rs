@@ -11,7 +11,7 @@ use crate::explain::RuleInfo;
 use crate::traits::Traits;
 use crate::{raft, zab, zookeeper};
 
-pub(crate) use call::Argument;
+pub(crate) use call::{Argument, Mistake};
 pub use call::{Call, Param, Position, Signature, Type};
 
 /// Everything that can be said of a protocol without running it.

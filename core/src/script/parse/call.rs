@@ -1,11 +1,11 @@
 //! Reads the operations and conditions of a service from their signatures.
 
 use super::cursor::{Cursor, Parsed, needed};
-use super::error::Problem;
+use super::error::{Found, Problem, Unexpected};
 use super::expected::Expected;
 use super::lexer::Kind;
 use crate::script::limits::{MAX_BRACKETS, MAX_DATA, MAX_TIME};
-use crate::spec::{Argument, Call, Param, Position, Signature, Type};
+use crate::spec::{Argument, Call, Mistake, Param, Position, Signature, Type};
 use crate::time::Duration;
 
 /// The words that may follow a condition. As an optional text, they need quotes.
@@ -41,10 +41,27 @@ fn nested_call(
         }
     }
     options(c, params, &mut arguments, depth)?;
-    Ok(Some(Call {
+    let call = Call {
         signature,
         arguments,
-    }))
+    };
+    match (signature.check)(&call) {
+        Ok(()) => Ok(Some(call)),
+        Err(mistake) => match &mistake.found {
+            Some(word) => c.refuse_word(word, problem(&mistake)),
+            // The cause is the word here, such as a mistyped option, and the cursor knows what could replace it.
+            None if c.first_word().is_some() => c.unexpected(),
+            None => c.refuse_here(problem(&mistake)),
+        },
+    }
+}
+
+fn problem(mistake: &Mistake) -> Problem {
+    Problem::Unexpected(Unexpected {
+        expected: vec![mistake.expected.to_owned()],
+        found: mistake.found.clone().map(Found::Word),
+        suggestion: None,
+    })
 }
 
 /// Reads the longest name that stands here, word by word.
@@ -150,6 +167,10 @@ fn text(c: &mut Cursor<'_>, param: &Param) -> Parsed<Option<String>> {
     c.read(Expected::Count(name), |kind| {
         let text = match kind {
             Kind::Text(text) => text,
+            // Lines are pasted from shells, which take single quotes off. A text with spaces needs double quotes here.
+            Kind::Word(word) if word.starts_with('\'') => word[1..]
+                .strip_suffix('\'')
+                .ok_or_else(|| problem(&Mistake::at(word, "a text in double quotes")))?,
             Kind::Word(word) if !is_option(word) => *word,
             Kind::Word(_) | Kind::Symbol(_) => return Ok(None),
         };
