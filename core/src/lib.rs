@@ -20,6 +20,7 @@
 //! | [`server`] | one coordination server: a replica, the service, its client connections |
 //! | [`client`] | the client library as a state machine |
 //! | [`sim`] | the world: clock, network, disks, faults, event queue |
+//! | [`etcd`] | etcd's store, server and client library, on the Raft replica |
 //! | [`check`] | invariants, evaluated after every event |
 //! | [`script`] | the command language |
 //! | [`history`] | recordings, seeking, stepping, branches |
@@ -38,6 +39,7 @@ mod defaults;
 mod dice;
 pub mod digest;
 mod erased;
+pub mod etcd;
 pub mod explain;
 pub mod figure;
 pub mod history;

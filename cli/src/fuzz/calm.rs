@@ -75,7 +75,7 @@ pub(super) fn recover(trial: &mut Trial) -> Result<(), Failed> {
 
 /// Waits for a leader that every server has caught up with. With one entry a message, that can take longer than
 /// [`PATIENCE`], so the wait is repeated a few times while the server that is furthest behind makes progress.
-fn catch_up(trial: &mut Trial) -> Result<(), Failed> {
+pub(super) fn catch_up(trial: &mut Trial) -> Result<(), Failed> {
     for _ in 1..ATTEMPTS {
         let before = progress(&trial.world);
         let outcome = wait_until(trial, ALIVE, PATIENCE);

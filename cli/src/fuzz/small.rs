@@ -1,7 +1,8 @@
-//! A random run of a small system: faults and requests, and then the system's own check of its recovery.
+//! A random run of a small system, or of a service other than ZooKeeper: faults and requests, and then the system's own check of its recovery.
 
 use quorumscope_core::script::{Header, Step};
 use quorumscope_core::search::storm;
+use quorumscope_core::spec::Ability;
 use quorumscope_core::time::{Duration, Time};
 
 use super::calm::{self, Failed};
@@ -39,6 +40,10 @@ fn advance(trial: &mut Trial, until: Time) -> bool {
 
 fn recover(trial: &mut Trial) -> Result<(), Failed> {
     calm::end_faults(trial);
+    if trial.world.settings().protocol.has(Ability::Membership) {
+        calm::gather(trial)?;
+        calm::catch_up(trial)?;
+    }
     for line in trial.world.recovery_check() {
         if let Some(condition) = line.strip_prefix("until ") {
             calm::wait_until(trial, condition, RECOVERY_TIMEOUT)?;

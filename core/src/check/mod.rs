@@ -10,17 +10,20 @@
 //! | `raft`, `zab` | what must hold where servers run one of these protocols, one property a file |
 //! | `service` | what the service promises, whichever protocol carries it |
 //! | `clients` | the history of ZooKeeper's clients, and what they may expect of answers, of events and of each other |
+//! | `services`, `etcd` | the list of other services, and what etcd promises |
 //! | `systems` | lets the invariants of small systems look; they stand in the folder of their system |
 //! | `glance` | what an invariant of ZooKeeper's service may look at |
 //! | `linearizability` | the search for an order of operations; each service supplies a model |
 //! | `lost` | which properties are violated without each rule that can be switched off |
 
 mod clients;
+mod etcd;
 mod glance;
 pub(crate) mod linearizability;
 mod lost;
 mod raft;
 mod service;
+mod services;
 mod systems;
 #[cfg(test)]
 mod tests;
@@ -309,6 +312,8 @@ pub struct Monitor {
     violations: Violations,
     /// What the invariants of a small system remember.
     memory: Option<Memory>,
+    /// The invariants of a service other than ZooKeeper.
+    service: Option<Box<dyn services::ServiceChecker>>,
     invariants: Invariants,
 }
 
@@ -328,6 +333,11 @@ impl Monitor {
             .iter()
             .chain(concerned.map(|(_, property)| property))
             .chain(of_system)
+            .chain(
+                services::of(protocol)
+                    .into_iter()
+                    .flat_map(|it| it.properties),
+            )
     }
 
     /// Every invariant, and the protocol that alone it is about, if it is about one.
@@ -344,7 +354,11 @@ impl Monitor {
             (property, own)
         });
         let of_raft = raft::PROPERTIES.iter().map(|it| (it, Some(Protocol::Raft)));
-        of_raft.chain(of_service).chain(of_systems)
+        let of_others = services::SERVICES.iter().flat_map(|service| {
+            let properties = service.properties.iter();
+            properties.map(|it| (it, Some(service.protocol)))
+        });
+        of_raft.chain(of_service).chain(of_systems).chain(of_others)
     }
 
     /// A monitor that watches a world from here on.
@@ -358,6 +372,7 @@ impl Monitor {
             zab_past: ZabPast::default(),
             violations: Violations::default(),
             memory: None,
+            service: services::of(world.settings().protocol).map(|it| (it.checker)()),
             invariants: Invariants::default(),
         };
         monitor.notices.follow(world);
@@ -396,6 +411,9 @@ impl Monitor {
     }
 
     fn look_at(&mut self, world: &World, server: ServerId, log_from: Option<Index>) {
+        if let Some(service) = &mut self.service {
+            return service.look_at(world, server, log_from, &mut self.violations);
+        }
         // A state may be applied long after what it is made of was committed.
         if !self.recipes.is_empty()
             && let Some(server) = world.server(server)
@@ -443,6 +461,9 @@ impl Monitor {
 
     /// Hears what clients were told, if any was told anything.
     fn listen(&mut self, world: &World) {
+        if let Some(service) = &mut self.service {
+            return service.listen(world, &mut self.violations);
+        }
         if let Protocol::Of(system) = world.settings().protocol {
             return self.look_at_system(world, system);
         }

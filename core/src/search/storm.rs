@@ -4,6 +4,7 @@
 //! worst moment. In return the whole run is known before it begins, as lines that a person could
 //! have typed.
 
+mod service;
 mod small;
 
 use super::dice::Dice;
@@ -77,16 +78,11 @@ pub fn storm(header: &Header, seed: u64, length: Duration) -> Script {
     };
     if let Some(system) = storm.protocol.system() {
         storm.exercise(system, &header);
+    } else if let Some(service) = storm.protocol.service() {
+        storm.serve(service);
     } else {
-        let protocol = storm.protocol;
-        let mut faults = FAULTS.to_vec();
         // Under ZooKeeper, a seed keeps its lines whichever protocol runs them, and the world refuses some.
-        faults.retain(|(_, fault)| match fault {
-            Fault::Depose => protocol.has(Ability::Leader),
-            Fault::Elections => protocol.has(Ability::Campaigns) || protocol.has(Ability::Znodes),
-            _ => true,
-        });
-        storm.strike(&faults, &[40, 150, 500]);
+        storm.strike(&FAULTS, &[40, 150, 500]);
         for client in ["A", "B", READER] {
             storm.work(client);
         }
@@ -234,9 +230,6 @@ impl Storm {
                     continue;
                 }
                 6..9 => format!("connect {}", self.server()),
-                _ if let Some(service) = self.protocol.service() => {
-                    service.workload(&mut self.dice)
-                }
                 _ if client == READER => format!("get {path} linearizable"),
                 9..30 => format!("create {path}"),
                 30..45 => format!("create {path} ephemeral"),

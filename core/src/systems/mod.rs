@@ -57,6 +57,8 @@ list::systems! {
         Zab "zab" ZOOKEEPER_ON_ZAB if "zab";
     }
     services {
+        /// A key-value store with revisions, leases and watches, on Raft.
+        Etcd "etcd" etcd if "etcd";
     }
     /// A coordinator asks all others whether they can commit, and then tells them to.
     TwoPhaseCommit "2pc" two_phase_commit if "small-systems";

@@ -1,6 +1,6 @@
 //! The messages, disks and facts of services, as the world carries them. `sim::host` has the rest of the contract.
 
-use super::{Fact, MessageKind, System};
+use super::{MessageKind, System};
 use crate::erased::{Value, erased};
 use crate::explain::Explain;
 use crate::ids::ConnectionId;
@@ -105,14 +105,4 @@ erased! {
 erased! {
     /// Something that happened in a server or client of a service.
     pub struct ServiceFact(FactObject: Explain);
-}
-
-impl Fact {
-    /// The fact of a service, in its own type.
-    pub(crate) fn downcast<T: 'static>(&self) -> Option<&T> {
-        match self {
-            Self::Service(fact) => fact.downcast(),
-            _ => None,
-        }
-    }
 }

@@ -15,7 +15,8 @@ use crate::machine::PeerMessage;
 use crate::sentence::Sentence;
 use crate::spec::Call;
 use crate::systems::service::AnyMessage;
-use crate::systems::{self, Idea, Protocol, ServiceMessage, System};
+use crate::systems::{self, Idea, ServiceMessage, System};
+use crate::time::Time;
 
 pub(crate) use crate::dice::Dice;
 pub(crate) use crate::erased::Value;
@@ -65,12 +66,8 @@ pub(crate) trait Service: Value + Copy {
     /// The visible state of a server. Recordings hold its digest, so the format must never change.
     fn observable(server: &Self::Server) -> String;
 
-    /// An operation for a random run, without `client A`.
-    fn workload(dice: &mut Dice) -> String {
-        dice.one(Protocol::from(Self::SYSTEM).spec().operations)
-            .example
-            .to_owned()
-    }
+    /// The next operations of one client in a random run, without `client A`.
+    fn workload(dice: &mut Dice, now: Time) -> Vec<String>;
 
     /// See [`systems::Program::recovery_check`].
     fn recovery_check(_world: &World) -> Vec<String> {

@@ -15,7 +15,11 @@ use crate::systems::{Idea, Log, Protocol, ServiceDisk, System};
 use crate::time::Time;
 
 /// Every service, or `None` if its Cargo feature is off.
-const SERVICES: &[Option<&dyn AnyService>] = &[];
+const SERVICES: &[Option<&dyn AnyService>] = &[if cfg!(feature = "etcd") {
+    Some(&crate::etcd::Etcd)
+} else {
+    None
+}];
 
 impl Protocol {
     /// The service, unless the protocol is ZooKeeper's or a small system.
@@ -51,7 +55,7 @@ pub(crate) trait AnyService {
     fn state_line(&self, world: &World) -> Vec<Sentence>;
     fn ideas(&self, world: &World) -> Vec<Idea>;
     fn observable(&self, node: &Node) -> Option<String>;
-    fn workload(&self, dice: &mut Dice) -> String;
+    fn workload(&self, dice: &mut Dice, now: Time) -> Vec<String>;
     fn recovery_check(&self, world: &World) -> Vec<String>;
 }
 
@@ -115,8 +119,8 @@ impl<S: Service> AnyService for S {
         node.server_of::<S>().map(<S as Service>::observable)
     }
 
-    fn workload(&self, dice: &mut Dice) -> String {
-        <S as Service>::workload(dice)
+    fn workload(&self, dice: &mut Dice, now: Time) -> Vec<String> {
+        <S as Service>::workload(dice, now)
     }
 
     fn recovery_check(&self, world: &World) -> Vec<String> {

@@ -89,11 +89,6 @@ impl<'a, S: Service> Context<'a, S> {
         }
     }
 
-    /// Closes a connection after the responses that were already sent.
-    pub(crate) fn close(&mut self, connection: ConnectionId) {
-        self.out.push(Output::Close(connection));
-    }
-
     pub(crate) fn set_timer(&mut self, timer: Timer, at: Time) {
         self.out.push(Output::SetTimer { timer, at });
     }

@@ -8,7 +8,7 @@ use crate::ids::{Endpoint, ServerId};
 use crate::raft::{CampaignFact, RaftFact};
 use crate::server::ServerFact;
 use crate::sim::{Death, Fact, Record, WorldFact};
-use crate::systems::gated;
+use crate::systems::{self, gated};
 use crate::zab::{Pair, ServerState, SyncPlan, ZabFact};
 use crate::zookeeper::Zxid;
 
@@ -175,6 +175,8 @@ pub(super) fn alike(record: &Record) -> Option<Alike> {
                 whom: vec![*to],
             })
         }
+        // A client that does the same again has something new to tell.
+        Fact::System(systems::Fact::Service(_)) if matches!(who, Some(Endpoint::Client(_))) => None,
         Fact::System(fact) => Some(together(fact.explain())),
         // A slow link causes one timeout after the other.
         Fact::Diagnosis(fact) => {

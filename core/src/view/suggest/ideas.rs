@@ -37,18 +37,15 @@ pub(super) fn of(world: &World) -> Vec<Suggestion> {
     if let Some(own) = own {
         let mut own = own.into_iter().map(|it| idea(it.label, it.line));
         // A service on Raft also gets Raft's experiments, the first of them right after its own first idea.
-        match leader_of(world) {
-            Some(leader) => {
-                let mut failures = failures(world, leader).into_iter();
-                ideas.extend(own.next());
-                ideas.extend(failures.next());
-                ideas.extend(own);
-                ideas.extend(failures);
-            }
-            None => {
-                ideas.extend(elections(world));
-                ideas.extend(own);
-            }
+        if let Some(leader) = leader_of(world) {
+            let mut failures = failures(world, leader).into_iter();
+            ideas.extend(own.next());
+            ideas.extend(failures.next());
+            ideas.extend(own);
+            ideas.extend(failures);
+        } else {
+            ideas.extend(elections(world));
+            ideas.extend(own);
         }
         ideas.extend(repairs);
         return ideas;

@@ -1,0 +1,56 @@
+//! The invariants of services other than ZooKeeper. Each service has a folder beside this file.
+
+use std::fmt::Debug;
+use std::panic::{RefUnwindSafe, UnwindSafe};
+
+use super::{Property, Violations, etcd};
+use crate::ids::ServerId;
+use crate::raft::Index;
+use crate::sim::World;
+use crate::systems::{Protocol, System};
+
+/// What watches the run of one service.
+pub(super) trait ServiceChecker: Debug + Send + Sync + UnwindSafe + RefUnwindSafe {
+    /// Looks at a server after an event. `log_from` is the lowest index that the event changed in its log.
+    fn look_at(
+        &mut self,
+        world: &World,
+        server: ServerId,
+        log_from: Option<Index>,
+        violations: &mut Violations,
+    );
+
+    /// Looks at what clients have done and seen since the last call.
+    fn listen(&mut self, world: &World, violations: &mut Violations);
+
+    fn clone_box(&self) -> Box<dyn ServiceChecker>;
+}
+
+impl Clone for Box<dyn ServiceChecker> {
+    fn clone(&self) -> Self {
+        self.clone_box()
+    }
+}
+
+/// The invariants of one service.
+pub(super) struct Service {
+    pub(super) protocol: Protocol,
+    pub(super) properties: &'static [Property],
+    /// For each rule of the service, the invariants that are violated without it.
+    pub(super) lost: &'static [(&'static str, &'static [&'static str])],
+    pub(super) checker: fn() -> Box<dyn ServiceChecker>,
+}
+
+const ETCD: Service = Service {
+    protocol: Protocol::Of(System::Etcd),
+    properties: etcd::PROPERTIES,
+    lost: etcd::LOST,
+    checker: || Box::<etcd::Checker>::default(),
+};
+
+/// Every service whose Cargo feature is on.
+pub(super) const SERVICES: &[Service] = if cfg!(feature = "etcd") { &[ETCD] } else { &[] };
+
+pub(super) fn of(protocol: Protocol) -> Option<&'static Service> {
+    SERVICES.iter().find(|it| it.protocol == protocol)
+}

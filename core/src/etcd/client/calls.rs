@@ -1,0 +1,207 @@
+//! Requests. A read is retried when the cluster gives no verdict. A write is not, because it may have happened.
+
+use std::sync::Arc;
+
+use super::{Answer, Client, Context, Failure, Fence, Loss, Observation, tell};
+use crate::etcd::api::{Bytes, Error, LeaseId, Reply, Request};
+use crate::etcd::fact::ClientFact;
+use crate::etcd::state::CallId;
+use crate::etcd::wire::ToServer;
+use crate::time::Time;
+
+const MAX_ATTEMPTS: u8 = 3;
+
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub(super) struct Call {
+    id: CallId,
+    request: Arc<Request>,
+    purpose: Purpose,
+    /// Whether this attempt has left the client.
+    sent: bool,
+    deadline: Time,
+}
+
+/// What waits for the answer to a call.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub(super) enum Purpose {
+    /// The running operation is this request.
+    Operation,
+    /// The running operation is a write under a lock.
+    Fenced(Fence),
+    /// The running operation releases the lock that has this lease.
+    Unlock(LeaseId),
+    /// The running operation begins to keep a lease alive.
+    Keep(LeaseId),
+    Renew(LeaseId),
+    /// The next step towards the lock of this name.
+    Lock(Bytes),
+    Observe(Bytes),
+    /// Nothing waits: the lease of a released lock would expire anyway.
+    Revoke,
+}
+
+impl Client {
+    pub(super) fn call(&mut self, request: Request, purpose: Purpose, cx: &Context<'_>) {
+        self.calls_made += 1;
+        let id = CallId {
+            client: self.id,
+            process: self.process,
+            number: self.calls_made,
+            attempt: 1,
+        };
+        self.attempt(id, Arc::new(request), purpose, cx);
+    }
+
+    fn attempt(&mut self, id: CallId, request: Arc<Request>, purpose: Purpose, cx: &Context<'_>) {
+        if self.calls.is_empty() {
+            self.link.begin_to_expect(cx.now);
+        }
+        // The server's own timeout comes first, unless the connection fails.
+        let deadline =
+            cx.now + self.timing.request() + self.timing.election + self.link.round_trip * 2;
+        self.calls.insert(
+            id.number,
+            Call {
+                id,
+                request,
+                purpose,
+                sent: false,
+                deadline,
+            },
+        );
+    }
+
+    pub(super) fn send_calls(&mut self, cx: &mut Context<'_>) {
+        for call in self.calls.values_mut().filter(|it| !it.sent) {
+            call.sent = true;
+            let (id, request) = (call.id, call.request.clone());
+            let fence = match &call.purpose {
+                Purpose::Fenced(fence) => Some(fence.clone()),
+                _ => None,
+            };
+            self.journal.push(Observation::Sent {
+                call: id,
+                request: request.clone(),
+                fence,
+            });
+            if let Some(server) = self.link.server() {
+                let routine = matches!(call.purpose, Purpose::Renew(_));
+                tell(
+                    cx,
+                    ClientFact::Sent {
+                        server,
+                        request: request.clone(),
+                        routine,
+                    },
+                );
+            }
+            self.link.send(ToServer::Call { call: id, request }, cx);
+        }
+    }
+
+    pub(super) fn next_call_due(&self) -> Option<Time> {
+        self.calls.values().map(|it| it.deadline).min()
+    }
+
+    pub(super) fn on_return(
+        &mut self,
+        id: CallId,
+        result: Result<Reply, Error>,
+        cx: &mut Context<'_>,
+    ) {
+        if self.calls.get(&id.number).is_none_or(|it| it.id != id) {
+            return;
+        }
+        let is_unavailable = result.as_ref().is_err_and(|it| it.is_unavailable());
+        self.end_attempt(id.number, result, cx);
+        // Leaving would lose the answer to a write that is under way.
+        let writes = self
+            .calls
+            .values()
+            .any(|it| it.sent && it.request.is_write());
+        if is_unavailable && !writes && self.link.has_alternative() {
+            self.fail_over(Loss::Unavailable, cx);
+        }
+    }
+
+    pub(super) fn expire_calls(&mut self, cx: &mut Context<'_>) {
+        while let Some(call) = self.calls.values().find(|it| it.deadline <= cx.now) {
+            let error = if call.sent {
+                Error::Timeout
+            } else {
+                Error::Unreachable
+            };
+            self.end_attempt(call.id.number, Err(error), cx);
+        }
+    }
+
+    /// The connection is gone, and with it the answers to the calls that were sent.
+    pub(super) fn break_calls(&mut self, cx: &mut Context<'_>) {
+        while let Some(call) = self.calls.values().find(|it| it.sent) {
+            self.end_attempt(call.id.number, Err(Error::Unreachable), cx);
+        }
+    }
+
+    pub(super) fn abandon_calls(&mut self, is_meant: impl Fn(&Purpose) -> bool) {
+        for (_, call) in self.calls.extract_if(.., |_, it| is_meant(&it.purpose)) {
+            self.journal.push(Observation::Returned {
+                call: call.id,
+                result: Err(Error::Timeout),
+            });
+        }
+    }
+
+    fn end_attempt(&mut self, number: u64, result: Result<Reply, Error>, cx: &mut Context<'_>) {
+        let Some(Call {
+            id,
+            request,
+            purpose,
+            ..
+        }) = self.calls.remove(&number)
+        else {
+            return;
+        };
+        self.journal.push(Observation::Returned {
+            call: id,
+            result: result.clone(),
+        });
+        if let Err(error) = result
+            && error.is_unavailable()
+            && matches!(purpose, Purpose::Operation | Purpose::Keep(_))
+            && id.attempt < MAX_ATTEMPTS
+            && (!request.is_write() || !self.rules.never_retry_writes)
+        {
+            tell(
+                cx,
+                ClientFact::Retried {
+                    request: request.clone(),
+                    error,
+                },
+            );
+            return self.attempt(
+                CallId {
+                    attempt: id.attempt + 1,
+                    ..id
+                },
+                request,
+                purpose,
+                cx,
+            );
+        }
+        match purpose {
+            Purpose::Operation => {
+                self.finish_running(result.map(Answer::Reply).map_err(Failure::Etcd), cx)
+            }
+            Purpose::Fenced(fence) => self.on_fenced(&fence, result, cx),
+            Purpose::Unlock(lease) => {
+                self.call(Request::LeaseRevoke(lease), Purpose::Revoke, cx);
+                self.finish_running(result.map(|_| Answer::Done).map_err(Failure::Etcd), cx);
+            }
+            Purpose::Keep(lease) => self.on_first_renewal(lease, result, cx),
+            Purpose::Renew(lease) => self.on_renewal(lease, &result, cx),
+            Purpose::Lock(name) => self.on_lock_step(&name, &request, result, cx),
+            Purpose::Observe(name) => self.on_leader_read(name, result, cx),
+            Purpose::Revoke => {}
+        }
+    }
+}

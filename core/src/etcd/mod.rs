@@ -1,0 +1,195 @@
+//! etcd v3 on this crate's Raft replica: a key-value store with revisions, transactions, leases and watches.
+//!
+//! `docs/etcd.md` describes it for users. Its invariants are in `check/etcd`.
+//!
+//! | file | concern |
+//! |---|---|
+//! | `api`, `bytes`, `error` | requests, responses and errors |
+//! | `store`, `state` | the state machine, and the commands in the log |
+//! | `server`, `client`, `wire` | the server, the client library, and their messages |
+//! | `rules`, `timing` | what can be switched off, and how long things take |
+//! | `language` | operations and conditions in scripts |
+//! | `fact`, `state_line`, `ideas` | the story, the state line, and what to try next |
+//! | `trace` | the replay of traces from a real etcd |
+//! | `workload` | the operations of random runs |
+
+pub(crate) mod api;
+mod bytes;
+pub(crate) mod client;
+mod error;
+mod fact;
+mod ideas;
+pub(crate) mod language;
+mod rules;
+pub(crate) mod server;
+pub(crate) mod state;
+mod state_line;
+pub(crate) mod store;
+mod timing;
+pub mod trace;
+mod wire;
+mod workload;
+
+use crate::ids::ClientId;
+use crate::machine::PeerMessage;
+use crate::raft::{self, PreVote, RaftServer};
+use crate::sentence::Sentence;
+use crate::sim::host::{Dice, Service};
+use crate::sim::{AnyRaftCluster, Node, RaftCluster, Settings, World};
+use crate::spec::{Call, Manual, Spec};
+use crate::systems::{Idea, System};
+use crate::time::Time;
+
+use client::Client;
+pub use rules::Rules;
+use server::Server;
+use state::Command;
+pub(crate) use timing::seconds;
+pub use wire::MessageKind;
+use wire::Peer;
+
+pub(crate) const SPEC: Spec = Spec {
+    manual: Manual {
+        title: "etcd",
+        about: "The servers replicate a key-value store with revisions, leases and watches",
+        ..Spec::SERVICE.manual
+    },
+    operations: if cfg!(feature = "etcd") {
+        language::OPERATIONS
+    } else {
+        &[]
+    },
+    client_conditions: if cfg!(feature = "etcd") {
+        language::CLIENT_CONDITIONS
+    } else {
+        &[]
+    },
+    conditions: if cfg!(feature = "etcd") {
+        language::CONDITIONS
+    } else {
+        &[]
+    },
+    equivalents: if cfg!(feature = "etcd") {
+        language::EQUIVALENTS
+    } else {
+        &[]
+    },
+    tool: Some("etcdctl"),
+    usual_servers: 3,
+    rules: Rules::list(),
+    client_timers: 1,
+    ..Spec::SERVICE_ON_RAFT
+};
+
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
+pub(crate) struct Etcd;
+
+impl Service for Etcd {
+    const SYSTEM: System = System::Etcd;
+    const RAFT: Option<&'static dyn AnyRaftCluster> = Some(&Self);
+
+    type Server = Server;
+    type Client = Client;
+    type Message = Peer;
+    type Request = wire::ToServer;
+    type Response = wire::ToClient;
+    type Disk = raft::Durable<Command>;
+    type Fact = fact::Fact;
+    type Operation = language::Operation;
+
+    /// etcd always checks the quorum, and has asked for pre-votes by default since 3.5.
+    fn configure(settings: &mut Settings) {
+        settings.raft.check_quorum = true;
+        settings.raft.pre_vote = PreVote::On;
+    }
+
+    fn operation(call: &Call) -> Self::Operation {
+        language::operation(call)
+    }
+
+    fn holds(world: &World, client: Option<ClientId>, condition: &Call) -> bool {
+        language::holds(world, client, condition)
+    }
+
+    fn state_line(world: &World) -> Vec<Sentence> {
+        state_line::tell(world)
+    }
+
+    fn ideas(world: &World) -> Vec<Idea> {
+        ideas::of(world)
+    }
+
+    fn observable(server: &Server) -> String {
+        let store = server.store();
+        let pairs = store
+            .pairs(&api::KeyRange::all(), 0)
+            .map(|kv| {
+                let (key, value, created, modified) =
+                    (&kv.key, &kv.value, kv.create_revision, kv.mod_revision);
+                format!(
+                    "key {key:?} {value:?} {created} {modified} {} {}",
+                    kv.version, kv.lease.0
+                )
+            })
+            .collect::<Vec<_>>();
+        let leases = store
+            .leases()
+            .map(|(id, lease)| format!("lease {} {}", id.0, lease.ttl));
+        let header = format!("revision {} {}", store.revision(), store.compacted());
+        let lines: Vec<_> = std::iter::once(header).chain(pairs).chain(leases).collect();
+        lines.join("\n")
+    }
+
+    fn workload(dice: &mut Dice, now: Time) -> Vec<String> {
+        workload::operations(dice, now)
+    }
+
+    fn recovery_check(world: &World) -> Vec<String> {
+        workload::recovery_check(world)
+    }
+}
+
+impl RaftCluster for Etcd {
+    type Command = Command;
+
+    fn server(node: &Node) -> Option<&impl RaftServer<Command>> {
+        node.server_of::<Self>()
+    }
+
+    fn disk(node: &Node) -> Option<&raft::Durable<Command>> {
+        node.disk_of::<Self>()
+    }
+
+    fn message(message: &PeerMessage) -> Option<&raft::Message<Command>> {
+        match message.downcast()? {
+            Peer::Raft(message) => Some(message),
+            _ => None,
+        }
+    }
+}
+
+/// The running server that has applied the most.
+pub(crate) fn newest(world: &World) -> Option<&Server> {
+    let servers = world.nodes().iter().filter_map(Node::server_of::<Etcd>);
+    servers.max_by_key(|it| it.applied())
+}
+
+/// A client that has been started. A killed client keeps its last state.
+pub(crate) fn client_of(world: &World, id: ClientId) -> Option<&Client> {
+    world
+        .clients_of::<Etcd>()
+        .find(|(it, _)| *it == id)
+        .map(|(_, client)| client)
+}
+
+/// The clients that are neither killed nor closed.
+fn live_clients(world: &World) -> impl Iterator<Item = (ClientId, &Client)> {
+    let is_live = |id| {
+        world
+            .client_outline(id)
+            .is_some_and(|it| it.server.is_some())
+    };
+    world
+        .clients_of::<Etcd>()
+        .filter(move |(id, _)| is_live(*id))
+}

@@ -1,0 +1,93 @@
+//! The commands in the log, and the state that they build.
+
+use std::fmt;
+use std::sync::Arc;
+
+use super::api::{Error, LeaseId, Op, Reply, Request, Txn};
+use super::fact::brief;
+use super::store::Store;
+use crate::ids::ClientId;
+use crate::raft::Payload;
+
+/// Names one attempt at a request, uniquely within a run. A client's later calls have higher ids.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+pub(crate) struct CallId {
+    pub(crate) client: ClientId,
+    /// Tells apart the processes that have run under the client's name.
+    pub(crate) process: u64,
+    pub(crate) number: u64,
+    pub(crate) attempt: u8,
+}
+
+/// A write in the log.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub(crate) struct Command {
+    /// `None` if a server revokes a lease because it has expired.
+    pub(crate) call: Option<CallId>,
+    pub(crate) request: Arc<Request>,
+}
+
+impl Command {
+    pub(super) fn expiry(lease: LeaseId) -> Self {
+        Self {
+            call: None,
+            request: Arc::new(Request::LeaseRevoke(lease)),
+        }
+    }
+}
+
+impl fmt::Display for Command {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&brief(&self.request))
+    }
+}
+
+impl Payload for Command {
+    type Image = State;
+
+    fn image_size(image: &State) -> u64 {
+        image.store.size()
+    }
+
+    fn size(&self) -> usize {
+        self.request.size() as usize
+    }
+}
+
+/// Everything that the log determines.
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
+pub(crate) struct State {
+    pub(crate) store: Store,
+    /// The last lease id that the cluster picked. etcd's ids have 16 digits; these are short enough to type.
+    last_lease: i64,
+}
+
+impl State {
+    pub(crate) fn apply(&mut self, request: &Request) -> Result<Reply, Error> {
+        match *request {
+            Request::LeaseGrant { id, ttl } if id.is_none() => {
+                let mut id = LeaseId(self.last_lease + 1);
+                while self.store.lease(id).is_some() {
+                    id.0 += 1;
+                }
+                let reply = self.store.apply(&Request::LeaseGrant { id, ttl })?;
+                self.last_lease = id.0;
+                Ok(reply)
+            }
+            _ => self.store.apply(request),
+        }
+    }
+}
+
+/// The transaction as etcd once applied it on servers where no client waited (`apply_reads_everywhere`).
+pub(super) fn without_reads(txn: &Txn) -> Txn {
+    let writes = |ops: &[Op]| {
+        let writes = ops.iter().filter(|op| !matches!(op, Op::Range(_)));
+        writes.cloned().collect()
+    };
+    Txn {
+        compare: txn.compare.clone(),
+        success: writes(&txn.success),
+        failure: writes(&txn.failure),
+    }
+}

@@ -1,0 +1,72 @@
+//! The operations of random runs. Few keys, leases and locks, so that clients get in each other's way.
+
+use super::live_clients;
+use crate::sim::World;
+use crate::sim::host::Dice;
+use crate::time::Time;
+
+const KEYS: [&str; 3] = ["k/a", "k/b", "k/c"];
+const RANGES: [&str; 3] = ["k/a", "k/ --prefix", "k/b --from-key"];
+const LEASES: [&str; 2] = ["a1", "a2"];
+
+/// A few operations that one client issues in a row.
+pub(super) fn operations(dice: &mut Dice, now: Time) -> Vec<String> {
+    let (key, other, range) = (dice.one(&KEYS), dice.one(&KEYS), dice.one(&RANGES));
+    let (lease, value) = (dice.one(&LEASES), dice.below(100));
+    // A guess at a revision that exists. Some runs write much faster than others.
+    let micros_per_write = dice.one(&[100_000, 400_000]);
+    let revision = 1 + dice.below(3 + now.as_micros() / micros_per_write);
+    let script = match dice.below(100) {
+        0..16 => format!("put {key} {value}"),
+        16..22 => format!("del {range} --prev-kv"),
+        22..36 => format!("get {range}"),
+        36..39 => format!("get {range} --consistency s"),
+        39..42 => format!("get {range} --rev {revision}"),
+        42..45 => format!(
+            "txn if (version {key} < 3) then (put {other} {value}) (put t {value}) else (del k/ --prefix)"
+        ),
+        45..48 => format!("txn then (put {key} {value}) (get {other} --rev {revision})"),
+        48..50 => format!("txn if (mod {key} > {revision}) then (get {other}) else (get {range})"),
+        50..54 => format!("compact {revision}; watch k/ --prefix --rev {revision}"),
+        54..58 => format!("watch {range}"),
+        58..61 => format!(
+            "watch {range} --rev {revision} {}",
+            dice.one(&["--prev-kv", "--no-put", "--progress-notify"])
+        ),
+        61..64 => dice
+            .one(&["watch cancel", "watch cancel", "watch progress"])
+            .into(),
+        64..70 => format!(
+            "lease grant 1 --id {lease}; put {key} {value} --lease {lease}; lease keep-alive {lease}"
+        ),
+        70..73 => format!("lease keep-alive {lease} --once"),
+        73..75 => format!(
+            "lease {} {lease}",
+            dice.one(&["stop", "revoke", "timetolive"])
+        ),
+        75..83 => "lock l".into(),
+        83..91 => format!("put {key} {value} --fence l"),
+        91..95 => "unlock l".into(),
+        95..96 => "del l/ --prefix".into(),
+        _ => dice
+            .one(&["elect e me", "elect e --listen", "resign e", "lease list"])
+            .into(),
+    };
+    script.split("; ").map(str::to_owned).collect()
+}
+
+/// Once the old clients are gone, their locks must pass to a new client, whose watch must see its write.
+pub(super) fn recovery_check(world: &World) -> Vec<String> {
+    let kills = live_clients(world).map(|(id, _)| format!("client {id} kill"));
+    let check = [
+        "client Z lock l --ttl 30",
+        "until client Z holds l",
+        "client Z watch recovered",
+        "client Z put recovered yes --fence l",
+        "until client Z events = 1",
+        "client Z get recovered",
+        "until client Z idle and client Z read recovered = yes",
+        "until not lease a1 and not lease a2 and keys e/ = 0 and caught up",
+    ];
+    kills.chain(check.map(str::to_owned)).collect()
+}
