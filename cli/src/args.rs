@@ -49,7 +49,7 @@ pub(crate) enum Task {
     Rules(Rules),
     /// Measures how fast this machine simulates, beside the budgets.
     Bench(Bench),
-    /// Replays traces recorded from ZooKeeper and says what differs.
+    /// Replays traces recorded from ZooKeeper or etcd and says what differs.
     Conform(Conform),
 }
 
@@ -225,7 +225,7 @@ pub(crate) struct Conform {
     /// The traces, an object a line.
     pub(crate) file: String,
     /// What the servers run.
-    #[arg(long, value_parser = one_of(&Protocol::OF_SERVICE), default_value_t)]
+    #[arg(long, value_parser = one_of(&crate::conform::protocols()), default_value_t)]
     pub(crate) protocol: Protocol,
     /// How many servers the scenarios of one server run on; those of three run on at least three.
     #[arg(long, value_parser = value_parser!(u16).range(1..=i64::from(MAX_SERVERS)))]

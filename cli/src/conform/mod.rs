@@ -1,4 +1,4 @@
-//! Traces recorded from ZooKeeper, replayed against these servers.
+//! Traces recorded from ZooKeeper or etcd, replayed against these servers.
 //!
 //! A trace says step by step what its clients did and all that they saw. Here the same is done to a
 //! real replicated cluster in the simulated world, on its clock, and what is seen is written down
@@ -7,6 +7,7 @@
 mod cluster;
 mod compare;
 mod driver;
+pub mod etcd;
 mod operation;
 mod outcome;
 mod shape;
@@ -14,6 +15,7 @@ mod trace;
 
 use std::fs;
 
+use quorumscope_core::server::Protocol;
 use serde_json::Value;
 
 use crate::args::Conform;
@@ -21,6 +23,7 @@ use crate::source::{self, MAX_FILE_BYTES};
 use crate::{Verdict, print_line};
 use compare::Difference;
 pub use driver::replay;
+use trace::Service;
 pub use trace::{Cluster, Scenario, TraceError, parse};
 
 pub use compare::difference;
@@ -37,8 +40,18 @@ struct Tally {
     damaged: usize,
 }
 
+/// The protocols that traces can be replayed on.
+pub(crate) fn protocols() -> Vec<(&'static str, Protocol)> {
+    let etcd = ("etcd", quorumscope_core::etcd::trace::PROTOCOL);
+    Protocol::OF_SERVICE.into_iter().chain([etcd]).collect()
+}
+
 pub(crate) fn conform(task: &Conform) -> Verdict {
-    let scenarios = match read(&task.file, task.only.as_deref()) {
+    let service = match task.protocol {
+        quorumscope_core::etcd::trace::PROTOCOL => Service::Etcd,
+        _ => Service::ZooKeeper,
+    };
+    let scenarios = match read(service, &task.file, task.only.as_deref()) {
         Ok(scenarios) => scenarios,
         Err(error) => {
             eprintln!("{error}");
@@ -48,13 +61,20 @@ pub(crate) fn conform(task: &Conform) -> Verdict {
     let mut tally = Tally::default();
     let mut seen = Vec::new();
     for scenario in &scenarios {
-        if let Some(damage) = &scenario.damage {
-            eprintln!("{}:{damage}", task.file);
-            tally.damaged += 1;
-            continue;
-        }
-        let actual = replay(scenario, task.servers, task.protocol);
-        report(task, scenario, &actual, &mut tally);
+        let replayed = match (&scenario.damage, service) {
+            (Some(damage), _) => Err(damage.clone()),
+            (None, Service::ZooKeeper) => Ok(replay(scenario, task.servers, task.protocol)),
+            (None, Service::Etcd) => etcd::replay(scenario, task.servers),
+        };
+        let actual = match replayed {
+            Ok(actual) => actual,
+            Err(damage) => {
+                eprintln!("{}:{damage}", task.file);
+                tally.damaged += 1;
+                continue;
+            }
+        };
+        report(task, service, scenario, &actual, &mut tally);
         seen.push((scenario, actual));
     }
     let Tally {
@@ -84,9 +104,10 @@ pub(crate) fn conform(task: &Conform) -> Verdict {
     }
 }
 
-fn read(file: &str, only: Option<&str>) -> Result<Vec<Scenario>, String> {
+fn read(service: Service, file: &str, only: Option<&str>) -> Result<Vec<Scenario>, String> {
     let (file, text) = source::read_with_limit(file, MAX_FILE_BYTES)?;
-    let mut scenarios = parse(&text).map_err(|error| format!("{file}:{error}"))?;
+    let mut scenarios =
+        trace::parse_from(service, &text).map_err(|error| format!("{file}:{error}"))?;
     if let Some(only) = only {
         scenarios.retain(|scenario| scenario.name == only);
     }
@@ -99,9 +120,18 @@ fn read(file: &str, only: Option<&str>) -> Result<Vec<Scenario>, String> {
     Ok(scenarios)
 }
 
-fn report(task: &Conform, scenario: &Scenario, actual: &[Value], tally: &mut Tally) {
+fn report(
+    task: &Conform,
+    service: Service,
+    scenario: &Scenario,
+    actual: &[Value],
+    tally: &mut Tally,
+) {
     let name = &scenario.name;
-    let difference = difference(scenario, actual);
+    let difference = match service {
+        Service::ZooKeeper => difference(scenario, actual),
+        Service::Etcd => etcd::difference(scenario, actual),
+    };
     let (count, word) = match (&difference, scenario.strict) {
         (None, true) => (&mut tally.passed, "passed"),
         (None, false) => (&mut tally.alike, "alike"),

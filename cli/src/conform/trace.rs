@@ -39,6 +39,25 @@ pub struct Scenario {
     pub damage: Option<TraceError>,
     /// The names under which its clients connect.
     clients: BTreeSet<String>,
+    /// The line of each step.
+    pub(super) lines: Vec<usize>,
+}
+
+/// The service that a trace was recorded from.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum Service {
+    ZooKeeper,
+    Etcd,
+}
+
+impl Service {
+    /// Its names for one server and for three.
+    const fn clusters(self) -> [&'static str; 2] {
+        match self {
+            Self::ZooKeeper => ["standalone", "ensemble3"],
+            Self::Etcd => ["single", "cluster3"],
+        }
+    }
 }
 
 /// Why a file is not a trace.
@@ -54,6 +73,10 @@ pub struct TraceError {
 /// Reads a trace: an object a line, each scenario opened by its step 0. What is no such thing at all
 /// is an error; a scenario with a line that cannot be replayed is [damaged](Scenario::damage).
 pub fn parse(text: &str) -> Result<Vec<Scenario>, TraceError> {
+    parse_from(Service::ZooKeeper, text)
+}
+
+pub(super) fn parse_from(service: Service, text: &str) -> Result<Vec<Scenario>, TraceError> {
     let mut scenarios: Vec<Scenario> = Vec::new();
     // Some editors begin a file with a mark of its byte order.
     let text = text.trim_start_matches('\u{feff}');
@@ -68,12 +91,12 @@ pub fn parse(text: &str) -> Result<Vec<Scenario>, TraceError> {
             .ok_or_else(|| wrong("expected the name of a `scenario`".into()))?
             .to_owned();
         match value["step"].as_u64() {
-            Some(0) => scenarios.push(open(line, name, value)),
+            Some(0) => scenarios.push(open(service, line, name, value)),
             Some(_) => {
                 let opened = scenarios.iter_mut().rfind(|it| it.name == name);
                 let scenario =
                     opened.ok_or_else(|| wrong(format!("no step 0 has opened `{name}`")))?;
-                scenario.take_step(line, value);
+                scenario.take_step(service, line, value);
             }
             None => return Err(wrong("expected the number of a `step`".into())),
         }
@@ -82,11 +105,15 @@ pub fn parse(text: &str) -> Result<Vec<Scenario>, TraceError> {
 }
 
 impl Scenario {
-    fn take_step(&mut self, line: usize, step: Value) {
-        if let Err(what) = shape::check(&step, &mut self.clients) {
+    fn take_step(&mut self, service: Service, line: usize, step: Value) {
+        // A step of etcd is checked when it is replayed.
+        if service == Service::ZooKeeper
+            && let Err(what) = shape::check(&step, &mut self.clients)
+        {
             self.damage.get_or_insert(TraceError { line, what });
         }
         self.steps.push(step);
+        self.lines.push(line);
     }
 }
 
@@ -134,28 +161,37 @@ fn unit(text: &str) -> Option<u16> {
     u16::from_str_radix(digits, 16).ok()
 }
 
-fn open(line: usize, name: String, header: Value) -> Scenario {
+fn open(service: Service, line: usize, name: String, header: Value) -> Scenario {
     let leader = header["leader_at_begin"].as_u64().unwrap_or(1);
     let tags = header["tags"].as_array().map_or(&[][..], Vec::as_slice);
     Scenario {
         name,
         cluster: match header["cluster"].as_str() {
-            Some("ensemble3") => Cluster::Ensemble { leader },
+            Some(name) if name == service.clusters()[1] => Cluster::Ensemble { leader },
             _ => Cluster::Standalone,
         },
         strict: header["strict"].as_bool().unwrap_or(true),
         unordered: tags.iter().any(|tag| tag == "unordered"),
         steps: Vec::new(),
-        damage: fault_of(&header).map(|what| TraceError { line, what }),
+        damage: fault_of(service, &header).map(|what| TraceError { line, what }),
         clients: BTreeSet::new(),
+        lines: Vec::new(),
         header,
     }
 }
 
 /// What is wrong with the line that opens a scenario.
-fn fault_of(header: &Value) -> Option<String> {
+fn fault_of(service: Service, header: &Value) -> Option<String> {
     match &header["cluster"] {
-        Value::String(known) if ["standalone", "ensemble3"].contains(&&**known) => {}
+        Value::String(known) if service.clusters().contains(&&**known) => {}
+        Value::String(other) if Service::Etcd.clusters().contains(&&**other) => {
+            return Some("this scenario was recorded from etcd; add `--protocol etcd`".into());
+        }
+        Value::String(other) if Service::ZooKeeper.clusters().contains(&&**other) => {
+            return Some(
+                "this scenario was recorded from ZooKeeper; use `--protocol raft` or `zab`".into(),
+            );
+        }
         Value::String(other) => return Some(format!("no cluster is called `{other}`")),
         _ => return Some("expected a `cluster`".into()),
     }

@@ -175,13 +175,18 @@ impl Replay {
         })
     }
 
+    /// Acts on the named servers, or on all if none is named.
     fn each(
         &mut self,
         names: &[String],
         act: fn(&mut Self, ServerId) -> Result<(), Stop>,
     ) -> Result<(), Stop> {
         if names.is_empty() {
-            return Err("expected a list of `servers`".to_owned().into());
+            return self
+                .servers
+                .clone()
+                .into_iter()
+                .try_for_each(|id| act(self, id));
         }
         names
             .iter()
