@@ -59,8 +59,6 @@ errors! {
         "no answer came in time, so a write may or may not have happened";
     NoLeader, "NO_LEADER", "Unavailable", "etcdserver: no leader",
         "the server knows no leader";
-    LeaderChanged, "LEADER_CHANGED", "Unavailable", "etcdserver: leader changed",
-        "the leader changed while the read was waiting";
     Unreachable, "UNREACHABLE", "Unavailable", "connection error",
         "the connection failed, so a write that was sent may or may not have happened";
 }

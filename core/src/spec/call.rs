@@ -28,17 +28,24 @@ pub(crate) struct Mistake {
     pub(crate) found: Option<String>,
     /// The words that follow "expected" in the error.
     pub(crate) expected: &'static str,
+    /// What the author probably meant.
+    pub(crate) suggestion: Option<&'static str>,
 }
 
 impl Mistake {
     pub(crate) fn at(found: &str, expected: &'static str) -> Self {
-        let found = Some(found.to_owned());
-        Self { found, expected }
+        Self {
+            found: Some(found.to_owned()),
+            ..Self::missing(expected)
+        }
     }
 
     pub(crate) const fn missing(expected: &'static str) -> Self {
-        let found = None;
-        Self { found, expected }
+        Self {
+            found: None,
+            expected,
+            suggestion: None,
+        }
     }
 }
 

@@ -154,7 +154,7 @@ pub(crate) static OPERATIONS: &[Signature] = &[
     row("resign", &[NAME], "Gives up the leadership of an election, or stops campaigning.", "resign primary"),
 ];
 
-/// What to write in place of a word of ZooKeeper. Each replacement begins with a word that can stand in its place.
+/// What to write in place of a word of ZooKeeper. Each replacement contains a word that can stand in its place.
 pub(crate) static EQUIVALENTS: &[(&str, &str)] = &[
     ("create", "put KEY VALUE"),
     ("set", "put KEY VALUE"),
@@ -165,7 +165,7 @@ pub(crate) static EQUIVALENTS: &[(&str, &str)] = &[
     ("children", "get PREFIX --prefix --keys-only"),
     ("ls", "get PREFIX --prefix --keys-only"),
     ("descendants", "get PREFIX --prefix --count-only"),
-    ("read", "get KEY"),
+    ("read", "client A get KEY"),
     ("sync", "get KEY --consistency l"),
     ("multi", "txn then (put KEY VALUE) (del KEY)"),
     ("multiread", "txn then (get KEY) (get KEY)"),
@@ -176,6 +176,7 @@ pub(crate) static EQUIVALENTS: &[(&str, &str)] = &[
     ("ephemerals", "lease timetolive ID --keys"),
     ("ephemeral", "--lease ID"),
     ("linearizable", "--consistency l"),
+    ("watch", "watch KEY"),
     ("recipe", "lock NAME or elect NAME PROPOSAL"),
     ("release", "unlock NAME"),
     ("znode", "key KEY"),

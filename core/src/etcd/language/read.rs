@@ -1,6 +1,6 @@
 //! Turns calls into operations. The parser runs the same code as a check, so a call that it accepts converts.
 
-use super::Operation;
+use super::{EQUIVALENTS, Operation};
 use crate::etcd::api::{
     Bytes, Compare, Delete, KeyRange, LeaseId, Op, Put, Range, Relation, Request, SortOrder,
     SortTarget, Target, Txn, Watch,
@@ -177,6 +177,16 @@ pub(super) fn comparison(call: &Call) -> Read<Compare> {
 fn keys(call: &Call, end: &str) -> Read<KeyRange> {
     const ONE: &str = "only one of the end of a range, --prefix and --from-key";
     let key = bytes(call, "KEY");
+    // ZooKeeper's `get /app watch` would otherwise pass for the range from `/app` up to `watch`.
+    if let Some(word @ ("watch" | "linearizable")) = call.text(end)
+        && key.starts_with(b"/")
+    {
+        let equivalent = EQUIVALENTS.iter().find(|(it, _)| *it == word);
+        return Err(Mistake {
+            suggestion: equivalent.map(|(_, text)| *text),
+            ..Mistake::at(word, "the end of a range or an option")
+        });
+    }
     match (
         call.flag(end),
         call.flag("--prefix"),

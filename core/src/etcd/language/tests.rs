@@ -103,8 +103,9 @@ fn a_word_of_zookeeper_is_answered_with_its_equivalent() {
     for (word, equivalent) in EQUIVALENTS {
         let line = match *word {
             "ephemeral" => "client A put /a 1 ephemeral".to_owned(),
-            "linearizable" => "client A get /a --rev 1 linearizable".to_owned(),
+            "linearizable" | "watch" => format!("client A get /a {word}"),
             "znode" => "expect znode /a".to_owned(),
+            "read" => "read A /a".to_owned(),
             "notified" => "expect client A notified".to_owned(),
             _ => format!("client A {word} /a"),
         };
@@ -168,4 +169,30 @@ fn conditions_tell_what_the_store_and_a_client_have() {
     ] {
         assert_eq!((holds(yes), holds(no)), (true, false), "{yes}, {no}");
     }
+}
+
+#[test]
+fn the_manual_shows_every_operation_condition_and_rule() {
+    let manual = include_str!("../../../../docs/etcd.md");
+    let tables = [
+        OPERATIONS,
+        operations::COMPARISONS,
+        CONDITIONS,
+        CLIENT_CONDITIONS,
+    ];
+    let signatures = tables.into_iter().flatten();
+    let words = signatures.flat_map(|it| {
+        it.params
+            .iter()
+            .map(|param| param.name)
+            .filter(|name| name.starts_with('-'))
+            .chain([it.name])
+    });
+    let rules = crate::etcd::Rules::list().iter().map(|rule| rule.name);
+    let code: Vec<_> = manual.split('`').skip(1).step_by(2).collect();
+    let missing: Vec<_> = words
+        .chain(rules)
+        .filter(|word| !code.iter().any(|it| it.contains(word)))
+        .collect();
+    assert_eq!(missing, [""; 0]);
 }

@@ -60,7 +60,7 @@ fn problem(mistake: &Mistake) -> Problem {
     Problem::Unexpected(Unexpected {
         expected: vec![mistake.expected.to_owned()],
         found: mistake.found.clone().map(Found::Word),
-        suggestion: None,
+        suggestion: mistake.suggestion.map(str::to_owned),
     })
 }
 
