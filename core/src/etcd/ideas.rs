@@ -78,17 +78,17 @@ pub(super) fn of(world: &World) -> Vec<Idea> {
 
 /// A holder is joined by a waiter, then paused until it loses the lock, and then it writes.
 fn locks(world: &World, store: &Store, free: ClientId) -> Vec<Idea> {
-    let mut all = live_clients(world)
+    let all = live_clients(world)
         .flat_map(|(id, client)| client.locks().map(move |(name, lock)| (id, name, lock)));
-    let Some((holder, name, lock)) = all.find(|(.., lock)| lock.is_held()) else {
+    // A former holder comes first.
+    let acquired = all.filter(|(.., lock)| !lock.is_awaited());
+    let Some((holder, name, lock)) = acquired.min_by_key(|(.., lock)| lock.fence.revision) else {
         return Vec::new();
     };
     let word = Word(name);
     if store.get(&lock.fence.key).is_none() {
         let put = format!("put {KEY} stale");
-        let is_asked = !world.is_client_paused(holder);
-        let resume = Idea::new(format!("resume {holder}"), format!("resume {holder}"));
-        let mut ideas = vec![
+        return vec![
             ask(
                 holder,
                 format!("let {holder} write with a fence"),
@@ -96,8 +96,6 @@ fn locks(world: &World, store: &Store, free: ClientId) -> Vec<Idea> {
             ),
             ask(holder, format!("let {holder} write without a fence"), &put),
         ];
-        ideas.extend((!is_asked).then_some(resume));
-        return ideas;
     }
     let contends = |id: &ClientId| {
         super::client_of(world, *id).is_some_and(|it| it.locks().any(|(of, _)| of == name))

@@ -25,6 +25,8 @@ pub(crate) mod server;
 pub(crate) mod state;
 mod state_line;
 pub(crate) mod store;
+#[cfg(test)]
+mod tests;
 mod timing;
 pub mod trace;
 mod wire;

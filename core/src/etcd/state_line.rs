@@ -2,9 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use super::api::Bytes;
+use super::api::{Bytes, Request};
 use super::client::Client;
 use super::fact::{brief, list, prize};
+use super::language::Operation;
 use super::server::Server;
 use super::store::Store;
 use super::{Etcd, live_clients, newest};
@@ -13,7 +14,11 @@ use crate::raft::RaftServer;
 use crate::sentence::{Part, Sentence, Urgency, verb, words};
 use crate::sim::World;
 use crate::sim::host::ClientState;
+use crate::time::Duration;
 use crate::view::leader_of;
+
+/// How long the state line mentions an answer.
+const RECENT: Duration = Duration::from_millis(300);
 
 type Said = (Urgency, Vec<Part>);
 
@@ -26,7 +31,11 @@ pub(super) fn tell(world: &World) -> Vec<Sentence> {
             said.extend(waits(world, id, client));
             said.extend(lags(world, id, client, newest));
         }
-        said.push((Urgency::Calm, summary(newest.store())));
+        said.extend(last_answer(world));
+        said.push((
+            Urgency::Calm,
+            words![summary(newest.store()), watches(world)],
+        ));
     }
     said.into_iter()
         .map(|(urgency, parts)| Sentence::of_system(urgency, parts))
@@ -39,17 +48,77 @@ fn summary(store: &Store) -> Vec<Part> {
         1 => "1 key".into(),
         keys => format!("{keys} keys"),
     };
+    let leases = match store.leases().count() {
+        0 => String::new(),
+        1 => " and 1 lease".into(),
+        leases => format!(" and {leases} leases"),
+    };
     let history = match store.compacted() {
         ..=1 => String::new(),
         revision => format!(" Its history before revision {revision} is compacted."),
     };
     words![
         format!(
-            "The store is at revision {} and has {keys}.",
+            "The store is at revision {} and has {keys}{leases}.",
             store.revision()
         ),
         history
     ]
+}
+
+/// The only watch, or the clients that have watches.
+fn watches(world: &World) -> Vec<Part> {
+    let all =
+        live_clients(world).flat_map(|(id, client)| client.watchers().map(move |it| (id, it)));
+    let all: Vec<_> = all.collect();
+    let mut clients: Vec<_> = all.iter().map(|(id, _)| *id).collect();
+    clients.dedup();
+    match all[..] {
+        [] => Vec::new(),
+        [(id, watcher)] => {
+            let last = watcher
+                .events
+                .last()
+                .map(|it| format!(" and has received revision {}", it.revision()));
+            words![
+                " ",
+                id,
+                format!(
+                    " watches {}{}.",
+                    watcher.watch.range(),
+                    last.unwrap_or_default()
+                )
+            ]
+        }
+        _ => words![
+            " ",
+            &clients[..],
+            verb(clients.len(), " has ", " have "),
+            all.len(),
+            " watches."
+        ],
+    }
+}
+
+/// The latest answer to any client, if it is a failure or may show old data.
+fn last_answer(world: &World) -> Option<Said> {
+    let records =
+        live_clients(world).filter_map(|(id, client)| Some((id, client.last_answered()?)));
+    let (id, record) = records.max_by_key(|(_, it)| it.answer.as_ref().map(|(at, _)| *at))?;
+    let (at, result) = record.answer.as_ref()?;
+    if world.now().since(*at) > RECENT {
+        return None;
+    }
+    let told = match (&record.operation, result) {
+        (operation, Err(failure)) => format!(" got {} for `{}`.", failure.name(), brief(operation)),
+        (Operation::Request(read @ Request::Range(range)), Ok(answer))
+            if range.revision > 0 || range.serializable =>
+        {
+            format!(" read with `{}` and got {}.", brief(read), brief(answer))
+        }
+        _ => return None,
+    };
+    Some((Urgency::Notable, words![id, told]))
 }
 
 fn server(world: &World, id: ServerId) -> Option<&Server> {

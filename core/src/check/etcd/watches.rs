@@ -133,3 +133,66 @@ fn count(events: usize) -> String {
         crate::sentence::verb(events, "event", "events")
     )
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::check::etcd::Change;
+    use crate::etcd::api::KeyRange;
+    use crate::ids::{ClientId, ServerId};
+
+    /// The first invariant that these responses violate. Revision 2 has put `a` and `b`, and revision 3 `a`.
+    fn verdict(responses: &[&[(&str, Revision)]]) -> Option<&'static str> {
+        let pair = |&(key, mod_revision): &(&str, Revision)| KeyValue {
+            key: key.into(),
+            mod_revision,
+            version: 1,
+            ..KeyValue::default()
+        };
+        let witness = Witness {
+            client: ClientId::from_letter('A').unwrap(),
+            server: ServerId::new(1),
+        };
+        let mut checker = Checker::default();
+        for changes in [&[("a", 2), ("b", 2)][..], &[("a", 3)]] {
+            let pairs = changes.iter().map(pair).collect();
+            checker.revisions.push_back(Change {
+                pairs,
+                by: witness.server,
+            });
+        }
+        let watch = Watch {
+            keys: KeyRange::all(),
+            start_revision: 1,
+            ..Watch::default()
+        };
+        checker
+            .cursors
+            .insert((witness.client, 1), Cursor::new(&watch));
+        responses.iter().find_map(|events| {
+            let events = events.iter().map(|it| Event {
+                kv: pair(it),
+                prev_kv: None,
+            });
+            let response = WatchResponse {
+                watch_id: 0,
+                revision: 3,
+                notice: Notice::Events(events.collect()),
+            };
+            Some(checker.follow_watch(witness, 1, &response).err()?.0.name)
+        })
+    }
+
+    #[test]
+    fn each_way_to_spoil_a_watch_has_its_invariant() {
+        let (a, b, later) = (("a", 2), ("b", 2), ("a", 3));
+        assert_eq!(verdict(&[&[a, b], &[later]]), None);
+        assert_eq!(verdict(&[&[a], &[b, later]]), Some("atomic_watches"));
+        assert_eq!(verdict(&[&[later]]), Some("complete_watches"));
+        assert_eq!(verdict(&[&[a, ("c", 2)]]), Some("complete_watches"));
+        assert_eq!(
+            verdict(&[&[a, b, later], &[later]]),
+            Some("ordered_watches")
+        );
+    }
+}

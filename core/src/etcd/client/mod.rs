@@ -177,8 +177,12 @@ impl Client {
             .chain(queued)
     }
 
+    pub(crate) fn last_answered(&self) -> Option<&Record> {
+        self.answered.last()
+    }
+
     pub(crate) fn last_answer(&self) -> Option<&Result<Answer, Failure>> {
-        Some(&self.answered.last()?.answer.as_ref()?.1)
+        Some(&self.last_answered()?.answer.as_ref()?.1)
     }
 
     /// The operation that later ones wait for.

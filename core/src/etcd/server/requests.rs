@@ -135,7 +135,7 @@ impl Server {
     /// Appends a command unless this server has done so before. Returns false if it cannot append now.
     pub(super) fn propose(&mut self, command: Command, cx: &Context<'_>) -> bool {
         let call = command.call;
-        if let Some(call) = call
+        if let Some(call) = call.filter(|_| self.replica.rules().deduplicate)
             && let Some(known) = self.proposed.get(&call.client)
             && (known.contains(&call)
                 || known.len() == REMEMBERED_WRITES && Some(&call) < known.first())

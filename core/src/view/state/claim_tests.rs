@@ -3,6 +3,7 @@
 //! A claim is a phrase and its check. `@` stands for a name or a list of names, and `|` separates wordings. The check
 //! calls the names `$0`, `$1` and so on, counted from the phrase to the end of the sentence.
 
+mod etcd;
 mod service;
 mod systems;
 

@@ -112,8 +112,10 @@ fn repairs(world: &World) -> Vec<Suggestion> {
     ideas.extend(down.first().map(restart));
     let resume = |id: &ServerId| idea(format!("resume {id}"), format!("resume {id}"));
     ideas.extend(paused.iter().map(resume));
-    let clients = world.clients().filter(|(_, node)| node.is_paused());
-    ideas.extend(clients.map(|(id, _)| idea(format!("resume {id}"), format!("resume {id}"))));
+    let clients = world.clients().map(|(id, _)| id);
+    let clients = clients.chain(world.service_clients().map(|(id, _)| id));
+    let clients = clients.filter(|id| world.is_client_paused(*id));
+    ideas.extend(clients.map(|id| idea(format!("resume {id}"), format!("resume {id}"))));
     let full = ids(world, |node| node.disk().is_full());
     let mend = |id: &ServerId| idea(format!("make room on {id}'s disk"), format!("disk {id} ok"));
     ideas.extend(full.iter().map(mend));
