@@ -1,6 +1,6 @@
 //! The rules that can be switched off.
 
-use quorumscope_core::check::lost_without;
+use quorumscope_core::check::{Monitor, lost_without};
 use quorumscope_core::explain::RuleInfo;
 use quorumscope_core::{sim, zookeeper};
 
@@ -20,7 +20,12 @@ pub(crate) fn rules(task: &args::Rules) -> Verdict {
                 "{}\n    {} ({})",
                 rule.name, rule.text, rule.source
             ));
-            let lost = lost_without(rule.name);
+            let mut lost = lost_without(rule.name).to_vec();
+            // Raft's rules also guard invariants that only ZooKeeper's service has.
+            if let RulesOf::All(protocol) = task.of {
+                let applies = |name| Monitor::properties(protocol).any(|it| it.name == name);
+                lost.retain(|name| *name == "liveness" || applies(*name));
+            }
             if !lost.is_empty() {
                 print_line(&format!("    without it: {}", lost.join(", ")));
             }

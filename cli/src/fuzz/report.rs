@@ -194,6 +194,11 @@ fn print_summary(report: &Report) {
         count(tally.leaders),
         count(tally.entries),
     ));
+    if !report.has_znodes() {
+        let answers = count(tally.answers);
+        print_line(&format!("{answers} or more operations of clients answered"));
+        return print_findings(report);
+    }
     print_line(&format!(
         "{} operations of clients answered, {} of them linearizable reads",
         count(tally.answers),

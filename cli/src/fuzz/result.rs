@@ -7,6 +7,7 @@ use std::time::Duration;
 use quorumscope_core::digest::Digest;
 use quorumscope_core::history::RELEASE;
 use quorumscope_core::server::Protocol;
+use quorumscope_core::spec::Ability;
 use quorumscope_core::systems::System;
 use quorumscope_core::time;
 use serde::{Deserialize, Serialize};
@@ -167,6 +168,10 @@ impl Report {
     /// The small system that the servers ran, if they ran one.
     pub(super) fn system(&self) -> Option<System> {
         Protocol::of_name(&self.runs.protocol)?.system()
+    }
+
+    pub(super) fn has_znodes(&self) -> bool {
+        Protocol::of_name(&self.runs.protocol).is_none_or(|it| it.has(Ability::Znodes))
     }
 
     pub(super) fn to_json(&self) -> String {

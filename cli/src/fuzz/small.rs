@@ -56,6 +56,7 @@ fn recover(trial: &mut Trial) -> Result<(), Failed> {
 
 #[cfg(test)]
 mod tests {
+    use quorumscope_core::check::lost_without;
     use quorumscope_core::script::parse;
     use quorumscope_core::server::Protocol;
     use quorumscope_core::systems::System;
@@ -97,6 +98,53 @@ mod tests {
                 assert!(summary.tally.answers > 200, "{:?}", summary.tally);
             }
         }
+    }
+
+    /// Seeds that show each of etcd's rules, and some of Raft's under etcd.
+    const ETCD_SEEDS: [(&str, u64); 18] = [
+        ("reads_ask_majority", 31),
+        ("apply_reads_everywhere", 1),
+        ("never_retry_writes", 0),
+        ("new_leader_extends_leases", 0),
+        ("only_leader_expires_leases", 0),
+        ("renewals_ask_majority", 84),
+        ("resume_from_next_revision", 0),
+        ("cancel_compacted_watches", 0),
+        ("compaction_keeps_tombstones", 1),
+        ("watches_keep_their_place", 21),
+        ("waiter_checks_own_key", 2),
+        ("fence_checks_revision", 0),
+        ("up_to_date_vote", 0),
+        ("sync_before_reply", 1),
+        ("commit_bound_by_new_entries", 0),
+        ("joint_majorities", 29),
+        ("one_change_at_a_time", 1),
+        ("read_fresh_acks", 7),
+    ];
+
+    #[test]
+    fn etcd_needs_each_of_its_rules_and_those_of_raft() {
+        for rule in System::Etcd.rules() {
+            let is_pinned = ETCD_SEEDS.iter().any(|(name, _)| *name == rule.name);
+            assert!(is_pinned, "{}", rule.name);
+        }
+        for (rule, seed) in ETCD_SEEDS {
+            let options = Options {
+                off: vec![rule.into()],
+                ..options(System::Etcd)
+            };
+            let finding = run_seed(seed, &options).finding.expect(rule);
+            let is_expected = lost_without(rule).contains(&finding.property.as_str());
+            assert!(is_expected, "{rule}: {}", finding.property);
+            assert!(shows(&finding), "{rule}");
+        }
+    }
+
+    #[test]
+    fn etcd_recovers_from_random_faults_and_answers_many_operations() {
+        let summary = run_seeds(0..32, &options(System::Etcd), false, |_| {});
+        assert_eq!(summary.findings.values().next(), None);
+        assert!(summary.tally.answers > 1_500, "{:?}", summary.tally);
     }
 
     #[test]
