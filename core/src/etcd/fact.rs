@@ -61,6 +61,7 @@ pub(crate) enum ServerFact {
     Applied {
         request: Arc<Request>,
         outcome: Result<Option<Revision>, Error>,
+        comparison_failed: bool,
     },
     Compacted {
         revision: Revision,
@@ -80,6 +81,7 @@ pub(crate) enum ServerFact {
     LeaseRenewed {
         lease: LeaseId,
         ttl: i64,
+        confirms: bool,
     },
     LeasesExtended {
         leases: usize,
@@ -117,7 +119,8 @@ pub(crate) enum ClientFact {
     Sent {
         server: ServerId,
         request: Arc<Request>,
-        routine: bool,
+        /// Why the library sends a request that the application has not asked for.
+        motive: Option<&'static str>,
     },
     Retried {
         request: Arc<Request>,
@@ -179,7 +182,10 @@ pub(super) fn brief(request: &impl Display) -> String {
     let Some((end, _)) = text.char_indices().nth(MAX_CHARS) else {
         return text;
     };
-    let end = text[..end].rfind(" (").unwrap_or(end);
+    let end = text[..end]
+        .rfind(" (")
+        .or(text[..end].rfind(" --"))
+        .unwrap_or(end);
     format!("{} …", &text[..end])
 }
 
@@ -224,7 +230,9 @@ impl Explain for ServerFact {
             Self::Forwarded { leader, request } => {
                 format!("forwards `{}` to {leader}", brief(request))
             }
-            Self::Applied { request, outcome } => match outcome {
+            Self::Applied {
+                request, outcome, ..
+            } => match outcome {
                 Ok(Some(revision)) => {
                     format!("applies `{}` as revision {revision}", brief(request))
                 }
@@ -247,7 +255,16 @@ impl Explain for ServerFact {
             } => {
                 format!("gives up on {client}'s `{}` after {after}", brief(request))
             }
-            Self::LeaseRenewed { lease, ttl } => format!("renews lease {lease} for {ttl} s"),
+            Self::LeaseRenewed {
+                lease,
+                ttl,
+                confirms: true,
+            } => {
+                format!(
+                    "renews lease {lease} for {ttl} s, and checks with a read that it still leads"
+                )
+            }
+            Self::LeaseRenewed { lease, ttl, .. } => format!("renews lease {lease} for {ttl} s"),
             Self::LeasesExtended { leases: 1, extra } => {
                 format!("restarts the lease at its full time, plus {extra}")
             }
@@ -286,6 +303,10 @@ impl Explain for ServerFact {
     fn why(&self) -> Option<String> {
         Some(match self {
             Self::Forwarded { .. } => "only the leader appends to the log".into(),
+            Self::Applied {
+                comparison_failed: true,
+                ..
+            } => "a comparison fails, so the second branch runs".into(),
             Self::Applied {
                 outcome: Ok(None), ..
             } => "the request changes no key".into(),
@@ -343,11 +364,11 @@ impl Explain for ServerFact {
 
     fn weight(&self) -> Weight {
         match self {
-            Self::LeaseRenewed { .. } => Weight::Quiet,
             Self::LeaseEnded { keys, .. } if keys.is_empty() => Weight::Step,
             Self::Forwarded { .. }
             | Self::Applied { .. }
             | Self::ReadsAlone { .. }
+            | Self::LeaseRenewed { .. }
             | Self::EventsSent { .. } => Weight::Step,
             _ => Weight::Turn,
         }
@@ -452,6 +473,7 @@ impl Explain for ClientFact {
                 loss: Loss::Unavailable,
                 ..
             } => format!("{server} cannot reach a leader in time"),
+            Self::Sent { motive, .. } => (*motive)?.into(),
             Self::Retried { request, .. } if request.is_write() => {
                 "it assumes that the write has failed".into()
             }
@@ -523,7 +545,9 @@ impl Explain for ClientFact {
 
     fn weight(&self) -> Weight {
         match self {
-            Self::Sent { routine: true, .. } => Weight::Quiet,
+            Self::Sent { request, .. } if matches!(**request, Request::LeaseKeepAlive(_)) => {
+                Weight::Quiet
+            }
             Self::Sent { .. } | Self::Left { was_up: false, .. } => Weight::Step,
             _ => Weight::Turn,
         }

@@ -57,6 +57,14 @@ pub(super) fn operations(dice: &mut Dice, now: Time) -> Vec<String> {
 
 /// Once the old clients are gone, their locks must pass to a new client, whose watch must see its write.
 pub(super) fn recovery_check(world: &World) -> Vec<String> {
+    // A progress notice reveals a watch that has lost its last events.
+    let progress = live_clients(world).flat_map(|(id, _)| {
+        [
+            format!("resume {id}"),
+            format!("client {id} watch progress"),
+        ]
+    });
+    let wait = ["client Z get recovered", "until client Z idle"].map(str::to_owned);
     let kills = live_clients(world).map(|(id, _)| format!("client {id} kill"));
     let check = [
         "client Z lock l --ttl 30",
@@ -68,5 +76,9 @@ pub(super) fn recovery_check(world: &World) -> Vec<String> {
         "until client Z idle and client Z read recovered = yes",
         "until not lease a1 and not lease a2 and keys e/ = 0 and caught up",
     ];
-    kills.chain(check.map(str::to_owned)).collect()
+    progress
+        .chain(wait)
+        .chain(kills)
+        .chain(check.map(str::to_owned))
+        .collect()
 }

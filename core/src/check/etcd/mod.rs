@@ -12,7 +12,7 @@ use imbl::{OrdMap, Vector};
 use super::services::ServiceChecker;
 use super::{Violations, raft};
 use crate::etcd::Etcd;
-use crate::etcd::api::{KeyValue, Revision};
+use crate::etcd::api::{KeyValue, LeaseId, Notice, Revision, WatchResponse};
 use crate::etcd::client::Observation;
 use crate::etcd::state::{CallId, Command, State};
 use crate::explain::{Clash, Property, Rule};
@@ -103,7 +103,7 @@ pub(super) struct Checker {
     /// The highest revision that an answer has shown.
     newest_seen: Option<(Revision, Witness)>,
     cursors: OrdMap<(ClientId, u64), Cursor>,
-    leases: OrdMap<crate::etcd::api::LeaseId, Life>,
+    leases: OrdMap<LeaseId, Life>,
 }
 
 /// What one revision changed, and the server that applied it first.
@@ -224,6 +224,14 @@ impl Checker {
             }
             Observation::Watched { watch, response } => {
                 return self.follow_watch(witness, *watch, response);
+            }
+            Observation::CaughtUp { watch, revision } => {
+                let notice = WatchResponse {
+                    watch_id: WatchResponse::NO_WATCH,
+                    revision: *revision,
+                    notice: Notice::Progress,
+                };
+                return self.follow_watch(witness, *watch, &notice);
             }
             Observation::Unwatched { watch } => {
                 self.cursors.remove(&(client, *watch));

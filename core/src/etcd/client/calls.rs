@@ -40,6 +40,27 @@ pub(super) enum Purpose {
     Revoke,
 }
 
+impl Purpose {
+    fn motive(&self, request: &Request) -> Option<&'static str> {
+        Some(match (self, request) {
+            (Self::Operation | Self::Keep(_), _) => return None,
+            (Self::Fenced(_), _) => "the write must happen only while its key of the lock exists",
+            (Self::Unlock(_), _) => "the next waiter watches this key",
+            (Self::Renew(_), _) => "it keeps the lease alive",
+            (Self::Lock(_), Request::LeaseGrant { .. }) => {
+                "its key of the lock must go away if it dies"
+            }
+            (Self::Lock(_), Request::Range(range)) if range.keys.is_single() => {
+                "its own key may have expired while it waited"
+            }
+            (Self::Lock(_), Request::Range(_)) => "it looks for the key before its own",
+            (Self::Lock(_), _) => "it puts its key in line and reads the oldest one",
+            (Self::Observe(_), _) => "the oldest key names the leader",
+            (Self::Revoke, _) => "the lease of the released lock is no longer needed",
+        })
+    }
+}
+
 impl Client {
     pub(super) fn call(&mut self, request: Request, purpose: Purpose, cx: &Context<'_>) {
         self.calls_made += 1;
@@ -85,13 +106,13 @@ impl Client {
                 fence,
             });
             if let Some(server) = self.link.server() {
-                let routine = matches!(call.purpose, Purpose::Renew(_));
+                let motive = call.purpose.motive(&request);
                 tell(
                     cx,
                     ClientFact::Sent {
                         server,
                         request: request.clone(),
-                        routine,
+                        motive,
                     },
                 );
             }
@@ -190,7 +211,7 @@ impl Client {
         }
         match purpose {
             Purpose::Operation => {
-                self.finish_running(result.map(Answer::Reply).map_err(Failure::Etcd), cx)
+                self.finish_running(result.map(Answer::Reply).map_err(Failure::Etcd), cx);
             }
             Purpose::Fenced(fence) => self.on_fenced(&fence, result, cx),
             Purpose::Unlock(lease) => {

@@ -109,10 +109,10 @@ impl Client {
     ) {
         match (self.locks.get(&name), proposal) {
             (Some(lock), _) if lock.is_awaited() => {
-                self.finish(operation, Err(Failure::AlreadyWaiting), cx)
+                self.finish(operation, Err(Failure::AlreadyWaiting), cx);
             }
             (Some(lock), None) if lock.is_held() => {
-                self.finish(operation, Ok(Answer::Holds(lock.fence.revision)), cx)
+                self.finish(operation, Ok(Answer::Holds(lock.fence.revision)), cx);
             }
             (Some(lock), Some(value)) if lock.is_held() => {
                 let put = Put {

@@ -236,7 +236,7 @@ impl Client {
         match operation {
             Operation::Request(request) => self.call(request, Purpose::Operation, cx),
             Operation::KeepAlive(lease) => {
-                self.call(Request::LeaseKeepAlive(lease), Purpose::Keep(lease), cx)
+                self.call(Request::LeaseKeepAlive(lease), Purpose::Keep(lease), cx);
             }
             Operation::StopKeepAlive(lease) => {
                 let stopped = self.leases.remove(&lease).map(|_| Answer::Done);
@@ -250,7 +250,7 @@ impl Client {
                 );
             }
             Operation::CancelWatchNumber(watch) => {
-                self.cancel_watches(|it, _| it == Some(watch), cx)
+                self.cancel_watches(|it, _| it == Some(watch), cx);
             }
             Operation::Progress => self.ask_for_progress(cx),
             Operation::Lock { name, ttl } => self.lock(number, name, None, ttl, cx),

@@ -142,6 +142,11 @@ pub(crate) enum Observation {
         watch: u64,
         response: WatchResponse,
     },
+    /// A progress notice for the whole stream has covered the watch.
+    CaughtUp {
+        watch: u64,
+        revision: Revision,
+    },
     Unwatched {
         watch: u64,
     },

@@ -237,8 +237,9 @@ impl Client {
     }
 
     fn on_stream_progress(&mut self, revision: Revision, cx: &mut Context<'_>) {
-        for watcher in self.watchers.values_mut() {
+        for (&watch, watcher) in &mut self.watchers {
             if matches!(watcher.stage, Stage::Active(_)) {
+                self.journal.push(Observation::CaughtUp { watch, revision });
                 watcher.next = watcher.next.max(revision + 1);
             }
         }

@@ -142,7 +142,12 @@ impl Server {
             && !self.is_ending(lease)
         {
             self.lessor.renew(lease, ttl, cx.now);
-            cx.tell(Fact::Server(ServerFact::LeaseRenewed { lease, ttl }));
+            let confirms = self.rules.renewals_ask_majority;
+            cx.tell(Fact::Server(ServerFact::LeaseRenewed {
+                lease,
+                ttl,
+                confirms,
+            }));
         }
         if !self.rules.renewals_ask_majority && self.lessor.primary == Some(term) {
             return self.answer_lease_query(origin, call, &request, cx);

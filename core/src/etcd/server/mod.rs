@@ -102,7 +102,7 @@ impl host::Server<Etcd> for Server {
         match input {
             ServerInput::Message { from, message } => match message {
                 Peer::Raft(message) => {
-                    self.step_replica(raft::Input::Message { from, message }, cx)
+                    self.step_replica(raft::Input::Message { from, message }, cx);
                 }
                 Peer::Propose { term, command } if term == self.replica.term() => {
                     self.propose(command, cx);
@@ -124,7 +124,7 @@ impl host::Server<Etcd> for Server {
                 self.streams.remove(&connection);
             }
             ServerInput::Timer(Timer::Raft(timer)) => {
-                self.step_replica(raft::Input::Timer(timer), cx)
+                self.step_replica(raft::Input::Timer(timer), cx);
             }
             // A drifting clock may read a microsecond less than the time that was asked for.
             ServerInput::Timer(_) => cx.now = self.alarm.take().map_or(cx.now, |at| at.max(cx.now)),
@@ -263,14 +263,19 @@ impl Server {
             request => self.state.apply(request),
         };
         let revision = Some(self.store().revision()).filter(|after| *after > before);
+        let response = result.as_ref().map(|reply| &reply.response);
         let mut fact = ServerFact::Applied {
+            comparison_failed: matches!(
+                response,
+                Ok(Response::Txn {
+                    succeeded: false,
+                    ..
+                })
+            ),
             request: command.request.clone(),
             outcome: result.as_ref().map(|_| revision).map_err(|error| *error),
         };
-        match (
-            &*command.request,
-            result.as_ref().map(|reply| &reply.response),
-        ) {
+        match (&*command.request, response) {
             (_, Ok(&Response::LeaseGrant { id, ttl })) => self.lessor.renew(id, ttl, cx.now),
             (&Request::LeaseRevoke(lease), Ok(_)) => {
                 self.lessor.forget(lease);
