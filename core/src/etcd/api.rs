@@ -283,7 +283,11 @@ pub(crate) enum WatchRequest {
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
-#[expect(clippy::struct_excessive_bools, reason = "etcd's own options")]
+#[expect(
+    clippy::struct_excessive_bools,
+    clippy::struct_field_names,
+    reason = "etcd's own options"
+)]
 pub(crate) struct Watch {
     /// An empty key stands for the byte 0.
     pub(crate) keys: KeyRange,

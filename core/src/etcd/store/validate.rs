@@ -123,7 +123,7 @@ impl<'a> Writes<'a> {
         for op in ops {
             match op {
                 Op::Delete(delete) if !delete.keys.is_unbounded() => {
-                    writes.deletes.push(&delete.keys)
+                    writes.deletes.push(&delete.keys);
                 }
                 _ => {}
             }

@@ -132,10 +132,10 @@ impl Replay {
             }
             Action::Sleep => self.sleep(Duration::from_millis(args.ms), seen),
             Action::StopServer => {
-                self.each(&args.servers, |it, id| Ok(it.world.crash(id, 0)?))?
+                self.each(&args.servers, |it, id| Ok(it.world.crash(id, 0)?))?;
             }
             Action::StartServer => {
-                self.each(&args.servers, |it, id| Ok(it.world.restart(id)?))?
+                self.each(&args.servers, |it, id| Ok(it.world.restart(id)?))?;
             }
             Action::WaitServing => self.each(&args.servers, Self::wait_until_serving)?,
             Action::Partition => self.partition(&args.groups)?,
@@ -272,7 +272,7 @@ impl Replay {
                 HEARTBEAT * 3,
             ) {
                 Err(Stop::Failed(_)) if self.world.now() < deadline => {
-                    self.world.run_until(self.world.now() + MOMENT)
+                    self.world.run_until(self.world.now() + MOMENT);
                 }
                 answer => return answer.map(drop),
             }

@@ -154,7 +154,7 @@ impl Outcome {
                 match why {
                     Cancellation::Requested => it.revision = 0,
                     Cancellation::Compacted(revision) => {
-                        (it.revision, it.compact_revision) = (0, *revision)
+                        (it.revision, it.compact_revision) = (0, *revision);
                     }
                     Cancellation::EmptyRange => it.reason = "EMPTY_RANGE",
                     Cancellation::DuplicateWatchId => it.reason = "DUPLICATE_WATCH_ID",
