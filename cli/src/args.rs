@@ -100,7 +100,7 @@ pub(crate) struct Picture {
     /// candidate". Without it, the beginning.
     #[arg(long, value_name = "CONDITION|TIME", value_parser = moment, default_value = "")]
     pub(crate) at: String,
-    /// The parts that are drawn: state, ring, clients, history, disk, time, log, tree and story.
+    /// The parts that are drawn: state, ring, clients, history, disk, revisions, time, log, tree and story.
     #[arg(
         long,
         value_name = "PARTS",

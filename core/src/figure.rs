@@ -17,6 +17,7 @@ pub const ALL_PARTS: &[&str] = &[
     "clients",
     "history",
     "disk",
+    "revisions",
     "log",
     "time",
     "tree",

@@ -55,7 +55,7 @@ pub fn parts(show: &str) -> Result<Parts, Problem> {
     let laboratory = || Notice {
         title: "There is no picture of the laboratory.".to_owned(),
         errors: vec![
-            "It can show state, ring, clients, history, disk, time, log, tree and story."
+            "It can show state, ring, clients, history, disk, revisions, time, log, tree and story."
                 .to_owned(),
         ],
     };

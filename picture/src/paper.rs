@@ -97,6 +97,8 @@ pub fn draw(still: &Still, parts: Parts, paper: Paper) -> String {
         still.state_of_clients()
     } else if parts.history {
         still.state_of_history()
+    } else if parts.revisions {
+        still.state_of_revisions()
     } else if parts.disk {
         still.state_of_disks()
     } else {
@@ -166,7 +168,7 @@ impl Sheet {
         self.y += drawing.height * scale;
     }
 
-    /// The pictures of the clients, the history and the disks. They share the room equally with the other parts.
+    /// The pictures of the clients, the history, the disks and the revisions. They share the room equally with the other parts.
     fn pictures(&self, still: &Still, parts: Parts, width: f64) -> Vec<Drawing> {
         let others = [parts.ring, parts.time, parts.log, parts.tree, parts.story];
         let shares = [
@@ -174,6 +176,7 @@ impl Sheet {
             parts.clients,
             parts.history,
             parts.disk,
+            parts.revisions,
         ];
         let shares = f64::from(shares.map(u8::from).iter().sum::<u8>());
         let room = self
@@ -188,6 +191,7 @@ impl Sheet {
                 .history
                 .then(|| still.history(width, most, !parts.ring)),
             parts.disk.then(|| still.disks(width, most)),
+            parts.revisions.then(|| still.revisions(width, most)),
         ];
         let markups = markups.into_iter().flatten();
         markups

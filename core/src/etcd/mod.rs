@@ -38,7 +38,7 @@ use crate::raft::{self, PreVote, RaftServer};
 use crate::sentence::Sentence;
 use crate::sim::host::{Dice, Service};
 use crate::sim::{AnyRaftCluster, Node, RaftCluster, Settings, World};
-use crate::spec::{Call, Manual, Spec};
+use crate::spec::{Ability, Call, Manual, Spec};
 use crate::systems::{Idea, System};
 use crate::time::Time;
 
@@ -77,6 +77,15 @@ pub(crate) const SPEC: Spec = Spec {
         &[]
     },
     tool: Some("etcdctl"),
+    abilities: &[
+        Ability::Leader,
+        Ability::Membership,
+        Ability::Snapshots,
+        Ability::Clients,
+        Ability::ClientConnections,
+        Ability::ReadIndex,
+        Ability::Revisions,
+    ],
     usual_servers: 3,
     rules: Rules::list(),
     client_timers: 1,

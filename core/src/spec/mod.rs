@@ -88,6 +88,8 @@ pub enum Ability {
     Observers,
     /// A server can have a configuration file of its own.
     ConfigurationFiles,
+    /// A store of keys that keeps its history by revision.
+    Revisions,
 }
 
 use Ability::{

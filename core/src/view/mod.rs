@@ -18,6 +18,7 @@ mod glossary;
 mod lines;
 mod message;
 mod operations;
+mod revisions;
 mod server;
 mod service;
 mod state;
@@ -57,6 +58,9 @@ pub use glossary::{Piece, Reader, Word, glossary, meaning_of};
 pub use lines::{LineView, Tone, line_of};
 pub use message::{CommitView, DeathView, MessageView};
 pub use operations::{BarView, CopyView, HistoryView, Judgement};
+pub use revisions::{
+    CursorView, KeyView, LeaseView, NoteView, ReaderView, RevisionsView, VersionView, revisions_of,
+};
 pub use server::{
     BallotView, ClockView, ConfigurationView, DiskView, EntryView, PeerView, ServerView,
     SnapshotView, TimerView, TransferView, Vote,

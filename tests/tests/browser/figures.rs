@@ -12,11 +12,12 @@ const FRAMES: u32 = 240;
 const ROUNDS: usize = 3;
 
 /// Addresses, and the milliseconds of script that a frame may take there.
-const FRAME_BUDGETS: [(&str, f64); 7] = [
+const FRAME_BUDGETS: [(&str, f64); 8] = [
     ("embed.html?show=ring", 1.5),
     ("embed.html?show=clients", 1.5),
     ("embed.html?show=history", 1.5),
     ("embed.html?show=disk", 1.5),
+    ("embed.html?show=revisions&protocol=etcd", 1.5),
     ("laboratory.html?paused&servers=5", 2.5),
     ("laboratory.html?paused&servers=9", 4.0),
     ("laboratory.html?paused&servers=5&compare", 4.0),
@@ -156,7 +157,11 @@ fn per_frame(page: &Page, address: &str) -> Option<f64> {
     }
     let leader = page.elect();
     page.run(&format!("client A open {leader}"));
-    page.run("client A create /app hello");
+    page.run(if address.contains("etcd") {
+        "client A put app hello"
+    } else {
+        "client A create /app hello"
+    });
     page.ask("cluster.play()");
     let watch = || {
         page.execute(

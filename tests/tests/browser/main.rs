@@ -14,6 +14,7 @@ mod course;
 mod diagram;
 mod disaster;
 mod embedded;
+mod etcd;
 mod examination;
 mod faults;
 mod figures;

@@ -160,7 +160,7 @@ fn note(Scene { cluster, view }: &Scene) -> Option<String> {
     let omitted: Vec<_> = omitted
         .map(|(count, word)| format!("{count} {word}{}", if *count == 1 { "" } else { "s" }))
         .collect();
-    if cluster.protocol.system().is_some() {
+    if !crate::said::offers::has_znodes(cluster) {
         Some("This system has no tree and no sessions.".to_owned())
     } else if !cluster.servers.iter().any(|server| server.up) {
         Some("All servers are down, so the tree is not drawn.".to_owned())

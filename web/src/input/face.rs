@@ -38,6 +38,8 @@ pub struct Parts {
     pub history: bool,
     /// The memory and the disk of each server.
     pub disk: bool,
+    /// The keys of etcd on a timeline of revisions.
+    pub revisions: bool,
 }
 
 impl Face {
@@ -53,6 +55,7 @@ impl Face {
         clients: false,
         history: false,
         disk: false,
+        revisions: false,
     });
 
     /// Reads the attribute `show`. A word that means nothing is left out, and the notice names it.
@@ -66,6 +69,7 @@ impl Face {
                 "clients" => parts.clients = true,
                 "history" => parts.history = true,
                 "disk" => parts.disk = true,
+                "revisions" => parts.revisions = true,
                 "log" => parts.log = true,
                 "time" => parts.time = true,
                 "tree" => parts.tree = true,

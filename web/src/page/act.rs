@@ -5,6 +5,7 @@ use std::rc::Rc;
 use quorumscope_core::history::MarkKind;
 use quorumscope_core::ids::EventId;
 use quorumscope_core::script::Protocol;
+use quorumscope_core::spec::Ability;
 
 use crate::FULL;
 use crate::browser::clipboard;
@@ -283,7 +284,7 @@ impl App {
 
     /// Watches both protocols, or one.
     fn put_beside(&mut self, model: &mut Model, beside: bool) {
-        if beside && offers::is_system(&self.view) {
+        if beside && !offers::has_znodes(&self.view) {
             self.load(model, "", Some(PLAIN));
         }
         model.compare(beside);
@@ -295,7 +296,7 @@ impl App {
     fn cross(&mut self, model: &mut Model, protocol: Protocol) {
         let current = self.view.protocol;
         // Only Raft and Zab share their operations and numbers of servers.
-        if protocol != current && protocol.system().or(current.system()).is_some() {
+        if protocol != current && !(protocol.has(Ability::Znodes) && current.has(Ability::Znodes)) {
             model.compare(false);
             self.load(model, &format!("protocol {protocol}\n"), Some(PLAIN));
             self.desk.tab = Tab::Story;

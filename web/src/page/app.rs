@@ -246,7 +246,7 @@ impl App {
         FULL && match self.desk.face {
             Face::Figure(parts) => parts.clients,
             Face::Laboratory => {
-                self.wants_clients && self.beside.is_none() && !offers::is_system(&self.view)
+                self.wants_clients && self.beside.is_none() && offers::has_znodes(&self.view)
             }
         }
     }

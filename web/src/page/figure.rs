@@ -47,7 +47,7 @@ pub(crate) fn figure(app: &App, parts: Parts, shell: &Rc<Shell>) -> Html {
                 <Lesson shown={shown.clone()} {playing} on={on.clone()} />
             }
             if parts.state {
-                <StateLine shown={shown.clone()} on={on.clone()} clients={parts.tree && !(parts.clients || parts.history || parts.disk)} />
+                <StateLine shown={shown.clone()} on={on.clone()} clients={parts.tree && !(parts.clients || parts.history || parts.disk || parts.revisions)} />
             }
             <div class="parts">
                 if parts.ring {

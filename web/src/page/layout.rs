@@ -168,7 +168,7 @@ fn panels(app: &App) -> Html {
     };
     html! {
         <aside class="room-panels" aria-label="Panels">
-            <Tabs tab={desk.tab} compares={app.beside.is_some()} serves={!offers::is_system(&app.view)} on={app.on.clone()} />
+            <Tabs tab={desk.tab} compares={app.beside.is_some()} serves={offers::has_znodes(&app.view)} calls={!app.view.protocol.spec().operations.is_empty()} on={app.on.clone()} />
             if app.beside.is_some() && desk.tab != Tab::Compare {
                 { pair::side(app) }
             }
@@ -186,7 +186,9 @@ fn dialog(app: &App, shell: &Shell) -> Html {
     let objection = app.snapshot.objection.as_ref();
     match &app.desk.dialog {
         None => Html::default(),
-        Some(Dialog::Help) => html! { <Help system={app.view.protocol.system()} {on} /> },
+        Some(Dialog::Help) => {
+            html! { <Help system={app.view.protocol.system()} {on} /> }
+        }
         Some(Dialog::Share) => {
             let (script, fragment) = app.snapshot.shared.clone().unwrap_or_default();
             html! { <Share {script} {fragment} branches={app.snapshot.branches.clone()} beside={app.beside.is_some()} root={app.root.clone()} folder={shell.folder()} now={app.snapshot.now} {on} /> }

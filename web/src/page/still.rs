@@ -9,8 +9,8 @@ use std::task::{Context, Poll, Waker};
 use quorumscope_core::explain::Weight;
 use quorumscope_core::history::Tracer;
 use quorumscope_core::view::{
-    Scope, View, WatchView, ZnodeView, clients_first, coordination_of, state_of, storage_of,
-    tree_of,
+    Scope, View, WatchView, ZnodeView, clients_first, coordination_of, revisions_of, state_of,
+    storage_of, tree_of,
 };
 use yew::prelude::*;
 
@@ -18,7 +18,7 @@ use crate::coordination::{Coordination, Scene};
 use crate::fixed::Fixed;
 use crate::lettering;
 use crate::panels::parts::clock;
-use crate::pictures::{Disks, History, HistoryScene};
+use crate::pictures::{Disks, History, HistoryScene, Revisions, RevisionsScene};
 use crate::run::model::Model;
 use crate::run::snapshot::{all_watches, foremost};
 use crate::stage::{LogGrid, LogWindow, Size, Stage, columns_of, end_of};
@@ -88,6 +88,25 @@ impl Still {
         let (lit, on) = (Rc::default(), Callback::noop());
         drawn(
             html! { <History {scene} {copies} {lit} {on} /> },
+            Size { width, height },
+        )
+    }
+
+    /// The state line above the revisions.
+    pub fn state_of_revisions(&self) -> Vec<String> {
+        let state = revisions_of(self.model.player().world()).state;
+        state.iter().map(ToString::to_string).collect()
+    }
+
+    /// The keys on a timeline of revisions, with leases and watches.
+    pub fn revisions(&self, width: f64, height: f64) -> String {
+        let scene = Fixed::new(RevisionsScene {
+            cluster: self.view.clone(),
+            view: revisions_of(self.model.player().world()),
+        });
+        let (lit, on) = (Rc::default(), Callback::noop());
+        drawn(
+            html! { <Revisions {scene} {lit} {on} /> },
             Size { width, height },
         )
     }

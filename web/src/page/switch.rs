@@ -6,7 +6,7 @@ use std::rc::Rc;
 use quorumscope_core::history::Player;
 use quorumscope_core::ids::ClientId;
 use quorumscope_core::spec::Ability;
-use quorumscope_core::view::{StorageView, View, storage_of};
+use quorumscope_core::view::{StorageView, View, revisions_of, storage_of};
 use yew::prelude::*;
 
 use crate::coordination::Coordination;
@@ -15,10 +15,10 @@ use crate::input::face::Face;
 use crate::page::app::App;
 use crate::page::examples;
 use crate::panels::znodes;
-use crate::pictures::{Disks, History, HistoryScene};
+use crate::pictures::{Disks, History, HistoryScene, Revisions, RevisionsScene};
 use crate::run::action::Action;
 use crate::run::snapshot::Snapshot;
-use crate::said::{facts, offers};
+use crate::said::{etcd, facts, offers};
 
 /// A position of the laboratory's switch.
 #[derive(Clone, Copy, PartialEq, Eq, Default)]
@@ -28,32 +28,41 @@ enum Position {
     Clients,
     History,
     Disks,
+    Revisions,
 }
 
-/// The pictures `history` and `disk`. Each is computed only while it is shown.
+/// The pictures `history`, `disk` and `revisions`. Each is computed only while it is shown.
 #[derive(Default)]
 pub(crate) struct Pictures {
     /// Set by the buttons of the switch.
     position: Rc<Cell<Position>>,
     history: Option<Fixed<HistoryScene>>,
     disks: Option<Fixed<StorageView>>,
+    revisions: Option<Fixed<RevisionsScene>>,
 }
 
 impl Pictures {
     /// Takes the pictures that `face` shows, and gives the snapshot their state line. Side by side there is no face.
     pub(crate) fn take(&mut self, face: Option<Face>, player: &Player, snapshot: &mut Snapshot) {
-        let (history, disks) = match face {
-            Some(Face::Figure(parts)) => (parts.history, parts.disk),
+        let (history, disks, revisions) = match face {
+            Some(Face::Figure(parts)) => (parts.history, parts.disk, parts.revisions),
             Some(Face::Laboratory) => (
                 self.position.get() == Position::History && has_history(&snapshot.view),
                 self.position.get() == Position::Disks,
+                self.position.get() == Position::Revisions
+                    && snapshot.view.protocol.has(Ability::Revisions),
             ),
-            None => (false, false),
+            None => (false, false, false),
         };
         self.disks = disks.then(|| {
             let view = storage_of(player.world());
             snapshot.state.clone_from(&view.state);
             Fixed::new(view)
+        });
+        self.revisions = revisions.then(|| {
+            let (cluster, view) = (snapshot.view.clone(), revisions_of(player.world()));
+            snapshot.state.clone_from(&view.state);
+            Fixed::new(RevisionsScene { cluster, view })
         });
         self.history = history.then(|| {
             let cluster = snapshot.view.clone();
@@ -75,6 +84,9 @@ pub(crate) fn switch(app: &App) -> Html {
             history: Some(_), ..
         } => Position::History,
         Pictures { disks: Some(_), .. } => Position::Disks,
+        Pictures {
+            revisions: Some(_), ..
+        } => Position::Revisions,
         _ => Position::Servers,
     };
     let side = |name: &'static str, position: Position| {
@@ -100,6 +112,10 @@ pub(crate) fn switch(app: &App) -> Html {
             if shown == Position::Clients {
                 { example("Try a watch", znodes::example(view)) }
                 { example("Try a lock", lock_example(view)) }
+            } else if shown == Position::Revisions {
+                { example("Try a watch", etcd::watch_example(view)) }
+                { example("Try a lease", etcd::lease_example(view)) }
+                { example("Try a lock", etcd::lock_example(view)) }
             } else if shown == Position::History && has_znodes {
                 { example("Try a stale read", examples::stale_read(view)) }
             } else if shown == Position::Disks && has_znodes {
@@ -107,8 +123,10 @@ pub(crate) fn switch(app: &App) -> Html {
             }
             <div role="group" aria-label="Picture">
                 { side("Servers", Position::Servers) }
-                if !offers::is_system(view) {
+                if has_znodes {
                     { side("Clients", Position::Clients) }
+                } else if view.protocol.has(Ability::Revisions) {
+                    { side("Keys", Position::Revisions) }
                 }
                 if has_history(view) {
                     { side("History", Position::History) }
@@ -140,27 +158,39 @@ fn lock_example(view: &View) -> Vec<String> {
 /// The pictures' sections of a figure or of the laboratory, if any is shown.
 pub(crate) fn room(app: &App) -> Option<Html> {
     let (lit, on) = (&app.desk.light, &app.on_intent);
-    let Pictures { history, disks, .. } = &app.pictures;
+    let Pictures {
+        history,
+        disks,
+        revisions,
+        ..
+    } = &app.pictures;
     let copies = !app.desk.face.parts().is_some_and(|parts| parts.ring);
-    (app.scene.is_some() || history.is_some() || disks.is_some()).then(|| {
-        html! {
-            <>
-                if let Some(scene) = app.scene.clone() {
-                    <section class="room-clients" role="group" aria-label="Clients and znodes">
-                        <Coordination {scene} lit={lit.clone()} on={on.clone()} />
-                    </section>
-                }
-                if let Some(scene) = history.clone() {
-                    <section class="room-picture" role="group" aria-label="History">
-                        <History {scene} {copies} lit={lit.clone()} on={on.clone()} />
-                    </section>
-                }
-                if let Some(view) = disks.clone() {
-                    <section class="room-picture" role="group" aria-label="Disks">
-                        <Disks {view} lit={lit.clone()} on={on.clone()} />
-                    </section>
-                }
-            </>
-        }
-    })
+    (app.scene.is_some() || history.is_some() || disks.is_some() || revisions.is_some()).then(
+        || {
+            html! {
+                <>
+                    if let Some(scene) = app.scene.clone() {
+                        <section class="room-clients" role="group" aria-label="Clients and znodes">
+                            <Coordination {scene} lit={lit.clone()} on={on.clone()} />
+                        </section>
+                    }
+                    if let Some(scene) = history.clone() {
+                        <section class="room-picture" role="group" aria-label="History">
+                            <History {scene} {copies} lit={lit.clone()} on={on.clone()} />
+                        </section>
+                    }
+                    if let Some(scene) = revisions.clone() {
+                        <section class="room-picture" role="group" aria-label="Keys and revisions">
+                            <Revisions {scene} lit={lit.clone()} on={on.clone()} />
+                        </section>
+                    }
+                    if let Some(view) = disks.clone() {
+                        <section class="room-picture" role="group" aria-label="Disks">
+                            <Disks {view} lit={lit.clone()} on={on.clone()} />
+                        </section>
+                    }
+                </>
+            }
+        },
+    )
 }

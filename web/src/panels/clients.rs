@@ -6,6 +6,7 @@ use quorumscope_core::time::Duration;
 use quorumscope_core::view::{About, ClientView, OperationView, RecipeView};
 use yew::prelude::*;
 
+use super::call_form::CallForm;
 use super::histories;
 use super::operation::OperationForm;
 use super::parts::{badge, clock};
@@ -40,17 +41,29 @@ pub fn Clients(props: &ClientsProps) -> Html {
         let on = props.on.clone();
         html! { <button type="button" onclick={move |_: MouseEvent| on.emit(Action::Intent(Intent::Run(format!("client {id}"))))}>{ format!("Start client {id}") }</button> }
     });
+    let has_znodes = offers::has_znodes(view);
+    let empty = if has_znodes {
+        "No client runs. A client opens a session with one server and asks it to read and write znodes."
+    } else {
+        "No client runs. A client connects to one server and sends it requests."
+    };
     html! {
         <>
             <div class="clients">
                 if view.clients.is_empty() {
-                    <p class="empty">{ worded("No client runs. A client opens a session with one server and asks it to read and write znodes.") }</p>
+                    <p class="empty">{ worded(empty) }</p>
                 }
-                { histories::histories(view) }
+                if has_znodes {
+                    { histories::histories(view) }
+                }
                 { for view.clients.iter().map(|client| of_client(props, client)) }
                 <p class="start">{ start }</p>
             </div>
-            <OperationForm view={view.clone()} refused={props.refused.clone()} on={props.on.clone()} />
+            if has_znodes {
+                <OperationForm view={view.clone()} refused={props.refused.clone()} on={props.on.clone()} />
+            } else {
+                <CallForm view={view.clone()} refused={props.refused.clone()} on={props.on.clone()} />
+            }
         </>
     }
 }
@@ -149,7 +162,9 @@ fn operation(operation: &OperationView) -> Html {
             <time>{ clock(operation.invoked) }</time>
             <code>{ &operation.text }</code>
             <span class="outcome">{ "→ " }{ outcome }</span>
-            <span class="sign" data-verdict={verdict} role="img" aria-label={verdict}>{ histories::sign(verdict) }</span>
+            if operation.verdict.is_some() || operation.ok.is_none() {
+                <span class="sign" data-verdict={verdict} role="img" aria-label={verdict}>{ histories::sign(verdict) }</span>
+            }
             if let Some(why) = why {
                 <p class="why">{ &why.text }</p>
             }

@@ -1,5 +1,6 @@
 //! The panels: each reads a snapshot and says what the reader wants.
 
+mod call_form;
 pub mod clients;
 pub mod compare;
 pub mod console;

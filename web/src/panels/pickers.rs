@@ -1,6 +1,7 @@
 //! The header's pickers for the system and for the number of servers.
 
 use quorumscope_core::script::Protocol;
+use quorumscope_core::spec::Ability;
 use yew::prelude::*;
 
 use super::parts::typed;
@@ -25,7 +26,7 @@ pub(super) fn system(current: Protocol, beside: bool, on: &Callback<Action>) -> 
     };
     let on_pick = on
         .reform(move |name: String| Action::Protocol(Protocol::of_name(&name).unwrap_or(current)));
-    let other = current.system().map(|_| current.title());
+    let other = (!current.has(Ability::Znodes)).then(|| current.title());
     html! {
         <span class="protocol" role="group" aria-label="Protocol">
             { for Protocol::OF_SERVICE.into_iter().map(shortcut) }

@@ -1,6 +1,7 @@
 //! The dialog that lists the scripts that come with the page.
 
 use quorumscope_core::script::Protocol;
+use quorumscope_core::spec::Ability;
 use yew::prelude::*;
 
 use super::dialog::Modal;
@@ -44,7 +45,7 @@ fn List(props: &ListProps) -> Html {
             .to_ascii_lowercase();
         query.split_whitespace().all(|word| text.contains(word))
     };
-    let system = protocol.system();
+    let system = (!protocol.has(Ability::Znodes)).then_some(protocol);
     let entry = |scenario: &'static Scenario| {
         let title = scenario.title;
         let onclick = on.reform(move |_: MouseEvent| match title {

@@ -15,6 +15,9 @@ pub struct TabsProps {
     pub compares: bool,
     /// Whether there are znodes and clients; small systems have none.
     pub serves: bool,
+    /// Whether there are clients with operations, but no znodes.
+    #[prop_or_default]
+    pub calls: bool,
     /// What the reader wants.
     pub on: Callback<Action>,
 }
@@ -25,7 +28,8 @@ pub fn Tabs(props: &TabsProps) -> Html {
     let refs = use_memo((), |()| Tab::ALL.map(|_| NodeRef::default()));
     let is_shown = |tab: &Tab| match tab {
         Tab::Compare => props.compares,
-        Tab::Znodes | Tab::Clients => props.serves,
+        Tab::Znodes => props.serves,
+        Tab::Clients => props.serves || props.calls,
         Tab::Story | Tab::Inspect => true,
     };
     let all: Rc<[Tab]> = Tab::ALL.into_iter().filter(is_shown).collect();

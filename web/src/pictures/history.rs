@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use quorumscope_core::ids::{ClientId, Endpoint};
+use quorumscope_core::ids::ClientId;
 use quorumscope_core::time::Time;
 use quorumscope_core::view::{About, BarView, CopyView, HistoryView, Judgement, View};
 use yew::prelude::*;
@@ -220,7 +220,7 @@ impl Layout {
             let x = LEFT + (number % columns) as f64 * pitch;
             let y = 20.0 + (number / columns) as f64 * (COPY.height + 4.0);
             let value = copy.value.as_deref().unwrap_or_default();
-            let (state, is_fault) = condition(cluster, copy);
+            let (state, is_fault) = super::condition(cluster, copy.server, copy.outdated);
             let content = html! {
                 <>
                     { rect("co-frame", [x, y, pitch - 6.0, COPY.height], 7.0) }
@@ -396,28 +396,6 @@ fn verdict(placed: &Placed, caption: &str, point: Option<f64>) -> Html {
             }
             { label("pi-caption", placed.left, BAR + 14.0, caption) }
         </g>
-    }
-}
-
-/// What matters most about a server in a word, and whether that is a fault.
-fn condition(cluster: &View, copy: &CopyView) -> (&'static str, bool) {
-    let own = Endpoint::from(copy.server);
-    let mut links = cluster
-        .links
-        .iter()
-        .filter(|it| {
-            matches!((it.a, it.b), (Endpoint::Server(_), Endpoint::Server(_)))
-                && (it.a == own || it.b == own)
-        })
-        .peekable();
-    let is_cut_off = links.peek().is_some() && links.all(|it| it.cut_from_a || it.cut_from_b);
-    match offers::server(cluster, copy.server) {
-        Some(server) if !server.up => ("crashed", true),
-        Some(server) if server.paused => ("paused", true),
-        _ if is_cut_off => ("cut off", true),
-        _ if copy.outdated => ("behind", false),
-        Some(server) if server.role == "leader" => ("leader", false),
-        _ => ("", false),
     }
 }
 

@@ -1,4 +1,4 @@
-//! The pictures `history` and `disk`. They share their shapes and text fitting with the picture of the clients.
+//! The pictures `history`, `disk` and `revisions`. They share their shapes and text fitting with the picture of the clients.
 #![allow(
     clippy::cast_precision_loss,
     reason = "what is lost of a time or a count is far less than a pixel"
@@ -6,14 +6,19 @@
 
 mod disk;
 mod history;
+mod revisions;
 mod timeline;
 
+use quorumscope_core::ids::{Endpoint, ServerId};
+use quorumscope_core::view::View;
 use yew::prelude::*;
 
 pub(crate) use self::disk::Disks;
 pub(crate) use self::history::{History, HistoryScene};
+pub(crate) use self::revisions::{Revisions, RevisionsScene};
 use crate::coordination::{label, translate};
 use crate::number::num;
+use crate::said::offers;
 use crate::stage::Size;
 
 /// The size of a picture that was never laid out.
@@ -61,4 +66,26 @@ fn paragraph(class: &'static str, x: f64, y: f64, lines: &[String]) -> Html {
     let line =
         |(row, text): (usize, &String)| label(class, x, y + (row as f64 + 0.5) * LINE_HEIGHT, text);
     html! { <>{ for lines.iter().enumerate().map(line) }</> }
+}
+
+/// What matters most about a server in a word, and whether that is a fault.
+fn condition(cluster: &View, id: ServerId, is_behind: bool) -> (&'static str, bool) {
+    let own = Endpoint::from(id);
+    let mut links = cluster
+        .links
+        .iter()
+        .filter(|it| {
+            matches!((it.a, it.b), (Endpoint::Server(_), Endpoint::Server(_)))
+                && (it.a == own || it.b == own)
+        })
+        .peekable();
+    let is_cut_off = links.peek().is_some() && links.all(|it| it.cut_from_a || it.cut_from_b);
+    match offers::server(cluster, id) {
+        Some(server) if !server.up => ("crashed", true),
+        Some(server) if server.paused => ("paused", true),
+        _ if is_cut_off => ("cut off", true),
+        _ if is_behind => ("behind", false),
+        Some(server) if server.role == "leader" => ("leader", false),
+        _ => ("", false),
+    }
 }

@@ -3,7 +3,6 @@
 use quorumscope_core::history::Player;
 use quorumscope_core::script::limits::FORMAT_VERSION;
 use quorumscope_core::script::{self, Header, Names, Protocol, Setting, complete};
-use quorumscope_core::sim;
 
 use crate::run::crossing;
 
@@ -69,7 +68,12 @@ impl Draft {
                 header.seed.to_string(),
             ),
         ];
-        let mut settings = sim::Settings::default();
+        // A service may have other defaults than ZooKeeper.
+        let plain = Header {
+            protocol: header.protocol,
+            ..Header::default()
+        };
+        let mut settings = plain.world().unwrap_or_default();
         let usual = Setting::all(&settings);
         for setting in &header.settings {
             setting.apply(&mut settings);

@@ -8,6 +8,7 @@ use quorumscope_core::history::{
 use quorumscope_core::ids::{EventId, ServerId};
 use quorumscope_core::script::Protocol;
 use quorumscope_core::sim::World;
+use quorumscope_core::spec::Ability;
 use quorumscope_core::time::Time;
 use quorumscope_core::view::{
     self, LineView, RowView, Sentence, SessionView, Suggestion, ToldView, View, WatchView,
@@ -22,7 +23,7 @@ use crate::run::desk::{Desk, Dialog};
 use crate::run::model::{Exchange, Model};
 use crate::said::facts::{self, Details, Fact};
 use crate::said::offers::{self, Offer};
-use crate::said::watches;
+use crate::said::{etcd, watches};
 
 /// How many milliseconds pass between two snapshots while the run plays.
 pub const INTERVAL_MS: f64 = 100.0;
@@ -295,6 +296,11 @@ pub fn facts_of(model: &Model, view: &View, target: &Target) -> Vec<Fact> {
     };
     let mut facts = facts::facts(view, target, &tree, &details);
     facts.extend(facts::of_sessions(view, target, &sessions));
+    if let Target::Znode { path, .. } = target
+        && view.protocol.has(Ability::Revisions)
+    {
+        facts.extend(etcd::versions(path, &view::revisions_of(world)));
+    }
     facts.extend(watches::fact_of(view, target, &all_watches(world)));
     facts
 }

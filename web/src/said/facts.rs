@@ -54,7 +54,7 @@ pub fn millis(span: Duration) -> String {
 pub fn facts(view: &View, target: &Target, tree: &[ZnodeView], details: &Details) -> Vec<Fact> {
     match target {
         Target::Server(id) => offers::server(view, *id).map(of_server),
-        Target::Client(id) => offers::client(view, *id).map(of_client),
+        Target::Client(id) => offers::client(view, *id).map(|client| of_client(view, client)),
         Target::Link(a, b) => offers::link(view, *a, *b).map(of_link),
         Target::Message(id) => {
             offers::message(view, *id).map(|message| of_message(view, message, details))
@@ -352,9 +352,17 @@ pub fn client_state(client: &ClientView) -> String {
     format!("{}{paused}", client.state)
 }
 
-fn of_client(client: &ClientView) -> Vec<Fact> {
+fn of_client(view: &View, client: &ClientView) -> Vec<Fact> {
     if let Some(system) = &client.system {
         return of_system(system, client.timer);
+    }
+    if !offers::has_znodes(view) {
+        return vec![
+            fact("state", client_state(client)),
+            fact("server", or_none(client.server)),
+            fact("operations waiting", waiting(client).count()),
+            fact("events received", client.told),
+        ];
     }
     let mut facts = vec![
         fact("state", client_state(client)),

@@ -2,6 +2,7 @@
 
 pub mod asks;
 pub mod completion;
+pub(crate) mod etcd;
 pub mod facts;
 pub mod members;
 pub mod offers;

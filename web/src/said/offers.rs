@@ -4,13 +4,14 @@
 //! says why it is refused.
 
 use quorumscope_core::ids::{ClientId, Endpoint, MessageId, ServerId};
-use quorumscope_core::spec::Replication;
+use quorumscope_core::spec::{Ability, Replication};
 use quorumscope_core::view::{ClientView, LinkView, MessageView, ServerView, SystemView, View};
 
 use crate::input::Favourite;
 use crate::input::intent::Target;
 pub use crate::input::leader;
 use crate::said::asks::RECIPES;
+use crate::said::etcd;
 use crate::said::facts;
 use crate::said::operators;
 
@@ -213,7 +214,12 @@ fn cut_off(view: &View, end: Endpoint) -> bool {
 fn for_client(view: &View, client: &ClientView) -> Vec<Offer> {
     let id = client.id;
     if !runs(client) {
-        let mut offers = vec![gentle("Open a new session", format!("client {id}"))];
+        let label = if has_znodes(view) {
+            "Open a new session"
+        } else {
+            "Start it again"
+        };
+        let mut offers = vec![gentle(label, format!("client {id}"))];
         if client.state == "killed" && client.session.is_some() {
             let line = format!("client {id} takeover {id}");
             offers.push(gentle("Go on with its session", line));
@@ -230,7 +236,6 @@ fn for_client(view: &View, client: &ClientView) -> Vec<Offer> {
         return requests.chain([pause]).collect();
     }
     let mut offers = vec![
-        gentle("Write a new znode", request(id)),
         pause,
         harmful("Kill", format!("client {id} kill")),
         if cut_off(view, id.into()) {
@@ -249,6 +254,11 @@ fn for_client(view: &View, client: &ClientView) -> Vec<Offer> {
                 .in_row("Connect to")
                 .in_group(SESSION)
         });
+    if is_etcd(view) {
+        offers.extend(elsewhere.map(|it| Offer { group: None, ..it }));
+        return [etcd::for_client(id, view), offers].concat();
+    }
+    offers.insert(0, gentle("Write a new znode", request(id)));
     let alive = client.recipes.iter().filter(|one| facts::is_alive(one));
     offers.extend(alive.map(|recipe| {
         let line = format!("client {id} release {}", recipe.path);
@@ -329,6 +339,9 @@ fn for_znode(view: &View, path: &str) -> Vec<Offer> {
         .map(|it| (it.id, it.id.to_string()));
     let new = free_client(view).map(|id| (id, format!("{id} (new)")));
     let clients: Vec<_> = running.chain(new).collect();
+    if is_etcd(view) {
+        return etcd::for_key(path, &clients, view);
+    }
     let Some(&(id, _)) = clients.first() else {
         return Vec::new();
     };
@@ -366,10 +379,9 @@ fn for_znode(view: &View, path: &str) -> Vec<Offer> {
 
 /// A path as an argument of a command, quoted if it needs to be.
 pub(crate) fn path_argument(path: &str) -> String {
-    if path
-        .bytes()
-        .all(|it| it.is_ascii_alphanumeric() || b"/-_.".contains(&it))
-    {
+    let is_plain = |it: u8| it.is_ascii_alphanumeric() || b"/-_.".contains(&it);
+    // A key of etcd can be empty, or look like an option.
+    if path.bytes().all(is_plain) && path.bytes().next().is_some_and(|it| it != b'-') {
         path.to_owned()
     } else {
         format!("\"{}\"", path.replace('\\', "\\\\").replace('"', "\\\""))
@@ -379,6 +391,15 @@ pub(crate) fn path_argument(path: &str) -> String {
 /// Whether the servers run a small system, which has no sessions, znodes or members that change.
 pub fn is_system(view: &View) -> bool {
     view.protocol.system().is_some()
+}
+
+/// Whether the servers run ZooKeeper's service.
+pub(crate) fn has_znodes(view: &View) -> bool {
+    view.protocol.has(Ability::Znodes)
+}
+
+fn is_etcd(view: &View) -> bool {
+    crate::FULL && view.protocol.has(Ability::Revisions)
 }
 
 /// Why what a lecturer does under Raft cannot be done here.
@@ -430,6 +451,13 @@ fn request(id: ClientId) -> String {
 }
 
 fn write(view: &View) -> Vec<String> {
+    let request = |id| {
+        if is_etcd(view) {
+            etcd::write(id, view)
+        } else {
+            request(id)
+        }
+    };
     if let Some(client) = working_client(view) {
         return vec![request(client.id)];
     }

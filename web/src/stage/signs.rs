@@ -12,7 +12,7 @@ use super::geometry::{Point, Segment};
 use super::message::MOURNED;
 use super::server::CROWN;
 use super::{commit, link, message, poll, zab};
-use crate::said::offers::is_system;
+use crate::said::offers::{has_znodes, is_system};
 use crate::said::{facts, members};
 
 /// A mark of the ring.
@@ -60,7 +60,7 @@ pub(crate) static SIGNS: [Sign; 24] = [
         class: "session",
         name: "session",
         meaning: "It joins a client and its server. The client sends its requests to this server alone.",
-        is_on: |view| !is_system(view) && !view.clients.is_empty(),
+        is_on: |view| has_znodes(view) && !view.clients.is_empty(),
         drawn: || html! { <g class="link session c0">{ link::line(flat(-10.0, 10.0)) }</g> },
     },
     Sign {
@@ -255,8 +255,8 @@ pub(crate) static SIGNS: [Sign; 24] = [
     Sign {
         class: "session",
         name: "client's link",
-        meaning: "It joins a client and the server that answered it last, or else the first that it can reach.",
-        is_on: |view| is_system(view) && !view.clients.is_empty(),
+        meaning: "It joins a client and the server that it talks to now.",
+        is_on: |view| !has_znodes(view) && !view.clients.is_empty(),
         drawn: || html! { <g class="link session c0">{ link::line(flat(-10.0, 10.0)) }</g> },
     },
     Sign {

@@ -17,6 +17,7 @@ use super::{Sentence, TimerView};
 use crate::ids::{ClientId, ServerId};
 use crate::server::Server;
 use crate::sim::{Node, World};
+use crate::spec::Ability;
 use crate::time::Time;
 
 /// The most clients that a view lists.
@@ -152,7 +153,7 @@ pub struct EventView {
     pub handled: bool,
 }
 
-/// The tree and the clients of a world. A small system has neither.
+/// The tree and the clients of a world. Only ZooKeeper's service has them.
 pub fn coordination_of(world: &World) -> CoordinationView {
     let mut view = CoordinationView {
         node_word: "znode",
@@ -162,7 +163,7 @@ pub fn coordination_of(world: &World) -> CoordinationView {
         omitted_clients: 0,
         state: super::state_of(world),
     };
-    if world.settings().protocol.system().is_some() {
+    if !world.settings().protocol.has(Ability::Znodes) {
         return view;
     }
     let servers = world.nodes().iter().filter_map(Node::server);

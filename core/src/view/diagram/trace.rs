@@ -11,7 +11,9 @@ use crate::explain::{Explain, Weight};
 use crate::ids::{Endpoint, ServerId};
 use crate::raft::{self, Index, RaftFact};
 use crate::server::{Server, ServerRole, Timer};
+use crate::sim::host::ClientState;
 use crate::sim::{ClientNode, DeadMessage, Fact, InFlight, Node, Record, World, WorldFact};
+use crate::spec::Ability;
 use crate::spec::Replication;
 use crate::systems::{Running, Stance};
 use crate::time::Time;
@@ -129,7 +131,7 @@ impl Diagram {
             .clients()
             .map(|(id, node)| (Endpoint::from(id), 0, client_now(node)));
         let mut all: Vec<_> = servers.chain(clients).collect();
-        if world.settings().protocol.system().is_some() {
+        if !world.settings().protocol.has(Ability::Znodes) {
             all.extend(system_clients_now(world));
         }
         let mut changed = false;
@@ -375,7 +377,15 @@ fn system_clients_now(world: &World) -> Vec<(Endpoint, u64, State)> {
         let (number, state) = of_system(client.is_paused(), client.running);
         (Endpoint::from(id), number, state)
     });
-    clients.collect()
+    let hosted = world.service_clients().filter_map(|(id, _)| {
+        let state = match world.client_outline(id)?.state {
+            _ if world.is_client_killed(id) => State::Down,
+            ClientState::Connected if !world.is_client_paused(id) => State::Follows,
+            _ => State::Waits,
+        };
+        Some((Endpoint::from(id), 0, state))
+    });
+    clients.chain(hosted).collect()
 }
 
 fn of_system(is_paused: bool, running: &Running) -> (u64, State) {

@@ -3,6 +3,7 @@
 //! The types name no service. A service describes each operation as an [`Observed`], and [`HistoryView::new`] finds the
 //! order and the words.
 
+mod etcd;
 mod order;
 mod state;
 #[cfg(test)]
@@ -124,6 +125,12 @@ pub(crate) enum Access {
 impl HistoryView {
     /// The history up to the instant of `world`. `history` may know what happens later.
     pub(crate) fn of(world: &World, history: &History, clients: &[ClientView]) -> Self {
+        if world.settings().protocol.has(Ability::Revisions) {
+            let (observed, truncated) = etcd::observe(world);
+            let mut view = Self::new(world, observed, truncated);
+            view.copies = etcd::copies(world, view.key.as_deref());
+            return view;
+        }
         if !world.settings().protocol.has(Ability::Znodes) {
             let (observed, truncated) = unjudged(clients);
             return Self::new(world, observed, truncated);

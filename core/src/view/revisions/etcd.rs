@@ -1,0 +1,231 @@
+//! Fills the view from etcd's servers and clients.
+
+use std::cmp::Reverse;
+
+use super::{CursorView, KeyView, LeaseView, NoteView, ReaderView, RevisionsView, VersionView};
+use crate::etcd::api::{Bytes, Cancellation, KeyRange, KeyValue, Notice, Revision};
+use crate::etcd::client::{Client, Observation};
+use crate::etcd::store::Store;
+use crate::etcd::{Etcd, seconds};
+use crate::ids::ClientId;
+use crate::sentence::{Sentence, Topic, Urgency, words};
+use crate::sim::World;
+use crate::view::{TimerView, leader_of};
+
+const MAX_REVISIONS: Revision = 12;
+const MAX_KEYS: usize = 7;
+const MAX_CLIENTS: usize = 4;
+const MAX_WATCHES: usize = 2;
+const MAX_LEASES: usize = 3;
+/// The most characters of a key, a value or an answer.
+const MAX_TEXT: usize = 96;
+
+pub(super) fn view(world: &World, store: &Store, state: Vec<Sentence>) -> RevisionsView {
+    let first = (store.revision() - MAX_REVISIONS + 1).max(1);
+    let mut keys: Vec<_> = store.timeline(first..=store.revision()).collect();
+    let omitted_keys = keys.len().saturating_sub(MAX_KEYS);
+    keys.sort_by_key(|(_, versions)| Reverse(versions.last().map(|it| it.mod_revision)));
+    keys.truncate(MAX_KEYS);
+    keys.sort_by_key(|(key, _)| *key);
+    let mut clients: Vec<_> = world.clients_of::<Etcd>().collect();
+    clients.sort_by_key(|(id, _)| world.is_client_killed(*id));
+    clients.truncate(MAX_CLIENTS);
+    clients.sort_by_key(|(id, _)| *id);
+    let clients: Vec<_> = clients
+        .into_iter()
+        .map(|(id, client)| reader(world, store, first, id, client))
+        .collect();
+    let servers = world.nodes().iter();
+    let servers =
+        servers.filter_map(|it| Some((it.id(), it.server_of::<Etcd>()?.store().revision())));
+    RevisionsView {
+        first,
+        revision: store.revision(),
+        compacted: store.compacted(),
+        keys: keys.iter().map(|it| key(world, it.0, &it.1)).collect(),
+        omitted_keys,
+        servers: servers.collect(),
+        leases: leases(world, store),
+        state: state_line(&clients, store, state),
+        clients,
+    }
+}
+
+fn shortened(text: &impl ToString) -> String {
+    let mut text = text.to_string();
+    if let Some((end, _)) = text.char_indices().nth(MAX_TEXT) {
+        text.replace_range(end.., "…");
+    }
+    text
+}
+
+fn key(world: &World, key: &Bytes, versions: &[&KeyValue]) -> KeyView {
+    let version = |kv: &&KeyValue| {
+        // A value can have a megabyte, and four bytes hold any character.
+        let head = &kv.value[..kv.value.len().min(4 * MAX_TEXT + 4)];
+        VersionView {
+            revision: kv.mod_revision,
+            value: (!kv.is_tombstone()).then(|| shortened(&Bytes::new(head))),
+            lease: (!kv.lease.is_none()).then(|| kv.lease.to_string()),
+        }
+    };
+    let mut clients = world.clients_of::<Etcd>();
+    let owner = clients.find(|(_, it)| it.locks().any(|(_, lock)| lock.fence.key == *key));
+    KeyView {
+        key: key.to_string(),
+        versions: versions.iter().map(version).collect(),
+        owner: owner.map(|(id, _)| id),
+    }
+}
+
+fn range_name(keys: &KeyRange) -> String {
+    let key = shortened(&keys.key);
+    if keys.is_single() {
+        key
+    } else if *keys == KeyRange::all() {
+        "all keys".to_owned()
+    } else if *keys == KeyRange::prefix(keys.key.clone()) {
+        format!("{key}…")
+    } else {
+        format!("keys from {key}")
+    }
+}
+
+fn reader(
+    world: &World,
+    store: &Store,
+    first: Revision,
+    id: ClientId,
+    client: &Client,
+) -> ReaderView {
+    let cursors = client.watchers().take(MAX_WATCHES).map(|watcher| {
+        // Until a server has confirmed a watch, "now" has no number.
+        let next = Some(watcher.next).filter(|it| *it > 0);
+        let next = next.unwrap_or(store.revision() + 1);
+        let batch = store.events(&watcher.watch, next.max(first).max(store.compacted()));
+        let pending = batch.iter().flat_map(|it| &it.events);
+        CursorView {
+            keys: range_name(&watcher.watch.range()),
+            next,
+            received: distinct(watcher.events.iter().map(|it| it.kv.mod_revision)),
+            pending: distinct(pending.map(|it| it.kv.mod_revision)),
+        }
+    });
+    if world.is_client_killed(id) {
+        let (text, wrong) = ("was killed".to_owned(), true);
+        return ReaderView {
+            id,
+            notes: vec![NoteView { text, wrong }],
+            cursors: Vec::new(),
+        };
+    }
+    ReaderView {
+        id,
+        notes: notes(store, client),
+        cursors: cursors.collect(),
+    }
+}
+
+fn distinct(revisions: impl Iterator<Item = Revision>) -> Vec<Revision> {
+    let mut revisions: Vec<_> = revisions.collect();
+    revisions.dedup();
+    revisions
+}
+
+fn notes(store: &Store, client: &Client) -> Vec<NoteView> {
+    let note = |text, wrong| NoteView { text, wrong };
+    let held = client.locks().filter(|(_, lock)| lock.is_held());
+    let mut notes: Vec<_> = held
+        .take(MAX_WATCHES)
+        .map(|(name, lock)| {
+            let (name, fence) = (shortened(name), &lock.fence);
+            if store.get(&fence.key).is_none() && store.revision() >= fence.revision {
+                note(
+                    format!("believes that it holds {name} ✗ no longer true"),
+                    true,
+                )
+            } else {
+                note(
+                    format!("holds {name} since revision {}", fence.revision),
+                    false,
+                )
+            }
+        })
+        .collect();
+    if let Some(compacted) = lost_watch(client) {
+        let text = format!("lost its watch: the history before revision {compacted} is compacted");
+        notes.push(note(text, true));
+    }
+    let latest = client.running().or_else(|| client.records().last());
+    notes.extend(latest.map(|record| {
+        let operation = shortened(&record.operation);
+        match &record.answer {
+            None => note(format!("waits: {operation}"), false),
+            Some((_, Ok(answer))) => note(format!("{operation} → {}", shortened(answer)), false),
+            Some((_, Err(failure))) => note(format!("{operation} → {}", failure.name()), true),
+        }
+    }));
+    notes
+}
+
+/// The compacted revision that has ended the client's latest watch.
+fn lost_watch(client: &Client) -> Option<Revision> {
+    let observations = client.journal().since(0);
+    observations.fold(None, |lost, observation| match observation {
+        Observation::Watching { .. } => None,
+        Observation::Watched { response, .. } => match response.notice {
+            Notice::Canceled(Cancellation::Compacted(revision)) => Some(revision),
+            _ => lost,
+        },
+        _ => lost,
+    })
+}
+
+fn leases(world: &World, store: &Store) -> Vec<LeaseView> {
+    let leader = leader_of(world).and_then(|id| world.node(id));
+    let is_awake = |id| !world.is_client_killed(id) && !world.is_client_paused(id);
+    let leases = store.leases().take(MAX_LEASES).map(|(id, lease)| {
+        let timer = leader.and_then(|node| {
+            let mut deadlines = node.server_of::<Etcd>()?.deadlines();
+            let (_, deadline) = deadlines.find(|(lease, _)| *lease == id)?;
+            Some(TimerView {
+                remaining: node.clock().true_time(deadline).since(world.now()),
+                total: seconds(lease.ttl),
+            })
+        });
+        let mut clients = world.clients_of::<Etcd>().filter(|(id, _)| is_awake(*id));
+        let keeper = clients.find(|(_, client)| client.leases().any(|it| it == id));
+        LeaseView {
+            id: id.to_string(),
+            timer,
+            renewed_by: keeper.map(|(id, _)| id),
+        }
+    });
+    leases.collect()
+}
+
+/// Puts a watch that is behind first, then what is said about the store, and then what is said about Raft.
+fn state_line(clients: &[ReaderView], store: &Store, mut state: Vec<Sentence>) -> Vec<Sentence> {
+    state.retain(|it| it.urgency != Urgency::Passing || it.topic != Topic::System);
+    state.sort_by_key(|it| it.topic != Topic::System && it.urgency != Urgency::Stuck);
+    let mut cursors = clients
+        .iter()
+        .flat_map(|client| client.cursors.iter().map(|it| (client.id, it)));
+    let behind = cursors.find_map(|(id, cursor)| {
+        let watch = words![id, format!("'s watch on {}", cursor.keys)];
+        let next = cursor.next;
+        match cursor.pending.len() {
+            _ if next < store.compacted() && !cursor.pending.is_empty() => Some(words![
+                watch,
+                format!(" would resume at revision {next}, which is compacted.")
+            ]),
+            0 => None,
+            _ => Some(words![
+                watch,
+                format!(" has not received revision {} yet.", cursor.pending[0])
+            ]),
+        }
+    });
+    let behind = behind.map(|parts| Sentence::of_system(Urgency::Notable, parts));
+    behind.into_iter().chain(state).collect()
+}

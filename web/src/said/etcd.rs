@@ -1,0 +1,97 @@
+//! What the page offers under etcd. Every offer is a line of `etcdctl`.
+
+use quorumscope_core::ids::ClientId;
+use quorumscope_core::view::{RevisionsView, VersionView, View};
+
+use super::facts::{Fact, fact};
+use super::offers::{self, Offer, gentle, harmful, path_argument};
+
+pub(crate) fn write(id: ClientId, view: &View) -> String {
+    let asked = offers::client(view, id).and_then(|it| it.operations.last());
+    let number = asked.map_or(0, |it| it.number) + 1;
+    format!("client {id} put color {id}{number}")
+}
+
+pub(super) fn for_client(id: ClientId, view: &View) -> Vec<Offer> {
+    let ask = |label, request: &str| gentle(label, format!("client {id} {request}"));
+    vec![
+        gentle("Write the key color", write(id, view)),
+        ask("Read the key color", "get color"),
+        ask("Watch all keys", "watch \"\" --prefix"),
+        ask("take", "lock printer").in_row("The lock printer:"),
+        ask("release", "unlock printer").in_row("The lock printer:"),
+    ]
+}
+
+/// Read, watch, change and delete, as each of `clients`.
+pub(super) fn for_key(key: &str, clients: &[(ClientId, String)], view: &View) -> Vec<Offer> {
+    let key = path_argument(key);
+    let value = view.time.as_micros() / 1_000;
+    let rows = [
+        ("Read as", format!("get {key}")),
+        ("Watch as", format!("watch {key}")),
+        ("Change as", format!("put {key} v{value}")),
+        ("Delete as", format!("del {key}")),
+    ];
+    let mut offers = Vec::new();
+    for (row, request) in rows {
+        let offer = if request.starts_with("del") {
+            harmful
+        } else {
+            gentle
+        };
+        let each = clients.iter();
+        offers.extend(
+            each.map(|(id, name)| offer(name, format!("client {id} {request}")).in_row(row)),
+        );
+    }
+    offers
+}
+
+/// The inspector's rows for a key: its latest versions, the newest first.
+pub(crate) fn versions(key: &str, view: &RevisionsView) -> Vec<Fact> {
+    let row = |version: &VersionView| {
+        let text = match (&version.value, &version.lease) {
+            (None, _) => "deleted".to_owned(),
+            (Some(value), None) => format!("{value:?}"),
+            (Some(value), Some(lease)) => format!("{value:?}, with lease {lease}"),
+        };
+        fact(format!("revision {}", version.revision), text)
+    };
+    let keys = view.keys.iter().filter(|it| it.key == key);
+    keys.flat_map(|it| it.versions.iter().rev().map(row))
+        .collect()
+}
+
+/// Two clients that can be asked for something: running ones, or new ones.
+fn pair(view: &View) -> Option<(ClientId, ClientId)> {
+    let names = (0..ClientId::LIMIT).filter_map(ClientId::from_position);
+    let mut able = names
+        .filter(|id| offers::client(view, *id).is_none_or(|it| offers::runs(it) && !it.paused));
+    able.next().zip(able.next())
+}
+
+fn lines(script: Option<String>) -> Vec<String> {
+    let script = script.unwrap_or_default();
+    script.split_terminator("; ").map(str::to_owned).collect()
+}
+
+pub(crate) fn watch_example(view: &View) -> Vec<String> {
+    lines(pair(view).map(|(a, b)| {
+        format!("client {b} watch jobs/ --prefix; wait 400ms; client {a} put jobs/1 new; client {a} put jobs/2 new; client {a} put jobs/1 done; wait 300ms")
+    }))
+}
+
+pub(crate) fn lease_example(view: &View) -> Vec<String> {
+    lines(pair(view).map(|(a, _)| {
+        // The time makes the id unique within the run.
+        let id = view.time.as_micros() / 1_000 + 1;
+        format!("client {a} lease grant 1 --id {id}; client {a} put host h1 --lease {id}; client {a} put port 80 --lease {id}; wait 600ms")
+    }))
+}
+
+pub(crate) fn lock_example(view: &View) -> Vec<String> {
+    lines(pair(view).map(|(a, b)| {
+        format!("client {a} lock printer; wait 400ms; client {b} lock printer; wait 300ms")
+    }))
+}
