@@ -6,7 +6,7 @@
 //! floating point in any state, so one seed and one list of commands give one run, to the bit,
 //! natively and in a web page.
 //!
-//! The rooms, from the inside out; each knows only those above it:
+//! The modules, from the inside out. `ARCHITECTURE.md` says which may import which.
 //!
 //! | module | what it is |
 //! |---|---|
