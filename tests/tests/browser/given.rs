@@ -1,1 +1,80 @@
-//! The state that a lecturer gives, edited in the log grid.
+//! The state that a lecturer gives, edited in the log grid, and the answers that the console prints.
+
+use serde_json::{Value, json};
+
+use crate::page::{Page, server};
+
+fn cell(name: &str) -> String {
+    format!("form.given input[aria-label='{name}']")
+}
+
+fn terms(view: &Value, id: &str) -> Value {
+    let log = server(view, id)["log"].as_array().unwrap();
+    log.iter().map(|entry| entry["term"].clone()).collect()
+}
+
+#[test]
+fn logs_are_typed_into_the_grid_and_the_run_starts_from_them() {
+    let page = Page::still();
+    page.click(".edit-state");
+    page.see(&format!("{}:focus", cell("S1 entry 1")));
+    for key in ["1", "ArrowRight", "1", "ArrowRight", "3", "ArrowDown", "1"] {
+        page.press(key);
+    }
+    page.click("[aria-label='Add an entry to S2']");
+    page.click("[aria-label='Add an entry to S2']");
+    page.click("[aria-label='Remove the last entry of S2']");
+    page.fill(&cell("S3 term"), "7");
+    page.fill(&cell("S3 vote"), "3");
+    page.press("Enter");
+    page.see("[data-entry='S1:3'][data-term='3']");
+    page.push("Share");
+    let script = page.eval("$$('dialog textarea').map(field => field.value).join()");
+    let lines = "given S1 log 1 1 3\ngiven S2 log 1 1\ngiven S3 term 7 vote S3\n";
+    assert!(script.as_str().unwrap().contains(lines), "{script}");
+    page.ask("cluster.seek(0)");
+    assert_eq!(terms(&page.view(), "S2"), json!([1, 1]));
+}
+
+#[test]
+fn a_state_that_cannot_arise_is_marked_in_its_cell_and_the_run_is_untouched() {
+    let (page, _) = Page::led();
+    page.advance(200);
+    let before = page.view();
+    page.click(".edit-state");
+    page.fill(&cell("S2 entry 2"), "3");
+    page.fill(&cell("S2 entry 3"), "2");
+    page.see(&format!("{}[aria-invalid]", cell("S2 entry 3")));
+    assert!(page.text("form.given .refusal").contains("never decrease"));
+    page.see("form.given [type=submit]:disabled");
+    page.press("Enter");
+    page.click(&cell("S2 entry 3"));
+    page.press("Delete");
+    page.see("form.given [type=submit]:enabled");
+    page.press("Escape");
+    page.see(".edit-state:focus");
+    assert_eq!(page.view()["servers"], before["servers"]);
+}
+
+#[test]
+fn the_console_runs_time_until_a_line_of_the_shell_is_answered() {
+    let (page, _) = Page::led();
+    page.run("client A");
+    page.advance(200);
+    page.type_line("ls /");
+    page.see(".transcript .done:last-child samp");
+    assert_eq!(page.text(".transcript samp"), "[zookeeper]");
+    page.see("[aria-label=Playback] [aria-label=Play]");
+}
+
+#[test]
+fn loading_a_state_that_cannot_arise_leaves_the_run_alone() {
+    let (page, _) = Page::led();
+    let before = page.view();
+    let error = page.ask(
+        "(() => { try { cluster.load('servers 3\\ngiven S1 log 2 1'); } catch (error) { return String(error); } })()",
+    );
+    let place = "line 2, column 16: entry 2 of S1 has term 1";
+    assert!(error.as_str().unwrap().contains(place), "{error}");
+    assert_eq!(page.view(), before);
+}
