@@ -62,6 +62,42 @@ fn a_stale_read_names_the_write_that_it_misses_and_why_that_is_allowed() {
 }
 
 #[test]
+fn a_stale_read_that_asked_to_be_linearizable_is_not_allowed() {
+    let mut player = Player::open("servers 3\noff read_fresh_acks\n").unwrap();
+    run(
+        &mut player,
+        "timeout S1; until S1 committed 1; client A open S1 timeout 4s; client B open S2 timeout 4s; \
+         client A create /price 10; wait 300ms; partition S1 A | S2 S3 B; until S2 leader or S3 leader; wait 100ms; \
+         client B set /price 20; until client B idle; wait 1ms; client A get /price linearizable; \
+         until violated linearizable_reads; until violated linearizable_writes",
+    );
+    let view = history(&player);
+    let read = &view.operations[view.subject.unwrap()];
+    assert_eq!(read.judgement, Judgement::Violation);
+    assert_eq!(view.operations[read.misses.unwrap()].text, "set /price");
+    assert!(read.why.contains("That is not allowed: "), "{}", read.why);
+    let news = "A's read of /price was stale, and that is not allowed.";
+    assert_eq!(view.state[0].to_string(), news);
+}
+
+#[test]
+fn a_stale_read_after_a_sync_names_the_exception_of_zab() {
+    let script = include_str!("../../../../tests/cases/sync-at-a-leader-that-slept.scope");
+    let mut player = Player::open(script).unwrap();
+    player.advance(crate::time::Duration::from_secs(10));
+    let bars = history(&player).operations;
+    let read = bars
+        .iter()
+        .find(|it| it.judgement == Judgement::Stale)
+        .unwrap();
+    assert!(
+        read.why.ends_with("may still answer a sync."),
+        "{}",
+        read.why
+    );
+}
+
+#[test]
 fn the_past_knows_nothing_of_later_answers() {
     let (mut player, _) = stale_read("protocol raft");
     let all = history(&player).operations;
