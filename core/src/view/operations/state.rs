@@ -96,7 +96,7 @@ type News = Option<(Urgency, Vec<Part>)>;
 fn waiting(all: &[Observed]) -> News {
     let mut bars = all.iter().map(|it| &it.bar);
     let bar = bars.find(|it| it.judgement == Judgement::Pending)?;
-    let parts = words![bar.client, " waits for the answer to ", &*bar.text, "."];
+    let parts = words![bar.client, " waits for the answer to “", &*bar.text, "”."];
     Some((Urgency::Calm, parts))
 }
 

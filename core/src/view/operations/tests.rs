@@ -106,7 +106,7 @@ fn the_past_knows_nothing_of_later_answers() {
     assert_eq!(view.operations.len(), 2);
     let write = &view.operations[1];
     assert_eq!((write.judgement, write.ended), (Judgement::Pending, None));
-    let news = "A waits for the answer to set /price.";
+    let news = "A waits for the answer to “set /price”.";
     assert_eq!(view.state[0].to_string(), news);
 }
 
