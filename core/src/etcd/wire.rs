@@ -59,7 +59,7 @@ pub(crate) enum Peer {
     },
     LeaseAnswer {
         call: CallId,
-        reply: Reply,
+        reply: Box<Reply>,
     },
 }
 

@@ -53,6 +53,11 @@ impl Lessor {
         }
     }
 
+    /// Whether there is no lease to time, and no change of leadership to follow.
+    pub(super) fn is_idle(&self, led: Option<Term>) -> bool {
+        self.primary == led && (led.is_none() || self.queue.is_empty())
+    }
+
     pub(super) fn next_due(&self) -> Option<Time> {
         self.primary.and(self.queue.get_min()).map(|(at, _)| *at)
     }
@@ -185,6 +190,7 @@ impl Server {
         if origin == self.replica.id() {
             self.answer(call, Ok(reply), cx);
         } else {
+            let reply = Box::new(reply);
             cx.send(origin, Peer::LeaseAnswer { call, reply });
         }
     }

@@ -109,7 +109,7 @@ impl host::Server<Etcd> for Server {
                 }
                 Peer::Propose { .. } => {}
                 Peer::LeaseQuery { call, request } => self.on_lease_query(from, call, request, cx),
-                Peer::LeaseAnswer { call, reply } => self.on_lease_answer(call, reply, cx),
+                Peer::LeaseAnswer { call, reply } => self.on_lease_answer(call, *reply, cx),
             },
             ServerInput::Request {
                 connection,
@@ -204,6 +204,14 @@ impl Server {
     fn settle(&mut self, cx: &mut Context<'_>) {
         loop {
             self.carry_out(cx);
+            // Most steps are heartbeats of a server that has nothing else to do.
+            if self.pending.is_empty()
+                && self.streams.is_empty()
+                && self.outputs.is_empty()
+                && self.lessor.is_idle(self.led_term())
+            {
+                return;
+            }
             self.tend_leases(cx);
             self.tend_requests(cx);
             if self.outputs.is_empty() {
