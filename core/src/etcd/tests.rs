@@ -163,7 +163,7 @@ fn extreme_times_to_live_are_raised_kept_or_refused() {
     play(
         "",
         "clock S3 drift -10000ppm; client A lease grant 9000000000; client A lease keep-alive 1
-         client A put a 1 --lease 1; client A lease grant -5; until client A idle; expect lease 2
+         client A put a 1 --lease 1; client A lease grant -5; until client A idle; wait 500ms; expect lease 2
          client A lock l --ttl 9000000001; until client A answered LEASE_TTL_TOO_LARGE
          wait 2s; expect key a and not lease 2",
     );
