@@ -42,13 +42,12 @@ fn a_state_that_cannot_arise_is_marked_in_its_cell_and_the_run_is_untouched() {
     page.advance(200);
     let before = page.view();
     page.click(".edit-state");
-    page.fill(&cell("S2 entry 2"), "3");
+    page.fill(&cell("S2 entry 2"), "13");
     page.fill(&cell("S2 entry 3"), "2");
     page.see(&format!("{}[aria-invalid]", cell("S2 entry 3")));
     assert!(page.text("form.given .refusal").contains("never decrease"));
     page.see("form.given [type=submit]:disabled");
     page.press("Enter");
-    page.click(&cell("S2 entry 3"));
     page.press("Delete");
     page.see("form.given [type=submit]:enabled");
     page.press("Escape");

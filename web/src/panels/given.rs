@@ -169,14 +169,15 @@ impl Grid {
         let add = move |_| adding.edit(None, |state| state.append(row));
         let remove = move |_| removing.edit(None, |state| state.remove((row, length - 1)));
         let server = format!("S{}", row + 1);
+        // Every child needs a key. Otherwise Yew matches them from the end, and a growing row moves the focus.
         html! {
             <tr>
-                <th scope="row">
+                <th key="server" scope="row">
                     <span>{ &server }</span>
                     <button type="button" aria-label={format!("Remove the last entry of {server}")} disabled={length == fields} onclick={remove}>{ "−" }</button>
                     <button type="button" aria-label={format!("Add an entry to {server}")} disabled={length > self.last_column(row)} onclick={add}>{ "+" }</button>
                 </th>
-                { for (0..=self.last_column(row)).map(|column| html! { <td>{ self.cell((row, column), &server) }</td> }) }
+                { for (0..=self.last_column(row)).map(|column| html! { <td key={column}>{ self.cell((row, column), &server) }</td> }) }
             </tr>
         }
     }
