@@ -1,0 +1,116 @@
+//! What happens in servers and clients, and how the story tells it.
+
+mod client;
+mod server;
+
+use std::fmt::Display;
+
+use super::api::{Bytes, Event};
+use crate::explain::{Explain, Rule, Weight};
+
+pub(crate) use client::ClientFact;
+pub(crate) use server::ServerFact;
+
+const REVISIONS: Rule = Rule {
+    text: "the store has one revision, and each request that changes a key raises it by 1",
+    source: "etcd, Data model",
+};
+const COMPACTION: Rule = Rule {
+    text: "a compaction discards the versions that were replaced or deleted before a revision",
+    source: "etcd, Data model",
+};
+const CONSENSUS: Rule = Rule {
+    text: "a write is complete once it is committed through consensus; after a timeout, its outcome is unknown",
+    source: "etcd, API guarantees",
+};
+const SERIALIZABLE: Rule = Rule {
+    text: "a serializable read is served by one server, and may return stale data",
+    source: "etcd, API guarantees",
+};
+const LEASES: Rule = Rule {
+    text: "a lease expires if the cluster gets no keep-alive within its time to live, and its keys are deleted with it",
+    source: "etcd, Lease API",
+};
+const WATCHES: Rule = Rule {
+    text: "a watch delivers events in the order of their revisions, each once, and never splits a revision",
+    source: "etcd, API guarantees",
+};
+const LOCKS: Rule = Rule {
+    text: "the key with the lowest create revision holds the lock, and each waiter watches the key before its own",
+    source: "etcd, concurrency.Mutex",
+};
+
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub(crate) enum Fact {
+    Server(ServerFact),
+    Client(Box<ClientFact>),
+}
+
+/// `a`, `a and b`, `a, b and c`, `a, b, c and 4 more`.
+pub(crate) fn list<T: Display>(items: impl ExactSizeIterator<Item = T>) -> String {
+    const SHOWN: usize = 3;
+    let more = items.len().saturating_sub(SHOWN);
+    let mut words: Vec<_> = items.take(SHOWN).map(|it| it.to_string()).collect();
+    words.extend((more > 0).then(|| format!("{more} more")));
+    match words.split_last() {
+        Some((last, rest @ [_, ..])) => format!("{} and {last}", rest.join(", ")),
+        _ => words.concat(),
+    }
+}
+
+/// A request as a sentence quotes it. A long one is cut short; the inspector shows all of it.
+pub(super) fn brief(request: &impl Display) -> String {
+    const MAX_CHARS: usize = 72;
+    let text = request.to_string();
+    let Some((end, _)) = text.char_indices().nth(MAX_CHARS) else {
+        return text;
+    };
+    let end = text[..end]
+        .rfind(" (")
+        .or(text[..end].rfind(" --"))
+        .unwrap_or(end);
+    format!("{} …", &text[..end])
+}
+
+/// `PUT a (revision 2) and DELETE b (revision 3)`.
+pub(super) fn list_events(events: &[Event]) -> String {
+    list(events.iter().map(|event| {
+        let kind = if event.is_delete() { "DELETE" } else { "PUT" };
+        format!("{kind} {} (revision {})", event.kv.key, event.revision())
+    }))
+}
+
+impl Fact {
+    fn told(&self) -> &dyn Explain {
+        match self {
+            Self::Server(fact) => fact,
+            Self::Client(fact) => &**fact,
+        }
+    }
+}
+
+impl Explain for Fact {
+    fn what(&self) -> String {
+        self.told().what()
+    }
+
+    fn why(&self) -> Option<String> {
+        self.told().why()
+    }
+
+    fn rule(&self) -> Option<Rule> {
+        self.told().rule()
+    }
+
+    fn weight(&self) -> Weight {
+        self.told().weight()
+    }
+}
+
+/// `the lock printer`, `the leadership of primary`.
+pub(super) fn prize(name: &Bytes, is_election: bool) -> String {
+    format!(
+        "the {} {name}",
+        if is_election { "leadership of" } else { "lock" }
+    )
+}
