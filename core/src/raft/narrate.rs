@@ -170,7 +170,7 @@ impl Explain for RaftFact {
             }
             Self::Appended { from, .. } => match from {
                 Some(leader) => format!("its log matches {leader}'s up to there"),
-                None => "a client asked for it".into(),
+                None => "every change goes through the log".into(),
             },
             Self::Truncated {
                 conflict, leader, ..

@@ -46,13 +46,14 @@ pub(crate) static CLIENT_CONDITIONS: &[Signature] = &[
     Signature::new("read", &[KEY, VALUE], "The client's last answer contains the key, with this value if one is given.", "read color = red"),
     Signature::new("holds", &[NAME], "The client believes that it holds the lock or leads the election.", "holds printer"),
     Signature::new("events", &[SIGN, NUMBER], "The client's watches have received so many events.", "events = 3"),
+    Signature::new("behind", &[SIGN, NUMBER], "A watch of the client has yet to receive so many events that the store still has.", "behind >= 2"),
 ];
 
 /// Whether a condition holds. Without `on`, the store is that of the running server that has applied the most.
 pub(crate) fn holds(world: &World, client: Option<ClientId>, call: &Call) -> bool {
     if let Some(id) = client {
-        return client_of(world, id).is_some_and(|client| of_client(client, call))
-            && !(call.name() == "holds" && world.is_client_killed(id));
+        return client_of(world, id).is_some_and(|client| of_client(world, client, call))
+            && !(matches!(call.name(), "holds" | "behind") && world.is_client_killed(id));
     }
     let server = match call.server("on") {
         Some(id) => world.node(id).and_then(|node| node.server_of::<Etcd>()),
@@ -83,7 +84,7 @@ fn of_store(store: &Store, call: &Call) -> bool {
     }
 }
 
-fn of_client(client: &Client, call: &Call) -> bool {
+fn of_client(world: &World, client: &Client, call: &Call) -> bool {
     let response = match client.last_answer() {
         Some(Ok(Answer::Reply(reply))) => Some(&reply.response),
         _ => None,
@@ -111,6 +112,11 @@ fn of_client(client: &Client, call: &Call) -> bool {
         "read" => response.is_some_and(|response| contains(response, call)),
         "holds" => client.holds(&bytes(call, "NAME")),
         "events" => compares(call, client.events() as i64),
+        "behind" => client.watchers().filter(|it| it.next > 0).any(|watcher| {
+            let batch =
+                newest(world).and_then(|it| it.store().events(&watcher.watch, watcher.next).ok());
+            batch.is_some_and(|it| compares(call, it.events.len() as i64))
+        }),
         other => unreachable!("`{other}` is not in the table of client conditions"),
     }
 }

@@ -178,9 +178,7 @@ fn keys(call: &Call, end: &str) -> Read<KeyRange> {
     const ONE: &str = "only one of the end of a range, --prefix and --from-key";
     let key = bytes(call, "KEY");
     // ZooKeeper's `get /app watch` would otherwise pass for the range from `/app` up to `watch`.
-    if let Some(word @ ("watch" | "linearizable")) = call.text(end)
-        && key.starts_with(b"/")
-    {
+    if let Some(word @ ("watch" | "linearizable")) = call.text(end) {
         let equivalent = EQUIVALENTS.iter().find(|(it, _)| *it == word);
         return Err(Mistake {
             suggestion: equivalent.map(|(_, text)| *text),
