@@ -19,6 +19,7 @@ export const LINES = [
   "add", "configure", "leave", "crash", "restart", "resume", "timeout", "snapshot", "transfer", "forget", "priority",
   "reconfigure", "spread", "align", "disk", "wipe", "clock", "cut", "isolate", "partition", "heal", "link", "network",
   "drop", "hold", "release", "delay", "deliver", "raft", "zab", "request", "client", "read",
+  "create", "delete", "deleteall", "get", "ls", "stat",
 ];
 
 // How the run is shown.

@@ -128,6 +128,20 @@ impl KeyRange {
         Self::between(prefix, Bytes::new(&end))
     }
 
+    /// A short name for pictures: `jobs/…` for a prefix.
+    pub(crate) fn label(&self) -> String {
+        let key = &self.key;
+        if self.is_single() {
+            key.to_string()
+        } else if *self == Self::all() {
+            "all keys".to_owned()
+        } else if *self == Self::prefix(key.clone()) {
+            format!("{key}…")
+        } else {
+            format!("keys from {key}")
+        }
+    }
+
     pub(crate) fn is_single(&self) -> bool {
         self.end.is_empty()
     }

@@ -124,7 +124,9 @@ impl fmt::Display for Response {
                 None => write!(f, "null version {}", stat.version),
                 Some(data) => {
                     let text = String::from_utf8_lossy(data.bytes());
-                    match text.char_indices().nth(DATA_SHOWN) {
+                    // Only the filler of `size 10kB` is cut, because programs read real data from this text.
+                    let is_filler = || data.bytes().windows(2).all(|it| it[0] == it[1]);
+                    match text.char_indices().nth(DATA_SHOWN).filter(|_| is_filler()) {
                         Some((end, _)) => write!(f, "{:?}… ({} bytes)", &text[..end], data.len())?,
                         None => write!(f, "{text:?}")?,
                     }

@@ -48,6 +48,8 @@ fn the_picker_starts_etcd_and_its_clients_get_lanes_in_the_diagram() {
     assert_eq!(page.eval("$$('.notice').length"), 0);
     page.run("client A put color red");
     page.advance(600);
+    page.see(".re-live");
+    page.push("Servers");
     page.see(".room-time [data-lane=A]");
 }
 

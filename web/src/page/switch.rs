@@ -21,9 +21,8 @@ use crate::run::snapshot::Snapshot;
 use crate::said::{etcd, facts, offers};
 
 /// A position of the laboratory's switch.
-#[derive(Clone, Copy, PartialEq, Eq, Default)]
+#[derive(Clone, Copy, PartialEq, Eq)]
 enum Position {
-    #[default]
     Servers,
     Clients,
     History,
@@ -34,8 +33,8 @@ enum Position {
 /// The pictures `history`, `disk` and `revisions`. Each is computed only while it is shown.
 #[derive(Default)]
 pub(crate) struct Pictures {
-    /// Set by the buttons of the switch.
-    position: Rc<Cell<Position>>,
+    /// Set by the buttons of the switch. Until then, a store with revisions shows its keys.
+    position: Rc<Cell<Option<Position>>>,
     history: Option<Fixed<HistoryScene>>,
     disks: Option<Fixed<StorageView>>,
     revisions: Option<Fixed<RevisionsScene>>,
@@ -47,9 +46,11 @@ impl Pictures {
         let (history, disks, revisions) = match face {
             Some(Face::Figure(parts)) => (parts.history, parts.disk, parts.revisions),
             Some(Face::Laboratory) => (
-                self.position.get() == Position::History && has_history(&snapshot.view),
-                self.position.get() == Position::Disks,
-                self.position.get() == Position::Revisions
+                self.position.get() == Some(Position::History) && has_history(&snapshot.view),
+                self.position.get() == Some(Position::Disks),
+                self.position
+                    .get()
+                    .is_none_or(|it| it == Position::Revisions)
                     && snapshot.view.protocol.has(Ability::Revisions),
             ),
             None => (false, false, false),
@@ -92,7 +93,7 @@ pub(crate) fn switch(app: &App) -> Html {
     let side = |name: &'static str, position: Position| {
         let chosen = app.pictures.position.clone();
         let onclick = app.on.reform(move |_: MouseEvent| {
-            chosen.set(position);
+            chosen.set(Some(position));
             Action::ShowClients(position == Position::Clients)
         });
         let label = (position == Position::Clients).then_some("Clients and znodes");
@@ -113,7 +114,10 @@ pub(crate) fn switch(app: &App) -> Html {
                 { example("Try a watch", znodes::example(view)) }
                 { example("Try a lock", lock_example(view)) }
             } else if shown == Position::Revisions {
-                { example("Try a watch", etcd::watch_example(view)) }
+                { match etcd::cut_example(view) {
+                    Some((name, lines)) => example(name, lines),
+                    None => example("Try a watch", etcd::watch_example(view)),
+                } }
                 { example("Try a lease", etcd::lease_example(view)) }
                 { example("Try a lock", etcd::lock_example(view)) }
             } else if shown == Position::History && has_znodes {

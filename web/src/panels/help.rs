@@ -143,7 +143,7 @@ pub fn Help(props: &HelpProps) -> Html {
     let words = glossary().map(|word| (word.name, word.text));
     html! {
         <Modal title="Help" on={props.on.clone()}>
-            <p>{ "These are real Raft or Zab servers on a simulated network. Break something, and watch how they recover." }</p>
+            <p>{ "These are real Raft or Zab servers on a simulated network, with the service of ZooKeeper or etcd. Break something, and watch how they recover." }</p>
             <div class="columns">
                 <section><h3>{ "What you can do" }</h3>{ table(HANDS, &mut Words::default()) }</section>
                 <section><h3>{ "What you see" }</h3>{ table(PICTURE, &mut Words::default()) }</section>

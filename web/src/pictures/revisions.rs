@@ -253,8 +253,27 @@ impl<'a> Sheet<'a> {
         });
         let renewal = lease.renewed_by.map(|it| format!("{it} renews it"));
         let text = format!("{left}, {}", renewal.as_deref().unwrap_or("not renewed"));
-        let name = elide(&format!("lease {}", lease.id), self.left - 14.0, 12.0);
+        let is_attached = |key: &&KeyView| {
+            key.versions
+                .last()
+                .is_some_and(|it| it.lease.as_ref() == Some(&lease.id))
+        };
+        let keys: Vec<_> = self
+            .view
+            .keys
+            .iter()
+            .filter(is_attached)
+            .map(|it| &*it.key)
+            .collect();
         let (y, track) = (self.y + 10.0, self.column.min(100.0));
+        let longer = format!("{text} · has {}", keys.join(", "));
+        let fits = self.left + track + 8.0 + width(&longer, 12.0) < self.width - MARGIN;
+        let text = if fits && !keys.is_empty() {
+            longer
+        } else {
+            text
+        };
+        let name = elide(&format!("lease {}", lease.id), self.left - 14.0, 12.0);
         self.parts.push(html! {
             <g class={classes!("re-lease", lease.renewed_by.map(client_class))}>
                 { label("pi-small", MARGIN, y, &format!("{name} ")) }
@@ -326,7 +345,12 @@ impl<'a> Sheet<'a> {
             shown.map(dot).collect::<Html>()
         };
         let (at, end) = (self.x(cursor.next), self.x(i64::MAX));
-        let text = format!("watches {}, next: revision {}", cursor.keys, cursor.next);
+        let text = match cursor.next {
+            next if next < self.view.compacted || !cursor.pending.is_empty() => {
+                format!("watches {}, next: revision {next}", cursor.keys)
+            }
+            _ => format!("watches {}, and has every event", cursor.keys),
+        };
         let text = elide(&text, self.width - self.left - MARGIN, 11.5);
         html! {
             <g class="re-cursor" transform={translate(0.0, self.y)}>

@@ -296,10 +296,8 @@ pub fn facts_of(model: &Model, view: &View, target: &Target) -> Vec<Fact> {
     };
     let mut facts = facts::facts(view, target, &tree, &details);
     facts.extend(facts::of_sessions(view, target, &sessions));
-    if let Target::Znode { path, .. } = target
-        && view.protocol.has(Ability::Revisions)
-    {
-        facts.extend(etcd::versions(path, &view::revisions_of(world)));
+    if crate::FULL && view.protocol.has(Ability::Revisions) {
+        facts.extend(etcd::facts(target, &view::revisions_of(world)));
     }
     facts.extend(watches::fact_of(view, target, &all_watches(world)));
     facts

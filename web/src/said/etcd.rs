@@ -5,6 +5,7 @@ use quorumscope_core::view::{RevisionsView, VersionView, View};
 
 use super::facts::{Fact, fact};
 use super::offers::{self, Offer, gentle, harmful, path_argument};
+use crate::input::intent::Target;
 
 pub(crate) fn write(id: ClientId, view: &View) -> String {
     let asked = offers::client(view, id).and_then(|it| it.operations.last());
@@ -48,8 +49,21 @@ pub(super) fn for_key(key: &str, clients: &[(ClientId, String)], view: &View) ->
     offers
 }
 
-/// The inspector's rows for a key: its latest versions, the newest first.
-pub(crate) fn versions(key: &str, view: &RevisionsView) -> Vec<Fact> {
+/// What the inspector adds for a key or a server.
+pub(crate) fn facts(target: &Target, view: &RevisionsView) -> Vec<Fact> {
+    match target {
+        Target::Znode { path, .. } => versions(path, view),
+        Target::Server(id) => {
+            let own = view.servers.iter().filter(|(server, _)| server == id);
+            own.map(|(_, revision)| fact("revision", revision))
+                .collect()
+        }
+        _ => Vec::new(),
+    }
+}
+
+/// The latest versions of a key, the newest first.
+fn versions(key: &str, view: &RevisionsView) -> Vec<Fact> {
     let row = |version: &VersionView| {
         let text = match (&version.value, &version.lease) {
             (None, _) => "deleted".to_owned(),
@@ -80,6 +94,24 @@ pub(crate) fn watch_example(view: &View) -> Vec<String> {
     lines(pair(view).map(|(a, b)| {
         format!("client {b} watch jobs/ --prefix; wait 400ms; client {a} put jobs/1 new; client {a} put jobs/2 new; client {a} put jobs/1 done; wait 300ms")
     }))
+}
+
+/// Cuts off a client that has received events, and changes the keys of the watch example. Later it heals the cut.
+pub(crate) fn cut_example(view: &View) -> Option<(&'static str, Vec<String>)> {
+    let watcher = view
+        .clients
+        .iter()
+        .find(|it| it.told > 0 && offers::runs(it))?
+        .id;
+    if offers::cut_off(view, watcher.into()) {
+        return Some(("Heal the watcher", vec![format!("heal {watcher}")]));
+    }
+    let (a, b) = pair(view)?;
+    let writer = if a == watcher { b } else { a };
+    let script = format!(
+        "isolate {watcher}; client {writer} put jobs/2 done; client {writer} del jobs/1; wait 300ms"
+    );
+    Some(("Cut off the watcher", lines(Some(script))))
 }
 
 pub(crate) fn lease_example(view: &View) -> Vec<String> {

@@ -1,6 +1,7 @@
 //! What the inspector says of a thing: its facts, and which of them the last event changed.
 
 use quorumscope_core::ids::ServerId;
+use quorumscope_core::spec::Ability;
 use quorumscope_core::spec::Replication;
 use quorumscope_core::time::Duration;
 use quorumscope_core::view::{
@@ -120,6 +121,9 @@ fn of_server(server: &ServerView) -> Vec<Fact> {
         facts.push(fact("waits to catch up", listed(newcomers)));
     }
     facts.extend(of_machine(server));
+    if !server.protocol.has(Ability::Znodes) {
+        return facts;
+    }
     facts.extend([
         fact(
             "clients",

@@ -203,7 +203,7 @@ const SESSION: &str = "Move or close its session";
 const WATCH: &str = "Other watches";
 
 /// Whether any link of this end is cut.
-fn cut_off(view: &View, end: Endpoint) -> bool {
+pub(super) fn cut_off(view: &View, end: Endpoint) -> bool {
     let mut links = view
         .links
         .iter()

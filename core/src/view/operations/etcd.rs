@@ -1,12 +1,16 @@
 //! etcd's operations. Each answer carries a revision, which says where the operation stands among the writes.
 
 use super::{Access, BarView, CopyView, Judgement, MAX_OPERATIONS, Observed};
-use crate::etcd::Etcd;
 use crate::etcd::api::{Bytes, KeyRange, Op, Range, Reply, Request, Response};
 use crate::etcd::client::{Answer, Failure, Record};
 use crate::etcd::language::Operation;
+use crate::etcd::server::Server;
+use crate::etcd::{Etcd, newest};
 use crate::ids::ClientId;
 use crate::sim::{Node, World};
+
+/// The most keys of a range that are compared between servers.
+const MAX_COUNTED: usize = 100;
 
 /// An operation with the keys that it has read or written.
 struct Call<'a> {
@@ -138,7 +142,8 @@ fn observed(world: &World, call: &Call<'_>, all: &[&Call<'_>]) -> Observed {
             server: None,
             text: call.record.operation.to_string(),
             argument: None,
-            result: answer.map(|(_, it)| result(it)),
+            result: answer
+                .map(|(_, it)| result(it, call.read.is_some_and(|it| it.keys.is_single()))),
             invoked: call.record.invoked,
             ended: answer.map(|(time, _)| *time),
             judgement,
@@ -147,7 +152,7 @@ fn observed(world: &World, call: &Call<'_>, all: &[&Call<'_>]) -> Observed {
             why: String::new(),
         },
         access,
-        keys: ranges.map(|it| it.key.to_string()).collect(),
+        keys: ranges.map(KeyRange::label).collect(),
         revision: call.reply.map(|it| it.revision as u64),
         rule: if is_local {
             "a server answers a serializable read from its own store"
@@ -158,10 +163,12 @@ fn observed(world: &World, call: &Call<'_>, all: &[&Call<'_>]) -> Observed {
     }
 }
 
-fn result(result: &Result<Answer, Failure>) -> String {
+fn result(result: &Result<Answer, Failure>, is_single: bool) -> String {
     match result {
         Ok(Answer::Reply(reply)) => match &reply.response {
-            Response::Range(range) if range.kvs.len() == 1 => quoted(&range.kvs[0].value),
+            Response::Range(range) if is_single && range.kvs.len() == 1 => {
+                quoted(&range.kvs[0].value)
+            }
             _ => reply.to_string(),
         },
         Ok(answer) => answer.to_string(),
@@ -175,20 +182,67 @@ fn quoted(value: &Bytes) -> String {
     format!("{head:?}{}", if value.len() > MAX_BYTES { "…" } else { "" })
 }
 
-pub(super) fn copies(world: &World, key: Option<&str>) -> Vec<CopyView> {
-    let key = key.map(Bytes::from);
-    let changed = |store: &crate::etcd::store::Store| Some(store.get(key.as_ref()?)?.mod_revision);
-    let newest = crate::etcd::newest(world).and_then(|it| changed(it.store()));
+/// What each server holds of the keys with this label.
+pub(super) fn copies(world: &World, label: Option<&str>) -> Vec<CopyView> {
+    let clients = world.clients_of::<Etcd>();
+    let calls = clients.flat_map(|(id, it)| it.records().map(move |record| Call::new(id, record)));
+    let mut ranges = calls.flat_map(|it| {
+        it.read
+            .map(|it| it.keys.clone())
+            .into_iter()
+            .chain(it.written)
+    });
+    let keys = ranges.find(|it| Some(&*it.label()) == label);
+    // The latest write and the number of keys tell two states of a range apart.
+    let contents = |server: &Server| {
+        let (keys, store) = (keys.as_ref()?, server.store());
+        let pairs: Vec<_> = store.pairs(keys, 0).take(MAX_COUNTED + 1).collect();
+        let text = match pairs[..] {
+            [] if keys.is_single() => "missing".to_owned(),
+            [pair] if keys.is_single() => quoted(&pair.value),
+            [_] => "1 key".to_owned(),
+            _ if pairs.len() > MAX_COUNTED => format!("over {MAX_COUNTED} keys"),
+            _ => format!("{} keys", pairs.len()),
+        };
+        Some((text, pairs.iter().map(|it| it.mod_revision).max()))
+    };
+    let latest = newest(world).and_then(contents);
     let copy = |node: &Node| {
-        let store = node
-            .server_of::<Etcd>()
-            .map(crate::etcd::server::Server::store);
-        let pair = store.zip(key.as_ref()).map(|(store, key)| store.get(key));
+        let own = node.server_of::<Etcd>().and_then(contents);
         CopyView {
             server: node.id(),
-            value: pair.map(|it| it.map_or("missing".into(), |kv| quoted(&kv.value))),
-            outdated: store.is_some_and(|it| changed(it) != newest),
+            outdated: own.is_some() && own != latest,
+            value: own.map(|(text, _)| text),
         }
     };
     world.nodes().iter().map(copy).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::history::Player;
+    use crate::view::{Judgement, Scope};
+
+    #[test]
+    fn a_serializable_read_of_a_range_at_a_server_that_lags_is_stale() {
+        let script = "until leader; client A open S1; client B open S3; client A put a 1; until client A idle and client B idle and caught up; \
+            partition S3 | S1 S2; client A put b 2; until client A idle and revision = 3 on S2; wait 1ms; client B get \"\" --prefix --consistency s; until client B idle";
+        let mut player = Player::open("protocol etcd\n").unwrap();
+        player.run("timeout S1").unwrap();
+        for line in script.split("; ") {
+            player.run(line).unwrap();
+        }
+        let view = player.history_view(&player.view(&Scope::default()));
+        let read = view.operations.last().unwrap();
+        assert_eq!((read.judgement, read.misses), (Judgement::Stale, Some(1)));
+        assert_eq!(view.key.as_deref(), Some("all keys"));
+        let copies = view
+            .copies
+            .iter()
+            .map(|it| (it.value.as_deref().unwrap(), it.outdated));
+        assert_eq!(
+            copies.collect::<Vec<_>>()[..],
+            [("2 keys", false), ("2 keys", false), ("1 key", true)]
+        );
+    }
 }

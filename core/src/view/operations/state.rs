@@ -73,7 +73,11 @@ pub(super) fn state_line(
         urgency,
         parts,
     };
-    let mut news = [waiting(all), subject.and_then(verdict), summary(all)];
+    let mut news = [
+        waiting(all),
+        subject.and_then(verdict),
+        summary(all, subject),
+    ];
     if subject.is_some_and(|it| it.bar.judgement == Judgement::Violation) {
         news.swap(0, 1);
     }
@@ -117,11 +121,14 @@ fn verdict(it: &Observed) -> News {
     Some((urgency, words![it.bar.client, "'s ", what, verdict]))
 }
 
-fn summary(all: &[Observed]) -> News {
+fn summary(all: &[Observed], subject: Option<&Observed>) -> News {
+    let is_fresh = subject.is_some_and(|it| it.bar.judgement == Judgement::Linearizable);
     let with = |judgement| all.iter().filter(move |it| it.bar.judgement == judgement);
     let mut placed = with(Judgement::Linearizable).peekable();
     let text = if all.is_empty() {
         "No client has called an operation yet."
+    } else if is_fresh && all.iter().any(|it| it.bar.misses.is_some()) {
+        "The history is not linearizable, because an earlier read was stale."
     } else if with(Judgement::Stale).next().is_some()
         || all.iter().any(|it| it.bar.misses.is_some())
     {

@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 
 use super::{CursorView, KeyView, LeaseView, NoteView, ReaderView, RevisionsView, VersionView};
-use crate::etcd::api::{Bytes, Cancellation, KeyRange, KeyValue, Notice, Revision};
+use crate::etcd::api::{Bytes, Cancellation, KeyValue, Notice, Revision};
 use crate::etcd::client::{Client, Observation};
 use crate::etcd::store::Store;
 use crate::etcd::{Etcd, seconds};
@@ -78,19 +78,6 @@ fn key(world: &World, key: &Bytes, versions: &[&KeyValue]) -> KeyView {
     }
 }
 
-fn range_name(keys: &KeyRange) -> String {
-    let key = shortened(&keys.key);
-    if keys.is_single() {
-        key
-    } else if *keys == KeyRange::all() {
-        "all keys".to_owned()
-    } else if *keys == KeyRange::prefix(keys.key.clone()) {
-        format!("{key}…")
-    } else {
-        format!("keys from {key}")
-    }
-}
-
 fn reader(
     world: &World,
     store: &Store,
@@ -105,7 +92,7 @@ fn reader(
         let batch = store.events(&watcher.watch, next.max(first).max(store.compacted()));
         let pending = batch.iter().flat_map(|it| &it.events);
         CursorView {
-            keys: range_name(&watcher.watch.range()),
+            keys: shortened(&watcher.watch.range().label()),
             next,
             received: distinct(watcher.events.iter().map(|it| it.kv.mod_revision)),
             pending: distinct(pending.map(|it| it.kv.mod_revision)),
