@@ -32,7 +32,7 @@ fn example(signature: &Signature) -> Values {
             values.insert(param.name, if is_flag { "on" } else { "" }.to_owned());
         } else if let Some(param) = option.or_else(|| positional.next()) {
             let value = values.entry(param.name).or_default();
-            *value = format!("{value} {word}").trim_start().to_owned();
+            value.extend([if value.is_empty() { "" } else { " " }, word]);
         }
     }
     values

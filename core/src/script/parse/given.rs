@@ -106,7 +106,7 @@ fn read_part(c: &mut Cursor<'_>, part: Part, given: &mut Given, places: &mut Pla
             ));
         }
         Part::Committed => {
-            given.committed = c.count("an index", 0, Given::MAX_ENTRIES as u64)? as u16
+            given.committed = c.count("an index", 0, Given::MAX_ENTRIES as u64)? as u16;
         }
         Part::Promised => given.promised = Some(ballot(c)?),
         Part::Accepted => given.accepted = Some((ballot(c)?, needed(paxos_value(c))?)),

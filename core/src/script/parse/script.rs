@@ -240,16 +240,15 @@ impl Reader {
             let text = text.lines().nth(line as usize - 1)?;
             given::locate(text, line, &self.names, flaw)
         });
-        match located {
-            Some(error) => self.error(error),
-            None => {
-                let lines = self
-                    .given
-                    .iter()
-                    .filter(|(subject, _)| subject.starts_with("given"));
-                let first = lines.map(|(_, line)| *line).min().unwrap_or(1);
-                self.error_at(first, Problem::because(&flaw.reason));
-            }
+        if let Some(error) = located {
+            self.error(error);
+        } else {
+            let lines = self
+                .given
+                .iter()
+                .filter(|(subject, _)| subject.starts_with("given"));
+            let first = lines.map(|(_, line)| *line).min().unwrap_or(1);
+            self.error_at(first, Problem::because(&flaw.reason));
         }
         self.errors.errors.sort_by_key(|error| error.line);
     }

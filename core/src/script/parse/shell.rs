@@ -87,7 +87,7 @@ impl Options {
                 }
                 "-m" => {
                     self.is_persistent =
-                        needed(c.one_of(&[("PERSISTENT", true), ("PERSISTENT_RECURSIVE", false)]))?
+                        needed(c.one_of(&[("PERSISTENT", true), ("PERSISTENT_RECURSIVE", false)]))?;
                 }
                 _ => {}
             }

@@ -96,7 +96,7 @@ fn observed(world: &World, call: &Call, all: &[&Call]) -> Observed {
             access => access,
         },
         keys,
-        revision: answer.and(call.zxid()).map(|it| it.number()),
+        revision: answer.and(call.zxid()).map(crate::ids::Zxid::number),
         rule: rule(world, call, all),
     }
 }
