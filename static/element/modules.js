@@ -5,7 +5,7 @@ import { HAS_PLAIN_MODULE, instantiate } from "./files.js";
 import { normalize } from "./typography.js";
 
 // The words of `show` that the plain module can draw.
-const PLAIN_PARTS = ["", "state", "ring", "log", "tree"];
+const PLAIN_PARTS = ["", "state", "ring", "log"];
 const OTHER_PROTOCOL = /^\s*protocol\b(?!\s+raft\s*(#|$))/i;
 // A longer link is not unpacked here, where nothing limits its size.
 const MAX_LINK = 8000;

@@ -1,6 +1,11 @@
 //! The functions of the calculus that the page needs. In the browser they are the browser's own,
 //! which weigh nothing; elsewhere, as in tests, the standard library's.
 
+/// Limits a value. `f64::clamp` would bring the code that prints floats, for the message of its panic.
+pub(crate) fn clamp(value: f64, least: f64, most: f64) -> f64 {
+    value.max(least).min(most)
+}
+
 #[cfg(target_arch = "wasm32")]
 mod by {
     use js_sys::Math;

@@ -148,6 +148,8 @@ macro_rules! systems {
             /// What must hold at every instant.
             pub fn properties(self) -> Vec<&'static Property> {
                 match self {
+                    // The table would keep the code of the checks in a build that cannot run them.
+                    $(Self::$Name if !cfg!(all($(feature = $feature)?)) => Vec::new(),)*
                     $(Self::$Name => {
                         let invariants = <$room::Server as Program>::INVARIANTS.iter();
                         invariants.map(|invariant| &invariant.property).collect()

@@ -508,8 +508,8 @@ fn links(world: &World) -> Vec<LinkView> {
         (Endpoint::Server(_), Endpoint::Client(_)) => Some((b, a)),
         _ => None,
     });
-    let clients: BTreeSet<(Endpoint, Endpoint)> =
-        in_use.chain(beside).chain(hosted).chain(cut).collect();
+    let mut clients = BTreeSet::new();
+    clients.extend(in_use.chain(beside).chain(hosted).chain(cut));
     between_servers
         .chain(clients)
         .map(|(a, b)| {

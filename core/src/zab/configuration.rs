@@ -57,8 +57,11 @@ impl Configuration {
         voters: impl IntoIterator<Item = (ServerId, u32)>,
         observers: impl IntoIterator<Item = ServerId>,
     ) -> Result<Self, ConfigurationError> {
-        let voters: BTreeMap<_, _> = voters.into_iter().collect();
-        let observers: BTreeSet<_> = observers.into_iter().collect();
+        // `collect` would add a copy of the sorting code to the download for each type of iterator.
+        let mut members = (BTreeMap::new(), BTreeSet::new());
+        members.0.extend(voters);
+        members.1.extend(observers);
+        let (voters, observers) = members;
         if voters.values().all(|weight| *weight == 0) {
             return Err(ConfigurationError::NoVoter);
         }

@@ -78,7 +78,10 @@ impl Members {
     ) -> Self {
         let voters = voters.into_iter().map(|id| (id, Part::Votes));
         let observers = observers.into_iter().map(|id| (id, Part::Observes));
-        Self(voters.chain(observers).collect())
+        // `collect` would add a copy of the sorting code to the download for each type of iterator.
+        let mut members = BTreeMap::new();
+        members.extend(voters.chain(observers));
+        Self(members)
     }
 
     fn with_part(&self, part: Part) -> impl Iterator<Item = ServerId> + '_ {

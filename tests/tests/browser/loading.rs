@@ -51,7 +51,7 @@ fn downloads(browser: &Browser, end: &str) -> Value {
 
 #[test]
 fn a_raft_figure_downloads_only_the_files_of_its_budget() {
-    let site = site(&FIGURE.replace("ring", "'state ring log tree'"));
+    let site = site(&FIGURE.replace("ring", "'state ring log'"));
     let browser = running(&site);
     browser.hover("[data-server=S2]");
     browser.click("[data-server=S1]");

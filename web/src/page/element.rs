@@ -129,10 +129,15 @@ fn span(ms: f64) -> Result<Duration, JsError> {
     if (0.0..=LONGEST_MS).contains(&ms) {
         Ok(Duration::from_micros((ms * 1_000.0).round() as u64))
     } else {
-        Err(JsError::new(&format!(
-            "expected milliseconds between 0 and {LONGEST_MS}, found {ms}"
-        )))
+        let expected = format!("milliseconds between 0 and {}", LONGEST_MS as u64);
+        Err(wrong_number(&expected, ms))
     }
+}
+
+/// The browser prints the number, because Rust's code for that is large.
+fn wrong_number(expected: &str, found: f64) -> JsError {
+    let text = js_sys::JsString::from(format!("expected {expected}, found "));
+    JsError::new(&String::from(text.concat(&found.into())))
 }
 
 #[wasm_bindgen]
@@ -296,8 +301,7 @@ impl Handle {
         } else {
             Speed::from_factor(factor)
         };
-        let speed = speed
-            .ok_or_else(|| JsError::new(&format!("expected a speed above 0, found {factor}")))?;
+        let speed = speed.ok_or_else(|| wrong_number("a speed above 0", factor))?;
         self.shell.model.borrow_mut().set_speed(speed);
         self.shell.changed();
         Ok(())

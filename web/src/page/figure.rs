@@ -99,7 +99,7 @@ fn below(app: &App, parts: Parts) -> Html {
                     />
                 </section>
             }
-            if parts.tree {
+            if FULL && parts.tree {
                 <section class="room-panels" role="group" aria-label="Znodes">
                     <Znodes shown={shown.clone()} tree_of={desk.tree_of} lit={desk.light.clone()} brief=true on={on.clone()} />
                 </section>

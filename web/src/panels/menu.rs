@@ -7,6 +7,7 @@ use yew::prelude::*;
 use super::offer;
 use crate::browser::focus::{focused_within, rove};
 use crate::input::intent::Intent;
+use crate::number::num;
 use crate::run::action::Action;
 use crate::run::desk::{Menu, Refusal};
 use crate::said::offers::Offer;
@@ -172,8 +173,8 @@ fn keep_inside(list: &HtmlElement, menu: &Menu) {
     let (x, y) = (x / scale, y / scale);
     let style = list.style();
     // These are valid values of these properties.
-    let _ = style.set_property("left", &format!("{x}px"));
-    let _ = style.set_property("top", &format!("{y}px"));
+    let _ = style.set_property("left", &format!("{}px", num(x)));
+    let _ = style.set_property("top", &format!("{}px", num(y)));
 }
 
 fn walk(list: &NodeRef, on: &Callback<Action>) -> Callback<KeyboardEvent> {

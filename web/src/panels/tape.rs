@@ -8,6 +8,7 @@ use yew::prelude::*;
 use super::parts::clock;
 use crate::browser::frames::millis as milliseconds;
 use crate::fixed::Fixed;
+use crate::maths;
 use crate::number::fine;
 use crate::run::action::Action;
 use crate::run::snapshot::{Marked, Snapshot};
@@ -95,7 +96,7 @@ fn place(event: &PointerEvent, scale: Time) -> Time {
     let bar: HtmlElement = event.target_unchecked_into();
     let edges = bar.get_bounding_client_rect();
     let way = (f64::from(event.client_x()) - edges.left()) / edges.width().max(1.0);
-    Time::from_micros((way.clamp(0.0, 1.0) * milliseconds(scale) * 1_000.0) as u64)
+    Time::from_micros((maths::clamp(way, 0.0, 1.0) * milliseconds(scale) * 1_000.0) as u64)
 }
 
 fn nudge(shown: &Fixed<Snapshot>, scale: Time, on: &Callback<Action>) -> Callback<KeyboardEvent> {

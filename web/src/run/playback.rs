@@ -42,7 +42,7 @@ impl Speed {
         if place > FASTEST + NOTCH / 2.0 {
             Self::Most
         } else {
-            Self::Scaled(place.clamp(SLOWEST, FASTEST))
+            Self::Scaled(maths::clamp(place, SLOWEST, FASTEST))
         }
     }
 
@@ -56,7 +56,7 @@ impl Speed {
 
     /// The speed that runs at this multiple of real time.
     pub fn from_factor(factor: f64) -> Option<Self> {
-        (factor > 0.0).then(|| Self::Scaled(maths::log10(factor).clamp(SLOWEST, FASTEST)))
+        (factor > 0.0).then(|| Self::Scaled(maths::clamp(maths::log10(factor), SLOWEST, FASTEST)))
     }
 
     /// As it stands beside the slider: `100× slower`, `2.5× faster`, `real time`. The servers take

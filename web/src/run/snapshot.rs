@@ -158,7 +158,8 @@ pub fn take(model: &mut Model, desk: &Desk, view: &Rc<View>) -> Snapshot {
     } else {
         Vec::new()
     };
-    let tree_wanted = desk.shows_tree();
+    let tree_wanted = crate::FULL && desk.shows_tree();
+    let lists_clients = crate::FULL && desk.tab == Tab::Clients;
     let tree_of = desk.tree_of.unwrap_or_else(|| foremost(view));
     let shared = (desk.dialog == Some(Dialog::Share))
         .then(|| (model.script().into(), model.fragment().into()));
@@ -177,7 +178,7 @@ pub fn take(model: &mut Model, desk: &Desk, view: &Rc<View>) -> Snapshot {
         },
         watches: match desk.tree_of {
             Some(server) if tree_wanted => view::watches_of(player.world(), server),
-            _ if tree_wanted || desk.tab == Tab::Clients => all_watches(player.world()),
+            _ if tree_wanted || lists_clients => all_watches(player.world()),
             _ => Vec::new(),
         },
         told: if tree_wanted {
@@ -185,7 +186,7 @@ pub fn take(model: &mut Model, desk: &Desk, view: &Rc<View>) -> Snapshot {
         } else {
             Vec::new()
         },
-        sessions: if desk.tab == Tab::Clients {
+        sessions: if lists_clients {
             sessions(player.world())
         } else {
             Vec::new()

@@ -7,7 +7,7 @@ use yew::prelude::*;
 use super::client_class;
 use super::geometry::Point;
 use super::marks::Mark;
-use crate::number::num;
+use crate::number::{fine, num};
 use crate::said::facts;
 
 /// How many characters fit under a client: of an operation, and of what a recipe has.
@@ -158,7 +158,7 @@ pub(crate) fn ClientNode(props: &ClientNodeProps) -> Html {
         <g class={classes!("guest", colour)} transform={format!("translate({} {})", num(at.x), num(at.y))}>
             // What it asks stays outside, so that the name of the button is what one sees in it.
             <g {class} role="button" tabindex={props.mark.tab_index()}
-                aria-label={guest.name.clone()} transform={format!("scale({scale})")}
+                aria-label={guest.name.clone()} transform={format!("scale({})", fine(scale))}
                 data-client={guest.id.to_string()} data-state={guest.state} data-paused={guest.paused.to_string()} data-recipe={guest.recipe}>
                 <circle class="halo" r="26" />
                 { for (guest.told > 0).then(|| html! { <rect key={guest.told} class="tripped" x="-20" y="-16" width="40" height="32" rx="9" /> }) }

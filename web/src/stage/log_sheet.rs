@@ -1,5 +1,6 @@
 //! Where the log's columns and rows lie.
 
+use crate::maths;
 use crate::run::log_window::LogWindow;
 
 /// Columns that have room for an operation in words: the widest that holds the whole log is taken.
@@ -38,7 +39,7 @@ pub(crate) struct Sheet {
 
 /// How much larger everything is in a picture of this width.
 fn scale(width: f64) -> f64 {
-    (width / PLAIN).clamp(1.0, 1.35)
+    maths::clamp(width / PLAIN, 1.0, 1.35)
 }
 
 /// How many columns of a log that ends at `end` fit into a picture of this width.

@@ -372,9 +372,8 @@ impl World {
 
     /// All clients by the session that they hold.
     pub fn clients_by_session(&self) -> BTreeMap<SessionId, ClientId> {
-        let clients = self.clients();
-        clients
-            .filter_map(|(id, node)| Some((node.process.session()?.session, id)))
-            .collect()
+        let (clients, mut all) = (self.clients(), BTreeMap::new());
+        all.extend(clients.filter_map(|(id, node)| Some((node.process.session()?.session, id))));
+        all
     }
 }

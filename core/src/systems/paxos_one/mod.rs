@@ -230,7 +230,9 @@ impl Program for Server {
     }
 
     fn volatile(&self) -> Vec<String> {
-        let learned = self.learned.map(|it| format!("the news that {} is chosen", it.word()));
+        let learned = self
+            .learned
+            .map(|it| format!("the news that {} is chosen", it.word()));
         let proposal = self.proposer.wanted.filter(|_| learned.is_none());
         let proposal = proposal.map(|it| format!("the request to propose {}", it.word()));
         learned.into_iter().chain(proposal).collect()

@@ -228,10 +228,13 @@ impl Program for Server {
     }
 
     fn volatile(&self) -> Vec<String> {
-        let open = self.transactions.open().find_map(|(txn, phase)| match phase {
-            Phase::Asking(_) => Some(format!("the votes for {txn}")),
-            _ => None,
-        });
+        let open = self
+            .transactions
+            .open()
+            .find_map(|(txn, phase)| match phase {
+                Phase::Asking(_) => Some(format!("the votes for {txn}")),
+                _ => None,
+            });
         let refusal = self.refuses.then(|| "the request to vote no".to_owned());
         open.into_iter().chain(refusal).collect()
     }

@@ -191,8 +191,8 @@ impl<'a> Ground<'a> {
         match (self.raft(of), self.zab(of)) {
             (Some(replica), _) => replica.configuration().is_quorum(self.quorum(), agrees),
             (_, Some(replica)) => {
-                let agreeing = self.voters(of).into_iter().filter(|id| agrees(*id));
-                let agreeing: BTreeSet<ServerId> = agreeing.collect();
+                let mut agreeing = BTreeSet::new();
+                agreeing.extend(self.voters(of).into_iter().filter(|id| agrees(*id)));
                 replica.membership().has_all_quorums(&agreeing)
             }
             _ => false,
@@ -320,7 +320,8 @@ pub(super) fn hindrances(
     from: ServerId,
     term: &str,
 ) -> Vec<Part> {
-    let kinds: BTreeSet<Obstacle> = hindered.iter().map(|(_, obstacle)| *obstacle).collect();
+    let mut kinds = BTreeSet::new();
+    kinds.extend(hindered.iter().map(|(_, obstacle)| *obstacle));
     let clause = |kind: Obstacle| {
         let of_kind = hindered.iter().filter(|(_, obstacle)| *obstacle == kind);
         let servers: Vec<ServerId> = of_kind.map(|(server, _)| *server).collect();

@@ -60,6 +60,19 @@ const PAGE: &str = r#"<!doctype html>
           crash S3
         </script>
       </quorum-scope>
+      <quorum-scope show="state revisions" start="until compacted = 3">
+        <script type="text/plain">
+          protocol etcd
+          until leader
+          client B watch "" --prefix
+          client C lock printer
+          client A put job new
+          wait 400ms
+          isolate B
+          client A del job
+          client A compact 3
+        </script>
+      </quorum-scope>
     </main>
   </body>
 </html>"#;
@@ -92,7 +105,7 @@ const PREPARE: &str = "
 ";
 
 /// What is opened one after the other, each to be judged.
-const STEPS: [&str; 17] = [
+const STEPS: [&str; 22] = [
     "",
     "drawer()",
     "press('[role=tab]:nth-child(2)')",
@@ -109,7 +122,12 @@ const STEPS: [&str; 17] = [
     "press('.co-switch [role=group] :nth-child(3)')",
     "press('.co-switch [role=group] :nth-child(4)')",
     "press('.co-switch [role=group] :nth-child(1)')",
+    "press('.edit-state')",
     "press('[data-protocol=both]')",
+    "press('[data-protocol=raft]')",
+    "document.querySelector('quorum-scope').load('protocol etcd\\nput color red\\nlock printer')",
+    "await document.querySelector('quorum-scope').advance(900)",
+    "press('[role=tab]:nth-child(2)')",
 ];
 
 /// What axe objects to in the laboratory, by more rules than those of WCAG.

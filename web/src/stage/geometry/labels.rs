@@ -105,7 +105,7 @@ impl Label {
         let half = long / 2.0;
         Self {
             at: Point::new(
-                outer * (room - 2.0 - half).clamp(0.0, half),
+                outer * maths::clamp(room - 2.0 - half, 0.0, half),
                 node / FACE * TIMER + LINE / 2.0 + 3.0,
             ),
             anchor: Anchor::Middle,

@@ -59,7 +59,7 @@ impl Layout {
         // servers; where they lie decides how deep it bends.
         let ray = maths::cos(half);
         let handle = if ray > 0.05 {
-            ((8.0 * depth / ray - 2.0 * end) / 6.0).clamp(-end, end)
+            maths::clamp((8.0 * depth / ray - 2.0 * end) / 6.0, -end, end)
         } else {
             0.0
         };

@@ -91,7 +91,7 @@ pub(super) fn of_radius(size: Size, servers: usize, words: Words, ring: f64) -> 
         centre: Point::new(size.width / 2.0, 0.0),
         ring,
         node,
-        disc: (node * 0.3).clamp(7.5, 9.0),
+        disc: maths::clamp(node * 0.3, 7.5, 9.0),
         terse: false,
         servers: Vec::with_capacity(servers),
         clients: Vec::new(),
@@ -160,5 +160,5 @@ fn node_radius(size: Size, servers: usize, ring: f64) -> f64 {
         let gap = 2.0 * ring * maths::sin(TAU / 2.0 / servers as f64);
         (ring * OF_RING).min(gap * OF_GAP)
     };
-    wanted.clamp(NODE.0, NODE.1)
+    maths::clamp(wanted, NODE.0, NODE.1)
 }

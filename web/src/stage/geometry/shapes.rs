@@ -156,7 +156,7 @@ impl Segment {
             return (point - self.from).length();
         }
         let offset = point - self.from;
-        let fraction = ((offset.x * way.x + offset.y * way.y) / square).clamp(0.0, 1.0);
+        let fraction = maths::clamp((offset.x * way.x + offset.y * way.y) / square, 0.0, 1.0);
         (point - self.at(fraction)).length()
     }
 
@@ -232,8 +232,9 @@ impl Area {
     #[must_use]
     pub(crate) fn within(self, picture: Size) -> Self {
         const RIM: f64 = 4.0;
-        let least =
-            |start: f64, length: f64, whole: f64| start.clamp(RIM, (whole - length - RIM).max(RIM));
+        let least = |start: f64, length: f64, whole: f64| {
+            maths::clamp(start, RIM, (whole - length - RIM).max(RIM))
+        };
         Self {
             corner: Point::new(
                 least(self.corner.x, self.size.width, picture.width),
