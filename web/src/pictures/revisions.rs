@@ -160,7 +160,11 @@ impl<'a> Sheet<'a> {
             is_behind.then_some("pi-old"),
             (!server.up).then_some("co-absent")
         );
-        self.button(Target::Server(server.id), class, content)
+        html! {
+            <g data-server={server.id.to_string()} data-up={server.up.to_string()}>
+                { self.button(Target::Server(server.id), class, content) }
+            </g>
+        }
     }
 
     fn keys(&mut self) {
