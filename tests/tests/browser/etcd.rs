@@ -66,7 +66,7 @@ fn the_form_sends_what_is_typed_and_the_picture_shows_it_as_text() {
     page.wait_until("$('.operation code').textContent.includes('img')");
     page.push("Send");
     page.advance(500);
-    page.wait_until("$('.re-live .pi-value')?.textContent.startsWith('<img')");
+    page.wait_until("$('.re-live title')?.textContent.includes('<img src=x>')");
     assert_eq!(page.eval("$$('img').length"), 0);
 }
 
