@@ -36,6 +36,12 @@ pub(crate) fn fitted(text: &str, room: f64, size: f64) -> Option<String> {
     } else {
         &kept
     };
+    // Speech input ignores what stands in brackets, so half a bracket would not be found either.
+    let is_open = kept.matches('(').count() > kept.matches(')').count();
+    let kept = kept
+        .split_once('(')
+        .filter(|_| is_open)
+        .map_or(kept, |it| it.0);
     let kept = kept.trim_end_matches(|letter: char| !letter.is_alphanumeric());
     (kept.chars().count() >= 3).then(|| format!("{kept}…"))
 }
@@ -49,6 +55,7 @@ mod tests {
         assert_eq!(fitted("create /app", 200.0, 12.0).unwrap(), "create /app");
         assert_eq!(fitted("create /app", 60.0, 12.0).unwrap(), "create…");
         assert_eq!(fitted("create /app", 24.0, 12.0), None);
+        assert_eq!(fitted("txn if (mod a = 2)", 95.0, 12.0).unwrap(), "txn if…");
         assert_eq!(
             fitted("create /app/one", 84.0, 12.0).unwrap(),
             "create /app…"
