@@ -27,8 +27,9 @@ struct Cluster {
 
 impl Cluster {
     fn new(protocol: &str, servers: u16) -> Self {
+        // In chunks of the usual size, a snapshot of 100,000 keys would block the simulated disk until requests time out.
         let script = script::parse(&format!(
-            "protocol {protocol}\nservers {servers}\nset snapshot-every 1000"
+            "protocol {protocol}\nservers {servers}\nset snapshot-every 1000\nset snapshot-chunk 1073741824"
         ))
         .unwrap();
         let mut world = World::new(script.header.world().unwrap());
