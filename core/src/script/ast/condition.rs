@@ -144,7 +144,7 @@ pub enum Fact {
     },
     /// `S2 entry 5 term 3`: the server's log has this entry, with such a term. Of a crashed server, the disk counts.
     Entry {
-        /// Whose log. The word `leader` makes the fact false while there is none.
+        /// The server whose log it is. The word `leader` makes the fact false while there is none.
         server: ServerRef,
         /// The index. Under Zab, the position among the transactions that the log holds, from 1.
         index: u64,
