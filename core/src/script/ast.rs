@@ -7,6 +7,7 @@ pub(super) mod command;
 pub(super) mod condition;
 pub(super) mod operation;
 pub(super) mod recipe;
+pub(super) mod service_setting;
 pub(super) mod setting;
 pub(super) mod setting_value;
 pub(super) mod value;

@@ -9,7 +9,7 @@ use crate::bandwidth::Bandwidth;
 use crate::defaults::defaults;
 use crate::ids::ServerId;
 use crate::server::{self, ByProtocol, Durable, Protocol};
-use crate::spec::{Ability, Replication};
+use crate::spec::{Ability, Replication, ServiceSettings};
 use crate::systems::{Log, Manual, System, Timeouts};
 use crate::time::{Duration, Time};
 use crate::zookeeper::{self, Ensemble, Members, Service};
@@ -70,6 +70,8 @@ defaults! {
         pub timeouts: Timeouts = Timeouts::default(),
         /// The state that the servers start from.
         pub given: GivenState = GivenState::default(),
+        /// The settings that only one service has.
+        pub service: ServiceSettings = ServiceSettings::default(),
     }
 }
 

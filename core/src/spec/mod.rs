@@ -4,6 +4,7 @@
 //! they run. A new protocol then gets the commands, conditions and faults that fit its abilities.
 
 mod call;
+mod setting;
 
 use std::ops::RangeInclusive;
 
@@ -13,6 +14,8 @@ use crate::{raft, zab, zookeeper};
 
 pub(crate) use call::{Argument, Mistake};
 pub use call::{Call, Param, Position, Signature, Type};
+pub(crate) use setting::{Limit, Range, SettingSpec};
+pub use setting::{ServiceSetting, ServiceSettings};
 
 /// Everything that can be said of a protocol without running it.
 #[derive(Clone, Debug)]
@@ -32,6 +35,8 @@ pub struct Spec {
     pub tool: Option<&'static str>,
     /// Words of ZooKeeper, each with the replacement that an error suggests.
     pub(crate) equivalents: &'static [(&'static str, &'static str)],
+    /// Its own settings. Their values are in `Settings::service`.
+    pub(crate) settings: &'static [&'static SettingSpec],
     /// How many servers a script gets by default, within the limits of the manual.
     pub(crate) usual_servers: u16,
     pub(crate) traits: &'static Traits,
@@ -112,6 +117,7 @@ impl Spec {
         tool: None,
         usual_servers: 5,
         equivalents: &[],
+        settings: &[],
         traits: &Traits::OF_SMALL_SYSTEMS,
         abilities: &[Clients, ClientConnections],
         replica_rules: &[],

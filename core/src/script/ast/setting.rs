@@ -15,7 +15,7 @@ use crate::script::parse::cursor::{Cursor, Parsed};
 use crate::script::parse::error::Error;
 use crate::server::{Known, Protocol};
 use crate::sim::{self, Given, given};
-use crate::spec::Ability;
+use crate::spec::{Ability, ServiceSetting};
 use crate::systems::System;
 use crate::time::Duration;
 
@@ -51,6 +51,8 @@ macro_rules! settings {
             $(#[doc = concat!($text, ".")] $variant($kind),)*
             /// The state that one server starts from. It is written as a `given` line, without `set`.
             Given(Given),
+            /// A setting that a service declares for itself.
+            Service(ServiceSetting),
         }
 
         /// How each setting is read.
@@ -61,12 +63,16 @@ macro_rules! settings {
         }),)*];
 
         impl Setting {
-            /// The names of all settings, in the order of the documentation.
+            /// The names of all settings but those that a service declares, in the order of the documentation.
             pub const NAMES: &'static [&'static str] = &[$($name),*];
 
             /// Every setting with the value that it has in a world with these settings.
             pub fn all(of: &sim::Settings) -> Vec<Self> {
-                vec![$(Self::$variant(of.$($field).+.get())),*]
+                let mut all = vec![$(Self::$variant(of.$($field).+.get())),*];
+                for spec in of.protocol.spec().settings {
+                    all.push(Self::Service(ServiceSetting { spec, value: of.service.get(spec) }));
+                }
+                all
             }
 
             /// Changes the settings of a world.
@@ -77,6 +83,7 @@ macro_rules! settings {
                         to.given.0.retain(|it| it.server != given.server);
                         to.given.0.push(given);
                     }
+                    Self::Service(setting) => to.service.set(setting),
                 }
             }
 
@@ -85,6 +92,7 @@ macro_rules! settings {
                 match self {
                     $(Self::$variant(_) => $name,)*
                     Self::Given(_) => "given",
+                    Self::Service(setting) => setting.spec.name,
                 }
             }
 
@@ -96,6 +104,7 @@ macro_rules! settings {
                         given::Kind::Zab => &[Whose::Zab],
                         given::Kind::Paxos => &[Whose::System(System::PaxosOne)],
                     },
+                    Self::Service(_) => &[Whose::Service],
                 }
             }
 
@@ -104,6 +113,7 @@ macro_rules! settings {
                 match self {
                     $(Self::$variant(_) => $text,)*
                     Self::Given(_) => "The state that a server starts from",
+                    Self::Service(setting) => setting.spec.text,
                 }
             }
 
@@ -112,6 +122,7 @@ macro_rules! settings {
                 match self {
                     $(Self::$variant(value) => Value::$kind(*value),)*
                     Self::Given(given) => Value::Count(given.server.number() as u32),
+                    Self::Service(setting) => setting.typed(),
                 }
             }
         }
@@ -274,7 +285,10 @@ impl Setting {
 
     /// Whether a script of this protocol may have the setting.
     pub fn applies_to(&self, protocol: Protocol) -> bool {
-        applies_to(self.whose(), protocol)
+        match self {
+            Self::Service(setting) => protocol.spec().settings.contains(&setting.spec),
+            _ => applies_to(self.whose(), protocol),
+        }
     }
 
     /// The line of a header that makes this setting.
@@ -292,8 +306,11 @@ impl Setting {
             Some(protocol) if applies_to(row.whose, protocol) => Known::Under(protocol),
             _ => known(row.whose),
         };
-        match cursor.one_known(&ROWS, known_here)? {
-            Some(row) => row.kind.read(row.name, cursor),
+        if let Some(row) = cursor.one_known(&ROWS, known_here)? {
+            return row.kind.read(row.name, cursor);
+        }
+        match ServiceSetting::parse(cursor)? {
+            Some(setting) => Ok(Self::Service(setting)),
             None => cursor.unexpected(),
         }
     }

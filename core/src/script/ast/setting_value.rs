@@ -12,7 +12,7 @@ use crate::time::Duration;
 pub(in crate::script) type Count = u32;
 pub(in crate::script) type Switch = bool;
 
-const SWITCHES: [(&str, Switch); 2] = [("on", true), ("off", false)];
+pub(super) const SWITCHES: [(&str, Switch); 2] = [("on", true), ("off", false)];
 const PRE_VOTES: [(&str, PreVote); 3] = [
     ("on", PreVote::On),
     ("off", PreVote::Off),

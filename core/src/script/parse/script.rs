@@ -12,6 +12,7 @@ use super::shell::is_set_of_znode;
 use super::step::{HEADER, HeaderLine, SERVERS, header_line, step};
 use super::typography::is_invisible;
 use crate::script::ast::command::Command;
+use crate::script::ast::service_setting::above_limit;
 use crate::script::ast::setting::{OBSERVERS, Setting};
 use crate::script::ast::{Header, Located, Script, Step};
 use crate::script::limits::{MAX_ERRORS, MAX_LINE, MAX_SCRIPT_BYTES, MAX_STEPS, MAX_TIME};
@@ -213,6 +214,12 @@ impl Reader {
             return None;
         }
         let settings = self.header.world().ok()?;
+        if let Some((subjects, problem)) = above_limit(&settings) {
+            let line = subjects.iter().find_map(|it| self.given.get(it));
+            self.error_at(line.copied().unwrap_or(1), problem);
+            self.errors.errors.sort_by_key(|error| error.line);
+            return None;
+        }
         match settings_warnings(&settings) {
             Ok(faults) => {
                 if let Err(flaw) = settings.given.complete(&settings) {
