@@ -3,6 +3,7 @@
 use quorumscope_core::bandwidth::Bandwidth;
 use quorumscope_core::raft::{Membership, PreVote};
 use quorumscope_core::script::{Header, Percent, Setting, Span};
+use quorumscope_core::search::draw_service_settings;
 use quorumscope_core::sim::Settings;
 use quorumscope_core::spec::Replication;
 use quorumscope_core::time::Duration;
@@ -78,10 +79,8 @@ impl Clocks {
 /// Draws a cluster.
 pub(super) fn header(seed: u64, options: &Options, dice: &mut Dice) -> Header {
     let size = dice.weighted(&SIZES);
-    let size = options.protocol.system().map_or(size, |system| {
-        let sizes = &system.manual().servers;
-        size.clamp(*sizes.start(), *sizes.end())
-    });
+    let sizes = &options.protocol.spec().manual.servers;
+    let size = size.clamp(*sizes.start(), *sizes.end());
     let mut settings = Vec::new();
     network(&mut settings, dice);
     timing(&mut settings, dice);
@@ -95,14 +94,16 @@ pub(super) fn header(seed: u64, options: &Options, dice: &mut Dice) -> Header {
     }
     hardware(&mut settings, &mut Beside::Settings.dice(seed));
     settings.retain(|setting| setting.applies_to(options.protocol));
-    Header {
+    let mut header = Header {
         protocol: options.protocol,
         servers: options.servers.unwrap_or(size),
         seed,
         settings,
         rules_off: options.off.clone(),
         ..Header::default()
-    }
+    };
+    draw_service_settings(&mut header);
+    header
 }
 
 /// Three runs of four have a network that is more or less unreliable.

@@ -23,7 +23,7 @@ pub(crate) mod linearizability;
 mod lost;
 mod raft;
 mod service;
-mod services;
+pub(crate) mod services;
 mod systems;
 #[cfg(test)]
 mod tests;
@@ -77,15 +77,20 @@ pub struct Violation {
 
 /// The first violation of each invariant, in the order in which they were seen.
 #[derive(Clone, Debug, Default)]
-struct Violations(Vec<Violation>);
+pub(crate) struct Violations(Vec<Violation>);
 
 impl Violations {
-    fn holds(&self, invariant: &str) -> bool {
+    pub(crate) fn holds(&self, invariant: &str) -> bool {
         self.0.iter().all(|it| it.invariant != invariant)
     }
 
     #[cold]
-    fn add(&mut self, world: &World, invariant: &'static str, Clash { what, facts }: Clash) {
+    pub(crate) fn add(
+        &mut self,
+        world: &World,
+        invariant: &'static str,
+        Clash { what, facts }: Clash,
+    ) {
         if self.holds(invariant) {
             self.0.push(Violation {
                 invariant,
@@ -354,7 +359,7 @@ impl Monitor {
             (property, own)
         });
         let of_raft = raft::PROPERTIES.iter().map(|it| (it, Some(Protocol::Raft)));
-        let of_others = services::SERVICES.iter().flat_map(|service| {
+        let of_others = services::all().flat_map(|service| {
             let properties = service.properties.iter();
             properties.map(|it| (it, Some(service.protocol)))
         });

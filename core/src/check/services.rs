@@ -1,4 +1,4 @@
-//! The invariants of services other than ZooKeeper. Each service has a folder beside this file.
+//! The invariants of services other than ZooKeeper. Each service implements [`ServiceChecker`].
 
 use std::fmt::Debug;
 use std::panic::{RefUnwindSafe, UnwindSafe};
@@ -7,10 +7,10 @@ use super::{Property, Violations, etcd};
 use crate::ids::ServerId;
 use crate::raft::Index;
 use crate::sim::World;
-use crate::systems::{Protocol, System};
+use crate::systems::{Protocol, System, enabled};
 
 /// What watches the run of one service.
-pub(super) trait ServiceChecker: Debug + Send + Sync + UnwindSafe + RefUnwindSafe {
+pub(crate) trait ServiceChecker: Debug + Send + Sync + UnwindSafe + RefUnwindSafe {
     /// Looks at a server after an event. `log_from` is the lowest index that the event changed in its log.
     fn look_at(
         &mut self,
@@ -33,12 +33,12 @@ impl Clone for Box<dyn ServiceChecker> {
 }
 
 /// The invariants of one service.
-pub(super) struct Service {
-    pub(super) protocol: Protocol,
-    pub(super) properties: &'static [Property],
+pub(crate) struct Service {
+    pub(crate) protocol: Protocol,
+    pub(crate) properties: &'static [Property],
     /// For each rule of the service, the invariants that are violated without it.
-    pub(super) lost: &'static [(&'static str, &'static [&'static str])],
-    pub(super) checker: fn() -> Box<dyn ServiceChecker>,
+    pub(crate) lost: &'static [(&'static str, &'static [&'static str])],
+    pub(crate) checker: fn() -> Box<dyn ServiceChecker>,
 }
 
 const ETCD: Service = Service {
@@ -48,9 +48,16 @@ const ETCD: Service = Service {
     checker: || Box::<etcd::Checker>::default(),
 };
 
-/// Every service whose Cargo feature is on.
-pub(super) const SERVICES: &[Service] = if cfg!(feature = "etcd") { &[ETCD] } else { &[] };
+/// Every service, or `None` if its Cargo feature is off.
+const SERVICES: &[Option<&Service>] = &[
+    // The comment keeps one service on each line.
+    enabled(cfg!(feature = "etcd"), &ETCD),
+];
+
+pub(super) fn all() -> impl Iterator<Item = &'static Service> {
+    SERVICES.iter().flatten().copied()
+}
 
 pub(super) fn of(protocol: Protocol) -> Option<&'static Service> {
-    SERVICES.iter().find(|it| it.protocol == protocol)
+    all().find(|it| it.protocol == protocol)
 }

@@ -20,7 +20,7 @@ use crate::time::{Duration, Time};
 
 pub use dice::Dice;
 pub use shrink::{Shrinker, Unbroken};
-pub use storm::storm;
+pub use storm::{draw_service_settings, storm};
 
 /// How long a random run lasts.
 const LENGTH: Duration = Duration::from_millis(3_000);

@@ -7,6 +7,8 @@
 mod service;
 mod small;
 
+pub use service::draw_service_settings;
+
 use super::dice::Dice;
 use crate::script::{Header, Names, Protocol, Script, Step, parse_command_with};
 use crate::spec::Ability;
@@ -79,7 +81,7 @@ pub fn storm(header: &Header, seed: u64, length: Duration) -> Script {
     if let Some(system) = storm.protocol.system() {
         storm.exercise(system, &header);
     } else if let Some(service) = storm.protocol.service() {
-        storm.serve(service);
+        storm.serve(service, &header.world().unwrap_or_default());
     } else {
         // Under ZooKeeper, a seed keeps its lines whichever protocol runs them, and the world refuses some.
         storm.strike(&FAULTS, &[40, 150, 500]);

@@ -48,6 +48,11 @@ pub use program::{
 pub use service::{ServiceDisk, ServiceFact, ServiceMessage, ServiceWrite};
 pub use timeouts::Timeouts;
 
+/// A row of a table, or `None` if its Cargo feature is off. The linker then drops the code that the row refers to.
+pub(crate) const fn enabled<T: ?Sized>(is_on: bool, row: &'static T) -> Option<&'static T> {
+    if is_on { Some(row) } else { None }
+}
+
 list::systems! {
     zookeeper {
         /// Its servers replicate commands by Raft.

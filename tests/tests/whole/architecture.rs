@@ -107,7 +107,7 @@ const CORE_LAYERS: &str = "defaults erased time bandwidth ids digest random dice
 const REGISTRY: &str = "core/src/sim/host/registry.rs";
 
 /// Code that belongs to ZooKeeper, to a list of all protocols, or to the comparison of Raft with Zab.
-const NOT_SHARED: [&str; 9] = [
+const NOT_SHARED: &[&str] = &[
     "core/src/server/",
     "core/src/systems/",
     "core/src/spec/",
@@ -117,6 +117,12 @@ const NOT_SHARED: [&str; 9] = [
     "core/src/check/zab/",
     "cli/src/bench.rs",
     "etcd",
+    "chubby",
+    "quorum_store",
+    "chord",
+    "core/src/rpc/",
+    "core/src/cdn/",
+    "mapreduce",
 ];
 
 /// The path and the code of each file in a folder, without comments and tests.

@@ -2,16 +2,53 @@
 //!
 //! Leases last a second or more, so some faults last longer than those of other runs.
 
-use super::{ELECTED, FAULTS, Fault, READER, Storm};
+use super::{Dice, ELECTED, FAULTS, Fault, READER, Storm};
+use crate::script::{Header, Setting, parse};
+use crate::sim::Settings;
 use crate::sim::host::AnyService;
 use crate::spec::Ability;
 use crate::time::Time;
 
 const CLIENTS: [&str; 3] = ["A", "B", READER];
 
+/// Random values for the settings that the service of this header declares. They replace those of the same name.
+pub fn draw_service_settings(header: &mut Header) {
+    let Some(service) = header.protocol.service() else {
+        return;
+    };
+    let start = format!("protocol {}\nservers {}\n", header.protocol, header.servers);
+    // Another stream than that of the faults, which starts from the seed itself.
+    let lines = service.random_settings(&mut Dice::new(!header.seed), header.servers);
+    let text = lines
+        .iter()
+        .fold(start, |text, it| text + "set " + it + "\n");
+    let drawn: Vec<Setting> = match parse(&text) {
+        Ok(script) => script.header.settings,
+        Err(_) if lines.is_empty() => Vec::new(),
+        Err(errors) => panic!("a service draws valid settings: {errors}"),
+    };
+    header
+        .settings
+        .retain(|old| drawn.iter().all(|it| it.name() != old.name()));
+    header.settings.extend(drawn);
+}
+
 impl Storm {
     /// Adds the faults and the operations of a whole run.
-    pub(super) fn serve(&mut self, service: &dyn AnyService) {
+    pub(super) fn serve(&mut self, service: &dyn AnyService, settings: &Settings) {
+        let own = service.random_run(&mut self.dice, settings, self.length);
+        self.lines = own.lines;
+        if own.usual_faults {
+            self.add_faults();
+        }
+        if own.usual_clients {
+            for client in CLIENTS {
+                self.operate(service, client);
+            }
+        }
+    }
+
+    fn add_faults(&mut self) {
         let protocol = self.protocol;
         let mut faults = FAULTS.to_vec();
         faults.retain(|(_, fault)| match fault {
@@ -24,9 +61,6 @@ impl Storm {
         while at < self.length.as_millis() {
             at += self.dice.below(gap);
             self.disturb(at);
-        }
-        for client in CLIENTS {
-            self.operate(service, client);
         }
     }
 

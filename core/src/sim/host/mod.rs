@@ -16,7 +16,7 @@ use crate::sentence::Sentence;
 use crate::spec::Call;
 use crate::systems::service::AnyMessage;
 use crate::systems::{self, Idea, ServiceMessage, System};
-use crate::time::Time;
+use crate::time::{Duration, Time};
 
 pub(crate) use crate::dice::Dice;
 pub(crate) use crate::erased::Value;
@@ -69,10 +69,38 @@ pub(crate) trait Service: Value + Copy {
     /// The next operations of one client in a random run, without `client A`.
     fn workload(dice: &mut Dice, now: Time) -> Vec<String>;
 
+    /// Settings for a random run, each as the words after `set`.
+    fn random_settings(_dice: &mut Dice, _servers: u16) -> Vec<String> {
+        Vec::new()
+    }
+
+    /// What the service adds to a random run, and which of the usual parts it keeps.
+    fn random_run(_dice: &mut Dice, _settings: &Settings, _length: Duration) -> RandomRun {
+        RandomRun::USUAL
+    }
+
     /// See [`systems::Program::recovery_check`].
     fn recovery_check(_world: &World) -> Vec<String> {
         Vec::new()
     }
+}
+
+/// The part of a random run that a service decides.
+pub(crate) struct RandomRun {
+    /// Commands with their times in milliseconds, in any order.
+    pub(crate) lines: Vec<(u64, String)>,
+    /// Whether the run has the usual faults. A protocol that assumes less turns them off and adds its own.
+    pub(crate) usual_faults: bool,
+    /// Whether three clients carry out [`Service::workload`].
+    pub(crate) usual_clients: bool,
+}
+
+impl RandomRun {
+    pub(crate) const USUAL: Self = Self {
+        lines: Vec::new(),
+        usual_faults: true,
+        usual_clients: true,
+    };
 }
 
 fn envelope<S: Service>(

@@ -2,7 +2,7 @@
 
 use super::client::HostedClient;
 use super::server::HostedServer;
-use super::{Boot, Client, ClientContext, ClientStart, Context, Dice, Server, Service};
+use super::{Boot, Client, ClientContext, ClientStart, Context, Dice, RandomRun, Server, Service};
 use crate::ids::ClientId;
 use crate::machine::service_client::AnyClient;
 use crate::machine::{ClientOutput, Output};
@@ -11,15 +11,14 @@ use crate::sentence::Sentence;
 use crate::sim::process::AnyProcess;
 use crate::sim::{AnyRaftCluster, Impossible, Node, Settings, World};
 use crate::spec::Call;
-use crate::systems::{Idea, Log, Protocol, ServiceDisk, System};
-use crate::time::Time;
+use crate::systems::{Idea, Log, Protocol, ServiceDisk, System, enabled};
+use crate::time::{Duration, Time};
 
 /// Every service, or `None` if its Cargo feature is off.
-const SERVICES: &[Option<&dyn AnyService>] = &[if cfg!(feature = "etcd") {
-    Some(&crate::etcd::Etcd)
-} else {
-    None
-}];
+const SERVICES: &[Option<&dyn AnyService>] = &[
+    // The comment keeps one service on each line.
+    enabled(cfg!(feature = "etcd"), &crate::etcd::Etcd),
+];
 
 impl Protocol {
     /// The service, unless the protocol is ZooKeeper's or a small system.
@@ -56,6 +55,8 @@ pub(crate) trait AnyService {
     fn ideas(&self, world: &World) -> Vec<Idea>;
     fn observable(&self, node: &Node) -> Option<String>;
     fn workload(&self, dice: &mut Dice, now: Time) -> Vec<String>;
+    fn random_settings(&self, dice: &mut Dice, servers: u16) -> Vec<String>;
+    fn random_run(&self, dice: &mut Dice, settings: &Settings, length: Duration) -> RandomRun;
     fn recovery_check(&self, world: &World) -> Vec<String>;
 }
 
@@ -121,6 +122,14 @@ impl<S: Service> AnyService for S {
 
     fn workload(&self, dice: &mut Dice, now: Time) -> Vec<String> {
         <S as Service>::workload(dice, now)
+    }
+
+    fn random_settings(&self, dice: &mut Dice, servers: u16) -> Vec<String> {
+        <S as Service>::random_settings(dice, servers)
+    }
+
+    fn random_run(&self, dice: &mut Dice, settings: &Settings, length: Duration) -> RandomRun {
+        <S as Service>::random_run(dice, settings, length)
     }
 
     fn recovery_check(&self, world: &World) -> Vec<String> {
