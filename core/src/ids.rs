@@ -75,6 +75,8 @@ impl ClientId {
     /// As many clients as there are letters to name them.
     pub const LIMIT: usize = 26;
 
+    pub(crate) const F: Self = Self(b'F' - b'A');
+
     /// The client named by this capital letter, if it is one.
     pub fn from_letter(letter: char) -> Option<Self> {
         letter

@@ -16,6 +16,7 @@
 //! | [`zab`] | the Zab replica, a pure state machine |
 //! | [`zookeeper`] | the coordination service: znodes, sessions, transactions |
 //! | [`spec`], [`systems`] | the description of a protocol; the list of all protocols, and the small systems |
+//! | [`file_server`] | the resource outside the cluster that a lock protects |
 //! | [`machine`] | the contract between a program and the machine that it runs on |
 //! | [`server`] | one coordination server: a replica, the service, its client connections |
 //! | [`client`] | the client library as a state machine |
@@ -42,6 +43,7 @@ mod erased;
 pub mod etcd;
 pub mod explain;
 pub mod figure;
+pub mod file_server;
 pub mod history;
 pub mod ids;
 pub mod machine;

@@ -7,19 +7,21 @@ import { normalize } from "./typography.js";
 // The words of `show` that the plain module can draw.
 const PLAIN_PARTS = ["", "state", "ring", "log"];
 const OTHER_PROTOCOL = /^\s*protocol\b(?!\s+raft\s*(#|$))/i;
+const FILE_SERVER = /^\s*set\s+file-server/i;
 // A longer link is not unpacked here, where nothing limits its size.
 const MAX_LINK = 8000;
 // How long the choice waits for the page's other scripts, in milliseconds.
 const GRACE = 50;
 
 /** @param {string} script */
-export const scriptNeedsFull = (script) => script.split(/[\n\r\u2028\u2029]/).some((line) => OTHER_PROTOCOL.test(normalize(line)));
+export const scriptNeedsFull = (script) => script.split(/[\n\r\u2028\u2029]/).map((line) => normalize(line)).some((line) => OTHER_PROTOCOL.test(line) || FILE_SERVER.test(line));
 
 const pageNeedsFull = () => document.querySelector('[data-quorum="find disaster"]') !== null;
 
 /** @param {Map<string, string>} settings */
 export const settingsNeedFull = (settings) =>
   settings.has("compare") ||
+  [...settings.keys()].some((name) => name.startsWith("file-server")) ||
   (settings.get("protocol") ?? "raft") !== "raft" ||
   (settings.get("show") ?? "").split(/\s/).some((part) => !PLAIN_PARTS.includes(part));
 

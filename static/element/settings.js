@@ -10,7 +10,7 @@ export const HEADER = [
   "max-time-to-wait-for-epoch", "committed-log", "log-sync-limit", "snap-count", "snapshots-kept", "counter-limit", "reconfig",
   "bandwidth", "disk-bandwidth", "quorum-sync",
   "vote-timeout", "decision-timeout", "decision-resend", "primary-heartbeat", "failover-timeout", "client-retry",
-  "ballot-timeout", "max-backoff", "token-hold", "token-resend",
+  "ballot-timeout", "max-backoff", "token-hold", "token-resend", "file-server", "file-server-compares",
 ];
 
 // The other words that begin a line of a script.

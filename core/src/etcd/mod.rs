@@ -32,6 +32,7 @@ pub mod trace;
 mod wire;
 mod workload;
 
+use crate::file_server::Token;
 use crate::ids::ClientId;
 use crate::machine::PeerMessage;
 use crate::raft::{self, PreVote, RaftServer};
@@ -128,6 +129,18 @@ impl Service for Etcd {
 
     fn ideas(world: &World) -> Vec<Idea> {
         ideas::of(world)
+    }
+
+    /// The token of a lock is the create revision of the holder's key.
+    fn tokens(world: &World, client: ClientId) -> Vec<Token> {
+        let locks = client_of(world, client).into_iter().flat_map(Client::locks);
+        let held = locks.filter(|(_, lock)| lock.is_held());
+        held.map(|(name, lock)| Token {
+            lock: String::from_utf8_lossy(name).into(),
+            order: (0, lock.fence.revision.unsigned_abs()),
+            text: lock.fence.revision.to_string().into(),
+        })
+        .collect()
     }
 
     fn observable(server: &Server) -> String {

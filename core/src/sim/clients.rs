@@ -86,6 +86,7 @@ impl World {
             machine.alarms.fill(Alarm::default());
             machine.standstill = Standstill::default();
         }
+        self.take_unsent(id);
         for connection in connections {
             self.client_closes(connection);
         }
@@ -102,6 +103,7 @@ impl World {
         for output in machine.program.step(self.now, random, input) {
             self.carry_out_for_client(id, output);
         }
+        self.hear_about_token(id);
     }
 
     pub(super) fn carry_out_for_client(&mut self, client: ClientId, output: ClientOutput) {

@@ -74,7 +74,7 @@ pub enum Impossible {
         server: ServerId,
         error: ReconfigureError,
     },
-    #[error("{who} cannot do `{name}`; it can do {}", listed(.known))]
+    #[error("{}", not_asked(*.who, .name, .known))]
     NotAsked {
         who: Endpoint,
         name: &'static str,
@@ -150,11 +150,24 @@ pub enum Impossible {
 }
 
 /// `buy or refuse`, or else `nothing that a reader could ask for`.
-fn listed(known: &[&'static str]) -> String {
-    match known {
+impl Impossible {
+    /// "`client` cannot `act`: `reason`". This public type cannot gain variants, so an empty name marks the reason.
+    pub(crate) fn because(client: ClientId, act: &'static str, reason: &'static str) -> Self {
+        Self::NotAsked {
+            who: client.into(),
+            name: act,
+            known: vec!["", reason],
+        }
+    }
+}
+
+fn not_asked(who: Endpoint, name: &str, known: &[&'static str]) -> String {
+    let known = match known {
+        ["", reason] => return format!("{who} cannot {name}: {reason}"),
         [] => "nothing that you could ask for".to_owned(),
         known => known.join(" or "),
-    }
+    };
+    format!("{who} cannot do `{name}`; it can do {known}")
 }
 
 impl World {

@@ -9,6 +9,7 @@ mod commit;
 mod diagnosis;
 mod fact;
 mod faults;
+mod file_server;
 pub(crate) mod given;
 pub(crate) mod host;
 mod membership;

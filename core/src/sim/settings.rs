@@ -72,6 +72,8 @@ defaults! {
         pub given: GivenState = GivenState::default(),
         /// The settings that only one service has.
         pub service: ServiceSettings = ServiceSettings::default(),
+        /// The file server that locks protect.
+        pub file_server: crate::file_server::Settings = crate::file_server::Settings::default(),
     }
 }
 

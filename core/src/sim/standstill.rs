@@ -108,7 +108,7 @@ impl World {
         self.queue.push(self.now, Due::CatchUp(id));
         let who = id.into();
         self.tell(None, WorldFact::Resumed { who, waiting });
-        Ok(())
+        self.send_unsent(id)
     }
 
     /// Something that a client's application wants: done at once, or when the process goes on.

@@ -146,7 +146,7 @@ impl World {
         Ok(())
     }
 
-    /// A message between a client and a server of a small system arrives.
+    /// A message arrives between a client and the file server, or a server of a small system.
     pub(super) fn arrive_beside(&mut self, message: InFlight) {
         match (message.from, message.to) {
             (_, Endpoint::Server(server)) if !self.nodes[server.position()].is_up() => {
@@ -162,6 +162,7 @@ impl World {
                     self.reach_process(client, ClientInput::System(Input::Peer { from, message }));
                 }
             }
+            (Endpoint::Client(_), Endpoint::Client(to)) => self.arrive_of_files(to, &message),
             _ => {}
         }
     }

@@ -4,6 +4,7 @@
 mod digest;
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use super::clients::ClientMachine;
 use super::commit::Commit;
@@ -17,6 +18,7 @@ use super::node::{Node, Waiting, place_of, timer_at};
 use super::queue::{Due, Queue};
 use super::service::sockets::Socket;
 use super::settings::Settings;
+use crate::file_server::FileServer;
 use crate::ids::{ClientId, ConnectionId, Endpoint, EventId, ServerId};
 use crate::machine::{self, Input, Output, Timer};
 use crate::message_kinds::Purpose;
@@ -47,6 +49,7 @@ pub struct World {
     pub(super) peer_wires: PeerWires,
     pub(super) network: Network,
     pub(super) queue: Queue,
+    pub(super) file_server: Option<Arc<FileServer>>,
     /// The event that is happening, or happened last.
     pub(super) event: EventId,
     /// The latest recorded event that led to it.
@@ -85,6 +88,7 @@ impl World {
             peer_wires: PeerWires::default(),
             network: Network::new(&settings),
             queue: Queue::default(),
+            file_server: settings.file_server.is_on().then(Arc::default),
             event: EventId::new(0),
             cause: None,
             recorded: false,

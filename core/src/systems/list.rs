@@ -270,6 +270,8 @@ macro_rules! systems {
             $(#[doc = concat!("Of `", $name, "`.")] $Name($room::Message),)*
             /// Of a service.
             Service(ServiceMessage),
+            /// To or from the file server.
+            FileServer($crate::file_server::Message),
         }
 
         impl Message {
@@ -278,6 +280,7 @@ macro_rules! systems {
                 match self {
                     $(Self::$Name(message) => MessageKind::$Name(message.kind()),)*
                     Self::Service(message) => message.kind(),
+                    Self::FileServer(message) => MessageKind::FileServer(message.kind()),
                 }
             }
 
@@ -286,6 +289,7 @@ macro_rules! systems {
                 match self {
                     $(Self::$Name(message) => message.says_yes(),)*
                     Self::Service(message) => message.content.get().says_yes(),
+                    Self::FileServer(message) => message.says_yes(),
                 }
             }
 
@@ -294,6 +298,7 @@ macro_rules! systems {
                 match self {
                     $(Self::$Name(message) => message.number(),)*
                     Self::Service(message) => message.content.get().term().unwrap_or(0),
+                    Self::FileServer(_) => 0,
                 }
             }
 
@@ -302,6 +307,7 @@ macro_rules! systems {
                 match self {
                     $(Self::$Name(message) => gated!($($feature)?, message.fields()),)*
                     Self::Service(message) => message.content.get().fields(),
+                    Self::FileServer(message) => message.fields(),
                 }
             }
         }
@@ -313,6 +319,8 @@ macro_rules! systems {
             /// Of the Raft replica in a service.
             Raft(System, $crate::raft::MessageKind),
             $(#[doc = concat!("Of `", $hosted, "`.")] $Hosted($crate::$folder::MessageKind),)*
+            /// Of the file server, which belongs to no system. [`Self::all`] leaves these out.
+            FileServer($crate::file_server::MessageKind),
         }
 
         impl MessageKind {
@@ -329,6 +337,7 @@ macro_rules! systems {
                 match self {
                     $(Self::$Name(kind) => kind.row(),)*
                     Self::Raft(_, kind) => kind.row(),
+                    Self::FileServer(kind) => kind.row(),
                     $(Self::$Hosted(kind) => kind.row(),)*
                 }
             }
@@ -338,6 +347,7 @@ macro_rules! systems {
                 match self {
                     $(Self::$Name(kind) => kind.told(yes),)*
                     Self::Raft(_, kind) => kind.told(yes),
+                    Self::FileServer(kind) => kind.told(yes),
                     $(Self::$Hosted(kind) => kind.told(yes),)*
                 }
             }
@@ -348,8 +358,12 @@ macro_rules! systems {
             }
 
             /// The system that it belongs to.
+            ///
+            /// # Panics
+            /// If it is a kind of the file server.
             pub const fn system(self) -> System {
                 match self {
+                    Self::FileServer(_) => panic!("the file server belongs to no system"),
                     $(Self::$Name(_) => System::$Name,)*
                     Self::Raft(system, _) => system,
                     $(Self::$Hosted(_) => System::$Hosted,)*

@@ -79,6 +79,7 @@ impl View {
             } else {
                 Vec::new()
             },
+            file_server: super::file_server::view(world),
             invariants: Vec::new(),
             violations: Vec::new(),
             diverged: false,
@@ -441,6 +442,7 @@ pub(super) fn kind(body: &Body) -> Kind {
             positive: message.says_yes(),
             term: match &**message {
                 systems::Message::Service(message) => message.content.get().term(),
+                systems::Message::FileServer(_) => None,
                 message => Some(message.number()),
             },
             family,

@@ -43,6 +43,10 @@ pub fn digest_of(world: &World) -> Digest {
     for client in &view.clients {
         hasher.client(client);
     }
+    for file in world.file_server().iter().flat_map(|it| &it.files) {
+        let (token, data) = (&file.current.token, &file.current.data);
+        hasher.line(format_args!("file {} {} {data}", token.lock, token.text));
+    }
     for link in view
         .links
         .iter()

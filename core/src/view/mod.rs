@@ -14,6 +14,7 @@ mod coordination;
 mod diagram;
 mod digest;
 mod fields;
+mod file_server;
 mod glossary;
 mod lines;
 mod message;
@@ -54,6 +55,7 @@ pub use coordination::{
 pub use diagram::{Act, Arrow, Commit, Diagram, Fate, Fold, Lane, Past, Span, State, Wedge};
 pub use digest::digest_of;
 pub use fields::details_of_message;
+pub use file_server::FileServerView;
 pub use glossary::{Piece, Reader, Word, glossary, meaning_of};
 pub use lines::{LineView, Tone, line_of};
 pub use message::{CommitView, DeathView, MessageView};
@@ -107,6 +109,9 @@ pub struct View {
     pub links: Vec<LinkView>,
     /// Every znode that some running server holds, in path order.
     pub znodes: Vec<ZnodeView>,
+    /// The file server that locks protect, if the run has one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub file_server: Option<FileServerView>,
     /// The invariants that watch the run.
     pub invariants: Vec<InvariantView>,
     /// What was violated so far; a run halts at the first that its script does not expect.

@@ -234,6 +234,10 @@ settings! {
         "How long a server keeps the token";
     TokenResend "token-resend" under System(TokenRing): Duration(MILLISECOND, MINUTE) in timeouts.token_resend,
         "How long a server waits for the token to come round before it sends the token again";
+    FileServer "file-server" under Locks: Switch in file_server.on,
+        "Whether a file server stands beside the cluster, to which lock holders upload: on or off";
+    FileServerCompares "file-server-compares" under Locks: Switch in file_server.compares,
+        "Whether there is a file server that refuses a token below the highest that it has seen: on or off";
 }
 
 #[derive(Clone, Copy)]
@@ -256,13 +260,18 @@ enum Whose {
     /// ZooKeeper's service and the small systems that have clients.
     Clients,
     Snapshots,
+    /// The services with locks.
+    Locks,
 }
 
 const fn known(whose: &[Whose]) -> Known {
     match whose {
         [Whose::Raft | Whose::Datagrams, ..] => Known::Under(Protocol::Raft),
         [Whose::Zab, ..] => Known::Under(Protocol::Zab),
-        [Whose::Service | Whose::Clients | Whose::Snapshots, ..] => Known::ToService,
+        [
+            Whose::Service | Whose::Clients | Whose::Snapshots | Whose::Locks,
+            ..,
+        ] => Known::ToService,
         [Whose::System(system), ..] => Known::Under(Protocol::Of(*system)),
         [] => Known::Everywhere,
     }
@@ -273,6 +282,7 @@ fn applies_to(whose: &[Whose], protocol: Protocol) -> bool {
         [Whose::Datagrams] => protocol.has(Ability::Datagrams),
         [Whose::Clients] => protocol.has(Ability::Clients),
         [Whose::Snapshots] => protocol.has(Ability::Snapshots),
+        [Whose::Locks] => protocol.has(Ability::Znodes) || protocol.has(Ability::Revisions),
         _ => known(whose).under(protocol),
     }
 }

@@ -5,6 +5,7 @@ use super::command::servers;
 use super::cursor::{Cursor, Parsed, needed};
 use super::operation::{get, operation};
 use super::shell;
+use crate::file_server::language as files;
 use crate::ids::ClientId;
 use crate::script::ast::command::{ClientAction, Command};
 use crate::script::ast::recipe::recipe;
@@ -15,6 +16,11 @@ use crate::time::Duration;
 /// `client A …`, after the word `client`.
 pub(in crate::script) fn client(c: &mut Cursor<'_>) -> Parsed<Command> {
     let client = c.client()?;
+    // Few runs have a file server, so errors and completion do not list its words.
+    if files::begins(files::OPERATIONS, c.first_word()) {
+        let call = needed(call(c, files::OPERATIONS)?)?;
+        return Ok(Command::Call { client, call });
+    }
     if let Some(call) = service_operation(c)? {
         return Ok(Command::Call { client, call });
     }

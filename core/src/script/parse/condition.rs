@@ -4,6 +4,7 @@ use super::call::call;
 use super::cursor::{Cursor, Parsed, needed};
 use super::error::Problem;
 use super::given::paxos_value;
+use crate::file_server::language as files;
 use crate::ids::ClientId;
 use crate::script::ast::condition::{
     ClientState, Comparison, Condition, Counter, EVENTS, Fact, ServerState, message_kinds,
@@ -121,7 +122,12 @@ fn fact(c: &mut Cursor<'_>) -> Parsed<Fact> {
         c.need_word("up")?;
         return Ok(Fact::AllUp);
     }
-    if let Some(call) = call(c, c.names().spec().conditions)? {
+    let conditions = if files::begins(files::CONDITIONS, c.first_word()) {
+        files::CONDITIONS
+    } else {
+        c.names().spec().conditions
+    };
+    if let Some(call) = call(c, conditions)? {
         return Ok(Fact::Service { client: None, call });
     }
     let of_service: [(&str, Parse); 5] = [

@@ -38,6 +38,13 @@ pub enum Refused {
 #[expect(clippy::too_many_lines, reason = "an arm for each command")]
 pub fn execute(world: &mut World, command: &Command) -> Result<Command, Refused> {
     let command = command.resolved(leader_of(world))?;
+    if let Command::Client { client, .. }
+    | Command::Call { client, .. }
+    | Command::ListAll { client, .. }
+    | Command::DeleteAll { client, .. } = &command
+    {
+        world.check_not_file_server(*client)?;
+    }
     match &command {
         Command::Crash { server, keep } => {
             world.crash(id(*server), keep.unwrap_or(0) as usize)?;

@@ -4,6 +4,7 @@ use super::stored;
 use crate::check::Monitor;
 use crate::client::State;
 use crate::client::recipes::Progress;
+use crate::file_server::language as files;
 use crate::ids::{ClientId, Endpoint, ServerId};
 use crate::raft::Configuration;
 use crate::script::ast::command::ServerRef;
@@ -144,6 +145,7 @@ fn is_so(fact: &Fact, seen: Seen<'_>) -> bool {
         } => resolve(*server, world)
             .and_then(|id| world.outline(id))
             .is_some_and(|server| comparison.compares(count(world, &server, *counter), *value)),
+        Fact::Service { call, .. } if files::owns(call) => world.file_server_is(call),
         Fact::Service { client, call } => {
             let service = world.settings().protocol.service();
             service.is_some_and(|it| it.holds(world, *client, call))

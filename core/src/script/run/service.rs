@@ -1,5 +1,6 @@
 //! Commands and conditions about the clients of a service other than ZooKeeper.
 
+use crate::file_server::language as files;
 use crate::ids::ClientId;
 use crate::script::{ClientState, Protocol};
 use crate::sim::host::{self, ClientOutline};
@@ -8,6 +9,9 @@ use crate::spec::{Call, Signature};
 
 /// Carries out an operation. A call that was parsed for another protocol is refused.
 pub(super) fn execute(world: &mut World, client: ClientId, call: &Call) -> Result<(), Impossible> {
+    if files::owns(call) {
+        return world.call_file_server(client, call);
+    }
     // Two services may use one name for different operations.
     let is_same = |it: &Signature| it == call.signature && it.text == call.signature.text;
     let knows = |protocol: &Protocol| protocol.spec().operations.iter().any(is_same);

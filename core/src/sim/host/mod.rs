@@ -10,6 +10,7 @@ mod world;
 
 use super::{AnyRaftCluster, Settings, World};
 use crate::explain::Explain;
+use crate::file_server::Token;
 use crate::ids::{ClientId, ConnectionId};
 use crate::machine::PeerMessage;
 use crate::sentence::Sentence;
@@ -68,6 +69,21 @@ pub(crate) trait Service: Value + Copy {
 
     /// The next operations of one client in a random run, without `client A`.
     fn workload(dice: &mut Dice, now: Time) -> Vec<String>;
+
+    /// The tokens of the exclusive locks that a client believes it holds. It sends them to the file server.
+    fn tokens(_world: &World, _client: ClientId) -> Vec<Token> {
+        Vec::new()
+    }
+
+    /// The operation by which the file server asks whether a token is still valid.
+    fn check_token(_token: &Token) -> Option<Self::Operation> {
+        None
+    }
+
+    /// Whether the client's last operation was such a check, and has found the token valid.
+    fn has_confirmed_token(_world: &World, _client: ClientId) -> bool {
+        false
+    }
 
     /// Settings for a random run, each as the words after `set`.
     fn random_settings(_dice: &mut Dice, _servers: u16) -> Vec<String> {

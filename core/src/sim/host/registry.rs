@@ -3,8 +3,9 @@
 use super::client::HostedClient;
 use super::server::HostedServer;
 use super::{Boot, Client, ClientContext, ClientStart, Context, Dice, RandomRun, Server, Service};
+use crate::file_server::Token;
 use crate::ids::ClientId;
-use crate::machine::service_client::AnyClient;
+use crate::machine::service_client::{AnyClient, AnyOperation};
 use crate::machine::{ClientOutput, Output};
 use crate::random::Bits;
 use crate::sentence::Sentence;
@@ -55,6 +56,9 @@ pub(crate) trait AnyService {
     fn ideas(&self, world: &World) -> Vec<Idea>;
     fn observable(&self, node: &Node) -> Option<String>;
     fn workload(&self, dice: &mut Dice, now: Time) -> Vec<String>;
+    fn tokens(&self, world: &World, client: ClientId) -> Vec<Token>;
+    fn check_token(&self, token: &Token) -> Option<AnyOperation>;
+    fn has_confirmed_token(&self, world: &World, client: ClientId) -> bool;
     fn random_settings(&self, dice: &mut Dice, servers: u16) -> Vec<String>;
     fn random_run(&self, dice: &mut Dice, settings: &Settings, length: Duration) -> RandomRun;
     fn recovery_check(&self, world: &World) -> Vec<String>;
@@ -122,6 +126,18 @@ impl<S: Service> AnyService for S {
 
     fn workload(&self, dice: &mut Dice, now: Time) -> Vec<String> {
         <S as Service>::workload(dice, now)
+    }
+
+    fn tokens(&self, world: &World, client: ClientId) -> Vec<Token> {
+        <S as Service>::tokens(world, client)
+    }
+
+    fn check_token(&self, token: &Token) -> Option<AnyOperation> {
+        <S as Service>::check_token(token).map(AnyOperation::new)
+    }
+
+    fn has_confirmed_token(&self, world: &World, client: ClientId) -> bool {
+        <S as Service>::has_confirmed_token(world, client)
     }
 
     fn random_settings(&self, dice: &mut Dice, servers: u16) -> Vec<String> {

@@ -73,6 +73,17 @@ impl World {
         }
         self.begin_act();
         self.tell(None, WorldFact::ClientStarted { client: id });
+        self.boot_service_client(service, id, opening);
+        Ok(())
+    }
+
+    /// Starts a client process within the present event.
+    pub(in crate::sim) fn boot_service_client(
+        &mut self,
+        service: &dyn AnyService,
+        id: ClientId,
+        opening: Opening,
+    ) {
         let machine = self.clients.get(&id);
         let mut random = machine.map_or_else(|| self.client_stream(id), |it| it.random.clone());
         let earlier = machine.and_then(ClientMachine::hosted);
@@ -100,7 +111,6 @@ impl World {
         for output in outputs {
             self.carry_out_for_client(id, output);
         }
-        Ok(())
     }
 
     /// Gives a client an operation. A client that has never run is started first.

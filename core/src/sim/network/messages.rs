@@ -69,10 +69,12 @@ impl BodyKind {
     /// The protocol that alone knows it, if one does.
     pub const fn protocol(self) -> Option<Protocol> {
         match self {
+            Self::System(systems::MessageKind::FileServer(_))
+            | Self::Server(_)
+            | Self::Frame(_) => None,
             Self::System(kind) => Some(Protocol::Of(kind.system())),
             Self::Raft(_) => Some(Protocol::Raft),
             Self::Zab(_) => Some(Protocol::Zab),
-            Self::Server(_) | Self::Frame(_) => None,
         }
     }
 

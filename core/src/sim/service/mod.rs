@@ -5,4 +5,5 @@ pub(super) mod given;
 pub(super) mod on_raft;
 mod servers;
 pub(super) mod sockets;
+mod tokens;
 mod watches;

@@ -52,6 +52,7 @@ impl Hash for World {
             peer_wires,
             network,
             queue,
+            file_server: _,
             event,
             // About the last event: the next one begins by saying it anew.
             cause: _,
@@ -70,6 +71,9 @@ impl Hash for World {
         } = self;
         (settings, now, event).hash(state);
         (nodes, clients, wires, sockets, peer_wires, network).hash(state);
+        if let Some(file_server) = self.file_server() {
+            file_server.hash(state);
+        }
         // The queue decides what comes first of what is due at the same time.
         for (at, due) in queue.in_order().filter(|(at, due)| self.is_live(*at, *due)) {
             (at, due).hash(state);

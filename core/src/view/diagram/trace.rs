@@ -8,6 +8,7 @@ use super::{
 };
 use crate::client::ClientFact;
 use crate::explain::{Explain, Weight};
+use crate::file_server;
 use crate::ids::{Endpoint, ServerId};
 use crate::raft::{self, Index, RaftFact};
 use crate::server::{Server, ServerRole, Timer};
@@ -133,6 +134,12 @@ impl Diagram {
         let mut all: Vec<_> = servers.chain(clients).collect();
         if !world.settings().protocol.has(Ability::Znodes) {
             all.extend(system_clients_now(world));
+        }
+        let file_server = Endpoint::from(file_server::ID);
+        if world.file_server().is_some()
+            && let Err(place) = all.binary_search_by_key(&file_server, |(end, ..)| *end)
+        {
+            all.insert(place, (file_server, 0, State::Follows));
         }
         let mut changed = false;
         for (place, (end, term, state)) in all.into_iter().enumerate() {

@@ -50,6 +50,7 @@ impl Visitor for Tell<'_> {
 /// What there is to say of a cluster now, the most important first; never nothing.
 pub fn state_of(world: &World) -> Vec<Sentence> {
     let mut sentences = of_processes(world);
+    super::file_server::tell(world, &mut sentences);
     // Nothing in the picture shows a `drop all`, so it comes right after the trouble that it may cause.
     if let Some(first) = sentences.first()
         && !world.network().dropped_kinds().is_empty()

@@ -61,7 +61,10 @@ pub fn suggestions_of(world: &World) -> Vec<Suggestion> {
         label: "stop dropping messages".into(),
         line: "drop none".into(),
     });
-    let ideas = stop_dropping.into_iter().chain(ideas::of(&world));
+    let ideas = stop_dropping
+        .into_iter()
+        .chain(super::file_server::ideas(&world));
+    let ideas = ideas.chain(ideas::of(&world));
     ideas.filter(makes_news).take(MOST).collect()
 }
 
