@@ -7,8 +7,17 @@ use crate::history::{Player, RunError};
 use crate::script::{self, Errors, Located, Normalized, Step};
 use crate::time::{Duration, Time};
 
-/// The most servers that a figure draws.
-pub const MAX_SERVERS: u16 = 9;
+/// The most servers that a figure draws under every protocol. See [`max_servers`].
+pub const MAX_SERVERS: u16 = 13;
+
+/// The most servers that a figure draws under a protocol. Servers without terms and logs need less room.
+pub fn max_servers(protocol: script::Protocol) -> u16 {
+    if protocol.system().is_none() && !protocol.has(crate::spec::Ability::Leader) {
+        64
+    } else {
+        MAX_SERVERS
+    }
+}
 
 /// What a figure can show: the words of its setting `show`.
 pub const ALL_PARTS: &[&str] = &[
@@ -18,6 +27,7 @@ pub const ALL_PARTS: &[&str] = &[
     "history",
     "disk",
     "revisions",
+    "board",
     "log",
     "time",
     "tree",
@@ -77,11 +87,12 @@ pub fn apply(text: &str, attributes: &[Attribute]) -> Result<String, Notice> {
             said.extend([&line, "\n"]);
         }
     }
-    if header.servers > MAX_SERVERS {
+    let most = max_servers(header.protocol);
+    if header.servers > most {
         return Err(Notice {
             title: format!("{} servers are too many to draw.", header.servers),
             errors: vec![format!(
-                "The page shows 1 to {MAX_SERVERS} servers; run larger clusters with the command-line tool."
+                "The page shows 1 to {most} servers; run larger clusters with the command-line tool."
             )],
         });
     }
@@ -249,7 +260,7 @@ mod tests {
 
     #[test]
     fn more_servers_than_can_be_drawn_are_refused() {
-        let notice = apply("", &[attribute("servers", "12")]).unwrap_err();
-        assert!(notice.errors[0].contains("1 to 9"), "{:?}", notice.errors);
+        let notice = apply("", &[attribute("servers", "14")]).unwrap_err();
+        assert!(notice.errors[0].contains("1 to 13"), "{:?}", notice.errors);
     }
 }

@@ -11,6 +11,7 @@
 //! | module | what it is |
 //! |---|---|
 //! | [`time`], [`ids`], [`random`], [`digest`], [`explain`], [`sentence`], [`rules`], [`message_kinds`], [`traits`] | the vocabulary everyone shares |
+//! | [`scene`] | what a service says about its own picture |
 //! | [`quorum`] | majorities, pure |
 //! | [`raft`] | the Raft replica, a pure state machine |
 //! | [`zab`] | the Zab replica, a pure state machine |
@@ -52,6 +53,7 @@ pub mod quorum;
 pub mod raft;
 pub mod random;
 pub mod rules;
+pub mod scene;
 pub mod script;
 pub mod search;
 pub mod sentence;

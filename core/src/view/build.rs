@@ -58,22 +58,31 @@ impl View {
                 .chain(super::service::clients(world))
                 .collect(),
         };
+        let nodes = world.nodes().iter();
+        let mut servers: Vec<_> = nodes
+            .map(|node| named(server(world, node, scope), &clients))
+            .collect();
+        let service = world.settings().protocol.service();
+        let scene = service.and_then(|it| it.scene(world));
+        let mut notable = None;
+        if let Some(scene) = &scene {
+            for (server, look) in servers.iter_mut().zip(&scene.servers) {
+                super::service::dress(server, look);
+            }
+            notable = super::service::notable_links(world, scene);
+        }
         Self {
             version: VIEW_VERSION,
             time: world.now(),
             protocol: world.settings().protocol,
             seed: world.settings().seed,
             event: Some(world.event()),
-            servers: world
-                .nodes()
-                .iter()
-                .map(|node| named(server(world, node, scope), &clients))
-                .collect(),
+            servers,
             clients,
             messages,
             deaths: deaths(world),
             commit: commit(world),
-            links: links(world),
+            links: links(world, notable),
             znodes: if scope.details {
                 znodes(world)
             } else {
@@ -83,6 +92,7 @@ impl View {
             invariants: Vec::new(),
             violations: Vec::new(),
             diverged: false,
+            scene,
         }
     }
 }
@@ -486,14 +496,12 @@ fn commit(world: &World) -> Option<CommitView> {
     })
 }
 
-fn links(world: &World) -> Vec<LinkView> {
-    let network = world.network();
-    let servers: Vec<ServerId> = world.nodes().iter().map(Node::id).collect();
-    let between_servers = servers.iter().enumerate().flat_map(|(position, a)| {
-        servers[position + 1..]
-            .iter()
-            .map(move |b| (Endpoint::from(*a), Endpoint::from(*b)))
-    });
+/// The links between these pairs of servers, or else between all, and those of the clients.
+fn links(world: &World, pairs: Option<Vec<(ServerId, ServerId)>>) -> Vec<LinkView> {
+    let (network, last) = (world.network(), world.servers());
+    let from = |a| (a + 1..=last).map(move |b| (ServerId::new(a), ServerId::new(b)));
+    let pairs = pairs.unwrap_or_else(|| (1..last).flat_map(from).collect());
+    let between_servers = pairs.into_iter().map(|(a, b)| (a.into(), b.into()));
     let in_use = world.clients().filter_map(|(client, _)| {
         let reach = world.reach_of(client)?;
         Some((Endpoint::from(client), Endpoint::from(reach.server)))

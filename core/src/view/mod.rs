@@ -67,6 +67,7 @@ pub use server::{
     BallotView, ClockView, ConfigurationView, DiskView, EntryView, PeerView, ServerView,
     SnapshotView, TimerView, TransferView, Vote,
 };
+pub use service::{MAX_MESH, acts_of, board_of, details_of};
 pub(crate) use state::has_quorum;
 pub use state::{clients_first, state_of};
 pub use storage::{CompartmentView, MachineView, RecordView, StorageView, storage_of};
@@ -105,7 +106,8 @@ pub struct View {
     pub deaths: Vec<DeathView>,
     /// The latest commit by a leader, if it was a short while ago.
     pub commit: Option<CommitView>,
-    /// Links between servers, each pair once, and those client links that are cut or in use.
+    /// Links between servers, each pair once, and those client links that are cut or in use. A scene that is no small, even
+    /// ring has only the links that are cut, carry a message or lie under an arrow.
     pub links: Vec<LinkView>,
     /// Every znode that some running server holds, in path order.
     pub znodes: Vec<ZnodeView>,
@@ -119,6 +121,9 @@ pub struct View {
     /// Whether a recording from another release has ended in a state that its digest does not confirm.
     #[serde(skip_serializing_if = "core::ops::Not::not")]
     pub diverged: bool,
+    /// How a service without terms or a leader wants its servers drawn.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub scene: Option<crate::scene::Scene>,
 }
 
 /// A cluster at one instant, with what there is to say of it.

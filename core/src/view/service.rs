@@ -1,9 +1,73 @@
-//! What a screen may know of the clients of a service other than ZooKeeper.
+//! What a screen may know of a service other than ZooKeeper: its clients, and what it says about its own picture.
 
-use super::{ClientView, OperationView};
+use std::collections::BTreeSet;
+
+use super::{ClientView, OperationView, ServerView, Suggestion, SystemView};
+use crate::ids::{Endpoint, ServerId};
+use crate::scene::{Look, Place, Scene, Table};
 use crate::sim::World;
 use crate::sim::host::{ClientState, OperationOutline};
 use crate::time::Duration;
+
+/// Up to this many servers on an even ring, every link is worth drawing.
+pub const MAX_MESH: usize = 9;
+
+/// The tables of a service. Other protocols have none.
+pub fn board_of(world: &World) -> Vec<Table> {
+    let service = world.settings().protocol.service();
+    service.map_or_else(Vec::new, |it| it.board(world))
+}
+
+/// The rows that a service adds to the inspector of a server or client.
+pub fn details_of(world: &World, of: Endpoint) -> Vec<(&'static str, String)> {
+    let service = world.settings().protocol.service();
+    service.map_or_else(Vec::new, |it| it.inspect(world, of))
+}
+
+/// The entries that a service adds to the menu of a server or client.
+pub fn acts_of(world: &World, on: Endpoint) -> Vec<Suggestion> {
+    let service = world.settings().protocol.service();
+    let acts = service.into_iter().flat_map(|it| it.acts(world, on));
+    acts.map(|it| Suggestion {
+        label: it.label,
+        line: it.line,
+    })
+    .collect()
+}
+
+/// Gives a running server the role and the badge that its service has chosen.
+pub(super) fn dress(server: &mut ServerView, look: &Look) {
+    if server.up {
+        server.role = look.role;
+        server.system = Some(SystemView {
+            part: look.role,
+            meaning: look.meaning,
+            states: vec![look.role],
+            requests: Vec::new(),
+            timer: "",
+            badge: look.badge.clone(),
+        });
+    }
+}
+
+/// The pairs of servers whose link is cut, carries a message, or lies under a lasting arrow. `None` if the scene
+/// has room for every link.
+pub(super) fn notable_links(world: &World, scene: &Scene) -> Option<Vec<(ServerId, ServerId)>> {
+    let is_even = scene.servers.iter().all(|it| it.place == Place::Even);
+    if is_even && scene.servers.len() <= MAX_MESH {
+        return None;
+    }
+    let network = world.network();
+    let busy = network.flying().map(|it| (it.from, it.to));
+    let lasting = scene.arrows.iter().filter(|it| !it.on_demand);
+    let lasting = lasting.map(|it| (it.from.into(), it.to.into()));
+    let all = network.cuts().chain(busy).chain(lasting);
+    let pairs = all.filter_map(|ends| match ends {
+        (Endpoint::Server(a), Endpoint::Server(b)) if a != b => Some((a.min(b), a.max(b))),
+        _ => None,
+    });
+    Some(pairs.collect::<BTreeSet<_>>().into_iter().collect())
+}
 
 pub(super) fn clients(world: &World) -> impl Iterator<Item = ClientView> {
     world.service_clients().filter_map(|(id, client)| {

@@ -11,8 +11,9 @@ mod world;
 use super::{AnyRaftCluster, Settings, World};
 use crate::explain::Explain;
 use crate::file_server::Token;
-use crate::ids::{ClientId, ConnectionId};
+use crate::ids::{ClientId, ConnectionId, Endpoint};
 use crate::machine::PeerMessage;
+use crate::scene::{Scene, Table};
 use crate::sentence::Sentence;
 use crate::spec::Call;
 use crate::systems::service::AnyMessage;
@@ -63,6 +64,26 @@ pub(crate) trait Service: Value + Copy {
 
     /// What a reader could try next, the most instructive first.
     fn ideas(world: &World) -> Vec<Idea>;
+
+    /// The stage of a service without terms, leader or log. It is made for every frame.
+    fn scene(_world: &World) -> Option<Scene> {
+        None
+    }
+
+    /// The tables of the picture `board`. They are the same throughout a run, and only their rows change.
+    fn board(_world: &World) -> Vec<Table> {
+        Vec::new()
+    }
+
+    /// The service's own rows in the inspector of a server or client.
+    fn inspect(_world: &World, _of: Endpoint) -> Vec<(&'static str, String)> {
+        Vec::new()
+    }
+
+    /// The service's own entries in the menu of a server or client.
+    fn acts(_world: &World, _on: Endpoint) -> Vec<Idea> {
+        Vec::new()
+    }
 
     /// The visible state of a server. Recordings hold its digest, so the format must never change.
     fn observable(server: &Self::Server) -> String;

@@ -6,8 +6,11 @@ use super::{Boot, Client, ClientContext, ClientStart, Context, Dice, RandomRun, 
 use crate::file_server::Token;
 use crate::ids::ClientId;
 use crate::machine::service_client::{AnyClient, AnyOperation};
+use crate::ids::{ClientId, Endpoint};
+use crate::machine::service_client::AnyClient;
 use crate::machine::{ClientOutput, Output};
 use crate::random::Bits;
+use crate::scene::{Scene, Table};
 use crate::sentence::Sentence;
 use crate::sim::process::AnyProcess;
 use crate::sim::{AnyRaftCluster, Impossible, Node, Settings, World};
@@ -54,6 +57,10 @@ pub(crate) trait AnyService {
     fn holds(&self, world: &World, client: Option<ClientId>, condition: &Call) -> bool;
     fn state_line(&self, world: &World) -> Vec<Sentence>;
     fn ideas(&self, world: &World) -> Vec<Idea>;
+    fn scene(&self, world: &World) -> Option<Scene>;
+    fn board(&self, world: &World) -> Vec<Table>;
+    fn inspect(&self, world: &World, of: Endpoint) -> Vec<(&'static str, String)>;
+    fn acts(&self, world: &World, on: Endpoint) -> Vec<Idea>;
     fn observable(&self, node: &Node) -> Option<String>;
     fn workload(&self, dice: &mut Dice, now: Time) -> Vec<String>;
     fn tokens(&self, world: &World, client: ClientId) -> Vec<Token>;
@@ -118,6 +125,22 @@ impl<S: Service> AnyService for S {
 
     fn ideas(&self, world: &World) -> Vec<Idea> {
         <S as Service>::ideas(world)
+    }
+
+    fn scene(&self, world: &World) -> Option<Scene> {
+        <S as Service>::scene(world)
+    }
+
+    fn board(&self, world: &World) -> Vec<Table> {
+        <S as Service>::board(world)
+    }
+
+    fn inspect(&self, world: &World, of: Endpoint) -> Vec<(&'static str, String)> {
+        <S as Service>::inspect(world, of)
+    }
+
+    fn acts(&self, world: &World, on: Endpoint) -> Vec<Idea> {
+        <S as Service>::acts(world, on)
     }
 
     fn observable(&self, node: &Node) -> Option<String> {
