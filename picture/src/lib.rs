@@ -3,6 +3,7 @@
 //! The page's own components draw them ([`Still`]), and `pen` turns their markup into SVG that needs neither
 //! the page nor its style sheets.
 
+mod chapter;
 mod colour;
 mod paper;
 mod pen;
@@ -13,6 +14,7 @@ use quorumscope_web::page::face::{Face, Parts};
 pub use quorumscope_web::page::still::Still;
 use quorumscope_web::run::model::{Model, Notice};
 
+pub use chapter::for_chapter;
 pub use paper::{Paper, draw};
 
 /// For which pages a picture is.

@@ -19,11 +19,12 @@ const PATIENCE: Duration = Duration::from_secs(10);
 const STRIDE: Duration = Duration::from_millis(20);
 
 /// The pages that are built beside the chapters of the course.
-pub(super) const BUILT: [&str; 4] = [
+pub(super) const BUILT: [&str; 5] = [
     "embed.html",
     "example.html",
     "index.html",
     "laboratory.html",
+    "live.html",
 ];
 
 /// A link that acts: the name of its figure, and the line of the language that it runs.
@@ -271,7 +272,11 @@ fn file_of(
     is_chapter: bool,
 ) -> Result<Option<std::path::PathBuf>, Option<String>> {
     let file = folder.join(page);
-    if file.exists() && !is_chapter {
+    // A course gets the files within its folder that a chapter links to.
+    let is_attached = file.is_file()
+        && super::format_of(page) != Some(Format::Markdown)
+        && page.split('/').all(|part| part != "..");
+    if is_attached || (file.exists() && !is_chapter) {
         return Ok(Some(file));
     }
     // A site makes `votes.html` of `votes.md`, and the course of `01-votes.md`.

@@ -4,7 +4,6 @@
 //! There are three versions, which differ in where the other files are (the module `files`): beside the
 //! script, inside it, or in a module of their own that a bundler takes along.
 
-use crate::colours;
 use anyhow::{Context, Result};
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
@@ -125,7 +124,7 @@ pub(crate) fn styles(sheet: &str) -> Result<String> {
         }
         whole.push('\n');
     }
-    colours::lower_css(&without_style_comments(&whole)).with_context(|| sheet.to_owned())
+    quorumscope_site::lower_css(&without_style_comments(&whole)).with_context(|| sheet.to_owned())
 }
 
 /// The styles without their comments and the spaces at the beginning of their lines.

@@ -1,7 +1,8 @@
-//! What leaves the house beside the page's folder: an archive of it, and a package for npm.
+//! What leaves the house beside the page's folder: an archive of it, a package for npm, and an archive of the program.
 
 use anyhow::{Context, Result};
 use serde_json::json;
+use std::ffi::OsString;
 use std::fs;
 use std::io::Write;
 use std::path::{Path, PathBuf};
@@ -14,6 +15,8 @@ const NAME: &str = "quorum-scope";
 
 /// What a bundler is pointed at. The import is static, so the element is defined before the importer's code runs.
 const ENTRY: &str = "import \"./element.js\";\n";
+
+const LICENCES: [&str; 2] = ["LICENSE-APACHE", "LICENSE-MIT"];
 
 /// Where packages are put.
 fn folder() -> PathBuf {
@@ -48,7 +51,7 @@ pub(crate) fn pack() -> Result<()> {
         npm.join("package.json"),
         serde_json::to_string_pretty(&manifest())?,
     )?;
-    for file in ["LICENSE-APACHE", "LICENSE-MIT"] {
+    for file in LICENCES {
         fs::copy(root().join(file), npm.join(file))?;
     }
     fs::write(npm.join("README.md"), include_str!("npm.md"))?;
@@ -62,6 +65,23 @@ pub(crate) fn pack() -> Result<()> {
     )
     .arg(folder())
     .current_dir(&npm))
+}
+
+/// Packs the program with its licences. The arguments are the program's file and the name of the archive.
+pub(crate) fn pack_program(mut arguments: impl Iterator<Item = OsString>) -> Result<()> {
+    let program = PathBuf::from(arguments.next().context("no program is named")?);
+    let path = folder().join(arguments.next().context("no archive is named")?);
+    fs::create_dir_all(folder())?;
+    let mut archive = ZipWriter::new(fs::File::create(&path)?);
+    let licences = LICENCES.map(|name| (root().join(name), 0o644));
+    for (file, mode) in [(program, 0o755)].into_iter().chain(licences) {
+        let name = file.file_name().unwrap_or_default().display().to_string();
+        archive.start_file(name, SimpleFileOptions::default().unix_permissions(mode))?;
+        archive.write_all(&fs::read(&file)?)?;
+    }
+    archive.finish()?;
+    println!("The program, with the page inside: {}", path.display());
+    Ok(())
 }
 
 fn manifest() -> serde_json::Value {

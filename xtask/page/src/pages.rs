@@ -1,6 +1,6 @@
 //! The pages and what lies beside them: everything that is not compiled.
 
-use crate::{course, element};
+use crate::{element, stills};
 use anyhow::{Context, Result};
 use std::fs;
 use std::path::Path;
@@ -32,7 +32,7 @@ pub(crate) fn lay_out(folder: &Path, draws: bool) -> Result<()> {
             .with_context(|| format!("{} cannot be emptied", folder.display()))?;
     }
     copy_all(folder)?;
-    course::build(&root().join("course"), folder, draws)?;
+    add_course(folder, draws)?;
     for entry in fs::read_dir(folder)? {
         let path = entry?.path();
         if path
@@ -52,7 +52,15 @@ pub(crate) fn complete(folder: &Path) -> Result<()> {
     let made = fs::read(&page)?;
     copy_all(folder)?;
     fs::write(page, made)?;
-    course::build(&root().join("course"), folder, false)
+    add_course(folder, false)
+}
+
+/// Writes the chapters beside the first page, and their list into it. Only a build that `draws` waits for new pictures.
+fn add_course(folder: &Path, draws: bool) -> Result<()> {
+    let index = fs::read_to_string(folder.join("index.html"))?;
+    let draw = if draws { stills::draw } else { stills::cached };
+    let files = quorumscope_site::build(&root().join("course"), &index, &draw)?;
+    quorumscope_site::write(&files, folder)
 }
 
 fn copy_all(folder: &Path) -> Result<()> {

@@ -1,15 +1,9 @@
 //! The figures and questions of a chapter as still pictures and text. The element hides them when it makes their
 //! blocks interactive. Readers see them when JavaScript is off or when they print the page.
 
-use anyhow::{Context, Result, ensure};
+use anyhow::Result;
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
-use std::env::consts::EXE_SUFFIX;
 use std::fmt::Write as _;
-use std::fs;
-use std::io::Write as _;
-use std::process::{Command, Stdio};
-use xtask::shell::{build_pictures, run, target};
 
 /// The options of a figure that a block may begin with.
 const OPTIONS: [&str; 10] = [
@@ -32,26 +26,30 @@ pub(crate) struct Block {
     script: String,
 }
 
-/// What the program that draws is asked for.
-#[derive(Serialize)]
-struct Wanted<'a> {
-    script: String,
-    start: &'a str,
-    show: &'a str,
-    height: f64,
-}
-
-/// What it answers.
+/// A still picture that a page needs.
 #[derive(Deserialize, Serialize)]
-struct Picture {
-    /// What the state line says.
-    state: Vec<String>,
-    /// On a desk and on a phone.
-    svgs: [String; 2],
+pub struct Wanted {
+    /// The figure's script.
+    pub script: String,
+    /// Its setting `start`.
+    pub start: String,
+    /// The parts that it shows.
+    pub show: String,
+    /// The height of the drawing, in pixels.
+    pub height: f64,
 }
 
-/// Pictures by what was asked for.
-type Pictures = BTreeMap<String, Picture>;
+/// A still picture.
+#[derive(Clone, Deserialize, Serialize)]
+pub struct Picture {
+    /// What the state line says.
+    pub state: Vec<String>,
+    /// The drawing on a desk and on a phone.
+    pub svgs: [String; 2],
+}
+
+/// Draws pictures in the order in which they are wanted. A figure without a picture is empty until it runs.
+pub type Draw<'a> = &'a dyn Fn(&[Wanted]) -> Result<Vec<Option<Picture>>>;
 
 impl Block {
     pub(crate) fn read(text: &str) -> Self {
@@ -105,11 +103,12 @@ impl Block {
     }
 
     /// Its picture, or one for each protocol.
-    fn wanted(&self) -> Result<Vec<Wanted<'_>>> {
-        let height: f64 = match self.option("height") {
-            "" => 340.0,
-            height => height.parse().with_context(|| format!("height {height}"))?,
-        };
+    fn wanted(&self) -> Vec<Wanted> {
+        if !self.is_figure() {
+            return Vec::new();
+        }
+        // `quorumscope check` and the element report a height that is no number.
+        let height: f64 = self.option("height").parse().unwrap_or(340.0);
         let protocols: &[&str] = if self.compares() {
             &["", "protocol zab\n"]
         } else {
@@ -119,18 +118,19 @@ impl Block {
         let above = if has_words { STATE } else { 0.0 };
         let picture = |protocol: &&str| Wanted {
             script: format!("{protocol}{}", self.script),
-            start: self.option("start"),
+            start: self.option("start").to_owned(),
             show: match self.option("show") {
                 "laboratory" => "ring log",
                 show => show,
-            },
+            }
+            .to_owned(),
             height: height / if self.compares() { 2.0 } else { 1.0 } - above - BAR,
         };
-        Ok(protocols.iter().map(picture).collect())
+        protocols.iter().map(picture).collect()
     }
 
     /// What stands in the page.
-    fn html(&self, pictures: &[&Picture]) -> String {
+    fn html(&self, pictures: &[Picture]) -> String {
         let mut html = String::from("<div class=\"quorumscope\">\n");
         for (Picture { state, svgs }, protocol) in pictures.iter().zip(["Raft", "Zab"]) {
             html += "<div class=\"picture\" slot=\"picture\">";
@@ -194,60 +194,20 @@ fn quoted(text: &str) -> &str {
     text.split('"').nth(1).unwrap_or(text)
 }
 
-fn escaped(text: &str) -> String {
+pub(crate) fn escaped(text: &str) -> String {
     let text = text.replace('&', "&amp;").replace('<', "&lt;");
     text.replace('>', "&gt;")
 }
 
-/// The blocks as they stand in their pages. Only a build that `draws` waits for pictures; another has those that
-/// were drawn before and are the same.
-pub(crate) fn html(blocks: &[Block], draws: bool) -> Result<Vec<String>> {
-    let file = target().join("pictures.json");
-    let figures = blocks.iter().filter(|block| block.is_figure());
-    let pictures: Pictures = if draws {
-        let wanted: Vec<_> = figures.map(Block::wanted).collect::<Result<_>>()?;
-        let wanted: Vec<_> = wanted.into_iter().flatten().collect();
-        let names = wanted.iter().map(serde_json::to_string);
-        let names: Vec<_> = names.collect::<Result<_, _>>()?;
-        let pictures = names.into_iter().zip(draw(&wanted)?).collect();
-        fs::write(file, serde_json::to_vec(&pictures)?)?;
-        pictures
-    } else {
-        let read = fs::read(file).ok();
-        let read = read.and_then(|read| serde_json::from_slice(&read).ok());
-        read.unwrap_or_default()
-    };
+/// The blocks as they stand in their pages.
+pub(crate) fn html(blocks: &[Block], draw: Draw<'_>) -> Result<Vec<String>> {
+    let wanted: Vec<_> = blocks.iter().flat_map(Block::wanted).collect();
+    let mut pictures = draw(&wanted)?.into_iter();
     let each = blocks.iter().map(|block| {
-        if !block.is_figure() {
-            return Ok(block.html(&[]));
-        }
-        let names = block.wanted()?.into_iter();
-        let names = names.map(|wanted| serde_json::to_string(&wanted));
-        let names: Vec<_> = names.collect::<Result<_, _>>()?;
-        let drawn: Vec<_> = names.iter().filter_map(|name| pictures.get(name)).collect();
-        Ok(block.html(&drawn))
+        let drawn = pictures.by_ref().take(block.wanted().len()).flatten();
+        block.html(&drawn.collect::<Vec<_>>())
     });
-    each.collect()
-}
-
-/// Has them drawn by a program of its own: this one would take minutes longer to compile with the page's
-/// components.
-fn draw(wanted: &[Wanted]) -> Result<Vec<Picture>> {
-    println!("Drawing the still pictures of the chapters");
-    run(&mut build_pictures())?;
-    let program = target().join(format!("debug/quorumscope-picture{EXE_SUFFIX}"));
-    let mut program = Command::new(program);
-    let program = program.stdin(Stdio::piped()).stdout(Stdio::piped());
-    let mut program = program.spawn().context("cannot draw the pictures")?;
-    let mut input = program.stdin.take().context("the pictures are not read")?;
-    input.write_all(&serde_json::to_vec(wanted)?)?;
-    drop(input);
-    let output = program.wait_with_output()?;
-    ensure!(
-        output.status.success(),
-        "the still pictures of the chapters cannot be drawn"
-    );
-    Ok(serde_json::from_slice(&output.stdout)?)
+    Ok(each.collect())
 }
 
 #[cfg(test)]
@@ -260,13 +220,13 @@ mod tests {
         let block = Block::read(text);
         assert!(block.is_figure());
         assert_eq!(block.script, "servers 5\n\nuntil leader\n");
-        let wanted = &block.wanted().unwrap()[0];
-        assert_eq!((wanted.start, wanted.height), ("until leader", 330.0));
+        let wanted = &block.wanted()[0];
+        assert_eq!((&*wanted.start, wanted.height), ("until leader", 330.0));
         let picture = Picture {
             state: vec!["S1 leads.".to_owned()],
             svgs: ["<svg/>".to_owned(), "<svg/>".to_owned()],
         };
-        let html = block.html(&[&picture]);
+        let html = block.html(&[picture]);
         for part in [
             "<p>S1 leads.</p>",
             "Five &amp; one",
@@ -286,7 +246,7 @@ mod tests {
     #[test]
     fn a_figure_that_compares_has_a_picture_of_each_protocol() {
         let block = Block::read("show laboratory\ncompare\nheight 860\n\nservers 3\n");
-        let wanted = block.wanted().unwrap();
+        let wanted = block.wanted();
         let drawn: Vec<_> = wanted
             .iter()
             .map(|one| (&*one.script, one.height))

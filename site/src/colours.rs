@@ -6,7 +6,7 @@
 use anyhow::{Context, Result};
 
 /// Rewrites every `light-dark(A, B)` in a style sheet without comments.
-pub(crate) fn lower_css(css: &str) -> Result<String> {
+pub fn lower_css(css: &str) -> Result<String> {
     lower(css, "")
 }
 

@@ -6,20 +6,25 @@
 
 use anyhow::{Context, Result, anyhow, ensure};
 use pulldown_cmark::{CodeBlockKind, Event, Options, Parser, Tag, TagEnd, html};
+use std::collections::BTreeSet;
 use std::fmt::Write as _;
 use std::fs;
 use std::path::Path;
 
 use crate::chapter::{self, Head};
 use crate::edition::{archive, edition, editions};
-use crate::figures::{self, Block};
+use crate::figures::{self, Block, Draw, escaped};
 use crate::glossary::{Piece, Reader};
+use crate::{Files, chapter_files, links};
 
 /// Where the list of chapters stands on the first page.
 const LIST: &str = "<!-- chapters -->";
 
 /// The examination. Its file has no number and comes after those of the chapters.
-const EXAMINATION: &str = "examination";
+pub(crate) const EXAMINATION: &str = "examination";
+
+/// The extensions of Markdown that a chapter may use.
+pub(crate) const OPTIONS: Options = Options::ENABLE_TABLES.union(Options::ENABLE_SMART_PUNCTUATION);
 
 /// What the page of a chapter loads.
 const CHAPTER_FILES: &str = r#"<script defer src="numbers.js"></script>
@@ -34,9 +39,10 @@ const EXAMINATION_FILES: &str = r#"<link rel="stylesheet" href="examination.css"
     <script defer src="examination.js"></script>"#;
 
 /// One chapter.
-struct Chapter {
+pub(crate) struct Chapter {
     /// The name of its file, without the ending.
     name: String,
+    /// Its head, as HTML.
     head: Head,
     /// Its text, as HTML, with [`PLACE`] for each of its blocks.
     body: String,
@@ -44,49 +50,52 @@ struct Chapter {
     blocks: Vec<Block>,
     /// The text of its file.
     source: String,
+    /// The paths that it links to.
+    linked: BTreeSet<String>,
 }
 
 /// Where a figure or a question stands in a text.
 pub(crate) const PLACE: &str = "<!-- block -->\n";
 
-/// Writes the chapters in `from` into `folder`, beside the built page, and their list into its first
-/// page. Only a build that `draws` waits for new pictures.
-pub(crate) fn build(from: &Path, folder: &Path, draws: bool) -> Result<()> {
-    let mut files: Vec<_> = fs::read_dir(from)?
-        .map(|file| file.map(|file| file.path()))
-        .collect::<std::io::Result<_>>()?;
-    files.retain(|file| file.extension().is_some_and(|ending| ending == "md"));
-    files.sort();
-    let mut chapters = files
+/// The pages of the chapters in `folder`, the files that they link to, and the page `index` with their list.
+pub fn build(folder: &Path, index: &str, draw: Draw<'_>) -> Result<Files> {
+    ensure!(
+        index.contains(LIST),
+        "index.html has no place for the chapters: {LIST}"
+    );
+    let mut chapters = chapter_files(folder)?
         .iter()
-        .map(|file| Chapter::read(file))
+        .map(|file| Chapter::parse(file, &fs::read_to_string(file)?))
         .collect::<Result<Vec<_>>>()?;
-    fill(&mut chapters, draws)?;
+    let mut files = pages(&mut chapters, folder, draw)?;
+    let index = index.replace("<!-- release -->", env!("CARGO_PKG_VERSION"));
+    let index = index.replace(LIST, &list(&chapters));
+    files.insert("index.html".to_owned(), index.into_bytes());
+    Ok(files)
+}
+
+/// The page of each chapter, and the files in `folder` that they link to.
+pub(crate) fn pages(chapters: &mut [Chapter], folder: &Path, draw: Draw<'_>) -> Result<Files> {
+    fill(chapters, draw)?;
+    let mut files = Files::new();
     for (place, chapter) in chapters.iter().enumerate() {
         let page = match chapter.name.as_str() {
             EXAMINATION => chapter.examination()?,
-            _ => chapter.page(place, &chapters),
+            _ => chapter.page(place, chapters),
         };
-        fs::write(folder.join(&chapter.name).with_extension("html"), page)?;
+        files.insert(format!("{}.html", chapter.name), page.into_bytes());
+        links::attach(&chapter.linked, folder, &mut files)?;
     }
-    let first = folder.join("index.html");
-    let page = fs::read_to_string(&first)?;
-    ensure!(
-        page.contains(LIST),
-        "index.html has no place for the chapters: {LIST}"
-    );
-    let page = page.replace("<!-- release -->", env!("CARGO_PKG_VERSION"));
-    fs::write(first, page.replace(LIST, &list(&chapters)))?;
-    Ok(())
+    Ok(files)
 }
 
 /// Puts the blocks of all chapters into their places.
-fn fill(chapters: &mut [Chapter], draws: bool) -> Result<()> {
+fn fill(chapters: &mut [Chapter], draw: Draw<'_>) -> Result<()> {
     let blocks = chapters.iter_mut();
     let blocks: Vec<_> = blocks
         .flat_map(|one| std::mem::take(&mut one.blocks))
         .collect();
-    let mut blocks = figures::html(&blocks, draws)?.into_iter();
+    let mut blocks = figures::html(&blocks, draw)?.into_iter();
     for chapter in chapters {
         let mut pieces = chapter.body.split(PLACE);
         let mut body = pieces.next().unwrap_or_default().to_owned();
@@ -100,11 +109,7 @@ fn fill(chapters: &mut [Chapter], draws: bool) -> Result<()> {
 }
 
 impl Chapter {
-    fn read(file: &Path) -> Result<Self> {
-        Self::parse(file, &fs::read_to_string(file)?)
-    }
-
-    fn parse(file: &Path, text: &str) -> Result<Self> {
+    pub(crate) fn parse(file: &Path, text: &str) -> Result<Self> {
         let (head, length) = chapter::read(text);
         let head = head.map_err(|wrong| {
             let shown = file.display();
@@ -117,14 +122,20 @@ impl Chapter {
         let name = file.file_stem().unwrap_or_default().to_string_lossy();
         let mut chapter = Self {
             name: chapter::address(&name).to_owned(),
-            head,
+            head: Head {
+                title: escaped(&head.title),
+                part: escaped(&head.part),
+                question: escaped(&head.question),
+                ..head
+            },
             body: String::new(),
             blocks: Vec::new(),
             source: text.to_owned(),
+            linked: BTreeSet::new(),
         };
         let body = &text[length..];
-        let options = Options::ENABLE_TABLES | Options::ENABLE_SMART_PUNCTUATION;
-        let events = Parser::new_ext(body, options);
+        let events = Parser::new_ext(body, OPTIONS);
+        let events = events.inspect(|event| links::note(event, &mut chapter.linked));
         let text: Vec<_> = if chapter.name == EXAMINATION {
             // Its script makes the figures, each with a seed of its own.
             events.collect()
@@ -227,7 +238,7 @@ impl Chapter {
 }
 
 /// A page with its head and the links at its top.
-fn whole(title: &str, files: &str, body: &str, main: &str) -> String {
+pub(crate) fn whole(title: &str, files: &str, body: &str, main: &str) -> String {
     format!(
         r#"<!doctype html>
 <html lang="en">
@@ -259,7 +270,7 @@ fn without_blocks<'a>(
     let mut within: Option<String> = None;
     text.filter_map(move |event| match (&event, &mut within) {
         (Event::Start(Tag::CodeBlock(CodeBlockKind::Fenced(name))), _)
-            if &**name == "quorumscope" =>
+            if name.trim_matches(['{', '.', '}']) == "quorumscope" =>
         {
             within = Some(String::new());
             None
@@ -311,7 +322,7 @@ fn piece(piece: Piece<'_>) -> Event<'static> {
 }
 
 /// The chapters by part, each with its length and the question that it answers.
-fn list(chapters: &[Chapter]) -> String {
+pub(crate) fn list(chapters: &[Chapter]) -> String {
     let mut list = String::new();
     for part in chapters.chunk_by(|one, next| one.head.part == next.head.part) {
         let _ = write!(
@@ -368,19 +379,17 @@ mod tests {
 
     #[test]
     fn the_chapter_in_the_page_for_authors_is_built() {
-        let guide = include_str!("../../../docs/authors.md");
+        let guide = include_str!("../../docs/authors.md");
         let (_, rest) = guide.split_once("````markdown\n").unwrap();
         let (chapter, _) = rest.split_once("````\n").unwrap();
         let folder = std::env::temp_dir().join(format!("chapter-{}", std::process::id()));
-        let course = folder.join("course");
-        fs::create_dir_all(&course).unwrap();
-        fs::write(course.join("99-far-server.md"), chapter).unwrap();
-        fs::write(folder.join("index.html"), LIST).unwrap();
-        build(&course, &folder, false).unwrap();
-        let page = fs::read_to_string(folder.join("far-server.html")).unwrap();
+        fs::create_dir_all(&folder).unwrap();
+        fs::write(folder.join("99-far-server.md"), chapter).unwrap();
+        let files = build(&folder, LIST, &|_| Ok(Vec::new())).unwrap();
+        let page = String::from_utf8_lossy(&files["far-server.html"]);
         assert!(page.contains("<h1>A server on another continent</h1>"));
         assert!(page.contains("<pre hidden><code>id far"));
-        let list = fs::read_to_string(folder.join("index.html")).unwrap();
+        let list = String::from_utf8_lossy(&files["index.html"]);
         assert!(list.contains("<a href=\"far-server.html\">"), "{list}");
         fs::remove_dir_all(&folder).unwrap();
     }

@@ -1,0 +1,45 @@
+//! Turns chapters in Markdown into the pages of a course. `cargo xtask` builds this project's course with it, and
+//! `quorumscope course` builds a lecturer's.
+
+// These three files are compiled a second time here, because their packages take minutes to compile.
+#[path = "../../cli/src/document/chapter.rs"]
+#[expect(unreachable_pub, reason = "it is public in the command-line tool")]
+mod chapter;
+#[path = "../../cli/src/examination/edition.rs"]
+#[expect(unreachable_pub, reason = "it is public in the command-line tool")]
+mod edition;
+#[path = "../../core/src/view/glossary.rs"]
+#[expect(unreachable_pub, reason = "it is public in the core")]
+mod glossary;
+
+mod colours;
+mod course;
+mod exercises;
+mod figures;
+mod links;
+mod own;
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::path::Path;
+
+use anyhow::{Context, Result};
+
+pub use colours::lower_css;
+pub use course::build;
+pub use figures::{Draw, Picture, Wanted};
+pub use own::{build_own, chapter_files, is_shared};
+
+/// The files of a site by their paths, which have `/` between their parts.
+pub type Files = BTreeMap<String, Vec<u8>>;
+
+/// Writes files into a folder, and leaves the folder's other files alone.
+pub fn write(files: &Files, folder: &Path) -> Result<()> {
+    for (name, bytes) in files {
+        let path = folder.join(name);
+        fs::create_dir_all(path.parent().unwrap_or(folder))
+            .and_then(|()| fs::write(&path, bytes))
+            .with_context(|| format!("{} cannot be written", path.display()))?;
+    }
+    Ok(())
+}
