@@ -2,6 +2,7 @@
 
 mod annotate;
 mod causes;
+mod follow;
 mod telling;
 mod tracing;
 mod warnings;
@@ -98,6 +99,8 @@ pub struct Player {
     current: usize,
     past: Option<Cursor>,
     revision: u64,
+    /// Whether the run happens elsewhere: see [`Self::follow`].
+    follows: bool,
 }
 
 impl Player {
@@ -112,6 +115,7 @@ impl Player {
             current: 0,
             past: None,
             revision: 0,
+            follows: false,
         })
     }
 
@@ -162,11 +166,7 @@ impl Player {
     /// Runs one line of the command language now. Returns the executed command, with every server named by its
     /// number. A command given in the past, or before a script has finished, opens a new branch.
     pub fn run(&mut self, line: &str) -> Result<String, RunError> {
-        let names = Names {
-            servers: Some(self.world().servers()),
-            protocol: Some(self.world().settings().protocol),
-            ..Names::default()
-        };
+        let names = Self::names(self.world());
         let Some((step, warnings)) = parse_line_with_warnings(line, 1, &names)? else {
             return Ok(String::new());
         };
@@ -195,6 +195,14 @@ impl Player {
             Step::Pause(_) => Err(RunError::OnlyInScripts("pause")),
             Step::Ask { .. } => Err(RunError::OnlyInScripts("ask")),
             Step::End { .. } => Err(RunError::OnlyInScripts("end")),
+        }
+    }
+
+    fn names(world: &World) -> Names {
+        Names {
+            servers: Some(world.servers()),
+            protocol: Some(world.settings().protocol),
+            ..Names::default()
         }
     }
 
@@ -281,7 +289,7 @@ impl Player {
         self.revision += 1;
         self.replay_until(until);
         let mut stop = None;
-        while self.past.is_none() && stop.is_none() {
+        while self.past.is_none() && stop.is_none() && !self.follows {
             stop = match self.branch_mut().go_on(until) {
                 Moved::On => None,
                 Moved::Idle => break,
@@ -326,6 +334,7 @@ impl Player {
         self.revision += 1;
         match self.replay_move(until) {
             Some(moved) => moved,
+            None if self.follows => false,
             None => matches!(self.branch_mut().go_on(until), Moved::On | Moved::Violation),
         }
     }
