@@ -10,7 +10,7 @@ use crate::time::Time;
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct ServerId(u16);
 
-/// A client process, counted from 0 and written as a letter: `A`, `B`, …, `Z`.
+/// A client process, counted from 0 and written as a letter: `A`, `B`, …, `Z`. Outside programs go on with `P27`.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct ClientId(u8);
 
@@ -89,9 +89,25 @@ impl ClientId {
         (position < Self::LIMIT).then_some(Self(position as u8))
     }
 
-    /// The letter.
+    /// All names that an outside program can have: the letters, then `P27` to `P255`.
+    pub fn of_programs() -> impl Iterator<Item = Self> {
+        (0..u8::MAX).map(Self)
+    }
+
+    /// The program after Z with this name, such as `P27`.
+    pub(crate) fn from_program_name(name: &str) -> Option<Self> {
+        let number: u8 = name.strip_prefix('P')?.parse().ok()?;
+        let id = Self(number.checked_sub(1)?);
+        (id.to_string() == name).then_some(id)
+    }
+
+    /// The letter; `P` for every program after Z.
     pub const fn letter(self) -> char {
-        (b'A' + self.0) as char
+        if self.position() < Self::LIMIT {
+            (b'A' + self.0) as char
+        } else {
+            'P'
+        }
     }
 
     /// The position in a list that starts with A.
@@ -134,6 +150,19 @@ impl ConnectionId {
         Self((client.position() as u64) << 32 | count)
     }
 
+    /// Marks the connections of outside programs. A simulated client never counts this far.
+    const PROGRAM: u64 = 1 << 30;
+
+    /// The connection that an outside program opens as its `count`th.
+    pub(crate) const fn of_program(client: ClientId, count: u64) -> Self {
+        Self::of_client(client, Self::PROGRAM | count)
+    }
+
+    /// Whether an outside program opened it.
+    pub(crate) const fn is_of_program(self) -> bool {
+        self.0 & Self::PROGRAM != 0
+    }
+
     /// The position of the client that opened it.
     pub const fn client_position(self) -> u64 {
         self.0 >> 32
@@ -170,7 +199,11 @@ macro_rules! written {
 }
 written! {
     ServerId => |id, f| write!(f, "S{}", id.0);
-    ClientId => |id, f| write!(f, "{}", id.letter());
+    ClientId => |id, f| if id.position() < ClientId::LIMIT {
+        write!(f, "{}", id.letter())
+    } else {
+        write!(f, "P{}", id.position() + 1)
+    };
     MessageId => |id, f| write!(f, "m{}", id.0);
     ConnectionId => |id, f| write!(f, "c{}", id.0);
     EventId => |id, f| write!(f, "e{}", id.0);

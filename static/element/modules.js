@@ -7,6 +7,8 @@ import { normalize } from "./typography.js";
 // The words of `show` that the plain module can draw.
 const PLAIN_PARTS = ["", "state", "ring", "log"];
 const OTHER_PROTOCOL = /^\s*protocol\b(?!\s+raft\s*(#|$))/i;
+// A command about an outside program, or the name of one after Z.
+const PROGRAM = /\bprogram\s+[A-Z]\b|\bP\d{2,3}\b/;
 const FILE_SERVER = /^\s*set\s+file-server/i;
 // A longer link is not unpacked here, where nothing limits its size.
 const MAX_LINK = 8000;
@@ -14,7 +16,7 @@ const MAX_LINK = 8000;
 const GRACE = 50;
 
 /** @param {string} script */
-export const scriptNeedsFull = (script) => script.split(/[\n\r\u2028\u2029]/).map((line) => normalize(line)).some((line) => OTHER_PROTOCOL.test(line) || FILE_SERVER.test(line));
+export const scriptNeedsFull = (script) => script.split(/[\n\r\u2028\u2029]/).map((line) => normalize(line)).some((line) => OTHER_PROTOCOL.test(line) || FILE_SERVER.test(line) || PROGRAM.test(line));
 
 const pageNeedsFull = () => document.querySelector('[data-quorum="find disaster"]') !== null;
 

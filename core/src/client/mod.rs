@@ -11,6 +11,7 @@ mod fact;
 mod io;
 mod notice;
 mod operations;
+mod program;
 pub mod recipes;
 mod search;
 mod walk;
@@ -27,6 +28,7 @@ use crate::zookeeper::{ErrorCode, Request, WatchEvent, Xid, Zxid, negotiate};
 
 use notice::Notices;
 use operations::Pending;
+use program::Outside;
 use recipes::Running;
 use search::Search;
 use walk::Walks;
@@ -36,6 +38,7 @@ pub use fact::{ClientFact, ConnectionEnd};
 pub use io::{Input, Output, Timer};
 pub use notice::{Notice, REMEMBERED_NOTICES};
 pub use operations::Operation;
+pub use program::Handshake;
 pub(crate) use walk::Purpose;
 pub use walk::Walk;
 
@@ -141,6 +144,7 @@ pub struct Client {
     unsent: VecDeque<Pending>,
     sent: VecDeque<Pending>,
     walks: Walks,
+    outside: Outside,
 }
 
 impl Client {
@@ -190,6 +194,7 @@ impl Client {
             unsent: VecDeque::new(),
             sent: VecDeque::new(),
             walks: Walks::default(),
+            outside: Outside::default(),
         };
         client.connect(now, out);
         client
@@ -197,6 +202,9 @@ impl Client {
 
     /// Takes one input and appends what must be done to `out`. `random` is one fresh draw.
     pub fn step(&mut self, now: Time, random: Bits, input: Input, out: &mut Vec<Output>) {
+        if self.is_program() {
+            self.note_input(&input);
+        }
         match input {
             Input::Frame { connection, frame } if self.connection == Some(connection) => {
                 self.last_heard = now;
@@ -241,6 +249,9 @@ impl Client {
                     self.leave_session(now, out);
                 }
             }
+        }
+        if self.is_program() {
+            program::drop_timers(out);
         }
     }
 

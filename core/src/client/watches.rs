@@ -82,6 +82,20 @@ impl Watches {
         }
     }
 
+    /// Takes note of the watches that a program registers anew.
+    pub(super) fn restore(&mut self, lists: &WatchLists) {
+        let sets = [
+            &mut self.data,
+            &mut self.exist,
+            &mut self.child,
+            &mut self.persistent,
+            &mut self.recursive,
+        ];
+        for (set, paths) in sets.into_iter().zip(lists.all()) {
+            set.extend(paths.iter().cloned());
+        }
+    }
+
     /// What to register anew with a client's next connection, if there is anything.
     pub(super) fn lists(&self, seen: Zxid) -> Option<Arc<WatchLists>> {
         let paths = |set: &OrdSet<Arc<str>>| set.iter().cloned().collect();

@@ -6,6 +6,7 @@
 pub(super) mod command;
 pub(super) mod condition;
 pub(super) mod operation;
+pub(super) mod program;
 pub(super) mod recipe;
 pub(super) mod service_setting;
 pub(super) mod setting;

@@ -41,6 +41,7 @@ pub use crate::server::Protocol;
 pub use ast::command::{ClientAction, Command, Disk, EndpointRef, Quality, ServerRef, Timers};
 pub use ast::condition::{ClientState, Comparison, Condition, Counter, Fact, ServerState};
 pub use ast::operation::Operation;
+pub use ast::program::ProgramAction;
 pub use ast::recipe::Recipe;
 pub use ast::setting::Setting;
 pub use ast::setting_value::Value;

@@ -2,6 +2,7 @@
 
 mod call;
 pub(super) mod operation;
+pub(super) mod program;
 
 use std::fmt::{Display, Formatter, Result};
 
@@ -11,6 +12,7 @@ use super::ast::{Header, Script, Step};
 use super::parse::lexer::{Path, Quoted};
 use super::{ClientState, Counter, ServerState};
 use crate::raft::Transition;
+use crate::systems::gated;
 use crate::zookeeper::ErrorCode;
 
 impl Header {
@@ -226,6 +228,9 @@ impl Display for Command {
             }
             Self::DeleteAll { client, path } => {
                 write!(f, "client {client} deleteall {}", Path(path))
+            }
+            Self::Program { client, action } => {
+                gated!("zab", write!(f, "program {client} {action}"))
             }
             Self::Request { who, name } => write!(f, "request {who} {name}"),
             Self::Client { client, action } => write!(f, "client {client}{action}"),

@@ -140,8 +140,11 @@ impl Connection {
     }
 }
 
-/// All clients run on one machine: the first at 127.0.0.1, the next at 127.0.0.2.
+/// All clients run on one machine: the first at 127.0.0.1, the next at 127.0.0.2. All outside programs are at 127.0.0.1.
 const fn address_of(id: ConnectionId) -> [u8; 4] {
+    if id.is_of_program() {
+        return [127, 0, 0, 1];
+    }
     [127, 0, 0, id.client_position() as u8 + 1]
 }
 
@@ -184,9 +187,11 @@ impl Server {
             return;
         };
         connection.touched = true;
+        // A real library counts on ZooKeeper's order, whichever protocol the servers run.
+        let queues_pings = self.protocol.queues_pings() || id.is_of_program();
         match frame {
             ToServer::Connect { .. } => {}
-            ToServer::Ping if self.protocol.queues_pings() && !connection.waiting.is_empty() => {
+            ToServer::Ping if queues_pings && !connection.waiting.is_empty() => {
                 connection.waiting.push_back(Waiting::Ping);
             }
             ToServer::Ping => out.push(pong(id)),

@@ -3,8 +3,9 @@
 use std::collections::BTreeMap;
 
 use super::Boot;
-use super::{ByProtocol, Fact, Output, Server, ServerFact, Settings};
+use super::{ByProtocol, Clocks, Fact, Output, Server, ServerFact, Settings};
 use crate::ids::{ConnectionId, ServerId};
+use crate::random::Bits;
 use crate::time::{Duration, Time};
 use crate::zookeeper::{
     Command, Ending, Identities, Pending, Service, SessionId, SessionTracker, Update, Xid,
@@ -162,6 +163,20 @@ impl Server {
                 leading.tracker.touch(session, now, open.timeout());
             }
         }
+    }
+
+    /// As leader: proposes the end of a session whose timeout has not passed.
+    pub(crate) fn expire_session(
+        &mut self,
+        clocks: Clocks,
+        session: SessionId,
+        out: &mut Vec<Output>,
+    ) {
+        self.clocks = clocks;
+        let update = Update::CloseSession(Ending::Expired);
+        let command = own_command(self.protocol.id(), clocks.wall, session, update);
+        self.protocol.propose_own(clocks.elapsed, command);
+        self.follow_replica(clocks.elapsed, Bits(0), out);
     }
 
     /// As leader: proposes to delete the containers and the znodes with a life of their own that

@@ -159,7 +159,8 @@ impl MovedSessions {
                     return Ok(());
                 }
                 progress.carried_out = xid;
-                let client = ClientId::from_position(command.connection.client_position() as usize);
+                let client =
+                    ClientId::of_programs().nth(command.connection.client_position() as usize);
                 let answered = client.and_then(|client| progress.answered.get(&client));
                 // A sync changes nothing, so that it does not matter when it is carried out.
                 let matters =

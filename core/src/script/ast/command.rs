@@ -4,6 +4,7 @@
 //! value.
 
 use super::operation::Operation;
+use super::program::ProgramAction;
 use super::recipe::Recipe;
 use super::value::{Offset, Percent, Span};
 use crate::bandwidth::Bandwidth;
@@ -288,6 +289,13 @@ pub enum Command {
         client: ClientId,
         /// The root of the subtree.
         path: String,
+    },
+    /// The traffic of a program outside the simulation, or a fault aimed at it.
+    Program {
+        /// The program's name.
+        client: ClientId,
+        /// What it does, or what is done to it.
+        action: ProgramAction,
     },
 }
 

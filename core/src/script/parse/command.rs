@@ -16,7 +16,7 @@ use crate::time::Duration;
 type Parse = fn(&mut Cursor<'_>) -> Parsed<Command>;
 
 /// Every command, by its first word, but for what is done to a message.
-const COMMANDS: [(&str, Parse); 29] = [
+const COMMANDS: [(&str, Parse); 30] = [
     ("crash", crash),
     ("restart", restart),
     ("pause", |c| {
@@ -95,6 +95,7 @@ const COMMANDS: [(&str, Parse); 29] = [
     ("request", request),
     ("client", client),
     ("read", read),
+    ("program", super::program::program),
 ];
 
 /// What can be done to a message on its way.
@@ -132,7 +133,7 @@ fn needs(word: &str) -> Option<Ability> {
         "snapshot" => Ability::Snapshots,
         "add" | "reconfigure" => Ability::Membership,
         "client" => Ability::ClientConnections,
-        "raft" | "zab" | "read" => Ability::Znodes,
+        "raft" | "zab" | "read" | "program" => Ability::Znodes,
         "request" => Ability::Requests,
         _ => return None,
     })

@@ -10,6 +10,7 @@ pub(super) mod expected;
 pub(super) mod given;
 pub(super) mod lexer;
 pub(super) mod operation;
+mod program;
 pub(super) mod quantity;
 pub(super) mod resolve;
 pub(super) mod script;

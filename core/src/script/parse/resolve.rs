@@ -106,6 +106,7 @@ impl Command {
             | Self::ClientLatency { .. }
             | Self::ListAll { .. }
             | Self::DeleteAll { .. }
+            | Self::Program { .. }
             | Self::Network { .. }
             | Self::Drop { .. }
             | Self::Hold { .. }

@@ -13,6 +13,7 @@ use crate::script::parse::error::Impossible as NoCluster;
 use crate::sim::host::ClientEvent;
 use crate::sim::{self, Filter, LinkSettings, Opening, World};
 use crate::spec::Ability;
+use crate::systems::gated;
 use crate::view::leader_of;
 use crate::zookeeper::{FrameTooLarge, PathError, Request};
 
@@ -53,7 +54,10 @@ pub fn execute(world: &mut World, command: &Command) -> Result<Command, Refused>
         Command::RestartAll => bring_all_back(world)?,
         Command::Pause { endpoint } => match end(*endpoint) {
             Endpoint::Server(server) => world.pause(server)?,
-            Endpoint::Client(client) => world.pause_client(client)?,
+            Endpoint::Client(client) => {
+                world.check_simulated(client, "pause")?;
+                world.pause_client(client)?;
+            }
         },
         Command::Resume { endpoint } => match end(*endpoint) {
             Endpoint::Server(server) => world.resume(server)?,
@@ -154,6 +158,9 @@ pub fn execute(world: &mut World, command: &Command) -> Result<Command, Refused>
             watch,
         } => walk(world, *client, path, Purpose::List { watch: *watch })?,
         Command::DeleteAll { client, path } => walk(world, *client, path, Purpose::Delete)?,
+        Command::Program { client, action } => {
+            gated!("zab", super::program::execute(world, *client, action)?);
+        }
         Command::Request { who, name } => world.request(end(*who), name)?,
         Command::Call { client, call } => super::service::execute(world, *client, call)?,
         Command::Client { client, action } => tell_client(world, *client, action)?,

@@ -2,5 +2,6 @@
 
 pub(super) mod execute;
 pub(super) mod judge;
+mod program;
 mod service;
 mod stored;

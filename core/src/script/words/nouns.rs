@@ -49,10 +49,12 @@ impl Cursor<'_> {
     }
 
     pub(in crate::script) fn try_client(&mut self) -> Parsed<Option<ClientId>> {
+        let has_programs = cfg!(feature = "zab") && self.names().allows(Ability::Znodes);
         self.read_word(Expected::Client, |word| {
             let mut letters = word.chars();
             let only = letters.next().filter(|_| letters.as_str().is_empty());
-            Ok(only.and_then(ClientId::from_letter))
+            let program = || ClientId::from_program_name(word).filter(|_| has_programs);
+            Ok(only.and_then(ClientId::from_letter).or_else(program))
         })
     }
 

@@ -181,6 +181,9 @@ impl World {
         if self.arrive_at_socket(wire, &message.body) {
             return;
         }
+        if cfg!(feature = "zab") && self.drop_lost_reply(client, &message) {
+            return;
+        }
         match message.body {
             Body::ToClient(..) | Body::Peer(_) if !wire.client_open => self.refuse_frame(&message),
             Body::Peer(PeerMessage::System(message)) => {
@@ -219,7 +222,7 @@ impl World {
     }
 
     /// Both ends are told that the connection is of no use any more.
-    fn reset(&mut self, connection: ConnectionId) {
+    pub(in crate::sim) fn reset(&mut self, connection: ConnectionId) {
         let cause = self.origin();
         self.server_closes(connection, cause);
         self.client_closes(connection);

@@ -1,4 +1,4 @@
-//! Standing orders for the network: kinds of messages that are lost, and clients with a latency of their own.
+//! Standing orders for the network: messages and replies that are lost, and clients with a latency of their own.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -23,13 +23,20 @@ pub(crate) struct Filter {
 pub(super) struct Steering {
     dropped: Vec<Filter>,
     latencies: BTreeMap<ClientId, (Duration, Duration)>,
+    lost_replies: LostReplies,
 }
+
+/// For each program, the operation and the start of the path whose next reply is lost.
+type LostReplies = BTreeMap<ClientId, (Option<&'static str>, Box<str>)>;
 
 /// A network without standing orders keeps the digest that stored recordings hold.
 impl Hash for Steering {
     fn hash<H: Hasher>(&self, state: &mut H) {
         if !(self.dropped.is_empty() && self.latencies.is_empty()) {
             (&self.dropped, &self.latencies).hash(state);
+        }
+        if cfg!(feature = "zab") && !self.lost_replies.is_empty() {
+            self.lost_replies.hash(state);
         }
     }
 }
@@ -70,6 +77,10 @@ impl Network {
             _ => None,
         };
         own.copied().unwrap_or(self.client_latency)
+    }
+
+    pub(in crate::sim) const fn lost_replies(&mut self) -> &mut LostReplies {
+        &mut self.steering.lost_replies
     }
 
     /// The messages that are lost whenever they are sent.

@@ -105,13 +105,13 @@ impl<'a> ClientNode<'a> {
     }
 
     /// Whether the process runs, and has a session or tries to open one.
-    fn is_live(self) -> bool {
+    pub(super) fn is_live(self) -> bool {
         !self.is_killed() && !self.process.state().is_over()
     }
 }
 
 /// Lets a client number its next requests after `last`.
-fn count_on_after(machine: &mut ClientMachine, last: Xid) {
+pub(super) fn count_on_after(machine: &mut ClientMachine, last: Xid) {
     if let ClientProgram::Service {
         client,
         xid_offsets,
@@ -289,6 +289,7 @@ impl World {
     pub fn tell_client(&mut self, id: ClientId, input: Input) -> Result<(), Impossible> {
         self.client(id).ok_or(Impossible::NoSuchClient(id))?;
         self.check_client(id)?;
+        self.check_simulated(id, "client")?;
         self.check_input(&input)?;
         self.begin_act();
         self.ask_process(id, ClientInput::Service(input));
@@ -325,7 +326,7 @@ impl World {
     }
 
     /// What some client could do here.
-    fn check_input(&self, input: &Input) -> Result<(), Impossible> {
+    pub(super) fn check_input(&self, input: &Input) -> Result<(), Impossible> {
         match input {
             Input::MoveTo(server) => self.check_server(*server),
             Input::Servers(servers) => servers.iter().try_for_each(|it| self.check_server(*it)),

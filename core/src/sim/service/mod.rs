@@ -3,6 +3,7 @@
 pub(super) mod clients;
 pub(super) mod given;
 pub(super) mod on_raft;
+mod programs;
 mod servers;
 pub(super) mod sockets;
 mod tokens;

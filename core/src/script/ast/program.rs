@@ -1,0 +1,39 @@
+//! What a program outside the simulation does, and the faults aimed at it.
+
+use crate::client::Handshake;
+use crate::ids::ServerId;
+use crate::zookeeper::Request;
+
+/// What follows `program A`. `quorumscope serve` records a program's traffic as these commands.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[non_exhaustive]
+pub enum ProgramAction {
+    /// The program opens a connection to a server.
+    Connect(ServerId, Handshake),
+    /// The program sends a request, which need not be valid.
+    Request(Request),
+    /// The program sends a ping.
+    Ping,
+    /// The program asks to close its session.
+    Close,
+    /// The program closes its connection.
+    Disconnect,
+    /// The program is taken to be gone, and its name is free.
+    Exit,
+    /// The leader expires the program's session.
+    Expire,
+    /// The network loses one reply, which breaks the connection.
+    LoseReply {
+        /// The operation whose reply is lost; any write if it is not said.
+        verb: Option<&'static str>,
+        /// How the operation's path begins.
+        prefix: Option<String>,
+    },
+}
+
+impl ProgramAction {
+    /// Whether it is done to the program, and not by the program.
+    pub const fn is_fault(&self) -> bool {
+        matches!(self, Self::Expire | Self::LoseReply { .. })
+    }
+}
