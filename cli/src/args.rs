@@ -27,6 +27,8 @@ pub(crate) struct Args {
 pub(crate) enum Task {
     /// Runs a script to its end and tells what happened.
     Run(Run),
+    /// Runs an ensemble in real time, for real ZooKeeper clients to connect to.
+    Serve(crate::serve::Serve),
     /// Checks scripts and the pages of a course, and says everything that is wrong with them.
     Check(Check),
     /// Runs a script under both protocols and says in what they differ.

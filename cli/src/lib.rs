@@ -17,6 +17,7 @@ mod narration;
 mod picture;
 mod rules;
 mod run;
+mod serve;
 mod shrink;
 mod source;
 
@@ -51,6 +52,7 @@ impl From<Verdict> for ExitCode {
 pub fn main() -> ExitCode {
     let verdict = match Args::parse().task {
         Task::Run(task) => run::run(&task),
+        Task::Serve(task) => serve::serve(&task),
         Task::Check(task) => check::check(&task),
         Task::Compare(task) => compare::compare(&task),
         Task::Picture(task) => picture::picture(&task),

@@ -1,0 +1,201 @@
+//! One TCP connection: its buffers, and the requests that wait for their replies.
+
+use std::collections::VecDeque;
+use std::io::{ErrorKind, Read, Write};
+use std::net::IpAddr;
+use std::time::{Duration, Instant};
+
+use mio::net::TcpStream;
+use quorumscope_core::ids::{ClientId, ServerId};
+use quorumscope_core::zookeeper::frame::ToClient;
+use quorumscope_core::zookeeper::{ErrorCode, MAX_FRAME, Xid, Zxid};
+
+use crate::codec::{self, Encoder, Header, Site};
+
+/// No more requests are read while this many replies are due or unsent. So a program that never reads falls silent,
+/// and its session expires.
+const MAX_BACKLOG: usize = 256;
+/// A connection is closed when this many frames wait for the program to read. Only watch events get that far.
+const MAX_UNSENT: usize = 50_000;
+/// How many bytes are read or encoded at a time.
+const CHUNK: usize = 16 * 1024;
+/// How long a connection may take for its first frame, and for reading its last.
+const PATIENCE: Duration = Duration::from_secs(10);
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Phase {
+    New,
+    /// The handshake is on its way. Later frames wait here, because a server drops them until it has granted the session.
+    Connecting,
+    Connected,
+    /// The last frames are being written.
+    Closing,
+}
+
+/// What the encoder needs to know of a request.
+#[derive(Clone, Copy, Default)]
+pub(crate) struct Asked {
+    pub(crate) header: Header,
+    pub(crate) is_config: bool,
+}
+
+pub(crate) struct Connection {
+    stream: TcpStream,
+    host: IpAddr,
+    pub(crate) server: ServerId,
+    pub(crate) program: Option<ClientId>,
+    pub(crate) phase: Phase,
+    phase_since: Instant,
+    /// Whether a read may find bytes. The poller reports only changes.
+    pub(crate) is_readable: bool,
+    /// Whether the program will send no more.
+    pub(crate) has_ended: bool,
+    /// The bytes that have arrived; those before `consumed` are done with.
+    input: Vec<u8>,
+    consumed: usize,
+    /// Requests and pings that the ensemble has not answered, oldest first.
+    pub(crate) asked: VecDeque<Asked>,
+    /// Frames are encoded only when the socket takes them. Until then they share their data with the tree.
+    unsent: VecDeque<(ToClient, Asked)>,
+    output: Vec<u8>,
+    written: usize,
+    seen: Zxid,
+}
+
+impl Connection {
+    pub(crate) fn new(stream: TcpStream, host: IpAddr, server: ServerId) -> Self {
+        Self {
+            stream,
+            host,
+            server,
+            program: None,
+            phase: Phase::New,
+            phase_since: Instant::now(),
+            is_readable: true,
+            has_ended: false,
+            input: Vec::new(),
+            consumed: 0,
+            asked: VecDeque::new(),
+            unsent: VecDeque::new(),
+            output: Vec::new(),
+            written: 0,
+            seen: Zxid::ZERO,
+        }
+    }
+
+    /// Reads what has arrived, up to the size of the largest frame.
+    pub(crate) fn fill(&mut self) {
+        while self.is_readable && self.unread().len() < MAX_FRAME + 4 {
+            self.input.drain(..std::mem::take(&mut self.consumed));
+            let mut chunk = [0; CHUNK];
+            match self.stream.read(&mut chunk) {
+                Ok(count @ 1..) => self.input.extend_from_slice(&chunk[..count]),
+                Err(error) if error.kind() == ErrorKind::Interrupted => {}
+                Err(error) if error.kind() == ErrorKind::WouldBlock => self.is_readable = false,
+                Ok(0) | Err(_) => (self.is_readable, self.has_ended) = (false, true),
+            }
+        }
+    }
+
+    pub(crate) fn unread(&self) -> &[u8] {
+        &self.input[self.consumed..]
+    }
+
+    pub(crate) fn consume(&mut self, bytes: usize) {
+        self.consumed += bytes;
+        if self.consumed == self.input.len() {
+            self.consumed = 0;
+            self.input.clear();
+            self.input.shrink_to(CHUNK);
+        }
+    }
+
+    pub(crate) fn takes_frames(&self) -> bool {
+        matches!(self.phase, Phase::New | Phase::Connected)
+            && self.asked.len() + self.unsent.len() < MAX_BACKLOG
+    }
+
+    /// Whether a frame could be taken now, which the poller would not report. Replies wake a connection anyway.
+    pub(crate) fn has_work(&self) -> bool {
+        let has_frame = !matches!(codec::frame(self.unread()), Ok(None));
+        self.takes_frames() && self.asked.is_empty() && has_frame
+            || self.is_readable && self.unread().len() < MAX_FRAME + 4
+    }
+
+    /// A frame has arrived from the ensemble.
+    pub(crate) fn deliver(&mut self, frame: ToClient) {
+        let mut asked = Asked::default();
+        match frame {
+            ToClient::Connected { .. } if self.phase == Phase::Connecting => {
+                self.phase = Phase::Connected;
+            }
+            ToClient::Reply { .. } | ToClient::Pong => {
+                asked = self.asked.pop_front().unwrap_or_default();
+            }
+            _ => {}
+        }
+        self.unsent.push_back((frame, asked));
+    }
+
+    /// Answers a request that does not reach the ensemble. All earlier requests must have been answered.
+    pub(crate) fn refuse(&mut self, asked: Asked, code: ErrorCode) {
+        let (xid, zxid, reply) = (Xid::ZERO, self.seen, Err(code));
+        self.unsent
+            .push_back((ToClient::Reply { xid, zxid, reply }, asked));
+        if matches!(code, ErrorCode::Unimplemented | ErrorCode::AuthFailed) {
+            self.close();
+        }
+    }
+
+    pub(crate) fn close_with(&mut self, text: &str) {
+        self.output.extend_from_slice(text.as_bytes());
+        self.close();
+    }
+
+    /// Takes no more frames. The socket closes once the waiting frames are written.
+    pub(crate) fn close(&mut self) {
+        if self.phase != Phase::Closing {
+            (self.phase, self.phase_since) = (Phase::Closing, Instant::now());
+        }
+    }
+
+    /// Writes as much as the socket takes. Returns whether the connection lives on.
+    pub(crate) fn flush(&mut self, site: &Site) -> bool {
+        loop {
+            if self.written == self.output.len() {
+                self.encode(site);
+            }
+            if self.output.is_empty() {
+                return self.phase != Phase::Closing;
+            }
+            match self.stream.write(&self.output[self.written..]) {
+                Ok(count @ 1..) => self.written += count,
+                Err(error) if error.kind() == ErrorKind::Interrupted => {}
+                Err(error) if error.kind() == ErrorKind::WouldBlock => {
+                    return self.unsent.len() < MAX_UNSENT;
+                }
+                Ok(0) | Err(_) => return false,
+            }
+        }
+    }
+
+    fn encode(&mut self, site: &Site) {
+        self.written = 0;
+        self.output.clear();
+        self.output.shrink_to(2 * CHUNK);
+        while self.output.len() < CHUNK
+            && let Some((frame, asked)) = self.unsent.pop_front()
+        {
+            if let ToClient::Reply { zxid, .. } = frame {
+                self.seen = self.seen.max(zxid);
+            }
+            let (out, host) = (&mut self.output, self.host);
+            Encoder { out, site, host }.frame(&frame, asked.header, asked.is_config, self.seen);
+        }
+    }
+
+    /// Whether it has waited too long for the program to start or to finish. In between, the session's timeout applies.
+    pub(crate) fn is_overdue(&self) -> bool {
+        matches!(self.phase, Phase::New | Phase::Closing) && self.phase_since.elapsed() > PATIENCE
+    }
+}

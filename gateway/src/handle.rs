@@ -1,0 +1,114 @@
+//! What other threads can ask of the engine.
+
+use std::sync::Arc;
+use std::sync::mpsc::{Sender, channel};
+
+use mio::Waker;
+use quorumscope_core::script::{self, Located, Names, Step, parse_line_with};
+use quorumscope_core::sim::World;
+use thiserror::Error;
+
+use crate::Update;
+use crate::engine::{Engine, Job};
+use crate::plan::is_traffic;
+use crate::task::Task;
+
+/// The gateway does not run any more.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Error)]
+#[error("the ensemble has stopped")]
+pub struct Stopped;
+
+/// Why a line was not carried out.
+#[derive(Clone, PartialEq, Eq, Debug, Error)]
+#[non_exhaustive]
+pub enum LineError {
+    /// The line is not well formed.
+    #[error("{}", .0.problem)]
+    Syntax(#[from] script::Error),
+    /// The command was refused, or the condition did not hold.
+    #[error("{0}")]
+    Failed(String),
+    /// The gateway has stopped.
+    #[error(transparent)]
+    Stopped(#[from] Stopped),
+}
+
+impl LineError {
+    /// The first wrong column, from 1, and the number of wrong characters, if they are known.
+    pub fn place(&self) -> Option<(u32, u32)> {
+        match self {
+            Self::Syntax(error) => Some((error.column, error.width)),
+            Self::Failed(_) | Self::Stopped(_) => None,
+        }
+    }
+}
+
+/// Controls a running gateway from any thread. Each call blocks until the engine has answered.
+#[derive(Clone, Debug)]
+pub struct Handle {
+    pub(crate) jobs: Sender<Job>,
+    pub(crate) waker: Arc<Waker>,
+}
+
+impl Handle {
+    fn ask<T: Send + 'static>(
+        &self,
+        job: impl FnOnce(&mut Engine) -> T + Send + 'static,
+    ) -> Result<T, Stopped> {
+        let (sender, answer) = channel();
+        let job = Box::new(move |engine: &mut Engine| drop(sender.send(job(engine))));
+        self.jobs.send(job).map_err(|_| Stopped)?;
+        self.waker.wake().map_err(|_| Stopped)?;
+        answer.recv().map_err(|_| Stopped)
+    }
+
+    /// Runs one line of the language, and returns it with every server named by its number. `wait`, `until` and
+    /// `at` take real time.
+    pub fn run(&self, line: &str) -> Result<String, LineError> {
+        let names = self.inspect(|world| Names {
+            servers: Some(world.servers()),
+            protocol: Some(world.settings().protocol),
+            ..Names::default()
+        })?;
+        let Some(value) = parse_line_with(line, 1, &names)? else {
+            return Ok(String::new());
+        };
+        if is_traffic(&value) {
+            let text = "a program sends its own traffic. You can give it `expire` or `lose reply`";
+            return Err(LineError::Failed(text.into()));
+        }
+        if matches!(value, Step::End { .. }) {
+            return Err(LineError::Failed("`end` belongs in a script".into()));
+        }
+        let (caller, result) = channel();
+        self.ask(move |engine| {
+            let steps = vec![Located { line: 1, value }];
+            let task = Task::new(steps, engine.run.now(), Some(caller));
+            engine.tasks.push(task);
+        })?;
+        result.recv().map_err(|_| Stopped)?
+    }
+
+    /// The recording from a byte offset on: 0 at first, and then the offset of the last update.
+    pub fn follow(&self, offset: usize) -> Result<Update, Stopped> {
+        self.ask(move |engine| engine.run.since(offset))
+    }
+
+    /// The run so far, as a script that replays without the programs.
+    pub fn recording(&self) -> Result<String, Stopped> {
+        self.ask(|engine| engine.run.script())
+    }
+
+    /// Looks at the world as it is now. The ensemble waits meanwhile.
+    pub fn inspect<T: Send + 'static>(
+        &self,
+        look: impl FnOnce(&World) -> T + Send + 'static,
+    ) -> Result<T, Stopped> {
+        self.ask(|engine| look(engine.run.world()))
+    }
+
+    /// Stops the ensemble and closes all connections.
+    pub fn stop(&self) {
+        let _ = self.ask(|engine| engine.is_stopped = true);
+    }
+}

@@ -1,0 +1,90 @@
+//! The run as the text of a script, which grows until it reaches a script's limits.
+
+use quorumscope_core::history::{BEHAVIOUR, MAX_COMMANDS};
+use quorumscope_core::script::limits::{MAX_LINE, MAX_SCRIPT_BYTES, MAX_TIME};
+use quorumscope_core::script::{Header, Step};
+use quorumscope_core::sim::World;
+use quorumscope_core::time::{Duration, Time};
+use quorumscope_core::view::digest_of;
+
+/// Room for the last line.
+const RESERVE: usize = 128;
+
+/// The part of the recording that a follower does not have yet.
+#[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub struct Update {
+    /// Whole lines. The first update starts with the header, which an empty line ends.
+    pub text: String,
+    /// The offset to ask for next time.
+    pub offset: usize,
+    /// The run is final before this time. More commands may follow at this very time.
+    pub now: Time,
+    /// Whether the recording has reached its limit. Then `now` is its end, though the ensemble goes on.
+    pub is_full: bool,
+}
+
+pub(crate) struct Recording {
+    text: String,
+    commands: usize,
+    /// The time and the line of its end, once it is full.
+    end: Option<(Time, String)>,
+}
+
+impl Recording {
+    pub(crate) fn new(header: Header) -> Self {
+        let header = Header {
+            behaviour: Some(BEHAVIOUR),
+            ..header
+        };
+        Self {
+            text: format!("{header}\n"),
+            commands: 0,
+            end: None,
+        }
+    }
+
+    pub(crate) fn is_full(&self) -> bool {
+        self.end.is_some()
+    }
+
+    /// Whether a script can hold this line, too.
+    pub(crate) fn has_room(&self, line: &str, now: Time) -> bool {
+        self.commands < MAX_COMMANDS
+            && line.len() <= MAX_LINE
+            && self.text.len() + line.len() + RESERVE <= MAX_SCRIPT_BYTES
+            && now.since(Time::ZERO) + Duration::from_secs(86_400) <= MAX_TIME
+    }
+
+    pub(crate) fn push(&mut self, line: &str) {
+        self.text.push_str(line);
+        self.text.push('\n');
+        self.commands += 1;
+    }
+
+    /// Ends the recording in this state.
+    pub(crate) fn close(&mut self, world: &World) {
+        self.end = Some((world.now(), end_line(world)));
+    }
+
+    /// The whole script. Everything that is due at this instant must have happened.
+    pub(crate) fn script(&self, world: &World) -> String {
+        let end = self.end.as_ref();
+        let end = end.map_or_else(|| end_line(world), |it| it.1.clone());
+        format!("{}{end}\n", self.text)
+    }
+
+    pub(crate) fn since(&self, offset: usize, now: Time) -> Update {
+        Update {
+            text: self.text.get(offset..).unwrap_or_default().to_owned(),
+            offset: self.text.len(),
+            now: self.end.as_ref().map_or(now, |it| it.0),
+            is_full: self.is_full(),
+        }
+    }
+}
+
+fn end_line(world: &World) -> String {
+    let (at, digest) = (world.now(), Some(digest_of(world)));
+    Step::End { at, digest }.to_string()
+}
