@@ -15,6 +15,7 @@
 //! | [`quorum`] | majorities, pure |
 //! | [`raft`] | the Raft replica, a pure state machine |
 //! | [`zab`] | the Zab replica, a pure state machine |
+//! | [`paxos`] | the Multi-Paxos replica, a pure state machine |
 //! | [`zookeeper`] | the coordination service: znodes, sessions, transactions |
 //! | [`spec`], [`systems`] | the description of a protocol; the list of all protocols, and the small systems |
 //! | [`file_server`] | the resource outside the cluster that a lock protects |
@@ -49,6 +50,7 @@ pub mod history;
 pub mod ids;
 pub mod machine;
 pub mod message_kinds;
+pub mod paxos;
 pub mod quorum;
 pub mod raft;
 pub mod random;

@@ -21,6 +21,7 @@ mod etcd;
 mod glance;
 pub(crate) mod linearizability;
 mod lost;
+pub(crate) mod paxos;
 mod raft;
 mod service;
 pub(crate) mod services;

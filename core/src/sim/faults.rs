@@ -326,6 +326,7 @@ impl World {
     fn election_timer_runs(&self, server: ServerId) -> bool {
         self.replica(server)
             .is_some_and(|replica| replica.election_deadline().is_some())
+            || (self.paxos_replica(server)).is_some_and(|it| it.election_deadline().is_some())
     }
 
     fn set_election_timer(&mut self, server: ServerId, rings: Time) {
@@ -390,7 +391,7 @@ impl World {
             return Err(Impossible::WipeWhileUp(server));
         }
         self.begin_act();
-        let blank = self.settings.blank_disk(server);
+        let blank = self.replacement_disk(server);
         self.nodes[server.position()].disk.wipe(blank);
         self.touch(server);
         self.tell(None, WorldFact::Wiped { server });

@@ -2,11 +2,12 @@
 
 use super::fact::WorldFact;
 use super::faults::Impossible;
+use super::host::paxos::check_reconfiguration;
 use super::node::Node;
 use super::settings::MAX_SERVERS;
 use super::world::World;
 use crate::ids::ServerId;
-use crate::raft::{AnyReplica, Configuration, Reconfiguration};
+use crate::raft::{AnyReplica, Configuration, Reconfiguration, Transition};
 use crate::server::{Durable, Input, Operator, Server};
 use crate::spec::Ability;
 use crate::zab;
@@ -40,6 +41,9 @@ impl World {
     /// learners here.
     pub fn configuration_of(&self, id: ServerId) -> Option<Configuration> {
         let node = self.node(id)?;
+        if let Some(paxos) = self.settings.protocol.paxos() {
+            return paxos.members(self, node);
+        }
         if let Durable::Zab(image) = node.disk().image() {
             let replica = node.server().and_then(Server::zab);
             let membership = replica.map_or(&image.membership, zab::Replica::membership);
@@ -114,6 +118,13 @@ impl World {
         self.check_awake(server)?;
         if let Some(leader) = self.replica(server) {
             let checked = leader.check_reconfiguration(&change);
+            checked.map_err(|error| Impossible::Reconfigure { server, error })?;
+        }
+        if let Some(master) = self.paxos_replica(server) {
+            if change.transition != Transition::AsNeeded {
+                self.check_ability(Ability::JointConsensus, "a joint configuration")?;
+            }
+            let checked = check_reconfiguration(master, &change);
             checked.map_err(|error| Impossible::Reconfigure { server, error })?;
         }
         if let Some(leader) = self.server(server).and_then(Server::zab) {

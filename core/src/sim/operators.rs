@@ -9,7 +9,7 @@ use crate::spec::Ability;
 impl World {
     /// `from` hands its leadership to `to`.
     pub fn transfer(&mut self, from: ServerId, to: ServerId) -> Result<(), Impossible> {
-        self.check_ability(Ability::Campaigns, "a transfer of leadership")?;
+        self.check_ability(Ability::Transfers, "a transfer of leadership")?;
         self.check_awake(from)?;
         self.check_server(to)?;
         let local = self.nodes[from.position()].clock.local(self.now);
@@ -24,7 +24,7 @@ impl World {
 
     /// A follower does not hold on to its leader any longer.
     pub fn forget_leader(&mut self, server: ServerId) -> Result<(), Impossible> {
-        self.check_ability(Ability::Campaigns, "to forget a leader")?;
+        self.check_ability(Ability::Transfers, "to forget a leader")?;
         self.check_awake(server)?;
         if let Some(replica) = self.replica(server) {
             replica.may_forget_leader()?;
@@ -36,7 +36,7 @@ impl World {
 
     /// A server's priority in elections, now and whenever it boots.
     pub fn set_priority(&mut self, server: ServerId, priority: u8) -> Result<(), Impossible> {
-        self.check_ability(Ability::Campaigns, "a priority in elections")?;
+        self.check_ability(Ability::Transfers, "a priority in elections")?;
         self.check_up(server)?;
         self.begin_act();
         self.nodes[server.position()].priority = priority;

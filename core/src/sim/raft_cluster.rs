@@ -99,6 +99,9 @@ impl World {
         if let Some(replica) = self.replica(id) {
             return replica.configured_at() <= replica.commit_index();
         }
+        if let Some(replica) = self.paxos_replica(id) {
+            return replica.coming_members().is_none();
+        }
         let replica = self.server(id).and_then(crate::server::Server::zab);
         replica.is_some_and(|replica| replica.membership().pending().is_none())
     }

@@ -157,8 +157,8 @@ impl Settings {
             return Err(SettingsError::Servers { system });
         }
         match self.protocol.spec().replication {
-            Replication::Own => {}
-            Replication::Raft => {
+            // Multi-Paxos shares Raft's timers.
+            _ if self.protocol.has(Ability::Campaigns) => {
                 let replica = self.raft_settings();
                 replica.validate()?;
                 let answer = (self.link.latency.0 + self.storage) * 2;
@@ -177,6 +177,7 @@ impl Settings {
                     return Err(SettingsError::AnswersTooLate { answer, limit });
                 }
             }
+            _ => {}
         }
         Ok(())
     }

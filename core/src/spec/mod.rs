@@ -10,7 +10,7 @@ use std::ops::RangeInclusive;
 
 use crate::explain::RuleInfo;
 use crate::traits::Traits;
-use crate::{raft, zab, zookeeper};
+use crate::{paxos, raft, zab, zookeeper};
 
 pub(crate) use call::{Argument, Mistake};
 pub use call::{Call, Param, Position, Signature, Type};
@@ -95,6 +95,10 @@ pub enum Ability {
     ConfigurationFiles,
     /// A store of keys that keeps its history by revision.
     Revisions,
+    /// The log consists of Multi-Paxos slots: it may have holes, and each value has a ballot.
+    Slots,
+    /// An operator can hand the leadership over, and give servers priorities.
+    Transfers,
 }
 
 use Ability::{
@@ -139,6 +143,25 @@ impl Spec {
             ReadIndex,
         ],
         replica_rules: raft::Rules::list(),
+        ..Self::SERVICE
+    };
+
+    /// The defaults of a service on the Multi-Paxos replica.
+    pub(crate) const SERVICE_ON_PAXOS: Self = Self {
+        traits: &paxos::traits::TRAITS,
+        abilities: &[
+            Leader,
+            Membership,
+            Snapshots,
+            Clients,
+            ClientConnections,
+            Ability::Slots,
+        ],
+        replica_rules: if cfg!(feature = "chubby") {
+            paxos::Rules::list()
+        } else {
+            &[]
+        },
         ..Self::SERVICE
     };
 
@@ -209,6 +232,7 @@ impl Spec {
         match ability {
             Ability::Datagrams => !self.traits.connections,
             Ability::Campaigns => self.traits.election_timers,
+            Ability::Transfers => matches!(self.replication, Replication::Raft),
             Ability::JointConsensus => self.traits.joint_configurations,
             Ability::ConfigurationFiles => self.traits.configuration_files,
             _ => {

@@ -321,6 +321,8 @@ macro_rules! systems {
             $(#[doc = concat!("Of `", $hosted, "`.")] $Hosted($crate::$folder::MessageKind),)*
             /// Of the file server, which belongs to no system. [`Self::all`] leaves these out.
             FileServer($crate::file_server::MessageKind),
+            /// Of the Multi-Paxos replica in a service.
+            Paxos(System, $crate::paxos::MessageKind),
         }
 
         impl MessageKind {
@@ -329,7 +331,8 @@ macro_rules! systems {
                 let none = std::iter::empty();
                 $(let none = none.chain($room::MessageKind::ALL.iter().copied().map(Self::$Name));)*
                 $(let none = none.chain($crate::$folder::MessageKind::ALL.iter().copied().map(Self::$Hosted));)*
-                none
+                let on_paxos = [$(System::$Hosted),*].into_iter().filter(|it| Protocol::Of(*it).has($crate::spec::Ability::Slots));
+                none.chain(on_paxos.flat_map(|it| $crate::paxos::MessageKind::ALL.iter().map(move |kind| Self::Paxos(it, *kind))))
             }
 
             /// What is known of it.
@@ -337,6 +340,7 @@ macro_rules! systems {
                 match self {
                     $(Self::$Name(kind) => kind.row(),)*
                     Self::Raft(_, kind) => kind.row(),
+                    Self::Paxos(_, kind) => kind.row(),
                     Self::FileServer(kind) => kind.row(),
                     $(Self::$Hosted(kind) => kind.row(),)*
                 }
@@ -347,6 +351,8 @@ macro_rules! systems {
                 match self {
                     $(Self::$Name(kind) => kind.told(yes),)*
                     Self::Raft(_, kind) => kind.told(yes),
+                    Self::Paxos(_, kind) if cfg!(feature = "chubby") => kind.told(yes),
+                    Self::Paxos(..) => ("", ""),
                     Self::FileServer(kind) => kind.told(yes),
                     $(Self::$Hosted(kind) => kind.told(yes),)*
                 }
@@ -365,7 +371,7 @@ macro_rules! systems {
                 match self {
                     Self::FileServer(_) => panic!("the file server belongs to no system"),
                     $(Self::$Name(_) => System::$Name,)*
-                    Self::Raft(system, _) => system,
+                    Self::Raft(system, _) | Self::Paxos(system, _) => system,
                     $(Self::$Hosted(_) => System::$Hosted,)*
                 }
             }

@@ -19,6 +19,7 @@ mod hosted;
 mod list;
 mod log_cursor;
 mod named;
+mod on_paxos;
 mod on_raft;
 mod program;
 #[cfg(test)]

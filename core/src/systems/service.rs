@@ -4,7 +4,7 @@ use super::{MessageKind, System};
 use crate::erased::{Value, erased};
 use crate::explain::Explain;
 use crate::ids::ConnectionId;
-use crate::raft;
+use crate::{paxos, raft};
 
 /// What the network and a reader may know of a message.
 pub(crate) trait Message {
@@ -38,6 +38,7 @@ pub(crate) trait Message {
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Kind {
     Raft(raft::MessageKind),
+    Paxos(paxos::MessageKind),
     Own(MessageKind),
 }
 
@@ -83,6 +84,7 @@ impl ServiceMessage {
     pub(super) fn kind(&self) -> MessageKind {
         match self.content.get().kind() {
             Kind::Raft(kind) => MessageKind::Raft(self.system, kind),
+            Kind::Paxos(kind) => MessageKind::Paxos(self.system, kind),
             Kind::Own(kind) => kind,
         }
     }

@@ -50,7 +50,7 @@ fn a_protocol_imports_no_service_and_no_simulation() {
         "crate::client",
         "crate::sim",
     ];
-    assert_absent(&["core/src/raft", "core/src/zab"], &[], &outside);
+    assert_absent(&["core/src/raft", "core/src/zab", "core/src/paxos"], &[], &outside);
 }
 
 #[test]
@@ -101,7 +101,7 @@ fn no_code_takes_one_protocol_to_be_the_opposite_of_another() {
 
 /// The modules of the core up to the world. Each may import only those before it.
 const CORE_LAYERS: &str = "defaults erased time bandwidth ids digest random dice explain sentence scene rules message_kinds \
-    traits quorum raft zab zookeeper spec file_server systems client machine server sim";
+    traits quorum raft zab paxos zookeeper spec file_server systems client machine server sim";
 
 /// This file imports the folders of the services, as the macro in `systems/list.rs` does.
 const REGISTRY: &str = "core/src/sim/host/registry.rs";

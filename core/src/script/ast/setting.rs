@@ -132,9 +132,9 @@ macro_rules! settings {
 settings! {
     Latency "latency": Span(MICROSECOND, MINUTE) in link.latency,
         "How long a message between servers takes";
-    ElectionTimeout "election-timeout" under Raft: Span(MILLISECOND, MINUTE) in raft.election_timeout,
+    ElectionTimeout "election-timeout" under Campaigns: Span(MILLISECOND, MINUTE) in raft.election_timeout,
         "How long a follower waits for its leader before it stands for election";
-    Heartbeat "heartbeat" under Raft: Duration(MILLISECOND, MINUTE) in raft.heartbeat,
+    Heartbeat "heartbeat" under Campaigns: Duration(MILLISECOND, MINUTE) in raft.heartbeat,
         "How often a leader sends heartbeats";
     Storage "storage": Duration(INSTANT, MINUTE) in storage,
         "How long a disk takes to confirm a write";
@@ -148,7 +148,7 @@ settings! {
         "The session timeout that clients ask for";
     Tick "tick" under Service: Duration(MILLISECOND, MINUTE) in tick,
         "Session timeouts are granted between 2 and 20 ticks";
-    FirstTimers "first-timers" under Raft: Percent in first_timers_ppm,
+    FirstTimers "first-timers" under Campaigns: Percent in first_timers_ppm,
         "How much of the first election timers has run down at the start";
     ClientLatency "client-latency" under Clients: Span(MICROSECOND, MINUTE) in client_latency,
         "How long a message between a client and a server takes";
@@ -160,9 +160,9 @@ settings! {
         "How many bytes of entries may be on their way to one server";
     Uncommitted "uncommitted" under Raft: Count("a number of bytes", 0, MAX_BYTES) in raft.max_uncommitted_bytes,
         "How many bytes of commands may wait to be committed at a leader; 0 for any";
-    SnapshotEvery "snapshot-every" under Raft: Count("a number of entries", 0, MAX_ENTRIES) in raft.snapshot_every,
+    SnapshotEvery "snapshot-every" under Campaigns: Count("a number of entries", 0, MAX_ENTRIES) in raft.snapshot_every,
         "How many entries lie between two snapshots; 0 for none by itself";
-    SnapshotKeep "snapshot-keep" under Raft: Count("a number of entries", 0, MAX_ENTRIES) in raft.snapshot_keep,
+    SnapshotKeep "snapshot-keep" under Campaigns: Count("a number of entries", 0, MAX_ENTRIES) in raft.snapshot_keep,
         "How many entries stay in a log though a snapshot stands for them";
     SnapshotChunk "snapshot-chunk" under Snapshots: Count("a number of bytes", 1, MAX_BYTES) in snapshot_chunk,
         "How many bytes of a snapshot go in one message at most, and in one write to a disk whose bandwidth is unlimited";
@@ -178,7 +178,7 @@ settings! {
         "Whether a leader steps down that no majority answers, and voters that hear a leader ignore candidates";
     LeaseReads "lease-reads" under Raft: Switch in raft.lease_reads,
         "Whether a leader answers linearizable reads under a lease; it needs check-quorum";
-    MaxDrift "max-drift" under Raft: Percent in raft.max_drift_ppm,
+    MaxDrift "max-drift" under Campaigns: Percent in raft.max_drift_ppm,
         "How much faster or slower than true time a lease allows clocks to run";
     Observers "observers" under Zab: Count(OBSERVERS, 0, 98) in observers,
         "How many of the servers, the last ones, only observe";
@@ -251,6 +251,8 @@ struct Row {
 /// The protocol or service that alone has a setting.
 #[derive(Clone, Copy)]
 enum Whose {
+    /// Raft and Multi-Paxos.
+    Campaigns,
     Raft,
     Zab,
     Service,
@@ -266,7 +268,7 @@ enum Whose {
 
 const fn known(whose: &[Whose]) -> Known {
     match whose {
-        [Whose::Raft | Whose::Datagrams, ..] => Known::Under(Protocol::Raft),
+        [Whose::Raft | Whose::Campaigns | Whose::Datagrams, ..] => Known::Under(Protocol::Raft),
         [Whose::Zab, ..] => Known::Under(Protocol::Zab),
         [
             Whose::Service | Whose::Clients | Whose::Snapshots | Whose::Locks,
@@ -281,6 +283,7 @@ fn applies_to(whose: &[Whose], protocol: Protocol) -> bool {
     match whose {
         [Whose::Datagrams] => protocol.has(Ability::Datagrams),
         [Whose::Clients] => protocol.has(Ability::Clients),
+        [Whose::Campaigns] => protocol.has(Ability::Campaigns),
         [Whose::Snapshots] => protocol.has(Ability::Snapshots),
         [Whose::Locks] => protocol.has(Ability::Znodes) || protocol.has(Ability::Revisions),
         _ => known(whose).under(protocol),

@@ -127,7 +127,8 @@ const TO_A_MESSAGE: [(&str, Parse); 6] = [
 /// The ability that a command needs.
 fn needs(word: &str) -> Option<Ability> {
     Some(match word {
-        "timeout" | "transfer" | "forget" | "priority" | "spread" | "align" => Ability::Campaigns,
+        "timeout" | "spread" | "align" => Ability::Campaigns,
+        "transfer" | "forget" | "priority" => Ability::Transfers,
         "leave" => Ability::JointConsensus,
         "configure" => Ability::ConfigurationFiles,
         "snapshot" => Ability::Snapshots,

@@ -19,6 +19,10 @@ pub(super) fn entry_term(world: &World, id: ServerId, index: u64) -> Option<u64>
     if let Some(state) = persistent(world, id) {
         return Some(state.log.term_at(Index::new(index))?.number());
     }
+    if let Some(disk) = world.paxos_disk(id) {
+        let log = world.paxos_replica(id).map_or(disk.log, |it| it.log());
+        return Some(log.ballot(Index::new(index))?.round);
+    }
     let log = match world.server(id).and_then(Server::zab) {
         Some(replica) => replica.log(),
         None => &world.node(id)?.disk().image().zab()?.log,
@@ -30,6 +34,10 @@ pub(super) fn entry_term(world: &World, id: ServerId, index: u64) -> Option<u64>
 }
 
 pub(super) fn vote(world: &World, id: ServerId) -> Option<ServerId> {
+    if let Some(disk) = world.paxos_disk(id) {
+        let replica = world.paxos_replica(id);
+        return replica.map_or(disk.promised, |it| it.promised()).owner();
+    }
     persistent(world, id)?.hard.voted_for
 }
 

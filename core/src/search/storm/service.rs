@@ -89,7 +89,7 @@ impl Storm {
                 None,
             ),
             5 if has(Ability::Snapshots) => (format!("snapshot {server}"), None),
-            6 if has(Ability::Campaigns) => (format!("transfer leader -> {other}"), None),
+            6 if has(Ability::Transfers) => (format!("transfer leader -> {other}"), None),
             7 if has(Ability::Membership) => return self.reconfigure(at),
             _ => {
                 // The server keeps its clients, and falls behind.

@@ -4,6 +4,7 @@
 //! disk format of its own. `docs/your-own-system.md` lists the steps.
 
 mod client;
+pub(crate) mod paxos;
 mod registry;
 mod server;
 mod world;
@@ -27,6 +28,7 @@ pub(crate) use crate::machine::service_client::{
 };
 pub(crate) use crate::systems::service::{Kind, Message, Storage};
 pub(crate) use client::{Client, ClientContext, ClientInput, ClientStart};
+pub(crate) use paxos::{AnyPaxosCluster, PaxosCluster};
 pub(crate) use registry::AnyService;
 pub(crate) use server::{Boot, Context, Server, ServerInput};
 
@@ -35,6 +37,8 @@ pub(crate) trait Service: Value + Copy {
     const SYSTEM: System;
     /// Gives Raft's invariants, views and faults access to the replicas, if the service runs on Raft.
     const RAFT: Option<&'static dyn AnyRaftCluster> = None;
+    /// The same for a service that runs on Multi-Paxos.
+    const PAXOS: Option<&'static dyn AnyPaxosCluster> = None;
 
     type Server: Server<Self>;
     type Client: Client<Self>;

@@ -40,6 +40,7 @@ impl Protocol {
 pub(crate) trait AnyService {
     fn system(&self) -> System;
     fn raft(&self) -> Option<&'static dyn AnyRaftCluster>;
+    fn paxos(&self) -> Option<&'static dyn super::AnyPaxosCluster>;
     fn configure(&self, settings: &mut Settings);
     fn blank_disk(&self) -> Log;
     fn boot(&self, boot: Boot<'_>, node: &mut Node, now: Time, out: &mut Vec<Output>)
@@ -76,6 +77,10 @@ impl<S: Service> AnyService for S {
 
     fn raft(&self) -> Option<&'static dyn AnyRaftCluster> {
         S::RAFT
+    }
+
+    fn paxos(&self) -> Option<&'static dyn super::AnyPaxosCluster> {
+        S::PAXOS
     }
 
     fn configure(&self, settings: &mut Settings) {

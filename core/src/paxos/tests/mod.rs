@@ -1,0 +1,3 @@
+mod chaos;
+mod cluster;
+mod scenarios;
