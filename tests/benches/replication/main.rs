@@ -1,8 +1,8 @@
 //! Committed writes per second through five replicas in memory, on one thread: our Raft, the `raft`
-//! crate (tikv's port of etcd/raft) and our Zab, doing the same work in the same run.
+//! crate (tikv's port of etcd/raft), our Zab and our Multi-Paxos, doing the same work in the same run.
 //!
 //! One round: a fresh cluster elects a leader; then a batch of writes goes to the leader, messages
-//! and disks move until all five servers have applied it, and the next follows. Rounds of the three
+//! and disks move until all five servers have applied it, and the next follows. Rounds of the four
 //! alternate, so that what else the machine does slows all, and each turn of rounds gives one
 //! ratio. None encodes messages, compacts its log or lets time pass. Benchmark libraries
 //! measure one thing at a time, so the turns are taken here.
@@ -12,6 +12,7 @@ use std::time::Instant;
 use bytes::Bytes;
 
 mod ours;
+mod paxos;
 mod theirs;
 mod zab;
 
@@ -146,23 +147,31 @@ struct Turn {
     ours: Round,
     theirs: Round,
     zab: Round,
+    paxos: Round,
 }
 
 /// Runs one round of each implementation. The turn's `number` decides which implementation goes first.
 fn turn(number: usize, batch: u64) -> Turn {
-    let mut rounds = [None, None, None];
+    let mut rounds = [None, None, None, None];
     for step in 0..rounds.len() {
         let who = (number + step) % rounds.len();
         rounds[who] = Some(match who {
             0 => round::<ours::Ours>(batch),
             1 => round::<theirs::Theirs>(batch),
-            _ => round::<zab::Zab>(batch),
+            2 => round::<zab::Zab>(batch),
+            _ => round::<paxos::Paxos>(batch),
         });
     }
-    let [ours, theirs, zab] = rounds.map(|round| round.expect("everyone had a turn"));
+    let [ours, theirs, zab, paxos] = rounds.map(|round| round.expect("everyone had a turn"));
     assert_eq!(ours.applied, theirs.applied, "not the same work");
     assert_eq!(ours.applied, zab.applied, "not the same work");
-    Turn { ours, theirs, zab }
+    assert_eq!(ours.applied, paxos.applied, "not the same work");
+    Turn {
+        ours,
+        theirs,
+        zab,
+        paxos,
+    }
 }
 
 fn main() {
@@ -172,22 +181,26 @@ fn main() {
     );
     println!(
         "| batch | our Raft | raft 0.7 | our Raft / raft 0.7 | our Zab | our Zab / our Raft \
-         | messages a write, our Raft | raft 0.7 | our Zab |"
+         | our Multi-Paxos | our Multi-Paxos / our Raft \
+         | messages a write, our Raft | raft 0.7 | our Zab | our Multi-Paxos |"
     );
-    println!("|---:|---:|---:|---:|---:|---:|---:|---:|---:|");
+    println!("|---:|---:|---:|---:|---:|---:|---:|---:|---:|---:|---:|---:|");
     for batch in [1, 16, 256] {
         let turns: Vec<_> = (0..ROUNDS).map(|number| turn(number, batch)).collect();
         let column = |value: fn(&Turn) -> f64| Spread::of(turns.iter().map(value).collect());
         println!(
-            "| {batch} | {} | {} | {} | {} | {} | {:.2} | {:.2} | {:.2} |",
+            "| {batch} | {} | {} | {} | {} | {} | {} | {} | {:.2} | {:.2} | {:.2} | {:.2} |",
             column(|turn| turn.ours.writes_per_second).thousands(),
             column(|turn| turn.theirs.writes_per_second).thousands(),
             column(|turn| turn.ours.writes_per_second / turn.theirs.writes_per_second).ratio(),
             column(|turn| turn.zab.writes_per_second).thousands(),
             column(|turn| turn.zab.writes_per_second / turn.ours.writes_per_second).ratio(),
+            column(|turn| turn.paxos.writes_per_second).thousands(),
+            column(|turn| turn.paxos.writes_per_second / turn.ours.writes_per_second).ratio(),
             column(|turn| turn.ours.messages_per_write).median,
             column(|turn| turn.theirs.messages_per_write).median,
             column(|turn| turn.zab.messages_per_write).median,
+            column(|turn| turn.paxos.messages_per_write).median,
         );
     }
 }
