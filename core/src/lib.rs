@@ -24,6 +24,7 @@
 //! | [`client`] | the client library as a state machine |
 //! | [`sim`] | the world: clock, network, disks, faults, event queue |
 //! | [`etcd`] | etcd's store, server and client library, on the Raft replica |
+//! | [`chubby`] | Chubby's database, master and client library, on the Multi-Paxos replica |
 //! | [`check`] | invariants, evaluated after every event |
 //! | [`script`] | the command language |
 //! | [`history`] | recordings, seeking, stepping, branches |
@@ -35,6 +36,7 @@
 
 pub mod bandwidth;
 pub mod check;
+pub mod chubby;
 pub mod client;
 pub mod compare;
 mod compat;

@@ -52,6 +52,7 @@ const ETCD: Service = Service {
 const SERVICES: &[Option<&Service>] = &[
     // The comment keeps one service on each line.
     enabled(cfg!(feature = "etcd"), &ETCD),
+    enabled(cfg!(feature = "chubby"), &crate::chubby::check::SERVICE),
 ];
 
 pub(super) fn all() -> impl Iterator<Item = &'static Service> {

@@ -121,6 +121,10 @@ impl ServiceSettings {
         set.map_or(spec.default, |it| it.value)
     }
 
+    pub(crate) fn is_set(&self, spec: &SettingSpec) -> bool {
+        self.0.iter().any(|it| it.spec == spec)
+    }
+
     pub(crate) fn duration(&self, spec: &SettingSpec) -> Duration {
         Duration::from_micros(self.get(spec))
     }

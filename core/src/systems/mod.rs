@@ -65,6 +65,8 @@ list::systems! {
     services {
         /// A key-value store with revisions, leases and watches, on Raft.
         Etcd "etcd" etcd if "etcd";
+        /// A lock service with small files and client caches, on Multi-Paxos.
+        Chubby "chubby" chubby if "chubby";
     }
     /// A coordinator asks all others whether they can commit, and then tells them to.
     TwoPhaseCommit "2pc" two_phase_commit if "small-systems";

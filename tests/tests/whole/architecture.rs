@@ -50,7 +50,11 @@ fn a_protocol_imports_no_service_and_no_simulation() {
         "crate::client",
         "crate::sim",
     ];
-    assert_absent(&["core/src/raft", "core/src/zab", "core/src/paxos"], &[], &outside);
+    assert_absent(
+        &["core/src/raft", "core/src/zab", "core/src/paxos"],
+        &[],
+        &outside,
+    );
 }
 
 #[test]

@@ -20,6 +20,7 @@ use crate::time::{Duration, Time};
 const SERVICES: &[Option<&dyn AnyService>] = &[
     // The comment keeps one service on each line.
     enabled(cfg!(feature = "etcd"), &crate::etcd::Etcd),
+    enabled(cfg!(feature = "chubby"), &crate::chubby::Chubby),
 ];
 
 impl Protocol {

@@ -1,0 +1,51 @@
+//! The latest things that a server or client did, for the invariants to read.
+
+use std::hash::{Hash, Hasher};
+use std::sync::Arc;
+
+use imbl::Vector;
+
+/// A reader keeps up by looking after every event.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub(super) struct Journal<T> {
+    latest: Vector<Arc<T>>,
+    forgotten: u64,
+}
+
+impl<T> Journal<T> {
+    const CAPACITY: usize = 256;
+
+    /// A journal that has forgotten its first entries.
+    pub(super) fn after(forgotten: u64) -> Self {
+        Self {
+            latest: Vector::new(),
+            forgotten,
+        }
+    }
+
+    pub(super) fn push(&mut self, entry: T) {
+        self.latest.push_back(Arc::new(entry));
+        if self.latest.len() > Self::CAPACITY {
+            self.latest.pop_front();
+            self.forgotten += 1;
+        }
+    }
+
+    /// How many entries there have been.
+    pub(super) fn len(&self) -> u64 {
+        self.forgotten + self.latest.len() as u64
+    }
+
+    /// The entries after the first `count`, unless some of them are forgotten.
+    pub(super) fn since(&self, count: u64) -> Option<impl Iterator<Item = &T>> {
+        let first = count.checked_sub(self.forgotten)? as usize;
+        Some((first..self.latest.len()).map(|place| &*self.latest[place]))
+    }
+}
+
+/// The entries decide nothing about the future of a run.
+impl<T> Hash for Journal<T> {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        self.len().hash(state);
+    }
+}

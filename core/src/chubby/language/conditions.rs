@@ -1,0 +1,153 @@
+//! Conditions on the cell and on clients.
+
+use super::operations::PATH;
+use super::path;
+use crate::chubby::api::{Node, Path, Response, SessionId};
+use crate::chubby::client::{Client, Phase, Source};
+use crate::chubby::database::Database;
+use crate::chubby::error::OUTCOMES;
+use crate::chubby::master::Master;
+use crate::chubby::{Chubby, client_of, master, newest};
+use crate::ids::ClientId;
+use crate::sim::World;
+use crate::spec::{Call, Mistake, Param, Signature, Type};
+
+const ON: Param = Param::option("on", Type::Server);
+const TEXT: Param = Param::option("=", Type::Text);
+const SIGN: Param = Param::optional("SIGN", Type::Choice(&["=", "!=", "<", "<=", ">", ">="]));
+const NUMBER: Param = Param::required("NUMBER", Type::Integer);
+
+const fn row(
+    name: &'static str,
+    params: &'static [Param],
+    text: &'static str,
+    example: &'static str,
+) -> Signature {
+    Signature::new(name, params, text, example)
+        .checked(|call| path(call, "PATH").and(client(call)).map(drop))
+}
+
+#[rustfmt::skip]
+pub(crate) static CONDITIONS: &[Signature] = &[
+    row("file", &[PATH, TEXT, ON], "The file or directory exists, with these contents if they are given.", "file /config = blue"),
+    row("locked", &[PATH, Param::option("by", Type::Text), ON], "The database says that the lock is held, by this client if one is given.", "locked /primary by A"),
+    row("lock-delayed", &[PATH, ON], "A lock-delay keeps other clients from the lock.", "lock-delayed /primary"),
+    row("session", &[Param::required("CLIENT", Type::Text), ON], "The database has a session of this client.", "session A"),
+    row("serving", &[], "A master has its lease and has completed its fail-over.", "serving"),
+    row("failing-over", &[], "A new master waits for sessions to acknowledge the fail-over.", "failing-over"),
+    row("write-waits", &[PATH, Param::option("on", Type::Text)], "A change of the node waits for an invalidation, at this client if one is given.", "write-waits /config on B"),
+    row("epoch", &[SIGN, NUMBER], "The master has this epoch.", "epoch >= 2"),
+];
+
+#[rustfmt::skip]
+pub(crate) static CLIENT_CONDITIONS: &[Signature] = &[
+    row("answered", &[Param::required("OUTCOME", Type::Choice(OUTCOMES))], "The client's last answer was ok, came from its cache, or was this error.", "answered STALE_SEQUENCER"),
+    row("read", &[Param::required("TEXT", Type::Text)], "The client's last answer was a file with these contents, or a directory with this child.", "read blue"),
+    row("caches", &[PATH, TEXT], "The client's cache has the node or its absence, with these contents if they are given.", "caches /config = blue"),
+    row("holds", &[PATH], "The client believes that it holds the lock, and has not noticed any jeopardy.", "holds /primary"),
+    row("waits", &[PATH], "The master has told the client to wait for the lock.", "waits /primary"),
+    row("safe", &[], "The client believes that its session has a lease.", "safe"),
+    row("jeopardy", &[], "The client's own lease has ended, and its grace period runs.", "jeopardy"),
+    row("expired", &[], "The client knows that its session has expired, and has not opened another.", "expired"),
+    row("events", &[SIGN, NUMBER], "The client's handles have received so many events.", "events = 2"),
+];
+
+/// The client that a condition on the cell names.
+fn client(call: &Call) -> Result<Option<ClientId>, Mistake> {
+    let read = |text: &str| {
+        let client = text.parse().ok().and_then(ClientId::from_letter);
+        client.ok_or_else(|| Mistake::at(text, "a client from A to Z"))
+    };
+    ["CLIENT", "by", "on"]
+        .into_iter()
+        .find_map(|it| call.text(it))
+        .map(read)
+        .transpose()
+}
+
+/// Whether a condition holds. Without `on`, the database is that of the running server that has executed the most.
+pub(crate) fn holds(world: &World, of: Option<ClientId>, call: &Call) -> bool {
+    let (Ok(path), Ok(named)) = (path(call, "PATH"), client(call)) else {
+        return false;
+    };
+    if let Some(id) = of {
+        let is_of_past = matches!(call.name(), "answered" | "read" | "events");
+        return (is_of_past || !world.is_client_killed(id))
+            && client_of(world, id).is_some_and(|it| of_client(it, call, &path));
+    }
+    let is_named = |session: SessionId| named.is_none_or(|it| it == session.client);
+    let server = match call.server("on") {
+        Some(id) => world.node(id).and_then(|node| node.server_of::<Chubby>()),
+        None => newest(world),
+    };
+    let of_database =
+        |test: &dyn Fn(&Database) -> bool| server.is_some_and(|it| test(it.database()));
+    let of_master =
+        |test: &dyn Fn(&Master) -> bool| master(world).is_some_and(|(_, _, it)| test(it));
+    match call.name() {
+        "file" => of_database(&|it| {
+            it.node(&path)
+                .is_some_and(|it| has_contents(call, Some(it)))
+        }),
+        "locked" => of_database(&|it| {
+            it.lock(&path)
+                .is_some_and(|it| it.holders.keys().copied().any(is_named))
+        }),
+        "lock-delayed" => of_database(&|it| it.delays().any(|(of, _)| *of == path)),
+        "session" => of_database(&|it| it.sessions().any(is_named)),
+        "serving" => of_master(&|it| it.has_lease() && it.is_serving()),
+        "failing-over" => of_master(&|it| !it.is_serving()),
+        "write-waits" => of_master(&|it| {
+            it.waiting_writes()
+                .any(|it| *it.path == path && it.waits_for.into_iter().any(is_named))
+        }),
+        "epoch" => of_master(&|it| compares(call, it.epoch())),
+        other => unreachable!("`{other}` is not in the table of conditions"),
+    }
+}
+
+fn of_client(client: &Client, call: &Call, path: &Path) -> bool {
+    let answer = client.last_answered().and_then(|it| it.answer.as_ref());
+    match call.name() {
+        "answered" => answer.is_some_and(|it| match (call.text("OUTCOME"), &it.outcome) {
+            (Some("cached"), _) => matches!(it.source, Source::Cache(_)),
+            (name, Ok(_)) => name == Some("ok"),
+            (name, Err(error)) => name == Some(error.name()),
+        }),
+        "read" => match (answer.map(|it| &it.outcome), call.text("TEXT")) {
+            (Some(Ok(Response::Node(node))), Some(text)) if node.stat.is_directory => {
+                node.children.iter().any(|it| it.name() == text)
+            }
+            (Some(Ok(Response::Node(node))), Some(text)) => *node.contents.text == *text,
+            _ => false,
+        },
+        "caches" => client
+            .cache()
+            .any(|(of, it)| of == path && has_contents(call, it.node.as_deref())),
+        "holds" => client.phase() == Phase::Safe && client.held().any(|it| it.path == *path),
+        "waits" => client.awaited().any(|it| it == path),
+        "safe" => client.phase() == Phase::Safe,
+        "jeopardy" => matches!(client.phase(), Phase::Jeopardy { .. }),
+        "expired" => client.phase() == Phase::Expired,
+        "events" => compares(call, client.events()),
+        other => unreachable!("`{other}` is not in the table of client conditions"),
+    }
+}
+
+fn has_contents(call: &Call, node: Option<&Node>) -> bool {
+    call.text("=")
+        .is_none_or(|wanted| node.is_some_and(|it| *it.contents.text == *wanted))
+}
+
+/// Without a sign, the number is a minimum, as in Raft's conditions.
+fn compares(call: &Call, found: u64) -> bool {
+    let order = i128::from(found).cmp(&call.integer("NUMBER").unwrap_or(0).into());
+    match call.text("SIGN") {
+        Some("=") => order.is_eq(),
+        Some("!=") => order.is_ne(),
+        Some("<") => order.is_lt(),
+        Some("<=") => order.is_le(),
+        Some(">") => order.is_gt(),
+        _ => order.is_ge(),
+    }
+}

@@ -1,0 +1,217 @@
+//! Chubby on Multi-Paxos: a lock service with small files, sessions, and client caches that are never stale.
+//!
+//! Sections are those of Burrows, "The Chubby lock service for loosely-coupled distributed systems" (OSDI 2006).
+//! `docs/chubby.md` describes the service for users.
+//!
+//! | file | concern |
+//! |---|---|
+//! | `api`, `path`, `error` | requests, responses and errors |
+//! | `database` | the state machine, and the commands in the log |
+//! | `server`, `master` | a replica, and what the master keeps in memory |
+//! | `client`, `wire` | the client library, and its frames |
+//! | `rules`, `settings` | what can be switched off, and how long things take |
+//! | `language` | operations and conditions in scripts |
+//! | `fact`, `state_line`, `ideas` | the story, the state line, and what to try next |
+//! | `check`, `journal` | the invariants, and what they read |
+//! | `tokens` | sequencers for the file server |
+//! | `workload` | random runs |
+
+pub(crate) mod api;
+pub(crate) mod check;
+pub(crate) mod client;
+pub(crate) mod database;
+mod error;
+pub(crate) mod fact;
+mod ideas;
+mod journal;
+pub(crate) mod language;
+pub(crate) mod master;
+mod path;
+mod rules;
+mod server;
+pub(crate) mod settings;
+mod state_line;
+mod tokens;
+mod wire;
+mod workload;
+
+use crate::file_server::Token;
+use crate::ids::{ClientId, ServerId};
+use crate::paxos;
+use crate::sentence::Sentence;
+use crate::sim::host::{AnyPaxosCluster, Dice, PaxosCluster, RandomRun, Service};
+use crate::sim::{Node, Settings, World};
+use crate::spec::{Call, Manual, Spec};
+use crate::systems::{Idea, System};
+use crate::time::{Duration, Time};
+
+use client::Client;
+use database::Command;
+use master::Master;
+pub use rules::Rules;
+pub(crate) use server::Server;
+pub use wire::MessageKind;
+
+/// The table, or nothing if the feature is off. The linker then drops what the table refers to.
+const fn if_built<T>(table: &'static [T]) -> &'static [T] {
+    if cfg!(feature = "chubby") { table } else { &[] }
+}
+
+pub(crate) const SPEC: Spec = Spec {
+    manual: Manual {
+        title: "Chubby",
+        about: "The servers replicate small files and locks with Multi-Paxos, and clients cache them under leases",
+        ..Spec::SERVICE.manual
+    },
+    operations: if_built(language::OPERATIONS),
+    client_conditions: if_built(language::CLIENT_CONDITIONS),
+    conditions: if_built(language::CONDITIONS),
+    equivalents: if_built(language::EQUIVALENTS),
+    settings: if_built(settings::ALL),
+    rules: if_built(Rules::list()),
+    client_timers: 1,
+    ..Spec::SERVICE_ON_PAXOS
+};
+
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
+pub(crate) struct Chubby;
+
+impl Service for Chubby {
+    const SYSTEM: System = System::Chubby;
+    const PAXOS: Option<&'static dyn AnyPaxosCluster> = Some(&Self);
+
+    type Server = Server;
+    type Client = Client;
+    type Message = paxos::Message<Command>;
+    type Request = wire::ToServer;
+    type Response = wire::ToClient;
+    type Disk = paxos::Durable<Command>;
+    type Fact = fact::Fact;
+    type Operation = language::Operation;
+
+    fn operation(call: &Call) -> Self::Operation {
+        language::operation(call)
+    }
+
+    fn holds(world: &World, client: Option<ClientId>, condition: &Call) -> bool {
+        language::holds(world, client, condition)
+    }
+
+    fn state_line(world: &World) -> Vec<Sentence> {
+        state_line::tell(world)
+    }
+
+    fn ideas(world: &World) -> Vec<Idea> {
+        ideas::of(world)
+    }
+
+    fn observable(server: &Server) -> String {
+        let database = server.database();
+        let nodes = database.nodes().map(|(path, node)| {
+            let (stat, contents) = (&node.stat, &node.contents);
+            let numbers = [
+                stat.instance,
+                stat.content_generation,
+                stat.lock_generation,
+                stat.acl_generation,
+            ];
+            format!(
+                "node {path} {:?} {} {numbers:?}",
+                contents.text, contents.length
+            )
+        });
+        let locks = database.locks().flat_map(|(path, lock)| {
+            lock.holders
+                .keys()
+                .map(move |it| format!("lock {path} {} {}", lock.mode, it.client))
+        });
+        let sessions = database
+            .sessions()
+            .map(|it| format!("session {}", it.client));
+        nodes
+            .chain(locks)
+            .chain(sessions)
+            .collect::<Vec<_>>()
+            .join("\n")
+    }
+
+    fn tokens(world: &World, client: ClientId) -> Vec<Token> {
+        tokens::held(world, client)
+    }
+
+    fn check_token(token: &Token) -> Option<Self::Operation> {
+        tokens::check(token)
+    }
+
+    fn has_confirmed_token(world: &World, client: ClientId) -> bool {
+        tokens::is_confirmed(world, client)
+    }
+
+    fn workload(dice: &mut Dice, _: Time) -> Vec<String> {
+        workload::operations(dice)
+    }
+
+    fn random_settings(dice: &mut Dice, _: u16) -> Vec<String> {
+        workload::random_settings(dice)
+    }
+
+    fn random_run(dice: &mut Dice, settings: &Settings, length: Duration) -> RandomRun {
+        workload::random_run(dice, settings, length)
+    }
+
+    fn recovery_check(world: &World) -> Vec<String> {
+        workload::recovery_check(world)
+    }
+}
+
+impl PaxosCluster for Chubby {
+    type Command = Command;
+
+    fn replica(node: &Node) -> Option<&paxos::Replica<Command>> {
+        node.server_of::<Self>().map(Server::replica)
+    }
+
+    fn disk(node: &Node) -> Option<&paxos::Durable<Command>> {
+        node.disk_of::<Self>()
+    }
+}
+
+fn servers(world: &World) -> impl Iterator<Item = (ServerId, &Server)> {
+    world
+        .nodes()
+        .iter()
+        .filter_map(|node| Some((node.id(), node.server_of::<Chubby>()?)))
+}
+
+/// The running server that has executed the most.
+pub(crate) fn newest(world: &World) -> Option<&Server> {
+    servers(world)
+        .map(|(_, server)| server)
+        .max_by_key(|it| it.database().revision())
+}
+
+/// The master of the latest epoch, among the servers that run.
+pub(crate) fn master(world: &World) -> Option<(ServerId, &Server, &Master)> {
+    let masters = servers(world).filter_map(|(id, server)| Some((id, server, server.master()?)));
+    masters.max_by_key(|(_, _, master)| master.epoch())
+}
+
+/// A client that has been started. A killed client keeps its last state.
+pub(crate) fn client_of(world: &World, id: ClientId) -> Option<&Client> {
+    world
+        .clients_of::<Chubby>()
+        .find(|(it, _)| *it == id)
+        .map(|(_, client)| client)
+}
+
+/// The clients that are neither killed nor closed.
+pub(crate) fn live_clients(world: &World) -> impl Iterator<Item = (ClientId, &Client)> {
+    let is_live = |id| {
+        world
+            .client_outline(id)
+            .is_some_and(|it| it.server.is_some())
+    };
+    world
+        .clients_of::<Chubby>()
+        .filter(move |(id, _)| is_live(*id))
+}

@@ -1,0 +1,120 @@
+//! Random runs. Few files and locks, so that clients get in each other's way.
+
+use super::live_clients;
+use crate::sim::host::{Dice, RandomRun};
+use crate::sim::{Settings, World};
+use crate::time::Duration;
+
+const FILES: [&str; 4] = ["/a", "/a", "/b", "/d/c"];
+const LOCKS: [&str; 3] = ["/l", "/l", "/a"];
+const EPHEMERALS: [&str; 2] = ["/e", "/d/e"];
+/// A client beside the usual three. It only reads, so its cache is full and it never waits behind a write.
+const READER: &str = "D";
+
+/// A few operations that one client issues in a row.
+pub(super) fn operations(dice: &mut Dice) -> Vec<String> {
+    let (file, lock, ephemeral) = (dice.one(&FILES), dice.one(&LOCKS), dice.one(&EPHEMERALS));
+    let (node, value) = (dice.one(&[file, lock, ephemeral, "/d"]), dice.below(100));
+    let delay = dice.one(&["", "--lock-delay 300ms", "--lock-delay 1s"]);
+    let script = match dice.below(100) {
+        0..18 => format!("write {file} {value}"),
+        18..20 => format!("write {file} {value} --generation {}", dice.below(4)),
+        20..38 => format!("read {file}"),
+        38..42 => format!("stat {node}"),
+        42..45 => format!("ls {}", dice.one(&["/", "/d"])),
+        45..50 => format!("delete {}", dice.one(&[file, file, node])),
+        50..53 => format!("create /d --directory {}", dice.one(&["", "--ephemeral"])),
+        53..58 => format!("open-handle {ephemeral} --create --ephemeral"),
+        58..61 => format!("watch {node}"),
+        61..63 => format!("close-handle {node}; open-handle {file} --create"),
+        63..64 => format!("poison {node}; close-handle {node}; open-handle {node}"),
+        64..76 => format!("acquire {lock} {delay}"),
+        76..80 => format!("try-acquire {lock} --shared {delay}"),
+        80..87 => format!("release {lock}"),
+        87..93 => format!("write {file} {value} --sequencer {lock}"),
+        93..96 => format!("check-sequencer {lock}"),
+        96..97 => format!("set-sequencer {file} {lock}"),
+        97..98 => format!(
+            "write {file} {value} --size {}",
+            dice.one(&[1_000, 300_000])
+        ),
+        _ => format!(
+            "create /acl --directory; write /acl/x {}; set-acl /b --read {}",
+            dice.one(&["A", "\"B D\""]),
+            dice.one(&["x", "everyone"])
+        ),
+    };
+    script.split("; ").map(str::to_owned).collect()
+}
+
+pub(super) fn random_settings(dice: &mut Dice) -> Vec<String> {
+    let mut settings = crate::search::paxos::random_settings(dice);
+    settings.push(format!(
+        "session-lease {}",
+        dice.one(&["300ms", "600ms", "600ms"])
+    ));
+    settings.push(format!("busy-sessions {}", dice.one(&[2, 8, 8])));
+    settings.push(format!("ephemeral-wait {}", dice.one(&["100ms", "3s"])));
+    settings
+}
+
+/// The faults of Paxos, the reader, and clients that sleep or are cut off for about as long as a lease or a grace period.
+pub(super) fn random_run(dice: &mut Dice, settings: &Settings, length: Duration) -> RandomRun {
+    let mut lines = crate::search::paxos::faults(dice, settings, length);
+    let (mut at, gap) = (200, dice.one(&[60, 200]));
+    while at < length.as_millis() {
+        at += 1 + dice.below(gap);
+        lines.push((at, format!("client {READER} read {}", dice.one(&FILES))));
+    }
+    let (mut at, gap) = (500, dice.one(&[1_000, 4_000]));
+    while at < length.as_millis() {
+        at += dice.below(gap);
+        let client = dice.one(&["A", "B", READER, READER]);
+        let longest = dice.one(&[400, 1_500, 3_500]);
+        let end = at + 100 + dice.below(longest);
+        if dice.percent(50) {
+            lines.extend([
+                (at, format!("pause {client}")),
+                (end, format!("resume {client}")),
+            ]);
+        } else {
+            lines.extend([(at, format!("isolate {client}")), (end, "heal all".into())]);
+        }
+        if dice.percent(30) {
+            lines.extend([
+                (at + dice.below(100), "crash leader".into()),
+                (end, "restart all".into()),
+            ]);
+        }
+    }
+    RandomRun {
+        lines,
+        ..RandomRun::USUAL
+    }
+}
+
+/// The old clients must get their answers. Once they are gone, their locks must pass on and their ephemeral nodes vanish.
+pub(super) fn recovery_check(world: &World) -> Vec<String> {
+    let each =
+        |line: fn(crate::ids::ClientId) -> String| live_clients(world).map(move |(id, _)| line(id));
+    let check = [
+        "client Z acquire /l",
+        "until client Z holds /l",
+        "client Y watch /l",
+        "client Y read /recovered",
+        "until client Y caches /recovered",
+        "client Z write /recovered yes --sequencer /l",
+        "client Z write /l yes",
+        "until client Y events = 1",
+        "client Y read /recovered",
+        "until client Y read yes",
+        "until not file /e and not file /d/e and not session A and not session B and not session C",
+    ];
+    each(|id| format!("resume {id}"))
+        .chain(["until serving".to_owned()])
+        .chain(each(|id| format!("client {id} stat /")))
+        .chain(each(|id| format!("until client {id} caches / or client {id} expired or client {id} answered UNAVAILABLE or client {id} closed")))
+        .chain(each(|id| format!("client {id} kill")))
+        .chain(check.map(str::to_owned))
+        .collect()
+}
