@@ -78,6 +78,19 @@ impl ClientProgram {
                 outputs.into_iter().map(ClientOutput::from).collect()
             }
             (Self::Hosted(client), ClientInput::Hosted(event)) => client.step(now, random, event),
+            (Self::Hosted(client), ClientInput::System(Input::Peer { ref message, .. }))
+                if let Some(datagram) = message.of_service() =>
+            {
+                let (connection, response) = (ConnectionId::NONE, datagram.content.clone());
+                client.step(
+                    now,
+                    random,
+                    ClientEvent::Response {
+                        connection,
+                        response,
+                    },
+                )
+            }
             _ => {
                 unreachable!("all machines of a run belong to one system")
             }

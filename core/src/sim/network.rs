@@ -18,7 +18,7 @@ use std::hash::{Hash, Hasher};
 use slab::Slab;
 
 use super::network::in_flight::{
-    DeadMessage, Death, Doom, Fate, InFlight, Lane, Parcel, Tag, run_into_wall,
+    Body, DeadMessage, Death, Doom, Fate, InFlight, Lane, Parcel, Tag, run_into_wall,
 };
 use super::network::steering::Steering;
 use super::network::traffic::Traffic;
@@ -126,14 +126,27 @@ impl Network {
         (self.links, self.servers) = (links, now);
     }
 
-    /// Sends a datagram. Four draws each time, whatever comes of it.
+    /// Sends a datagram between servers.
     pub(super) fn send(&mut self, now: Time, parcel: Parcel, queue: &mut Queue) {
         let link = *self.link(parcel.from, parcel.to);
+        let leaves = self.leaves_at(now, &parcel);
+        self.send_datagram(now, leaves, &link, parcel, queue);
+    }
+
+    /// Four draws each time, whatever comes of it.
+    #[inline]
+    fn send_datagram(
+        &mut self,
+        now: Time,
+        leaves: Time,
+        link: &LinkSettings,
+        parcel: Parcel,
+        queue: &mut Queue,
+    ) {
         let latency = Bits(self.random.draw());
         let (loss, duplicate) = split(self.random.draw());
         let (reorder, where_lost) = split(self.random.draw());
         let second_latency = Bits(self.random.draw());
-        let leaves = self.leaves_at(now, &parcel);
         let mut flight = leaves.since(now) + latency.between(link.latency.0, link.latency.1);
         if reorder.chance(link.reorder_ppm) {
             flight = flight + link.latency.1;
@@ -166,8 +179,16 @@ impl Network {
         self.launch(now, parcel, arrives, None, queue);
     }
 
-    /// Sends a message between a client and a server of a small system.
+    /// Sends a datagram between a client and a server. Only those of a service suffer random loss.
     pub(super) fn send_beside(&mut self, now: Time, parcel: Parcel, queue: &mut Queue) {
+        if matches!(&parcel.body, Body::Peer(it) if it.of_service().is_some()) {
+            // No command names the link from S1 to itself, so it has the quality of the network as a whole.
+            let link = LinkSettings {
+                latency: self.latency_between(parcel.from, parcel.to),
+                ..self.links[0]
+            };
+            return self.send_datagram(now, now, &link, parcel, queue);
+        }
         let latency = Bits(self.connection_random.draw());
         let (least, most) = self.latency_between(parcel.from, parcel.to);
         let flight = latency.between(least, most);

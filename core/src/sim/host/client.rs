@@ -30,6 +30,8 @@ pub(crate) struct ClientStart<'a> {
     pub(crate) timeout: Option<Duration>,
     /// How many connections earlier processes of this client have opened.
     pub(crate) connections: u64,
+    /// How many processes ran on this machine before.
+    pub(crate) incarnation: u64,
     pub(crate) settings: &'a Settings,
 }
 
@@ -59,6 +61,12 @@ impl<'a, S: Service> ClientContext<'a, S> {
     pub(crate) fn send(&mut self, connection: ConnectionId, request: S::Request) {
         let message = envelope::<S>(Some(connection), request);
         self.out.push(ClientOutput::Request(connection, message));
+    }
+
+    /// Sends a request without a connection. It may be lost, duplicated or overtaken, like a message between servers.
+    pub(crate) fn send_datagram(&mut self, server: ServerId, request: S::Request) {
+        let message = envelope::<S>(None, request);
+        self.out.push(ClientOutput::Send(server, message));
     }
 
     pub(crate) fn close(&mut self, connection: ConnectionId) {

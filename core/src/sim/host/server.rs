@@ -44,7 +44,7 @@ pub(crate) enum ServerInput<S: Service> {
         from: ServerId,
         message: S::Message,
     },
-    /// The first request opens its connection.
+    /// The first request opens its connection. A datagram comes on its client's connection number 0.
     Request {
         connection: ConnectionId,
         request: S::Request,
@@ -87,6 +87,12 @@ impl<'a, S: Service> Context<'a, S> {
             let message = envelope::<S>(Some(connection), response);
             self.out.push(Output::Answer { client, message });
         }
+    }
+
+    /// Sends a response without a connection. The client receives it on [`ConnectionId::NONE`].
+    pub(crate) fn send_datagram(&mut self, client: ClientId, response: S::Response) {
+        let message = envelope::<S>(None, response);
+        self.out.push(Output::Answer { client, message });
     }
 
     pub(crate) fn set_timer(&mut self, timer: Timer, at: Time) {
@@ -148,10 +154,12 @@ impl<S: Service> ServerInput<S> {
                 from,
                 message: open(*message)?.content.into_inner(),
             },
-            Input::Client { message, .. } => {
+            Input::Client { client, message } => {
                 let frame = open(*message)?;
                 Self::Request {
-                    connection: frame.connection?,
+                    connection: frame
+                        .connection
+                        .unwrap_or(ConnectionId::of_client(client, 0)),
                     request: frame.content.into_inner(),
                 }
             }

@@ -94,6 +94,7 @@ impl World {
             first: opening.server,
             timeout: opening.timeout,
             connections: opened,
+            incarnation,
             settings: &self.settings,
         };
         let mut outputs = Vec::new();
