@@ -25,6 +25,7 @@
 //! | [`sim`] | the world: clock, network, disks, faults, event queue |
 //! | [`etcd`] | etcd's store, server and client library, on the Raft replica |
 //! | [`chubby`] | Chubby's database, master and client library, on the Multi-Paxos replica |
+//! | [`rpc`], [`cdn`], [`mapreduce`] | remote procedure call, a content delivery network, and a distributed word count |
 //! | [`check`] | invariants, evaluated after every event |
 //! | [`script`] | the command language |
 //! | [`history`] | recordings, seeking, stepping, branches |
@@ -35,6 +36,7 @@
 #![forbid(unsafe_code)]
 
 pub mod bandwidth;
+pub mod cdn;
 pub mod check;
 pub mod chubby;
 pub mod client;
@@ -50,12 +52,15 @@ pub mod figure;
 pub mod file_server;
 pub mod history;
 pub mod ids;
+mod kit;
 pub mod machine;
+pub mod mapreduce;
 pub mod message_kinds;
 pub mod paxos;
 pub mod quorum;
 pub mod raft;
 pub mod random;
+pub mod rpc;
 pub mod rules;
 pub mod scene;
 pub mod script;

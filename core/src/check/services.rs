@@ -53,6 +53,9 @@ const SERVICES: &[Option<&Service>] = &[
     // The comment keeps one service on each line.
     enabled(cfg!(feature = "etcd"), &ETCD),
     enabled(cfg!(feature = "chubby"), &crate::chubby::check::SERVICE),
+    enabled(cfg!(feature = "rpc"), &crate::rpc::CHECKS),
+    enabled(cfg!(feature = "cdn"), &crate::cdn::CHECKS),
+    enabled(cfg!(feature = "mapreduce"), &crate::mapreduce::CHECKS),
 ];
 
 pub(super) fn all() -> impl Iterator<Item = &'static Service> {

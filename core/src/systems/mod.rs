@@ -67,6 +67,12 @@ list::systems! {
         Etcd "etcd" etcd if "etcd";
         /// A lock service with small files and client caches, on Multi-Paxos.
         Chubby "chubby" chubby if "chubby";
+        /// Clients bind to servers and call their procedures.
+        Rpc "rpc" rpc if "rpc";
+        /// Caches near the clients serve the pages of an origin.
+        Cdn "cdn" cdn if "cdn";
+        /// A master lets workers count the words of a text.
+        MapReduce "mapreduce" mapreduce if "mapreduce";
     }
     /// A coordinator asks all others whether they can commit, and then tells them to.
     TwoPhaseCommit "2pc" two_phase_commit if "small-systems";

@@ -1,0 +1,244 @@
+//! A cache: an edge or the parent. It keeps everything in memory.
+
+use std::collections::BTreeMap;
+
+use super::rules::{COLLAPSE_MISSES, EXPIRE_COPIES, SHARE_NOTHING_PRIVATE};
+use super::server::Context;
+use super::wire::{Content, Message, Page, Request, RequestId};
+use super::{EDGE_HEARTBEAT, MAPPER, ORIGIN, PARENT, Rules, TTL};
+use crate::ids::ServerId;
+use crate::kit::{DEADLINE, Note, TICK};
+use crate::sim::host::Boot;
+use crate::time::{Duration, Time};
+
+/// How many copies a cache keeps. The copy that expires first makes room.
+const CAPACITY: usize = 32;
+const FETCH_TIMEOUT: Duration = Duration::from_millis(150);
+/// An edge tries the parent twice, and then the origin. After the last attempt, only a new request starts a fetch.
+const ATTEMPTS_AT_PARENT: u8 = 2;
+const ATTEMPTS: u8 = 5;
+
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub(crate) struct Cache {
+    id: ServerId,
+    rules: Rules,
+    pub(super) ttl: Duration,
+    heartbeat: Duration,
+    pub(super) copies: BTreeMap<Page, Cached>,
+    pub(super) fetches: Vec<Fetch>,
+    pub(super) hits: u64,
+    pub(super) misses: u64,
+    started: u64,
+}
+
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub(super) struct Cached {
+    pub(super) content: Content,
+    /// When the cache first asked for it. Counting from there includes the time on the way.
+    asked: Time,
+    /// The age that the answer reported.
+    age: Duration,
+}
+
+impl Cached {
+    pub(super) fn age(&self, now: Time) -> Duration {
+        self.age + now.since(self.asked)
+    }
+}
+
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub(super) struct Fetch {
+    pub(super) request: Request,
+    pub(super) from: ServerId,
+    attempts: u8,
+    due: Time,
+    /// Each with the time at which it arrived.
+    pub(super) waiters: Vec<(Request, Time)>,
+}
+
+impl Cache {
+    pub(super) fn boot(boot: &Boot<'_>, rules: Rules, cx: &mut Context<'_>) -> Self {
+        let cache = Self {
+            id: boot.id,
+            rules,
+            ttl: boot.settings.service.duration(&TTL),
+            heartbeat: boot.settings.service.duration(&EDGE_HEARTBEAT),
+            copies: BTreeMap::new(),
+            fetches: Vec::new(),
+            hits: 0,
+            misses: 0,
+            started: 0,
+        };
+        if boot.id != PARENT {
+            cache.heartbeat(cx);
+        }
+        cache
+    }
+
+    pub(super) fn heartbeat(&self, cx: &mut Context<'_>) {
+        cx.send(MAPPER, Message::Alive);
+        cx.set_timer(TICK, cx.now + self.heartbeat);
+    }
+
+    pub(super) fn is_fresh(&self, copy: &Cached, now: Time) -> bool {
+        copy.age(now) < self.ttl || !self.rules.expire_copies
+    }
+
+    pub(super) fn on_message(&mut self, message: Message, cx: &mut Context<'_>) {
+        match message {
+            Message::Get(request) => self.on_request(request, cx),
+            Message::Content(id, content, age) => self.on_content(id, content, age, cx),
+            _ => {}
+        }
+    }
+
+    fn on_request(&mut self, request: Request, cx: &mut Context<'_>) {
+        let (page, asker) = (&request.page, request.asker);
+        if self
+            .fetches
+            .iter()
+            .flat_map(|it| &it.waiters)
+            .any(|(it, _)| *it == request)
+        {
+            return;
+        }
+        let copy = self.copies.get(page);
+        if let Some(copy) = copy.filter(|it| self.is_fresh(it, cx.now)) {
+            self.hits += 1;
+            let why = format!("its copy is only {} ms old", copy.age(cx.now).as_millis());
+            cx.tell(Note::turn(format!("gives {} to {asker}", copy.content)).because(why));
+            return self.serve(&request, copy, cx);
+        }
+        self.misses += 1;
+        let open = self.fetches.iter_mut().find(|it| it.request.page == *page);
+        if let Some(fetch) = open.filter(|_| self.rules.collapse_misses) {
+            let note = Note::turn(format!("lets {asker} wait for {page}"));
+            cx.tell(
+                note.because("it is fetching that page already")
+                    .by(COLLAPSE_MISSES),
+            );
+            return fetch.waiters.push((request, cx.now));
+        }
+        let note = Note::step(format!("fetches {page} for {asker}"));
+        cx.tell(match copy {
+            Some(_) => note.because("its copy has expired").by(EXPIRE_COPIES),
+            None => note.because("it has no copy"),
+        });
+        self.start_fetch(vec![(request, cx.now)], cx);
+    }
+
+    fn serve(&self, request: &Request, copy: &Cached, cx: &mut Context<'_>) {
+        let age = if self.rules.pass_age_on {
+            copy.age(cx.now)
+        } else {
+            Duration::ZERO
+        };
+        request.answer(copy.content.clone(), age, cx);
+    }
+
+    /// Fetches on behalf of the first waiter.
+    fn start_fetch(&mut self, waiters: Vec<(Request, Time)>, cx: &mut Context<'_>) {
+        self.started += 1;
+        let request = Request {
+            asker: self.id.into(),
+            id: (cx.now, self.started),
+            ..waiters[0].0.clone()
+        };
+        let from = if self.id != PARENT && self.rules.ask_parent {
+            PARENT
+        } else {
+            ORIGIN
+        };
+        cx.send(from, Message::Get(request.clone()));
+        let due = cx.now + FETCH_TIMEOUT;
+        self.fetches.push(Fetch {
+            request,
+            from,
+            attempts: 1,
+            due,
+            waiters,
+        });
+        self.set_deadline(cx);
+    }
+
+    fn set_deadline(&self, cx: &mut Context<'_>) {
+        match self.fetches.iter().map(|it| it.due).min() {
+            Some(due) => cx.set_timer(DEADLINE, due),
+            None => cx.cancel_timer(DEADLINE),
+        }
+    }
+
+    pub(super) fn repeat_fetches(&mut self, cx: &mut Context<'_>) {
+        // A drifting clock may show a little less than the deadline when the timer rings.
+        let first = self.fetches.iter().map(|it| it.due).min();
+        let now = first.map_or(cx.now, |it| it.max(cx.now));
+        self.fetches
+            .retain(|it| it.due > now || it.attempts < ATTEMPTS);
+        for fetch in self.fetches.iter_mut().filter(|it| it.due <= now) {
+            let silent = fetch.from;
+            if fetch.attempts >= ATTEMPTS_AT_PARENT {
+                fetch.from = ORIGIN;
+            }
+            let note = Note::step(format!("asks {} for {}", fetch.from, fetch.request.page));
+            cx.tell(note.because(format!("{silent} has not answered")));
+            (fetch.attempts, fetch.due) = (fetch.attempts + 1, now + FETCH_TIMEOUT);
+            cx.send(fetch.from, Message::Get(fetch.request.clone()));
+        }
+        self.set_deadline(cx);
+    }
+
+    fn on_content(&mut self, id: RequestId, content: Content, age: Duration, cx: &mut Context<'_>) {
+        let Some(place) = self.fetches.iter().position(|it| it.request.id == id) else {
+            return;
+        };
+        let owner = content.owner.filter(|_| self.rules.share_nothing_private);
+        let copy = Cached {
+            content,
+            asked: id.0,
+            age,
+        };
+        let mut late = Vec::new();
+        for (request, arrived) in self.fetches.remove(place).waiters {
+            // The tier above vouches for requests that are older than the fetch, however short the TTL is.
+            let is_current = arrived <= copy.asked || self.is_fresh(&copy, arrived);
+            if owner.is_none_or(|it| it == request.user) && is_current {
+                self.serve(&request, &copy, cx);
+            } else if owner.is_some() {
+                let note = Note::step(format!(
+                    "fetches {} again for {}",
+                    request.page, request.user
+                ));
+                cx.tell(
+                    note.because("the answer is private")
+                        .by(SHARE_NOTHING_PRIVATE),
+                );
+                self.start_fetch(vec![(request, arrived)], cx);
+            } else {
+                late.push((request, arrived));
+            }
+        }
+        if !late.is_empty() {
+            let note = Note::step(format!("fetches {} again", copy.content.page));
+            cx.tell(
+                note.because("the answer is too old for the later requests")
+                    .by(EXPIRE_COPIES),
+            );
+            self.start_fetch(late, cx);
+        }
+        if owner.is_none() {
+            cx.tell(Note::step(format!("keeps a copy of {}", copy.content)));
+            self.keep(copy, cx.now);
+        }
+        self.set_deadline(cx);
+    }
+
+    fn keep(&mut self, copy: Cached, now: Time) {
+        self.copies.insert(copy.content.page.clone(), copy);
+        if self.copies.len() > CAPACITY
+            && let Some(oldest) = self.copies.values().max_by_key(|it| it.age(now))
+        {
+            let page = oldest.content.page.clone();
+            self.copies.remove(&page);
+        }
+    }
+}

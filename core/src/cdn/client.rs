@@ -1,0 +1,107 @@
+//! A client: it asks the mapper for an edge, and that edge for a page. It publishes at the origin.
+
+use super::language::page;
+use super::wire::{Content, Message, Request, RequestId};
+use super::{Cdn, FIRST_EDGE, MAPPER, MAPPING_TTL, ORIGIN, Rules};
+use crate::ids::ServerId;
+use crate::kit::{Note, Operation, Reaction, Stub};
+use crate::rules::Switches;
+use crate::sim::host::{ClientContext, ClientStart};
+use crate::time::{Duration, Time};
+
+const TIMEOUT: Duration = Duration::from_millis(200);
+/// How long an operation may take in all.
+const DEADLINE: Duration = Duration::from_secs(3);
+
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub(crate) struct Browser {
+    rules: Rules,
+    mapping_ttl: Duration,
+    /// Where the client is: next to this edge.
+    pub(super) near: ServerId,
+    /// The edge that the mapper named, and until when.
+    pub(super) mapping: Option<(ServerId, Time)>,
+}
+
+const fn id(operation: &Operation) -> RequestId {
+    (operation.ticket.began, operation.ticket.number)
+}
+
+impl Stub for Browser {
+    type Service = Cdn;
+    type Answer = Content;
+
+    fn new(start: &ClientStart<'_>) -> Self {
+        let edges = &start.servers[FIRST_EDGE.position()..];
+        let named = start.first.filter(|it| edges.contains(it));
+        Self {
+            rules: Rules::without(&start.settings.system_rules_off),
+            mapping_ttl: start.settings.service.duration(&MAPPING_TTL),
+            near: named.unwrap_or(edges[start.id.position() % edges.len()]),
+            mapping: None,
+        }
+    }
+
+    fn timeout(&self) -> Duration {
+        TIMEOUT
+    }
+
+    fn request(&mut self, operation: &Operation, now: Time) -> (ServerId, Message) {
+        let (page, user) = (page(&operation.call).into(), operation.ticket.client);
+        if operation.call.name() == "publish" {
+            return (ORIGIN, Message::Publish(operation.ticket, page));
+        }
+        self.mapping
+            .take_if(|(_, expires)| *expires <= now && self.rules.mappings_expire);
+        let (asker, id) = (user.into(), id(operation));
+        match self.mapping {
+            Some((edge, _)) => (
+                edge,
+                Message::Get(Request {
+                    asker,
+                    id,
+                    page,
+                    user,
+                }),
+            ),
+            None => (MAPPER, Message::Resolve(self.near)),
+        }
+    }
+
+    fn receive(
+        &mut self,
+        operation: &Operation,
+        response: Message,
+        cx: &mut ClientContext<'_, Cdn>,
+    ) -> Reaction<Content> {
+        match response {
+            Message::Mapping(Some(edge))
+                if self.mapping.is_none() && operation.call.name() == "get" =>
+            {
+                cx.tell(Note::step(format!(
+                    "uses the edge {edge} for the next {}",
+                    self.mapping_ttl
+                )));
+                self.mapping = Some((edge, cx.now + self.mapping_ttl));
+                Reaction::Proceed
+            }
+            Message::Content(to, content, _) if to == id(operation) => {
+                Reaction::Finish(Ok(content))
+            }
+            Message::Published(ticket, content) if ticket == operation.ticket => {
+                Reaction::Finish(Ok(content))
+            }
+            _ => Reaction::Ignore,
+        }
+    }
+
+    fn give_up(&mut self, operation: &Operation, _: u32, now: Time) -> Option<&'static str> {
+        (now >= operation.ticket.began + DEADLINE).then_some("TIMEOUT")
+    }
+
+    fn prefer(&mut self, server: ServerId) {
+        if server >= FIRST_EDGE {
+            (self.near, self.mapping) = (server, None);
+        }
+    }
+}

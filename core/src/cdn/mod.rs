@@ -1,0 +1,183 @@
+//! A content delivery network: a mapper sends clients to edges, which fetch pages through a parent from the origin.
+//!
+//! `docs/cdn.md` describes the system for users.
+
+mod cache;
+mod check;
+mod client;
+mod language;
+mod picture;
+mod rules;
+mod server;
+mod wire;
+
+use std::sync::Arc;
+
+use crate::ids::{ClientId, Endpoint, ServerId};
+use crate::kit::{self, Note, Requester, UP_TO_A_MINUTE, table};
+use crate::scene::{Scene, Table};
+use crate::sentence::Sentence;
+use crate::sim::host::{Dice, RandomRun, Service};
+use crate::sim::{Settings, World};
+use crate::spec::{Call, Limit, Manual, SettingSpec, Spec};
+use crate::systems::{Idea, System};
+use crate::time::{Duration, Time};
+
+pub(crate) use check::CHECKS;
+pub use rules::Rules;
+pub use wire::MessageKind;
+
+const ORIGIN: ServerId = ServerId::new(1);
+const PARENT: ServerId = ServerId::new(2);
+const MAPPER: ServerId = ServerId::new(3);
+const FIRST_EDGE: ServerId = ServerId::new(4);
+
+const TTL: SettingSpec = SettingSpec::duration(
+    "ttl",
+    Duration::from_secs(1),
+    UP_TO_A_MINUTE,
+    "How long after it left the origin a copy is fresh",
+);
+const MAPPING_TTL: SettingSpec = SettingSpec::duration(
+    "mapping-ttl",
+    Duration::from_millis(500),
+    UP_TO_A_MINUTE,
+    "How long a client uses an edge before it asks the mapper again",
+);
+const EDGE_HEARTBEAT: SettingSpec = SettingSpec::duration(
+    "edge-heartbeat",
+    Duration::from_millis(150),
+    UP_TO_A_MINUTE,
+    "How often an edge tells the mapper that it is alive",
+)
+.at_most(Limit::Setting(&EDGE_TIMEOUT));
+const EDGE_TIMEOUT: SettingSpec = SettingSpec::duration(
+    "edge-timeout",
+    Duration::from_millis(400),
+    UP_TO_A_MINUTE,
+    "After how long a silence the mapper avoids an edge",
+);
+
+const IS_ON: bool = cfg!(feature = "cdn");
+
+pub(crate) const SPEC: Spec = Spec {
+    manual: Manual {
+        title: "Content delivery network",
+        about: "Caches near the clients serve copies of an origin's pages",
+        servers: 5..=12,
+    },
+    operations: table(IS_ON, language::OPERATIONS),
+    client_conditions: table(IS_ON, language::CLIENT_CONDITIONS),
+    conditions: table(IS_ON, language::CONDITIONS),
+    settings: table(IS_ON, &[&TTL, &MAPPING_TTL, &EDGE_HEARTBEAT, &EDGE_TIMEOUT]),
+    rules: table(IS_ON, Rules::list()),
+    usual_servers: 6,
+    timers: 2,
+    client_timers: 1,
+    ..Spec::SERVICE
+};
+
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub(crate) struct Cdn;
+
+impl Service for Cdn {
+    const SYSTEM: System = System::Cdn;
+
+    type Server = server::Server;
+    type Client = Requester<client::Browser>;
+    type Message = wire::Message;
+    type Request = wire::Message;
+    type Response = wire::Message;
+    type Disk = server::Site;
+    type Fact = Note;
+    type Operation = Arc<Call>;
+
+    fn configure(settings: &mut Settings) {
+        kit::configure(settings);
+    }
+
+    fn operation(call: &Call) -> Arc<Call> {
+        Arc::new(call.clone())
+    }
+
+    fn holds(world: &World, client: Option<ClientId>, condition: &Call) -> bool {
+        language::holds(world, client, condition)
+    }
+
+    fn state_line(world: &World) -> Vec<Sentence> {
+        picture::state_line(world)
+    }
+
+    fn ideas(world: &World) -> Vec<Idea> {
+        picture::ideas(world)
+    }
+
+    fn scene(world: &World) -> Option<Scene> {
+        Some(picture::scene(world))
+    }
+
+    fn board(world: &World) -> Vec<Table> {
+        picture::board(world)
+    }
+
+    fn inspect(world: &World, of: Endpoint) -> Vec<(&'static str, String)> {
+        picture::inspect(world, of)
+    }
+
+    fn acts(world: &World, on: Endpoint) -> Vec<Idea> {
+        picture::acts(world, on)
+    }
+
+    fn observable(server: &server::Server) -> String {
+        let copies = server.cache().into_iter().flat_map(|it| it.copies.values());
+        let lines: Vec<_> = copies
+            .map(|it| format!("{} {}", it.content.page, it.content.version))
+            .collect();
+        lines.join("\n")
+    }
+
+    fn workload(dice: &mut Dice, _: Time) -> Vec<String> {
+        let page = dice.weighted(&[(6, "news"), (1, "logo"), (2, "my/inbox")]);
+        vec![format!(
+            "{} {page}",
+            dice.weighted(&[(3, "get"), (1, "publish")])
+        )]
+    }
+
+    fn random_settings(dice: &mut Dice, _: u16) -> Vec<String> {
+        vec![
+            format!("ttl {}", dice.one(&["20ms", "300ms", "1s"])),
+            format!("mapping-ttl {}", dice.one(&["50ms", "500ms"])),
+        ]
+    }
+
+    /// Crowds ask for one page at the same instant, at two edges.
+    fn random_run(dice: &mut Dice, _: &Settings, length: Duration) -> RandomRun {
+        let crowd = [("D", 4), ("E", 4), ("F", 5)];
+        let mut lines: Vec<_> = crowd
+            .map(|(client, edge)| (0, format!("client {client} open S{edge}")))
+            .into();
+        for at in (0..length.as_millis()).step_by(700) {
+            let page = dice.one(&["news", "news", "my/inbox"]);
+            lines.extend(crowd.map(|(client, _)| (at, format!("client {client} get {page}"))));
+        }
+        RandomRun {
+            lines,
+            ..RandomRun::USUAL
+        }
+    }
+
+    /// A new client publishes and reads, and reads again after its edge has crashed.
+    fn recovery_check(world: &World) -> Vec<String> {
+        let check = [
+            "client Z open S4",
+            "client Z publish recovered",
+            "client Z get recovered",
+            "until client Z idle and client Z got = 2",
+            "crash S4",
+            "client Z get recovered",
+            "until client Z idle and client Z got = 2",
+        ];
+        [kit::kill_clients(world), check.map(str::to_owned).into()].concat()
+    }
+}

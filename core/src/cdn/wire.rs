@@ -1,0 +1,134 @@
+//! The messages. All of them are datagrams.
+
+use std::fmt;
+use std::sync::Arc;
+
+use crate::ids::{ClientId, Endpoint, ServerId};
+use crate::kit::Ticket;
+use crate::message_kinds::message_kinds;
+use crate::sim::host::{self, Context, Kind};
+use crate::time::{Duration, Time};
+
+pub(super) type Page = Arc<str>;
+
+/// Whether the origin makes this page anew for each client. Caches learn that only from its answer.
+pub(super) fn is_private(page: &str) -> bool {
+    page.starts_with("my/")
+}
+
+/// Names a request among those of its sender, across restarts: when it began, and its number.
+pub(super) type RequestId = (Time, u64);
+
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub(crate) struct Request {
+    pub(super) asker: Endpoint,
+    pub(super) id: RequestId,
+    pub(super) page: Page,
+    /// The client on whose behalf it is sent.
+    pub(super) user: ClientId,
+}
+
+impl Request {
+    pub(super) fn answer(&self, content: Content, age: Duration, cx: &mut Context<'_, super::Cdn>) {
+        let message = Message::Content(self.id, content, age);
+        match self.asker {
+            Endpoint::Server(cache) => cx.send(cache, message),
+            Endpoint::Client(client) => cx.send_datagram(client, message),
+        }
+    }
+}
+
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub(crate) struct Content {
+    pub(super) page: Page,
+    pub(super) version: u64,
+    /// The client that a private page was made for.
+    pub(super) owner: Option<ClientId>,
+}
+
+impl fmt::Display for Content {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "version {} of {}", self.version, self.page)?;
+        self.owner.map_or(Ok(()), |owner| write!(f, " for {owner}"))
+    }
+}
+
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub(crate) enum Message {
+    Alive,
+    /// With the edge that is nearest to the client.
+    Resolve(ServerId),
+    Mapping(Option<ServerId>),
+    Get(Request),
+    /// With its age when it was sent.
+    Content(RequestId, Content, Duration),
+    Publish(Ticket, Page),
+    Published(Ticket, Content),
+}
+
+message_kinds! {
+    /// The kind of a message.
+    MessageKind {
+        /// An edge's heartbeat.
+        Alive = asks("Alive", "a", Family::Beat, Purpose::Upkeep).routine(), "F tells T that it is alive.";
+        /// A client asks the mapper.
+        Resolve = asks("Resolve", "R", Family::Vote, Purpose::Client), "F asks T for an edge.";
+        /// The mapper answers.
+        Mapping = answers("Mapping", Family::Vote, Purpose::Client),
+            "F names an edge for T.", or "F knows no live edge for T." as "no edge";
+        /// A client asks an edge.
+        Get = asks("Get", "G", Family::Client, Purpose::Client), "F asks T for a page.";
+        /// A cache asks the next tier.
+        Fetch = asks("Fetch", "F", Family::Forward, Purpose::Forwarding), "F fetches a page from T.";
+        /// A page.
+        Content = answers("Content", Family::Append, Purpose::Replication), "F sends T a page.";
+        /// A client changes a page.
+        Publish = asks("Publish", "P", Family::Client, Purpose::Client), "F gives T a new version.";
+        /// The origin has stored the change.
+        Published = answers("Published", Family::Client, Purpose::Client), "F tells T that it is stored.";
+    }
+}
+
+impl host::Message for Message {
+    fn kind(&self) -> Kind {
+        Kind::from(match self {
+            Self::Alive => MessageKind::Alive,
+            Self::Resolve(_) => MessageKind::Resolve,
+            Self::Mapping(_) => MessageKind::Mapping,
+            Self::Get(Request {
+                asker: Endpoint::Client(_),
+                ..
+            }) => MessageKind::Get,
+            Self::Get(_) => MessageKind::Fetch,
+            Self::Content(..) => MessageKind::Content,
+            Self::Publish(..) => MessageKind::Publish,
+            Self::Published(..) => MessageKind::Published,
+        })
+    }
+
+    fn fields(&self) -> Vec<(&'static str, String)> {
+        match self {
+            Self::Alive | Self::Mapping(None) => Vec::new(),
+            Self::Resolve(edge) => vec![("near", edge.to_string())],
+            Self::Mapping(Some(edge)) => vec![("edge", edge.to_string())],
+            Self::Get(it) => vec![("page", it.page.to_string()), ("for", it.user.to_string())],
+            Self::Content(_, content, age) => {
+                vec![("content", content.to_string()), ("age", age.to_string())]
+            }
+            Self::Publish(_, page) => vec![("page", page.to_string())],
+            Self::Published(_, content) => vec![("content", content.to_string())],
+        }
+    }
+
+    fn says_yes(&self) -> Option<bool> {
+        match self {
+            Self::Mapping(edge) => Some(edge.is_some()),
+            Self::Content(..) | Self::Published(..) => Some(true),
+            _ => None,
+        }
+    }
+
+    fn summary(&self) -> Option<String> {
+        self.fields().first().map(|(_, value)| format!("({value})"))
+    }
+}

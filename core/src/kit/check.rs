@@ -1,0 +1,91 @@
+//! Connects the invariants of a service to the monitor.
+
+use std::fmt::Debug;
+use std::panic::{RefUnwindSafe, UnwindSafe};
+
+use super::{Finished, Stub};
+use crate::check::Violations;
+use crate::check::services::ServiceChecker;
+use crate::explain::{Clash, Property, Rule};
+use crate::ids::{ClientId, ServerId};
+use crate::raft::Index;
+use crate::sim::World;
+
+pub(crate) const fn property(
+    name: &'static str,
+    title: &'static str,
+    text: &'static str,
+    source: &'static str,
+) -> Property {
+    let rule = Rule { text, source };
+    Property { name, title, rule }
+}
+
+/// A violated invariant.
+pub(crate) struct Finding(&'static str, Clash);
+
+impl Finding {
+    pub(crate) fn new(property: Property, what: String, facts: [(ServerId, String); 2]) -> Self {
+        Self(property.name, Clash { what, facts })
+    }
+}
+
+/// The invariants of a service.
+pub(crate) trait Judge:
+    Clone + Default + Debug + Send + Sync + UnwindSafe + RefUnwindSafe + 'static
+{
+    type Stub: Stub;
+
+    /// Looks at a server after each of its steps.
+    fn look_at(&mut self, world: &World, server: ServerId) -> Option<Finding>;
+
+    /// Judges an operation as soon as its client has seen the answer.
+    fn judge(
+        &mut self,
+        world: &World,
+        finished: &Finished<<Self::Stub as Stub>::Answer>,
+        answer: &<Self::Stub as Stub>::Answer,
+    ) -> Option<Finding>;
+}
+
+#[derive(Clone, Default, Debug)]
+pub(crate) struct Checker<J> {
+    judge: J,
+    /// For each client: its life, and how many operations of that life have been judged.
+    judged: [(u64, usize); ClientId::LIMIT],
+}
+
+impl<J: Judge> ServiceChecker for Checker<J> {
+    fn look_at(
+        &mut self,
+        world: &World,
+        server: ServerId,
+        _: Option<Index>,
+        violations: &mut Violations,
+    ) {
+        if let Some(Finding(name, clash)) = self.judge.look_at(world, server) {
+            violations.add(world, name, clash);
+        }
+    }
+
+    fn listen(&mut self, world: &World, violations: &mut Violations) {
+        for (id, client) in world.clients_of::<<J::Stub as Stub>::Service>() {
+            let now = (client.life, client.history.len());
+            let (life, count) = std::mem::replace(&mut self.judged[id.position()], now);
+            for finished in client
+                .history
+                .since(if life == client.life { count } else { 0 })
+            {
+                if let Ok(answer) = &finished.result
+                    && let Some(Finding(name, clash)) = self.judge.judge(world, finished, answer)
+                {
+                    violations.add(world, name, clash);
+                }
+            }
+        }
+    }
+
+    fn clone_box(&self) -> Box<dyn ServiceChecker> {
+        Box::new(self.clone())
+    }
+}

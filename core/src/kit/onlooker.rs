@@ -1,0 +1,226 @@
+//! What conditions, state lines and boards say about the clients of every such service.
+
+use super::{Finished, Operation, Requester, Stub};
+use crate::ids::{ClientId, Endpoint, ServerId};
+use crate::scene::{Cell, Table, Tone};
+use crate::sentence::{Part, Sentence, Urgency, verb, words};
+use crate::sim::host::Service;
+use crate::sim::{Node, World};
+use crate::spec::{Call, Mistake, Param, Type};
+use crate::systems::Idea;
+
+pub(crate) const SIGN: Param =
+    Param::required("SIGN", Type::Choice(&["=", "!=", "<", "<=", ">", ">="]));
+pub(crate) const NUMBER: Param = Param::required("NUMBER", Type::Integer);
+
+/// Whether a number compares as the call's [`SIGN`] and [`NUMBER`] say.
+pub(crate) fn compares(call: &Call, number: u64) -> bool {
+    let order = i128::from(number).cmp(&call.integer("NUMBER").unwrap_or(0).into());
+    match call.text("SIGN") {
+        Some("!=") => order.is_ne(),
+        Some("<") => order.is_lt(),
+        Some("<=") => order.is_le(),
+        Some(">") => order.is_gt(),
+        Some(">=") => order.is_ge(),
+        _ => order.is_eq(),
+    }
+}
+
+/// Refuses a number outside its limits.
+pub(crate) fn is_between(
+    call: &Call,
+    name: &str,
+    (least, most): (i64, i64),
+    expected: &'static str,
+) -> Result<(), Mistake> {
+    match call.integer(name) {
+        Some(number) if number < least || number > most => {
+            Err(Mistake::at(&number.to_string(), expected))
+        }
+        _ => Ok(()),
+    }
+}
+
+/// A server, while it runs.
+pub(crate) fn server_of<S: Service>(world: &World, id: ServerId) -> Option<&S::Server> {
+    world.node(id)?.server_of::<S>()
+}
+
+pub(crate) fn client_of<T: Stub>(world: &World, id: ClientId) -> Option<&Requester<T>> {
+    let mut clients = world.clients_of::<T::Service>();
+    clients.find(|(it, _)| *it == id).map(|(_, client)| client)
+}
+
+fn is_live(world: &World, id: ClientId) -> bool {
+    world
+        .client_outline(id)
+        .is_some_and(|it| it.server.is_some())
+}
+
+/// The live clients that work on an operation.
+pub(crate) fn open_operations<T: Stub>(
+    world: &World,
+) -> impl Iterator<Item = (&Requester<T>, &Operation)> {
+    let live = world
+        .clients_of::<T::Service>()
+        .filter(|(id, _)| is_live(world, *id));
+    live.filter_map(|(_, client)| Some((client, client.open()?)))
+}
+
+/// The operation of any client that ended last.
+pub(crate) fn last_finished<T: Stub>(world: &World) -> Option<&Finished<T::Answer>> {
+    let last = world
+        .clients_of::<T::Service>()
+        .filter_map(|(_, it)| it.history.last());
+    last.max_by_key(|it| it.ended)
+}
+
+/// The `nth` client, from 0, that can begin an operation now.
+pub(crate) fn free_client(world: &World, nth: usize) -> Option<ClientId> {
+    let is_free = |id: &ClientId| {
+        let outline = world.client_outline(*id);
+        outline
+            .is_none_or(|it| it.server.is_some() && it.pending == 0 && !world.is_client_paused(*id))
+    };
+    (0..ClientId::LIMIT)
+        .filter_map(ClientId::from_position)
+        .filter(is_free)
+        .nth(nth)
+}
+
+pub(crate) fn ask(client: ClientId, label: impl Into<String>, operation: &str) -> Idea {
+    Idea::new(label, format!("client {client} {operation}"))
+}
+
+/// The lines that end all clients, so that a check of recovery has the servers to itself.
+pub(crate) fn kill_clients(world: &World) -> Vec<String> {
+    let live = world
+        .service_clients()
+        .filter(|(id, _)| is_live(world, *id));
+    live.map(|(id, _)| format!("client {id} kill")).collect()
+}
+
+/// Why a server cannot answer, as a clause: `S2 is down`.
+pub(crate) fn obstacle(world: &World, asker: Endpoint, server: ServerId) -> Option<Vec<Part>> {
+    let (node, network) = (world.node(server)?, world.network());
+    if !node.is_up() {
+        Some(words![server, " is down"])
+    } else if node.is_paused() {
+        Some(words![server, " is paused"])
+    } else {
+        let ways = [(asker, server.into()), (server.into(), asker)];
+        let (from, to) = ways
+            .into_iter()
+            .find(|(from, to)| network.is_cut(*from, *to))?;
+        Some(words!["the link ", Part::Link(from, to), " is cut"])
+    }
+}
+
+/// A sentence for each client that waits, and one for the last answer. `wants` completes "A waits for S2 …".
+pub(crate) fn tell_clients<T: Stub>(
+    world: &World,
+    wants: impl Fn(&Requester<T>, &Operation) -> Option<String>,
+) -> Vec<Sentence> {
+    let mut sentences = Vec::new();
+    for (client, operation) in open_operations::<T>(world) {
+        let (id, server, wanted) = (
+            operation.ticket.client,
+            client.server,
+            wants(client, operation),
+        );
+        let waits = words![
+            id,
+            " waits for ",
+            server,
+            " ",
+            wanted.as_deref().unwrap_or("to answer")
+        ];
+        sentences.push(match obstacle(world, id.into(), server) {
+            _ if world.is_client_paused(id) => {
+                let parts = words![
+                    id,
+                    format!(" is paused in the middle of “{}”.", operation.label)
+                ];
+                Sentence::of_system(Urgency::Notable, parts)
+            }
+            Some(obstacle) => {
+                Sentence::of_system(Urgency::Stuck, words![waits, ", but ", obstacle, "."])
+            }
+            None if wanted.is_some() => Sentence::of_system(Urgency::Deciding, words![waits, "."]),
+            None => continue,
+        });
+    }
+    sentences.extend(last_finished::<T>(world).map(|last| {
+        let (id, label, text) = (
+            last.operation.ticket.client,
+            &last.operation.label,
+            last.text(),
+        );
+        match last.result {
+            Ok(_) => Sentence::of_system(
+                Urgency::Calm,
+                words![id, format!(" has the answer to “{label}”: {text}.")],
+            ),
+            Err(_) => Sentence::of_system(
+                Urgency::Notable,
+                words![id, format!(" got the error {text} for “{label}”.")],
+            ),
+        }
+    }));
+    sentences
+}
+
+/// Adds the servers that are down or paused, unless a sentence says so already, and puts the most urgent sentence first.
+pub(crate) fn tell_servers(world: &World, mut sentences: Vec<Sentence>) -> Vec<Sentence> {
+    let is_down: fn(&Node) -> bool = |it| !it.is_up();
+    for (state, is_so) in [("down", is_down), ("paused", Node::is_paused)] {
+        let ids: Vec<_> = world
+            .nodes()
+            .iter()
+            .filter(|it| is_so(it))
+            .map(Node::id)
+            .collect();
+        let is_said = |id| {
+            sentences
+                .iter()
+                .any(|it| it.to_string().contains(&format!("{id} is {state}")))
+        };
+        if !ids.iter().all(is_said) {
+            let parts = words![&ids[..], verb(ids.len(), " is ", " are "), state, "."];
+            sentences.push(Sentence::of_system(Urgency::Notable, parts));
+        }
+    }
+    sentences.sort_by_key(|it| it.urgency);
+    sentences
+}
+
+/// The latest operations of all clients, with what they saw.
+pub(crate) fn operations_table<T: Stub>(world: &World, count: usize) -> Table {
+    let clients = world.clients_of::<T::Service>();
+    let mut rows: Vec<_> = clients
+        .flat_map(|(_, client)| client.history.latest(count))
+        .map(|it| {
+            let tone = if it.result.is_ok() {
+                Tone::Good
+            } else {
+                Tone::Warning
+            };
+            (&it.operation, Cell::new(it.text()).tone(tone))
+        })
+        .collect();
+    rows.extend(
+        open_operations::<T>(world).map(|(_, it)| (it, Cell::new("waits").tone(Tone::Busy))),
+    );
+    rows.sort_by_key(|(it, _)| it.ticket.began);
+    let older = rows.len().saturating_sub(count);
+    let rows = rows.into_iter().skip(older).map(|(it, answer)| {
+        let name = Cell::new(it.ticket.to_string()).about(it.ticket.client);
+        vec![name, Cell::new(&*it.label), answer]
+    });
+    Table::new(
+        "What clients saw",
+        ["Request", "Operation", "Answer"],
+        rows,
+        "No client has asked yet.",
+    )
+}
