@@ -122,7 +122,7 @@ impl<P: Payload> Replica<P> {
         proposer.promises.insert(from, disk);
         for (slot, entry) in report.entries.into_iter().filter(|(slot, _)| *slot >= next) {
             let known = proposer.reported.get(&slot);
-            if known.is_none_or(|it| rules.adopt_highest_ballot && entry.ballot > it.ballot) {
+            if known.is_none_or(|it| (entry.ballot > it.ballot) == rules.adopt_highest_ballot) {
                 proposer.reported.insert(slot, entry);
             }
         }

@@ -20,7 +20,7 @@ rules! {
     adopt_reported_values ADOPT_REPORTED_VALUES
         "a new master proposes again the values that the promises report",
         "Paxos Made Simple §2.2 (P2c), §3";
-    /// Without it, an old value that was never chosen can displace the chosen one.
+    /// Without it, the master takes the lowest ballot, and a value that was never chosen can displace the chosen one.
     adopt_highest_ballot ADOPT_HIGHEST_BALLOT
         "of the values reported for a slot, a new master proposes the one with the highest ballot",
         "Paxos Made Simple §2.2 (P2c)";

@@ -67,12 +67,16 @@ pub(crate) fn faults(dice: &mut Dice, settings: &Settings, length: Duration) -> 
                 add(20 + dice.below(200), "drop none".into());
             }
             _ => {
-                // Masters change quickly, and each leaves values on a minority.
-                for step in 0..2 {
-                    add(step * 350, "heal all".into());
-                    add(step * 350, "isolate leader".into());
-                }
-                add(700, "heal all".into());
+                // One master strands values. The next gets others chosen for the same slots, and cannot tell anybody.
+                add(0, "drop all Accept".into());
+                add(250, "crash leader".into());
+                add(250, "drop none".into());
+                add(250, "drop all Chosen".into());
+                add(250, "drop all Heartbeat".into());
+                add(580, "heal all".into());
+                add(580, "isolate leader".into());
+                add(580, "restart all".into());
+                add(1_000, "heal all".into());
             }
         }
     }

@@ -227,6 +227,15 @@ impl Spec {
         }
     }
 
+    /// The replica whose timers the servers have. Multi-Paxos has Raft's election timer.
+    pub const fn timers_like(&self) -> Replication {
+        if self.has(Ability::Campaigns) {
+            Replication::Raft
+        } else {
+            self.replication
+        }
+    }
+
     /// Whether the protocol has an ability.
     pub const fn has(&self, ability: Ability) -> bool {
         match ability {

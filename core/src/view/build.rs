@@ -113,7 +113,10 @@ fn server(world: &World, node: &Node, scope: &Scope) -> ServerView {
                 "zab",
                 super::zab::server(world, node, image, (disk, clock), scope)
             ),
-            _ => super::system::server(world, node, (disk, clock), scope),
+            _ => {
+                let view = super::system::server(world, node, (disk, clock), scope);
+                super::paxos::server(world, node, scope, view)
+            }
         };
     };
     let Some((outline, replica)) = world.outline(node.id()).zip(world.replica(node.id())) else {

@@ -19,6 +19,7 @@ mod glossary;
 mod lines;
 mod message;
 mod operations;
+mod paxos;
 mod revisions;
 mod server;
 mod service;

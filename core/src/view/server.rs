@@ -182,9 +182,9 @@ pub struct EntryView {
     pub term: u64,
     /// Under Zab: its zxid.
     pub zxid: Option<Zxid>,
-    /// `no-op`, `command` or `configuration`.
+    /// `no-op`, `command` or `configuration`; under Multi-Paxos also `epoch`, `rejoin` and `hole`.
     pub kind: &'static str,
-    /// What it holds, in a few words: `create /app`.
+    /// What it holds, in a few words: `create /app`. Under Multi-Paxos the ballot comes first: `2.S1 no-op`.
     pub label: String,
     /// Whether this server knows it to be committed.
     pub committed: bool,

@@ -122,7 +122,9 @@ impl Storm {
         if !learners.is_empty() {
             learners.insert(0, "learner".into());
         }
-        if !voters.is_empty() {
+        // With fewer than three voters, one lost disk would stop the cluster for good.
+        let loses_disk = self.lines.iter().any(|(_, line)| line.starts_with("wipe "));
+        if voters.len() >= if loses_disk { 3 } else { 1 } {
             self.add(
                 at,
                 format!("reconfigure {} {}", voters.join(" "), learners.join(" ")),

@@ -165,7 +165,7 @@ impl Diagram {
 
     /// Election timers that were set, stopped or ran out.
     fn take_timers(&mut self, world: &World) {
-        let timer = match world.settings().protocol.spec().replication {
+        let timer = match world.settings().protocol.spec().timers_like() {
             Replication::Raft => Timer::Raft(raft::Timer::Election),
             Replication::Zab => Timer::Zab(zab::Timer::Silence),
             Replication::Own => Timer::System(0),

@@ -16,6 +16,7 @@ mod ground;
 mod leadership;
 mod locks;
 mod members;
+mod paxos;
 mod reads;
 #[cfg(test)]
 mod situations;
@@ -70,6 +71,9 @@ fn of_processes(world: &World) -> Vec<Sentence> {
         return system.visit(Tell(world));
     }
     let own = match protocol.service() {
+        Some(service) if protocol.paxos().is_some() => {
+            return paxos::tell(world, service.state_line(world));
+        }
         Some(service) if !protocol.runs_raft() => return service.state_line(world),
         Some(service) => service.state_line(world),
         None => Vec::new(),

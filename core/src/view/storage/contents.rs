@@ -6,8 +6,10 @@ use std::fmt::Display;
 
 use super::{CompartmentView, MAX_RECORDS, RecordView};
 use crate::ids::Zxid;
+use crate::paxos::{self, Ballot, Slot};
 use crate::raft::{AnyLog, HardState, Index, Persistent};
 use crate::server::{Server, ZabTxn};
+use crate::sim::host::paxos::PaxosDisk;
 use crate::sim::{Node, World};
 use crate::systems::{Hosted, Listed, Visitor, gated};
 use crate::view::build::of_client;
@@ -66,6 +68,9 @@ pub(super) fn of(world: &World, node: &Node) -> Contents {
         let memory = world.replica(node.id()).map(|it| it.persistent());
         contents.record_word = Some("entry");
         raft(&mut contents, disk, memory);
+    } else if let Some(disk) = world.paxos_disk(node.id()) {
+        contents.record_word = Some("slot");
+        paxos(&mut contents, &disk, world.paxos_replica(node.id()));
     } else if let Some(disk) = node.disk().image().zab() {
         let replica = node.server().and_then(Server::zab);
         contents.record_word = Some("transaction");
@@ -117,6 +122,44 @@ fn add_knowledge(contents: &mut Contents, world: &World, node: &Node) {
     }
     if server.watches().all().next().is_some() {
         contents.add_volatile("watches".into(), "its clients' watches");
+    }
+}
+
+fn paxos(contents: &mut Contents, disk: &PaxosDisk<'_>, memory: Option<&dyn paxos::AnyReplica>) {
+    let record = |log: &dyn paxos::AnyLog, slot: u64| {
+        let (ballot, (_, label)) = log
+            .ballot(Slot::new(slot))
+            .zip(log.describe(Slot::new(slot)))?;
+        Some(RecordView {
+            place: slot.to_string(),
+            term: ballot.round,
+            label: label.to_string(),
+        })
+    };
+    let promise = |ballot: Ballot| format!("promise {ballot}");
+    let snapshot = |last: Slot| format!("snapshot up to {last}");
+
+    let values = &mut contents.disk.values;
+    values.extend(disk.promised.owner().map(|_| promise(disk.promised)));
+    values.extend((disk.snapshot.0 > Slot::ZERO).then(|| snapshot(disk.snapshot.0)));
+    let (from, to) = (disk.log.base().number() + 1, disk.log.last().number());
+    contents.disk.list(from, to, |it| record(disk.log, it));
+
+    let Some(memory) = memory else { return };
+    if memory.promised() != disk.promised {
+        contents.add_unsaved(promise(memory.promised()));
+    }
+    if memory.snapshot_slot() != disk.snapshot.0 {
+        contents.add_unsaved(snapshot(memory.snapshot_slot()));
+    }
+    let log = memory.log();
+    let is_unsaved = |slot: &Slot| log.ballot(*slot) != disk.log.ballot(*slot);
+    let open = || paxos::slots(disk.chosen.max(log.base()).next(), log.last());
+    if let Some((first, last)) = open().find(is_unsaved).zip(open().rfind(is_unsaved)) {
+        contents
+            .memory
+            .list(first.number(), last.number(), |it| record(log, it));
+        contents.name_records(["slot", "slots"], first);
     }
 }
 

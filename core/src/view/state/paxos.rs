@@ -1,0 +1,322 @@
+//! The state line of Multi-Paxos: who is master, which slot is open, and which log has a hole.
+
+use super::ground::{Ground, Obstacle, hindrances};
+use crate::ids::ServerId;
+use crate::paxos::{AnyReplica, Role, Slot, slots};
+use crate::quorum::majority;
+use crate::sentence::{Part, Sentence, Urgency, verb, words};
+use crate::sim::World;
+use crate::time::{Duration, Time};
+
+type Said = (Urgency, Vec<Part>);
+
+/// The sentences about Paxos, merged with those of the service.
+pub(super) fn tell(world: &World, own: Vec<Sentence>) -> Vec<Sentence> {
+    let ground = Ground { world };
+    let replicas: Vec<_> = ground
+        .nodes()
+        .filter_map(|it| world.paxos_replica(it.id()))
+        .collect();
+    let mut masters: Vec<_> = replicas
+        .iter()
+        .copied()
+        .filter(|it| it.role() == Role::Master)
+        .collect();
+    masters.sort_by_key(|it| it.promised());
+    let mut said = Vec::new();
+    match masters.pop().filter(|it| is_heeded(ground, *it)) {
+        Some(master) => {
+            said.push(office(ground, master));
+            said.extend(open_slot(master));
+            said.extend(replicas.iter().filter_map(|it| hole(*it, master)).take(1));
+            said.extend(master.coming_members().map(|(from, members)| {
+                let parts = words![
+                    "The members change to ",
+                    members.voters(),
+                    " in ",
+                    slot(*from),
+                    ". ",
+                    master.id(),
+                    " fills the slots before it."
+                ];
+                (Urgency::Deciding, parts)
+            }));
+            let former = masters.iter().map(|it| it.id());
+            said.extend(former.map(|id| {
+                (
+                    Urgency::Notable,
+                    words![id, " does not know yet that it is no longer master."],
+                )
+            }));
+        }
+        None => said.push(election(ground, &replicas)),
+    }
+    for replica in replicas.iter().filter(|it| !it.votes()) {
+        let parts = words![
+            replica.id(),
+            " has lost its disk. It does not vote until the others have chosen a new value without it."
+        ];
+        said.push((Urgency::Notable, parts));
+    }
+    let said = said
+        .into_iter()
+        .map(|(urgency, parts)| Sentence::of_system(urgency, parts));
+    let mut sentences: Vec<_> = said.chain(own).collect();
+    sentences.sort_by_key(|it| it.urgency);
+    sentences
+}
+
+fn slot(slot: Slot) -> Part {
+    Part::Entry {
+        index: slot.number(),
+        name: format!("slot {slot}"),
+    }
+}
+
+/// How long it is until a server's clock shows a time.
+fn until(ground: Ground<'_>, id: ServerId, local: Time) -> Duration {
+    let clock = ground.world.nodes()[id.position()].clock();
+    clock.true_time(local).since(ground.world.now())
+}
+
+fn local(ground: Ground<'_>, id: ServerId) -> Time {
+    ground.world.nodes()[id.position()]
+        .clock()
+        .local(ground.world.now())
+}
+
+/// What keeps voters from answering a proposer. A higher ballot does not: the proposer can raise its own.
+fn hindered(ground: Ground<'_>, proposer: &dyn AnyReplica) -> Vec<(ServerId, Obstacle)> {
+    let voters = proposer.members().voters().iter();
+    let all = voters.filter_map(|it| Some((*it, ground.obstacle(proposer.id(), *it)?)));
+    all.filter(|(_, obstacle)| *obstacle != Obstacle::Later)
+        .collect()
+}
+
+fn reaches_majority(ground: Ground<'_>, proposer: &dyn AnyReplica) -> bool {
+    let hindered = hindered(ground, proposer);
+    let helps = |id| {
+        hindered.iter().all(|(it, _)| *it != id)
+            && ground
+                .world
+                .paxos_replica(id)
+                .is_some_and(AnyReplica::votes)
+    };
+    ground.is_awake(proposer.id()) && proposer.members().is_majority(helps)
+}
+
+fn lease_left(ground: Ground<'_>, master: &dyn AnyReplica) -> Option<Duration> {
+    let now = local(ground, master.id());
+    let end = master.lease_end().filter(|end| *end > now)?;
+    Some(until(
+        ground,
+        master.id(),
+        end.min(now + master.settings().lease),
+    ))
+}
+
+/// A master that has neither a majority nor a lease is no news any more: the election is.
+fn is_heeded(ground: Ground<'_>, master: &dyn AnyReplica) -> bool {
+    reaches_majority(ground, master) || lease_left(ground, master).is_some()
+}
+
+/// Why some voters do not answer, as a clause.
+fn absent(ground: Ground<'_>, proposer: &dyn AnyReplica) -> Vec<Part> {
+    match &hindered(ground, proposer)[..] {
+        [] => words!["too many disks are lost"],
+        hindered => hindrances(hindered, proposer.id(), "round"),
+    }
+}
+
+fn office(ground: Ground<'_>, master: &dyn AnyReplica) -> Said {
+    let (id, ballot) = (master.id(), master.promised());
+    match (master.reign(), lease_left(ground, master)) {
+        (_, Some(left)) if !reaches_majority(ground, master) => {
+            let parts = words![
+                id,
+                " cannot renew its master lease, which ends in ",
+                left,
+                ": ",
+                absent(ground, master),
+                "."
+            ];
+            (Urgency::Deciding, parts)
+        }
+        _ if !master.members().is_voter(id) => (
+            Urgency::Deciding,
+            words![
+                id,
+                " is no longer a voter. It steps down when the new voters have caught up."
+            ],
+        ),
+        (None, _) => {
+            let parts = words![
+                id,
+                format!(
+                    " has won phase 1 with ballot {ballot}. Its epoch begins when all open slots are chosen."
+                )
+            ];
+            (Urgency::Deciding, parts)
+        }
+        (Some(_), None) => {
+            let parts = words![
+                id,
+                " is master but has no lease. It answers no read until a majority renews the lease in time."
+            ];
+            (Urgency::Deciding, parts)
+        }
+        (Some(epoch), Some(_)) => {
+            let office = words![
+                id,
+                format!(" is the master of epoch {epoch}, with ballot {ballot}.")
+            ];
+            if hindered(ground, master).is_empty() {
+                (Urgency::Calm, office)
+            } else {
+                (
+                    Urgency::Notable,
+                    words![
+                        office,
+                        " ",
+                        absent(ground, master),
+                        ", but a majority answers."
+                    ],
+                )
+            }
+        }
+    }
+}
+
+/// The first slot that is not chosen, and what waits for it.
+fn open_slot(master: &dyn AnyReplica) -> Option<Said> {
+    let (first, log) = (master.executed().next(), master.log());
+    log.ballot(first).filter(|it| *it == master.promised())?;
+    let voters = master.members().voters();
+    let have = voters
+        .iter()
+        .filter(|it| master.has_acceptance(first, **it))
+        .count();
+    let count = words![
+        master.id(),
+        " has ",
+        have,
+        " of the ",
+        majority(voters.len()),
+        " acceptances that it needs for ",
+        slot(first),
+        "."
+    ];
+    Some(
+        match slots(first, log.last()).find(|it| master.is_chosen(*it)) {
+            Some(later) => (
+                Urgency::Deciding,
+                words![
+                    count,
+                    " The value in ",
+                    slot(later),
+                    " is chosen, but must wait for it."
+                ],
+            ),
+            None if master.waiting() > 0 => {
+                let waiting = master.waiting();
+                (
+                    Urgency::Notable,
+                    words![
+                        count,
+                        " ",
+                        waiting,
+                        verb(waiting, " more value waits", " more values wait"),
+                        " for a free slot."
+                    ],
+                )
+            }
+            None => (Urgency::Passing, count),
+        },
+    )
+}
+
+/// A replica that holds later values, but not the chosen value of its next slot.
+fn hole(replica: &dyn AnyReplica, master: &dyn AnyReplica) -> Option<Said> {
+    let (id, first, log) = (replica.id(), replica.executed().next(), replica.log());
+    if first > master.executed()
+        || first > log.last()
+        || log.ballot(first) == Some(master.promised())
+    {
+        return None;
+    }
+    let lacks = match log.ballot(first) {
+        None => words![id, " has a hole at ", slot(first), "."],
+        Some(ballot) => words![
+            id,
+            " holds ",
+            slot(first),
+            format!(" from the earlier ballot {ballot}.")
+        ],
+    };
+    Some((
+        Urgency::Notable,
+        words![
+            lacks,
+            " It executes nothing more until it has learned the chosen value."
+        ],
+    ))
+}
+
+fn election(ground: Ground<'_>, replicas: &[&dyn AnyReplica]) -> Said {
+    let eligible = || replicas.iter().copied().filter(|it| it.may_campaign());
+    let able = || eligible().filter(|it| reaches_majority(ground, *it));
+    if let Some(candidate) = able()
+        .filter(|it| it.role() == Role::Candidate)
+        .max_by_key(|it| it.promised())
+    {
+        let voters = candidate.members().voters();
+        let have = voters
+            .iter()
+            .filter(|it| candidate.has_promise(**it))
+            .count();
+        let ballot = format!(
+            " runs phase 1 with ballot {}. It has ",
+            candidate.promised()
+        );
+        let parts = words![
+            candidate.id(),
+            ballot,
+            have,
+            " of the ",
+            majority(voters.len()),
+            " promises that it needs."
+        ];
+        return (Urgency::Deciding, parts);
+    }
+    let starts = able().filter_map(|it| {
+        let granted = it.granted_lease(local(ground, it.id())).map(|(_, end)| end);
+        Some((
+            until(ground, it.id(), granted.max(Some(it.election_deadline()?))?),
+            it.id(),
+        ))
+    });
+    if let Some((left, id)) = starts.min() {
+        return (
+            Urgency::Deciding,
+            words![
+                "No master has a majority. ",
+                id,
+                " starts phase 1 in ",
+                left,
+                "."
+            ],
+        );
+    }
+    let reason = match eligible().min_by_key(|it| hindered(ground, *it).len()) {
+        Some(nearest) => absent(ground, nearest),
+        None => words!["no running server may vote"],
+    };
+    (
+        Urgency::Stuck,
+        words![
+            "No server can collect the promises of a majority: ",
+            reason,
+            "."
+        ],
+    )
+}
