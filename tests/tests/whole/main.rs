@@ -6,6 +6,7 @@ mod digests;
 mod fuzz;
 mod impossible;
 mod language;
+mod paxos_explore;
 mod protocol_pages;
 mod released;
 mod scenarios;
