@@ -31,6 +31,8 @@ mod rules;
 mod server;
 pub(crate) mod settings;
 mod state_line;
+#[cfg(test)]
+mod tests;
 mod tokens;
 mod wire;
 mod workload;

@@ -137,7 +137,7 @@ impl Server {
     }
 
     fn on_request(&mut self, connection: ConnectionId, request: ToServer, cx: &mut Context<'_>) {
-        if let Some(master) = self.master.as_mut().filter(|it| it.has_lease()) {
+        if let Some(master) = &mut self.master {
             master.on_request(connection, request, &self.database, cx);
         } else {
             let other = self.replica.master().filter(|it| *it != self.id);
@@ -147,7 +147,12 @@ impl Server {
 
     fn follow_lease(&mut self, cx: &mut Context<'_>) {
         if let Some(master) = &mut self.master {
-            master.set_lease(self.replica.holds_lease(cx.now), &self.database, cx);
+            let until = || self.replica.lease_end().unwrap_or(cx.now);
+            master.set_lease(
+                self.replica.holds_lease(cx.now).then(until),
+                &self.database,
+                cx,
+            );
         }
     }
 
@@ -177,7 +182,7 @@ impl Server {
                 let _ = self.replica.propose(cx.now, command, &mut self.outputs);
             }
             if self.outputs.is_empty() {
-                if let Some(due) = master.next_due(&self.database)
+                if let Some(due) = master.next_due()
                     && self.alarm.is_none_or(|alarm| due < alarm)
                 {
                     self.alarm = Some(due);

@@ -106,16 +106,15 @@ impl Timing {
         (self.lease * steps).min(self.max_lease)
     }
 
-    /// How long before the end of a lease the master answers a KeepAlive. It covers the round trip, and what the
-    /// client has taken off for drift.
-    pub(super) fn margin(self, lease: Duration) -> Duration {
+    /// How long the master holds a `KeepAlive`. The rest of the lease covers the round trip, and drift.
+    pub(super) fn hold(self, lease: Duration) -> Duration {
         // On the slowest clock, two holds must fit into one hold and one lease on the fastest.
         let (drift, usual) = (
             self.max_drift_ppm,
             lease.saturating_sub(self.lease.fraction(1, 4)),
         );
         let hold = usual.fraction(MILLION.saturating_sub(drift), MILLION + 3 * drift);
-        lease.saturating_sub(hold.max(lease.fraction(1, 16)))
+        hold.max(lease.fraction(1, 16))
     }
 
     /// How long a span on a server's clock lasts at least. The clocks of clients do not drift.

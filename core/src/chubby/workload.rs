@@ -72,14 +72,13 @@ pub(super) fn random_run(dice: &mut Dice, settings: &Settings, length: Duration)
         let client = dice.one(&["A", "B", READER, READER]);
         let longest = dice.one(&[400, 1_500, 3_500]);
         let end = at + 100 + dice.below(longest);
-        if dice.percent(50) {
-            lines.extend([
-                (at, format!("pause {client}")),
-                (end, format!("resume {client}")),
-            ]);
-        } else {
-            lines.extend([(at, format!("isolate {client}")), (end, "heal all".into())]);
-        }
+        let (start, stop) = match dice.below(3) {
+            0 => (format!("pause {client}"), format!("resume {client}")),
+            1 => (format!("isolate {client}"), "heal all".into()),
+            // The client still gets the answer to the KeepAlive that the master holds.
+            _ => (format!("cut {client} -> leader"), "heal all".into()),
+        };
+        lines.extend([(at, start), (end, stop)]);
         if dice.percent(30) {
             lines.extend([
                 (at + dice.below(100), "crash leader".into()),
@@ -112,8 +111,8 @@ pub(super) fn recovery_check(world: &World) -> Vec<String> {
     ];
     each(|id| format!("resume {id}"))
         .chain(["until serving".to_owned()])
-        .chain(each(|id| format!("client {id} stat /")))
-        .chain(each(|id| format!("until client {id} caches / or client {id} expired or client {id} answered UNAVAILABLE or client {id} closed")))
+        .chain(each(|id| format!("client {id} read /probe")))
+        .chain(each(|id| format!("until client {id} caches /probe or client {id} expired or client {id} answered UNAVAILABLE or client {id} closed")))
         .chain(each(|id| format!("client {id} kill")))
         .chain(check.map(str::to_owned))
         .collect()

@@ -61,8 +61,8 @@ pub(crate) struct Delay {
 #[derive(Clone, Debug, Default)]
 struct Session {
     locks: OrdSet<Path>,
-    /// The number and the outcome of the session's last call in the log. An acquire can be repeated, and is left out.
-    last: Option<(u64, Outcome)>,
+    /// The session's last call in the log: its number, outcome and revision. An acquire can be repeated, and is left out.
+    last: Option<(u64, Outcome, u64)>,
 }
 
 /// `locks` and the sessions' `locks` name each other, and only nodes that exist.
@@ -161,10 +161,10 @@ impl Database {
             .is_none_or(|it| *it < session)
     }
 
-    /// The outcome of a call that is in the log already.
-    pub(super) fn recall(&self, call: &Call) -> Option<&Outcome> {
-        let (number, outcome) = self.sessions.get(&call.session)?.last.as_ref()?;
-        (*number == call.number).then_some(outcome)
+    /// The outcome and the revision of a call that is in the log already.
+    pub(super) fn recall(&self, call: &Call) -> Option<(Outcome, u64)> {
+        let (number, outcome, revision) = self.sessions.get(&call.session)?.last.as_ref()?;
+        (*number == call.number).then(|| (outcome.clone(), *revision))
     }
 
     /// See [`Command::AllowLease`].
@@ -216,7 +216,7 @@ impl Database {
         if !call.request.is_acquire()
             && let Some(session) = self.sessions.get_mut(&call.session)
         {
-            session.last = Some((call.number, outcome.clone()));
+            session.last = Some((call.number, outcome.clone(), self.revision));
         }
         outcome
     }

@@ -127,12 +127,12 @@ impl Master {
             job.call = Some((connection, call));
             return;
         }
-        if let Some(outcome) = database
+        if let Some((outcome, revision)) = database
             .recall(&call)
             .filter(|_| self.rules.remember_last_call)
         {
             tell(cx, MasterFact::Repeated { call: call.clone() });
-            return self.answer(connection, &call, outcome.clone(), database, cx);
+            return self.answer(connection, &call, outcome, revision, cx);
         }
         if let Some(handle) = request.handle.filter(|it| it.epoch < self.epoch) {
             session.refresh(request.path.clone(), handle, database);
@@ -151,7 +151,9 @@ impl Master {
             _ => true,
         };
         match database.answer(&call, self.rules) {
-            Some(outcome) if !needs_turn => self.answer(connection, &call, outcome, database, cx),
+            Some(outcome) if !needs_turn => {
+                self.answer(connection, &call, outcome, database.revision(), cx)
+            }
             _ => self
                 .jobs
                 .push(Job::new(request.path.clone(), Some((connection, call)))),
@@ -228,7 +230,7 @@ impl Master {
                 if outcome == Err(Error::Busy) {
                     self.announce_conflict(&job.path, database);
                 }
-                self.answer(*connection, call, outcome, database, cx);
+                self.answer(*connection, call, outcome, database.revision(), cx);
                 return false;
             }
         }
@@ -295,7 +297,7 @@ impl Master {
             .iter()
             .position(|it| it.stage == Stage::Proposed && it.path == *path);
         if let Some((connection, call)) = place.and_then(|it| self.jobs.remove(it).call) {
-            self.answer(connection, &call, outcome, database, cx);
+            self.answer(connection, &call, outcome, database.revision(), cx);
         }
     }
 
@@ -304,7 +306,7 @@ impl Master {
         connection: ConnectionId,
         call: &Call,
         outcome: Outcome,
-        database: &Database,
+        revision: u64,
         cx: &mut Context<'_>,
     ) {
         self.track_handle(call, &outcome);
@@ -312,7 +314,7 @@ impl Master {
             number: call.number,
             is_cachable: call.request.action == Action::Read && self.let_cache(call, &outcome, cx),
             outcome,
-            revision: database.revision(),
+            revision,
         };
         cx.respond(connection, ToClient::Return(reply));
     }

@@ -4,10 +4,12 @@
 //! |---|---|
 //! | `sessions` | leases, `KeepAlive`s and notices |
 //! | `calls` | reads, and writes on their way through invalidation into the log |
+//! | `lapse` | a master whose own lease has ended |
 //! | `handles` | handles, events and ephemeral nodes |
 
 mod calls;
 mod handles;
+mod lapse;
 mod sessions;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -23,6 +25,7 @@ use crate::ids::ConnectionId;
 use crate::time::{Duration, Time};
 
 use calls::Job;
+use lapse::Authority;
 pub(crate) use sessions::Session;
 
 /// Every time in it is on the master's own clock.
@@ -31,8 +34,7 @@ pub(crate) struct Master {
     epoch: u64,
     rules: Rules,
     timing: Timing,
-    /// Whether the replica holds the master lease. Without it, the master answers nothing and its timers stand still.
-    has_lease: bool,
+    authority: Authority,
     /// Whether the fail-over has reached step 7.
     is_serving: bool,
     /// The sessions that have not ended. The database may still have some that have.
@@ -93,7 +95,7 @@ impl Master {
             epoch,
             rules,
             timing,
-            has_lease: true,
+            authority: Authority::Leased { until: cx.now },
             is_serving: sessions.is_empty() || !rules.failover_waits_for_sessions,
             sessions,
             inbox: Vec::new(),
@@ -108,10 +110,6 @@ impl Master {
 
     pub(crate) const fn epoch(&self) -> u64 {
         self.epoch
-    }
-
-    pub(crate) const fn has_lease(&self) -> bool {
-        self.has_lease
     }
 
     pub(crate) const fn is_serving(&self) -> bool {
@@ -148,28 +146,6 @@ impl Master {
         tell(cx, MasterFact::SteppedDown);
     }
 
-    /// Follows the master lease. No client could renew its session while the lease was gone, so each gets a full one.
-    pub(super) fn set_lease(&mut self, has_lease: bool, database: &Database, cx: &mut Context<'_>) {
-        if std::mem::replace(&mut self.has_lease, has_lease) == has_lease {
-            return;
-        }
-        if !has_lease {
-            return self.send_clients_away(cx);
-        }
-        let lease_end = cx.now + self.lease(database);
-        for (id, session) in &mut self.sessions {
-            session.extend(*id, lease_end, cx);
-        }
-    }
-
-    fn send_clients_away(&mut self, cx: &mut Context<'_>) {
-        for session in self.sessions.values_mut() {
-            if let Some(connection) = session.disconnect() {
-                cx.respond(connection, ToClient::NotMaster(None));
-            }
-        }
-    }
-
     pub(super) fn on_request(
         &mut self,
         connection: ConnectionId,
@@ -177,8 +153,13 @@ impl Master {
         database: &Database,
         cx: &mut Context<'_>,
     ) {
-        // A request may have waited in the socket of a paused master, so leases end first.
-        self.expire_sessions(cx);
+        match &mut self.authority {
+            Authority::Deserted => return cx.respond(connection, ToClient::NotMaster(None)),
+            Authority::Lapsed { requests, .. } if request != ToServer::FindMaster => {
+                return requests.push((connection, request));
+            }
+            _ => {}
+        }
         let (id, epoch) = match &request {
             ToServer::FindMaster => return cx.respond(connection, ToClient::IsMaster),
             ToServer::CreateSession(id) | ToServer::EndSession(id) => (*id, self.epoch),
@@ -282,17 +263,14 @@ impl Master {
         std::mem::take(&mut self.proposals)
     }
 
+    /// Whether jobs may run. Until step 7 there are none, unless a rule is off.
     const fn may_collect(&self) -> bool {
         self.is_serving || !self.rules.ephemerals_wait_for_handles
     }
 
-    pub(super) fn next_due(&self, database: &Database) -> Option<Time> {
-        let margin = self.timing.margin(self.lease(database));
+    pub(super) fn next_due(&self) -> Option<Time> {
         let sweep = self.sweep.filter(|_| self.may_collect()).map(|(at, _)| at);
-        let sessions = self
-            .sessions
-            .values()
-            .map(|it| it.next_due(margin, self.rules));
+        let sessions = self.sessions.values().map(|it| it.next_due(self.rules));
         sessions
             .chain(self.delays.values().copied())
             .chain(sweep)

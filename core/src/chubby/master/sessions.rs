@@ -34,6 +34,8 @@ pub(crate) struct Session {
     connection: ConnectionId,
     is_connected: bool,
     held: Option<Held>,
+    /// When the master answers the `KeepAlive` at the latest, so that the client's own lease does not end.
+    renew_at: Time,
 }
 
 /// A `KeepAlive` that the master has not answered yet.
@@ -57,6 +59,7 @@ impl Session {
             connection: ConnectionId::NONE,
             is_connected: false,
             held: None,
+            renew_at: Time::ZERO,
         }
     }
 
@@ -105,9 +108,9 @@ impl Session {
             .filter(|_| self.is_stored || !rules.store_every_session)
     }
 
-    pub(super) fn next_due(&self, margin: Duration, rules: Rules) -> Time {
+    pub(super) fn next_due(&self, rules: Rules) -> Time {
         match self.answerable(rules) {
-            Some(_) => self.lease_end - margin,
+            Some(_) => self.renew_at,
             None => self.lease_end,
         }
     }
@@ -183,18 +186,18 @@ impl Master {
 
     pub(super) fn answer_keep_alives(&mut self, database: &Database, cx: &mut Context<'_>) {
         let lease = self.lease(database);
-        let margin = self.timing.margin(lease);
+
         for (id, session) in &mut self.sessions {
             let Some(held) = session.answerable(self.rules) else {
                 continue;
             };
-            if !held.is_urgent && session.notices.is_empty() && cx.now + margin < session.lease_end
-            {
+            if !held.is_urgent && session.notices.is_empty() && cx.now < session.renew_at {
                 continue;
             }
             // A client that does not acknowledge gets no extension, so it cannot hold up a write for ever.
             if session.sent <= session.acknowledged {
                 session.extend(*id, cx.now + lease, cx);
+                session.renew_at = cx.now + self.timing.hold(lease);
             }
             session.sent = session.acknowledged + session.notices.len() as u64;
             session.held = None;

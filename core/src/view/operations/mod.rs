@@ -3,6 +3,7 @@
 //! The types name no service. A service describes each operation as an [`Observed`], and [`HistoryView::new`] finds the
 //! order and the words.
 
+mod chubby;
 mod etcd;
 mod order;
 mod state;
@@ -14,6 +15,7 @@ use serde::Serialize;
 
 use super::{ClientView, Sentence, state_of};
 use crate::check::History;
+use crate::chubby::Chubby;
 use crate::ids::{ClientId, ServerId};
 use crate::sim::World;
 use crate::spec::Ability;
@@ -129,6 +131,12 @@ impl HistoryView {
             let (observed, truncated) = etcd::observe(world);
             let mut view = Self::new(world, observed, truncated);
             view.copies = etcd::copies(world, view.key.as_deref());
+            return view;
+        }
+        if cfg!(feature = "chubby") && world.clients_of::<Chubby>().next().is_some() {
+            let (observed, truncated) = chubby::observe(world);
+            let mut view = Self::new(world, observed, truncated);
+            view.copies = chubby::copies(world, view.key.as_deref());
             return view;
         }
         if !world.settings().protocol.has(Ability::Znodes) {
