@@ -54,12 +54,14 @@ pub fn open(script: &str, settings: &[(String, String)], start: &str) -> Result<
 /// The parts that the words of `show` name.
 pub fn parts(show: &str) -> Result<Parts, Problem> {
     let (face, notice) = Face::read(show);
-    let laboratory = || Notice {
+    let laboratory = || {
+        Notice {
         title: "There is no picture of the laboratory.".to_owned(),
         errors: vec![
-            "It can show state, ring, clients, history, disk, revisions, time, log, tree and story."
+            "It can show state, ring, clients, history, disk, revisions, board, time, log, tree and story."
                 .to_owned(),
         ],
+    }
     };
     match notice.or_else(|| face.parts().is_none().then(laboratory)) {
         Some(notice) => Err(Problem::Unusable(notice)),

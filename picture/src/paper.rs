@@ -1,5 +1,7 @@
 //! The parts of a figure, one below the other.
 
+mod board;
+
 use std::fmt::Write;
 
 use quorumscope_core::ids::ClientId;
@@ -124,7 +126,8 @@ pub fn draw(still: &Still, parts: Parts, paper: Paper) -> String {
             .iter()
             .fold(taken, |sum, it| sum + it.height * width / it.width);
         // As in a figure that runs, the ring has twice the room of a text.
-        let texts = f64::from(u8::from(parts.tree) + u8::from(parts.story));
+        let texts =
+            f64::from(u8::from(parts.tree) + u8::from(parts.story) + 2 * u8::from(parts.board));
         let share = 2.0 / (2.0 + texts);
         let left = paper
             .height
@@ -134,6 +137,9 @@ pub fn draw(still: &Still, parts: Parts, paper: Paper) -> String {
             sheet.title.clone_from(&ring.title);
             sheet.place(&ring, 0.0, width);
         }
+    }
+    if parts.board {
+        sheet.board(&still.board());
     }
     for picture in &pictures {
         sheet.place(picture, 0.0, width);

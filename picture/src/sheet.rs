@@ -7,7 +7,7 @@ use roxmltree::Node;
 use crate::selector::{Selector, parts};
 
 /// The sheets that say how drawings look.
-const SHEETS: [&str; 7] = [
+const SHEETS: [&str; 8] = [
     include_str!("../../static/css/tokens.css"),
     include_str!("../../static/css/stage.css"),
     include_str!("../../static/css/log.css"),
@@ -15,6 +15,7 @@ const SHEETS: [&str; 7] = [
     include_str!("../../static/css/coordination.css"),
     include_str!("../../static/css/pictures.css"),
     include_str!("../../static/css/revisions.css"),
+    include_str!("../../static/css/scene.css"),
 ];
 
 /// A property and its value.

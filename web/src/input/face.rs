@@ -40,6 +40,8 @@ pub struct Parts {
     pub disk: bool,
     /// The keys of etcd on a timeline of revisions.
     pub revisions: bool,
+    /// The tables of a service.
+    pub board: bool,
 }
 
 impl Face {
@@ -56,6 +58,7 @@ impl Face {
         history: false,
         disk: false,
         revisions: false,
+        board: false,
     });
 
     /// Reads the attribute `show`. A word that means nothing is left out, and the notice names it.
@@ -70,6 +73,7 @@ impl Face {
                 "history" => parts.history = true,
                 "disk" => parts.disk = true,
                 "revisions" => parts.revisions = true,
+                "board" => parts.board = true,
                 "log" => parts.log = true,
                 "time" => parts.time = true,
                 "tree" => parts.tree = true,

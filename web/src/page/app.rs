@@ -194,9 +194,10 @@ impl Component for App {
             Face::Laboratory => words::under(protocol, layout::page(self, shell)),
             Face::Figure(parts) => {
                 let figure = figure::figure(self, parts, shell);
-                match protocol.system() {
-                    Some(_) => words::under(protocol, figure),
-                    None => figure,
+                if FULL && offers::is_system(&self.view) {
+                    words::under(protocol, figure)
+                } else {
+                    figure
                 }
             }
         }

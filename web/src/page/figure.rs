@@ -31,6 +31,13 @@ pub(crate) fn figure(app: &App, parts: Parts, shell: &Rc<Shell>) -> Html {
     let (desk, shown, on) = (&app.desk, &app.snapshot, &app.on);
     let playing = model.playback.playing;
     let (notices, warnings) = (model.notices(), model.warnings());
+    let stage = html! {
+        if parts.ring {
+            <section class="room-stage" role="group" aria-label="Cluster">
+                <Stage view={app.view.clone()} selected={desk.selected.clone()} lit={desk.light.clone()} {playing} menus=true on={app.on_intent.clone()} />
+            </section>
+        }
+    };
     html! {
         <section class="figure" tabindex="-1" ref={app.root.clone()} role="group" aria-label={app.summary()}>
             if !(notices.is_empty() && warnings.is_empty() && shown.failures.is_empty()) {
@@ -50,11 +57,7 @@ pub(crate) fn figure(app: &App, parts: Parts, shell: &Rc<Shell>) -> Html {
                 <StateLine shown={shown.clone()} on={on.clone()} clients={parts.tree && !(parts.clients || parts.history || parts.disk || parts.revisions)} />
             }
             <div class="parts">
-                if parts.ring {
-                    <section class="room-stage" role="group" aria-label="Cluster">
-                        <Stage view={app.view.clone()} selected={desk.selected.clone()} lit={desk.light.clone()} {playing} menus=true on={app.on_intent.clone()} />
-                    </section>
-                }
+                { if FULL { switch::with_board(app, stage) } else { stage } }
                 { below(app, parts) }
             </div>
             <footer class="bar">
@@ -84,7 +87,7 @@ fn below(app: &App, parts: Parts) -> Html {
                     <TimeDiagram {diagram} now={app.view.time} runs={app.view.protocol} lit={desk.light.clone()} on={on.clone()} />
                 </section>
             }
-            if parts.log {
+            if parts.log && app.view.scene.is_none() {
                 <section class={classes!("room-logs", parts.yields.then_some("yields"))} role="group" aria-label="Logs">
                     <LogGrid
                         view={app.view.clone()}

@@ -2,6 +2,8 @@
 
 use std::rc::Rc;
 
+use quorumscope_core::figure::MAX_SERVERS;
+use quorumscope_core::view::MAX_MESH;
 use yew::prelude::*;
 
 use crate::page::app::App;
@@ -114,17 +116,35 @@ fn refused_in_form(desk: &Desk) -> Option<Refusal> {
 fn rooms(app: &App, playing: bool) -> Html {
     let desk = &app.desk;
     let on = app.on_intent.clone();
-    html! {
+    let stage = html! {
+        <section class="room-stage" aria-label="Cluster">
+            <Stage view={app.view.clone()} selected={desk.selected.clone()} lit={desk.light.clone()} {playing} on={on.clone()} />
+        </section>
+    };
+    if app.pictures.board.is_some() {
+        return switch::with_board(app, stage);
+    }
+    let servers = app.view.servers.len();
+    let crowded = (servers > MAX_MESH).then_some("crowded");
+    let pitch = if crowded.is_some() { 14.0 } else { 25.0 };
+    let has_lanes = servers <= MAX_SERVERS.into();
+    let above = html! {
         <>
-            <section class="room-stage" aria-label="Cluster">
-                <Stage view={app.view.clone()} selected={desk.selected.clone()} lit={desk.light.clone()} {playing} on={on.clone()} />
-            </section>
-            if let Some(diagram) = app.scribe.diagram.clone() {
-                <section class="room-time" aria-label="Time">
-                    <TimeDiagram {diagram} now={app.view.time} runs={app.view.protocol} lit={desk.light.clone()} pitch=25.0 on={app.on.clone()} />
+            { stage }
+            if let Some(diagram) = app.scribe.diagram.clone().filter(|_| has_lanes) {
+                <section class={classes!("room-time", crowded)} aria-label="Time">
+                    <TimeDiagram {diagram} now={app.view.time} runs={app.view.protocol} lit={desk.light.clone()} {pitch} on={app.on.clone()} />
                 </section>
             }
-            <section class="room-logs" aria-label="Logs">
+        </>
+    };
+    if app.view.scene.is_some() {
+        return above;
+    }
+    html! {
+        <>
+            { above }
+            <section class={classes!("room-logs", crowded)} aria-label="Logs">
                 <EditableLogs editing={desk.editing.clone()} protocol={app.view.protocol} on={app.on.clone()}>
                     <LogGrid
                         view={app.view.clone()}

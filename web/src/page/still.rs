@@ -127,6 +127,11 @@ impl Still {
         )
     }
 
+    /// The tables of a service.
+    pub fn board(&self) -> Vec<quorumscope_core::scene::Table> {
+        quorumscope_core::view::board_of(self.model.player().world())
+    }
+
     /// The logs; nothing while they are empty.
     pub fn log(&self, width: f64) -> Option<String> {
         let end = end_of(&self.view);

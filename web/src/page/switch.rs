@@ -5,8 +5,9 @@ use std::rc::Rc;
 
 use quorumscope_core::history::Player;
 use quorumscope_core::ids::ClientId;
+use quorumscope_core::scene::Table;
 use quorumscope_core::spec::Ability;
-use quorumscope_core::view::{StorageView, View, revisions_of, storage_of};
+use quorumscope_core::view::{StorageView, View, board_of, revisions_of, storage_of};
 use yew::prelude::*;
 
 use crate::coordination::Coordination;
@@ -15,7 +16,7 @@ use crate::input::face::Face;
 use crate::page::app::App;
 use crate::page::examples;
 use crate::panels::znodes;
-use crate::pictures::{Disks, History, HistoryScene, Revisions, RevisionsScene};
+use crate::pictures::{Board, Disks, History, HistoryScene, Revisions, RevisionsScene};
 use crate::run::action::Action;
 use crate::run::snapshot::Snapshot;
 use crate::said::{etcd, facts, offers};
@@ -28,6 +29,7 @@ enum Position {
     History,
     Disks,
     Revisions,
+    Board,
 }
 
 /// The pictures `history`, `disk` and `revisions`. Each is computed only while it is shown.
@@ -38,11 +40,26 @@ pub(crate) struct Pictures {
     history: Option<Fixed<HistoryScene>>,
     disks: Option<Fixed<StorageView>>,
     revisions: Option<Fixed<RevisionsScene>>,
+    /// The tables of a service, while they stand beside the ring.
+    pub(crate) board: Option<Rc<[Table]>>,
+    has_board: bool,
 }
 
 impl Pictures {
     /// Takes the pictures that `face` shows, and gives the snapshot their state line. Side by side there is no face.
     pub(crate) fn take(&mut self, face: Option<Face>, player: &Player, snapshot: &mut Snapshot) {
+        let is_laboratory = face == Some(Face::Laboratory);
+        let is_asked = face.and_then(Face::parts).is_some_and(|it| it.board);
+        let tables = (is_laboratory || is_asked).then(|| board_of(player.world()));
+        self.has_board = tables.as_ref().is_some_and(|it| !it.is_empty());
+        // The last system may have had a picture that this one lacks.
+        match self.position.get() {
+            Some(Position::Disks) if snapshot.view.scene.is_some() => self.position.set(None),
+            Some(Position::Board) if !self.has_board => self.position.set(None),
+            _ => {}
+        }
+        let is_chosen = self.position.get().is_none_or(|it| it == Position::Board);
+        self.board = (tables.filter(|_| is_asked || self.has_board && is_chosen)).map(Rc::from);
         let (history, disks, revisions) = match face {
             Some(Face::Figure(parts)) => (parts.history, parts.disk, parts.revisions),
             Some(Face::Laboratory) => (
@@ -88,6 +105,7 @@ pub(crate) fn switch(app: &App) -> Html {
         Pictures {
             revisions: Some(_), ..
         } => Position::Revisions,
+        Pictures { board: Some(_), .. } => Position::Board,
         _ => Position::Servers,
     };
     let side = |name: &'static str, position: Position| {
@@ -127,6 +145,9 @@ pub(crate) fn switch(app: &App) -> Html {
             }
             <div role="group" aria-label="Picture">
                 { side("Servers", Position::Servers) }
+                if app.pictures.has_board {
+                    { side("Tables", Position::Board) }
+                }
                 if has_znodes {
                     { side("Clients", Position::Clients) }
                 } else if view.protocol.has(Ability::Revisions) {
@@ -135,7 +156,9 @@ pub(crate) fn switch(app: &App) -> Html {
                 if has_history(view) {
                     { side("History", Position::History) }
                 }
-                { side("Disks", Position::Disks) }
+                if view.scene.is_none() {
+                    { side("Disks", Position::Disks) }
+                }
             </div>
         </div>
     }
@@ -157,6 +180,19 @@ fn lock_example(view: &View) -> Vec<String> {
         .take(3)
         .collect::<Vec<_>>()
         .join(&"wait 200ms".to_owned())
+}
+
+/// The stage, with the tables of a service beside it if they are shown.
+pub(crate) fn with_board(app: &App, stage: Html) -> Html {
+    let Some(tables) = app.pictures.board.clone() else {
+        return stage;
+    };
+    html! {
+        <div class="with-board">
+            { stage }
+            <Board {tables} lit={app.desk.light.clone()} on={app.on_intent.clone()} />
+        </div>
+    }
 }
 
 /// The pictures' sections of a figure or of the laboratory, if any is shown.

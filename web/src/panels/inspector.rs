@@ -32,6 +32,7 @@ pub fn Inspector(props: &InspectorProps) -> Html {
     let Some(target) = &props.selected else {
         let things = match props.shown.view.protocol.system() {
             Some(_) => "a server, a message or a record of the log",
+            None if props.shown.view.scene.is_some() => "a server, a client or a message",
             None if !crate::said::offers::has_znodes(&props.shown.view) => {
                 "a server, a client, a message, an entry of the log or a key"
             }

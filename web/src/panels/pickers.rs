@@ -1,11 +1,11 @@
 //! The header's pickers for the system and for the number of servers.
 
+use quorumscope_core::figure::max_servers;
 use quorumscope_core::script::Protocol;
 use quorumscope_core::spec::Ability;
 use yew::prelude::*;
 
 use super::parts::typed;
-use crate::input::settings::MAX_SERVERS;
 use crate::run::action::Action;
 
 /// Receives the number of servers that the reader has picked.
@@ -43,18 +43,14 @@ pub(super) fn system(current: Protocol, beside: bool, on: &Callback<Action>) -> 
 
 /// Lists the numbers of servers that `protocol` can run on.
 pub(super) fn servers(protocol: Protocol, current: usize, on: &OnResize) -> Html {
-    let is_possible = |count: &u16| {
-        protocol
-            .system()
-            .is_none_or(|it| it.manual().servers.contains(count))
-    };
+    let is_possible = |count: &u16| protocol.spec().manual.servers.contains(count);
     let option = |count: u16| {
         let noun = if count == 1 { "server" } else { "servers" };
         html! { <option value={count.to_string()}>{ format!("{count} {noun}") }</option> }
     };
     html! {
         <Select label="Number of servers (starts over)" name="servers" value={current.to_string()} on_pick={on.0.clone()}>
-            { for (1..=MAX_SERVERS).filter(is_possible).map(option) }
+            { for (1..=max_servers(protocol)).filter(is_possible).map(option) }
         </Select>
     }
 }

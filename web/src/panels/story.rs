@@ -58,7 +58,7 @@ pub fn Story(props: &StoryProps) -> Html {
     html! {
         <div class="happened">
             if !props.brief {
-                <StoryFilter of_system={shown.view.protocol.system().is_some()} filter={props.filter.clone()} on={props.on.clone()} />
+                <StoryFilter of_system={crate::said::offers::is_system(&shown.view)} filter={props.filter.clone()} on={props.on.clone()} />
             }
             // The newest row is at the end, and stays in sight there until the reader scrolls.
             <div class="feed" tabindex="0" role="region" aria-label="What happened">

@@ -1,9 +1,10 @@
-//! The pictures `history`, `disk` and `revisions`. They share their shapes and text fitting with the picture of the clients.
+//! The pictures `history`, `disk`, `revisions` and `board`. The first three share their shapes and text fitting with the picture of the clients.
 #![allow(
     clippy::cast_precision_loss,
     reason = "what is lost of a time or a count is far less than a pixel"
 )]
 
+mod board;
 mod disk;
 mod history;
 mod revisions;
@@ -13,6 +14,7 @@ use quorumscope_core::ids::{Endpoint, ServerId};
 use quorumscope_core::view::View;
 use yew::prelude::*;
 
+pub(crate) use self::board::Board;
 pub(crate) use self::disk::Disks;
 pub(crate) use self::history::{History, HistoryScene};
 pub(crate) use self::revisions::{Revisions, RevisionsScene};
@@ -71,15 +73,13 @@ fn paragraph(class: &'static str, x: f64, y: f64, lines: &[String]) -> Html {
 /// What matters most about a server in a word, and whether that is a fault.
 fn condition(cluster: &View, id: ServerId, is_behind: bool) -> (&'static str, bool) {
     let own = Endpoint::from(id);
-    let mut links = cluster
-        .links
-        .iter()
-        .filter(|it| {
-            matches!((it.a, it.b), (Endpoint::Server(_), Endpoint::Server(_)))
-                && (it.a == own || it.b == own)
-        })
-        .peekable();
-    let is_cut_off = links.peek().is_some() && links.all(|it| it.cut_from_a || it.cut_from_b);
+    let cuts = cluster.links.iter().filter(|it| {
+        matches!((it.a, it.b), (Endpoint::Server(_), Endpoint::Server(_)))
+            && (it.a == own || it.b == own)
+            && (it.cut_from_a || it.cut_from_b)
+    });
+    let others = cluster.servers.len() - 1;
+    let is_cut_off = others > 0 && cuts.count() == others;
     match offers::server(cluster, id) {
         Some(server) if !server.up => ("crashed", true),
         Some(server) if server.paused => ("paused", true),

@@ -429,6 +429,9 @@ impl Model {
     /// of one run, and its lines say of which.
     pub fn offers(&self, view: &View, target: &Target) -> Vec<Offer> {
         let mut offers = offers::offers(view, target);
+        if crate::FULL {
+            offers.splice(..0, crate::said::scene::offers(self.player.world(), target));
+        }
         if self.is_compared && matches!(target, Target::Message(_)) {
             for offer in &mut offers {
                 offer.line = format!("{} {}", view.protocol, offer.line);

@@ -296,6 +296,9 @@ pub fn facts_of(model: &Model, view: &View, target: &Target) -> Vec<Fact> {
         _ => Vec::new(),
     };
     let mut facts = facts::facts(view, target, &tree, &details);
+    if crate::FULL {
+        crate::said::scene::amend(&mut facts, view, world, target);
+    }
     facts.extend(facts::of_sessions(view, target, &sessions));
     if crate::FULL && view.protocol.has(Ability::Revisions) {
         facts.extend(etcd::facts(target, &view::revisions_of(world)));

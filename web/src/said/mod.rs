@@ -7,6 +7,7 @@ pub mod facts;
 pub mod members;
 pub mod offers;
 pub mod operators;
+pub(crate) mod scene;
 pub(crate) mod shell;
 pub(crate) mod watches;
 pub mod zab_facts;

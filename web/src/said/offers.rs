@@ -146,6 +146,9 @@ fn for_server(view: &View, server: &ServerView) -> Vec<Offer> {
     let mut offers = Vec::new();
     if !server.up {
         offers.push(gentle("Restart", format!("restart {id}")));
+        if view.scene.is_some() {
+            return offers;
+        }
         offers.push(harmful("Wipe its disk", format!("wipe {id}")).in_group(DISK));
         if server.system.is_none() {
             offers.extend(operators::offers(view, server));
@@ -163,6 +166,9 @@ fn for_server(view: &View, server: &ServerView) -> Vec<Offer> {
         offers.push(gentle("Heal its links", format!("heal {id}")));
     } else {
         offers.push(harmful("Isolate", format!("isolate {id}")));
+    }
+    if view.scene.is_some() {
+        return offers;
     }
     let disk = [
         if server.disk.full {
@@ -257,6 +263,10 @@ fn for_client(view: &View, client: &ClientView) -> Vec<Offer> {
     if is_etcd(view) {
         offers.extend(elsewhere.map(|it| Offer { group: None, ..it }));
         return [etcd::for_client(id, view), offers].concat();
+    }
+    if crate::FULL && !has_znodes(view) {
+        offers.extend(elsewhere.map(|it| it.in_group("Move to another server")));
+        return offers;
     }
     offers.insert(0, gentle("Write a new znode", request(id)));
     let alive = client.recipes.iter().filter(|one| facts::is_alive(one));
@@ -388,9 +398,9 @@ pub(crate) fn path_argument(path: &str) -> String {
     }
 }
 
-/// Whether the servers run a small system, which has no sessions, znodes or members that change.
+/// Whether the servers run a system without terms or a leader, such as a small system.
 pub fn is_system(view: &View) -> bool {
-    view.protocol.system().is_some()
+    !view.protocol.has(Ability::Leader)
 }
 
 /// Whether the servers run ZooKeeper's service.

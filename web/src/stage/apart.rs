@@ -26,24 +26,29 @@ pub(crate) struct Groups {
 impl Groups {
     /// The groups that the links of `view` leave.
     pub(crate) fn of(view: &View) -> Self {
-        let mut groups: Vec<Vec<ServerId>> =
-            view.servers.iter().map(|server| vec![server.id]).collect();
+        // A view may leave out links that are not cut.
+        let count = view.servers.len();
+        let mut is_cut = vec![false; count * count];
         for link in &view.links {
-            let (Endpoint::Server(a), Endpoint::Server(b)) = (link.a, link.b) else {
-                continue;
-            };
             // What is closed one way only parts nobody: the other way still tells of new terms.
-            if link.cut_from_a && link.cut_from_b {
-                continue;
+            if let (Endpoint::Server(a), Endpoint::Server(b)) = (link.a, link.b) {
+                let (a, b) = (a.position(), b.position());
+                let is_closed = link.cut_from_a && link.cut_from_b;
+                (is_cut[a * count + b], is_cut[b * count + a]) = (is_closed, is_closed);
             }
-            let of = |server| groups.iter().position(|group| group.contains(&server));
-            if let (Some(one), Some(other)) = (of(a), of(b))
-                && one != other
-            {
-                let (kept, gone) = (one.min(other), one.max(other));
-                let joined = groups.swap_remove(gone);
-                groups[kept].extend(joined);
-            }
+        }
+        let mut groups: Vec<Vec<ServerId>> = Vec::new();
+        for server in &view.servers {
+            let reaches = |it: &ServerId| !is_cut[server.id.position() * count + it.position()];
+            let mut joined = vec![server.id];
+            groups.retain(|group| {
+                let is_reached = group.iter().any(reaches);
+                if is_reached {
+                    joined.extend(group);
+                }
+                !is_reached
+            });
+            groups.push(joined);
         }
         for group in &mut groups {
             group.sort_unstable();
@@ -130,10 +135,13 @@ pub(crate) fn named(servers: &[ServerId]) -> String {
 /// A line round each group that is cut off.
 pub(crate) fn lines(groups: &Groups, layout: &Layout) -> Html {
     let line = |group: &Vec<ServerId>| {
-        let curve = layout.parting(group)?;
-        let mut d = format!("M{}", pair(curve.from));
-        for [one, two, to] in &curve.arcs {
-            let _ = write!(d, "C{} {} {}", pair(*one), pair(*two), pair(*to));
+        let mut d = String::new();
+        for part in group.chunks(if layout.is_arranged() { 1 } else { group.len() }) {
+            let curve = layout.parting(part)?;
+            let _ = write!(d, "M{}", pair(curve.from));
+            for [one, two, to] in &curve.arcs {
+                let _ = write!(d, "C{} {} {}", pair(*one), pair(*two), pair(*to));
+            }
         }
         let first = group.first()?;
         Some(html! {
@@ -149,7 +157,7 @@ pub(crate) fn lines(groups: &Groups, layout: &Layout) -> Html {
     html! { <g class="partings">{ for groups.cut_off().iter().filter_map(line) }</g> }
 }
 
-fn pair(point: Point) -> String {
+pub(super) fn pair(point: Point) -> String {
     format!("{} {}", num(point.x), num(point.y))
 }
 

@@ -62,6 +62,11 @@ pub(crate) fn explained(view: &View, subject: &Subject) -> Option<String> {
 
 /// The same of a thing.
 pub(crate) fn thing(view: &View, target: &Target) -> Option<String> {
+    if let (true, Target::Server(id)) = (crate::FULL, target)
+        && let Some(text) = super::scene::explain(view, *id)
+    {
+        return Some(text);
+    }
     match target {
         Target::Server(id) => offers::server(view, *id).map(of_server),
         Target::Client(id) => offers::client(view, *id).map(of_client),

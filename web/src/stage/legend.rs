@@ -4,12 +4,13 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use quorumscope_core::ids::Endpoint;
+use quorumscope_core::scene::Pointer;
 use quorumscope_core::sim::BodyKind;
 use quorumscope_core::view::{Family, MessageView, View};
 use yew::prelude::*;
 
 use super::signs::{self, SIGNS, Sign};
-use super::{message, phrase};
+use super::{message, phrase, scene};
 use crate::widgets::words::Term;
 
 /// What a row explains.
@@ -17,6 +18,8 @@ use crate::widgets::words::Term;
 enum Row {
     /// A mark.
     Sign(&'static Sign),
+    /// An arrow of a scene.
+    Arrow(Pointer),
     /// A message in flight.
     Message {
         kind: BodyKind,
@@ -33,6 +36,7 @@ impl PartialEq for Row {
     fn eq(&self, other: &Self) -> bool {
         match (*self, *other) {
             (Self::Sign(one), Self::Sign(other)) => one == other,
+            (Self::Arrow(one), Self::Arrow(other)) => one.name == other.name,
             (
                 Self::Message {
                     family,
@@ -68,6 +72,7 @@ impl Row {
     fn name(self) -> &'static str {
         match self {
             Self::Sign(sign) => sign.name,
+            Self::Arrow(arrow) => arrow.name,
             Self::Message { kind, sign, .. } => kind.told(sign != "−").0,
         }
     }
@@ -76,6 +81,8 @@ impl Row {
     fn meaning(self) -> String {
         match self {
             Self::Sign(sign) => sign.meaning.to_owned(),
+            Self::Arrow(arrow) if crate::FULL => scene::meaning(arrow),
+            Self::Arrow(_) => String::new(),
             Self::Message {
                 kind,
                 sign,
@@ -96,6 +103,8 @@ impl Row {
     fn picture(self) -> Html {
         match self {
             Self::Sign(sign) => sign.picture(),
+            Self::Arrow(arrow) if crate::FULL => signs::boxed(scene::sample(arrow)),
+            Self::Arrow(_) => Html::default(),
             Self::Message {
                 family,
                 sign,
@@ -113,7 +122,9 @@ fn seen(view: &View, signs: u32) -> Vec<Row> {
     let all = SIGNS.iter().enumerate();
     let there = all.filter(|(place, _)| signs >> place & 1 == 1);
     let marks = there.map(|(_, sign)| Row::Sign(sign));
+    let arrows = view.scene.iter().flat_map(|it| &it.arrows);
     marks
+        .chain(arrows.copied().map(Row::Arrow))
         .chain(view.messages.iter().map(Row::of_message))
         .collect()
 }

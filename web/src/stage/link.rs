@@ -4,13 +4,13 @@
 use std::rc::Rc;
 
 use quorumscope_core::ids::Endpoint;
-use quorumscope_core::view::{LinkView, View};
+use quorumscope_core::view::{LinkView, MAX_MESH, View};
 use yew::prelude::*;
 
 use super::apart::{self, Groups};
 use super::client_class;
 use super::explain;
-use super::geometry::{Layout, Segment};
+use super::geometry::{Form, Layout, Segment};
 use super::marks::Marks;
 use crate::number::num;
 
@@ -75,24 +75,62 @@ impl PartialEq for LinksProps {
             && Rc::ptr_eq(&self.layout, &other.layout)
             && self.view.links == other.view.links
             && sessions(&self.view) == sessions(&other.view)
+            && self.busy().eq(other.busy())
+    }
+}
+
+impl LinksProps {
+    /// Whether only some links between servers are drawn. With more than 9 servers, all of them would be a grey disc.
+    fn is_sparse(&self) -> bool {
+        self.view.servers.len() > MAX_MESH || self.layout.is_arranged()
+    }
+
+    /// The ends of the messages in flight, where that decides which links are drawn.
+    fn busy(&self) -> impl Iterator<Item = (Endpoint, Endpoint)> {
+        let messages = self.view.messages.iter().filter(|_| self.is_sparse());
+        messages.map(|it| (it.from, it.to))
+    }
+
+    fn is_drawn(&self, line: &Line, groups: &Groups) -> bool {
+        let Line { link, session, .. } = line;
+        let is_parted = groups.part(link.a, link.b);
+        if let Some(is_up) = session {
+            // A client's way to a server that it has nothing to do with is left out beyond a partition.
+            return *is_up || line.in_use || !is_parted;
+        }
+        let mark = self.marks.of_link(link.a, link.b);
+        let is_selected = |end| self.marks.of(end).selected;
+        let is_off_circle = self.view.scene.is_some() && self.layout.form == Form::Sparse;
+        !self.is_sparse()
+            || mark.selected
+            || mark.lit
+            || self
+                .busy()
+                .any(|it| it == (link.a, link.b) || it == (link.b, link.a))
+            || !is_parted
+                && (link.cut_from_a
+                    || link.cut_from_b
+                    || is_off_circle
+                    || is_selected(link.a)
+                    || is_selected(link.b))
     }
 }
 
 /// All links and sessions.
 #[function_component]
 pub(crate) fn Links(props: &LinksProps) -> Html {
-    let lines = lines(&props.view);
+    let mut lines = lines(&props.view);
     let groups = Groups::of(&props.view);
+    lines.retain(|line| props.is_drawn(line, &groups));
+    let has_stop = lines
+        .iter()
+        .any(|it| props.marks.of_link(it.link.a, it.link.b).stop);
     html! {
         <>
             <g class="links">
-                { for lines.iter().filter_map(|line| {
+                { for lines.iter().enumerate().filter_map(|(place, line)| {
                     let segment = props.layout.link(line.link.a, line.link.b)?;
-                    // A client's way to a server that it has nothing to do with, beyond a partition.
-                    if line.session == Some(false) && !line.in_use && groups.part(line.link.a, line.link.b) {
-                        return None;
-                    }
-                    Some(drawn(line, segment, props, &groups))
+                    Some(drawn(line, segment, props, &groups, place == 0 && !has_stop))
                 }) }
             </g>
             { apart::lines(&groups, &props.layout) }
@@ -130,7 +168,13 @@ fn lines(view: &View) -> Vec<Line> {
 }
 
 /// One line, with the wide invisible one that a hand finds.
-fn drawn(line: &Line, segment: Segment, props: &LinksProps, groups: &Groups) -> Html {
+fn drawn(
+    line: &Line,
+    segment: Segment,
+    props: &LinksProps,
+    groups: &Groups,
+    is_stop: bool,
+) -> Html {
     let Line { link, session, .. } = line;
     let cut = link.cut_from_a || link.cut_from_b;
     let parted = groups.part(link.a, link.b);
@@ -151,7 +195,7 @@ fn drawn(line: &Line, segment: Segment, props: &LinksProps, groups: &Groups) -> 
     let (x2, y2) = (num(segment.to.x), num(segment.to.y));
     let name = format!("Link {} to {}. {}", link.a, link.b, explain::of_link(link));
     html! {
-        <g key={format!("{}-{}", link.a, link.b)} {class} role="button" tabindex={mark.tab_index()}
+        <g key={format!("{}-{}", link.a, link.b)} {class} role="button" tabindex={super::tab_index(mark.stop || is_stop)}
             aria-label={name} data-link={format!("{}-{}", link.a, link.b)} data-cut={cut_name(link)}>
             <line class="hit" x1={x1.to_string()} y1={y1.to_string()} x2={x2.to_string()} y2={y2.to_string()} />
             { self::line(segment) }

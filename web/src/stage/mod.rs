@@ -29,6 +29,7 @@ mod message;
 mod phrase;
 mod pointed;
 mod poll;
+mod scene;
 mod server;
 mod signs;
 mod size;
@@ -63,6 +64,7 @@ pub(crate) use explain::thing as explained;
 pub(crate) use geometry::Size;
 pub(crate) use hover::{Hover, use_hover};
 pub(crate) use message::family_class;
+pub(crate) use scene::tone_class;
 pub(crate) use server::CROWN;
 pub(crate) use signs::{SIGNS, Sign};
 use size::use_resizing;
@@ -182,9 +184,14 @@ fn Ring(RingProps { stage: props, size }: &RingProps) -> Html {
     let view = &props.view;
     let homes = use_mut_ref(Homes::default);
     let seats = homes.borrow_mut().seats(view);
+    let scene = view.scene.as_ref().filter(|_| crate::FULL);
+    let places = scene.map(|it| it.servers.iter().map(|it| it.place).collect::<Vec<_>>());
     let layout = use_memo(
-        (*size, view.servers.len(), seats),
-        |(size, servers, seats)| Layout::new(*size, *servers, seats),
+        (*size, view.servers.len(), seats, places),
+        |(size, servers, seats, places)| match places {
+            Some(places) if crate::FULL => Layout::arranged(*size, places, seats),
+            _ => Layout::new(*size, *servers, seats),
+        },
     );
     let hands = Hands {
         view: Rc::clone(view),
@@ -218,6 +225,9 @@ fn Ring(RingProps { stage: props, size }: &RingProps) -> Html {
             onpointerup={hands.when(Hands::released)}
             onpointercancel={hands.when(Hands::cancelled)}>
             <Links view={Rc::clone(view)} layout={Rc::clone(&layout)} marks={Rc::clone(&marks)} />
+            if crate::FULL && scene.is_some() {
+                <scene::Backdrop view={Rc::clone(view)} layout={Rc::clone(&layout)} marks={Rc::clone(&marks)} />
+            }
             { commit::commit(view, &layout) }
             { transfers(view, &layout) }
             if crate::FULL && view.protocol.has(Ability::Epochs) {
@@ -227,7 +237,11 @@ fn Ring(RingProps { stage: props, size }: &RingProps) -> Html {
             { deaths(view, &layout) }
             { messages(view, &layout, &marks) }
             { timer::arcs(view, &layout) }
-            { servers(view, &layout, &marks) }
+            if crate::FULL && scene.is_some() {
+                <scene::Cast view={Rc::clone(view)} layout={Rc::clone(&layout)} marks={Rc::clone(&marks)} />
+            } else {
+                { servers(view, &layout, &marks) }
+            }
             { clients(view, &layout, &marks) }
             if !hands.lasso.is_empty() {
                 <polygon class="lasso" points={outline(&hands.lasso)} />

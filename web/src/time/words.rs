@@ -58,6 +58,7 @@ pub(crate) fn explain(diagram: &Diagram, thing: Thing, runs: Protocol) -> Option
                 (Endpoint::Client(_), State::Down) => "was killed".to_owned(),
                 (Endpoint::Client(_), _) => "has no connection".to_owned(),
                 (_, State::Waits) => "is paused".to_owned(),
+                _ if !runs.has(quorumscope_core::spec::Ability::Leader) => "is up".to_owned(),
                 (_, state) => {
                     let does = match state {
                         State::Leads => "leads",

@@ -2,6 +2,7 @@
 //! finger and the focus.
 
 use quorumscope_core::script::Protocol;
+use quorumscope_core::spec::Ability;
 use quorumscope_core::view::{Piece, Reader};
 use web_sys::HtmlElement;
 use yew::prelude::*;
@@ -68,13 +69,10 @@ pub(crate) fn under(protocol: Protocol, content: Html) -> Html {
     html! { <ContextProvider<Protocol> context={protocol}>{ content }</ContextProvider<Protocol>> }
 }
 
-/// A word of the glossary. Small systems use words such as "commit" in another sense, so there it is plain text.
+/// A word of the glossary. Systems without a leader use words such as "commit" in another sense, so there it is plain text.
 #[function_component]
 fn GlossaryTerm(props: &TermProps) -> Html {
-    if use_context::<Protocol>()
-        .and_then(Protocol::system)
-        .is_some()
-    {
+    if use_context::<Protocol>().is_some_and(|it| !it.has(Ability::Leader)) {
         return html! { { &props.word } };
     }
     html! { <Term ..props.clone() /> }

@@ -1,7 +1,7 @@
 //! What is written beside a server, and where.
 
 use super::shapes::{Area, Point, Size};
-use super::{FACE, TIMER};
+use super::{CROWN_TOP, FACE, TIMER};
 use crate::maths;
 
 /// How far apart the lines of a label are.
@@ -110,6 +110,17 @@ impl Label {
             ),
             anchor: Anchor::Middle,
             words,
+        }
+    }
+
+    /// The name of a server on a crowded ring: straight outwards, beyond its timer and a crown.
+    pub(super) fn outside(bearing: f64, node: f64) -> Self {
+        let out = Point::towards(bearing);
+        let clear = node / FACE * (TIMER + (CROWN_TOP - TIMER) * (-out.y).max(0.0));
+        Self {
+            at: Point::new(out.x * (clear + 19.0), out.y * (clear + 11.0)),
+            anchor: Anchor::Middle,
+            words: Words::Name,
         }
     }
 

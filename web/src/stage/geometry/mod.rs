@@ -5,6 +5,7 @@
 //! servers and where the clients sit, never on what the servers do: nothing moves when a role, a
 //! term or a label changes.
 
+mod arranged;
 mod labels;
 mod parting;
 mod ring;
@@ -15,6 +16,7 @@ use std::f64::consts::PI;
 
 use quorumscope_core::ids::{ClientId, Endpoint, ServerId};
 
+pub(crate) use arranged::bearing_of;
 pub(crate) use labels::{Anchor, LINE, Label, Words};
 pub(crate) use seats::{Homes, Seat};
 pub(crate) use shapes::{Area, Point, Segment, Size, inside};
@@ -72,6 +74,20 @@ pub(crate) struct Layout {
     pub(crate) servers: Vec<Spot>,
     /// The clients, A first.
     pub(crate) clients: Vec<Place>,
+    /// What the servers stand on.
+    pub(crate) form: Form,
+}
+
+/// What the servers stand on.
+#[derive(Clone, PartialEq, Debug)]
+pub(crate) enum Form {
+    /// A ring with room for every link.
+    Ring,
+    /// Rows, or a ring of many small servers.
+    Sparse,
+    /// A circle of numbers, whose radius is [`Layout::ring`]. The servers stand round it, and these are their exact
+    /// places on it. Their links begin there.
+    Circle(Vec<Point>),
 }
 
 /// How much is shown of what there is; each is tried in turn until the clients fit.
@@ -131,6 +147,9 @@ impl Layout {
 
     /// The line between two who are linked, from edge to edge.
     pub(crate) fn link(&self, a: Endpoint, b: Endpoint) -> Option<Segment> {
+        if let Some(chord) = self.chord(a, b) {
+            return Some(chord);
+        }
         let whole = Segment::new(self.place(a)?, self.place(b)?);
         Some(whole.shortened(self.border(a), self.border(b)))
     }
@@ -138,6 +157,9 @@ impl Layout {
     /// The way of a message: beside the link, on the right as the message flies, so that those
     /// that fly the other way have their own lane. It begins and ends outside the timers.
     pub(crate) fn lane(&self, from: Endpoint, to: Endpoint) -> Option<Segment> {
+        if let Some(chord) = self.chord(from, to) {
+            return Some(chord);
+        }
         let whole = Segment::new(self.place(from)?, self.place(to)?);
         let clear = |end| match end {
             // Where the ring is crowded most of the way is still to be seen.

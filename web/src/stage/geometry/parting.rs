@@ -24,8 +24,14 @@ pub(crate) struct Curve {
 
 impl Layout {
     /// The line between `group` and all other servers. Servers that stand side by side are parted by
-    /// a line across the ring; others by one that goes round them, through the middle.
+    /// a line across the ring; others by one that goes round them, through the middle. Where a service
+    /// has arranged its servers, the line goes round the first of the group alone.
     pub(crate) fn parting(&self, group: &[ServerId]) -> Option<Curve> {
+        if self.is_arranged() {
+            let at = self.spot_of(*group.first()?)?.at;
+            let point = |step| at + Point::towards(TAU * f64::from(step) / 8.0) * (self.node + 4.0);
+            return Some(closed(&(0..8).map(point).collect::<Vec<_>>()));
+        }
         let servers = self.servers.len();
         let within = |position: usize| group.contains(&ServerId::from_position(position % servers));
         let count = (0..servers).filter(|position| within(*position)).count();

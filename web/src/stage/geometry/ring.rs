@@ -2,9 +2,11 @@
 
 use std::f64::consts::TAU;
 
+use quorumscope_core::view::MAX_MESH;
+
 use super::labels::{Anchor, Label, Words};
 use super::shapes::{Area, Point, Size};
-use super::{CROWN_TOP, Layout, Spot, TIMER};
+use super::{CROWN_TOP, Form, Layout, Spot, TIMER};
 use crate::maths;
 
 /// The size in which text and servers are drawn one to one. In a larger picture they grow with it,
@@ -95,6 +97,7 @@ pub(super) fn of_radius(size: Size, servers: usize, words: Words, ring: f64) -> 
         terse: false,
         servers: Vec::with_capacity(servers),
         clients: Vec::new(),
+        form: Form::Ring,
     };
     // Two servers stand side by side in a wide picture, where they can be larger.
     let first = if servers == 2 && size.width > size.height {
@@ -105,7 +108,11 @@ pub(super) fn of_radius(size: Size, servers: usize, words: Words, ring: f64) -> 
     for position in 0..servers {
         let bearing = (TAU * first + TAU * position as f64 / servers as f64) % TAU;
         let at = layout.centre + Point::towards(bearing) * ring;
-        let label = Label::beside(at, bearing, node, size.width, words);
+        let label = if servers > MAX_MESH {
+            Label::outside(bearing, node)
+        } else {
+            Label::beside(at, bearing, node, size.width, words)
+        };
         layout.servers.push(Spot { at, bearing, label });
     }
     let areas = || layout.servers.iter().flat_map(|spot| areas(&layout, spot));
