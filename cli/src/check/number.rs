@@ -2,6 +2,7 @@
 //! such a link. `static/numbers.js` brings them to life.
 
 use quorumscope_core::figure;
+use quorumscope_core::script::Protocol;
 
 use crate::document::Mistake;
 use crate::document::passage::Passage;
@@ -25,7 +26,9 @@ pub(super) fn read(line: &Passage) -> Option<Vec<Mistake>> {
         let setting = [(name.to_owned(), value)];
         // A setting may belong to one protocol only.
         let refused = figure::apply("protocol raft", &setting).err()?;
-        figure::apply("protocol zab", &setting).err()?;
+        for (name, _) in Protocol::NAMES {
+            figure::apply(&format!("protocol {name}"), &setting).err()?;
+        }
         let what = format!("{} {}", refused.title, refused.errors.join(" "));
         Some(Mistake::new(line.start(), what))
     });
