@@ -26,6 +26,7 @@
 //! | [`etcd`] | etcd's store, server and client library, on the Raft replica |
 //! | [`chubby`] | Chubby's database, master and client library, on the Multi-Paxos replica |
 //! | [`rpc`], [`cdn`], [`mapreduce`] | remote procedure call, a content delivery network, and a distributed word count |
+//! | [`chord`] | Chord: consistent hashing on a ring that repairs itself |
 //! | [`check`] | invariants, evaluated after every event |
 //! | [`script`] | the command language |
 //! | [`history`] | recordings, seeking, stepping, branches |
@@ -38,6 +39,7 @@
 pub mod bandwidth;
 pub mod cdn;
 pub mod check;
+pub mod chord;
 pub mod chubby;
 pub mod client;
 pub mod compare;

@@ -9,6 +9,7 @@ export const HEADER = [
   "observers", "init-limit", "sync-limit", "finalize-wait", "resend", "connect-retry", "connect-attempts",
   "max-time-to-wait-for-epoch", "committed-log", "log-sync-limit", "snap-count", "snapshots-kept", "counter-limit", "reconfig",
   "bandwidth", "disk-bandwidth", "quorum-sync",
+  "successors", "founders", "virtual-nodes", "fingers", "stabilize", "peer-timeout",
   "vote-timeout", "decision-timeout", "decision-resend", "primary-heartbeat", "failover-timeout", "client-retry",
   "ballot-timeout", "max-backoff", "token-hold", "token-resend", "file-server", "file-server-compares",
 ];

@@ -56,6 +56,7 @@ const SERVICES: &[Option<&Service>] = &[
     enabled(cfg!(feature = "rpc"), &crate::rpc::CHECKS),
     enabled(cfg!(feature = "cdn"), &crate::cdn::CHECKS),
     enabled(cfg!(feature = "mapreduce"), &crate::mapreduce::CHECKS),
+    enabled(cfg!(feature = "chord"), &crate::chord::check::SERVICE),
 ];
 
 pub(super) fn all() -> impl Iterator<Item = &'static Service> {

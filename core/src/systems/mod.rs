@@ -73,6 +73,8 @@ list::systems! {
         Cdn "cdn" cdn if "cdn";
         /// A master lets workers count the words of a text.
         MapReduce "mapreduce" mapreduce if "mapreduce";
+        /// A ring of nodes that finds the owner of a key in a few hops.
+        Chord "chord" chord if "chord";
     }
     /// A coordinator asks all others whether they can commit, and then tells them to.
     TwoPhaseCommit "2pc" two_phase_commit if "small-systems";

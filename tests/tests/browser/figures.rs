@@ -12,12 +12,14 @@ const FRAMES: u32 = 240;
 const ROUNDS: usize = 3;
 
 /// Addresses, and the milliseconds of script that a frame may take there.
-const FRAME_BUDGETS: [(&str, f64); 8] = [
+const FRAME_BUDGETS: [(&str, f64); 10] = [
     ("embed.html?show=ring", 1.5),
     ("embed.html?show=clients", 1.5),
     ("embed.html?show=history", 1.5),
     ("embed.html?show=disk", 1.5),
     ("embed.html?show=revisions&protocol=etcd", 1.5),
+    ("embed.html?show=ring&protocol=chord&servers=32", 4.0),
+    ("laboratory.html?paused&protocol=chord&servers=32", 4.0),
     ("laboratory.html?paused&servers=5", 2.5),
     ("laboratory.html?paused&servers=9", 4.0),
     ("laboratory.html?paused&servers=5&compare", 4.0),
@@ -155,9 +157,12 @@ fn per_frame(page: &Page, address: &str) -> Option<f64> {
     if page.eval("$('.notices')?.textContent.includes('has no part')") == true {
         return None;
     }
-    let leader = page.elect();
-    page.run(&format!("client A open {leader}"));
-    page.run(if address.contains("etcd") {
+    if address.contains("chord") {
+        page.run("until settled and fingers right");
+    } else {
+        page.run(&format!("client A open {}", page.elect()));
+    }
+    page.run(if address.contains("protocol=") {
         "client A put app hello"
     } else {
         "client A create /app hello"

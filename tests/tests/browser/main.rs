@@ -4,6 +4,7 @@
 
 mod api;
 mod bad_input;
+mod chord;
 mod clipboard;
 mod compare;
 mod compatibility;

@@ -24,6 +24,7 @@ const SERVICES: &[Option<&dyn AnyService>] = &[
     enabled(cfg!(feature = "rpc"), &crate::rpc::Rpc),
     enabled(cfg!(feature = "cdn"), &crate::cdn::Cdn),
     enabled(cfg!(feature = "mapreduce"), &crate::mapreduce::MapReduce),
+    enabled(cfg!(feature = "chord"), &crate::chord::Chord),
 ];
 
 impl Protocol {

@@ -60,6 +60,13 @@ const PAGE: &str = r#"<!doctype html>
           crash S3
         </script>
       </quorum-scope>
+      <quorum-scope show="state ring board" start="until key apple">
+        <script type="text/plain">
+          protocol chord
+          until settled
+          client A put apple red
+        </script>
+      </quorum-scope>
       <quorum-scope show="state revisions" start="until compacted = 3">
         <script type="text/plain">
           protocol etcd

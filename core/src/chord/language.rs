@@ -1,0 +1,112 @@
+//! Chord's operations and conditions in scripts.
+
+use super::circle::Key;
+use super::survey::{Survey, nodes_of};
+use super::wire::{Operation, Verb};
+use super::{Chord, client::Job};
+use crate::ids::ClientId;
+use crate::sim::World;
+use crate::spec::{Call, Param, Signature, Type};
+
+const KEY: Param = Param::required("KEY", Type::Text);
+const VALUE: Param = Param::required("VALUE", Type::Text);
+const SERVER: Param = Param::required("SERVER", Type::Server);
+const NUMBER: Param = Param::required("NUMBER", Type::Integer);
+const SIGN: Param = Param::required("SIGN", Type::Choice(&["=", "<=", ">="]));
+
+#[rustfmt::skip]
+pub(super) static OPERATIONS: &[Signature] = &[
+    Signature::new("lookup", &[KEY], "Finds the server that owns the key.", "lookup apple"),
+    Signature::new("put", &[KEY, VALUE], "Stores a value on the owner of the key.", "put apple red"),
+    Signature::new("get", &[KEY], "Reads the value from the owner of the key.", "get apple"),
+];
+
+#[rustfmt::skip]
+pub(super) static CONDITIONS: &[Signature] = &[
+    Signature::new("settled", &[], "All running servers are in one ring, with the right predecessors and lists, and no keys are moving.", "settled"),
+    Signature::new("fingers right", &[], "Every finger of every node in the ring is right.", "fingers right"),
+    Signature::new("joined", &[SERVER], "All nodes of the server have joined.", "joined S7"),
+    Signature::new("successor", &[SERVER, Param::required("NEXT", Type::Server)], "A node of the first server has the second as its first successor.", "successor S1 S4"),
+    Signature::new("rings", &[SIGN, NUMBER], "The first live successors form so many rings.", "rings = 2"),
+    Signature::new("key", &[KEY, Param::option("on", Type::Server)], "A running server, or this one, holds the key.", "key apple on S2"),
+    Signature::new("largest share", &[SIGN, NUMBER], "The busiest server owns so many per cent of the circle, rounded down.", "largest share <= 20"),
+];
+
+#[rustfmt::skip]
+pub(super) static CLIENT_CONDITIONS: &[Signature] = &[
+    Signature::new("answered", &[Param::required("OUTCOME", Type::Choice(&["ok", "missing", "failed"]))], "The client's last operation succeeded, found no value, or failed.", "answered ok"),
+    Signature::new("read", &[VALUE], "The client's last answer has this value.", "read red"),
+    Signature::new("owner", &[SERVER], "The client's last answer names this owner.", "owner S2"),
+    Signature::new("hops", &[SIGN, NUMBER], "The client's last lookup asked so many nodes, up to the key's predecessor.", "hops <= 3"),
+];
+
+pub(super) fn operation(call: &Call) -> Operation {
+    let text = |name| call.text(name).unwrap_or_default();
+    Operation {
+        key: Key::new(text("KEY")),
+        verb: match call.name() {
+            "put" => Verb::Put(text("VALUE").into()),
+            "get" => Verb::Get,
+            _ => Verb::Lookup,
+        },
+    }
+}
+
+pub(super) fn holds(world: &World, client: Option<ClientId>, call: &Call) -> bool {
+    if let Some(id) = client {
+        let client = world.clients_of::<Chord>().find(|(it, _)| *it == id);
+        let idle = client.filter(|(_, it)| it.waiting.is_empty());
+        return idle.is_some_and(|(_, it)| it.finished.back().is_some_and(|job| of_job(job, call)));
+    }
+    let nodes = call
+        .server("SERVER")
+        .map_or(&[][..], |it| nodes_of(world, it));
+    let mut members = nodes.iter().filter(|it| it.is_member());
+    let survey = Survey::of(world);
+    match call.name() {
+        "settled" => survey.is_settled(),
+        "fingers right" => survey.with_stale_fingers() == 0,
+        "joined" => members.count() == usize::from(survey.config.virtual_nodes),
+        "successor" => members.any(|it| {
+            !it.successor().is_padding() && call.server("NEXT") == Some(it.successor().server)
+        }),
+        "rings" => compares(call, survey.rings().len() as u64),
+        "key" => {
+            let key = Key::new(call.text("KEY").unwrap_or_default());
+            let mut holders = survey
+                .members
+                .iter()
+                .filter(|it| it.store.contains_key(&key));
+            holders.any(|it| call.server("on").is_none_or(|on| on == it.server()))
+        }
+        "largest share" => {
+            let shares = world.nodes().iter().map(|it| survey.share(it.id()));
+            compares(call, (shares.max().unwrap_or(0) * 100) >> 16)
+        }
+        other => unreachable!("`{other}` is not in the table of conditions"),
+    }
+}
+
+fn of_job(job: &Job, call: &Call) -> bool {
+    let Some(answer) = job.answer() else {
+        return call.text("OUTCOME") == Some("failed");
+    };
+    let value = answer.entry.as_ref().map(|it| &*it.value);
+    let is_missing = job.request.operation.verb == Verb::Get && value.is_none();
+    match call.name() {
+        "answered" => call.text("OUTCOME") == Some(if is_missing { "missing" } else { "ok" }),
+        "read" => value == call.text("VALUE"),
+        "owner" => call.server("SERVER") == Some(answer.owner.server),
+        "hops" => compares(call, answer.hops() as u64),
+        other => unreachable!("`{other}` is not in the table of client conditions"),
+    }
+}
+
+fn compares(call: &Call, found: u64) -> bool {
+    let order = i128::from(found).cmp(&call.integer("NUMBER").unwrap_or(0).into());
+    match call.text("SIGN") {
+        Some("<=") => order.is_le(),
+        Some(">=") => order.is_ge(),
+        _ => order.is_eq(),
+    }
+}
