@@ -42,7 +42,10 @@ pub(super) fn effects(request: &Request, answer: Answer<'_>, process: Process) -
             let parents = parents_effect(request, answer, process);
             let all = own.into_iter().chain(parents);
             // What the ensemble is, an operator changes, too, and no client's operation says so.
-            all.filter(|(znode, _)| **znode != *path::CONFIG).collect()
+            let all = all.filter(|(znode, _)| **znode != *path::CONFIG);
+            // An outside program can send a malformed path, such as the empty one, which a server takes for the root.
+            all.filter(|(znode, _)| path::validate(znode).is_ok())
+                .collect()
         }
     }
 }
