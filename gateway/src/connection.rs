@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 use mio::net::TcpStream;
 use quorumscope_core::ids::{ClientId, ServerId};
 use quorumscope_core::zookeeper::frame::ToClient;
-use quorumscope_core::zookeeper::{ErrorCode, MAX_FRAME, Xid, Zxid};
+use quorumscope_core::zookeeper::{ErrorCode, MAX_FRAME, Reply, Xid, Zxid};
 
 use crate::codec::{self, Encoder, Header, Site};
 
@@ -138,13 +138,13 @@ impl Connection {
     }
 
     /// Answers a request that does not reach the ensemble. All earlier requests must have been answered.
-    pub(crate) fn refuse(&mut self, asked: Asked, code: ErrorCode) {
-        let (xid, zxid, reply) = (Xid::ZERO, self.seen, Err(code));
-        self.unsent
-            .push_back((ToClient::Reply { xid, zxid, reply }, asked));
-        if matches!(code, ErrorCode::Unimplemented | ErrorCode::AuthFailed) {
+    pub(crate) fn answer(&mut self, asked: Asked, reply: Reply) {
+        if reply == Err(ErrorCode::Unimplemented) {
             self.close();
         }
+        let (xid, zxid) = (Xid::ZERO, self.seen);
+        self.unsent
+            .push_back((ToClient::Reply { xid, zxid, reply }, asked));
     }
 
     pub(crate) fn close_with(&mut self, text: &str) {

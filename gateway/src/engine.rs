@@ -307,17 +307,17 @@ impl Engine {
         let mut send = |action| {
             let sent = self.run.act(id, action);
             // The world refuses only a change of the ensemble that names a server which it does not have.
-            sent.map_err(|_| ErrorCode::NewConfigNoQuorum)
+            sent.map_err(|_| Err(ErrorCode::NewConfigNoQuorum))
         };
         let sent = match packet {
             Packet::Request(request) => send(ProgramAction::Request(request)),
             Packet::Ping => send(ProgramAction::Ping),
             Packet::Close => send(ProgramAction::Close),
-            Packet::Refused(code) => Err(code),
+            Packet::Answered(reply) => Err(reply),
         };
         match sent {
             Ok(()) => connection.asked.push_back(asked),
-            Err(code) if connection.asked.is_empty() => connection.refuse(asked, code),
+            Err(reply) if connection.asked.is_empty() => connection.answer(asked, reply),
             // Replies keep the order of their requests.
             Err(_) => return Ok(false),
         }

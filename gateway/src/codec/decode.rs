@@ -9,7 +9,7 @@ use quorumscope_core::time::Duration;
 use quorumscope_core::zookeeper::frame::Credentials;
 use quorumscope_core::zookeeper::{
     Acl, AclEntry, AddWatchMode, CreateMode, Data, ErrorCode, Identity, Password, Perms, Reconfig,
-    Request, SessionId, WatchKind, WatchLists, Zxid,
+    Request, Response, SessionId, WatchKind, WatchLists, Zxid,
 };
 
 use super::{Header, Malformed, Packet, op};
@@ -45,10 +45,11 @@ pub(crate) fn packet(frame: &[u8]) -> Result<(Header, Packet), Malformed> {
     let packet = match header.op {
         op::PING => Packet::Ping,
         op::CLOSE => Packet::Close,
-        op::SASL => Packet::Refused(ErrorCode::AuthFailed),
+        // A server without SASL answers with an empty token, and grants no identity.
+        op::SASL => Packet::Answered(Ok(Response::Done)),
         op => match reader.request(op) {
             Ok(request) => Packet::Request(request),
-            Err(Stop::Refused(code)) => Packet::Refused(code),
+            Err(Stop::Refused(code)) => Packet::Answered(Err(code)),
             Err(Stop::Malformed) => return Err(Malformed),
         },
     };

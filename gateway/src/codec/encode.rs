@@ -135,6 +135,7 @@ impl Encoder<'_> {
                 }
             }
             Response::Done if op == op::ADD_WATCH => self.int(0),
+            Response::Done if op == op::SASL => self.int(-1),
             Response::Done
             | Response::Deleted
             | Response::Checked

@@ -7,7 +7,7 @@ mod encode;
 #[cfg(test)]
 mod tests;
 
-use quorumscope_core::zookeeper::{ErrorCode, MAX_FRAME, Request};
+use quorumscope_core::zookeeper::{MAX_FRAME, Reply, Request};
 
 pub(crate) use decode::{handshake, packet};
 pub(crate) use encode::{Encoder, Site};
@@ -64,8 +64,8 @@ pub(crate) enum Packet {
     Request(Request),
     Ping,
     Close,
-    /// A request that the simulated servers have no form for, with its error.
-    Refused(ErrorCode),
+    /// A request that the simulated servers have no form for, with its reply.
+    Answered(Reply),
 }
 
 /// The content of the first frame of `bytes`, once all of it has arrived.
