@@ -122,7 +122,7 @@ fn install_engines() -> Result<()> {
 }
 
 /// Fills `target` unless it was filled from these very pins before.
-fn install_once(
+pub(crate) fn install_once(
     pins: &Path,
     target: &Path,
     install: impl FnOnce(&Path) -> Result<()>,

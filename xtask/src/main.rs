@@ -5,6 +5,7 @@
 mod apt;
 mod browser;
 mod build;
+mod clients;
 mod hosts;
 mod publish;
 mod scripts;
@@ -24,8 +25,8 @@ cargo xtask serve [--port N]    build the page, serve it on loopback, build it a
 cargo xtask build [--quick]     build the page into the static folder dist/, as small as it gets
                                 --quick: for trying things out; soon there, and large
 cargo xtask package             build the page, and pack it: an archive for any folder, a package for npm
-cargo xtask test [--all]        run the checks: format scripts lint doc native page browser
-                                --all: also the slow ones: searches wasm windows hosts
+cargo xtask test [--all]        run the checks: format scripts lint doc native kazoo page browser
+                                --all: also the slow ones: searches java wasm windows hosts
 cargo xtask test --only STEP    run only STEP (may be given more than once); the step semver runs only this way
 cargo xtask trunk               check in a browser that `trunk serve` works; installs Trunk if it is missing
 cargo xtask shots [PATH] [...]  take screenshots of the built page; --help tells the options

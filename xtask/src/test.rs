@@ -1,6 +1,6 @@
 //! Every check, in the order in which a mistake shows soonest.
 
-use crate::{browser, build, hosts, scripts, semver};
+use crate::{browser, build, clients, hosts, scripts, semver};
 use anyhow::{Result, bail};
 use std::env::consts::EXE_SUFFIX;
 use std::thread;
@@ -28,7 +28,7 @@ enum Tier {
     OnRequest,
 }
 
-const STEPS: [Step; 12] = [
+const STEPS: [Step; 14] = [
     Step {
         name: "format",
         holds: "rustfmt has nothing to change",
@@ -60,6 +60,12 @@ const STEPS: [Step; 12] = [
         check: native,
     },
     Step {
+        name: "kazoo",
+        holds: "kazoo's own tests pass against `quorumscope serve`, under Zab and Raft",
+        tier: Tier::Always,
+        check: |tests| clients::run_scripts("kazoo_", |line| tests.read(line)),
+    },
+    Step {
         name: "page",
         holds: "the page builds and is packed; its weight against the budget",
         tier: Tier::Always,
@@ -76,6 +82,15 @@ const STEPS: [Step; 12] = [
         holds: "long random runs and exhaustive searches",
         tier: Tier::Slow,
         check: searches,
+    },
+    Step {
+        name: "java",
+        holds: "zkCli and Curator survive a crashed leader of `quorumscope serve`",
+        tier: Tier::Slow,
+        check: |tests| {
+            clients::install_java()?;
+            clients::run_scripts("java_", |line| tests.read(line))
+        },
     },
     Step {
         name: "wasm",
@@ -384,7 +399,7 @@ mod tests {
     fn slow_steps_run_with_all_or_by_name() {
         assert_eq!(
             names(false, &[]).join(" "),
-            "format scripts lint doc native page browser"
+            "format scripts lint doc native kazoo page browser"
         );
         assert_eq!(names(false, &["hosts", "lint"]), ["lint", "hosts"]);
         assert_eq!(names(true, &["semver"]).len(), STEPS.len());

@@ -1,0 +1,78 @@
+//! Programs on real sockets. Every ensemble listens on free ports of the loopback interface.
+
+mod faults;
+mod limits;
+mod protocol;
+mod scripts;
+mod wire;
+
+use std::io::ErrorKind;
+use std::net::{Ipv4Addr, SocketAddr};
+
+use quorumscope_core::history::{Player, Replay, Stop};
+use quorumscope_core::time::Duration;
+use quorumscope_gateway::{Gateway, Notice, Plan};
+
+use wire::{Client, int_at};
+
+const PROTOCOLS: [&str; 2] = ["protocol zab", "protocol raft"];
+
+struct Ensemble(Gateway);
+
+impl Ensemble {
+    fn start(script: &str) -> Self {
+        let plan = Plan::read(script, None, true).unwrap();
+        Self(Gateway::start(plan, Ipv4Addr::LOCALHOST.into(), 0).unwrap())
+    }
+
+    fn address(&self, server: usize) -> SocketAddr {
+        self.0.addresses()[server - 1]
+    }
+
+    fn connect(&self, server: usize) -> Client {
+        Client::connect(self.address(server), None).unwrap()
+    }
+
+    fn resume(&self, server: usize, client: &Client) -> Client {
+        Client::connect(self.address(server), Some(client.session)).unwrap()
+    }
+
+    #[track_caller]
+    fn run(&self, line: &str) {
+        assert_eq!(self.0.handle().run(line).err(), None, "{line}");
+    }
+
+    fn clients(&self) -> usize {
+        let handle = self.0.handle();
+        handle.inspect(|world| world.clients().count()).unwrap()
+    }
+
+    /// Stops the ensemble, which must have violated nothing, and replays its recording.
+    fn finish(self) -> (Player, Vec<Notice>) {
+        self.0.handle().stop();
+        let mut notices = Vec::new();
+        let outcome = self.0.wait(|notice| notices.push(notice)).unwrap();
+        assert!(!outcome.has_failed, "{notices:?}");
+        let mut player = Player::open(&outcome.recording).unwrap();
+        let stop = player.advance(Duration::from_secs(3_600)).stop;
+        assert_eq!((stop, player.failures()), (Some(Stop::End), &[][..]));
+        assert_eq!(player.replay(), Some(Replay::Same));
+        (player, notices)
+    }
+}
+
+/// The buffer or string at the start of a reply's body.
+fn buffer(body: &[u8]) -> &[u8] {
+    &body[4..][..int_at(body, 0) as usize]
+}
+
+#[track_caller]
+fn assert_closed(client: &mut Client) {
+    let error = client.frame().expect_err("the connection is closed").kind();
+    let closed = [
+        ErrorKind::UnexpectedEof,
+        ErrorKind::ConnectionReset,
+        ErrorKind::ConnectionAborted,
+    ];
+    assert!(closed.contains(&error), "{error}");
+}
