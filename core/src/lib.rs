@@ -25,6 +25,7 @@
 //! | [`sim`] | the world: clock, network, disks, faults, event queue |
 //! | [`etcd`] | etcd's store, server and client library, on the Raft replica |
 //! | [`chubby`] | Chubby's database, master and client library, on the Multi-Paxos replica |
+//! | [`quorum_store`] | a store without a leader, in the manner of Dynamo |
 //! | [`rpc`], [`cdn`], [`mapreduce`] | remote procedure call, a content delivery network, and a distributed word count |
 //! | [`chord`] | Chord: consistent hashing on a ring that repairs itself |
 //! | [`check`] | invariants, evaluated after every event |
@@ -60,6 +61,7 @@ pub mod mapreduce;
 pub mod message_kinds;
 pub mod paxos;
 pub mod quorum;
+pub mod quorum_store;
 pub mod raft;
 pub mod random;
 pub mod rpc;

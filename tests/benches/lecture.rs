@@ -23,6 +23,16 @@ struct Workload {
 
 const WORKLOADS: &[Workload] = &[
     Workload {
+        protocol: "quorum-store",
+        unit: "keys written and read",
+        size: 1_000,
+        steps: |size| {
+            let round =
+                |key| format!("client A put k{key} v{key}\nclient A get k{key}\nwait 150ms\n");
+            repeat(size, round) + &format!("until client A got v{}", size - 1)
+        },
+    },
+    Workload {
         protocol: "rpc",
         unit: "calls",
         size: 2_000,

@@ -53,6 +53,7 @@ const SERVICES: &[Option<&Service>] = &[
     // The comment keeps one service on each line.
     enabled(cfg!(feature = "etcd"), &ETCD),
     enabled(cfg!(feature = "chubby"), &crate::chubby::check::SERVICE),
+    enabled(cfg!(feature = "quorum-store"), &crate::quorum_store::CHECKS),
     enabled(cfg!(feature = "rpc"), &crate::rpc::CHECKS),
     enabled(cfg!(feature = "cdn"), &crate::cdn::CHECKS),
     enabled(cfg!(feature = "mapreduce"), &crate::mapreduce::CHECKS),

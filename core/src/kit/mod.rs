@@ -1,4 +1,4 @@
-//! Parts for small services whose clients ask by datagram, one operation at a time: `rpc`, `cdn` and `mapreduce`.
+//! Parts for small services whose clients ask by datagram, one operation at a time: `quorum_store`, `rpc`, `cdn` and `mapreduce`.
 //!
 //! | file | concern |
 //! |---|---|

@@ -67,6 +67,8 @@ list::systems! {
         Etcd "etcd" etcd if "etcd";
         /// A lock service with small files and client caches, on Multi-Paxos.
         Chubby "chubby" chubby if "chubby";
+        /// A store without a leader, whose reads and writes wait for quorums.
+        QuorumStore "quorum-store" quorum_store if "quorum-store";
         /// Clients bind to servers and call their procedures.
         Rpc "rpc" rpc if "rpc";
         /// Caches near the clients serve the pages of an origin.

@@ -18,7 +18,7 @@ mod file_server;
 mod glossary;
 mod lines;
 mod message;
-mod operations;
+pub(crate) mod operations;
 mod paxos;
 mod revisions;
 mod server;

@@ -21,6 +21,10 @@ const SERVICES: &[Option<&dyn AnyService>] = &[
     // The comment keeps one service on each line.
     enabled(cfg!(feature = "etcd"), &crate::etcd::Etcd),
     enabled(cfg!(feature = "chubby"), &crate::chubby::Chubby),
+    enabled(
+        cfg!(feature = "quorum-store"),
+        &crate::quorum_store::QuorumStore,
+    ),
     enabled(cfg!(feature = "rpc"), &crate::rpc::Rpc),
     enabled(cfg!(feature = "cdn"), &crate::cdn::Cdn),
     enabled(cfg!(feature = "mapreduce"), &crate::mapreduce::MapReduce),

@@ -62,6 +62,8 @@ pub(crate) enum ServerInput<S: Service> {
 pub(crate) struct Context<'a, S> {
     /// The server's monotonic clock.
     pub(crate) now: Time,
+    /// Its time of day, which may jump.
+    pub(crate) wall: Time,
     pub(crate) random: Bits,
     out: &'a mut Vec<Output>,
     service: PhantomData<S>,
@@ -71,6 +73,7 @@ impl<'a, S: Service> Context<'a, S> {
     pub(super) fn new(clocks: Clocks, random: Bits, out: &'a mut Vec<Output>) -> Self {
         Self {
             now: clocks.elapsed,
+            wall: clocks.wall,
             random,
             out,
             service: PhantomData,

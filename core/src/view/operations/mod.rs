@@ -15,14 +15,15 @@ use serde::Serialize;
 
 use super::{ClientView, Sentence, state_of};
 use crate::check::History;
-use crate::chubby::Chubby;
 use crate::ids::{ClientId, ServerId};
+use crate::quorum_store::history as quorum_store;
 use crate::sim::World;
 use crate::spec::Ability;
+use crate::systems::System;
 use crate::time::Time;
 
 /// How many of the latest operations a view lists. The operations that its subject needs are added.
-const MAX_OPERATIONS: usize = 16;
+pub(crate) const MAX_OPERATIONS: usize = 16;
 
 /// The end of a history.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize)]
@@ -124,28 +125,27 @@ pub(crate) enum Access {
     Other,
 }
 
+/// What each server holds of a key.
+type Copies = fn(&World, Option<&str>) -> Vec<CopyView>;
+
 impl HistoryView {
     /// The history up to the instant of `world`. `history` may know what happens later.
     pub(crate) fn of(world: &World, history: &History, clients: &[ClientView]) -> Self {
-        if world.settings().protocol.has(Ability::Revisions) {
-            let (observed, truncated) = etcd::observe(world);
-            let mut view = Self::new(world, observed, truncated);
-            view.copies = etcd::copies(world, view.key.as_deref());
-            return view;
-        }
-        if cfg!(feature = "chubby") && world.clients_of::<Chubby>().next().is_some() {
-            let (observed, truncated) = chubby::observe(world);
-            let mut view = Self::new(world, observed, truncated);
-            view.copies = chubby::copies(world, view.key.as_deref());
-            return view;
-        }
-        if !world.settings().protocol.has(Ability::Znodes) {
-            let (observed, truncated) = unjudged(clients);
-            return Self::new(world, observed, truncated);
-        }
-        let (observed, truncated) = zookeeper::observe(world, history);
+        let protocol = world.settings().protocol;
+        let runs = |system: System| protocol == system.into();
+        let ((observed, truncated), copies): (_, Copies) = if runs(System::Etcd) {
+            (etcd::observe(world), etcd::copies)
+        } else if runs(System::Chubby) {
+            (chubby::observe(world), chubby::copies)
+        } else if runs(System::QuorumStore) {
+            (quorum_store::observe(world), quorum_store::copies)
+        } else if protocol.has(Ability::Znodes) {
+            (zookeeper::observe(world, history), zookeeper::copies)
+        } else {
+            (unjudged(clients), |_, _| Vec::new())
+        };
         let mut view = Self::new(world, observed, truncated);
-        view.copies = zookeeper::copies(world, view.key.as_deref());
+        view.copies = copies(world, view.key.as_deref());
         view
     }
 

@@ -133,6 +133,9 @@ fn summary(all: &[Observed], subject: Option<&Observed>) -> News {
         || all.iter().any(|it| it.bar.misses.is_some())
     {
         "The history is not linearizable, because a read was stale."
+    } else if with(Judgement::Answered).any(|it| it.access == Access::Read && it.revision.is_some())
+    {
+        "The history is not linearizable, because a read returned several versions."
     } else if with(Judgement::Violation).next().is_none()
         && placed.peek().is_some()
         && placed.all(|it| it.bar.point.is_some())

@@ -1,0 +1,180 @@
+//! A store in the manner of Dynamo (DeCandia et al., 2007): no leader, N copies of each key, and quorums of R and W.
+//!
+//! `docs/quorum-store.md` describes the system for users.
+
+mod check;
+mod client;
+mod config;
+mod coordinator;
+mod disk;
+pub(crate) mod history;
+mod language;
+mod picture;
+mod rules;
+mod server;
+#[cfg(test)]
+mod tests;
+mod version;
+mod wire;
+
+use std::sync::Arc;
+
+use crate::ids::{ClientId, Endpoint};
+use crate::kit::{self, Note, Requester, table};
+use crate::scene::{Scene, Table};
+use crate::sentence::Sentence;
+use crate::sim::host::{Dice, RandomRun, Service};
+use crate::sim::{Settings, World};
+use crate::spec::{Call, Manual, Spec};
+use crate::systems::{Idea, System};
+use crate::time::{Duration, Time};
+
+pub(crate) use check::CHECKS;
+pub use rules::Rules;
+pub use wire::MessageKind;
+
+const IS_ON: bool = cfg!(feature = "quorum-store");
+
+pub(crate) const SPEC: Spec = Spec {
+    manual: Manual {
+        title: "Quorum store",
+        about: "Any server takes reads and writes, and waits for R or W of the N copies",
+        servers: 1..=config::MAX_SERVERS,
+    },
+    operations: table(IS_ON, language::OPERATIONS),
+    client_conditions: table(IS_ON, language::CLIENT_CONDITIONS),
+    conditions: table(IS_ON, language::CONDITIONS),
+    settings: table(IS_ON, config::SETTINGS),
+    rules: table(IS_ON, Rules::list()),
+    timers: 2,
+    client_timers: 1,
+    ..Spec::SERVICE
+};
+
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub(crate) struct QuorumStore;
+
+impl Service for QuorumStore {
+    const SYSTEM: System = System::QuorumStore;
+
+    type Server = server::Server;
+    type Client = Requester<client::Session>;
+    type Message = wire::Message;
+    type Request = wire::Message;
+    type Response = wire::Message;
+    type Disk = disk::Disk;
+    type Fact = Note;
+    type Operation = Arc<Call>;
+
+    fn operation(call: &Call) -> Arc<Call> {
+        Arc::new(call.clone())
+    }
+
+    fn holds(world: &World, client: Option<ClientId>, condition: &Call) -> bool {
+        language::holds(world, client, condition)
+    }
+
+    fn state_line(world: &World) -> Vec<Sentence> {
+        picture::state_line(world)
+    }
+
+    fn ideas(world: &World) -> Vec<Idea> {
+        picture::ideas(world)
+    }
+
+    fn scene(world: &World) -> Option<Scene> {
+        Some(picture::scene(world))
+    }
+
+    fn board(world: &World) -> Vec<Table> {
+        picture::board(world)
+    }
+
+    fn inspect(world: &World, of: Endpoint) -> Vec<(&'static str, String)> {
+        picture::inspect(world, of)
+    }
+
+    fn acts(world: &World, on: Endpoint) -> Vec<Idea> {
+        picture::acts(world, on)
+    }
+
+    fn observable(server: &server::Server) -> String {
+        let copies = server.disk.stored.copies.iter();
+        let lines: Vec<_> = copies
+            .map(|((key, replica), it)| format!("{key:?} {replica} {it}"))
+            .collect();
+        lines.join("\n")
+    }
+
+    fn workload(dice: &mut Dice, now: Time) -> Vec<String> {
+        let key = dice.weighted(&[(3, "cart"), (1, "x")]);
+        let (get, put) = (
+            format!("get {key}"),
+            format!("put {key} v{}", now.as_micros() / 1_000),
+        );
+        match dice.below(10) {
+            0..3 => vec![get; 3],
+            3..6 => vec![get, put],
+            6..8 => vec![put],
+            _ => vec![get, format!("delete {key}")],
+        }
+    }
+
+    fn random_settings(dice: &mut Dice, servers: u16) -> Vec<String> {
+        let n = dice
+            .weighted(&[(4, 3), (1, 2), (1, 5)])
+            .min(u64::from(servers));
+        let mut quorum = || {
+            if dice.percent(70) {
+                n / 2 + 1
+            } else {
+                1 + dice.below(n)
+            }
+        };
+        let (r, w) = (quorum(), quorum());
+        let mut switch = || if dice.percent(30) { "on" } else { "off" };
+        vec![
+            format!("replicas {n}"),
+            format!("read-quorum {r}"),
+            format!("write-quorum {w}"),
+            format!("sloppy {}", switch()),
+            format!("last-writer-wins {}", switch()),
+        ]
+    }
+
+    /// Two clients write at the same instant, and clocks show different times of day.
+    fn random_run(dice: &mut Dice, settings: &Settings, length: Duration) -> RandomRun {
+        let mut lines = Vec::new();
+        for at in (0..length.as_millis()).step_by(900) {
+            lines.extend(
+                ["D", "E"].map(|client| (at, format!("client {client} put tie{at} {client}"))),
+            );
+            if dice.percent(20) {
+                let server = 1 + dice.below(settings.servers.into());
+                lines.push((
+                    at,
+                    format!(
+                        "clock S{server} {}",
+                        dice.one(&["+300ms", "-300ms", "+0ms"])
+                    ),
+                ));
+            }
+        }
+        RandomRun {
+            lines,
+            ..RandomRun::USUAL
+        }
+    }
+
+    /// The copies agree without any read, and a new client's write is read again.
+    fn recovery_check(world: &World) -> Vec<String> {
+        let check = [
+            "until converged for 2s",
+            "client Z put recovered yes",
+            "until client Z answered ok and converged",
+            "client Z get recovered",
+            "until client Z got yes",
+        ];
+        [kit::kill_clients(world), check.map(str::to_owned).into()].concat()
+    }
+}

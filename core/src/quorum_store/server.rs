@@ -1,0 +1,216 @@
+//! A server as a replica: it stores copies, compares them in the background, and hands hints back.
+
+use std::collections::{BTreeMap, VecDeque};
+use std::ops::Bound;
+
+use super::QuorumStore;
+use super::config::Config;
+use super::coordinator::Coordinator;
+use super::disk::{Change, Disk};
+use super::rules::{COMPARE_IN_BACKGROUND, HAND_BACK_HINTS, KEEP_CONFLICTING_VERSIONS};
+use super::version::{Resolution, Text, Versions};
+use super::wire::{CopyId, Message};
+use crate::ids::ServerId;
+use crate::kit::{self, Mirror, Note, Record, TICK};
+use crate::server::ServerOutline;
+use crate::sim::host::{self, Boot, ServerInput};
+
+pub(super) type Context<'a> = host::Context<'a, QuorumStore>;
+/// Messages to servers. A coordinator may be one of the replicas, and then sends to itself.
+pub(super) type Outbox = VecDeque<(ServerId, Message)>;
+
+/// How many copies a server sends in one round. Dynamo saves this traffic with Merkle trees (§4.7).
+const COPIES_PER_ROUND: usize = 16;
+
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub(crate) struct Server {
+    id: ServerId,
+    config: Config,
+    pub(super) disk: Mirror<Disk>,
+    pub(super) coordinator: Coordinator,
+    /// The last copy that a round has sent.
+    cursor: Option<CopyId>,
+    /// The keys whose copies changed in the last step.
+    pub(super) changed: Vec<Text>,
+}
+
+impl host::Server<QuorumStore> for Server {
+    fn boot(boot: Boot<'_>, disk: &Disk, cx: &mut Context<'_>) -> Self {
+        let config = Config::of(boot.settings);
+        cx.set_timer(TICK, cx.now + config.anti_entropy);
+        Self {
+            id: boot.id,
+            config,
+            disk: Mirror::of(disk),
+            coordinator: Coordinator::new(config),
+            cursor: None,
+            changed: Vec::new(),
+        }
+    }
+
+    fn step(&mut self, input: ServerInput<QuorumStore>, cx: &mut Context<'_>) {
+        let mut outbox = Outbox::new();
+        self.changed.clear();
+        match input {
+            ServerInput::Request { request, .. } => {
+                self.coordinator.on_request(request, &mut outbox, cx)
+            }
+            ServerInput::Message { from, message } => {
+                self.on_message(from, message, &mut outbox, cx)
+            }
+            ServerInput::Timer(TICK) => self.run_round(&mut outbox, cx),
+            ServerInput::Timer(_) => self.coordinator.on_timeout(&mut outbox, cx),
+            ServerInput::Stored(token) => {
+                while let Some(Record(change)) = self.disk.confirm(token) {
+                    if let Change::Merge { id, reply, .. } = change {
+                        cx.tell(self.describe(&id));
+                        self.changed.push(id.0);
+                        outbox.extend(reply);
+                    }
+                }
+            }
+            _ => {}
+        }
+        while let Some((to, message)) = outbox.pop_front() {
+            if to == self.id {
+                self.on_message(to, message, &mut outbox, cx);
+            } else {
+                cx.send(to, message);
+            }
+        }
+    }
+
+    fn outline(&self) -> ServerOutline {
+        kit::OUTLINE
+    }
+}
+
+impl Server {
+    fn on_message(
+        &mut self,
+        from: ServerId,
+        message: Message,
+        outbox: &mut Outbox,
+        cx: &mut Context<'_>,
+    ) {
+        match message {
+            Message::Read(ticket, key) => {
+                let mut found = Versions::default();
+                for (_, versions) in self.disk.stored.of_key(&key) {
+                    found.merge(versions, self.config.resolution());
+                }
+                outbox.push_back((from, Message::Copy(ticket, found)));
+            }
+            Message::Store(ticket, id, versions) => {
+                self.store(id, versions, Some((from, Message::Stored(ticket))), cx)
+            }
+            Message::Compare(copies) => {
+                for (key, versions) in copies {
+                    let own = self.disk.stored.copy(&key, self.id);
+                    if let Some(missing) = own.lacks(&versions, self.config.resolution()) {
+                        let note =
+                            Note::turn(format!("gets the version {missing} of {key} from {from}"));
+                        cx.tell(
+                            note.because("replicas compare their copies in the background")
+                                .by(COMPARE_IN_BACKGROUND),
+                        );
+                        self.store((key, self.id), versions, None, cx);
+                    }
+                }
+            }
+            Message::Handoff(key, versions) => {
+                let reply = Message::HandedOff(key.clone(), versions.clone());
+                self.store((key, self.id), versions, Some((from, reply)), cx);
+            }
+            Message::HandedOff(key, versions) => {
+                let note = Note::turn(format!("has handed {key} back to {from}"));
+                cx.tell(
+                    note.because(format!("it only stood in for {from}"))
+                        .by(HAND_BACK_HINTS),
+                );
+                self.disk
+                    .write(Record(Change::Drop((key, from), versions)), cx);
+            }
+            reply => self.coordinator.on_reply(from, reply, outbox, cx),
+        }
+    }
+
+    fn store(
+        &mut self,
+        id: CopyId,
+        versions: Versions,
+        reply: Option<(ServerId, Message)>,
+        cx: &mut Context<'_>,
+    ) {
+        let (own, config) = (self.disk.stored.copy(&id.0, id.1), self.config);
+        if let ([kept], [new], true) = (
+            &own.0[..],
+            &versions.0[..],
+            config.resolution() != Resolution::VectorClocks,
+        ) && kept.ticket != new.ticket
+            && own.covers(new, config.resolution())
+        {
+            let why = format!(
+                "the last writer wins, and {kept} has the time {} ms against {} ms",
+                kept.timestamp, new.timestamp
+            );
+            cx.tell(Note::turn(format!("discards {new}")).because(why));
+        }
+        self.disk.write(
+            Record(Change::Merge {
+                id,
+                versions,
+                config,
+                reply,
+            }),
+            cx,
+        );
+    }
+
+    fn describe(&self, (key, replica): &CopyId) -> Note {
+        let copy = self.disk.stored.copy(key, *replica);
+        if *replica != self.id {
+            Note::turn(format!("keeps {key} = {copy} as a hint for {replica}"))
+        } else if copy.0.len() > 1 {
+            let note = Note::turn(format!("keeps {copy} for {key}"));
+            note.because("no writer had seen the others' versions")
+                .by(KEEP_CONFLICTING_VERSIONS)
+        } else {
+            Note::step(format!("has {key} = {copy} on its disk"))
+        }
+    }
+
+    /// Sends the next copies to the other replicas of their keys, and the next hints to their owners.
+    fn run_round(&mut self, outbox: &mut Outbox, cx: &mut Context<'_>) {
+        cx.set_timer(TICK, cx.now + self.config.anti_entropy);
+        let start = self.cursor.take().map_or(Bound::Unbounded, Bound::Excluded);
+        let mut rest = self
+            .disk
+            .stored
+            .copies
+            .range((start, Bound::Unbounded))
+            .peekable();
+        let mut comparisons = BTreeMap::<_, Vec<_>>::new();
+        for _ in 0..COPIES_PER_ROUND {
+            let Some((id @ (key, replica), versions)) = rest.next() else {
+                break;
+            };
+            self.cursor = rest.peek().map(|_| id.clone());
+            if *replica != self.id && self.config.rules.hand_back_hints {
+                outbox.push_back((*replica, Message::Handoff(key.clone(), versions.clone())));
+            } else if *replica == self.id && self.config.rules.compare_in_background {
+                for other in self.config.replicas(key).filter(|it| *it != self.id) {
+                    comparisons
+                        .entry(other)
+                        .or_default()
+                        .push((key.clone(), versions.clone()));
+                }
+            }
+        }
+        outbox.extend(
+            comparisons
+                .into_iter()
+                .map(|(to, copies)| (to, Message::Compare(copies))),
+        );
+    }
+}

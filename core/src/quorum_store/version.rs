@@ -1,0 +1,98 @@
+//! Versions, and how two sets of them are merged (Dynamo §4.4).
+
+use std::collections::BTreeMap;
+use std::fmt;
+use std::sync::Arc;
+
+use crate::ids::ClientId;
+use crate::kit::Ticket;
+
+pub(super) type Text = Arc<str>;
+
+/// For each life of a client, the number of its last write that is included.
+///
+/// Dynamo counts by coordinator. Counting by client is exact, and makes a repeated message harmless.
+pub(super) type VectorClock = BTreeMap<(ClientId, u64), u64>;
+
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub(crate) struct Version {
+    /// The write that made it.
+    pub(super) ticket: Ticket,
+    /// A tombstone has none.
+    pub(super) value: Option<Text>,
+    /// This write, and all that its writer had seen of the key.
+    pub(super) clock: Arc<VectorClock>,
+    /// The coordinator's time of day, in milliseconds.
+    pub(super) timestamp: u64,
+}
+
+/// Decides which of two versions replaces the other.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub(crate) enum Resolution {
+    VectorClocks,
+    LastWriter,
+    /// Of two equal times, the version that came first stays.
+    LastWriterWithTies,
+}
+
+impl Resolution {
+    fn covers(self, one: &Version, other: &Version) -> bool {
+        match self {
+            Self::VectorClocks => {
+                let seen = one.clock.get(&(other.ticket.client, other.ticket.life));
+                seen.is_some_and(|it| *it >= other.ticket.number)
+            }
+            Self::LastWriter => (one.timestamp, one.ticket) >= (other.timestamp, other.ticket),
+            Self::LastWriterWithTies => one.timestamp >= other.timestamp,
+        }
+    }
+}
+
+/// The versions of one key, of which none replaces another. They are sorted by ticket.
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
+pub(crate) struct Versions(pub(super) Vec<Version>);
+
+impl Versions {
+    /// The first version of `other` that is neither here nor replaced by one that is.
+    pub(super) fn lacks<'a>(&self, other: &'a Self, by: Resolution) -> Option<&'a Version> {
+        other.0.iter().find(|it| !self.covers(it, by))
+    }
+
+    pub(super) fn covers(&self, version: &Version, by: Resolution) -> bool {
+        self.0.iter().any(|own| by.covers(own, version))
+    }
+
+    pub(super) fn merge(&mut self, other: &Self, by: Resolution) {
+        for version in &other.0 {
+            if !self.covers(version, by) {
+                self.0.retain(|own| !by.covers(version, own));
+                self.0.push(version.clone());
+            }
+        }
+        self.0.sort_by_key(|it| it.ticket);
+    }
+
+    pub(super) fn values(&self) -> impl Iterator<Item = &str> {
+        self.0.iter().filter_map(|it| it.value.as_deref())
+    }
+}
+
+impl fmt::Display for Version {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match &self.value {
+            Some(value) => write!(f, "{value:?}"),
+            None => f.write_str("deleted"),
+        }
+    }
+}
+
+/// `"milk" and "eggs"`
+impl fmt::Display for Versions {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let texts: Vec<_> = self.0.iter().map(Version::to_string).collect();
+        match texts[..] {
+            [] => f.write_str("nothing"),
+            _ => f.write_str(&texts.join(" and ")),
+        }
+    }
+}
