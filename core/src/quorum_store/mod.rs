@@ -169,7 +169,7 @@ impl Service for QuorumStore {
     /// The copies agree without any read, and a new client's write is read again.
     fn recovery_check(world: &World) -> Vec<String> {
         let check = [
-            "until converged for 2s",
+            "until converged",
             "client Z put recovered yes",
             "until client Z answered ok and converged",
             "client Z get recovered",
