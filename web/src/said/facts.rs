@@ -13,7 +13,7 @@ use quorumscope_core::zab::Pair;
 use crate::input::intent::Target;
 use crate::said::members;
 use crate::said::offers;
-use crate::said::zab_facts;
+use crate::said::{slots, zab_facts};
 
 /// A named value.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -100,6 +100,11 @@ pub fn runs_down(name: &str) -> bool {
 }
 
 fn of_server(server: &ServerView) -> Vec<Fact> {
+    if slots::has_slots(server) {
+        let mut facts = slots::of_server(server);
+        facts.extend(of_machine(server));
+        return facts;
+    }
     let mut facts = match server.protocol.spec().replication {
         Replication::Raft => of_replica(server),
         Replication::Zab => server
@@ -435,6 +440,9 @@ fn of_entry(view: &View, server: ServerId, index: u64) -> Option<Vec<Fact>> {
         ]);
     }
     let entry = server.log.iter().find(|entry| entry.index == index)?;
+    if slots::has_slots(server) {
+        return Some(slots::of_slot(view, entry));
+    }
     let yes = |holds: bool| if holds { "yes" } else { "no" };
     // Each server of a small system has a log of its own, which is not a copy of another one.
     if offers::is_system(view) {

@@ -9,5 +9,6 @@ pub mod offers;
 pub mod operators;
 pub(crate) mod scene;
 pub(crate) mod shell;
+pub(crate) mod slots;
 pub(crate) mod watches;
 pub mod zab_facts;

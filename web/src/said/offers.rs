@@ -415,7 +415,7 @@ fn is_etcd(view: &View) -> bool {
 /// Why what a lecturer does under Raft cannot be done here.
 pub fn has_no_meaning(view: &View, wanted: Favourite) -> Option<&'static str> {
     let of_timers = matches!(wanted, Favourite::SpreadTimers | Favourite::AlignTimers);
-    match view.protocol.spec().replication {
+    match view.protocol.spec().timers_like() {
         Replication::Raft => None,
         Replication::Zab => of_timers.then_some(
             "Under Zab a vote is compared and not granted: the best history wins, whoever begins, and no vote is split.",

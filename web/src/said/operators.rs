@@ -11,7 +11,13 @@ use crate::said::offers::{self, Offer, gentle};
 pub fn offers(view: &View, server: &ServerView) -> Vec<Offer> {
     let mut of_leader = Vec::new();
     let mut of_log = None;
-    if server.up {
+    if server.up && crate::said::slots::has_slots(server) {
+        let line = format!("snapshot {}", server.id);
+        of_log = Some(gentle("Take a snapshot", line).in_group(offers::DISK));
+        let may_start = server.timer.is_some() && !server.paused;
+        of_leader
+            .extend(may_start.then(|| gentle("Start phase 1", format!("timeout {}", server.id))));
+    } else if server.up {
         let line = format!("snapshot {}", server.id);
         of_log = Some(gentle("Take a snapshot", line).in_group(offers::DISK));
         leadership(view, server, &mut of_leader);

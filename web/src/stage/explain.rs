@@ -152,6 +152,9 @@ fn timer(server: &ServerView) -> Option<String> {
     if let Some(timer) = server.timer {
         let left = left(timer);
         return Some(match (server.protocol.spec().replication, server.role) {
+            _ if crate::said::slots::has_slots(server) => format!(
+                "{id}'s election timer: {left} left. When it runs out, {id} asks for promises of a higher ballot."
+            ),
             (Replication::Own, _) => system_timer(id.into(), &left, server.system.as_ref()?),
             (Replication::Zab, _) => {
                 format!("If {id} hears nothing from its leader for {left}, it looks for a new one.")

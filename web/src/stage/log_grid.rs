@@ -25,6 +25,7 @@ use super::size::use_size;
 use crate::input::intent::{Intent, Target};
 use crate::number::num;
 use crate::run::log_window::{LogWindow, end_of};
+use crate::said::slots::has_slots;
 
 /// See [`LogGrid`].
 #[derive(Properties, Clone)]
@@ -153,7 +154,8 @@ fn members(view: &View) -> usize {
 /// Of a server that is down: the last entry of its log that all its running holders know to be committed.
 /// So a crashed server never seems to know more than a running one.
 fn settled(view: &View, server: &ServerView) -> u64 {
-    if server.up {
+    // Under Multi-Paxos a chosen slot says nothing about the values before it.
+    if server.up || has_slots(server) {
         return 0;
     }
     let is_settled = |index: u64, term: u64| {
@@ -233,6 +235,8 @@ fn picture(
     let (width, height) = (num(sheet.width), num(sheet.height(rows.len().max(members))));
     let label = if places.is_some() {
         "Transactions by server and zxid"
+    } else if props.view.servers.iter().any(has_slots) {
+        "Accepted values by server and slot"
     } else {
         "Log entries by server and index"
     };

@@ -7,10 +7,12 @@ use quorumscope_core::view::{EntryView, PeerView, ServerView, View};
 use yew::prelude::*;
 
 use super::log_sheet::Sheet;
+use super::log_slots;
 use super::log_words::{halves, name, on_snapshot};
 use super::{tab_index, term_class};
 use crate::lettering::{fitted, width};
 use crate::number::num;
+use crate::said::slots::{ballot_and_value, has_slots};
 
 /// See [`LogRow`].
 #[derive(Properties, Clone)]
@@ -124,15 +126,20 @@ fn cell(server: &ServerView, entry: &EntryView, props: &LogRowProps) -> Html {
         (props.selected == Some(entry.index)).then_some("selected"),
         is_in(props.lit).then_some("lit"),
     );
+    let label = if has_slots(server) {
+        log_slots::name(server, entry)
+    } else {
+        name(server.id, entry)
+    };
     html! {
         <g key={entry.index} {class} role="gridcell"
             transform={format!("translate({} 0)", num(sheet.left(entry.index)))}
             tabindex={tab_index(props.stop == Some(entry.index))}
-            aria-label={name(server.id, entry)} data-kind={entry.kind}
+            aria-label={label} data-kind={entry.kind}
             data-entry={format!("{}:{}", server.id, entry.index)}
             data-term={entry.term.to_string()} data-committed={entry.committed.to_string()}>
             <path class="cell" d={outline(sheet.entry(), sheet.cell, !entry.durable)} />
-            { words(entry, sheet) }
+            { words(server, entry, sheet) }
         </g>
     }
 }
@@ -152,13 +159,16 @@ fn outline(width: f64, height: f64, notched: bool) -> String {
     )
 }
 
-/// The number of the term, and behind it as much of the operation as there is room for.
-fn words(entry: &EntryView, sheet: &Sheet) -> Html {
+/// The number of the term, or the ballot, and behind it as much of the operation as there is room for.
+fn words(server: &ServerView, entry: &EntryView, sheet: &Sheet) -> Html {
     let y = middle(sheet);
     // A record of a small system has a colour and no number.
-    let term = match entry.kind {
-        "record" => String::new(),
-        _ => entry.term.to_string(),
+    let ballot = ballot_and_value(entry).filter(|_| has_slots(server) && sheet.words);
+    let (term, label) = match (entry.kind, ballot) {
+        ("record", _) => (String::new(), &*entry.label),
+        ("hole", _) => (String::new(), "hole"),
+        (_, Some((ballot, value))) => (ballot.to_owned(), value),
+        (_, None) => (entry.term.to_string(), &*entry.label),
     };
     if !sheet.words {
         let x = num(sheet.entry() / 2.0).to_string();
@@ -173,7 +183,7 @@ fn words(entry: &EntryView, sheet: &Sheet) -> Html {
         0.0
     };
     let room = sheet.entry() - begins - ring - edge;
-    let operation = fitted(&entry.label, room, sheet.letters);
+    let operation = fitted(label, room, sheet.letters);
     html! {
         <>
             <text {y}>

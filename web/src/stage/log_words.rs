@@ -4,8 +4,10 @@ use quorumscope_core::ids::ServerId;
 use quorumscope_core::view::{EntryView, PeerView, ServerView, View, meaning_of};
 use quorumscope_core::zab::Pair;
 
+use super::log_slots;
 use crate::input::intent::Target;
 use crate::said::offers;
+use crate::said::slots::has_slots;
 
 /// An explanation beside a pointer.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -29,6 +31,14 @@ pub(crate) fn hint(
     };
     let server = view.servers.get(server.position())?;
     match index {
+        None if has_slots(server) => Some(log_slots::of_log(server)),
+        Some(index) if has_slots(server) && index <= server.snapshot.base => {
+            Some(log_slots::of_snapshot(server))
+        }
+        Some(index) if has_slots(server) => {
+            let entry = server.log.iter().find(|entry| entry.index == index)?;
+            Some(log_slots::of_slot(server, entry))
+        }
         None if offers::is_system(view) => Some(of_records(server)),
         None => Some(of_log(server, known)),
         Some(index) if index <= server.snapshot.base => Some(of_snapshot(server)),

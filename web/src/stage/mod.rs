@@ -23,6 +23,7 @@ mod log_grid;
 mod log_hands;
 mod log_row;
 mod log_sheet;
+mod log_slots;
 mod log_words;
 mod marks;
 mod message;

@@ -11,7 +11,7 @@ use crate::widgets::clock;
 
 /// What a wedge is called. Zab has no election timers.
 pub(crate) const fn name_of_timer(runs: Protocol) -> &'static str {
-    match runs.spec().replication {
+    match runs.spec().timers_like() {
         Replication::Raft => "election timer",
         Replication::Zab => "timer for its leader",
         Replication::Own => "waits for an answer",
@@ -39,7 +39,7 @@ pub(crate) fn explain(diagram: &Diagram, thing: Thing, runs: Protocol) -> Option
             let mut timers = diagram.running.iter().chain(&diagram.timers);
             let timer = timers.find(|it| (it.server, it.set) == (server, set))?;
             Some((
-                match runs.spec().replication {
+                match runs.spec().timers_like() {
                     Replication::Own => format!("{server} waits for an answer"),
                     _ => format!("{server}'s {}", name_of_timer(runs)),
                 },
@@ -82,7 +82,7 @@ pub(crate) fn explain(diagram: &Diagram, thing: Thing, runs: Protocol) -> Option
 /// What a timer is for, and what came of it.
 fn of_timer(timer: &Wedge, now: Time, runs: Protocol) -> String {
     let (set, rings) = (clock(timer.set), clock(timer.rings));
-    let then = match runs.spec().replication {
+    let then = match runs.spec().timers_like() {
         Replication::Raft => "stands for election",
         Replication::Zab => "looks for a new leader",
         Replication::Own => {
