@@ -29,6 +29,8 @@ pub(crate) enum Task {
     Run(Run),
     /// Runs an ensemble in real time, for real ZooKeeper clients to connect to.
     Serve(crate::serve::Serve),
+    /// Serves the course or your own chapters, or writes them as a site.
+    Course(crate::course::Course),
     /// Checks scripts and the pages of a course, and says everything that is wrong with them.
     Check(Check),
     /// Runs a script under both protocols and says in what they differ.

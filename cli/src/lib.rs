@@ -8,12 +8,15 @@ mod bench;
 mod check;
 mod compare;
 pub mod conform;
+mod control;
+mod course;
 pub mod document;
 pub mod examination;
 pub mod fuzz;
 mod grade;
 mod link;
 mod narration;
+mod page;
 mod picture;
 mod rules;
 mod run;
@@ -53,6 +56,7 @@ pub fn main() -> ExitCode {
     let verdict = match Args::parse().task {
         Task::Run(task) => run::run(&task),
         Task::Serve(task) => serve::serve(&task),
+        Task::Course(task) => course::course(&task),
         Task::Check(task) => check::check(&task),
         Task::Compare(task) => compare::compare(&task),
         Task::Picture(task) => picture::picture(&task),

@@ -10,7 +10,7 @@ use clap::builder::{PossibleValuesParser, TypedValueParser};
 use quorumscope_core::server::Protocol;
 use quorumscope_gateway::{Gateway, Handle, Notice, Plan, PlanError};
 
-use crate::{Verdict, print_line, source};
+use crate::{Verdict, control, print_line, source};
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct Serve {
@@ -34,6 +34,8 @@ pub(crate) struct Serve {
     /// Run the lines of the standard input, such as "crash leader", and stop at its end.
     #[arg(long)]
     console: bool,
+    #[command(flatten)]
+    control: control::Options,
 }
 
 fn protocol() -> impl TypedValueParser<Value = Protocol> {
@@ -57,6 +59,7 @@ fn try_serve(task: &Serve) -> Result<Verdict, String> {
     };
     let plan = Plan::read(&text, task.protocol, task.fast).map_err(|error| place(name, &error))?;
     let gateway = Gateway::start(plan, task.bind, task.port).map_err(|error| error.to_string())?;
+    let addresses = control::start(&task.control, &gateway, task.port == 0)?;
     if let Some(path) = &task.save {
         // A path that cannot be written must not show only after an hour's work.
         let opened = OpenOptions::new().append(true).create(true).open(path);
@@ -67,6 +70,14 @@ fn try_serve(task: &Serve) -> Result<Verdict, String> {
     print_line(
         "This ensemble is simulated, for teaching and tests, and keeps no data. Ctrl-C stops it.",
     );
+    for line in addresses {
+        // The console's output has one line for each line of its input.
+        if task.console {
+            eprintln!("{line}");
+        } else {
+            print_line(&line);
+        }
+    }
     if task.console {
         let handle = gateway.handle();
         thread::spawn(move || console(&handle));
@@ -85,6 +96,13 @@ fn try_serve(task: &Serve) -> Result<Verdict, String> {
     if let Some(path) = &task.save {
         fs::write(path, &outcome.recording).map_err(|error| cannot_save(path, &error))?;
         print_line(&format!("Saved the recording to {}", path.display()));
+    }
+    if task.file.is_some() && !task.console {
+        print_line(if outcome.has_failed {
+            "The run has failed, at the lines above."
+        } else {
+            "Nothing has failed."
+        });
     }
     Ok(if outcome.has_failed {
         Verdict::Violated

@@ -10,9 +10,11 @@
 //! | `run`, `names`, `recording` | the world with its programs, without I/O |
 //! | `connection`, `engine` | sockets and the event loop |
 //! | `gateway`, `handle` | what other threads can do |
+//! | [`control`] | HTTP and WebSocket, for the page and for tests |
 
 mod codec;
 mod connection;
+pub mod control;
 mod engine;
 mod gateway;
 mod handle;

@@ -1,0 +1,33 @@
+//! Lists the files of the built page, if `QUORUMSCOPE_PAGE` names its folder, so that they become part of the program.
+//! `cargo xtask program` sets the variable.
+
+use std::fmt::Write as _;
+use std::path::Path;
+use std::{env, fs, io};
+
+fn main() -> io::Result<()> {
+    println!("cargo::rerun-if-env-changed=QUORUMSCOPE_PAGE");
+    let mut entries = String::new();
+    if let Some(folder) = env::var_os("QUORUMSCOPE_PAGE") {
+        println!("cargo::rerun-if-changed={}", folder.display());
+        list(Path::new(&folder), "", &mut entries)?;
+    }
+    let out = env::var_os("OUT_DIR").ok_or(io::ErrorKind::NotFound)?;
+    fs::write(Path::new(&out).join("page.rs"), format!("&[{entries}]"))
+}
+
+fn list(folder: &Path, prefix: &str, entries: &mut String) -> io::Result<()> {
+    let paths = fs::read_dir(folder)?.map(|entry| entry.map(|entry| entry.path()));
+    let mut paths = paths.collect::<io::Result<Vec<_>>>()?;
+    paths.sort();
+    for path in paths {
+        let name = format!("{prefix}{}", path.file_name().unwrap_or_default().display());
+        if path.is_dir() {
+            list(&path, &format!("{name}/"), entries)?;
+        } else {
+            let path = std::path::absolute(path)?.display().to_string();
+            let _ = writeln!(entries, "({name:?}, include_bytes!({path:?})),");
+        }
+    }
+    Ok(())
+}

@@ -1,0 +1,147 @@
+//! `quorumscope course`: serves or writes this project's course, or a lecturer's own chapters.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::sync::{Mutex, PoisonError};
+use std::time::SystemTime;
+
+use quorumscope_gateway::control::Server;
+use quorumscope_site::{self as site, Files, Picture, Wanted};
+
+use crate::args::Check;
+use crate::page::{self, Page};
+use crate::source::{self, MAX_FILE_BYTES};
+use crate::{Verdict, check, print_line};
+
+#[derive(clap::Args, Debug)]
+pub(crate) struct Course {
+    /// A folder with your own chapters in Markdown. Without it, the course of QuorumScope.
+    folder: Option<PathBuf>,
+    /// Write the site into this folder, instead of serving it.
+    #[arg(short, long, value_name = "FOLDER")]
+    output: Option<PathBuf>,
+    /// The port on loopback. Without it, 8080 or any that is free.
+    #[arg(long, conflicts_with = "output")]
+    port: Option<u16>,
+    /// The built page, for a program that does not have it inside.
+    #[arg(long, value_name = "FOLDER")]
+    page: Option<PathBuf>,
+}
+
+pub(crate) fn course(task: &Course) -> Verdict {
+    run(task).unwrap_or_else(|error| {
+        eprintln!("{error}");
+        Verdict::Unusable
+    })
+}
+
+fn run(task: &Course) -> Result<Verdict, String> {
+    let mut page = page::load(task.page.as_deref())?.ok_or(page::MISSING)?;
+    if task.folder.is_some() {
+        page.retain(|path, _| site::is_shared(path));
+        if !cfg!(feature = "picture") {
+            eprintln!(
+                "This build cannot draw, so figures get no still pictures for paper. Build it with `--features picture`."
+            );
+        }
+    }
+    let own = task.folder.as_deref().map(Own::build).transpose()?;
+    let Some(output) = &task.output else {
+        return serve(page, own, task.port);
+    };
+    let verdict = own.as_ref().map_or(Verdict::Held, |own| own.verdict);
+    let shared = page
+        .into_iter()
+        .map(|(path, file)| (path, file.into_owned()));
+    let files = shared.chain(own.into_iter().flat_map(|own| own.files));
+    site::write(&files.collect(), output).map_err(|error| format!("{error:#}"))?;
+    print_line(&format!(
+        "The site is in {}. Open its index.html, or copy the folder to any web host.",
+        output.display()
+    ));
+    Ok(verdict)
+}
+
+fn serve(page: Page, own: Option<Own>, port: Option<u16>) -> Result<Verdict, String> {
+    let server =
+        Server::bind(port).map_err(|error| format!("{error} Choose another with --port."))?;
+    print_line(&format!(
+        "The course is at {}  (Ctrl-C ends it)",
+        server.address()
+    ));
+    let own = own.map(Mutex::new);
+    let find = move |path: &str| {
+        if let Some(own) = &own {
+            let mut own = own.lock().unwrap_or_else(PoisonError::into_inner);
+            own.refresh().inspect_err(|error| eprintln!("{error}"))?;
+            if let Some(file) = own.files.get(path) {
+                return Ok(Some(file.clone()));
+            }
+        }
+        Ok(page.get(path).map(|file| file.to_vec()))
+    };
+    server.run(find, None).map_err(|error| error.to_string())?;
+    Ok(Verdict::Held)
+}
+
+/// A lecturer's chapters, as they were last built.
+struct Own {
+    folder: PathBuf,
+    files: Files,
+    /// What `check` has found.
+    verdict: Verdict,
+    stamps: Vec<Option<SystemTime>>,
+}
+
+impl Own {
+    /// Checks and builds the chapters. A figure with a mistake does not stop the build, because its page shows the mistake.
+    fn build(folder: &Path) -> Result<Self, String> {
+        let chapters = site::chapter_files(folder).map_err(|error| format!("{error:#}"))?;
+        let verdict = check::check(&Check {
+            files: chapters.iter().map(|it| it.display().to_string()).collect(),
+            save: None,
+            against: None,
+        });
+        let read = |path: &Path| {
+            let text = source::read_path(path, MAX_FILE_BYTES);
+            text.map_err(|error| format!("{}: {error}", path.display()))
+        };
+        let files = site::build_own(folder, &read, &|wanted| Ok(draw(wanted)));
+        let files = files.map_err(|error| format!("{error:#}"))?;
+        Ok(Self {
+            folder: folder.to_owned(),
+            stamps: stamps(folder, &files),
+            files,
+            verdict,
+        })
+    }
+
+    /// Builds the chapters again if a file has changed.
+    fn refresh(&mut self) -> Result<(), String> {
+        if stamps(&self.folder, &self.files) != self.stamps {
+            *self = Self::build(&self.folder)?;
+        }
+        Ok(())
+    }
+}
+
+/// When each source of a site was last changed.
+fn stamps(folder: &Path, files: &Files) -> Vec<Option<SystemTime>> {
+    let entries = fs::read_dir(folder).into_iter().flatten().flatten();
+    let attached = files.keys().map(|name| folder.join(name));
+    let paths = entries.map(|entry| entry.path()).chain(attached);
+    paths
+        .map(|path| fs::metadata(path).ok()?.modified().ok())
+        .collect()
+}
+
+#[cfg(feature = "picture")]
+fn draw(wanted: &[Wanted]) -> Vec<Option<Picture>> {
+    let draw = |(place, wanted)| quorumscope_picture::for_chapter(wanted, place).ok();
+    wanted.iter().enumerate().map(draw).collect()
+}
+
+#[cfg(not(feature = "picture"))]
+fn draw(_: &[Wanted]) -> Vec<Option<Picture>> {
+    Vec::new()
+}

@@ -1,0 +1,50 @@
+//! The built page: inside the program, or in a folder.
+
+use std::borrow::Cow;
+use std::collections::BTreeMap;
+use std::fs;
+use std::io;
+use std::path::Path;
+
+/// The page's files by their paths. Those inside the program take no memory until a browser asks for them.
+pub(crate) type Page = BTreeMap<String, Cow<'static, [u8]>>;
+
+/// The files that `build.rs` has found.
+static INSIDE: &[(&str, &[u8])] = include!(concat!(env!("OUT_DIR"), "/page.rs"));
+
+/// A file that only a built page has.
+const LANDMARK: &str = "quorum-scope.js";
+
+/// What a program without the page says.
+pub(crate) const MISSING: &str = "This build has no page inside: unpack quorum-scope.zip of the same release, and add `--page FOLDER`.";
+
+/// The files of the page in `folder`, or else of the page inside the program, if it has one.
+pub(crate) fn load(folder: Option<&Path>) -> Result<Option<Page>, String> {
+    let Some(folder) = folder else {
+        let files = INSIDE.iter();
+        let files = files.map(|(name, bytes)| ((*name).to_owned(), Cow::Borrowed(*bytes)));
+        return Ok((!INSIDE.is_empty()).then(|| files.collect()));
+    };
+    let shown = folder.display();
+    if !folder.join(LANDMARK).is_file() {
+        return Err(format!(
+            "{shown} has no {LANDMARK}, so it is not the page. Name the folder that quorum-scope.zip unpacks into."
+        ));
+    }
+    let mut files = Page::new();
+    read(folder, "", &mut files).map_err(|error| format!("{shown}: {error}"))?;
+    Ok(Some(files))
+}
+
+fn read(folder: &Path, prefix: &str, files: &mut Page) -> io::Result<()> {
+    for entry in fs::read_dir(folder)? {
+        let entry = entry?;
+        let name = format!("{prefix}{}", entry.file_name().display());
+        if entry.file_type()?.is_dir() {
+            read(&entry.path(), &format!("{name}/"), files)?;
+        } else {
+            files.insert(name, fs::read(entry.path())?.into());
+        }
+    }
+    Ok(())
+}

@@ -1,0 +1,172 @@
+//! `quorumscope course` on a lecturer's own chapters.
+
+use std::fs;
+use std::io::{BufRead, BufReader, Read, Write};
+use std::net::TcpStream;
+use std::path::{Path, PathBuf};
+use std::process::{Child, Command, Stdio};
+
+const FIGURE: &str = "```quorumscope\nid four\nshow ring\n\nservers 3\n```\n\n\
+                      Up to [300](<#four: election-timeout 150ms..{150..600}ms>) ms.\n";
+
+fn chapter(title: &str, text: &str) -> String {
+    format!("---\ntitle: {title}\npart: Mine\nminutes: 2\nquestion: Why?\n---\n\n{text}\n")
+}
+
+/// A folder with `files` in `lectures/`, and a stand-in for the built page in `page/`.
+fn folder(name: &str, files: &[(&str, &str)]) -> PathBuf {
+    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("course-{name}"));
+    let _ = fs::remove_dir_all(&folder);
+    let page = [
+        "quorum-scope.js",
+        "present.js",
+        "laboratory.html",
+        "elections.html",
+        "examination.js",
+    ];
+    let page = page.map(|name| (format!("page/{name}"), "built"));
+    let own = files
+        .iter()
+        .map(|(name, text)| (format!("lectures/{name}"), *text));
+    for (name, text) in own.chain(page) {
+        let path = folder.join(name);
+        fs::create_dir_all(path.parent().unwrap()).unwrap();
+        fs::write(path, text).unwrap();
+    }
+    folder
+}
+
+fn course(folder: &Path) -> Command {
+    let mut command = Command::new(env!("CARGO_BIN_EXE_quorumscope"));
+    command
+        .current_dir(folder)
+        .args(["course", "lectures", "--page", "page"]);
+    command
+}
+
+/// What a build into `site/` says, and its exit code.
+fn build(folder: &Path) -> (String, Option<i32>) {
+    let run = course(folder).args(["--output", "site"]).output().unwrap();
+    let said = [run.stdout, run.stderr].concat();
+    (String::from_utf8(said).unwrap(), run.status.code())
+}
+
+#[test]
+fn a_site_has_the_lecturers_chapters_and_linked_files_and_nothing_private() {
+    let folder = folder(
+        "whole",
+        &[
+            (
+                "10-locks.md",
+                &chapter("Locks & <leases>", "![A map](img/map.svg)"),
+            ),
+            (
+                "2-votes.md",
+                &chapter("Votes", FIGURE).replace('\n', "\r\n"),
+            ),
+            ("index.md", "# Systems 101\n\nWelcome."),
+            ("README.md", "Notes"),
+            ("_draft.md", "Not yet"),
+            ("img/map.svg", "<svg/>"),
+            ("solutions.txt", "42"),
+        ],
+    );
+    let (said, code) = build(&folder);
+    assert_eq!(code, Some(0), "{said}");
+    let names = fs::read_dir(folder.join("site")).unwrap();
+    let mut names: Vec<_> = names.map(|it| it.unwrap().file_name()).collect();
+    names.sort();
+    let expected =
+        "img index.html laboratory.html locks.html present.js quorum-scope.js votes.html";
+    assert_eq!(names.join(" ".as_ref()), expected);
+    let read = |name: &str| fs::read_to_string(folder.join("site").join(name)).unwrap();
+    assert_eq!(read("img/map.svg"), "<svg/>");
+    assert!(read("index.html").contains("<title>Systems 101"));
+    let votes = read("votes.html");
+    for part in [
+        "1 of 2",
+        "Next: Locks &amp; &lt;leases&gt;",
+        "present.js",
+        "numbers.js",
+        "<code>id four",
+    ] {
+        assert!(votes.contains(part), "{part} in {votes}");
+    }
+    assert_eq!(votes.contains("<svg"), cfg!(feature = "picture"));
+}
+
+#[test]
+fn a_mistake_is_named_and_only_one_that_loses_a_page_stops_the_build() {
+    let good = chapter("Votes", "Text");
+    let wrong_figure = chapter("Votes", &FIGURE.replace("servers 3", "severs 3"));
+    for (files, words, expected) in [
+        (&[("notes.txt", "")][..], "lectures has no chapters", 2),
+        (
+            &[("1-a.md", "# No head")],
+            "1-a.md:1: A chapter begins with its head",
+            2,
+        ),
+        (
+            &[("1-a.md", &good), ("2-A.md", &good)],
+            "becomes the page a.html, too",
+            2,
+        ),
+        (
+            &[("1-laboratory.md", &good)],
+            "has its own page laboratory.html",
+            2,
+        ),
+        (&[("01.md", &good)], "must not be empty", 2),
+        (&[("1-a.md", &wrong_figure)], "1-a.md:12:1:", 1),
+    ] {
+        let folder = folder("wrong", files);
+        let (said, code) = build(&folder);
+        assert!(said.contains(words), "{said}");
+        assert_eq!(code, Some(expected), "{said}");
+        assert_eq!(folder.join("site").exists(), expected == 1, "{said}");
+    }
+}
+
+/// Ends its process when the test ends.
+struct Running(Child);
+
+impl Drop for Running {
+    fn drop(&mut self) {
+        let _ = self.0.kill().and_then(|()| self.0.wait());
+    }
+}
+
+#[test]
+fn a_served_chapter_follows_its_file() {
+    let folder = folder(
+        "served",
+        &[("1-a.md", &chapter("First", "")), ("secret.txt", "42")],
+    );
+    let mut command = course(&folder);
+    command.args(["--port", "0"]).stdout(Stdio::piped());
+    let mut server = Running(command.spawn().unwrap());
+    let mut lines = BufReader::new(server.0.stdout.take().unwrap()).lines();
+    let address = lines
+        .find_map(|line| Some(line.ok()?.split('/').nth(2)?.to_owned()))
+        .unwrap();
+    let get = |path: &str| {
+        let mut stream = TcpStream::connect(&address).unwrap();
+        write!(stream, "GET {path} HTTP/1.0\r\nHost: {address}\r\n\r\n").unwrap();
+        let mut answer = String::new();
+        stream.read_to_string(&mut answer).unwrap();
+        answer
+    };
+    assert!(get("/").contains(">First</a>"));
+    for path in [
+        "/secret.txt",
+        "/../lectures/secret.txt",
+        "/elections.html",
+        "/api/status",
+    ] {
+        assert!(get(path).starts_with("HTTP/1.0 404"), "{path}");
+    }
+    fs::write(folder.join("lectures/2-b.md"), "No head").unwrap();
+    assert!(get("/a.html").contains("2-b.md:1: A chapter begins"));
+    fs::write(folder.join("lectures/2-b.md"), chapter("Second", "")).unwrap();
+    assert!(get("/a.html").contains("Next: Second"));
+}

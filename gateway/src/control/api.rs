@@ -1,0 +1,162 @@
+//! The requests below `/api/`.
+
+use std::io;
+use std::sync::Arc;
+
+use http_body_util::{BodyExt, Limited};
+use hyper::{Method, StatusCode};
+use quorumscope_core::view::{Scope, View};
+use serde_json::json;
+use tokio::sync::{OwnedSemaphorePermit, Semaphore};
+use tokio::time::timeout;
+
+use super::{
+    REQUEST_TIMEOUT, Refusal, Request, Response, TEXT, blocking, guard, json_response, live,
+    response,
+};
+use crate::Handle;
+
+/// The size limit of the lines of one request, in bytes.
+const MAX_BODY: usize = 64 * 1024;
+/// The most requests whose lines run at once, and the most pages that follow the run.
+const MAX_RUNS: usize = 16;
+const MAX_PAGES: usize = 16;
+
+/// The control interface of an ensemble.
+pub struct Control {
+    pub(super) handle: Handle,
+    /// The ensemble's connection string.
+    pub(super) hosts: String,
+    /// Tells this run from an earlier one on the same port.
+    pub(super) run: String,
+    token: String,
+    runs: Arc<Semaphore>,
+    pages: Arc<Semaphore>,
+}
+
+impl Control {
+    /// Controls the ensemble with the connection string `hosts`. Without a `token`, it makes a random one.
+    pub fn new(handle: Handle, hosts: String, token: Option<String>) -> io::Result<Self> {
+        Ok(Self {
+            handle,
+            hosts,
+            run: random_name()?,
+            token: token.map_or_else(random_name, Ok)?,
+            runs: Arc::new(Semaphore::new(MAX_RUNS)),
+            pages: Arc::new(Semaphore::new(MAX_PAGES)),
+        })
+    }
+
+    /// The token that each request must carry.
+    pub fn token(&self) -> &str {
+        &self.token
+    }
+
+    pub(super) async fn answer(
+        self: Arc<Self>,
+        name: &str,
+        request: Request,
+    ) -> Result<Response, Refusal> {
+        guard::check_origin(request.headers())?;
+        // A browser cannot set a header of a WebSocket's request.
+        let in_address = live::parameter(&request, "token").filter(|_| name == "live");
+        guard::check_token(guard::bearer(request.headers()).or(in_address), &self.token)?;
+        let handle = self.handle.clone();
+        let stopped = |error| Refusal::new(StatusCode::SERVICE_UNAVAILABLE, error);
+        match (request.method().clone(), name) {
+            (Method::POST, "run") => {
+                let lines = read_body(request).await?;
+                let place = take(&self.runs, MAX_RUNS, "requests are running lines")?;
+                // The place is held until the lines are done, even if the client has left.
+                blocking(move || (run(&handle, &lines), place).0).await
+            }
+            (Method::GET, "status") => Ok(json_response(
+                StatusCode::OK,
+                &json!({ "hosts": self.hosts }),
+            )),
+            (Method::GET, "view") => {
+                let view = blocking(move || {
+                    handle.inspect(|world| json!(View::of(world, &Scope::default())))
+                });
+                Ok(json_response(
+                    StatusCode::OK,
+                    &view.await?.map_err(stopped)?,
+                ))
+            }
+            (Method::GET, "recording") => {
+                let script = blocking(move || handle.recording()).await?;
+                Ok(response(StatusCode::OK, TEXT, script.map_err(stopped)?))
+            }
+            (Method::GET, "live") => {
+                let place = take(&self.pages, MAX_PAGES, "pages follow this run")?;
+                live::accept(self, request, place)
+            }
+            _ => Err(Refusal::new(
+                StatusCode::NOT_FOUND,
+                "the requests are POST /api/run, and GET /api/status, /api/view, /api/recording and /api/live",
+            )),
+        }
+    }
+}
+
+/// 128 random bits in hexadecimal digits.
+fn random_name() -> io::Result<String> {
+    let mut bytes = [0; 16];
+    getrandom::fill(&mut bytes).map_err(|error| io::Error::other(error.to_string()))?;
+    Ok(format!("{:032x}", u128::from_be_bytes(bytes)))
+}
+
+fn take(
+    places: &Arc<Semaphore>,
+    limit: usize,
+    what: &str,
+) -> Result<OwnedSemaphorePermit, Refusal> {
+    places.clone().try_acquire_owned().map_err(|_| {
+        Refusal::new(
+            StatusCode::TOO_MANY_REQUESTS,
+            format!("{limit} {what} already, which is the limit"),
+        )
+    })
+}
+
+async fn read_body(request: Request) -> Result<String, Refusal> {
+    let body = timeout(
+        REQUEST_TIMEOUT,
+        Limited::new(request.into_body(), MAX_BODY).collect(),
+    )
+    .await;
+    let body = body.map_err(|_| {
+        let seconds = REQUEST_TIMEOUT.as_secs();
+        Refusal::new(
+            StatusCode::REQUEST_TIMEOUT,
+            format!("the body did not arrive within {seconds} s"),
+        )
+    })?;
+    let body = body.map_err(|_| {
+        let message = format!("the body is cut off, or has more than {MAX_BODY} bytes");
+        Refusal::new(StatusCode::PAYLOAD_TOO_LARGE, message)
+    })?;
+    String::from_utf8(body.to_bytes().into())
+        .map_err(|_| Refusal::new(StatusCode::BAD_REQUEST, "the body is not UTF-8"))
+}
+
+/// Runs lines in their order, up to the first that fails.
+fn run(handle: &Handle, lines: &str) -> Response {
+    let mut done = Vec::new();
+    let lines = lines.trim_start_matches('\u{feff}').replace("\r\n", "\n");
+    for (number, line) in (1_u32..).zip(lines.split(['\n', '\r'])) {
+        match handle.run(line) {
+            Ok(line) => done.extend((!line.is_empty()).then_some(line)),
+            Err(error) => {
+                let column = error.place().map(|(column, _)| column);
+                let error =
+                    json!({ "line": number, "column": column, "message": error.to_string() });
+                return json_response(
+                    StatusCode::UNPROCESSABLE_ENTITY,
+                    &json!({ "done": done, "error": error }),
+                );
+            }
+        }
+    }
+    json_response(StatusCode::OK, &json!({ "done": done }))
+}

@@ -1,0 +1,205 @@
+//! The control interface, as a test and as a browser use it.
+
+use std::io::{Read, Write};
+use std::net::{Ipv4Addr, TcpStream};
+use std::thread;
+
+use quorumscope_core::history::Player;
+use quorumscope_core::time::Time;
+use quorumscope_gateway::control::{Control, Server};
+use quorumscope_gateway::{Gateway, Plan};
+use serde_json::{Value, json};
+use tokio_tungstenite::tungstenite::{
+    self, HandshakeError, Message, WebSocket, client::IntoClientRequest,
+};
+
+const TOKEN: &str = "Authorization: Bearer test-token\r\n";
+
+/// An ensemble and its web server, on free ports.
+struct Served {
+    gateway: Gateway,
+    host: String,
+}
+
+impl Drop for Served {
+    fn drop(&mut self) {
+        self.gateway.handle().stop();
+    }
+}
+
+impl Served {
+    fn start() -> Self {
+        let plan = Plan::read("", None, false).unwrap();
+        let gateway = Gateway::start(plan, Ipv4Addr::LOCALHOST.into(), 0).unwrap();
+        let token = Some("test-token".to_owned());
+        let control = Control::new(gateway.handle(), gateway.connection_string(), token).unwrap();
+        let server = Server::bind(Some(0)).unwrap();
+        let host = server.address().split('/').nth(2).unwrap().to_owned();
+        let find = |path: &str| Ok((path == "index.html").then(|| b"the page".to_vec()));
+        thread::spawn(move || server.run(find, Some(control)));
+        Self { gateway, host }
+    }
+
+    /// Sends a request with these header lines, and with this server's name unless they have one.
+    fn ask(&self, request: &str, headers: &str, body: &[u8]) -> (u16, String) {
+        let host = format!("Host: {}\r\n", self.host);
+        let host = if headers.contains("Host") { "" } else { &host };
+        let head = format!(
+            "{request} HTTP/1.0\r\n{host}{headers}Content-Length: {}\r\n\r\n",
+            body.len()
+        );
+        let mut stream = TcpStream::connect(&self.host).unwrap();
+        stream.write_all(&[head.as_bytes(), body].concat()).unwrap();
+        let mut answer = String::new();
+        stream.read_to_string(&mut answer).unwrap();
+        let (head, body) = answer.split_once("\r\n\r\n").unwrap();
+        (head[9..12].parse().unwrap(), body.to_owned())
+    }
+
+    fn run(&self, lines: &str) -> (u16, Value) {
+        let (status, body) = self.ask("POST /api/run", TOKEN, lines.as_bytes());
+        (status, serde_json::from_str(&body).unwrap())
+    }
+
+    /// Opens the WebSocket as a page from `origin` would. An error is the status of the refusal.
+    fn follow(&self, query: &str, origin: &str) -> Result<WebSocket<TcpStream>, u16> {
+        let mut request = format!("ws://{}/api/live?{query}", self.host)
+            .into_client_request()
+            .unwrap();
+        request
+            .headers_mut()
+            .insert("origin", format!("http://{origin}").parse().unwrap());
+        match tungstenite::client(request, TcpStream::connect(&self.host).unwrap()) {
+            Ok((socket, _)) => Ok(socket),
+            Err(HandshakeError::Failure(tungstenite::Error::Http(it))) => Err(it.status().as_u16()),
+            Err(other) => panic!("{other}"),
+        }
+    }
+}
+
+fn next_update(socket: &mut WebSocket<TcpStream>) -> Value {
+    serde_json::from_str(socket.read().unwrap().to_text().unwrap()).unwrap()
+}
+
+#[test]
+fn lines_run_in_order_up_to_the_first_that_fails() {
+    let served = Served::start();
+    let done = json!({ "done": ["crash S1", "until S1 crashed"] });
+    assert_eq!(
+        served.run("\u{feff}crash S1\r\n\r\n# why\r\nuntil S1 crashed"),
+        (200, done)
+    );
+    let (status, answer) = served.run("restart S1\ncrash S9\ncrash S2");
+    assert_eq!((status, &answer["done"]), (422, &json!(["restart S1"])));
+    assert_eq!(
+        [&answer["error"]["line"], &answer["error"]["column"]],
+        [2, 7]
+    );
+    assert_eq!(served.run("expect all up").0, 200);
+    assert_eq!(served.run("expect S2 crashed").0, 422);
+
+    let (_, view) = served.ask("GET /api/view", TOKEN, b"");
+    assert_eq!(
+        serde_json::from_str::<Value>(&view).unwrap()["servers"][0]["up"],
+        true
+    );
+    let (_, recording) = served.ask("GET /api/recording", TOKEN, b"");
+    assert!(recording.contains(" restart S1\nend "), "{recording}");
+}
+
+#[test]
+fn a_request_that_fails_a_guard_or_a_limit_changes_nothing() {
+    let served = Served::start();
+    let with_token = |line: &str| format!("{TOKEN}{line}\r\n");
+    let crash = b"crash S1\n";
+    for (request, headers, body, expected) in [
+        ("POST /api/run", String::new(), &crash[..], 401),
+        ("POST /api/run", TOKEN.replace("token", "tokem"), crash, 401),
+        ("POST /api/run", TOKEN.replace("token", "tok"), crash, 401),
+        ("POST /api/run?token=test-token", String::new(), crash, 401),
+        ("GET /api/recording", String::new(), b"", 401),
+        (
+            "POST /api/run",
+            with_token("Origin: http://other.test"),
+            crash,
+            403,
+        ),
+        (
+            "POST /api/run",
+            with_token("Origin: http://127.0.0.1:1"),
+            crash,
+            403,
+        ),
+        ("POST /api/run", with_token("Origin: null"), crash, 403),
+        (
+            "POST /api/run",
+            with_token("Host: other.test\r\nOrigin: http://other.test"),
+            crash,
+            403,
+        ),
+        (
+            "GET /",
+            "Host: localhost.other.test\r\n".to_owned(),
+            b"",
+            403,
+        ),
+        ("GET /api/run", TOKEN.to_owned(), crash, 404),
+        ("GET /api/live", TOKEN.to_owned(), b"", 400),
+        ("POST /api/run", TOKEN.to_owned(), b"crash S1\n\xff", 400),
+        ("POST /api/run", TOKEN.to_owned(), &crash.repeat(7_282), 413),
+    ] {
+        let (status, answer) = served.ask(request, &headers, body);
+        assert_eq!(status, expected, "{request} {headers}");
+        assert!(answer.starts_with("{\"error\":{\"message\":"), "{answer}");
+    }
+    assert_eq!(
+        served.follow("token=test-token", "other.test").err(),
+        Some(403)
+    );
+    assert_eq!(served.follow("token=", &served.host).err(), Some(401));
+
+    let forwarded = with_token("Host: localhost:9\r\nOrigin: http://localhost:9");
+    assert_eq!(
+        served.ask("POST /api/run", &forwarded, b"expect all up").0,
+        200
+    );
+    assert_eq!(served.ask("GET /", "", b""), (200, "the page".to_owned()));
+
+    let pages: Vec<_> = (0..17)
+        .map(|_| served.follow("token=test-token", &served.host))
+        .collect();
+    assert!(pages[15].is_ok() && matches!(pages[16], Err(429)));
+}
+
+#[test]
+fn a_page_that_connects_again_goes_on_where_it_was_and_has_the_same_run() {
+    let served = Served::start();
+    served.run("crash S1");
+    let first = next_update(&mut served.follow("token=test-token", &served.host).unwrap());
+    let (header, lines) = first["text"].as_str().unwrap().split_once("\n\n").unwrap();
+    let mut player = Player::open(header).unwrap();
+    player.follow(lines, Time::ZERO).unwrap();
+
+    served.run("restart S1\nclient A create /a\nwait 300ms");
+    let query = |run: &str| format!("token=test-token&run={run}&offset={}", first["offset"]);
+    let mut socket = served
+        .follow(&query(first["run"].as_str().unwrap()), &served.host)
+        .unwrap();
+    player
+        .follow(
+            next_update(&mut socket)["text"].as_str().unwrap(),
+            Time::ZERO,
+        )
+        .unwrap();
+    socket.send(Message::text("")).unwrap();
+    assert_eq!(next_update(&mut socket)["text"], "");
+
+    let recording = served.gateway.handle().recording().unwrap();
+    player
+        .follow("", Player::open(&recording).unwrap().script_end().unwrap())
+        .unwrap();
+    assert_eq!(player.script(), recording);
+
+    let mut stale = served.follow(&query("earlier"), &served.host).unwrap();
+    assert_eq!(next_update(&mut stale)["from"], 0);
+}
