@@ -40,9 +40,33 @@ jobs:
       - uses: actions/checkout@v5
       - run: cargo xtask trunk
 
-  publish:
+  # The program for lecturers, around the page that the tests have built. Linux gets a static one, for any distribution.
+  program:
     if: github.event_name == 'push' && (github.ref_name == github.event.repository.default_branch || startsWith(github.ref, 'refs/tags/v'))
-    needs: [test, semver, trunk]
+    needs: test
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { os: ubuntu-latest, target: x86_64-unknown-linux-musl }
+          - { os: macos-latest, target: aarch64-apple-darwin }
+          - { os: macos-latest, target: x86_64-apple-darwin }
+          - { os: windows-latest, target: x86_64-pc-windows-msvc }
+    runs-on: ${{ matrix.os }}
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/download-artifact@v5
+        with:
+          name: page
+      - run: cargo xtask program --target=${{matrix.target}}
+      - uses: actions/upload-artifact@v4
+        with:
+          name: program-${{ matrix.target }}
+          path: target/package/quorumscope-*.zip
+          if-no-files-found: error
+
+  publish:
+    needs: [test, semver, trunk, program]
     runs-on: ubuntu-latest
     permissions:
       contents: write
@@ -56,5 +80,11 @@ jobs:
           name: page
       - if: github.ref_type == 'branch'
         run: cargo xtask publish
+      - if: github.ref_type == 'tag'
+        uses: actions/download-artifact@v5
+        with:
+          pattern: program-*
+          merge-multiple: true
+          path: target/package
       - if: github.ref_type == 'tag'
         run: cargo xtask release "$GITHUB_REF_NAME"

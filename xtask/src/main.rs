@@ -7,6 +7,7 @@ mod browser;
 mod build;
 mod clients;
 mod hosts;
+mod program;
 mod publish;
 mod scripts;
 mod semver;
@@ -24,7 +25,10 @@ const USAGE: &str = "\
 cargo xtask serve [--port N]    build the page, serve it on loopback, build it again when a file changes
 cargo xtask build [--quick]     build the page into the static folder dist/, as small as it gets
                                 --quick: for trying things out; soon there, and large
-cargo xtask package             build the page, and pack it: an archive for any folder, a package for npm
+cargo xtask package             build the page, and pack it: an archive for any folder, a package for npm,
+                                and the program quorumscope with the page inside
+cargo xtask program [--quick]   pack only the program, with the page that is in dist/; --quick: a debug build
+                                --target TRIPLE: for another system than this one
 cargo xtask test [--all]        run the checks: format scripts lint doc native kazoo page browser
                                 --all: also the slow ones: searches java wasm windows hosts
 cargo xtask test --only STEP    run only STEP (may be given more than once); the step semver runs only this way
@@ -40,6 +44,7 @@ enum Task {
     Serve { port: Option<u16> },
     Build { quick: bool },
     Package,
+    Program { quick: bool, triple: Option<String> },
     Trunk,
     Test { all: bool, only: Vec<String> },
     Shots(Vec<OsString>),
@@ -69,6 +74,10 @@ impl Task {
             "build" => Self::Build { quick: false },
             "trunk" => Self::Trunk,
             "package" => Self::Package,
+            "program" => Self::Program {
+                quick: false,
+                triple: None,
+            },
             "test" => Self::Test {
                 all: false,
                 only: Vec::new(),
@@ -83,7 +92,12 @@ impl Task {
         while let Some(argument) = arguments.next()? {
             match (&mut task, argument) {
                 (Self::Serve { port }, Long("port")) => *port = Some(arguments.value()?.parse()?),
-                (Self::Build { quick }, Long("quick")) => *quick = true,
+                (Self::Build { quick } | Self::Program { quick, .. }, Long("quick")) => {
+                    *quick = true
+                }
+                (Self::Program { triple, .. }, Long("target")) => {
+                    *triple = Some(arguments.value()?.string()?)
+                }
                 (Self::Test { all, .. }, Long("all")) => *all = true,
                 (Self::Test { only, .. }, Long("only")) => {
                     let step = arguments.value()?.string()?;
@@ -106,7 +120,8 @@ impl Task {
             Self::Build { quick: true } => build::prepare().and_then(|()| build::quick()),
             Self::Build { quick: false } => build::build(),
             Self::Trunk => trunk::check(),
-            Self::Package => build::package(),
+            Self::Package => build::package().and_then(|()| program::package(false, None)),
+            Self::Program { quick, triple } => program::package(quick, triple.as_deref()),
             Self::Test { all, only } => test::run_steps(all, &only),
             Self::Shots(options) => browser::shots(options),
             Self::Publish => publish::publish(),

@@ -1,0 +1,57 @@
+//! The program `quorumscope` with the page inside: all that a lecturer downloads.
+
+use crate::build::{self, PAGE};
+use anyhow::{Result, ensure};
+use std::env::consts::{ARCH, EXE_SUFFIX, OS};
+use std::fs;
+use std::path::Path;
+use xtask::shell::{command, run, target};
+use xtask::tools;
+
+/// Compiles the program around `dist/`, tries it, and packs it. `triple` names another target than this machine.
+pub(crate) fn package(quick: bool, triple: Option<&str>) -> Result<()> {
+    let dist = build::dist();
+    ensure!(dist.exists(), "there is no page yet: cargo xtask build");
+    let mut cargo = command("cargo", &["build", "--locked", "--package", "quorumscope"]);
+    cargo.args(["--features", "picture"]);
+    cargo.args((!quick).then_some("--release"));
+    let mut folder = target();
+    if let Some(triple) = triple {
+        tools::add_target(triple)?;
+        cargo.args(["--target", triple]);
+        folder.push(triple);
+        if triple.ends_with("msvc") {
+            // Windows does not come with the C runtime that the program would need otherwise.
+            cargo.env("RUSTFLAGS", "-C target-feature=+crt-static");
+        }
+    }
+    println!("Compiling the program with the page inside (several minutes)");
+    run(cargo.env("QUORUMSCOPE_PAGE", dist))?;
+    folder.push(if quick { "debug" } else { "release" });
+    let program = folder.join(format!("quorumscope{EXE_SUFFIX}"));
+    let arch = triple.and_then(|triple| triple.split('-').next());
+    let arch = arch.unwrap_or(ARCH);
+    if arch == ARCH {
+        try_out(&program)?;
+    }
+    let mut pack = command("cargo", &["run", "--locked"]);
+    pack.args(PAGE).args(["--", "program"]).arg(program);
+    run(pack.arg(format!("quorumscope-{OS}-{arch}.zip")))
+}
+
+/// Builds a site outside the checkout, which needs both the page and the code that draws.
+fn try_out(program: &Path) -> Result<()> {
+    const CHAPTER: &str = "---\ntitle: Trial\npart: One\nminutes: 1\nquestion: Does it work?\n---\n\n\
+                           ```quorumscope\nshow ring\n\nservers 3\n```\n";
+    let folder = std::env::temp_dir().join(format!("quorumscope-{}", std::process::id()));
+    fs::create_dir_all(&folder)?;
+    fs::write(folder.join("1-trial.md"), CHAPTER)?;
+    let mut course = std::process::Command::new(program);
+    course.args(["course", ".", "--output", "site"]);
+    run(course.current_dir(&folder))?;
+    let has_picture = fs::read_to_string(folder.join("site/trial.html"))?.contains("<svg");
+    let has_page = folder.join("site/quorumscope-web_bg.wasm").exists();
+    fs::remove_dir_all(&folder)?;
+    ensure!(has_picture && has_page, "the program builds no whole site");
+    Ok(())
+}
