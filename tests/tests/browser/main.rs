@@ -26,6 +26,7 @@ mod hosts;
 mod keys;
 mod laboratory;
 mod lesson;
+mod live;
 mod loading;
 mod log;
 mod one_screen;

@@ -47,6 +47,10 @@ impl App {
             self.desk.refused = None;
         }
         match action {
+            _ if model.forbids(&action) => model.notify(Notice {
+                title: "A live run cannot branch or start over.".to_owned(),
+                errors: vec!["Open Share, and try that on the copy behind its link.".to_owned()],
+            }),
             Action::Complete => {}
             Action::Intent(intent) => self.follow_in(model, intent, false),
             Action::Do(favourite) => self.favour(model, favourite),
@@ -384,7 +388,7 @@ fn travel(model: &mut Model, action: Action) {
         Action::Speed(speed) => return model.set_speed(speed),
         Action::Adapt => return model.playback.adapts = true,
         Action::Seek(to) => return model.seek(to),
-        Action::Live => return model.player_mut().go_live(),
+        Action::Live => return model.go_live(),
         Action::Rename(name) => return model.rename(&name),
         Action::Switch(branch) => return model.switch(branch),
         Action::Branch => return model.branch(),

@@ -101,6 +101,8 @@ pub fn mount(
         tell: RefCell::new(Callback::noop()),
         folder: OnceCell::new(),
     });
+    #[cfg(feature = "full")]
+    crate::page::live::attach(&shell);
     let props = AppProps {
         shell: shell.clone(),
         face,

@@ -32,6 +32,7 @@ use crate::panels::{members, scenarios, settings};
 use crate::run::action::{Action, Tab};
 use crate::run::desk::{Desk, Dialog, Refusal};
 use crate::run::draft::Draft;
+use crate::run::programs::Programs;
 use crate::run::scenarios::PLAIN;
 use crate::said::offers;
 use crate::stage::{LogGrid, Stage};
@@ -58,6 +59,7 @@ pub(crate) fn page(app: &App, shell: &Rc<Shell>) -> Html {
                 />
             </ContextProvider<OnResize>>
             <div class="strips">
+                <slot name="live-notice"></slot>
                 { warning_bar(&model.warnings(), on) }
                 <NoticeBar notices={model.notices().to_vec()} failures={app.snapshot.failures.clone()} on={on.clone()} />
                 { match &model.disaster {
@@ -77,7 +79,9 @@ pub(crate) fn page(app: &App, shell: &Rc<Shell>) -> Html {
                     </>
                 },
             } }
-            { panels(app) }
+            <ContextProvider<Programs> context={Programs::of(model.player().world())}>
+                { panels(app) }
+            </ContextProvider<Programs>>
             <Transport
                 shown={app.snapshot.clone()}
                 now={app.view.time}

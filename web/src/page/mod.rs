@@ -7,6 +7,8 @@ mod examples;
 pub(crate) mod figure;
 pub mod hands;
 pub(crate) mod layout;
+#[cfg(feature = "full")]
+pub mod live;
 mod pair;
 pub(crate) mod search;
 pub mod shell;

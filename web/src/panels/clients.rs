@@ -8,12 +8,14 @@ use yew::prelude::*;
 
 use super::call_form::CallForm;
 use super::histories;
+use super::offer;
 use super::operation::OperationForm;
 use super::parts::{badge, clock};
 use crate::fixed::Fixed;
 use crate::input::intent::{Intent, Target};
 use crate::run::action::Action;
 use crate::run::desk::Refusal;
+use crate::run::programs::Programs;
 use crate::run::snapshot::Snapshot;
 use crate::said::facts;
 use crate::said::{offers, watches};
@@ -37,6 +39,7 @@ pub struct ClientsProps {
 #[function_component]
 pub fn Clients(props: &ClientsProps) -> Html {
     let view = &props.shown.view;
+    let programs = use_context::<Programs>().unwrap_or_default();
     let start = offers::free_client(view).map(|id| {
         let on = props.on.clone();
         html! { <button type="button" onclick={move |_: MouseEvent| on.emit(Action::Intent(Intent::Run(format!("client {id}"))))}>{ format!("Start client {id}") }</button> }
@@ -56,7 +59,7 @@ pub fn Clients(props: &ClientsProps) -> Html {
                 if has_znodes {
                     { histories::histories(view) }
                 }
-                { for view.clients.iter().map(|client| of_client(props, client)) }
+                { for view.clients.iter().map(|client| of_client(props, client, &programs)) }
                 <p class="start">{ start }</p>
             </div>
             if has_znodes {
@@ -68,7 +71,8 @@ pub fn Clients(props: &ClientsProps) -> Html {
     }
 }
 
-fn of_client(props: &ClientsProps, client: &ClientView) -> Html {
+fn of_client(props: &ClientsProps, client: &ClientView, programs: &Programs) -> Html {
+    let faults = programs.offers(&props.shown.view, client.id);
     let select = {
         let (on, target) = (props.on.clone(), Target::Client(client.id));
         move |_: MouseEvent| on.emit(Action::Intent(Intent::Select(target.clone())))
@@ -79,13 +83,16 @@ fn of_client(props: &ClientsProps, client: &ClientView) -> Html {
         .map_or_else(|| "no server".to_owned(), |server| server.to_string());
     html! {
         <article key={client.id.to_string()} class={classes!("one-client", client_class(client.id), lit.then_some("lit"))} data-state={client.state}>
-            <h2><button type="button" onclick={select}>{ "Client " }{ badge(client.id) }</button></h2>
+            <h2><button type="button" onclick={select}>{ if faults.is_some() { "Program " } else { "Client " } }{ badge(client.id) }</button></h2>
             <p class="session">
                 <b>{ facts::client_state(client) }</b>{ " · " }{ server }
                 if let Some(session) = &client.session {
                     { " · " }{ worded("session") }{ " " }<code>{ session }</code>
                 }
             </p>
+            if let Some(faults) = &faults {
+                <p class="faults">{ for faults.iter().map(|fault| offer::button(fault, None, &props.on, fault.label.clone().into())) }</p>
+            }
             { lifetimes(props, client) }
             if let Some(watches) = watches::fact_of(&props.shown.view, &Target::Client(client.id), &props.shown.watches) {
                 <p class="session">{ "watches " }{ watches.value }</p>

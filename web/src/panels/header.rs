@@ -50,6 +50,7 @@ pub fn Header(props: &HeaderProps) -> Html {
                 { icon(SLIDERS) }
                 <span>{ "Settings" }</span>
             </button>
+            <slot name="live-status"></slot>
             <span class="grow"></span>
             <button type="button" class="drawer-open" aria-expanded={props.drawer.to_string()} onclick={button(Action::Drawer)}>{ "Panels" }</button>
             <button type="button" class="share" title="Share" onclick={button(Action::Share)}>{ icon(ARROW_OUT) }<span>{ "Share" }</span></button>

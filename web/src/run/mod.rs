@@ -12,6 +12,7 @@ pub(crate) mod log_window;
 pub mod model;
 pub mod narrator;
 pub mod playback;
+pub(crate) mod programs;
 pub mod scenarios;
 pub(crate) mod scribe;
 pub mod snapshot;

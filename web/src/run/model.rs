@@ -5,6 +5,7 @@
 
 mod console;
 mod lesson;
+mod live;
 mod saved;
 mod start;
 
@@ -20,6 +21,7 @@ use crate::input::settings::{self, Attribute};
 use crate::run::beside;
 use crate::run::disaster::Disaster;
 use crate::run::playback::{FIRST_SLICE, FRAME_BUDGET_MS, Playback, SLICE_MS, Speed};
+use crate::run::programs::Programs;
 use crate::run::snapshot;
 use crate::said::facts::{self, Fact};
 use crate::said::offers::{self, Offer};
@@ -59,6 +61,8 @@ pub struct Model {
     stop_at: Option<Time>,
     /// The search for a run that violates something, or what it found.
     pub disaster: Option<Disaster>,
+    /// Where commands go, if the run happens in `quorumscope serve`.
+    remote: Option<live::Remote>,
 }
 
 /// What was known of a thing just before an event.
@@ -137,6 +141,7 @@ impl Model {
             set_aside: None,
             stop_at: None,
             disaster: None,
+            remote: None,
             player,
             playback: Playback::default(),
             transcript: Vec::new(),
@@ -244,7 +249,7 @@ impl Model {
 
     /// Shows the run as its reader met it, for paper, and afterwards as it was.
     pub fn print(&mut self, prints: bool) {
-        if prints && self.set_aside.is_none() {
+        if prints && self.set_aside.is_none() && !self.follows() {
             let origin = self.origin.clone();
             self.set_aside = Some(std::mem::replace(&mut self.player, origin));
         } else if !prints && let Some(player) = self.set_aside.take() {
@@ -369,6 +374,9 @@ impl Model {
 
     /// Runs a line of the command language; says what was done.
     pub fn run(&mut self, line: &str) -> Result<String, Complaint> {
+        if self.follows() {
+            return self.send(line);
+        }
         let outcome = self.player.run(line).map_err(|error| Complaint {
             column: error.place().map(|(column, _)| column as usize),
             text: match &error {
@@ -428,7 +436,13 @@ impl Model {
     /// What can be done to `target`, and what cannot be done now and why. Side by side, a message is
     /// of one run, and its lines say of which.
     pub fn offers(&self, view: &View, target: &Target) -> Vec<Offer> {
-        let mut offers = offers::offers(view, target);
+        let of_program = match target {
+            Target::Client(id) if crate::FULL => {
+                Programs::of(self.player.world()).offers(view, *id)
+            }
+            _ => None,
+        };
+        let mut offers = of_program.unwrap_or_else(|| offers::offers(view, target));
         if crate::FULL {
             offers.splice(..0, crate::said::scene::offers(self.player.world(), target));
         }
@@ -554,9 +568,9 @@ impl Model {
         self.playback.playing = false;
     }
 
-    /// Stops time because something is being looked at.
+    /// Stops time because something is being looked at. The present of a live run goes on.
     pub fn look(&mut self) {
-        if self.playback.playing {
+        if self.playback.playing && !(self.follows() && self.player.is_live()) {
             self.playback.playing = false;
             self.paused_by_looking = true;
         }
