@@ -290,6 +290,9 @@ fn the_check_reads_blocks_as_the_page_does() {
     let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../course");
     for file in std::fs::read_dir(folder).unwrap() {
         let file = file.unwrap().path();
+        if file.is_dir() {
+            continue;
+        }
         let text = std::fs::read_to_string(&file).unwrap();
         let name = file.file_stem().unwrap().to_str().unwrap();
         if name == "examination" {
