@@ -105,6 +105,12 @@ fn serve() -> (Gateway, String) {
     (gateway, host)
 }
 
+/// The browser logs each attempt to connect that fails.
+fn assert_only_requests_failed(page: &Page) {
+    let errors = page.errors();
+    assert!(errors.iter().all(|it| it.contains("/api/")), "{errors:#?}");
+}
+
 fn see_request(page: &Page, path: &str) {
     page.wait_until(&format!(
         "$('.one-client .operations')?.textContent.includes('{path}')"
@@ -147,6 +153,7 @@ fn a_program_is_watched_and_disturbed_while_the_ensemble_runs_on() {
     cable.pull(false);
     page.see("quorum-scope[data-live=live]");
     see_request(&page, "/unseen");
+    assert_only_requests_failed(&page);
 
     page.push("Lose a reply");
     page.wait_until("$('quorum-scope').script.includes('lose reply')");
@@ -186,5 +193,6 @@ fn a_page_with_another_token_shows_no_cluster_and_says_what_to_do() {
     page.wait_until("getComputedStyle($('.room-stage')).visibility === 'hidden'");
     page.eval("location.hash = 'token=test-token'");
     page.see("quorum-scope[data-live=live]");
+    assert_only_requests_failed(&page);
     gateway.handle().stop();
 }
