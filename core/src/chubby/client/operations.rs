@@ -9,6 +9,9 @@ use crate::chubby::api::{
 use crate::chubby::language::{Operation, SequencerName, Verb};
 use crate::chubby::wire::{Return, ToServer};
 
+/// How many closed, invalid and expired handles a client remembers, with the sequencers of their locks.
+const MAX_DEAD_HANDLES: usize = 256;
+
 /// What an operation needs next.
 enum Step {
     Done(Response),
@@ -39,8 +42,8 @@ impl Client {
     fn handle_failure(&self, operation: &Operation) -> Option<Error> {
         let handle = self.handles.get(&operation.path)?;
         match (&operation.verb, handle.failure?) {
-            (Verb::Call(Action::Open(_) | Action::CheckSequencer), _) => None,
-            (Verb::Call(Action::Close), Error::Poisoned) => None,
+            (Verb::Call(Action::Open(_) | Action::CheckSequencer), _)
+            | (Verb::Call(Action::Close), Error::Poisoned) => None,
             (Verb::Call(Action::Acquire { .. }), Error::InvalidHandle | Error::SessionExpired)
                 if handle.is_implicit =>
             {
@@ -171,6 +174,18 @@ impl Client {
             (Verb::Call(action), _) => action.clone(),
         };
         Ok(Step::Call(request))
+    }
+
+    fn forget_old_handle(&mut self) {
+        let dead = || self.handles.iter().filter(|(_, it)| !it.is_open());
+        let oldest = dead().min_by_key(|(_, it)| it.handle.number);
+        if let Some(path) = oldest
+            .filter(|_| dead().count() > MAX_DEAD_HANDLES)
+            .map(|(path, _)| path.clone())
+        {
+            self.handles.remove(&path);
+            self.sequencers.remove(&path);
+        }
     }
 
     fn resolve(&self, name: &SequencerName) -> Result<Sequencer, Error> {
@@ -305,6 +320,7 @@ impl Client {
                     is_implicit,
                 };
                 self.handles.insert(path.clone(), new);
+                self.forget_old_handle();
                 if is_implicit {
                     return self.advance(operation, cx);
                 }

@@ -127,23 +127,21 @@ impl Master {
             job.call = Some((connection, call));
             return;
         }
-        if let Some((outcome, revision)) = database
-            .recall(&call)
-            .filter(|_| self.rules.remember_last_call)
-        {
-            tell(cx, MasterFact::Repeated { call: call.clone() });
-            return self.answer(connection, &call, outcome, revision, cx);
+        // A handle must not be opened on a node that is about to be collected.
+        let is_collecting = |it: &Job| it.path == request.path && it.call.is_none();
+        if matches!(request.action, Action::Open(_)) && self.jobs.iter().any(is_collecting) {
+            return self
+                .jobs
+                .push(Job::new(request.path.clone(), Some((connection, call))));
         }
         if let Some(handle) = request.handle.filter(|it| it.epoch < self.epoch) {
             session.refresh(request.path.clone(), handle, database);
         }
+        if self.repeat_answer(connection, &call, database, cx) {
+            return;
+        }
         let needs_turn = match request.action {
-            Action::Read | Action::CheckSequencer => false,
-            // A handle must not be opened on a node that is about to be collected.
-            Action::Open(_) => self
-                .jobs
-                .iter()
-                .any(|it| it.path == request.path && it.call.is_none()),
+            Action::Read | Action::CheckSequencer | Action::Open(_) => false,
             Action::Release | Action::Close => {
                 self.cancel_jobs(|it| it.session == id && it.request.path == request.path);
                 true
@@ -151,13 +149,37 @@ impl Master {
             _ => true,
         };
         match database.answer(&call, self.rules) {
-            Some(outcome) if !needs_turn => {
-                self.answer(connection, &call, outcome, database.revision(), cx)
-            }
+            Some(outcome) if !needs_turn => self.answer(connection, &call, outcome, database, cx),
             _ => self
                 .jobs
                 .push(Job::new(request.path.clone(), Some((connection, call)))),
         }
+    }
+
+    /// Answers a call that the database has carried out before. Returns whether it is one.
+    fn repeat_answer(
+        &mut self,
+        connection: ConnectionId,
+        call: &Call,
+        database: &Database,
+        cx: &mut Context<'_>,
+    ) -> bool {
+        let Some((outcome, revision)) = database
+            .recall(call)
+            .filter(|_| self.rules.remember_last_call)
+        else {
+            return false;
+        };
+        tell(cx, MasterFact::Repeated { call: call.clone() });
+        self.track_handle(call, &outcome, database);
+        let reply = Return {
+            number: call.number,
+            outcome,
+            is_cachable: false,
+            revision,
+        };
+        cx.respond(connection, ToClient::Return(reply));
+        true
     }
 
     pub(super) fn queue_collection(&mut self, path: Path) {
@@ -205,6 +227,9 @@ impl Master {
             }
             return is_orphan;
         };
+        if self.repeat_answer(*connection, call, database, cx) {
+            return false;
+        }
         let waits = matches!(call.request.action, Action::Acquire { waits: true, .. });
         match database.answer(call, self.rules) {
             None => self.invalidate(job, database, cx),
@@ -230,7 +255,7 @@ impl Master {
                 if outcome == Err(Error::Busy) {
                     self.announce_conflict(&job.path, database);
                 }
-                self.answer(*connection, call, outcome, database.revision(), cx);
+                self.answer(*connection, call, outcome, database, cx);
                 return false;
             }
         }
@@ -297,7 +322,7 @@ impl Master {
             .iter()
             .position(|it| it.stage == Stage::Proposed && it.path == *path);
         if let Some((connection, call)) = place.and_then(|it| self.jobs.remove(it).call) {
-            self.answer(connection, &call, outcome, database.revision(), cx);
+            self.answer(connection, &call, outcome, database, cx);
         }
     }
 
@@ -306,15 +331,15 @@ impl Master {
         connection: ConnectionId,
         call: &Call,
         outcome: Outcome,
-        revision: u64,
+        database: &Database,
         cx: &mut Context<'_>,
     ) {
-        self.track_handle(call, &outcome);
+        self.track_handle(call, &outcome, database);
         let reply = Return {
             number: call.number,
             is_cachable: call.request.action == Action::Read && self.let_cache(call, &outcome, cx),
             outcome,
-            revision,
+            revision: database.revision(),
         };
         cx.respond(connection, ToClient::Return(reply));
     }

@@ -36,7 +36,7 @@ impl Session {
 
 impl Master {
     /// Opens or closes the handle of a call that has been answered.
-    pub(super) fn track_handle(&mut self, call: &Call, outcome: &Outcome) {
+    pub(super) fn track_handle(&mut self, call: &Call, outcome: &Outcome, database: &Database) {
         let (request, epoch) = (&*call.request, self.epoch);
         match (
             self.sessions.get_mut(&call.session),
@@ -58,7 +58,9 @@ impl Master {
                     rights,
                     events,
                 };
-                session.handles.insert(request.path.clone(), handle);
+                // A repeated answer may name a node that has been deleted since.
+                session.handles.remove(&request.path);
+                session.refresh(request.path.clone(), handle, database);
             }
             (Some(session), Action::Close, _) => {
                 session.handles.remove(&request.path);

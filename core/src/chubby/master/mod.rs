@@ -239,6 +239,10 @@ impl Master {
         if !self.is_serving && self.failing_over().next().is_none() {
             self.is_serving = true;
             tell(cx, MasterFact::Serving);
+            // Only now can a client repeat a call that had created an ephemeral node.
+            if let Some((at, _)) = &mut self.sweep {
+                *at = cx.now + self.timing.ephemeral_wait;
+            }
         }
         let (now, proposals) = (cx.now, &mut self.proposals);
         self.delays.retain(|(path, session), end| {

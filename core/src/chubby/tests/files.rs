@@ -133,6 +133,16 @@ fn a_write_waits_one_round_trip_for_a_client_that_runs_and_a_lease_for_one_that_
 }
 
 #[test]
+fn a_repeated_answer_does_not_revive_a_handle_on_a_deleted_node() {
+    play(
+        "set session-lease 2s",
+        "A: stat /; client A open-handle /f --create; until file /f on S1; isolate A; B: delete /f; B: write /f new
+         heal all; client A connect S1; until client A idle; until client A events = 1 within 100ms
+         A: read /f -> INVALID_HANDLE",
+    );
+}
+
+#[test]
 fn a_cache_is_bounded() {
     let reads: Vec<_> = (0..260).map(|it| format!("client A read /f{it}")).collect();
     let player = play("", &(reads.join(";") + "; until client A idle; wait 50ms"));

@@ -33,7 +33,7 @@ fn a_new_master_waits_for_a_silent_session_and_later_deletes_its_ephemeral_file(
         "",
         "A: create /e --ephemeral; B: write /f 1; client A kill; crash S1; until failing-over; client B write /f 2
          wait 550ms; expect failing-over and file /f = 1; until client B idle within 200ms
-         wait 2s; expect file /e; until not file /e within 500ms",
+         wait 2800ms; expect file /e; until not file /e within 300ms",
     );
 }
 
@@ -45,6 +45,15 @@ fn a_write_whose_answer_is_lost_with_the_master_happens_once() {
          until client A idle; expect client A answered ok",
     );
     assert_eq!(told(&player, "repeats its answer"), 1);
+}
+
+#[test]
+fn an_ephemeral_file_whose_creation_is_repeated_at_a_new_master_stays() {
+    play(
+        "set ephemeral-wait 20ms",
+        "client A create /e --ephemeral; until file /e on S1; crash S1; until client A idle; wait 300ms
+         expect file /e and client A events = 0",
+    );
 }
 
 #[test]
