@@ -16,22 +16,25 @@ pub(crate) const PROPERTIES: [Property; 7] = [
     invariants::ONE_MASTER_LEASE,
 ];
 
+/// A chosen value is overwritten on a majority before or after another value is executed in its slot.
+const EITHER: &[&str] = &["chosen_on_majority", "one_chosen_value"];
+
 /// For each rule, the invariants that are violated without it.
 pub(crate) const LOST: [(&str, &[&str]); 14] = [
     ("promise_on_disk", &["promises_never_fall"]),
     ("acceptance_on_disk", &["chosen_on_majority"]),
     ("accept_raises_promise", &["promises_never_fall"]),
-    ("adopt_reported_values", &["chosen_on_majority"]),
-    ("adopt_highest_ballot", &["chosen_on_majority"]),
+    ("adopt_reported_values", EITHER),
+    ("adopt_highest_ballot", EITHER),
     ("fresh_ballot", &["ballots_used_once"]),
     ("execute_in_order", &["executed_without_gaps"]),
-    ("prepare_before_accept", &["chosen_on_majority"]),
+    ("prepare_before_accept", EITHER),
     ("chosen_only_own_ballot", &["one_chosen_value"]),
     ("lost_disk_abstains", &["one_chosen_value"]),
     ("master_lease_margin", &["one_master_lease"]),
     ("read_within_lease", &["one_master_lease"]),
     ("lease_survives_restart", &["one_master_lease"]),
-    ("members_change_after_alpha", &["chosen_on_majority"]),
+    ("members_change_after_alpha", EITHER),
 ];
 
 #[derive(Clone, Debug)]

@@ -24,6 +24,7 @@ impl<P: Payload> Replica<P> {
             self.step_down(StepDown::HigherBallot(ballot), turn);
             self.promise(ballot, turn);
             self.announced = None;
+            self.count_contest();
             let reported = report.entries.len();
             turn.tell(Fact::Promised { ballot, reported });
         }
@@ -105,6 +106,7 @@ impl<P: Payload> Replica<P> {
         let known = self.announced.filter(|(it, _)| *it == ballot);
         self.announced = Some((ballot, known.map_or(chosen, |(_, it)| it.max(chosen))));
         self.granted = Some((ballot.by, turn.now + self.settings.lease));
+        self.contests = 0;
         self.reset_election_timer(turn);
         true
     }

@@ -6,11 +6,20 @@ use super::{Ballot, Fact, Message, Output, Payload, Replica, Report, Slot, StepD
 use crate::ids::ServerId;
 use crate::time::Time;
 
+/// The largest factor by which contested ballots lengthen the election timeout.
+const MAX_BACKOFF: u64 = 4;
+
 impl<P: Payload> Replica<P> {
+    /// Two proposers can overtake each other for ever (Paxos Made Simple §2.4), and so can one proposer whose answers
+    /// take longer than its timeout. A server that hears nobody does not back off.
+    pub(super) fn count_contest(&mut self) {
+        self.contests = (self.contests + 1).min(2 * (MAX_BACKOFF - 1));
+    }
+
     pub(super) fn reset_election_timer(&mut self, turn: &mut Turn<'_, P>) {
         let (least, most) = self.settings.election_timeout;
-        let mut timeout =
-            turn.random.between(least, most) + self.settings.lease.saturating_sub(least);
+        let mut timeout = turn.random.between(least, most) * (1 + self.contests / 2)
+            + self.settings.lease.saturating_sub(least);
         if !self.members().is_voter(self.id) {
             // The new voters go first.
             timeout = timeout + most;
@@ -106,6 +115,9 @@ impl<P: Payload> Replica<P> {
         mut report: Report<P>,
         turn: &mut Turn<'_, P>,
     ) {
+        if ballot < self.promised && self.master().is_none() {
+            self.count_contest();
+        }
         // A server that has lost its disk may meet the answers to a ballot of its former self, which asked for less.
         if self.proposer_of(ballot).is_none() || report.first > self.state.executed.next() {
             return;
@@ -150,7 +162,8 @@ impl<P: Payload> Replica<P> {
         let Some(proposer) = &mut self.proposer else {
             return;
         };
-        proposer.is_prepared = true;
+        (proposer.is_prepared, proposer.since) = (true, turn.now);
+        self.contests = 0;
         if proposer.office == Office::Candidate {
             proposer.office = Office::Elected;
             let by = proposer.promises.keys().copied().collect();

@@ -58,7 +58,7 @@ pub enum Refusal {
 pub enum StepDown {
     /// It has heard of this higher ballot.
     HigherBallot(Ballot),
-    /// Its lease ended an election timeout ago.
+    /// Its lease ended two election timeouts ago.
     NoMajority,
     /// It is no longer a voter.
     Removed,

@@ -189,7 +189,8 @@ impl<P: Payload> Replica<P> {
     }
 
     pub(super) fn handle_grant(&mut self, from: ServerId, ballot: Ballot, sent: Time) {
-        if let Some(proposer) = self.proposer_of(ballot) {
+        // During a boost, only the old lease proves that no other master has reigned.
+        if let Some(proposer) = self.proposer_of(ballot).filter(|it| it.is_prepared) {
             if proposer.grants.len() <= from.position() {
                 proposer.grants.resize(from.position() + 1, None);
             }
@@ -230,7 +231,7 @@ impl<P: Payload> Replica<P> {
         };
         let (since, is_prepared) = (proposer.since, proposer.is_prepared);
         let heard = self.lease_end().map_or(since, |end| end.max(since));
-        let is_alone = turn.now.since(heard) > self.settings.election_timeout.1;
+        let is_alone = turn.now.since(heard) > self.settings.election_timeout.1 * 2;
         if is_alone && proposer.office != Office::Candidate {
             return self.step_down(StepDown::NoMajority, turn);
         }

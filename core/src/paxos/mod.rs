@@ -88,6 +88,8 @@ pub struct Replica<P: Payload> {
     proposer: Option<Box<Proposer<P>>>,
     /// It was removed, and the new voters can do without it.
     retired: bool,
+    /// How many ballots it has seen overtaken since it last knew a master. It backs off by that.
+    contests: u64,
     election_deadline: Option<Time>,
     election_timeout: Duration,
     written: Token,
@@ -127,6 +129,7 @@ impl<P: Payload> Replica<P> {
             granted: None,
             proposer: None,
             retired: false,
+            contests: 0,
             election_deadline: None,
             election_timeout: Duration::ZERO,
             written: Token::default(),

@@ -45,7 +45,7 @@ pub(super) enum Office {
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Proposer<P> {
     pub(super) office: Office,
-    /// When it began phase 1 of its ballot.
+    /// When phase 1 of its ballot began, or ended if it has.
     pub(super) since: Time,
     /// Phase 1 is complete for the first open slot.
     pub(super) is_prepared: bool,

@@ -60,6 +60,8 @@ pub(super) struct Cluster {
     pub(super) is_rough: bool,
     /// These kinds are all lost.
     pub(super) dropped: Vec<MessageKind>,
+    /// The least time that a message takes, in milliseconds.
+    pub(super) latency: u64,
     pub(super) violated: Vec<&'static str>,
     founders: u16,
     settings: Settings,
@@ -82,6 +84,7 @@ impl Cluster {
             flying: Vec::new(),
             is_rough: false,
             dropped: Vec::new(),
+            latency: 5,
             violated: Vec::new(),
             founders,
             settings,
@@ -222,7 +225,7 @@ impl Cluster {
             } else {
                 6
             };
-            let arrives = self.millis + 5 + self.below(most);
+            let arrives = self.millis + self.latency + self.below(most);
             self.flying.push((arrives, from, to, message.clone()));
         }
     }

@@ -375,3 +375,21 @@ fn a_single_replica_is_its_own_majority() {
     assert!(it.replica(1).holds_lease(it.clock(1)));
     assert_eq!(it.at(1).applied, [7]);
 }
+
+#[test]
+fn candidates_back_off_until_a_round_trip_fits_into_their_timeout() {
+    let election_timeout = (Duration::from_millis(150), Duration::from_millis(170));
+    for seed in 0..10 {
+        let settings = Settings {
+            election_timeout,
+            ..Settings::default()
+        };
+        let mut it = Cluster::new(5, 0, settings, Rules::default(), seed);
+        it.latency = 100;
+        it.wait(5_000);
+        let master = it.master().unwrap_or_else(|| panic!("seed {seed}"));
+        let reign = it.replica(master).reign();
+        it.wait(2_000);
+        assert_eq!(it.replica(master).reign(), reign, "seed {seed}");
+    }
+}
