@@ -175,7 +175,9 @@ fn words(server: &ServerView, entry: &EntryView, sheet: &Sheet) -> Html {
         return html! { <text class="term" {x} {y} text-anchor="middle">{ term }</text> };
     }
     let (edge, gap) = (0.5 * sheet.letters, 0.35 * sheet.letters);
-    let begins = edge + width(&term, sheet.letters) + gap;
+    // Bold letters are wider than `width` says, which shows in a whole ballot.
+    let bold = if ballot.is_some() { 1.12 } else { 1.0 };
+    let begins = edge + bold * width(&term, sheet.letters) + gap;
     let is_configuration = entry.kind == "configuration";
     let ring = if is_configuration {
         1.4 * sheet.letters
