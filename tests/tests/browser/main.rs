@@ -29,6 +29,7 @@ mod lesson;
 mod live;
 mod loading;
 mod log;
+mod multi_paxos;
 mod one_screen;
 mod packages;
 mod page;

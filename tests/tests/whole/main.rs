@@ -8,6 +8,7 @@ mod fuzz;
 mod impossible;
 mod language;
 mod paxos_explore;
+mod paxos_fuzz;
 mod protocol_pages;
 mod released;
 mod scenarios;

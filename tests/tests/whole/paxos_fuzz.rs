@@ -1,0 +1,40 @@
+//! Random runs of Chubby need every rule of Multi-Paxos.
+
+use quorumscope_cli::fuzz::{Options, run_seed};
+use quorumscope_core::check::lost_without;
+use quorumscope_core::paxos::Rules;
+use quorumscope_core::server::Protocol;
+use quorumscope_core::systems::System;
+
+/// A seed that shows each rule. Any change of timing moves these, so the search goes on from there.
+const SEEDS: [(&str, u64); 14] = [
+    ("promise_on_disk", 1),
+    ("acceptance_on_disk", 1),
+    ("accept_raises_promise", 1),
+    ("adopt_reported_values", 1),
+    ("adopt_highest_ballot", 46),
+    ("fresh_ballot", 1),
+    ("execute_in_order", 1),
+    ("prepare_before_accept", 3),
+    ("chosen_only_own_ballot", 1),
+    ("lost_disk_abstains", 33),
+    ("master_lease_margin", 25),
+    ("read_within_lease", 3),
+    ("lease_survives_restart", 1),
+    ("members_change_after_alpha", 3),
+];
+
+#[test]
+fn random_runs_find_what_each_rule_of_multi_paxos_is_for() {
+    assert_eq!(SEEDS.map(|(rule, _)| rule), Rules::NAMES);
+    for (rule, first) in SEEDS {
+        let options = Options {
+            protocol: Protocol::Of(System::Chubby),
+            off: vec![rule.into()],
+            ..Options::default()
+        };
+        let mut findings = (first..1_000).filter_map(|seed| run_seed(seed, &options).finding);
+        let finding = findings.find(|it| lost_without(rule).contains(&it.property.as_str()));
+        println!("{rule}: seed {}", finding.expect(rule).seed);
+    }
+}
