@@ -11,7 +11,7 @@ export const HEADER = [
   "bandwidth", "disk-bandwidth", "quorum-sync",
   "successors", "founders", "virtual-nodes", "fingers", "stabilize", "peer-timeout",
   "vote-timeout", "decision-timeout", "decision-resend", "primary-heartbeat", "failover-timeout", "client-retry",
-  "ballot-timeout", "max-backoff", "token-hold", "token-resend", "file-server", "file-server-compares",
+  "ballot-timeout", "max-backoff", "token-hold", "token-resend", "file-server", "file-server-compares", "file-server-asks",
 ];
 
 // The other words that begin a line of a script.

@@ -13,6 +13,7 @@
 //! | `language` | operations and conditions in scripts |
 //! | `fact`, `state_line`, `ideas` | the story, the state line, and what to try next |
 //! | `check`, `journal` | the invariants, and what they read |
+//! | `page` | menu entries, and the rows of the inspector |
 //! | `tokens` | sequencers for the file server |
 //! | `workload` | random runs |
 
@@ -26,6 +27,7 @@ mod ideas;
 mod journal;
 pub(crate) mod language;
 pub(crate) mod master;
+mod page;
 mod path;
 mod rules;
 mod server;
@@ -38,7 +40,7 @@ mod wire;
 mod workload;
 
 use crate::file_server::Token;
-use crate::ids::{ClientId, ServerId};
+use crate::ids::{ClientId, Endpoint, ServerId};
 use crate::paxos;
 use crate::sentence::Sentence;
 use crate::sim::host::{AnyPaxosCluster, Dice, PaxosCluster, RandomRun, Service};
@@ -72,6 +74,7 @@ pub(crate) const SPEC: Spec = Spec {
     settings: if_built(settings::ALL),
     rules: if_built(Rules::list()),
     client_timers: 1,
+    has_session_leases: true,
     ..Spec::SERVICE_ON_PAXOS
 };
 
@@ -105,6 +108,14 @@ impl Service for Chubby {
 
     fn ideas(world: &World) -> Vec<Idea> {
         ideas::of(world)
+    }
+
+    fn inspect(world: &World, of: Endpoint) -> Vec<(&'static str, String)> {
+        page::inspect(world, of)
+    }
+
+    fn acts(world: &World, on: Endpoint) -> Vec<Idea> {
+        page::acts(world, on)
     }
 
     fn observable(server: &Server) -> String {

@@ -13,8 +13,8 @@ pub(super) fn held(world: &World, client: ClientId) -> Vec<Token> {
         .flat_map(super::Client::held);
     let token = |sequencer: &Sequencer| Token {
         lock: sequencer.path.as_str().into(),
-        order: (0, sequencer.generation),
-        text: sequencer.to_string().into(),
+        order: sequencer.generation,
+        text: sequencer.generation.to_string().into(),
     };
     held.filter(|it| it.mode == Mode::Exclusive)
         .map(token)
@@ -25,7 +25,7 @@ pub(super) fn check(token: &Token) -> Option<Operation> {
     Some(Operation::check(Sequencer {
         path: Path::parse(&token.lock).ok()?,
         mode: Mode::Exclusive,
-        generation: token.order.1,
+        generation: token.order,
     }))
 }
 

@@ -137,7 +137,7 @@ impl Service for Etcd {
         let held = locks.filter(|(_, lock)| lock.is_held());
         held.map(|(name, lock)| Token {
             lock: String::from_utf8_lossy(name).into(),
-            order: (0, lock.fence.revision.unsigned_abs()),
+            order: lock.fence.revision.unsigned_abs(),
             text: lock.fence.revision.to_string().into(),
         })
         .collect()

@@ -55,8 +55,8 @@ impl Hash for Settings {
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(crate) struct Token {
     pub(crate) lock: Arc<str>,
-    /// Higher for each later holder. The first number tells apart locks that had the same name.
-    pub(crate) order: (u64, u64),
+    /// Higher for each later holder.
+    pub(crate) order: u64,
     /// The token as its service prints it.
     pub(crate) text: Arc<str>,
 }

@@ -48,6 +48,7 @@ pub struct Spec {
     /// How many timers a server has beside those of its replica.
     pub(crate) timers: usize,
     pub(crate) client_timers: usize,
+    pub(crate) has_session_leases: bool,
 }
 
 /// How servers keep their copies the same.
@@ -97,6 +98,8 @@ pub enum Ability {
     Revisions,
     /// The log consists of Multi-Paxos slots: it may have holes, and each value has a ballot.
     Slots,
+    /// Clients hold their sessions by leases, with a cache and a grace period.
+    SessionLeases,
     /// An operator can hand the leadership over, and give servers priorities.
     Transfers,
 }
@@ -128,6 +131,7 @@ impl Spec {
         rules: &[],
         timers: 0,
         client_timers: 0,
+        has_session_leases: false,
     };
 
     /// The defaults of a service on Raft's replica.
@@ -240,6 +244,7 @@ impl Spec {
     pub const fn has(&self, ability: Ability) -> bool {
         match ability {
             Ability::Datagrams => !self.traits.connections,
+            Ability::SessionLeases => self.has_session_leases,
             Ability::Campaigns => self.traits.election_timers,
             Ability::Transfers => matches!(self.replication, Replication::Raft),
             Ability::JointConsensus => self.traits.joint_configurations,

@@ -9,6 +9,7 @@
 //! `"A"`, `"m42"`), and a field that does not apply is `null`.
 
 mod build;
+mod chubby;
 mod client;
 mod coordination;
 mod diagram;
@@ -53,7 +54,9 @@ pub use coordination::{
     BeliefView, CardView, ClientWatchView, CoordinationView, EventView, NodeView, SessionStatus,
     WatchStatus, coordination_of,
 };
+pub use coordination::{StatementView, TieView};
 pub use diagram::{Act, Arrow, Commit, Diagram, Fate, Fold, Lane, Past, Span, State, Wedge};
+pub use diagram::{LeaseBar, LeaseKind, LeaseOutcome};
 pub use digest::digest_of;
 pub use fields::details_of_message;
 pub use file_server::FileServerView;

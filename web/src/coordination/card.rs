@@ -1,6 +1,7 @@
 //! The card of a client: its connection and session on top, then what it believes, waits for and has received.
 
-use quorumscope_core::view::{CardView, SessionStatus};
+use quorumscope_core::scene::Tone;
+use quorumscope_core::view::{CardView, SessionStatus, TimerView};
 use yew::prelude::*;
 
 use super::layout::{Card, LINE_HEIGHT, PADDING};
@@ -23,6 +24,40 @@ enum Style {
     Wrong,
     Event,
     Handled,
+    Warning,
+    /// A timer, with its share that is left in thousandths, and whether it is a warning.
+    Timer(u16, bool),
+}
+
+impl Style {
+    fn of(tone: Tone, timer: Option<TimerView>) -> Self {
+        match (tone, timer) {
+            (_, Some(timer)) => {
+                let share = timer.remaining.as_micros() * 1_000 / timer.total.as_micros().max(1);
+                Self::Timer(share.min(1_000) as u16, tone == Tone::Warning)
+            }
+            (Tone::Quiet, _) => Self::Quiet,
+            (Tone::Warning | Tone::Busy, _) => Self::Warning,
+            (Tone::Bad, _) => Self::Wrong,
+            _ => Self::Plain,
+        }
+    }
+
+    const fn class(self) -> &'static str {
+        match self {
+            Self::Plain | Self::Timer(_, false) => "co-plain",
+            Self::Quiet => "co-quiet",
+            Self::Wrong => "co-wrong",
+            Self::Event => "co-event",
+            Self::Handled => "co-quiet co-handled",
+            Self::Warning | Self::Timer(_, true) => "co-warning",
+        }
+    }
+}
+
+/// The class of a line of text in a tone.
+pub(super) fn tone_class(tone: Tone) -> &'static str {
+    Style::of(tone, None).class()
 }
 
 /// One statement on a card, broken into lines.
@@ -35,7 +70,10 @@ pub(super) struct Row {
 }
 
 fn statements(client: &CardView, hidden_lines: usize) -> Vec<(&'static str, Style, String)> {
-    let mut all = Vec::new();
+    // The timers come first, so that other rows never move them.
+    let own = client.statements.iter();
+    let own = own.map(|it| (it.topic, Style::of(it.tone, it.timer), it.text.clone()));
+    let (mut all, own): (Vec<_>, Vec<_>) = own.partition(|(topic, ..)| *topic == "lease");
     let state = match client.state {
         "paused" => Some("paused, and notices nothing"),
         "killed" => Some("dead"),
@@ -74,6 +112,7 @@ fn statements(client: &CardView, hidden_lines: usize) -> Vec<(&'static str, Styl
             .clone()
             .map(|it| ("failed", Style::Wrong, it)),
     );
+    all.extend(own);
     if hidden_lines > 0 {
         all.push((
             "lines",
@@ -81,7 +120,7 @@ fn statements(client: &CardView, hidden_lines: usize) -> Vec<(&'static str, Styl
             format!("{hidden_lines} more, not drawn"),
         ));
     }
-    if client.inbox.is_empty() && client.failure.is_none() {
+    if client.inbox.is_empty() && client.failure.is_none() && client.phase.is_none() {
         all.push(("inbox", Style::Quiet, "empty".to_owned()));
     } else if client.omitted_events > 0 {
         all.push((
@@ -144,7 +183,11 @@ pub(super) fn card(props: &Props, client: &CardView, Card { frame, rows }: &Card
             { rect("co-frame", [0.0, 0.0, frame.width, frame.height], 9.0) }
             { rect("co-badge", [PADDING - 2.0, 7.0, 24.0, 22.0], 6.0) }
             { label("co-letter", PADDING + 10.0, 18.0, &client.id.to_string()) }
-            { session(client.session, frame.width) }
+            if let Some((phase, tone)) = client.phase {
+                <g class={tone_class(tone)}>{ label("co-text co-phase", frame.width - PADDING, 18.0, phase) }</g>
+            } else {
+                { session(client.session, frame.width) }
+            }
             { for rows.iter().map(|it| row(it, frame.width)) }
         </>
     };
@@ -162,13 +205,7 @@ pub(super) fn card(props: &Props, client: &CardView, Card { frame, rows }: &Card
 }
 
 fn row(row: &Row, width: f64) -> Html {
-    let class = match row.style {
-        Style::Plain => "co-plain",
-        Style::Quiet => "co-quiet",
-        Style::Wrong => "co-wrong",
-        Style::Event => "co-event",
-        Style::Handled => "co-quiet co-handled",
-    };
+    let class = row.style.class();
     let left = if width < NARROW {
         PADDING
     } else {
@@ -183,8 +220,11 @@ fn row(row: &Row, width: f64) -> Html {
     let lines = row.lines.iter().enumerate();
     html! {
         <g {class} transform={translate(0.0, row.y)}>
-            if matches!(row.style, Style::Wrong | Style::Event) {
+            if matches!(row.style, Style::Wrong | Style::Event | Style::Warning) {
                 { rect("co-wash", place, 4.0) }
+            } else if let Style::Timer(share, _) = row.style {
+                { rect("co-gauge", place, 4.0) }
+                { rect("co-fill", [place[0], place[1], place[2] * f64::from(share) / 1_000.0, place[3]], 4.0) }
             }
             { label("co-heading", PADDING, LINE_HEIGHT / 2.0, row.heading) }
             { for lines.map(|(line, (x, text))| label("co-text", *x, (line as f64 + 0.5) * LINE_HEIGHT, text)) }

@@ -1,6 +1,7 @@
 //! Where the service, its nodes and the cards lie. The service is on the left, and the lines have a column to themselves.
 
-use quorumscope_core::view::{CardView, CoordinationView};
+use quorumscope_core::scene::Tone;
+use quorumscope_core::view::{CardView, CoordinationView, NodeView};
 
 use super::Scene;
 use super::card::{self, Row};
@@ -44,6 +45,8 @@ pub(super) struct Layout {
     pub(super) notes_top: f64,
     pub(super) root: Frame,
     pub(super) nodes: Vec<Frame>,
+    /// The lines below the name and the value of each node.
+    pub(super) node_lines: Vec<Vec<(Tone, String)>>,
     pub(super) cards: Vec<Card>,
 }
 
@@ -80,19 +83,36 @@ impl Layout {
         let top = root.y + root.height;
         let cards_end = cards.last().map_or(0.0, |it| it.frame.y + it.frame.height);
         let count = view.nodes.len().max(1) as f64;
-        let pitch = ((cards_end - top - PADDING) / count).clamp(NODE_HEIGHT + GAP, 62.0);
         let indent = if is_narrow { 9.0 } else { 22.0 };
-        let nodes = view.nodes.iter().enumerate().map(|(row, node)| {
+        let across = |node: &NodeView| {
             let depth = node.path.matches('/').count() as f64;
             let x = PADDING + (depth * indent).min(service_width / 2.0);
+            (x, service_width - x - if is_narrow { GAP } else { 14.0 })
+        };
+        let lines = |node| lines_of(node, across(node).1, is_narrow);
+        let node_lines: Vec<_> = view.nodes.iter().map(lines).collect();
+        let extra = node_lines.iter().map(Vec::len).sum::<usize>() as f64 * LINE_HEIGHT;
+        let pitch = ((cards_end - top - PADDING - extra) / count).clamp(NODE_HEIGHT + GAP, 62.0);
+        // A node with more lines needs no more air, and would move whenever a line comes or goes.
+        let pitch = if extra > 0.0 {
+            NODE_HEIGHT + PADDING
+        } else {
+            pitch
+        };
+        let mut foot = top;
+        let nodes = view.nodes.iter().zip(&node_lines).map(|(node, lines)| {
+            let ((x, width), extra) = (across(node), lines.len() as f64 * LINE_HEIGHT);
+            let height = NODE_HEIGHT + extra;
+            foot += pitch + extra;
             Frame {
                 x,
-                y: top + (row + 1) as f64 * pitch - NODE_HEIGHT,
-                width: service_width - x - if is_narrow { GAP } else { 14.0 },
-                height: NODE_HEIGHT,
+                y: foot - height,
+                width,
+                height,
             }
         });
-        let end = cards_end.max(top + count * pitch + PADDING);
+        let nodes = nodes.collect();
+        let end = cards_end.max(top + count * pitch + extra + PADDING);
         Self {
             width,
             height: end.max(room + GAP) + GAP,
@@ -108,10 +128,29 @@ impl Layout {
             notes,
             notes_top,
             root,
-            nodes: nodes.collect(),
+            nodes,
+            node_lines,
             cards,
         }
     }
+}
+
+/// The inset of the text in a node, and the size of its small letters.
+pub(super) const fn node_text(is_narrow: bool) -> (f64, f64) {
+    if is_narrow {
+        (4.0, 11.0)
+    } else {
+        (PADDING, 12.0)
+    }
+}
+
+fn lines_of(node: &NodeView, width: f64, is_narrow: bool) -> Vec<(Tone, String)> {
+    let (inset, size) = node_text(is_narrow);
+    let lines = node.statements.iter().flat_map(|it| {
+        let lines = wrap(&it.text, 0.0, width - 2.0 * inset, size);
+        lines.into_iter().map(|line| (it.tone, line))
+    });
+    lines.collect()
 }
 
 /// The cards share the room equally, so that a new row moves nothing. A card that needs more takes it from the others.
@@ -160,7 +199,7 @@ fn note(Scene { cluster, view }: &Scene) -> Option<String> {
     let omitted: Vec<_> = omitted
         .map(|(count, word)| format!("{count} {word}{}", if *count == 1 { "" } else { "s" }))
         .collect();
-    if !crate::said::offers::has_znodes(cluster) {
+    if !crate::said::offers::has_cards(cluster) {
         Some("This system has no tree and no sessions.".to_owned())
     } else if !cluster.servers.iter().any(|server| server.up) {
         Some("All servers are down, so the tree is not drawn.".to_owned())

@@ -18,8 +18,15 @@ const MAX_LINES: usize = 4;
 pub(super) struct Connector {
     /// The node's place in the view; none for the root.
     node: Option<usize>,
-    /// None for the tether of an owner.
-    watch: Option<WatchStatus>,
+    kind: Kind,
+}
+
+#[derive(Clone, Copy)]
+enum Kind {
+    Owns,
+    Watch(WatchStatus),
+    /// Another tie, by its verb.
+    Tie(&'static str),
 }
 
 /// A client's lines from top to bottom, and the number of those that are not drawn.
@@ -28,17 +35,24 @@ pub(super) fn connectors(view: &CoordinationView, client: &CardView) -> (Vec<Con
         let node = view.nodes.iter().position(|node| node.path == watch.path);
         (node.is_some() || watch.path == "/").then_some(Connector {
             node,
-            watch: Some(watch.status),
+            kind: Kind::Watch(watch.status),
         })
     });
     let owned = (0..view.nodes.len()).filter(|place| view.nodes[*place].owner == Some(client.id));
-    let total = client.watches.len() + owned.clone().count();
+    let total = client.watches.len() + client.ties.len() + owned.clone().count();
     let tethers = owned.map(|place| Connector {
         node: Some(place),
-        watch: None,
+        kind: Kind::Owns,
     });
-    let mut lines: Vec<_> = watches.chain(tethers).take(MAX_LINES).collect();
-    lines.sort_by_key(|line| (line.node, line.watch.is_some()));
+    let ties = client.ties.iter().filter_map(|tie| {
+        let node = Some(view.nodes.iter().position(|node| node.path == tie.path)?);
+        Some(Connector {
+            node,
+            kind: Kind::Tie(tie.verb),
+        })
+    });
+    let mut lines: Vec<_> = watches.chain(tethers).chain(ties).take(MAX_LINES).collect();
+    lines.sort_by_key(|line| (line.node, matches!(line.kind, Kind::Watch(_))));
     let hidden = total - lines.len();
     (lines, hidden)
 }
@@ -67,7 +81,7 @@ pub(super) fn lines(view: &CoordinationView, layout: &Layout) -> Html {
         connector(
             client,
             path,
-            line.watch,
+            line.kind,
             [(frame.x + frame.width, y), *to],
             layout,
         )
@@ -78,25 +92,30 @@ pub(super) fn lines(view: &CoordinationView, layout: &Layout) -> Html {
 fn connector(
     client: &CardView,
     path: &str,
-    watch: Option<WatchStatus>,
+    kind: Kind,
     [from, to]: [(f64, f64); 2],
     layout: &Layout,
 ) -> Html {
-    let (class, long, short) = match watch {
-        None => ("co-tether", "owns".to_owned(), String::new()),
-        Some(WatchStatus::Held(server)) => {
+    let (class, long, short) = match kind {
+        Kind::Owns => ("co-tether", "owns".to_owned(), String::new()),
+        Kind::Tie("holds") => ("co-tether", "holds".to_owned(), String::new()),
+        Kind::Tie("must drop") => ("co-firing", "must drop".to_owned(), "drop".to_owned()),
+        Kind::Tie("caches") => ("co-watch", "caches".to_owned(), "copy".to_owned()),
+        Kind::Tie(verb) => ("co-watch", verb.to_owned(), verb.to_owned()),
+        Kind::Watch(WatchStatus::Held(server)) => {
             ("co-watch", format!("watch at {server}"), server.to_string())
         }
-        Some(WatchStatus::Firing(_)) => ("co-firing", "watch fires".into(), "fires".into()),
-        Some(WatchStatus::Lost) => ("co-lost", "watch lost".into(), "lost".into()),
-        Some(_) => ("co-fired", "watch fired".into(), "fired".into()),
+        Kind::Watch(WatchStatus::Firing(_)) => ("co-firing", "watch fires".into(), "fires".into()),
+        Kind::Watch(WatchStatus::Lost) => ("co-lost", "watch lost".into(), "lost".into()),
+        Kind::Watch(_) => ("co-fired", "watch fired".into(), "fired".into()),
     };
-    let description = match watch {
-        None => format!(
+    let description = match kind {
+        Kind::Tie(verb) => format!("{} {verb} {path}", client.id),
+        Kind::Owns => format!(
             "{} owns {path}, which is deleted when the session ends",
             client.id
         ),
-        Some(_) => format!("{} on {path}: {long}", client.id),
+        Kind::Watch(_) => format!("{} on {path}: {long}", client.id),
     };
     // The curve ends before the column of labels, so that no line crosses a label.
     let (text, column, padding) = if layout.is_narrow {
@@ -110,8 +129,8 @@ fn connector(
     let [x0, y0, x1, x2, x3, x4, y4] = [from.0, from.1, start, bend, end, to.0, to.1].map(num);
     let width = (lettering::width(&text, 11.5) + padding).max(24.0);
     let middle = to.0 - column / 2.0;
-    let event = match watch {
-        Some(WatchStatus::Firing(percent)) => {
+    let event = match kind {
+        Kind::Watch(WatchStatus::Firing(percent)) => {
             let share = f64::from(percent) / 100.0;
             Some(translate(
                 bezier([start, bend, bend, end - 8.0], share),

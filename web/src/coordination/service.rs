@@ -1,10 +1,12 @@
 //! The service as one box: its servers on top, and the tree below them.
 
 use quorumscope_core::ids::Endpoint;
+use quorumscope_core::scene::Tone;
 use quorumscope_core::view::{NodeView, ServerView};
 use yew::prelude::*;
 
-use super::layout::{Frame, LINE_HEIGHT, Layout, PADDING, SERVER_PITCH};
+use super::card::tone_class;
+use super::layout::{Frame, LINE_HEIGHT, Layout, NODE_HEIGHT, PADDING, SERVER_PITCH, node_text};
 use super::text::{abbreviate, elide};
 use super::{Props, button, label, rect, title, translate};
 use crate::input::intent::Target;
@@ -14,19 +16,25 @@ use crate::stage::{CROWN, client_class};
 pub(super) fn service(props: &Props, layout: &Layout) -> Html {
     let (frame, root) = (layout.service, layout.root);
     let servers = props.scene.cluster.servers.iter().enumerate();
-    let nodes = props.scene.view.nodes.iter().zip(&layout.nodes);
+    let nodes = props
+        .scene
+        .view
+        .nodes
+        .iter()
+        .zip(&layout.nodes)
+        .zip(&layout.node_lines);
     let notes = layout.notes.iter().enumerate();
     html! {
         <g>
             { rect("co-service", [frame.x, frame.y, frame.width, frame.height], 12.0) }
-            { label("co-heading", PADDING, 20.0, "The cluster") }
+            { label("co-heading", PADDING, 20.0, &props.scene.view.title) }
             { for servers.map(|(place, it)| server(props, it, place, layout.servers_per_row)) }
             <path class="co-rule" d={format!("M0 {}h{}", num(layout.notes_top), num(frame.width))} />
             { for notes.map(|(line, text)| label("co-note", PADDING, layout.notes_top + (line as f64 + 0.8) * LINE_HEIGHT, text)) }
             <path class="co-branch" d={branches(&props.scene.view.nodes, layout)} />
             { rect("co-frame", [root.x, root.y, root.width, root.height], 6.0) }
             { label("co-id", root.x + 12.0, root.y + 12.0, "/") }
-            { for nodes.map(|(it, frame)| node(props, it, *frame, layout.is_narrow)) }
+            { for nodes.map(|((it, frame), lines)| node(props, it, *frame, lines, layout.is_narrow)) }
         </g>
     }
 }
@@ -78,7 +86,7 @@ fn branches(nodes: &[NodeView], layout: &Layout) -> String {
         let parent = node.path.rsplit_once('/').unwrap_or_default().0;
         let parent = nodes.iter().position(|it| it.path == parent);
         let from = parent.map_or(layout.root, |place| layout.nodes[place]);
-        let turn = frame.y + frame.height / 2.0 - 4.0;
+        let turn = frame.y + NODE_HEIGHT / 2.0 - 4.0;
         format!(
             "M{} {}V{}q0 4 4 4H{}",
             num(from.x + inset),
@@ -90,12 +98,14 @@ fn branches(nodes: &[NodeView], layout: &Layout) -> String {
     elbows.collect::<Vec<_>>().concat()
 }
 
-fn node(props: &Props, node: &NodeView, frame: Frame, is_narrow: bool) -> Html {
-    let (inset, size) = if is_narrow {
-        (4.0, 11.0)
-    } else {
-        (PADDING, 12.0)
-    };
+fn node(
+    props: &Props,
+    node: &NodeView,
+    frame: Frame,
+    lines: &[(Tone, String)],
+    is_narrow: bool,
+) -> Html {
+    let (inset, size) = node_text(is_narrow);
     let room = frame.width - 2.0 * inset;
     let name = node.path.rsplit('/').next().unwrap_or_default();
     // Bold letters are wider than the estimate.
@@ -119,8 +129,9 @@ fn node(props: &Props, node: &NodeView, frame: Frame, is_narrow: bool) -> Html {
         .position
         .map(|_| "which finds it by its prefix if an answer is lost".to_owned());
     let whole = [Some(node.path.clone()), detail.clone(), owner, prefix];
-    let whole: Vec<_> = whole.into_iter().flatten().collect();
-    let (x, middle) = (frame.x + inset, frame.y + frame.height / 2.0);
+    let statements = node.statements.iter().map(|it| it.text.clone());
+    let whole: Vec<_> = whole.into_iter().flatten().chain(statements).collect();
+    let (x, middle) = (frame.x + inset, frame.y + NODE_HEIGHT / 2.0);
     let top = middle - if detail.is_some() { 8.0 } else { 0.0 };
     let content = html! {
         <>
@@ -129,6 +140,9 @@ fn node(props: &Props, node: &NodeView, frame: Frame, is_narrow: bool) -> Html {
             { label("co-name", x, top, &name) }
             { for node.owner.map(|it| label("co-owner", x + room - 2.0, top, &it.to_string())) }
             { for detail.map(|it| label("co-detail", x, middle + 8.0, &elide(&it, room, size))) }
+            { for lines.iter().enumerate().map(|(line, (tone, text))| html! {
+                <g class={tone_class(*tone)}>{ label("co-text co-detail", x, middle + 8.0 + (line + 1) as f64 * LINE_HEIGHT, text) }</g>
+            }) }
         </>
     };
     let class = classes!(

@@ -247,7 +247,8 @@ impl App {
         FULL && match self.desk.face {
             Face::Figure(parts) => parts.clients,
             Face::Laboratory => {
-                self.wants_clients && self.beside.is_none() && offers::has_znodes(&self.view)
+                let is_wanted = self.wants_clients || self.pictures.begins_with_clients(self);
+                is_wanted && self.beside.is_none() && offers::has_cards(&self.view)
             }
         }
     }

@@ -153,7 +153,7 @@ impl Still {
         let mut tracer = Tracer::default();
         tracer.follow(self.model.player());
         let diagram = tracer.diagram()?.clone();
-        let height = height_of(width, &diagram.lanes, PITCH);
+        let height = height_of(width, &diagram, PITCH);
         let (diagram, lit, on) = (
             Fixed::new(Rc::new(diagram)),
             Rc::default(),

@@ -18,8 +18,10 @@ use crate::page::examples;
 use crate::panels::znodes;
 use crate::pictures::{Board, Disks, History, HistoryScene, Revisions, RevisionsScene};
 use crate::run::action::Action;
+use crate::run::scenarios::SCENARIOS;
 use crate::run::snapshot::Snapshot;
-use crate::said::{etcd, facts, offers};
+use crate::said::{chubby, etcd, facts, offers};
+use crate::time::TimeDiagram;
 
 /// A position of the laboratory's switch.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -46,6 +48,16 @@ pub(crate) struct Pictures {
 }
 
 impl Pictures {
+    /// Whether the laboratory shows the clients although nobody has touched the switch. Chubby's sessions, locks and caches
+    /// are seen only there. A scenario of its replica is about the ring and the logs.
+    pub(crate) fn begins_with_clients(&self, app: &App) -> bool {
+        let is_of_replica = || {
+            let mut scenarios = SCENARIOS.iter();
+            scenarios.any(|it| Some(it.title) == app.desk.scenario && it.file.contains("paxos"))
+        };
+        self.position.get().is_none() && offers::is_chubby(&app.view) && !is_of_replica()
+    }
+
     /// Takes the pictures that `face` shows, and gives the snapshot their state line. Side by side there is no face.
     pub(crate) fn take(&mut self, face: Option<Face>, player: &Player, snapshot: &mut Snapshot) {
         let is_laboratory = face == Some(Face::Laboratory);
@@ -95,6 +107,25 @@ fn has_history(view: &View) -> bool {
     view.protocol.has(Ability::Clients)
 }
 
+fn clients_name(view: &View) -> &'static str {
+    if offers::is_chubby(view) {
+        "Clients and files"
+    } else {
+        "Clients and znodes"
+    }
+}
+
+/// In the laboratory, the history of the leases stays below Chubby's clients.
+fn leases(app: &App) -> Option<Html> {
+    let is_shown = app.desk.face == Face::Laboratory && offers::is_chubby(&app.view);
+    let diagram = app.scribe.diagram.clone().filter(|_| is_shown)?;
+    Some(html! {
+        <section class="room-time" aria-label="Time">
+            <TimeDiagram {diagram} now={app.view.time} runs={app.view.protocol} lit={app.desk.light.clone()} pitch=14.0 on={app.on.clone()} />
+        </section>
+    })
+}
+
 pub(crate) fn switch(app: &App) -> Html {
     let shown = match &app.pictures {
         _ if app.scene.is_some() => Position::Clients,
@@ -114,7 +145,7 @@ pub(crate) fn switch(app: &App) -> Html {
             chosen.set(Some(position));
             Action::ShowClients(position == Position::Clients)
         });
-        let label = (position == Position::Clients).then_some("Clients and znodes");
+        let label = (position == Position::Clients).then_some(clients_name(&app.view));
         html! { <button type="button" aria-label={label} title={label} aria-pressed={(position == shown).to_string()} {onclick}>{ name }</button> }
     };
     let example = |name: &'static str, lines: Vec<String>| {
@@ -128,7 +159,10 @@ pub(crate) fn switch(app: &App) -> Html {
     let has_znodes = view.protocol.has(Ability::Znodes);
     html! {
         <div class="co-switch">
-            if shown == Position::Clients {
+            if shown == Position::Clients && offers::is_chubby(view) {
+                { example("Try a cache", chubby::cache_example(view)) }
+                { example("Try a lock", chubby::lock_example(view)) }
+            } else if shown == Position::Clients {
                 { example("Try a watch", znodes::example(view)) }
                 { example("Try a lock", lock_example(view)) }
             } else if shown == Position::Revisions {
@@ -148,7 +182,7 @@ pub(crate) fn switch(app: &App) -> Html {
                 if app.pictures.has_board {
                     { side("Tables", Position::Board) }
                 }
-                if has_znodes {
+                if offers::has_cards(view) {
                     { side("Clients", Position::Clients) }
                 } else if view.protocol.has(Ability::Revisions) {
                     { side("Keys", Position::Revisions) }
@@ -210,9 +244,10 @@ pub(crate) fn room(app: &App) -> Option<Html> {
             html! {
                 <>
                     if let Some(scene) = app.scene.clone() {
-                        <section class="room-clients" role="group" aria-label="Clients and znodes">
+                        <section class="room-clients" role="group" aria-label={clients_name(&app.view)}>
                             <Coordination {scene} lit={lit.clone()} on={on.clone()} />
                         </section>
+                        { leases(app).unwrap_or_default() }
                     }
                     if let Some(scene) = history.clone() {
                         <section class="room-picture" role="group" aria-label="History">

@@ -23,7 +23,7 @@ use crate::run::desk::{Desk, Dialog};
 use crate::run::model::{Exchange, Model};
 use crate::said::facts::{self, Details, Fact};
 use crate::said::offers::{self, Offer};
-use crate::said::{etcd, watches};
+use crate::said::{etcd, file_server, watches};
 
 /// How many milliseconds pass between two snapshots while the run plays.
 pub const INTERVAL_MS: f64 = 100.0;
@@ -195,6 +195,7 @@ pub fn take(model: &mut Model, desk: &Desk, view: &Rc<View>) -> Snapshot {
         offers: offered(model, view, desk.selected.as_ref()),
         menu: match desk.face {
             Face::Laboratory => menu,
+            Face::Figure(_) if target.is_some_and(|it| file_server::is_upload(view, it)) => menu,
             Face::Figure(_) if matches!(target, Some(Target::Znode { .. })) => {
                 menu.into_iter().filter(|it| it.group.is_none()).collect()
             }
@@ -303,6 +304,7 @@ pub fn facts_of(model: &Model, view: &View, target: &Target) -> Vec<Fact> {
     if crate::FULL && view.protocol.has(Ability::Revisions) {
         facts.extend(etcd::facts(target, &view::revisions_of(world)));
     }
+    facts.extend(file_server::facts(view, target));
     facts.extend(watches::fact_of(view, target, &all_watches(world)));
     facts
 }

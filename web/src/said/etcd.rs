@@ -78,14 +78,14 @@ fn versions(key: &str, view: &RevisionsView) -> Vec<Fact> {
 }
 
 /// Two clients that can be asked for something: running ones, or new ones.
-fn pair(view: &View) -> Option<(ClientId, ClientId)> {
+pub(super) fn pair(view: &View) -> Option<(ClientId, ClientId)> {
     let names = (0..ClientId::LIMIT).filter_map(ClientId::from_position);
     let mut able = names
         .filter(|id| offers::client(view, *id).is_none_or(|it| offers::runs(it) && !it.paused));
     able.next().zip(able.next())
 }
 
-fn lines(script: Option<String>) -> Vec<String> {
+pub(super) fn lines(script: Option<String>) -> Vec<String> {
     let script = script.unwrap_or_default();
     script.split_terminator("; ").map(str::to_owned).collect()
 }

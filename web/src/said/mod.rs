@@ -1,9 +1,11 @@
 //! What can be done and said about what is there.
 
 pub mod asks;
+pub(crate) mod chubby;
 pub mod completion;
 pub(crate) mod etcd;
 pub mod facts;
+pub(crate) mod file_server;
 pub mod members;
 pub mod offers;
 pub mod operators;

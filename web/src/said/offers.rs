@@ -11,8 +11,10 @@ use crate::input::Favourite;
 use crate::input::intent::Target;
 pub use crate::input::leader;
 use crate::said::asks::RECIPES;
+use crate::said::chubby;
 use crate::said::etcd;
 use crate::said::facts;
+use crate::said::file_server;
 use crate::said::operators;
 
 /// Something that can be done.
@@ -78,6 +80,14 @@ pub fn harmful(label: &str, line: String) -> Offer {
 
 /// What can be done to `target` now, the most wanted first.
 pub fn offers(view: &View, target: &Target) -> Vec<Offer> {
+    let usual = usual_offers(view, target);
+    match &view.file_server {
+        Some(server) if crate::FULL => file_server::offers(view, server, target, usual),
+        _ => usual,
+    }
+}
+
+fn usual_offers(view: &View, target: &Target) -> Vec<Offer> {
     match target {
         Target::Server(id) | Target::Entry { server: id, .. } => server(view, *id)
             .map(|server| for_server(view, server))
@@ -352,6 +362,9 @@ fn for_znode(view: &View, path: &str) -> Vec<Offer> {
     if is_etcd(view) {
         return etcd::for_key(path, &clients, view);
     }
+    if is_chubby(view) {
+        return chubby::for_file(path, &clients, view);
+    }
     let Some(&(id, _)) = clients.first() else {
         return Vec::new();
     };
@@ -406,6 +419,15 @@ pub fn is_system(view: &View) -> bool {
 /// Whether the servers run ZooKeeper's service.
 pub(crate) fn has_znodes(view: &View) -> bool {
     view.protocol.has(Ability::Znodes)
+}
+
+/// Whether the service has the picture with a card for each client.
+pub(crate) fn has_cards(view: &View) -> bool {
+    has_znodes(view) || is_chubby(view)
+}
+
+pub(crate) fn is_chubby(view: &View) -> bool {
+    crate::FULL && view.protocol.has(Ability::SessionLeases)
 }
 
 fn is_etcd(view: &View) -> bool {
@@ -464,6 +486,8 @@ fn write(view: &View) -> Vec<String> {
     let request = |id| {
         if is_etcd(view) {
             etcd::write(id, view)
+        } else if is_chubby(view) {
+            chubby::write(id, view)
         } else {
             request(id)
         }

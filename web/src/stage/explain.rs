@@ -14,6 +14,7 @@ use super::subject::Subject;
 use super::{link, phrase};
 use crate::input::intent::Target;
 use crate::said::facts;
+use crate::said::file_server;
 use crate::said::offers;
 
 /// What is to be said of `subject`; nothing when it is gone.
@@ -69,6 +70,7 @@ pub(crate) fn thing(view: &View, target: &Target) -> Option<String> {
     }
     match target {
         Target::Server(id) => offers::server(view, *id).map(of_server),
+        _ if let Some(server) = file_server::at(view, target) => Some(file_server::explain(server)),
         Target::Client(id) => offers::client(view, *id).map(of_client),
         Target::Link(a, b) => link::find(view, *a, *b).map(of_link),
         Target::Message(id) => offers::message(view, *id).map(|message| of_message(view, message)),

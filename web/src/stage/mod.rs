@@ -15,6 +15,7 @@ mod client;
 mod commit;
 mod course;
 mod explain;
+mod file_server;
 mod hands;
 mod hover;
 mod legend;
@@ -347,7 +348,9 @@ fn servers(view: &View, layout: &Layout, marks: &Marks) -> Html {
 
 /// The clients.
 fn clients(view: &View, layout: &Layout, marks: &Marks) -> Html {
-    let nodes = view.clients.iter().filter_map(|client| {
+    let file_server = view.file_server.as_ref().filter(|_| crate::FULL);
+    let is_ordinary = |id| file_server.is_none_or(|it| it.id != id);
+    let nodes = view.clients.iter().filter(|it| is_ordinary(it.id)).filter_map(|client| {
         let endpoint = Endpoint::from(client.id);
         Some(html! {
             <ClientNode key={client.id.position()} guest={Guest::of(client, layout.spare_letters(layout.place(endpoint)?))}
@@ -355,7 +358,8 @@ fn clients(view: &View, layout: &Layout, marks: &Marks) -> Html {
                 mark={marks.of(endpoint)} />
         })
     });
-    html! { <g class="clients">{ for nodes }</g> }
+    let file_server = file_server.and_then(|it| file_server::node(it, layout, marks));
+    html! { <><g class="clients">{ for nodes }</g>{ file_server }</> }
 }
 
 /// The points of an outline, as SVG takes them.

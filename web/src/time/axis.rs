@@ -64,6 +64,28 @@ impl Axis {
         Self { pieces }
     }
 
+    /// An axis without folds, with so many pixels a millisecond.
+    pub(crate) fn even(from: Time, pace: f64) -> Self {
+        let pieces = vec![Piece {
+            from,
+            left: 0.0,
+            pace: pace / 1_000.0,
+            folded: None,
+        }];
+        Self { pieces }
+    }
+
+    /// The shortest round time that is at least `pixels` wide where nothing is folded.
+    pub(crate) fn step(&self, pixels: f64) -> Duration {
+        let steps =
+            [100, 200, 500, 1_000, 2_000, 5_000, 10_000, 30_000, 60_000].map(Duration::from_millis);
+        let is_wide = |step: &Duration| step.as_micros() as f64 * self.pieces[0].pace >= pixels;
+        steps
+            .into_iter()
+            .find(is_wide)
+            .unwrap_or(Duration::from_secs(600))
+    }
+
     /// Where an instant lies.
     pub(crate) fn x(&self, time: Time) -> f64 {
         let after = self.pieces.partition_point(|piece| piece.from <= time);

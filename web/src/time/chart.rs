@@ -4,9 +4,10 @@ use std::rc::Rc;
 
 use quorumscope_core::ids::{Endpoint, MessageId, ServerId};
 use quorumscope_core::time::{Duration, Time};
-use quorumscope_core::view::{Arrow, Diagram, Fate, Lane, Wedge};
+use quorumscope_core::view::{Arrow, Diagram, Family, Fate, Lane, LeaseBar, Wedge};
 
 use super::axis::Axis;
+use super::leases;
 use crate::stage::Size;
 
 /// What the names of the lanes take of the width.
@@ -19,6 +20,10 @@ const FOOT: f64 = 19.0;
 const PITCH: (f64, f64) = (14.0, 44.0);
 /// From lane to lane where there are more clients than usual.
 const CLOSE: f64 = 17.0;
+/// The height of a client's lane with the two bars of its lease, at least and at most.
+const WITH_LEASES: (f64, f64) = (22.0, 40.0);
+/// How many leases fit side by side into an overview.
+const LEASES_IN_SIGHT: f64 = 4.5;
 /// How long a message may have been on its way when it comes into sight.
 const LONGEST: Duration = Duration::from_millis(250);
 /// How near a pointer must be to a line.
@@ -41,8 +46,14 @@ pub(crate) struct Chart {
     pub(crate) head: f64,
     /// From lane to lane.
     pub(crate) pitch: f64,
+    /// The same among the clients, whose lanes may carry leases.
+    pub(crate) client_pitch: f64,
     /// How much larger than usual everything is.
     pub(crate) scale: f64,
+    /// Whether it is zoomed out to whole leases. Then nothing is folded, and the servers' routine is left out.
+    pub(crate) is_overview: bool,
+    /// How many of the lanes, the first ones, belong to servers.
+    servers: usize,
 }
 
 /// Something that can be pointed at.
@@ -54,18 +65,28 @@ pub(crate) enum Thing {
     Commit(usize),
     /// A timer, by its server and when it was set.
     Timer(ServerId, Time),
+    /// A term of a lease.
+    Lease(LeaseBar),
     /// An instant on a lane, by its place.
     Point(usize, Time),
 }
 
 /// The height of a diagram of this width whose lanes are so far apart. It has room for a client from the
 /// beginning, and when more come the lanes move together: nothing around it moves.
-pub(crate) fn height_of(width: f64, lanes: &[Lane], pitch: f64) -> f64 {
-    let is_server = |lane: &&Lane| matches!(lane.end, Endpoint::Server(_));
-    let servers = lanes.iter().filter(is_server).count();
+pub(crate) fn height_of(width: f64, diagram: &Diagram, pitch: f64) -> f64 {
+    let (lanes, servers) = (&diagram.lanes, servers_of(diagram));
+    if diagram.lease_length.is_some() {
+        let clients = ((lanes.len() - servers) as f64 * 30.0).max(2.0 * WITH_LEASES.1);
+        return (TOP + FOOT + servers as f64 * pitch.min(CLOSE) + clients) * scale(width);
+    }
     let usual = (servers + 1) as f64 * pitch;
     let close = lanes.len() as f64 * pitch.min(CLOSE);
     (TOP + FOOT + usual.max(close)) * scale(width)
+}
+
+fn servers_of(diagram: &Diagram) -> usize {
+    let is_server = |lane: &&Lane| matches!(lane.end, Endpoint::Server(_));
+    diagram.lanes.iter().filter(is_server).count()
 }
 
 /// How much larger than usual everything is in a diagram of this width.
@@ -84,8 +105,19 @@ impl Chart {
         let Size { width, height } = size;
         let scale = scale(width);
         let head = HEAD * scale;
-        let room = (height - (TOP + FOOT) * scale) / diagram.lanes.len().max(1) as f64;
-        let pitch = room.clamp(PITCH.0, PITCH.1 * scale);
+        let room = height - (TOP + FOOT) * scale;
+        let servers = servers_of(&diagram);
+        let clients = (diagram.lanes.len() - servers) as f64;
+        let among =
+            |room: f64, lanes: usize| (room / lanes.max(1) as f64).clamp(PITCH.0, PITCH.1 * scale);
+        let (pitch, client_pitch) = if diagram.lease_length.is_some() && clients > 0.0 {
+            let spare = (room - servers as f64 * PITCH.0) / clients;
+            let client_pitch = spare.clamp(WITH_LEASES.0, WITH_LEASES.1 * scale);
+            (among(room - clients * client_pitch, servers), client_pitch)
+        } else {
+            let pitch = among(room, diagram.lanes.len());
+            (pitch, pitch)
+        };
         let pace = if width < 420.0 { 1.1 } else { 1.4 * scale };
         Self {
             axis: Axis::new(&diagram, other, pace * zoom),
@@ -94,20 +126,41 @@ impl Chart {
             scroll: 0.0,
             head,
             pitch,
+            client_pitch,
             scale,
+            is_overview: false,
+            servers,
             diagram,
         }
     }
 
+    /// Whether there are leases to zoom out to.
+    pub(crate) fn has_leases(&self) -> bool {
+        self.diagram.leases_from(Time::ZERO).next().is_some()
+    }
+
+    /// Zooms out, so that several leases are in sight and bars of equal length stand for equal times.
+    pub(crate) fn zoom_out(&mut self) {
+        if let Some(lease) = self.diagram.lease_length {
+            let pace = self.width / LEASES_IN_SIGHT / lease.as_millis().max(1) as f64;
+            (self.axis, self.is_overview) = (Axis::even(self.diagram.from, pace), true);
+        }
+    }
+
+    /// The top of a lane.
+    pub(crate) fn top_of(&self, lane: usize) -> f64 {
+        let clients = lane.saturating_sub(self.servers) as f64;
+        TOP * self.scale + lane.min(self.servers) as f64 * self.pitch + clients * self.client_pitch
+    }
+
     /// The middle of a lane.
     pub(crate) fn y(&self, lane: usize) -> f64 {
-        self.edges().0 + (lane as f64 + 0.5) * self.pitch
+        f64::midpoint(self.top_of(lane), self.top_of(lane + 1))
     }
 
     /// The top of the first lane and the foot of the last.
     pub(crate) fn edges(&self) -> (f64, f64) {
-        let top = TOP * self.scale;
-        (top, top + self.diagram.lanes.len() as f64 * self.pitch)
+        (self.top_of(0), self.top_of(self.diagram.lanes.len()))
     }
 
     /// The instants at the left and the right edge.
@@ -120,7 +173,9 @@ impl Chart {
     pub(crate) fn arrows(&self) -> impl Iterator<Item = &Arrow> {
         let (from, to) = self.window();
         let arrows = self.diagram.arrows_from(from - LONGEST);
-        arrows.take_while(move |arrow| arrow.sent <= to)
+        let is_routine = |it: &Arrow| it.family == Family::Beat && it.is_between_servers();
+        let arrows = arrows.take_while(move |arrow| arrow.sent <= to);
+        arrows.filter(move |arrow| !(self.is_overview && is_routine(arrow)))
     }
 
     /// Both ends of a message's line: as far as it has come.
@@ -164,11 +219,12 @@ impl Chart {
             .min_by(|one, other| one.0.total_cmp(&other.0));
         let timer = || {
             let mut wedges = self.wedges().filter(|wedge| self.covers(wedge, (x, y)));
-            wedges.next().map(|it| Thing::Timer(it.server, it.set))
+            let timer = wedges.next().map(|it| Thing::Timer(it.server, it.set));
+            timer.or_else(|| leases::at(self, x, y).map(Thing::Lease))
         };
         nearest.map(|(_, thing)| thing).or_else(timer).or_else(|| {
             let (top, foot) = self.edges();
-            let lane = ((y - top) / self.pitch) as usize;
+            let lane = (0..self.diagram.lanes.len()).rfind(|lane| self.top_of(*lane) <= y)?;
             let time = self.axis.time(x);
             let is_on = (top..foot).contains(&y) && x >= 0.0 && time <= self.diagram.to;
             is_on.then_some(Thing::Point(lane, time))
@@ -181,7 +237,9 @@ impl Chart {
         let (from, to) = self.window();
         let ran_out = move |wedge: &&Wedge| wedge.until >= wedge.rings && wedge.set <= to;
         let ended = self.diagram.timers_from(from).filter(ran_out);
-        ended.chain(&self.diagram.running)
+        ended
+            .chain(&self.diagram.running)
+            .filter(|_| !self.is_overview)
     }
 
     /// How deep a timer's wedge is where it begins.

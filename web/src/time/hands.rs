@@ -5,7 +5,7 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use quorumscope_core::time::{Duration, Time};
-use quorumscope_core::view::Past;
+use quorumscope_core::view::{LeaseKind, Past};
 use wasm_bindgen::JsCast;
 use web_sys::{Element, PointerEvent};
 use yew::prelude::*;
@@ -25,8 +25,8 @@ const STILL: f64 = 4.0;
 pub(crate) struct Grip {
     /// How far the lanes are pushed to the left.
     pub(crate) scroll: f64,
-    /// The instant that was watched when that was decided.
-    pub(crate) seen: Option<Time>,
+    /// The instant that was watched when that was decided, and whether the diagram was an overview.
+    pub(crate) seen: Option<(Time, bool)>,
     /// The hand that is on it.
     press: Option<Press>,
 }
@@ -219,17 +219,21 @@ impl Hands {
         }
     }
 
-    /// What keys find where the line of now crosses a lane: the timer that runs there, or else the instant.
+    /// What keys find where the line of now crosses a lane: the timer or lease that runs there, or else the instant.
     pub(crate) fn on_lane(&self, lane: usize) -> Option<Pointing> {
         let diagram = &self.chart.diagram;
         let end = diagram.lanes.get(lane)?.end;
         let mut running = diagram.running.iter().filter(|_| self.now == diagram.to);
         let timer = running.find(|it| end == it.server.into());
         let line = self.chart.axis.x(self.now) - self.chart.scroll;
+        let lease = diagram.leases_from(self.now).find(|it| {
+            let is_own = end == it.client.into() && !matches!(it.kind, LeaseKind::Master(_));
+            is_own && (it.from..it.ends).contains(&self.now)
+        });
+        let timer = timer.map(|it| Thing::Timer(it.server, it.set));
+        let thing = timer.or(lease.copied().map(Thing::Lease));
         Some(Pointing {
-            thing: timer.map_or(Thing::Point(lane, self.now), |it| {
-                Thing::Timer(it.server, it.set)
-            }),
+            thing: thing.unwrap_or(Thing::Point(lane, self.now)),
             at: (line + self.chart.head, self.chart.y(lane)),
         })
     }
@@ -248,6 +252,7 @@ impl Hands {
                 Some((commit.leader.into(), commit.at))
             }
             Thing::Timer(server, set) => Some((server.into(), set)),
+            Thing::Lease(bar) => Some((bar.client.into(), bar.from)),
             Thing::Point(lane, at) => Some((diagram.lanes.get(lane)?.end, at)),
         });
         let point = point.filter(|_| self.past().is_none());

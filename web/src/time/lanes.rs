@@ -19,8 +19,8 @@ use crate::stage::{client_class, term_class};
 const NOTE: f64 = 11.5;
 /// The size of letters above the lanes.
 const SMALL: f64 = 10.5;
-/// From one mark of time to the next.
-const MARKS: Duration = Duration::from_millis(100);
+/// The least distance between two marks of time.
+const MARKS: f64 = 60.0;
 
 /// The names of the lanes.
 pub(crate) fn names(chart: &Chart, lit: &[Endpoint]) -> Html {
@@ -71,10 +71,10 @@ pub(crate) fn lanes(chart: &Chart, past: Option<&Past>) -> Html {
         let veil = past.map(|past| {
             let begins = past.until.get(place).copied().flatten();
             let left = begins.map_or(0.0, |begins| chart.axis.x(begins));
-            let (top, width) = (chart.y(place) - chart.pitch / 2.0, chart.axis.x(end) - left);
+            let (top, width) = (chart.top_of(place), chart.axis.x(end) - left);
             html! {
                 <rect class="veil" x={num(left).to_string()} y={num(top).to_string()}
-                    width={num(width.max(0.0)).to_string()} height={num(chart.pitch).to_string()} />
+                    width={num(width.max(0.0)).to_string()} height={num(chart.top_of(place + 1) - top).to_string()} />
             }
         });
         let colour = match lane.end {
@@ -109,7 +109,8 @@ pub(crate) fn timers(chart: &Chart, runs: Protocol) -> Html {
 /// What the wedges are, beside the first of those that still run, where nothing else is drawn.
 fn timer_name(chart: &Chart, runs: Protocol) -> Option<Html> {
     let name = name_of_timer(runs);
-    let server = chart.diagram.running.iter().map(|it| it.server).min()?;
+    let running = chart.diagram.running.iter().filter(|_| !chart.is_overview);
+    let server = running.map(|it| it.server).min()?;
     let size = SMALL * chart.scale;
     let left = chart.axis.x(chart.diagram.to) + 8.0;
     let fits = left + lettering::width(name, size) <= chart.scroll + chart.width;
@@ -180,9 +181,10 @@ fn lengths(chart: &Chart) -> Vec<(f64, f64)> {
 pub(crate) fn marks(chart: &Chart, now: Time) -> Html {
     let (from, to) = chart.window();
     let (top, foot) = chart.edges();
-    let to = to.min(chart.diagram.to + Duration::from_secs(1));
+    let step = chart.axis.step(MARKS);
+    let to = to.min(chart.diagram.to + step * 10);
     let folds: Vec<_> = chart.axis.folds().collect();
-    let step = MARKS.as_micros();
+    let step = step.as_micros();
     let first = from.as_micros().div_ceil(step);
     let last = (to.as_micros() / step).min(first + 200);
     let lengths = lengths(chart);
@@ -197,7 +199,8 @@ pub(crate) fn marks(chart: &Chart, now: Time) -> Html {
             .any(|(from, to, _)| (from - 18.0..to + 18.0).contains(&x));
         (!is_hidden).then(|| {
             let d = format!("M{} {}V{}", num(x), num(top), num(foot));
-            let text = format!("{}.{} s", count / 10, count % 10);
+            let tenths = count * step / 100_000;
+            let text = format!("{}.{} s", tenths / 10, tenths % 10);
             let half = lettering::width(&text, size) / 2.0;
             let mut taken = lengths.iter();
             let is_free = (x - knob).abs() > half + 7.0

@@ -10,6 +10,7 @@ mod axis;
 mod chart;
 mod hands;
 mod lanes;
+mod leases;
 mod words;
 
 use std::rc::Rc;
@@ -40,6 +41,8 @@ const UNSEEN: Size = Size {
 };
 /// The line of now stays between these parts of the width; the lanes move under it.
 const KEPT: (f64, f64) = (0.06, 0.88);
+/// In an overview it stops here, so that the running leases are seen to their ends.
+const BEFORE_LEASES: f64 = 0.74;
 /// The widest that an explanation is, as the style sheet has it.
 const WIDEST: f64 = 320.0;
 
@@ -73,14 +76,12 @@ pub fn TimeDiagram(props: &TimeDiagramProps) -> Html {
     let pointing = use_hover(props.on.reform(|()| Action::Light(Rc::default())));
     let asked = use_state_eq(|| None);
     let lane = use_state_eq(|| 0_usize);
+    let is_zoomed_in = use_state_eq(|| false);
     let redraw = use_force_update();
     let width = size.map_or(UNSEEN.width, |size| size.width);
-    let height = props.pitch.map(|pitch| {
-        format!(
-            "height:{}px",
-            num(height_of(width, &props.diagram.lanes, pitch))
-        )
-    });
+    let height = props
+        .pitch
+        .map(|pitch| format!("height:{}px", num(height_of(width, &props.diagram, pitch))));
     let Some(size) = size else {
         return html! { <div class="time-room" ref={host} ~style={height}></div> };
     };
@@ -92,6 +93,10 @@ pub fn TimeDiagram(props: &TimeDiagramProps) -> Html {
         1.0
     };
     let mut chart = Chart::new((*props.diagram).clone(), other, size, zoom);
+    if chart.has_leases() && !*is_zoomed_in {
+        chart.zoom_out();
+    }
+    let zoom = chart.has_leases().then(|| zoom_button(&is_zoomed_in));
     chart.scroll = follow(&mut grip.borrow_mut(), &chart, props.now);
     let hands = Hands {
         chart: Rc::new(chart),
@@ -113,6 +118,7 @@ pub fn TimeDiagram(props: &TimeDiagramProps) -> Html {
         <div class="time-room" ref={host.clone()} ~style={height}>
             { picture(props, &hands, pointing.shown(), hands.past()) }
             { save(&host) }
+            { zoom.unwrap_or_default() }
             { explained }
         </div>
     }
@@ -128,12 +134,34 @@ fn save(host: &NodeRef) -> Html {
     html! { <button type="button" class="save" aria-label={WHAT} title={WHAT} {onclick}>{ icon(DOWN) }</button> }
 }
 
+/// A button that switches between whole leases and single messages.
+fn zoom_button(is_zoomed_in: &UseStateHandle<bool>) -> Html {
+    const PLUS: &str = "M6 2h2v4h4v2H8v4H6V8H2V6h4z";
+    const MINUS: &str = "M2 6h10v2H2z";
+    let (what, sign) = if **is_zoomed_in {
+        ("Zoom out to whole leases", MINUS)
+    } else {
+        ("Zoom in on single messages", PLUS)
+    };
+    let state = is_zoomed_in.clone();
+    let onclick = move |_: MouseEvent| state.set(!*state);
+    html! { <button type="button" class="zoom" aria-label={what} title={what} {onclick}>{ icon(sign) }</button> }
+}
+
 /// How far the lanes are pushed to the left: no further than it takes to keep the line of now in sight.
 fn follow(grip: &mut Grip, chart: &Chart, now: Time) -> f64 {
-    if grip.seen != Some(now) {
-        grip.seen = Some(now);
+    if grip.seen != Some((now, chart.is_overview)) {
+        if grip.seen.is_some_and(|(_, was)| was != chart.is_overview) {
+            grip.scroll = 0.0;
+        }
+        grip.seen = Some((now, chart.is_overview));
         let line = chart.axis.x(now);
-        let (least, most) = (line - KEPT.1 * chart.width, line - KEPT.0 * chart.width);
+        let furthest = if chart.is_overview {
+            BEFORE_LEASES
+        } else {
+            KEPT.1
+        };
+        let (least, most) = (line - furthest * chart.width, line - KEPT.0 * chart.width);
         grip.scroll = grip.scroll.clamp(least, most.max(least)).max(0.0);
     }
     grip.scroll
@@ -171,6 +199,7 @@ fn picture(
                         { lanes::marks(chart, props.now) }
                     }
                     { lanes::timers(chart, props.runs) }
+                    { leases::bars(chart) }
                     { lanes::lanes(chart, past) }
                     { lanes::folds(chart) }
                     { lanes::acts(chart) }

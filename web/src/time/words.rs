@@ -22,6 +22,7 @@ pub(crate) const fn name_of_timer(runs: Protocol) -> &'static str {
 pub(crate) fn explain(diagram: &Diagram, thing: Thing, runs: Protocol) -> Option<(String, String)> {
     match thing {
         Thing::Arrow(id) => diagram.arrow(id).map(of_message),
+        Thing::Lease(bar) => Some(super::leases::explain(&bar)),
         Thing::Commit(place) => {
             let commit = diagram.commits.get(place)?;
             let holders: Vec<String> = commit.holders.iter().map(ToString::to_string).collect();
@@ -137,6 +138,7 @@ pub(crate) fn about(diagram: &Diagram, thing: Thing) -> About {
                 .endpoints
                 .extend(holders.iter().copied().map(Endpoint::from));
         }
+        Thing::Lease(bar) => about.endpoints.push(bar.client.into()),
         Thing::Timer(server, _) => about.endpoints.push(server.into()),
         Thing::Point(lane, _) => about
             .endpoints

@@ -238,6 +238,8 @@ settings! {
         "Whether a file server stands beside the cluster, to which lock holders upload: on or off";
     FileServerCompares "file-server-compares" under Locks: Switch in file_server.compares,
         "Whether there is a file server that refuses a token below the highest that it has seen: on or off";
+    FileServerAsks "file-server-asks" under System(Chubby): Switch in file_server.asks,
+        "Whether there is a file server that asks the cell about each sequencer: on or off";
 }
 
 #[derive(Clone, Copy)]
@@ -285,7 +287,9 @@ fn applies_to(whose: &[Whose], protocol: Protocol) -> bool {
         [Whose::Clients] => protocol.has(Ability::Clients),
         [Whose::Campaigns] => protocol.has(Ability::Campaigns),
         [Whose::Snapshots] => protocol.has(Ability::Snapshots),
-        [Whose::Locks] => protocol.has(Ability::Znodes) || protocol.has(Ability::Revisions),
+        [Whose::Locks] => [Ability::Znodes, Ability::Revisions, Ability::SessionLeases]
+            .into_iter()
+            .any(|it| protocol.has(it)),
         _ => known(whose).under(protocol),
     }
 }

@@ -22,7 +22,7 @@ impl World {
             let zxid = it.token()?;
             Some(Token {
                 lock: it.call().path.clone(),
-                order: (0, zxid.number()),
+                order: zxid.number(),
                 text: zxid.to_string().into(),
             })
         })

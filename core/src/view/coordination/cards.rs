@@ -60,6 +60,9 @@ pub(super) fn card(
         watches: Vec::new(),
         inbox: inbox.collect(),
         omitted_events: client.notices().nth(older).map_or(0, |it| it.number - 1),
+        phase: None,
+        statements: Vec::new(),
+        ties: Vec::new(),
     };
     if !has_ended(node) {
         card.server = client.connection().map(|_| client.server());

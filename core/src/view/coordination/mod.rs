@@ -4,6 +4,7 @@
 
 mod beliefs;
 mod cards;
+mod chubby;
 mod nodes;
 mod requests;
 mod state;
@@ -15,6 +16,7 @@ use serde::Serialize;
 pub(super) use self::nodes::quoted;
 use super::{Sentence, TimerView};
 use crate::ids::{ClientId, ServerId};
+use crate::scene::Tone;
 use crate::server::Server;
 use crate::sim::{Node, World};
 use crate::spec::Ability;
@@ -29,6 +31,8 @@ const MAX_CLIENTS: usize = 8;
 pub struct CoordinationView {
     /// The service's word for a node: `znode`.
     pub node_word: &'static str,
+    /// What the box of the servers is called: `The cluster`.
+    pub title: String,
     /// The tree of the most advanced running server, depth first and without the root. A queue is in its order.
     pub nodes: Vec<NodeView>,
     /// How many nodes are left out. Nodes that clients own or watch are left out last.
@@ -57,6 +61,33 @@ pub struct NodeView {
     pub position: Option<usize>,
     /// What it gives its owner now: `holds the lock`.
     pub grant: Option<&'static str>,
+    /// What else its service keeps about it.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub statements: Vec<StatementView>,
+}
+
+/// A line on a node or a card, in the words of its service.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize)]
+#[non_exhaustive]
+pub struct StatementView {
+    /// The heading that it stands under on a card: `cache`.
+    pub topic: &'static str,
+    /// What it says.
+    pub text: String,
+    /// Its colour.
+    pub tone: Tone,
+    /// The timer that it speaks of, which is drawn as a bar.
+    pub timer: Option<TimerView>,
+}
+
+/// What the service knows that a client has to do with a node.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize)]
+#[non_exhaustive]
+pub struct TieView {
+    /// The node.
+    pub path: String,
+    /// What the client does with it: `holds`, `wants`, `caches` or `must drop`.
+    pub verb: &'static str,
 }
 
 /// What one client has, believes and waits for.
@@ -85,6 +116,15 @@ pub struct CardView {
     pub inbox: Vec<EventView>,
     /// How many events it has received before those.
     pub omitted_events: u64,
+    /// The state of its session as it sees it, if that differs from the service's view: `safe`, `in jeopardy`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub phase: Option<(&'static str, Tone)>,
+    /// Its leases, its cache and its handles.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub statements: Vec<StatementView>,
+    /// Its ties to nodes, other than watches and ownership.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub ties: Vec<TieView>,
 }
 
 /// A session, as the service sees it.
@@ -153,16 +193,20 @@ pub struct EventView {
     pub handled: bool,
 }
 
-/// The tree and the clients of a world. Only ZooKeeper's service has them.
+/// The tree and the clients of a world. Only ZooKeeper's service and Chubby have them.
 pub fn coordination_of(world: &World) -> CoordinationView {
     let mut view = CoordinationView {
         node_word: "znode",
+        title: "The cluster".to_owned(),
         nodes: Vec::new(),
         omitted_nodes: 0,
         clients: Vec::new(),
         omitted_clients: 0,
         state: super::state_of(world),
     };
+    if super::chubby::runs(world) {
+        return chubby::fill(world, view);
+    }
     if !world.settings().protocol.has(Ability::Znodes) {
         return view;
     }

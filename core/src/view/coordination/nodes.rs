@@ -10,7 +10,7 @@ use crate::view::tree::shown;
 use crate::zookeeper::{Data, DataTree, Znode, path};
 
 /// The most nodes that a view lists.
-const MAX_NODES: usize = 12;
+pub(super) const MAX_NODES: usize = 12;
 /// The most characters of a value that a view quotes.
 const MAX_VALUE: usize = 32;
 /// The digits at the end of a sequential znode's name.
@@ -69,6 +69,7 @@ fn node(world: &World, tree: &DataTree, path: &str) -> NodeView {
         owner,
         position,
         grant: holder.map(|it| it.call().kind.held()),
+        statements: Vec::new(),
     }
 }
 

@@ -6,6 +6,7 @@
 //! as small as it is. What only says "still here" is forgotten where nothing else happened for a while:
 //! such a stretch is a [`Fold`].
 
+mod leases;
 mod past;
 #[cfg(test)]
 mod tests;
@@ -20,6 +21,7 @@ use crate::ids::{Endpoint, MessageId, ServerId};
 use crate::sim::BodyKind;
 use crate::time::{Duration, Time};
 
+pub use leases::{LeaseBar, LeaseKind, LeaseOutcome};
 pub use past::Past;
 
 /// Nothing but heartbeats for so long is a quiet stretch.
@@ -52,6 +54,11 @@ pub struct Diagram {
     pub acts: Vector<Act>,
     /// Quiet stretches, in order.
     pub folds: Vec<Fold>,
+    /// How long a session lease usually lasts, if the service's clients hold such leases.
+    pub lease_length: Option<Duration>,
+    /// Leases that were closed, in that order.
+    leases: Vector<LeaseBar>,
+    running_leases: Vec<LeaseBar>,
     /// When something other than a heartbeat happened last.
     news: Time,
     /// The message that will be sent next.
@@ -248,6 +255,16 @@ impl Diagram {
     /// The lane of a server or client, by its place.
     pub fn lane_of(&self, end: Endpoint) -> Option<usize> {
         self.lanes.iter().position(|lane| lane.end == end)
+    }
+}
+
+impl Arrow {
+    /// Whether neither of its ends is a client.
+    pub const fn is_between_servers(&self) -> bool {
+        matches!(
+            (self.from, self.to),
+            (Endpoint::Server(_), Endpoint::Server(_))
+        )
     }
 }
 

@@ -4,7 +4,8 @@ use imbl::Vector;
 
 use super::super::build::{Kind, kind, of_client};
 use super::{
-    Act, Arrow, Commit, Diagram, Fate, Lane, MOST_ARROWS, Span, State, Wedge, count_while, fold,
+    Act, Arrow, Commit, Diagram, Fate, Lane, LeaseBar, MOST_ARROWS, Span, State, Wedge,
+    count_while, fold,
 };
 use crate::client::ClientFact;
 use crate::explain::{Explain, Weight};
@@ -18,7 +19,7 @@ use crate::spec::Ability;
 use crate::spec::Replication;
 use crate::systems::{Running, Stance};
 use crate::time::Time;
-use crate::view::Family;
+use crate::view::{Family, chubby};
 use crate::zab::{self, Phase, ZabFact};
 use crate::zookeeper::Zxid;
 
@@ -41,12 +42,16 @@ impl Diagram {
             commits: Vector::new(),
             acts: Vector::new(),
             folds: Vec::new(),
+            lease_length: chubby::lease_length(world),
+            leases: Vector::new(),
+            running_leases: Vec::new(),
             news: now,
             next: crate::ids::MessageId::new(0),
         };
         diagram.take_lanes(world);
         diagram.take_sent(world);
         diagram.take_timers(world);
+        diagram.take_leases(&chubby::lease_timers(world));
         diagram
     }
 
@@ -58,7 +63,7 @@ impl Diagram {
     /// Takes in what the last event did, and what was told of it.
     pub(crate) fn take(&mut self, world: &World, told: &[Record]) {
         self.to = world.now();
-        let changed = self.take_lanes(world);
+        let changed = self.take_lanes(world) | self.take_leases(&chubby::lease_timers(world));
         self.take_timers(world);
         let sent = self.take_sent(world);
         let ended = self.take_ended(world);
@@ -103,6 +108,10 @@ impl Diagram {
         while self.timers.front().is_some_and(is_over) {
             self.timers.pop_front();
         }
+        let is_over = |bar: &LeaseBar| bar.ends < from;
+        while self.leases.front().is_some_and(is_over) {
+            self.leases.pop_front();
+        }
         self.commits.retain(|commit| commit.at >= from);
         self.acts.retain(|act| act.at >= from);
         self.folds.retain(|fold| fold.to >= from);
@@ -112,8 +121,11 @@ impl Diagram {
     fn forget_routine(&mut self, from: Time, to: Time) {
         let first = count_while(&self.arrows, |arrow| arrow.sent < from);
         let mut later = self.arrows.split_off(first);
+        // The messages that renew leases explain the bars, which are also drawn across quiet stretches.
+        let has_leases = self.lease_length.is_some();
         later.retain(|arrow| {
-            arrow.family != Family::Beat || arrow.fate == Fate::Flies || arrow.ends > to
+            let renews = has_leases && !arrow.is_between_servers();
+            arrow.family != Family::Beat || arrow.fate == Fate::Flies || arrow.ends > to || renews
         });
         self.arrows.append(later);
         let first = count_while(&self.timers, |wedge| wedge.until < from);

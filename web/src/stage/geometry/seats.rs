@@ -37,7 +37,14 @@ impl Homes {
                 server: self.0.get(&client.id).copied(),
             }
         };
-        view.clients.iter().map(seat).collect()
+        // The file server chooses first and has no server, so it stays in its corner.
+        let client = view.file_server.as_ref().map(|it| it.id);
+        let corner = client.map(|client| Seat {
+            client,
+            server: None,
+        });
+        let others = view.clients.iter().filter(|it| Some(it.id) != client);
+        corner.into_iter().chain(others.map(seat)).collect()
     }
 }
 

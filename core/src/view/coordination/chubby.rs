@@ -1,0 +1,462 @@
+//! Chubby's files and the cards of its clients. A file shows what the cell knows, and a card what its client believes.
+
+use super::nodes::MAX_NODES;
+use super::{
+    BeliefView, CardView, CoordinationView, MAX_CLIENTS, NodeView, SessionStatus, StatementView,
+    TieView,
+};
+use crate::chubby::api::{Action, Mode, Node, Path, SessionId};
+use crate::chubby::client::{Client, Phase, Source};
+use crate::chubby::database::Database;
+use crate::chubby::master::Master;
+use crate::chubby::settings::Timing;
+use crate::chubby::{Chubby, master, newest};
+use crate::ids::{ClientId, ServerId};
+use crate::scene::Tone;
+use crate::sentence::{Topic, Urgency, join, words};
+use crate::sim::World;
+use crate::sim::host::{ClientState, Service};
+use crate::time::{Duration, Time};
+use crate::view::chubby::{lease_timers, true_time};
+use crate::view::{LeaseKind, TimerView};
+
+/// The most cached nodes, and the most handles, that a card names.
+const MAX_NAMED: usize = 3;
+
+/// The cell as an onlooker sees it.
+struct Cell<'a> {
+    world: &'a World,
+    database: Option<&'a Database>,
+    master: Option<(ServerId, &'a Master)>,
+    timers: Vec<(ClientId, LeaseKind, Time)>,
+}
+
+pub(super) fn fill(world: &World, mut view: CoordinationView) -> CoordinationView {
+    let cell = Cell {
+        world,
+        database: newest(world).map(|it| it.database()),
+        master: master(world).map(|(id, _, master)| (id, master)),
+        timers: lease_timers(world),
+    };
+    view.node_word = "file";
+    view.title = match cell.master {
+        Some((_, master)) if master.has_lease() => format!("The cell, epoch {}", master.epoch()),
+        _ => "The cell, no master".to_owned(),
+    };
+    let mut clients: Vec<_> = world.clients_of::<Chubby>().collect();
+    view.omitted_clients = clients.len().saturating_sub(MAX_CLIENTS);
+    clients.sort_by_key(|(id, _)| world.is_client_killed(*id));
+    clients.truncate(MAX_CLIENTS);
+    clients.sort_by_key(|(id, _)| *id);
+    view.clients = clients
+        .into_iter()
+        .map(|(id, it)| cell.card(id, it))
+        .collect();
+    (view.nodes, view.omitted_nodes) = cell.files(&view.clients);
+    // Only a cell that is stuck or has no master matters more than its clients.
+    let own = Chubby::state_line(world);
+    view.state.sort_by_key(|it| {
+        let is_grave = it.urgency == Urgency::Stuck
+            || it.urgency == Urgency::Deciding && it.topic == Topic::Leadership;
+        !(is_grave || it.topic == Topic::Lock || own.contains(it))
+    });
+    view
+}
+
+fn statement(topic: &'static str, tone: Tone, text: impl Into<String>) -> StatementView {
+    let text = text.into();
+    StatementView {
+        topic,
+        text,
+        tone,
+        timer: None,
+    }
+}
+
+/// In tenths of a second, rounded up, so that a timer that still runs never shows 0.
+fn seconds(span: Duration) -> String {
+    let tenths = span.as_micros().div_ceil(100_000);
+    format!("{}.{}\u{a0}s", tenths / 10, tenths % 10)
+}
+
+/// `A, B and C`.
+fn names<'a>(sessions: impl IntoIterator<Item = &'a SessionId>) -> String {
+    let names = sessions.into_iter().map(|it| words![it.client]);
+    join(names.collect())
+        .iter()
+        .map(ToString::to_string)
+        .collect()
+}
+
+impl Cell<'_> {
+    /// The nodes to show, and the number of the others. Nodes that clients have to do with are left out last.
+    fn files(&self, cards: &[CardView]) -> (Vec<NodeView>, usize) {
+        let Some(database) = self.database else {
+            return (Vec::new(), 0);
+        };
+        let ties = cards.iter().flat_map(|card| &card.ties);
+        let tied = ties.filter_map(|tie| Path::parse(&tie.path).ok());
+        let stored = database.nodes().map(|(path, _)| path.clone());
+        let mut paths: Vec<Path> = Vec::new();
+        for wanted in tied.chain(stored.take(MAX_NODES + 1)) {
+            let ancestry = std::iter::successors(Some(wanted), Path::parent);
+            let missing: Vec<_> = ancestry
+                .filter(|it| *it != Path::root() && !paths.contains(it))
+                .collect();
+            if paths.len() + missing.len() <= MAX_NODES {
+                paths.extend(missing);
+            }
+        }
+        paths.sort_by(|one, other| one.as_str().split('/').cmp(other.as_str().split('/')));
+        let shown = paths
+            .iter()
+            .filter(|it| database.node(it).is_some())
+            .count();
+        let files = paths.iter().map(|path| self.file(database, path));
+        (files.collect(), database.nodes().len() - 1 - shown)
+    }
+
+    fn file(&self, database: &Database, path: &Path) -> NodeView {
+        let node = database.node(path);
+        let mut statements: Vec<_> = node.into_iter().map(numbers).collect();
+        if let Some(lock) = database.lock(path) {
+            let verb = if lock.mode == Mode::Shared {
+                "lock shared by"
+            } else {
+                "locked by"
+            };
+            statements.push(statement(
+                "lock",
+                Tone::Good,
+                format!("{verb} {}", names(lock.holders.keys())),
+            ));
+        }
+        if database.delays().any(|(of, _)| of == path) {
+            let left = self
+                .delay_left(path)
+                .map_or("waits for a master".to_owned(), |it| seconds(it) + " left");
+            statements.push(statement(
+                "lock",
+                Tone::Warning,
+                format!("lock-delay: {left}"),
+            ));
+        }
+        if let Some((_, master)) = self.master {
+            let waiters = master.waiters(path);
+            if !waiters.is_empty() {
+                statements.push(statement(
+                    "lock",
+                    Tone::Plain,
+                    format!("wanted by {}", names(&waiters)),
+                ));
+            }
+            for write in master.waiting_writes().filter(|it| it.path == path) {
+                let whose = write.call.map_or("its deletion".to_owned(), |it| {
+                    let what = if matches!(it.request.action, Action::Acquire { .. }) {
+                        "acquire"
+                    } else {
+                        "write"
+                    };
+                    format!("{}'s {what}", it.session.client)
+                });
+                let text = format!("{whose} waits for {}", names(&write.waits_for));
+                statements.push(statement("write", Tone::Warning, text));
+            }
+        }
+        NodeView {
+            path: path.to_string(),
+            value: node.map(|it| {
+                if it.stat.is_directory {
+                    "directory".to_owned()
+                } else {
+                    it.contents.to_string()
+                }
+            }),
+            exists: node.is_some(),
+            owner: None,
+            position: None,
+            grant: None,
+            statements,
+        }
+    }
+
+    fn delay_left(&self, path: &Path) -> Option<Duration> {
+        let (id, master) = self.master.filter(|(_, it)| it.has_lease())?;
+        let end = master
+            .delay_end(path)
+            .map(|end| true_time(self.world, id, end));
+        Some(end.map_or(Duration::ZERO, |end| end.since(self.world.now())))
+    }
+
+    fn card(&self, id: ClientId, client: &Client) -> CardView {
+        let world = self.world;
+        let outline = world.client_outline(id);
+        let is_cut = |server: &ServerId| {
+            let (a, b) = (id.into(), (*server).into());
+            world.network().is_cut(a, b) || world.network().is_cut(b, a)
+        };
+        let state = match outline.map(|it| it.state) {
+            _ if world.is_client_killed(id) => "killed",
+            Some(ClientState::Closed) | None => "closed",
+            _ if world.is_client_paused(id) => "paused",
+            Some(ClientState::Connected) => "connected",
+            Some(ClientState::Connecting | ClientState::Disconnected) => "connecting",
+        };
+        let runs = !matches!(state, "killed" | "closed");
+        let phase = match client.phase() {
+            _ if !runs => ("has ended", Tone::Quiet),
+            Phase::None => ("no session", Tone::Quiet),
+            Phase::Opening => ("opens a session", Tone::Quiet),
+            Phase::Safe => ("safe", Tone::Good),
+            Phase::Jeopardy { .. } => ("in jeopardy", Tone::Warning),
+            Phase::Expired => ("expired", Tone::Bad),
+        };
+        let mut card = CardView {
+            id,
+            state,
+            server: outline.and_then(|it| it.server),
+            cut_from: world
+                .nodes()
+                .iter()
+                .map(crate::sim::Node::id)
+                .filter(is_cut)
+                .collect(),
+            session: SessionStatus::Untimed,
+            beliefs: Vec::new(),
+            waits_for: None,
+            failure: None,
+            watches: Vec::new(),
+            inbox: Vec::new(),
+            omitted_events: 0,
+            phase: Some(phase),
+            statements: vec![self.lease_at_master(id)],
+            ties: self.ties(id),
+        };
+        if runs {
+            card.beliefs = self.beliefs(client);
+            card.waits_for = self.waits_for(client);
+            card.statements.push(self.own_lease(id));
+            card.statements.extend(self.cache(client));
+            card.statements
+                .extend(handles(client).into_iter().chain(answer(client)));
+        }
+        card
+    }
+
+    fn timer(&self, id: ClientId, is_at_master: bool) -> Option<(LeaseKind, TimerView)> {
+        let mut timers = self.timers.iter();
+        let &(_, kind, end) =
+            timers.find(|it| it.0 == id && matches!(it.1, LeaseKind::Master(_)) == is_at_master)?;
+        let (timing, remaining) = (
+            Timing::of(self.world.settings()),
+            end.since(self.world.now()),
+        );
+        let total = if kind == LeaseKind::Grace {
+            timing.grace
+        } else {
+            timing.lease
+        };
+        Some((
+            kind,
+            TimerView {
+                remaining,
+                total: total.max(remaining),
+            },
+        ))
+    }
+
+    fn lease_at_master(&self, id: ClientId) -> StatementView {
+        let is_stored = self
+            .database
+            .is_none_or(|it| it.sessions().any(|it| it.client == id));
+        match self.timer(id, true) {
+            Some((_, timer)) => StatementView {
+                timer: Some(timer),
+                ..statement(
+                    "lease",
+                    Tone::Plain,
+                    format!("at the master: {}", seconds(timer.remaining)),
+                )
+            },
+            None if is_stored && self.master.is_none_or(|(_, it)| !it.has_lease()) => {
+                statement("lease", Tone::Quiet, "no master counts it")
+            }
+            None => statement("lease", Tone::Quiet, "none at the master"),
+        }
+    }
+
+    fn own_lease(&self, id: ClientId) -> StatementView {
+        let Some((kind, timer)) = self.timer(id, false) else {
+            return statement("lease", Tone::Quiet, format!("none at {id}"));
+        };
+        let left = seconds(timer.remaining);
+        let (tone, text) = match kind {
+            LeaseKind::Grace => (Tone::Warning, format!("grace period: {left}")),
+            _ if timer.remaining == Duration::ZERO => {
+                (Tone::Warning, "ran out unnoticed".to_owned())
+            }
+            _ => (Tone::Plain, format!("as {id} sees it: {left}")),
+        };
+        StatementView {
+            timer: Some(timer),
+            ..statement("lease", tone, text)
+        }
+    }
+
+    fn ties(&self, id: ClientId) -> Vec<TieView> {
+        let mut ties = Vec::new();
+        let mut tie = |path: &Path, verb| {
+            if *path != Path::root() {
+                ties.push(TieView {
+                    path: path.to_string(),
+                    verb,
+                });
+            }
+        };
+        let is_own = |session: &SessionId| session.client == id;
+        for (path, lock) in self.database.into_iter().flat_map(Database::locks) {
+            if lock.holders.keys().any(is_own) {
+                tie(path, "holds");
+            }
+        }
+        let client =
+            crate::chubby::client_of(self.world, id).filter(|_| !self.world.is_client_killed(id));
+        client
+            .into_iter()
+            .flat_map(Client::awaited)
+            .for_each(|path| tie(path, "wants"));
+        let writes = self
+            .master
+            .into_iter()
+            .flat_map(|(_, it)| it.waiting_writes());
+        let owed: Vec<_> = writes
+            .filter(|it| it.waits_for.iter().any(is_own))
+            .map(|it| it.path)
+            .collect();
+        for path in &owed {
+            tie(path, "must drop");
+        }
+        for (path, _) in client.into_iter().flat_map(Client::cache).take(MAX_NAMED) {
+            if !owed.contains(&path) {
+                tie(path, "caches");
+            }
+        }
+        ties
+    }
+
+    fn beliefs(&self, client: &Client) -> Vec<BeliefView> {
+        let verb = if client.phase() == Phase::Safe {
+            "holds"
+        } else {
+            "may still hold"
+        };
+        let beliefs = client.held().take(MAX_NAMED).map(|lock| BeliefView {
+            text: format!("it {verb} the lock {}", lock.path),
+            stale: self
+                .database
+                .zip(client.session())
+                .is_some_and(|(it, own)| !it.holds(own, &lock.path)),
+        });
+        beliefs.collect()
+    }
+
+    /// The end of the sentence "It waits for …".
+    fn waits_for(&self, client: &Client) -> Option<String> {
+        let Some(current) = client.current() else {
+            let path = client.awaited().next()?;
+            return Some(match self.database.and_then(|it| it.lock(path)) {
+                Some(lock) => format!("{} to release {path}", names(lock.holders.keys())),
+                None if self.delay_left(path) > Some(Duration::ZERO) => {
+                    format!("the lock-delay of {path} to end")
+                }
+                None => format!("the lock {path}"),
+            });
+        };
+        let (operation, master) = (&current.operation, self.master.map(|(_, it)| it));
+        let mut writes = master.into_iter().flat_map(Master::waiting_writes);
+        let own = writes.find(|it| {
+            it.call
+                .is_some_and(|call| Some(call.session) == client.session())
+        });
+        Some(match (own, master) {
+            _ if matches!(client.phase(), Phase::Jeopardy { .. }) => {
+                format!("the end of jeopardy, to {operation}")
+            }
+            (Some(write), _) => format!(
+                "{} to drop {} from the cache",
+                names(&write.waits_for),
+                write.path
+            ),
+            (_, Some(master)) if !master.is_serving() => {
+                format!("the end of the fail-over, to {operation}")
+            }
+            (_, Some(master)) if master.has_lease() => format!("the answer to {operation}"),
+            _ => format!("a master, to {operation}"),
+        })
+    }
+
+    fn cache(&self, client: &Client) -> Vec<StatementView> {
+        let mut rows = Vec::new();
+        for (path, cached) in client.cache().take(MAX_NAMED) {
+            let text = match &cached.node {
+                Some(node) => format!("{path} = {node}"),
+                None => format!("{path} does not exist"),
+            };
+            // A paused client may keep an old copy, because it checks its lease before it reads. A lagging server may not
+            // have the copy's state yet, so only a serving master can tell.
+            let is_old = self.master.is_some_and(|(_, it)| it.is_serving())
+                && self
+                    .database
+                    .is_some_and(|it| it.node(path) != cached.node.as_deref());
+            rows.push(if is_old {
+                statement("cache", Tone::Bad, text + " ✗\u{a0}old")
+            } else {
+                statement("cache", Tone::Plain, text)
+            });
+        }
+        let note = match (rows.len(), client.cache().len()) {
+            (0, _) if matches!(client.phase(), Phase::Jeopardy { .. }) => {
+                "emptied and switched off".to_owned()
+            }
+            (0, _) => "empty".to_owned(),
+            (shown, all) if all > shown => format!("and {} more", all - shown),
+            _ => return rows,
+        };
+        rows.push(statement("cache", Tone::Quiet, note));
+        rows
+    }
+}
+
+/// The four numbers of a node (§2.3).
+fn numbers(node: &Node) -> StatementView {
+    let stat = &node.stat;
+    let kind = if stat.is_ephemeral { "ephemeral, " } else { "" };
+    let text = format!(
+        "{kind}instance\u{a0}{}, generations: content\u{a0}{}, lock\u{a0}{}, ACL\u{a0}{}",
+        stat.instance, stat.content_generation, stat.lock_generation, stat.acl_generation
+    );
+    statement("numbers", Tone::Quiet, text)
+}
+
+fn handles(client: &Client) -> Option<StatementView> {
+    let open: Vec<_> = client.handles().filter(|(_, it)| it.is_open()).collect();
+    let named = open
+        .iter()
+        .take(MAX_NAMED)
+        .map(|(path, _)| path.to_string());
+    let more = (open.len() > MAX_NAMED).then(|| format!("and {} more", open.len() - MAX_NAMED));
+    let text = named.chain(more).collect::<Vec<_>>().join(", ");
+    (!open.is_empty()).then(|| statement("handles", Tone::Plain, text))
+}
+
+fn answer(client: &Client) -> Option<StatementView> {
+    let record = client.last_answered()?;
+    let answer = record.answer.as_ref()?;
+    let source = if matches!(answer.source, Source::Cache(_)) {
+        ", from the cache"
+    } else {
+        ""
+    };
+    let text = format!("{} → {}{source}", record.operation, record.result()?);
+    Some(statement("last", Tone::Quiet, text))
+}
