@@ -12,6 +12,8 @@ use crate::said::file_server::explain;
 
 /// The box fills the room that a client takes with the line below it.
 const ROOM: f64 = 90.0;
+/// Keeps the box off the edge of the picture.
+const INSET: f64 = 6.0;
 
 pub(super) fn node(server: &FileServerView, layout: &Layout, marks: &Marks) -> Option<Html> {
     let (at, mark) = (layout.place(server.id.into())?, marks.of(server.id.into()));
@@ -36,7 +38,7 @@ pub(super) fn node(server: &FileServerView, layout: &Layout, marks: &Marks) -> O
     let text = |class: &'static str, y: &'static str, text: String| html! { <text {class} {y}>{ text }</text> };
     Some(html! {
         <g {class} role="button" tabindex="0" data-client={server.id.to_string()} data-damaged={server.damaged.to_string()}
-            transform={format!("translate({} {})", num(at.x), num(at.y))}>
+            transform={format!("translate({} {})", num(at.x - INSET), num(at.y))}>
             <desc>{ explain(server) }</desc>
             if layout.terse {
                 <rect class="body" x="-22" y="-20" width="44" height="40" rx="4" />

@@ -3,6 +3,7 @@
 use std::rc::Rc;
 
 use quorumscope_core::ids::{Endpoint, MessageId, ServerId};
+use quorumscope_core::sim::BodyKind;
 use quorumscope_core::time::{Duration, Time};
 use quorumscope_core::view::{Arrow, Diagram, Family, Fate, Lane, LeaseBar, Wedge};
 
@@ -21,7 +22,7 @@ const PITCH: (f64, f64) = (14.0, 44.0);
 /// From lane to lane where there are more clients than usual.
 const CLOSE: f64 = 17.0;
 /// The height of a client's lane with the two bars of its lease, at least and at most.
-const WITH_LEASES: (f64, f64) = (22.0, 40.0);
+const WITH_LEASES: (f64, f64) = (22.0, 50.0);
 /// How many leases fit side by side into an overview.
 const LEASES_IN_SIGHT: f64 = 4.5;
 /// How long a message may have been on its way when it comes into sight.
@@ -50,7 +51,7 @@ pub(crate) struct Chart {
     pub(crate) client_pitch: f64,
     /// How much larger than usual everything is.
     pub(crate) scale: f64,
-    /// Whether it is zoomed out to whole leases. Then nothing is folded, and the servers' routine is left out.
+    /// Whether it is zoomed out to whole leases. Then nothing is folded, and only the messages of sessions are drawn.
     pub(crate) is_overview: bool,
     /// How many of the lanes, the first ones, belong to servers.
     servers: usize,
@@ -76,12 +77,18 @@ pub(crate) enum Thing {
 pub(crate) fn height_of(width: f64, diagram: &Diagram, pitch: f64) -> f64 {
     let (lanes, servers) = (&diagram.lanes, servers_of(diagram));
     if diagram.lease_length.is_some() {
-        let clients = ((lanes.len() - servers) as f64 * 30.0).max(2.0 * WITH_LEASES.1);
+        let clients = ((lanes.len() - servers) as f64 * 30.0).max(76.0);
         return (TOP + FOOT + servers as f64 * pitch.min(CLOSE) + clients) * scale(width);
     }
     let usual = (servers + 1) as f64 * pitch;
     let close = lanes.len() as f64 * pitch.min(CLOSE);
     (TOP + FOOT + usual.max(close)) * scale(width)
+}
+
+/// Whether an overview draws a message. The servers' own messages and the search for the master would hide the bars.
+fn concerns_a_session(arrow: &Arrow) -> bool {
+    let is_search = arrow.family != Family::Beat && arrow.kind.row().is_routine;
+    !arrow.is_between_servers() && !is_search && !matches!(arrow.kind, BodyKind::Frame(_))
 }
 
 fn servers_of(diagram: &Diagram) -> usize {
@@ -111,7 +118,7 @@ impl Chart {
         let among =
             |room: f64, lanes: usize| (room / lanes.max(1) as f64).clamp(PITCH.0, PITCH.1 * scale);
         let (pitch, client_pitch) = if diagram.lease_length.is_some() && clients > 0.0 {
-            let spare = (room - servers as f64 * PITCH.0) / clients;
+            let spare = (room - servers as f64 * PITCH.0 * scale) / clients;
             let client_pitch = spare.clamp(WITH_LEASES.0, WITH_LEASES.1 * scale);
             (among(room - clients * client_pitch, servers), client_pitch)
         } else {
@@ -173,9 +180,8 @@ impl Chart {
     pub(crate) fn arrows(&self) -> impl Iterator<Item = &Arrow> {
         let (from, to) = self.window();
         let arrows = self.diagram.arrows_from(from - LONGEST);
-        let is_routine = |it: &Arrow| it.family == Family::Beat && it.is_between_servers();
         let arrows = arrows.take_while(move |arrow| arrow.sent <= to);
-        arrows.filter(move |arrow| !(self.is_overview && is_routine(arrow)))
+        arrows.filter(move |arrow| !self.is_overview || concerns_a_session(arrow))
     }
 
     /// Both ends of a message's line: as far as it has come.

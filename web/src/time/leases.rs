@@ -84,16 +84,21 @@ pub(super) fn at(chart: &Chart, x: f64, y: f64) -> Option<LeaseBar> {
         .map(|bar| **bar)
 }
 
-pub(super) fn bars(chart: &Chart) -> Html {
+/// The bars, and their names, which are drawn above the messages.
+pub(super) fn bars(chart: &Chart) -> (Html, Html) {
     let all = in_sight(chart);
-    let size = LETTERS * chart.scale;
-    let bars = all
+    let size = num(LETTERS * chart.scale).to_string();
+    let each = all
         .iter()
         .filter_map(|bar| Some(drawn(chart, bar, &frame(chart, bar, &all)?, &all)));
-    html! { <g class="leases" font-size={num(size).to_string()}>{ for bars }</g> }
+    let (bars, names): (Vec<_>, Vec<_>) = each.unzip();
+    (
+        html! { <g>{ for bars }</g> },
+        html! { <g font-size={size}>{ for names }</g> },
+    )
 }
 
-fn drawn(chart: &Chart, bar: &LeaseBar, frame: &Frame, all: &[&LeaseBar]) -> Html {
+fn drawn(chart: &Chart, bar: &LeaseBar, frame: &Frame, all: &[&LeaseBar]) -> (Html, Html) {
     let client = bar.client;
     let (kind, colour, names) = match bar.kind {
         LeaseKind::Master(server) => {
@@ -141,18 +146,23 @@ fn drawn(chart: &Chart, bar: &LeaseBar, frame: &Frame, all: &[&LeaseBar]) -> Htm
     let has_expired =
         bar.kind != LeaseKind::Client && matches!(bar.closed, Some((_, LeaseOutcome::RanOut)));
     let after = next_begins(bar, all).map_or(f64::INFINITY, |next| chart.axis.x(next));
-    html! {
+    let rects = html! {
         <g class={classes!("lease", kind, colour)} data-lease={format!("{client} {kind}")}>
             if frame.right > frame.lasted {
                 { rect("promised", frame.right) }
             }
             { rect("lasted", frame.lasted) }
+        </g>
+    };
+    let texts = html! {
+        <g class={classes!("lease", kind)}>
             { text("name", frame.left, frame.right, &names) }
             if has_expired {
                 { text("expired", frame.right, after, &["session expired".into(), "expired".into()]) }
             }
         </g>
-    }
+    };
+    (rects, texts)
 }
 
 /// A title and an explanation, for a reader who points at a bar.

@@ -176,12 +176,13 @@ fn picture(
     let chart = &*hands.chart;
     let (width, height) = (num(chart.head + chart.width), num(chart.height));
     let Messages { html, left_out } = arrows::messages(chart, past);
+    let (bars, names) = leases::bars(chart);
     let pointed = match pointing.map(|pointing| pointing.thing) {
         Some(chart::Thing::Arrow(id)) => Some(id),
         _ => props.lit.message,
     };
     html! {
-        <svg class="time" role="group" aria-label="Space-time diagram" viewBox={format!("0 0 {width} {height}")}
+        <svg class={classes!("time", chart.is_overview.then_some("overview"))} role="group" aria-label="Space-time diagram" viewBox={format!("0 0 {width} {height}")}
             width={width.to_string()} height={height.to_string()}
             onpointerdown={hands.when(Hands::pressed)}
             onpointermove={hands.when(Hands::moved)}
@@ -199,12 +200,13 @@ fn picture(
                         { lanes::marks(chart, props.now) }
                     }
                     { lanes::timers(chart, props.runs) }
-                    { leases::bars(chart) }
+                    { bars }
                     { lanes::lanes(chart, past) }
                     { lanes::folds(chart) }
                     { lanes::acts(chart) }
                     { html }
                     { lanes::commits(chart, past) }
+                    { names }
                     { arrows::pointed(chart, pointed) }
                     { lanes::notes(chart) }
                     { beginning(chart) }

@@ -73,10 +73,15 @@ fn statement(topic: &'static str, tone: Tone, text: impl Into<String>) -> Statem
     }
 }
 
-/// In tenths of a second, rounded up, so that a timer that still runs never shows 0.
+/// Rounded up, so that a timer that still runs never shows 0.
 fn seconds(span: Duration) -> String {
-    let tenths = span.as_micros().div_ceil(100_000);
-    format!("{}.{}\u{a0}s", tenths / 10, tenths % 10)
+    match span.as_micros().div_ceil(10_000) {
+        hundredths @ ..100 => format!("{}\u{a0}ms", hundredths * 10),
+        hundredths => {
+            let tenths = hundredths.div_ceil(10);
+            format!("{}.{}\u{a0}s", tenths / 10, tenths % 10)
+        }
+    }
 }
 
 /// `A, B and C`.
@@ -168,6 +173,8 @@ impl Cell<'_> {
             value: node.map(|it| {
                 if it.stat.is_directory {
                     "directory".to_owned()
+                } else if it.contents.length == 0 {
+                    "empty file".to_owned()
                 } else {
                     it.contents.to_string()
                 }
@@ -275,7 +282,7 @@ impl Cell<'_> {
                 ..statement(
                     "lease",
                     Tone::Plain,
-                    format!("at the master: {}", seconds(timer.remaining)),
+                    format!("at master: {}", seconds(timer.remaining)),
                 )
             },
             None if is_stored && self.master.is_none_or(|(_, it)| !it.has_lease()) => {
@@ -295,7 +302,7 @@ impl Cell<'_> {
             _ if timer.remaining == Duration::ZERO => {
                 (Tone::Warning, "ran out unnoticed".to_owned())
             }
-            _ => (Tone::Plain, format!("as {id} sees it: {left}")),
+            _ => (Tone::Plain, format!("at {id} itself: {left}")),
         };
         StatementView {
             timer: Some(timer),
@@ -450,7 +457,9 @@ fn handles(client: &Client) -> Option<StatementView> {
 }
 
 fn answer(client: &Client) -> Option<StatementView> {
-    let record = client.last_answered()?;
+    let record = client
+        .last_answered()
+        .filter(|_| client.current().is_none())?;
     let answer = record.answer.as_ref()?;
     let source = if matches!(answer.source, Source::Cache(_)) {
         ", from the cache"

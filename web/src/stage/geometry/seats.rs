@@ -28,13 +28,19 @@ pub(crate) struct Homes(BTreeMap<ClientId, ServerId>);
 impl Homes {
     /// The seats of the clients of `view`.
     pub(crate) fn seats(&mut self, view: &View) -> Vec<Seat> {
+        // Next to the file server, a client without a server would leave no room for its upload.
+        let far = view
+            .file_server
+            .as_ref()
+            .and(view.servers.last())
+            .map(|it| it.id);
         let seat = |client: &ClientView| {
             if let Some(server) = client.server {
                 self.0.insert(client.id, server);
             }
             Seat {
                 client: client.id,
-                server: self.0.get(&client.id).copied(),
+                server: self.0.get(&client.id).copied().or(far),
             }
         };
         // The file server chooses first and has no server, so it stays in its corner.
