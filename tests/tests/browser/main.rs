@@ -25,6 +25,7 @@ mod harness;
 mod hosts;
 mod keys;
 mod laboratory;
+mod leases;
 mod lesson;
 mod live;
 mod loading;

@@ -67,6 +67,20 @@ const PAGE: &str = r#"<!doctype html>
           client A put apple red
         </script>
       </quorum-scope>
+      <quorum-scope show="state ring clients time" height="1200" start="until client B jeopardy">
+        <script type="text/plain">
+          protocol chubby
+          servers 3
+          set file-server on
+          client A acquire /lock
+          until client A holds /lock
+          client A upload text
+          client B read /config
+          until client B idle
+          isolate B
+          client A write /config new
+        </script>
+      </quorum-scope>
       <quorum-scope show="state revisions" start="until compacted = 3">
         <script type="text/plain">
           protocol etcd

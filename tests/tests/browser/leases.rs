@@ -1,0 +1,99 @@
+//! Chubby's leases, caches and locks in the laboratory, and the file server that a lock protects.
+
+use crate::page::Page;
+
+fn chubby(lines: &[&str]) -> Page {
+    let page = Page::at("laboratory.html?paused&seed=3&servers=3&protocol=chubby");
+    for line in ["timeout S1", "until serving"].iter().chain(lines) {
+        page.run(line);
+    }
+    page
+}
+
+#[track_caller]
+fn reads(page: &Page, selector: &str, text: &str) {
+    page.wait_until(&format!("$({selector:?})?.textContent.includes({text:?})"));
+}
+
+fn choose(page: &Page, target: &str, line: &str) {
+    page.context_click(target);
+    page.next_frame();
+    page.click(&format!("[role=menu] [data-command='{line}']"));
+}
+
+#[test]
+fn the_cards_say_why_a_write_waits() {
+    let page = chubby(&[
+        "client A write /config red",
+        "until client A idle",
+        "client B read /config",
+        "client B read /ready",
+        "until client B idle",
+        "pause B",
+    ]);
+    reads(&page, "[data-target='Client B']", "/ready does not exist");
+    choose(
+        &page,
+        "[data-target='Client A']",
+        "client A write /config A2",
+    );
+    page.advance(100);
+    reads(&page, ".news", "A's write to /config waits for B");
+    reads(&page, "[data-target='/config']", "A's write waits for B");
+    reads(&page, "[data-line='B /config']", "must drop");
+    page.run("until client A idle");
+    reads(&page, "[data-target='Client B']", "ran out unnoticed");
+    reads(&page, "[data-target='Client B']", "old");
+}
+
+#[test]
+fn a_grace_period_bridges_the_leases_of_two_masters() {
+    let page = chubby(&[
+        "client A acquire /lock",
+        "until client A holds /lock",
+        "crash S1",
+        "crash S2",
+        "until client A jeopardy for 200ms",
+    ]);
+    reads(&page, "[data-target='Client A']", "may still hold the lock");
+    page.run("restart S2");
+    page.run("until client A safe for 100ms");
+    reads(&page, "[data-target='/lock']", "locked by A");
+    page.see("[data-lease='A grace']");
+    let bridges = "(() => {
+        const [grace, ...masters] = [$('[data-lease=\"A grace\"]'), ...$$('[data-lease=\"A master\"]')]
+            .map(it => it.querySelector('.lasted').getBBox());
+        const own = $$('[data-lease=\"A own\"] .lasted').at(-1).getBBox();
+        return masters[0].x + masters[0].width < grace.x && masters.at(-1).x > grace.x
+            && Math.abs(own.x - grace.x - grace.width) < 3 && masters[0].y < grace.y;
+    })()";
+    assert_eq!(page.eval(bridges), true);
+    assert_eq!(page.eval("$$('.time .fold').length"), 0);
+    page.click(".time-room .zoom");
+    page.see("[aria-label='Zoom out to whole leases']");
+}
+
+#[test]
+fn a_reader_holds_an_upload_back_and_sees_the_damage() {
+    let page = Page::still();
+    page.ask("cluster.load('servers 3\\nset file-server on')");
+    for line in [
+        "until leader",
+        "client A recipe lock /report",
+        "until client A holds /report",
+        "client B recipe lock /report",
+    ] {
+        page.run(line);
+    }
+    choose(&page, ".file-server", "client A upload \"by A\" held");
+    page.run("client A kill");
+    page.run("until client B holds /report");
+    page.see(".message.held[data-kind=Upload]");
+    choose(&page, ".file-server", "client B upload \"by B\"");
+    page.advance(20);
+    reads(&page, ".file-server[data-damaged=false] .data", "by B");
+    choose(&page, ".file-server", "client A release-upload");
+    page.advance(20);
+    reads(&page, ".file-server[data-damaged=true] .data", "by A");
+    reads(&page, ".news", "has overwritten B's data");
+}
