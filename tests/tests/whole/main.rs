@@ -12,5 +12,6 @@ mod paxos_fuzz;
 mod protocol_pages;
 mod released;
 mod scenarios;
+mod three_locks;
 mod view_page;
 mod web_layers;
