@@ -104,7 +104,7 @@ pub(crate) struct Picture {
     /// candidate". Without it, the beginning.
     #[arg(long, value_name = "CONDITION|TIME", value_parser = moment, default_value = "")]
     pub(crate) at: String,
-    /// The parts that are drawn: state, ring, clients, history, disk, revisions, time, log, tree and story.
+    /// The parts that are drawn: state, ring, clients, history, disk, revisions, board, time, log, tree and story.
     #[arg(
         long,
         value_name = "PARTS",
@@ -296,8 +296,15 @@ fn moment(text: &str) -> Result<String, String> {
         return Ok(text.to_owned());
     }
     let step = format!("until {}", text.strip_prefix("until ").unwrap_or(text));
-    let read = parse_line(&step, 1).map_err(|error| error.problem.to_string());
-    read.map(|_| step)
+    // The script has not been read yet, so the condition may be of any protocol.
+    let is_read = |(_, protocol): &(_, Protocol)| {
+        use quorumscope_core::script::{Names, parse_line_with};
+        parse_line_with(&step, 1, &Names::for_grammar(*protocol)).is_ok()
+    };
+    match parse_line(&step, 1) {
+        Err(error) if !Protocol::NAMES.iter().any(is_read) => Err(error.problem.to_string()),
+        _ => Ok(step),
+    }
 }
 
 fn time(text: &str) -> Result<Time, String> {

@@ -495,6 +495,8 @@ fn a_picture_is_drawn_of_the_moment_that_is_asked_for() {
     assert_eq!(code(&run), Some(0), "{}", err(&run));
     assert!(out(&run).starts_with("<svg xmlns="), "{}", out(&run));
     assert!(out(&run).contains("<title>5 servers; S3 leads term 1</title>"));
+    let run = tool(&["picture", "-", "--at", "settled"], "protocol chord\n");
+    assert_eq!(code(&run), Some(0), "{}", err(&run));
     let script = "quorumscope 1\nservers 1\ncrash S1\n";
     let run = tool(&["picture", "-", "--at", "leader"], script);
     assert_eq!(code(&run), Some(1), "{}", err(&run));
