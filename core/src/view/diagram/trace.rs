@@ -180,7 +180,11 @@ impl Diagram {
         let timer = match world.settings().protocol.spec().timers_like() {
             Replication::Raft => Timer::Raft(raft::Timer::Election),
             Replication::Zab => Timer::Zab(zab::Timer::Silence),
-            Replication::Own => Timer::System(0),
+            Replication::Own => match world.settings().protocol.system() {
+                Some(_) => Timer::System(0),
+                // A service does not say what its timers mean.
+                None => return,
+            },
         };
         for node in world.nodes() {
             let rings = node.rings_at(timer).filter(|_| node.is_up());

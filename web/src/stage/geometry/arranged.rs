@@ -176,6 +176,8 @@ impl Layout {
         for (row, members) in rows.iter().enumerate() {
             for (place, position) in members.iter().enumerate() {
                 let (x, cell) = across(place, members.len());
+                // Labels stand on the right, so the last one needs more room than half a cell.
+                let x = if width / widest >= 120.0 { x - 16.0 } else { x };
                 let spot = Spot {
                     at: Point::new(x, top + row as f64 * pitch),
                     bearing: PI,
@@ -195,7 +197,7 @@ impl Layout {
 
     /// Beside the server, where no arrow passes. In a crowded row it stands below, or is left out.
     fn label_in_tier(&self, x: f64, cell: f64, pitch: f64) -> Label {
-        let clear = self.node + 7.0;
+        let clear = self.node + 9.0;
         let room = (cell - self.node).min(self.size.width - x + cell / 2.0 - self.node);
         let is_inside = self.size.width - x >= clear + LABEL - 14.0;
         let (at, anchor) = if room >= clear + LABEL && is_inside {
