@@ -1,6 +1,8 @@
 // The live laboratory: feeds the element with the run of `quorumscope serve`, and sends the reader's commands there.
 // Only live.html loads this file. docs/control.md describes the requests.
 
+export {};
+
 /**
  * @typedef {{ open(header: string, send: (line: string) => void): void, push(lines: string, now: number): boolean }} Feed
  * @typedef {HTMLElement & { feed: Feed, started: Promise<unknown>, script: string }} Scope
