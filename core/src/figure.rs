@@ -27,6 +27,7 @@ pub const ALL_PARTS: &[&str] = &[
     "history",
     "disk",
     "revisions",
+    "load",
     "board",
     "log",
     "time",

@@ -33,6 +33,7 @@
 //! | [`history`] | recordings, seeking, stepping, branches |
 //! | [`view`] | what a screen may know of a cluster at one instant |
 //! | [`search`] | random runs that violate something, and how they are made short |
+//! | [`experiments`] | sweeps of one setting over many seeds, and what a screen shows of a load |
 //! | [`figure`] | a script in a page of text, with its settings and its start |
 //! | [`compare`] | the same work under Raft and under Zab, and what comes of it |
 #![forbid(unsafe_code)]
@@ -50,6 +51,7 @@ mod dice;
 pub mod digest;
 mod erased;
 pub mod etcd;
+pub mod experiments;
 pub mod explain;
 pub mod figure;
 pub mod file_server;

@@ -10,19 +10,21 @@ const OTHER_PROTOCOL = /^\s*protocol\b(?!\s+raft\s*(#|$))/i;
 // A command about an outside program, or the name of one after Z.
 const PROGRAM = /\bprogram\s+[A-Z]\b|\bP\d{2,3}\b/;
 const FILE_SERVER = /^\s*set\s+file-server/i;
+const LOAD = /^\s*(set\s+(load|\w+-cost|retry-|queue-|outstanding-|drop-)|(at\s.*\s)?load\s)/i;
 // A longer link is not unpacked here, where nothing limits its size.
 const MAX_LINK = 8000;
 // How long the choice waits for the page's other scripts, in milliseconds.
 const GRACE = 50;
 
 /** @param {string} script */
-export const scriptNeedsFull = (script) => script.split(/[\n\r\u2028\u2029]/).map((line) => normalize(line)).some((line) => OTHER_PROTOCOL.test(line) || FILE_SERVER.test(line) || PROGRAM.test(line));
+export const scriptNeedsFull = (script) => script.split(/[\n\r\u2028\u2029]/).map((line) => normalize(line)).some((line) => LOAD.test(line) || OTHER_PROTOCOL.test(line) || FILE_SERVER.test(line) || PROGRAM.test(line));
 
 const pageNeedsFull = () => document.querySelector('[data-quorum="find disaster"]') !== null;
 
 /** @param {Map<string, string>} settings */
 export const settingsNeedFull = (settings) =>
   settings.has("compare") ||
+  settings.has("sweep") ||
   [...settings.keys()].some((name) => name.startsWith("file-server")) ||
   (settings.get("protocol") ?? "raft") !== "raft" ||
   (settings.get("show") ?? "").split(/\s/).some((part) => !PLAIN_PARTS.includes(part));

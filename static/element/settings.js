@@ -20,8 +20,8 @@ export const LINES = [
   "add", "configure", "leave", "crash", "restart", "resume", "timeout", "snapshot", "transfer", "forget", "priority",
   "reconfigure", "spread", "align", "disk", "wipe", "clock", "cut", "isolate", "partition", "heal", "link", "network",
   "drop", "hold", "release", "delay", "deliver", "raft", "zab", "request", "client", "read",
-  "create", "delete", "deleteall", "get", "ls", "stat",
+  "create", "delete", "deleteall", "get", "ls", "stat", "load",
 ];
 
 // How the run is shown.
-export const SHOWN = ["show", "height", "start", "caption", "speed", "autoplay", "paused", "theme", "src", "compare"];
+export const SHOWN = ["show", "height", "start", "caption", "speed", "autoplay", "paused", "theme", "src", "compare", "sweep"];

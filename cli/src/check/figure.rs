@@ -2,6 +2,7 @@
 
 use std::path::Path;
 
+use quorumscope_core::experiments::Sweep;
 use quorumscope_core::figure::{self, ALL_PARTS};
 use quorumscope_core::history::Player;
 use quorumscope_core::script::limits::MAX_SCRIPT_BYTES;
@@ -9,7 +10,7 @@ use quorumscope_core::script::{self, Errors, Names, Protocol, nearest};
 
 use super::condition::{sentence, told};
 use crate::document::passage::Passage;
-use crate::document::settings::{self, SHOWN};
+use crate::document::settings::{self, shown};
 use crate::document::{Attribute, Figure, Mistake};
 use crate::run::{release_notice, run_to_end, violations};
 use crate::source::read_path;
@@ -133,6 +134,12 @@ pub(super) fn run(
             return None;
         }
     };
+    if let Some(words) = figure.setting("sweep")
+        && let Err(error) = Sweep::new(&source, words.text()).and_then(Sweep::for_page)
+    {
+        let what = format!("This sweep cannot run: {error}");
+        mistakes.push(Mistake::new(words.start(), what));
+    }
     let shift = source.lines().count() - script.text().lines().count();
     let end = run_script(&source, script, shift, figure.at, mistakes)?;
     remarks.add(&end, script, shift, figure.at);
@@ -239,7 +246,7 @@ fn setting_mistake(setting: &Attribute, protocol: &str) -> Option<Mistake> {
         },
         "theme" if !matches!(words, "light" | "dark") => wrong("The theme is `light` or `dark`."),
         name if settings::header(name) => header_mistake(name, value, protocol),
-        name if SHOWN.contains(&name) || EVERYWHERE.contains(&name) => None,
+        name if shown().any(|it| it == name) || EVERYWHERE.contains(&name) => None,
         name if name.starts_with("data-")
             || name.starts_with("aria-")
             || name.starts_with("on") =>
@@ -248,14 +255,14 @@ fn setting_mistake(setting: &Attribute, protocol: &str) -> Option<Mistake> {
         }
         name => {
             let known = settings::headers()
-                .chain(SHOWN)
+                .chain(shown())
                 .chain(["id"])
                 .map(str::to_owned);
             let cure = match nearest(name, known) {
                 Some(meant) => format!("Did you mean `{meant}`?"),
                 None => format!(
                     "It has id, {}, and the settings of a script's header.",
-                    SHOWN.join(", ")
+                    shown().collect::<Vec<_>>().join(", ")
                 ),
             };
             Some(Mistake::new(

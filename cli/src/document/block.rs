@@ -6,7 +6,7 @@
 use quorumscope_core::script;
 
 use super::passage::Passage;
-use super::settings::{SHOWN, header};
+use super::settings::{header, shown};
 use super::typography::{is_quote, normalize, unquoted};
 
 /// The words that begin a line of a question.
@@ -50,7 +50,7 @@ pub fn read(block: &Passage) -> Block {
         .iter()
         .map(parted)
         .collect();
-    let is_option = |word: &str| word == "id" || SHOWN.contains(&word);
+    let is_option = |word: &str| word == "id" || shown().any(|it| it == word);
     let last = head.iter().rposition(|line| is_option(&line.word));
     let is_before_last = |place| last.is_some_and(|last| place < last);
     let mut read = Block::default();

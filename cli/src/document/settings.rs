@@ -9,6 +9,11 @@ pub const SHOWN: [&str; 10] = [
     "show", "height", "start", "caption", "speed", "autoplay", "paused", "theme", "src", "compare",
 ];
 
+/// Every setting that says how a run is shown. The length of [`SHOWN`] belongs to its type, so newer ones are only here.
+pub(crate) fn shown() -> impl Iterator<Item = &'static str> {
+    SHOWN.into_iter().chain(["sweep"])
+}
+
 /// The settings that are lines of a header on their own, without `set`.
 const PLAIN: [&str; 3] = ["protocol", "servers", "seed"];
 
@@ -41,7 +46,7 @@ mod tests {
     fn the_page_knows_the_same_words() {
         let settings = include_str!("../../../static/element/settings.js");
         let questions = include_str!("../../../static/element/questions.js");
-        assert_eq!(listed(settings, "SHOWN"), SHOWN.into());
+        assert_eq!(listed(settings, "SHOWN"), shown().collect());
         assert_eq!(listed(settings, "HEADER"), headers().collect());
         assert_eq!(listed(questions, "WORDS"), WORDS.into());
         let lines: BTreeSet<_> = FORMS

@@ -1,7 +1,7 @@
 //! A script that runs only to see what it violates.
 
 use super::cursor::Frontier;
-use super::program::{Program, Want};
+use super::program::{Failure, Program, Want};
 use crate::check::Violation;
 use crate::script::{Script, settings_warnings};
 use crate::sim::World;
@@ -49,6 +49,19 @@ impl Attempt {
         self.is_judged
     }
 
+    pub(crate) const fn world(&self) -> &World {
+        &self.frontier.cursor.world
+    }
+
+    pub(crate) fn steps_done(&self) -> usize {
+        self.program.progress().0
+    }
+
+    /// The steps that have failed. Of refused commands, only one that comes first is listed.
+    pub(crate) fn failures(&self) -> &[Failure] {
+        &self.program.failures
+    }
+
     /// Lets at most so many things happen. How it ended, if it did.
     pub fn go_on(&mut self, moves: u32) -> Option<Ended> {
         for _ in 0..moves {
@@ -74,7 +87,12 @@ impl Attempt {
             // What is due at this instant comes before a command or the end.
             Want::Do(_) | Want::End(_) if self.frontier.event(now) => true,
             Want::Do(command) => {
-                let _refused = self.frontier.command(&command);
+                if let Err(refused) = self.frontier.command(&command)
+                    && self.failures().is_empty()
+                {
+                    self.program
+                        .fail(now, format!("`{command}` is refused: {refused}"));
+                }
                 self.program.done(now);
                 true
             }

@@ -210,6 +210,7 @@ impl Display for Command {
                 option(f, " ", ends.map(|(from, to)| format!("{from} -> {to}")))
             }
             Self::DropNone => f.write_str("drop none"),
+            Self::Load { rate } => write!(f, "load {rate}"),
             Self::ClientLatency { client, latency } => {
                 let (latency, normal) = (*latency, Quality::default());
                 write!(f, "link {client} {}", Quality { latency, ..normal })

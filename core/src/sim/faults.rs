@@ -233,7 +233,7 @@ impl World {
         node.disk.crash(keep);
         node.occupant = None;
         node.paused = false;
-        let backlog = std::mem::take(&mut node.backlog);
+        let mut backlog = std::mem::take(&mut node.backlog);
         for alarm in &mut node.alarms {
             alarm.cancel();
         }
@@ -246,6 +246,7 @@ impl World {
             },
         );
         self.break_connections_of(server);
+        self.crash_processor(server, &mut backlog);
         self.end_wires_of(server, backlog);
         Ok(())
     }
@@ -288,6 +289,7 @@ impl World {
             self.queue
                 .push(self.now, super::queue::Due::Backlog(server));
         }
+        self.resume_processor(server);
         let who = server.into();
         self.tell(None, WorldFact::Resumed { who, waiting });
         Ok(())

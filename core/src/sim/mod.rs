@@ -12,6 +12,7 @@ mod faults;
 mod file_server;
 pub(crate) mod given;
 pub(crate) mod host;
+pub(crate) mod load;
 mod membership;
 mod network;
 mod node;

@@ -36,6 +36,8 @@ pub(super) enum Due {
     Backlog(ServerId),
     /// So does a client.
     CatchUp(ClientId),
+    /// The next event of the load.
+    Load,
 }
 
 /// An entry of the queue. The greatest is the one that comes up next.

@@ -47,6 +47,7 @@ pub struct World {
     pub(super) wires: BTreeMap<ConnectionId, Wire>,
     pub(super) sockets: BTreeMap<ConnectionId, Socket>,
     pub(super) peer_wires: PeerWires,
+    pub(super) load: super::load::Slot,
     pub(super) network: Network,
     pub(super) queue: Queue,
     pub(super) file_server: Option<Arc<FileServer>>,
@@ -86,6 +87,7 @@ impl World {
             wires: BTreeMap::new(),
             sockets: BTreeMap::new(),
             peer_wires: PeerWires::default(),
+            load: super::load::Slot::default(),
             network: Network::new(&settings),
             queue: Queue::default(),
             file_server: settings.file_server.is_on().then(Arc::default),
@@ -120,6 +122,7 @@ impl World {
         if world.settings.protocol.has(Ability::Campaigns) {
             world.hasten_first_timers();
         }
+        world.start_load();
         if let Some(system) = world.settings.protocol.system() {
             world.start_system_clients(system);
         }
@@ -210,6 +213,7 @@ impl World {
                 return self.client_timer(at, client, timer, due);
             }
             Due::CatchUp(client) => return self.catch_up(at, client),
+            Due::Load => return self.load().is_some() && self.handle_load(at),
             Due::Backlog(server) => {
                 let node = &mut self.nodes[server.position()];
                 if node.paused {
@@ -351,6 +355,9 @@ impl World {
 
     /// Something for a server: taken in at once, or when it can.
     pub(super) fn input(&mut self, server: ServerId, input: Input) {
+        if self.load.queues(&input) {
+            return self.enqueue(server, Waiting::Input(Box::new(input)));
+        }
         let node = &mut self.nodes[server.position()];
         if node.is_busy() {
             let waiting = Waiting::Input(Box::new(input));
@@ -387,6 +394,9 @@ impl World {
 
     /// Does what a server asked for.
     pub(super) fn carry_out(&mut self, id: ServerId, outputs: &mut Vec<Output>) {
+        if self.load().is_some() {
+            self.charge_outputs(id, outputs);
+        }
         self.recorded |= outputs
             .iter()
             .any(|output| matches!(output, Output::Fact(_)));

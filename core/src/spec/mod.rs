@@ -4,6 +4,7 @@
 //! they run. A new protocol then gets the commands, conditions and faults that fit its abilities.
 
 mod call;
+pub(crate) mod load;
 mod setting;
 
 use std::ops::RangeInclusive;
@@ -185,6 +186,8 @@ impl Spec {
             Znodes,
         ],
         rules: zookeeper::Rules::list(),
+        settings: load::SETTINGS,
+        conditions: load::CONDITIONS,
         ..Self::SERVICE_ON_RAFT
     };
 
@@ -206,6 +209,8 @@ impl Spec {
             Observers,
             Znodes,
         ],
+        settings: load::SETTINGS,
+        conditions: load::CONDITIONS,
         replica_rules: zab::Rules::list(),
         rules: zookeeper::Rules::list(),
         ..Self::SERVICE

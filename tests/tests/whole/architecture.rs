@@ -81,6 +81,8 @@ fn the_world_carries_clients_and_frames_without_looking_into_them() {
         "ClientInput::Service",
         "ClientProgram::Service",
     ];
+    // The load is a client of ZooKeeper's service.
+    let exempt = [&exempt[..], &["load/session.rs"]].concat();
     assert_absent(&["core/src/sim"], &exempt, &of_service);
 }
 

@@ -240,6 +240,8 @@ impl History {
         }
         let newer = |operation: &&Operation| operation.number > last;
         for operation in node.process().operations().filter(newer) {
+            // The writes of the load are in no history, so nothing here explains what a client sees of them.
+            self.complete &= world.load().is_none() || !may_see_load(operation);
             let id = process.call(operation);
             let server = node.process().server();
             self.open(id, operation.request.clone(), server, world.event());
@@ -431,6 +433,17 @@ impl History {
     pub(in crate::check) fn lifetimes(&self) -> impl Iterator<Item = ((ClientId, u32), Lifetime)> {
         self.lifetimes.iter().map(|(whose, life)| (*whose, *life))
     }
+}
+
+/// Whether an answer may depend on the znode of the load. Its creation also advances the sequential names below `/`.
+fn may_see_load(operation: &Operation) -> bool {
+    operation.request.as_ref().is_some_and(|request| {
+        let is_numbered = matches!(request, Request::Create { mode, .. } if mode.is_sequential());
+        request.path().is_none_or(|path| {
+            let is_top = path.rfind('/') == Some(0);
+            &**path == "/" || path.starts_with(crate::sim::load::PATH) || is_numbered && is_top
+        })
+    })
 }
 
 /// Whether an operation is promised to take effect between question and answer.

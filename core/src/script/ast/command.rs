@@ -297,6 +297,11 @@ pub enum Command {
         /// What it does, or what is done to it.
         action: ProgramAction,
     },
+    /// Changes the load on ZooKeeper's service.
+    Load {
+        /// New requests a second. At 0, the clients also stop retrying.
+        rate: u32,
+    },
 }
 
 /// How a disk behaves.

@@ -6,7 +6,7 @@ use crate::script::parse::cursor::{Cursor, Parsed, needed};
 use crate::script::parse::error::Problem;
 use crate::server::{Known, Protocol};
 use crate::sim::Settings;
-use crate::spec::{Limit, Range, ServiceSetting, SettingSpec};
+use crate::spec::{Ability, Limit, Range, ServiceSetting, SettingSpec};
 use crate::time::Duration;
 
 /// The settings of all services.
@@ -34,7 +34,14 @@ impl ServiceSetting {
     /// Reads a name and a value, if a service has a setting of this name.
     pub(super) fn parse(cursor: &mut Cursor<'_>) -> Parsed<Option<Self>> {
         let table: Vec<_> = declared().map(|it| (it.1.name, it)).collect();
-        let known = |(_, (protocol, _)): &(&str, (Protocol, _))| Known::Under(*protocol);
+        let known = |(_, (protocol, _)): &(&str, (Protocol, _))| {
+            // `Under` would include every service on the same replica.
+            if protocol.has(Ability::Znodes) {
+                Known::ToService
+            } else {
+                Known::Under(*protocol)
+            }
+        };
         let Some((_, spec)) = cursor.one_known(&table, known)? else {
             return Ok(None);
         };

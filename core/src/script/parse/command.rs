@@ -16,7 +16,7 @@ use crate::time::Duration;
 type Parse = fn(&mut Cursor<'_>) -> Parsed<Command>;
 
 /// Every command, by its first word, but for what is done to a message.
-const COMMANDS: [(&str, Parse); 30] = [
+const COMMANDS: [(&str, Parse); 31] = [
     ("crash", crash),
     ("restart", restart),
     ("pause", |c| {
@@ -88,6 +88,7 @@ const COMMANDS: [(&str, Parse); 30] = [
             quality: quality(c)?,
         })
     }),
+    ("load", load),
     ("raft", |c| of_run(c, Protocol::Raft)),
     ("zab", |c| of_run(c, Protocol::Zab)),
     ("spread", |c| timers(c, Timers::Spread)),
@@ -131,6 +132,7 @@ fn needs(word: &str) -> Option<Ability> {
         "transfer" | "forget" | "priority" => Ability::Transfers,
         "leave" => Ability::JointConsensus,
         "configure" => Ability::ConfigurationFiles,
+        "load" => Ability::Znodes,
         "snapshot" => Ability::Snapshots,
         "add" | "reconfigure" => Ability::Membership,
         "client" => Ability::ClientConnections,
@@ -167,6 +169,17 @@ fn request(c: &mut Cursor<'_>) -> Parsed<Command> {
         Some(name) => Ok(Command::Request { who, name }),
         None => c.unexpected(),
     }
+}
+
+fn load(c: &mut Cursor<'_>) -> Parsed<Command> {
+    if !cfg!(feature = "experiments") {
+        return c.refuse_last(super::error::Problem::because(
+            "add `set load 0` to the script",
+        ));
+    }
+    let most = crate::spec::load::MAX_LOAD.into();
+    let rate = c.count("a number of requests a second", 0, most)? as u32;
+    Ok(Command::Load { rate })
 }
 
 fn crash(c: &mut Cursor<'_>) -> Parsed<Command> {

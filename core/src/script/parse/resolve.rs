@@ -101,6 +101,7 @@ impl Command {
             Self::RestartAll
             | Self::Add { .. }
             | Self::Call { .. }
+            | Self::Load { .. }
             | Self::HealAll
             | Self::DropNone
             | Self::ClientLatency { .. }

@@ -149,6 +149,7 @@ pub fn execute(world: &mut World, command: &Command) -> Result<Command, Refused>
             world.drop_kind(Filter { kind, ends }, *lasting)?;
         }
         Command::DropNone => world.drop_none(),
+        Command::Load { rate } => world.set_load(*rate)?,
         Command::ClientLatency { client, latency } => {
             world.set_client_latency(*client, latency.map(|it| (it.least(), it.most())))?;
         }

@@ -146,6 +146,7 @@ fn is_so(fact: &Fact, seen: Seen<'_>) -> bool {
             .and_then(|id| world.outline(id))
             .is_some_and(|server| comparison.compares(count(world, &server, *counter), *value)),
         Fact::Service { call, .. } if files::owns(call) => world.file_server_is(call),
+        Fact::Service { call, .. } if world.load().is_some() => world.load_holds(call),
         Fact::Service { client, call } => {
             let service = world.settings().protocol.service();
             service.is_some_and(|it| it.holds(world, *client, call))

@@ -193,6 +193,7 @@ pub static FORMS: &[Form] = &[
     form(Clients, "set [-v VERSION] [-s] PATH DATA", "Replaces the data of a znode: only at this version, or showing its stat.", "set -v 3 /app hello"),
     form(Clients, "stat [-w] PATH", "Reads the stat of a znode; -w sets a watch, even if the znode does not exist.", "stat /app"),
     form(Clients, "delete [-v VERSION] PATH", "Deletes a znode without children: only at this version.", "delete -v 3 /app"),
+    form(Clients, "load COUNT", "Sets the load to so many new requests a second.", "load 500"),
     form(Clients, "deleteall PATH", "Deletes a znode and all its descendants.", "deleteall /app"),
     form(Clients, "program CLIENT expire", "Makes the leader expire the session of an outside program.", "program A expire"),
     form(Clients, "program CLIENT lose reply [OPERATION] [PATH]", "Loses the reply to an outside program's next write, or to this operation on a path that starts so.", "program A lose reply create /locks"),

@@ -187,7 +187,9 @@ impl World {
         };
         let lane = message.lane();
         let node = &mut self.nodes[end.me.position()];
-        if node.is_busy() {
+        if self.load.queues_messages() && node.is_up() {
+            self.enqueue(end.me, Waiting::Packet(Box::new(message)));
+        } else if node.is_busy() {
             let waiting = Waiting::Packet(Box::new(message));
             node.backlog.push_back((waiting, self.cause));
         } else {

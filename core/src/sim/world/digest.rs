@@ -30,6 +30,7 @@ impl World {
                 let node = &self.nodes[server.position()];
                 !node.paused && !node.backlog.is_empty()
             }
+            Due::Load => self.load.is_queued_at(at),
             Due::CatchUp(client) => {
                 let machine = self.clients.get(&client);
                 machine.is_some_and(|it| it.standstill.catches_up())
@@ -50,6 +51,7 @@ impl Hash for World {
             wires,
             sockets,
             peer_wires,
+            load,
             network,
             queue,
             file_server: _,
@@ -73,6 +75,9 @@ impl Hash for World {
         (nodes, clients, wires, sockets, peer_wires, network).hash(state);
         if let Some(file_server) = self.file_server() {
             file_server.hash(state);
+        }
+        if let Some(load) = load.get() {
+            load.hash(state);
         }
         // The queue decides what comes first of what is due at the same time.
         for (at, due) in queue.in_order().filter(|(at, due)| self.is_live(*at, *due)) {

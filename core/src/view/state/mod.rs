@@ -91,6 +91,9 @@ fn of_processes(world: &World) -> Vec<Sentence> {
         tell(ground, &mut sentences);
     }
     sentences.extend(own);
+    if world.load().is_some() {
+        sentences.extend(crate::experiments::state_line(world));
+    }
     sentences.sort_by_key(|sentence| sentence.urgency);
     sentences
 }

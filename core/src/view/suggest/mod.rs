@@ -39,6 +39,9 @@ pub struct Suggestion {
 /// Two or three acts that make sense now, the most instructive first. This simulates a few seconds:
 /// ask when something has changed, not for every picture.
 pub fn suggestions_of(world: &World) -> Vec<Suggestion> {
+    if let Some(load) = world.load() {
+        return crate::experiments::suggestions(world, load);
+    }
     let mut world = world.clone();
     world.observe(false);
     let mut untouched = BTreeSet::new();

@@ -1,0 +1,108 @@
+//! Random faults, clients with letters, and a random load: every invariant holds, and the service recovers.
+
+use std::ops::Range;
+
+use crate::history::{Attempt, Ended};
+use crate::script::{self, Located, Script, Step};
+use crate::search::{Dice, storm};
+use crate::sim::load::PATH;
+use crate::time::{Duration, Time};
+
+const FAULTS: Duration = Duration::from_secs(3);
+/// The servers can handle this load even without the operator's help, once their queues are empty.
+const RECOVERY: &str = "until leader and not overloaded within 60s\nload 40\nuntil load served for 1s within 30s\n\
+                        load 0\nuntil not overloaded and caught up for 1s within 30s";
+
+fn header(seed: u64) -> String {
+    let mut dice = Dice::new(!seed);
+    let mut text = format!(
+        "protocol {}\nservers {}\n",
+        ["raft", "zab"][(seed % 2) as usize],
+        dice.one(&[1, 3, 3, 5, 5, 7, 13])
+    );
+    for (name, values) in [
+        ("request-cost", &["0ms", "1ms", "8ms"][..]),
+        ("message-cost", &["0ms", "50us", "300us"]),
+        ("load", &["0", "50", "300"]),
+        ("load-writes", &["0%", "20%", "100%"]),
+        ("load-clients", &["200", "400"]),
+        ("load-timeout", &["200ms", "1s"]),
+        ("outstanding-limit", &["30", "100"]),
+        ("retry-backoff", &["0ms", "0ms", "2s"]),
+        ("retry-budget", &["100%", "100%", "10%"]),
+        ("queue-limit", &["0", "0", "10"]),
+        ("drop-abandoned", &["off", "off", "on"]),
+        ("loss", &["0%", "2%"]),
+    ] {
+        text.extend(["set ", name, " ", dice.one(values), "\n"]);
+    }
+    text
+}
+
+/// A storm, then the end of all faults and of the load, then the recovery.
+fn script_of(seed: u64) -> Script {
+    let mut text = header(seed) + &format!("at {FAULTS} load 0\nheal all\nrestart all\n");
+    let header = script::parse(&text).unwrap().header;
+    text.extend((1..=header.servers).map(|it| format!("disk S{it} ok\n")));
+    let mut script = storm(&header, seed, FAULTS);
+    let calm = script::parse(&(text + RECOVERY)).unwrap();
+    script.steps.extend(calm.steps);
+    // The end has the history judged for linearizability. It is overdue, so it comes at once.
+    let (at, digest) = (Time::ZERO + FAULTS, None);
+    let value = Step::End { at, digest };
+    script.steps.push(Located { line: 0, value });
+    script
+}
+
+/// Returns how many writes were confirmed to the load.
+fn check(seed: u64) -> Result<u64, String> {
+    let script = script_of(seed);
+    let mut attempt = Attempt::new(script.clone(), Time::MAX).unwrap();
+    let fail = |what: &str| Err(format!("seed {seed}: {what}\n{script}"));
+    if let Some(Ended::Violated(violation)) = attempt.go_on(u32::MAX) {
+        return fail(&violation.what);
+    }
+    // A storm has commands that the cluster refuses.
+    if let Some(failure) = attempt
+        .failures()
+        .iter()
+        .find(|it| it.what.starts_with("waited"))
+    {
+        return fail(&failure.what);
+    }
+    let world = attempt.world();
+    let counts = world.load().unwrap().counts();
+    for server in world.nodes().iter().filter_map(|it| it.server()) {
+        let writes = server.service().tree().get(PATH).unwrap().version() as u64;
+        if !(counts.answered_writes..=counts.sent).contains(&writes) {
+            return fail(&format!("{PATH} has {writes} writes, after {counts:?}"));
+        }
+    }
+    Ok(counts.answered_writes)
+}
+
+fn check_all(seeds: Range<u64>) {
+    let (mut writes, mut findings) = (0, Vec::new());
+    for seed in seeds {
+        match check(seed) {
+            Ok(confirmed) => writes += confirmed,
+            Err(finding) => findings.push(finding),
+        }
+    }
+    let headlines: Vec<_> = findings.iter().filter_map(|it| it.lines().next()).collect();
+    assert!(findings.is_empty(), "{headlines:#?}\n{}", findings[0]);
+    assert!(writes > 100, "{writes}");
+}
+
+#[test]
+fn random_runs_under_load_are_clean_and_recover() {
+    check_all(0..6);
+}
+
+/// `LOAD_SEEDS=100` runs fewer.
+#[test]
+#[ignore = "a long search: cargo xtask test --all"]
+fn two_thousand_random_runs_under_load_are_clean_and_recover() {
+    let seeds = std::env::var("LOAD_SEEDS").map_or(2_000, |it| it.parse().unwrap());
+    check_all(0..seeds);
+}
