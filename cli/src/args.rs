@@ -43,6 +43,8 @@ pub(crate) enum Task {
     Unlink(Unlink),
     /// Runs random clusters with random faults and clients, and looks for violations.
     Fuzz(Fuzz),
+    /// Runs a script with each value of a setting and many seeds, and writes what it measures as CSV.
+    Sweep(crate::sweep::Args),
     /// Finds a much shorter script that violates the same property.
     Shrink(Shrink),
     /// Adds up the results of `fuzz`, one for each share of the seeds.

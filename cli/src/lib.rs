@@ -23,6 +23,7 @@ mod run;
 mod serve;
 mod shrink;
 mod source;
+mod sweep;
 
 use std::io::Write;
 use std::process::ExitCode;
@@ -63,6 +64,7 @@ pub fn main() -> ExitCode {
         Task::Link(task) => link::link(&task),
         Task::Unlink(task) => link::unlink(&task),
         Task::Fuzz(task) => fuzz::fuzz(&task),
+        Task::Sweep(task) => sweep::sweep(&task),
         Task::Shrink(task) => shrink::shrink(&task),
         Task::Merge(task) => fuzz::merge(&task),
         Task::Rules(task) => rules::rules(&task),
