@@ -183,6 +183,7 @@ impl Sheet {
             parts.history,
             parts.disk,
             parts.revisions,
+            parts.load,
         ];
         let shares = f64::from(shares.map(u8::from).iter().sum::<u8>());
         let room = self
@@ -196,6 +197,7 @@ impl Sheet {
             parts
                 .history
                 .then(|| still.history(width, most, !parts.ring)),
+            parts.load.then(|| still.load(width, least)),
             parts.disk.then(|| still.disks(width, most)),
             parts.revisions.then(|| still.revisions(width, most)),
         ];

@@ -6,8 +6,9 @@ use serde::{Deserialize, Serialize};
 use std::fmt::Write as _;
 
 /// The options of a figure that a block may begin with.
-const OPTIONS: [&str; 10] = [
-    "id", "show", "height", "start", "caption", "speed", "autoplay", "paused", "theme", "compare",
+const OPTIONS: [&str; 11] = [
+    "sweep", "id", "show", "height", "start", "caption", "speed", "autoplay", "paused", "theme",
+    "compare",
 ];
 /// The words that begin a line of a question or task, once it has begun.
 const QUESTION: [&str; 5] = ["choice", "in", "run", "until", "hint"];

@@ -321,7 +321,7 @@ export class QuorumScope extends HTMLElement {
     this.#content ??= contentOf(this);
     this.#lay();
     const { settings, replaced, unknown } = this.#settings();
-    if (settings.has("theme")) this.setAttribute("theme", settings.get("theme"));
+    for (const name of ["theme", "sweep"]) if (settings.has(name)) this.setAttribute(name, settings.get(name));
     this.#changed.clear();
     this.#showStill(settings.get("servers"));
     const fragment = this.#isPage ? location.hash : "";
@@ -466,7 +466,7 @@ export class QuorumScope extends HTMLElement {
     if (!this.#handle) return;
     const { settings } = this.#settings();
     const needsFull = settingsNeedFull(settings);
-    if (changed.includes("show")) this.#apply(needsFull, () => this.#handle.show(settings.get("show") ?? ""));
+    if (changed.includes("show") || changed.includes("sweep")) this.#apply(needsFull, () => this.#handle.show(settings.get("show") ?? ""));
     if (changed.includes("speed")) this.#hasten(settings.get("speed") ?? "0.01");
     if (changed.includes("compare")) this.#apply(needsFull, () => this.#handle.compare(settings.has("compare")));
     if (changed.includes("paused")) settings.has("paused") ? this.pause() : this.play();

@@ -17,6 +17,7 @@ mod disaster;
 mod embedded;
 mod etcd;
 mod examination;
+mod experiments;
 mod faults;
 mod figures;
 mod files;

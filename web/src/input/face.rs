@@ -36,6 +36,8 @@ pub struct Parts {
     pub clients: bool,
     /// A bar for each operation of the clients, with the order that explains them.
     pub history: bool,
+    /// The rates of the load, and the queue of each server.
+    pub load: bool,
     /// The memory and the disk of each server.
     pub disk: bool,
     /// The keys of etcd on a timeline of revisions.
@@ -55,6 +57,7 @@ impl Face {
         story: false,
         yields: true,
         clients: false,
+        load: false,
         history: false,
         disk: false,
         revisions: false,
@@ -70,6 +73,7 @@ impl Face {
                 "state" => parts.state = true,
                 "ring" => parts.ring = true,
                 "clients" => parts.clients = true,
+                "load" => parts.load = true,
                 "history" => parts.history = true,
                 "disk" => parts.disk = true,
                 "revisions" => parts.revisions = true,

@@ -366,6 +366,8 @@ impl App {
             if FULL {
                 let face = self.beside.is_none().then_some(self.desk.face);
                 self.pictures.take(face, model.player(), &mut taken);
+                self.pictures
+                    .take_experiments(face, &shell.host, &model, &mut taken);
             }
             self.scene = self.shows_clients().then(|| scene(&model, &mut taken));
             if FULL && let Some(scene) = &self.scene {

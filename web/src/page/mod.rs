@@ -4,6 +4,7 @@ pub(crate) mod act;
 pub mod app;
 pub mod element;
 mod examples;
+mod experiments;
 pub(crate) mod figure;
 pub mod hands;
 pub(crate) mod layout;

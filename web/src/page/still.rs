@@ -111,6 +111,15 @@ impl Still {
         )
     }
 
+    /// The rates of the load, and the queue of each server.
+    pub fn load(&self, width: f64, height: f64) -> String {
+        use crate::experiments::Load;
+        let world = self.model.player().world();
+        let view = Fixed::new(quorumscope_core::experiments::load_of(world));
+        let (lit, on) = (Rc::default(), Callback::noop());
+        drawn(html! { <Load {view} {lit} {on} /> }, Size { width, height })
+    }
+
     /// The state line above the disks.
     pub fn state_of_disks(&self) -> Vec<String> {
         let state = storage_of(self.model.player().world()).state;

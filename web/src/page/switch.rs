@@ -15,6 +15,7 @@ use crate::fixed::Fixed;
 use crate::input::face::Face;
 use crate::page::app::App;
 use crate::page::examples;
+use crate::page::experiments::{self, Experiments};
 use crate::panels::znodes;
 use crate::pictures::{Board, Disks, History, HistoryScene, Revisions, RevisionsScene};
 use crate::run::action::Action;
@@ -25,8 +26,10 @@ use crate::time::TimeDiagram;
 
 /// A position of the laboratory's switch.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Position {
+pub(super) enum Position {
     Servers,
+    Load,
+    Sweep,
     Clients,
     History,
     Disks,
@@ -38,7 +41,8 @@ enum Position {
 #[derive(Default)]
 pub(crate) struct Pictures {
     /// Set by the buttons of the switch. Until then, a store with revisions shows its keys.
-    position: Rc<Cell<Option<Position>>>,
+    pub(super) position: Rc<Cell<Option<Position>>>,
+    pub(super) experiments: Experiments,
     history: Option<Fixed<HistoryScene>>,
     disks: Option<Fixed<StorageView>>,
     revisions: Option<Fixed<RevisionsScene>>,
@@ -137,7 +141,7 @@ pub(crate) fn switch(app: &App) -> Html {
             revisions: Some(_), ..
         } => Position::Revisions,
         Pictures { board: Some(_), .. } => Position::Board,
-        _ => Position::Servers,
+        Pictures { experiments, .. } => experiments.position().unwrap_or(Position::Servers),
     };
     let side = |name: &'static str, position: Position| {
         let chosen = app.pictures.position.clone();
@@ -193,6 +197,10 @@ pub(crate) fn switch(app: &App) -> Html {
                 if view.scene.is_none() {
                     { side("Disks", Position::Disks) }
                 }
+                if app.pictures.experiments.has_load {
+                    { side("Load", Position::Load) }
+                }
+                { side("Sweep", Position::Sweep) }
             </div>
         </div>
     }
@@ -231,6 +239,13 @@ pub(crate) fn with_board(app: &App, stage: Html) -> Html {
 
 /// The pictures' sections of a figure or of the laboratory, if any is shown.
 pub(crate) fn room(app: &App) -> Option<Html> {
+    match [experiments::room(app), pictures(app)] {
+        [None, None] => None,
+        [first, second] => Some(html! { <>{ first }{ second }</> }),
+    }
+}
+
+fn pictures(app: &App) -> Option<Html> {
     let (lit, on) = (&app.desk.light, &app.on_intent);
     let Pictures {
         history,

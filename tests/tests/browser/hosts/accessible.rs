@@ -51,6 +51,20 @@ const PAGE: &str = r#"<!doctype html>
           client B get /app
         </script>
       </quorum-scope>
+      <quorum-scope show="state load" start="until overloaded">
+        <script type="text/plain">
+          servers 3
+          set request-cost 20ms
+          set load 300
+        </script>
+      </quorum-scope>
+      <quorum-scope sweep="downtime by servers 3 5 seeds 3">
+        <script type="text/plain">
+          until leader
+          crash leader
+          until leader
+        </script>
+      </quorum-scope>
       <quorum-scope show="state disk" start="until S2 log 1 and S3 crashed">
         <script type="text/plain">
           servers 3

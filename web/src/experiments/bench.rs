@@ -1,0 +1,139 @@
+//! A sweep and its results. They outlive the plot, so a reader can look at a run and come back.
+
+use std::cell::{OnceCell, RefCell};
+use std::rc::Rc;
+
+use quorumscope_core::experiments::{EXAMPLES, Run, Sample, Sweep};
+
+use crate::browser::frames::clock;
+
+/// How long one slice takes, in milliseconds: half a frame.
+const SLICE_MS: f64 = 8.0;
+/// How many events happen between two looks at the clock.
+const EVENTS: u32 = 50;
+
+pub(super) struct Bench {
+    pub(super) script: String,
+    pub(super) words: String,
+    /// The sweep, or why there is none.
+    pub(super) sweep: Result<Sweep, String>,
+    pub(super) samples: Vec<Sample>,
+    /// The run after the last sample, once it has begun.
+    run: Option<Run>,
+    pub(super) is_running: bool,
+    /// The run that the reader has opened last, and its script.
+    pub(super) opened: Option<(u64, Rc<str>)>,
+    /// Whether a figure shows that run instead of the plot.
+    pub(super) shows_run: bool,
+}
+
+impl Bench {
+    pub(super) fn new(script: &str, words: &str) -> Self {
+        let sweep = Sweep::new(script, words).and_then(Sweep::for_page);
+        Self {
+            script: script.to_owned(),
+            words: words.to_owned(),
+            sweep: sweep.map_err(|error| error.to_string()),
+            samples: Vec::new(),
+            run: None,
+            is_running: false,
+            opened: None,
+            shows_run: false,
+        }
+    }
+
+    /// Works for one slice.
+    pub(super) fn go_on(&mut self) {
+        let (Ok(sweep), deadline) = (&self.sweep, clock() + SLICE_MS) else {
+            return;
+        };
+        while self.is_running && clock() < deadline {
+            let next = self.samples.len() as u64;
+            let run = self.run.get_or_insert_with(|| sweep.start(next));
+            if let Some(sample) = run.go_on(EVENTS) {
+                self.samples.push(sample);
+                self.run = None;
+                self.is_running = next + 1 < sweep.runs();
+            }
+        }
+    }
+
+    /// Returns the script of a run, and remembers that the reader looks at it.
+    pub(super) fn open(&mut self, run: u64) -> Option<Rc<str>> {
+        let script: Rc<str> = self.sweep.as_ref().ok()?.script(run).to_string().into();
+        (self.opened, self.shows_run) = (Some((run, script.clone())), true);
+        Some(script)
+    }
+
+    pub(super) fn csv(&self) -> Option<String> {
+        let sweep = self.sweep.as_ref().ok()?;
+        let rows = self.samples.iter().map(|it| sweep.csv_row(it));
+        Some(rows.fold(sweep.csv_header(), |csv, row| csv + &row))
+    }
+}
+
+/// The bench of an element. It is made when it is first shown, and hides its type so that the module for plain figures
+/// needs no code to drop it.
+#[derive(Default)]
+pub(crate) struct SharedBench {
+    bench: OnceCell<Rc<dyn std::any::Any>>,
+    /// Whether the element is a figure with a sweep.
+    is_of_figure: bool,
+    /// The script that the element's own run began with.
+    source: Option<Rc<str>>,
+    /// Rises when a figure gets another script or sweep.
+    edition: u32,
+}
+
+/// What the panel of a sweep needs of its element.
+#[derive(Clone)]
+pub(crate) struct Handle {
+    pub(super) bench: Rc<RefCell<Bench>>,
+    pub(super) is_of_figure: bool,
+    pub(super) source: Option<Rc<str>>,
+    edition: u32,
+}
+
+impl PartialEq for Handle {
+    fn eq(&self, other: &Self) -> bool {
+        (self.edition, self.is_of_figure, &self.source)
+            == (other.edition, other.is_of_figure, &other.source)
+    }
+}
+
+impl SharedBench {
+    fn bench(&self) -> Rc<RefCell<Bench>> {
+        let first = || Bench::new(EXAMPLES[0].script, EXAMPLES[0].sweep);
+        let bench = self.bench.get_or_init(|| Rc::new(RefCell::new(first())));
+        bench.clone().downcast().expect("only a bench is put here")
+    }
+
+    /// Follows the element: `words` is its attribute `sweep`, and `source` the script of its run.
+    pub(crate) fn follow(&mut self, words: Option<&str>, source: &str, is_figure: bool) {
+        self.is_of_figure = is_figure && words.is_some();
+        let is_opened_run = self.bench.get().is_some()
+            && (self.bench().borrow().opened.as_ref()).is_some_and(|(_, it)| **it == *source);
+        let is_new = !is_opened_run && self.source.as_deref() != Some(source);
+        if is_new {
+            self.source = Some(source.into());
+        }
+        let (Some(words), Some(source)) = (words, &self.source) else {
+            return;
+        };
+        // In the laboratory the attribute is only the first sweep, because the reader can type another.
+        let bench = self.bench();
+        if self.edition == 0 || is_figure && (is_new || bench.borrow().words != words) {
+            bench.replace(Bench::new(source, words));
+            self.edition += 1;
+        }
+    }
+
+    pub(crate) fn handle(&self) -> Handle {
+        Handle {
+            bench: self.bench(),
+            is_of_figure: self.is_of_figure,
+            source: self.source.clone(),
+            edition: self.edition,
+        }
+    }
+}
