@@ -55,6 +55,17 @@ pub(super) fn random_settings(dice: &mut Dice) -> Vec<String> {
     ));
     settings.push(format!("busy-sessions {}", dice.one(&[2, 8, 8])));
     settings.push(format!("ephemeral-wait {}", dice.one(&["100ms", "3s"])));
+    // A master serves only if a round trip fits into its lease, and keeps its epoch through a boost only if two do.
+    let boosts = !settings.iter().any(|it| it == "boost-every 0ms");
+    let slowest = if boosts { "5ms..20ms" } else { "2ms..40ms" };
+    settings.push(format!(
+        "latency {}",
+        dice.one(&["1ms..5ms", "10ms..15ms", slowest])
+    ));
+    if boosts {
+        settings.retain(|it| !it.starts_with("master-lease"));
+        settings.push("master-lease 400ms".into());
+    }
     settings
 }
 
@@ -86,10 +97,36 @@ pub(super) fn random_run(dice: &mut Dice, settings: &Settings, length: Duration)
             ]);
         }
     }
+    if dice.percent(50) {
+        let at = 300 + dice.below(length.as_millis());
+        lines.extend(strand_a_reader(at, dice.percent(50)));
+    }
     RandomRun {
         lines,
         ..RandomRun::USUAL
     }
+}
+
+/// E caches a file, is cut off and goes on reading it, while F writes the file, perhaps at a new master.
+fn strand_a_reader(at: u64, crashes_master: bool) -> Vec<(u64, String)> {
+    let mut lines = vec![
+        (0, "client F write /s old"),
+        (350, "isolate E"),
+        (360, "client F write /s new"),
+        (1_800, "heal all"),
+    ];
+    if crashes_master {
+        lines.extend([(350, "crash leader"), (1_800, "restart all")]);
+    }
+    lines.extend(
+        (200..1_800)
+            .step_by(40)
+            .map(|after| (after, "client E read /s")),
+    );
+    lines
+        .into_iter()
+        .map(|(after, line)| (at + after, line.to_owned()))
+        .collect()
 }
 
 /// The old clients must get their answers. Once they are gone, their locks must pass on and their ephemeral nodes vanish.

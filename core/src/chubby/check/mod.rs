@@ -68,7 +68,10 @@ const OWN_LOST: &[(&str, &[&str])] = &[
     ("reject_old_epochs", &[FRESH_CACHES.name, EPHEMERALS.name]),
     ("failover_extends_leases", OUTLASTS),
     ("failover_empties_caches", &[FRESH_CACHES.name]),
-    ("failover_waits_for_sessions", &[FRESH_CACHES.name]),
+    (
+        "failover_waits_for_sessions",
+        &[FRESH_CACHES.name, EPHEMERALS.name],
+    ),
     ("ephemerals_wait_for_handles", &[EPHEMERALS.name]),
     ("store_every_session", &[FRESH_CACHES.name, EPHEMERALS.name]),
     ("remember_last_call", &[CALLS_ONCE.name, LINEARIZABLE.name]),

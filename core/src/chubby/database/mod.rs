@@ -385,9 +385,9 @@ impl Payload for Command {
 impl fmt::Display for Command {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::OpenSession(id) => write!(f, "open the session of {}", id.client),
-            Self::CloseSession(id) => write!(f, "close the session of {}", id.client),
-            Self::ExpireSession(id) => write!(f, "expire the session of {}", id.client),
+            Self::OpenSession(id) => write!(f, "session of {}", id.client),
+            Self::CloseSession(id) => write!(f, "{} closes its session", id.client),
+            Self::ExpireSession(id) => write!(f, "{} expires", id.client),
             Self::Call(call) => write!(f, "{} by {}", call.request, call.session.client),
             Self::Collect(path) => write!(f, "delete the ephemeral {path}"),
             Self::EndDelay(path, _) => write!(f, "end the lock-delay of {path}"),

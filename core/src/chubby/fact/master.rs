@@ -1,5 +1,7 @@
 //! What happens in the master.
 
+use std::collections::BTreeSet;
+
 use super::{LEASES, list, millis};
 use crate::chubby::api::{Call, Error, Outcome, Path, Response, Sequencer, SessionId};
 use crate::chubby::database::{Change, Command};
@@ -114,7 +116,13 @@ impl Explain for MasterFact {
             } => format!(
                 "takes over the {} of {}, and assumes a lease of {}",
                 verb(sessions.len(), "session", "sessions"),
-                list(sessions.iter().map(|it| it.client)),
+                list(
+                    sessions
+                        .iter()
+                        .map(|it| it.client)
+                        .collect::<BTreeSet<_>>()
+                        .into_iter()
+                ),
                 millis(*lasts)
             ),
             Self::RejectedEpoch { session, epoch } => format!(
