@@ -10,6 +10,8 @@ export const HEADER = [
   "max-time-to-wait-for-epoch", "committed-log", "log-sync-limit", "snap-count", "snapshots-kept", "counter-limit", "reconfig",
   "bandwidth", "disk-bandwidth", "quorum-sync",
   "successors", "founders", "virtual-nodes", "fingers", "stabilize", "peer-timeout",
+  "session-lease", "max-session-lease", "busy-sessions", "grace-period", "max-lock-delay", "idle-timeout", "ephemeral-wait", "paper-times",
+  "alpha", "master-lease", "boost-every",
   "vote-timeout", "decision-timeout", "decision-resend", "primary-heartbeat", "failover-timeout", "client-retry",
   "ballot-timeout", "max-backoff", "token-hold", "token-resend", "file-server", "file-server-compares", "file-server-asks",
 ];

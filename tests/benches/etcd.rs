@@ -1,101 +1,17 @@
 //! What etcd costs, as ratios in one run: its simulation beside ZooKeeper's on Raft, a put and a get as the store
 //! grows, and memory under compaction. `-- --small` divides the sizes by 10, to try the benchmark itself.
 
-use std::process::ExitCode;
-use std::sync::OnceLock;
-use std::time::Instant;
+mod cluster;
 
-use quorumscope_core::check::Monitor;
-use quorumscope_core::script::{self, Command, Names};
-use quorumscope_core::sim::World;
+use std::process::ExitCode;
+
+use cluster::{Cluster, fastest, resident, running};
 use quorumscope_core::time::Duration;
 
 const MIN_SPEED: f64 = 0.8;
 /// From 1,000 to 100,000 keys, the logarithm grows by 1.67. The rest allows for cache misses.
 const MAX_SLOWDOWN: f64 = 2.5;
 const MAX_MEMORY_GROWTH: f64 = 1.2;
-/// The fastest round counts, because other processes can only slow a round down.
-const ROUNDS: usize = 5;
-/// The time between two operations: about as long as a write through a follower takes.
-const PACE: Duration = Duration::from_millis(100);
-
-/// A cluster with a leader, whose invariants are checked after every event if it has a monitor.
-struct Cluster {
-    world: World,
-    monitor: Option<Monitor>,
-}
-
-impl Cluster {
-    fn new(protocol: &str, servers: u16) -> Self {
-        // In chunks of the usual size, a snapshot of 100,000 keys would block the simulated disk until requests time out.
-        let script = script::parse(&format!(
-            "protocol {protocol}\nservers {servers}\nset snapshot-every 1000\nset snapshot-chunk 1073741824"
-        ))
-        .unwrap();
-        let mut world = World::new(script.header.world().unwrap());
-        world.observe(false);
-        let monitor = Some(Monitor::new(&world));
-        let mut cluster = Self { world, monitor };
-        cluster.wait(Duration::from_secs(2));
-        cluster
-    }
-
-    fn check(&mut self) {
-        if let Some(monitor) = &mut self.monitor {
-            monitor.after_event(&self.world);
-        }
-    }
-
-    fn wait(&mut self, span: Duration) {
-        let until = self.world.now() + span;
-        while self.world.step_until(until).is_some() {
-            self.check();
-        }
-    }
-
-    /// Gives client A one operation after another, and returns the processor seconds that they took.
-    fn run(&mut self, count: usize, operation: impl Fn(usize) -> String) -> f64 {
-        let names = Names {
-            protocol: Some(self.world.settings().protocol),
-            ..Names::default()
-        };
-        let parse = |turn| {
-            script::parse_command_with(&format!("client A {}", operation(turn)), &names).unwrap()
-        };
-        let commands: Vec<Command> = (0..count).map(parse).collect();
-        let start = running();
-        for command in &commands {
-            script::execute(&mut self.world, command).unwrap();
-            self.check();
-            self.wait(PACE);
-        }
-        self.wait(Duration::from_secs(1));
-        let seconds = running() - start;
-        self.expect("client A idle and client A answered ok");
-        seconds
-    }
-
-    fn expect(&self, condition: &str) {
-        let protocol = self.world.settings().protocol;
-        let script = script::parse(&format!("protocol {protocol}\nexpect {condition}")).unwrap();
-        let holds = matches!(&script.steps[0].value, script::Step::Expect(it) if script::holds(it, &self.world));
-        assert!(holds, "{protocol}: {condition}");
-    }
-}
-
-/// The seconds that this thread has run on a processor, or real seconds where the system does not tell.
-fn running() -> f64 {
-    static START: OnceLock<Instant> = OnceLock::new();
-    let stats = std::fs::read_to_string("/proc/thread-self/schedstat").unwrap_or_default();
-    match stats.split(' ').next().map(str::parse::<f64>) {
-        Some(Ok(nanos)) => nanos / 1e9,
-        _ => START.get_or_init(Instant::now).elapsed().as_secs_f64(),
-    }
-}
-
-fn fastest(mut round: impl FnMut() -> f64) -> f64 {
-    (0..ROUNDS).map(|_| round()).fold(f64::MAX, f64::min)
-}
 
 fn speed(scale: usize) -> bool {
     let (mut etcd, mut zookeeper) = (Cluster::new("etcd", 5), Cluster::new("raft", 5));
@@ -152,15 +68,6 @@ fn growth(scale: usize) -> bool {
         "100 times the keys: put {put:.2}, get {get:.2} times as long (at most {MAX_SLOWDOWN})"
     );
     put.max(get) <= MAX_SLOWDOWN
-}
-
-/// The resident memory of this process in kB, where the system tells it.
-fn resident() -> Option<f64> {
-    let status = std::fs::read_to_string("/proc/self/status").ok()?;
-    let line = status
-        .lines()
-        .find_map(|line| line.strip_prefix("VmRSS:"))?;
-    line.split_whitespace().next()?.parse().ok()
 }
 
 fn memory(scale: usize) -> bool {
