@@ -6,11 +6,15 @@ use crate::time::Duration;
 
 /// Each as the words after `set`.
 pub(crate) fn random_settings(dice: &mut Dice) -> Vec<String> {
+    let (alpha, drift) = (dice.one(&[1, 2, 4, 8]), dice.one(&[1, 10, 30]));
+    let (lease, boost) = (dice.one(&[150, 150, 400]), dice.one(&[0, 0, 0, 400]));
+    // A boost that outlasts the lease begins a new epoch, so regular boosts need a long lease.
+    let boost = if lease == 400 && drift < 30 { boost } else { 0 };
     vec![
-        format!("alpha {}", dice.one(&[1, 2, 4, 8])),
-        format!("max-drift {}%", dice.one(&[1, 10, 30])),
-        format!("master-lease {}ms", dice.one(&[150, 150, 400])),
-        format!("boost-every {}ms", dice.one(&[0, 0, 0, 400])),
+        format!("alpha {alpha}"),
+        format!("max-drift {drift}%"),
+        format!("master-lease {lease}ms"),
+        format!("boost-every {boost}ms"),
         format!("snapshot-every {}", dice.one(&[0, 5, 20])),
     ]
 }
