@@ -214,6 +214,7 @@ impl Cell<'_> {
             _ if !runs => ("has ended", Tone::Quiet),
             Phase::None => ("no session", Tone::Quiet),
             Phase::Opening => ("opens a session", Tone::Quiet),
+            Phase::Safe if client.lease_end() < world.now() => ("thinks it is safe", Tone::Warning),
             Phase::Safe => ("safe", Tone::Good),
             Phase::Jeopardy { .. } => ("in jeopardy", Tone::Warning),
             Phase::Expired => ("expired", Tone::Bad),
