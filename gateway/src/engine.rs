@@ -10,7 +10,7 @@ use mio::net::TcpListener;
 use mio::{Events, Interest, Poll, Token};
 use quorumscope_core::ids::ServerId;
 use quorumscope_core::script::{Located, ProgramAction, Step};
-use quorumscope_core::sim::MAX_SERVERS;
+use quorumscope_core::sim::{MAX_SERVERS, Node};
 use quorumscope_core::time::{Duration, Time};
 use quorumscope_core::zookeeper::{ErrorCode, Request};
 
@@ -89,7 +89,7 @@ impl Engine {
     fn is_serving(&self) -> bool {
         let nodes = self.run.world().nodes().iter();
         nodes
-            .filter_map(|node| node.server())
+            .filter_map(Node::server)
             .all(|server| server.leader().is_some())
     }
 

@@ -102,14 +102,15 @@ impl Task {
             Step::Until { condition, within } => {
                 // A script may wait for a person to start a program, which can take any time.
                 let limit = within.or(self.caller.as_ref().map(|_| UNTIL_LIMIT));
-                match limit.filter(|limit| run.now() >= self.since + *limit) {
-                    Some(limit) => Err(format!("{condition} did not come about in {limit}")),
-                    None => {
-                        let deadline = limit.map_or(Time::MAX, |limit| self.since + limit);
-                        let ripens = self.patience.ripens(condition, run.now());
-                        return Progress::Waits(ripens.map_or(deadline, |at| at.min(deadline)));
-                    }
+                let deadline = limit.map_or(Time::MAX, |limit| self.since + limit);
+                if run.now() < deadline {
+                    let ripens = self.patience.ripens(condition, run.now());
+                    return Progress::Waits(ripens.map_or(deadline, |at| at.min(deadline)));
                 }
+                Err(format!(
+                    "{condition} did not come about in {}",
+                    deadline.since(self.since)
+                ))
             }
             Step::Expect(condition) => expected(holds(condition, run.seen())),
             Step::ExpectViolated(invariant) => expected(run.expect_violation(invariant)),

@@ -5,7 +5,9 @@ use std::sync::Arc;
 
 use quorumscope_core::time::Time;
 use quorumscope_core::zookeeper::frame::ToClient;
-use quorumscope_core::zookeeper::{Data, ErrorCode, EventKind, Reply, Response, Stat, Zxid};
+use quorumscope_core::zookeeper::{
+    Data, ErrorCode, EventKind, Reply, Response, SessionId, Stat, Zxid,
+};
 
 use super::{Header, op};
 
@@ -211,7 +213,7 @@ impl Encoder<'_> {
         self.int(stat.version);
         self.int(stat.cversion);
         self.int(stat.aversion);
-        self.long(stat.owner.map_or(0, |session| session.number()));
+        self.long(stat.owner.map_or(0, SessionId::number));
         self.int(stat.data_length as i32);
         self.int(stat.num_children as i32);
         self.long(stat.pzxid.number() as i64);

@@ -11,6 +11,7 @@ use super::error::Problem;
 use super::expected::Expected;
 use super::lexer::Kind;
 use crate::client::Handshake;
+use crate::ids::ServerId;
 use crate::script::limits::MAX_TIME;
 use crate::script::print::program::WATCH_LISTS;
 use crate::script::{Command, ProgramAction};
@@ -249,8 +250,11 @@ fn set_watches(c: &mut Cursor<'_>) -> Parsed<Request> {
     })))
 }
 
+fn server(c: &mut Cursor<'_>) -> Parsed<Option<ServerId>> {
+    c.try_new_server()
+}
+
 fn reconfig(c: &mut Cursor<'_>) -> Parsed<Request> {
-    let server = |c: &mut Cursor<'_>| c.try_new_server();
     Ok(Request::Reconfig(Arc::new(Reconfig {
         joining: list(c, "joining", server)?,
         observing: list(c, "observing", server)?,
