@@ -74,6 +74,7 @@ pub mod search;
 pub mod sentence;
 pub mod server;
 pub mod sim;
+mod sorting;
 pub mod spec;
 pub mod systems;
 pub mod time;

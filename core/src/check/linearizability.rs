@@ -12,6 +12,8 @@
 
 use std::collections::BTreeSet;
 
+use crate::sorting::SharedSort;
+
 /// An object that operations are carried out on, one at a time.
 pub(crate) trait Object: Clone + Ord {
     /// What an operation does, and what its answer says.
@@ -93,7 +95,7 @@ pub(crate) fn search<O: Object>(object: &O, calls: &[Interval<O::Step>], budget:
     let by_question = |answered: bool| {
         let is_of = |place: &usize| calls[*place].answered.is_some() == answered;
         let mut places: Vec<usize> = (0..calls.len()).filter(is_of).collect();
-        places.sort_by_key(|place| calls[*place].asked);
+        places.shared_sort_by_key(|place| calls[*place].asked);
         places
     };
     let mut attempt = Attempt {
@@ -194,7 +196,7 @@ impl<O: Object> Attempt<'_, O> {
         candidates.retain(|place| self.calls[*place].asked < bound);
         let open = self.open.iter().filter(unplaced);
         candidates.extend(open.take_while(|place| self.calls[**place].asked < bound));
-        candidates.sort_by_key(|place| {
+        candidates.shared_sort_by_key(|place| {
             let call = &self.calls[*place];
             let last = u64::MAX;
             (call.hint.unwrap_or(last), call.answered.unwrap_or(last))

@@ -27,6 +27,7 @@ use super::role::{Role, Standing};
 use super::settings::Membership;
 use super::snapshot::Snapshot;
 use crate::ids::ServerId;
+use crate::sorting::SharedSort;
 use crate::time::Time;
 
 /// How many rounds newcomers get to catch up, each to store what the leader had when it began
@@ -378,7 +379,7 @@ impl<P: Payload> Replica<P> {
             .cloned()
             .partition(|(id, _)| is_follower(*id));
         records.extend(missing.into_iter().map(|id| (id, unknown.clone())));
-        records.sort_unstable_by_key(|(id, _)| *id);
+        records.shared_sort_by_key(|(id, _)| *id);
         for (position, (id, _)) in progress.clone().iter().enumerate() {
             if gone.iter().any(|(left, _)| left == id) {
                 self.bid_farewell(position, out);

@@ -13,6 +13,7 @@ use crate::bandwidth::Bandwidth;
 use crate::ids::{ClientId, Endpoint, MessageId, ServerId};
 use crate::raft::{self, ReconfigureError};
 use crate::server::{Input, Operator, Protocol, Server, Timer};
+use crate::sorting::SharedSort;
 use crate::spec::Ability;
 use crate::time::{Duration, Time};
 use crate::zab;
@@ -352,7 +353,7 @@ impl World {
             .filter(|node| node.is_up() && node.alarms[place].is_set())
             .map(|node| (node.clock.true_time(node.alarms[place].local()), node.id))
             .collect();
-        timers.sort_unstable();
+        timers.shared_sort_by_key(|it| *it);
         timers
     }
 

@@ -9,6 +9,7 @@ use super::{Impossible, Opening, World};
 use crate::file_server::{self, Content, FileServer, ID, Message, Token, Transit, Upload};
 use crate::ids::{ClientId, Endpoint};
 use crate::machine::{ClientInput, PeerMessage};
+use crate::sorting::SharedSort;
 use crate::spec::Call;
 use crate::systems::{self, ServiceFact};
 
@@ -55,7 +56,7 @@ impl World {
                 Content::Reply { .. } => None,
             })
             .collect();
-        uploads.sort_by_key(|(message, _)| message.id);
+        uploads.shared_sort_by_key(|(message, _)| message.id);
         uploads
     }
 

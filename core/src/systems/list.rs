@@ -328,11 +328,15 @@ macro_rules! systems {
         impl MessageKind {
             /// All of them.
             pub fn all() -> impl Iterator<Item = Self> {
-                let none = std::iter::empty();
-                $(let none = none.chain($room::MessageKind::ALL.iter().copied().map(Self::$Name));)*
-                $(let none = none.chain($crate::$folder::MessageKind::ALL.iter().copied().map(Self::$Hosted));)*
-                let on_paxos = [$(System::$Hosted),*].into_iter().filter(|it| Protocol::Of(*it).has($crate::spec::Ability::Slots));
-                none.chain(on_paxos.flat_map(|it| $crate::paxos::MessageKind::ALL.iter().map(move |kind| Self::Paxos(it, *kind))))
+                let mut all = Vec::new();
+                $(all.extend($room::MessageKind::ALL.iter().copied().map(Self::$Name));)*
+                $(if const { Protocol::Of(System::$Hosted).is_enabled() } {
+                    all.extend($crate::$folder::MessageKind::ALL.iter().copied().map(Self::$Hosted));
+                    if Protocol::Of(System::$Hosted).has($crate::spec::Ability::Slots) {
+                        all.extend($crate::paxos::MessageKind::ALL.iter().map(|it| Self::Paxos(System::$Hosted, *it)));
+                    }
+                })*
+                all.into_iter()
             }
 
             /// What is known of it.
@@ -340,9 +344,9 @@ macro_rules! systems {
                 match self {
                     $(Self::$Name(kind) => kind.row(),)*
                     Self::Raft(_, kind) => kind.row(),
-                    Self::Paxos(_, kind) => kind.row(),
+                    Self::Paxos(_, kind) => gated!("chubby", kind.row()),
                     Self::FileServer(kind) => kind.row(),
-                    $(Self::$Hosted(kind) => kind.row(),)*
+                    $(Self::$Hosted(kind) => gated!($($hosted_feature)?, kind.row()),)*
                 }
             }
 
@@ -351,10 +355,9 @@ macro_rules! systems {
                 match self {
                     $(Self::$Name(kind) => kind.told(yes),)*
                     Self::Raft(_, kind) => kind.told(yes),
-                    Self::Paxos(_, kind) if cfg!(feature = "chubby") => kind.told(yes),
-                    Self::Paxos(..) => ("", ""),
+                    Self::Paxos(_, kind) => gated!("chubby", kind.told(yes)),
                     Self::FileServer(kind) => kind.told(yes),
-                    $(Self::$Hosted(kind) => kind.told(yes),)*
+                    $(Self::$Hosted(kind) => gated!($($hosted_feature)?, kind.told(yes)),)*
                 }
             }
 
@@ -582,7 +585,7 @@ macro_rules! gated {
         if cfg!(all($(feature = $feature)?)) {
             $code
         } else {
-            unreachable!("this protocol is not enabled")
+            panic!("this protocol is not enabled")
         }
     };
 }

@@ -15,6 +15,7 @@ use crate::raft::{
 };
 use crate::server::{Durable, PeerMessage, ServerRole};
 use crate::sim::{Body, Commit, DeadMessage, InFlight, Node, Packet, World};
+use crate::sorting::SharedSort;
 use crate::systems::{self, gated};
 use crate::time::Duration;
 
@@ -49,7 +50,7 @@ impl View {
     /// The world at this instant, as far as the scope reaches.
     pub fn of(world: &World, scope: &Scope) -> Self {
         let mut messages: Vec<MessageView> = world.network().flying().map(message).collect();
-        messages.sort_unstable_by_key(|message| message.id);
+        messages.shared_sort_by_key(|message| message.id);
         let clients = match world.settings().protocol.system() {
             Some(system) => super::system::clients(world, system),
             None => world

@@ -7,6 +7,7 @@ use super::{Difference, ZnodeView};
 use crate::ids::{ClientId, ServerId};
 use crate::server::Server;
 use crate::sim::World;
+use crate::sorting::SharedSort;
 use crate::zookeeper::path::is_reserved;
 use crate::zookeeper::{DataTree, Owner, SessionId, Znode};
 
@@ -24,7 +25,7 @@ pub(super) fn znodes(world: &World) -> Vec<ZnodeView> {
         .iter()
         .filter_map(|node| Some((node.id(), node.server()?)))
         .collect();
-    servers.sort_by_key(|(id, server)| (std::cmp::Reverse(server.applied()), *id));
+    servers.shared_sort_by_key(|(id, server)| (std::cmp::Reverse(server.applied()), *id));
     let mut all: BTreeMap<&str, ZnodeView> = BTreeMap::new();
     for (id, server) in servers {
         for (path, znode) in shown(server.service().tree()) {

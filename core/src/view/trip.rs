@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use super::{SessionView, ToldView, WatchView};
 use crate::ids::{ClientId, ConnectionId, ServerId};
 use crate::sim::World;
+use crate::sorting::SharedSort;
 use crate::time::Time;
 
 /// The watches that a server keeps, in path order.
@@ -42,7 +43,7 @@ pub fn told_since(world: &World, since: Time) -> Vec<ToldView> {
             })
         })
         .collect();
-    told.sort_by_key(|told| std::cmp::Reverse((told.time, told.client, told.number)));
+    told.shared_sort_by_key(|told| std::cmp::Reverse((told.time, told.client, told.number)));
     told
 }
 

@@ -15,6 +15,7 @@ use sha1_smol::Sha1;
 
 use super::ErrorCode;
 use crate::digest::Digest;
+use crate::sorting::SharedSort;
 
 /// A set of permissions, one bit each.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -427,7 +428,7 @@ impl Identities {
     fn proved_by_secret(&self) -> Vec<&Identity> {
         let by_secret = |identity: &&Identity| &*identity.scheme == "digest";
         let mut proved: Vec<&Identity> = self.0.iter().filter(by_secret).collect();
-        proved.sort_by_key(|identity| identity.bucket());
+        proved.shared_sort_by_key(|identity| identity.bucket());
         proved
     }
 

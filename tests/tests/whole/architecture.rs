@@ -106,7 +106,7 @@ fn no_code_takes_one_protocol_to_be_the_opposite_of_another() {
 }
 
 /// The modules of the core up to the world. Each may import only those before it.
-const CORE_LAYERS: &str = "defaults erased time bandwidth ids digest random dice explain sentence scene rules message_kinds \
+const CORE_LAYERS: &str = "defaults erased sorting time bandwidth ids digest random dice explain sentence scene rules message_kinds \
     traits quorum raft zab paxos zookeeper spec file_server systems client machine server sim";
 
 /// This file imports the folders of the services, as the macro in `systems/list.rs` does.

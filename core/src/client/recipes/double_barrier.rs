@@ -9,6 +9,7 @@ use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
 use super::{Automaton, Move, Role, ask, unexpected};
+use crate::sorting::SharedSort;
 use crate::zookeeper::{CreateMode, ErrorCode, EventKind, Reply, Response, Version, WatchEvent};
 
 /// The name of the znode that says that all are there.
@@ -161,7 +162,7 @@ impl DoubleBarrier {
 
     fn listed_to_leave(&mut self, role: &Role, names: &[Arc<str>]) -> Move {
         let mut present: Vec<&Arc<str>> = members(names, self.round).collect();
-        present.sort();
+        present.shared_sort_by_key(Clone::clone);
         let (Some(lowest), Some(highest)) = (present.first(), present.last()) else {
             return Move::Done;
         };

@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use super::line::number;
 use super::{Automaton, Move, Role, ask, unexpected};
+use crate::sorting::SharedSort;
 use crate::zookeeper::{
     CreateMode, Data, ErrorCode, EventKind, Reply, Response, Stat, WatchEvent, Zxid, path,
 };
@@ -225,7 +226,8 @@ impl Consumer {
                 number(name).to_owned(),
             )
         };
-        self.list.sort_by_key(|name| std::cmp::Reverse(rank(name)));
+        self.list
+            .shared_sort_by_key(|name| std::cmp::Reverse(rank(name)));
         if self.list.is_empty() {
             self.stage = QueueStage::Waiting;
             return Move::Wait;

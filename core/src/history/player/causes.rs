@@ -3,6 +3,7 @@
 use super::Player;
 use crate::ids::EventId;
 use crate::sim::Record;
+use crate::sorting::SharedSort;
 use crate::view::LineView;
 
 /// The longest causal past that is told.
@@ -41,7 +42,7 @@ impl Player {
                 }
             }
         }
-        events.sort_unstable();
+        events.shared_sort_by_key(|it| *it);
         events.dedup();
         let records = events.into_iter().rev().flat_map(|it| self.records_of(it));
         records

@@ -20,6 +20,7 @@ use crate::script::names::Names;
 use crate::script::words::forms::{FORMS, Group};
 use crate::server::Protocol;
 use crate::sim::{self, given::Flaw};
+use crate::sorting::SharedSort;
 use crate::time::{Duration, Time};
 
 /// Reads a script, or says everything that is wrong with it.
@@ -217,7 +218,7 @@ impl Reader {
         if let Some((subjects, problem)) = above_limit(&settings) {
             let line = subjects.iter().find_map(|it| self.given.get(it));
             self.error_at(line.copied().unwrap_or(1), problem);
-            self.errors.errors.sort_by_key(|error| error.line);
+            self.errors.errors.shared_sort_by_key(|error| error.line);
             return None;
         }
         match settings_warnings(&settings) {
@@ -233,7 +234,7 @@ impl Reader {
             }
             Err(fault) => {
                 self.error_at(self.line_of(&fault), Problem::Settings(fault));
-                self.errors.errors.sort_by_key(|error| error.line);
+                self.errors.errors.shared_sort_by_key(|error| error.line);
                 None
             }
         }
@@ -257,7 +258,7 @@ impl Reader {
             let first = lines.map(|(_, line)| *line).min().unwrap_or(1);
             self.error_at(first, Problem::because(&flaw.reason));
         }
-        self.errors.errors.sort_by_key(|error| error.line);
+        self.errors.errors.shared_sort_by_key(|error| error.line);
     }
 
     fn warn(&mut self, line: u32, value: String) {

@@ -9,6 +9,7 @@ use super::in_flight::InFlight;
 use super::messages::BodyKind;
 use crate::ids::{ClientId, Endpoint, ServerId};
 use crate::sim::{Impossible, World};
+use crate::sorting::SharedSort;
 use crate::spec::Ability;
 use crate::time::Duration;
 
@@ -98,7 +99,7 @@ impl World {
         }
         let matching = self.network.flying().filter(|it| filter.matches(it));
         let mut messages: Vec<_> = matching.map(|it| it.id).collect();
-        messages.sort_unstable();
+        messages.shared_sort_by_key(|it| *it);
         if lasting {
             self.begin_act();
             let dropped = &mut self.network.steering.dropped;

@@ -7,6 +7,7 @@ use crate::ids::ServerId;
 use crate::raft::{AnyMessage, AnyReplica, Ballot, MessageKind, Role};
 use crate::sentence::{Part, Sentence, Topic, Urgency, join, verb, words};
 use crate::sim::Node;
+use crate::sorting::SharedSort;
 use crate::spec::Replication;
 use crate::systems::gated;
 use crate::time::{Duration, Time};
@@ -259,7 +260,7 @@ fn next_tries(ground: Ground<'_>) -> Option<(Vec<ServerId>, Duration)> {
         (!ground.hears_leader(node.id())).then_some((rings, node.id()))
     });
     let mut waiting: Vec<_> = waiting.collect();
-    waiting.sort_unstable();
+    waiting.shared_sort_by_key(|it| *it);
     let (rings, _) = *waiting.first()?;
     let is_certain = waiting.iter().all(|(_, id)| !is_about_to_hear(ground, *id));
     let stands = |(rings, id): &&(Time, ServerId)| {
@@ -310,7 +311,7 @@ fn next(ground: Ground<'_>) -> Vec<Part> {
     let next = standing[0];
     let outlook = outlook(ground, next);
     if standing.len() > 1 && outlook.is_empty() {
-        standing.sort_unstable();
+        standing.shared_sort_by_key(|it| *it);
         let at_once = " will stand for election at almost the same time, in ";
         let split = ". They may split the votes.";
         return words![news, " ", &standing[..], at_once, wait, split];

@@ -9,6 +9,7 @@ use crate::raft::{AnyMessage, AnyReplica};
 use crate::sentence::{Part, Say, join, verb, words};
 use crate::server::{PeerMessage, Protocol, Server, ServerRole, ZabTxn};
 use crate::sim::{Body, InFlight, Node, Packet, World};
+use crate::sorting::SharedSort;
 use crate::zab;
 
 /// A link that loses this many messages of a million carries nothing.
@@ -119,7 +120,7 @@ impl<'a> Ground<'a> {
             Some((server.term, node.id()))
         };
         let mut leaders: Vec<_> = self.nodes().filter_map(led).collect();
-        leaders.sort_unstable();
+        leaders.shared_sort_by_key(|it| *it);
         leaders.into_iter().map(|(_, leader)| leader).collect()
     }
 

@@ -28,6 +28,7 @@ mod zab_election;
 
 use crate::sentence::{Part, Sentence, Topic, Urgency, join, words};
 use crate::sim::World;
+use crate::sorting::SharedSort;
 use crate::systems::{Listed, Visitor};
 
 pub(super) use client::has_session_ended;
@@ -94,14 +95,14 @@ fn of_processes(world: &World) -> Vec<Sentence> {
     if world.load().is_some() {
         sentences.extend(crate::experiments::state_line(world));
     }
-    sentences.sort_by_key(|sentence| sentence.urgency);
+    sentences.shared_sort_by_key(|sentence| sentence.urgency);
     sentences
 }
 
 /// Puts the sentences about clients first, for a picture that is about them. Only a cluster that is stuck or
 /// elects a leader matters more.
 pub fn clients_first(state: &mut [Sentence]) {
-    state.sort_by_key(|sentence| {
+    state.shared_sort_by_key(|sentence| {
         let is_of_client = matches!(
             sentence.topic,
             Topic::Client | Topic::Session | Topic::Read | Topic::Lock
