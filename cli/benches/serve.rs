@@ -108,7 +108,7 @@ impl Ensemble {
             while let Err(error) =
                 Client::connect(*address, None).and_then(|mut it| it.call(&write))
             {
-                if start.elapsed() > Duration::from_secs(60) {
+                if start.elapsed() > Duration::from_mins(1) {
                     return Err(error);
                 }
                 thread::sleep(Duration::from_millis(10));

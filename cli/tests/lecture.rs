@@ -306,8 +306,7 @@ fn impossible_settings_and_operations_are_refused_with_their_limits() {
         (&long, "at most 100000 bytes"),
     ] {
         let found = Player::open(&format!("protocol {script}").replace("; ", "\n"))
-            .err()
-            .expect(script)
+            .expect_err(script)
             .to_string();
         assert!(found.contains("line 2") && found.contains(error), "{found}");
     }

@@ -93,10 +93,10 @@ impl Task {
             match (&mut task, argument) {
                 (Self::Serve { port }, Long("port")) => *port = Some(arguments.value()?.parse()?),
                 (Self::Build { quick } | Self::Program { quick, .. }, Long("quick")) => {
-                    *quick = true
+                    *quick = true;
                 }
                 (Self::Program { triple, .. }, Long("target")) => {
-                    *triple = Some(arguments.value()?.string()?)
+                    *triple = Some(arguments.value()?.string()?);
                 }
                 (Self::Test { all, .. }, Long("all")) => *all = true,
                 (Self::Test { only, .. }, Long("only")) => {

@@ -48,7 +48,7 @@ impl host::Server<Chord> for Server {
             for pointers in nodes.iter_mut().map(|it| &mut it.pointers) {
                 let own = ring.partition_point(|it| *it < pointers.own);
                 let after = |steps| ring[(own + steps) % ring.len()];
-                pointers.predecessor = after(ring.len() - 1);
+                pointers.predecessor = ring[(own + ring.len() - 1) % ring.len()];
                 pointers.successors = (1..=config.successors).map(after).collect();
             }
         }

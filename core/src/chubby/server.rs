@@ -70,7 +70,7 @@ impl host::Server<Chubby> for Server {
         self.follow_lease(cx);
         match input {
             ServerInput::Message { from, message } => {
-                self.step_replica(Input::Message { from, message }, cx)
+                self.step_replica(Input::Message { from, message }, cx);
             }
             ServerInput::Request {
                 connection,
@@ -85,7 +85,7 @@ impl host::Server<Chubby> for Server {
             // A drifting clock may read a microsecond less than the time that was asked for.
             ServerInput::Timer(_) => cx.now = self.alarm.take().map_or(cx.now, |at| at.max(cx.now)),
             ServerInput::Stored(token) => {
-                self.step_replica(Input::Stored(paxos::Token::new(token.0)), cx)
+                self.step_replica(Input::Stored(paxos::Token::new(token.0)), cx);
             }
             ServerInput::Operator(operator) => {
                 if let Some(input) = Input::of_operator(operator) {

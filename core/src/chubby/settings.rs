@@ -100,7 +100,7 @@ impl Timing {
         }
     }
 
-    /// The lease grows with the number of sessions, so that the rate of KeepAlives does not (§3).
+    /// The lease grows with the number of sessions, so that the rate of `KeepAlives` does not (§3).
     pub(super) fn lease_for(self, sessions: usize) -> Duration {
         let steps = (sessions as u64).div_ceil(self.busy_sessions).max(1);
         (self.lease * steps).min(self.max_lease)

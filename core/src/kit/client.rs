@@ -217,7 +217,7 @@ impl<T: Stub> Client<T::Service> for Requester<T> {
             }
             (ClientEvent::Connect(server), _) => self.stub.prefer(server),
             (ClientEvent::Servers(servers), _) if !servers.is_empty() => {
-                self.stub.prefer(servers[0])
+                self.stub.prefer(servers[0]);
             }
             (ClientEvent::Close, _) => {
                 self.is_closed = true;

@@ -191,14 +191,12 @@ impl Master {
                         attempt,
                         task,
                     },
-            } => {
-                if self
-                    .hear(from, boot, cx)
-                    .is_some_and(|it| it.attempt == attempt)
-                {
-                    self.known(from).run = None;
-                    self.on_done(from, task, cx);
-                }
+            } if self
+                .hear(from, boot, cx)
+                .is_some_and(|it| it.attempt == attempt) =>
+            {
+                self.known(from).run = None;
+                self.on_done(from, task, cx);
             }
             ServerInput::Timer(_) => self.tick(cx),
             _ => {}
@@ -287,7 +285,7 @@ impl Master {
             (Task::Map(map), None) => job.sources[usize::from(map)].1 = Some(worker),
             (Task::Reduce(reduce), None) => job.reducers[usize::from(reduce)] = Some(worker),
             (Task::Map(map), Some(_)) if !self.rules.ignore_second_completion => {
-                job.sources.push((map, Some(worker)))
+                job.sources.push((map, Some(worker)));
             }
             (_, Some(first)) => {
                 let note = Note::turn(format!("ignores that {worker} has finished {task}"));

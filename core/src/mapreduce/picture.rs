@@ -327,13 +327,13 @@ pub(super) fn board(world: &World) -> Vec<Table> {
         ]
     };
     let files = directory(world).into_iter().flat_map(|directory| {
-        let visible = directory
-            .visible
-            .iter()
-            .map(move |(place, file)| match is_whole(file) {
-                true => row(format!("output {}", place + 1), file, Tone::Good),
-                false => row(format!("half of output {}", place + 1), file, Tone::Bad),
-            });
+        let visible = directory.visible.iter().map(move |(place, file)| {
+            if is_whole(file) {
+                row(format!("output {}", place + 1), file, Tone::Good)
+            } else {
+                row(format!("half of output {}", place + 1), file, Tone::Bad)
+            }
+        });
         let temporary = directory.temporary.iter();
         visible.chain(temporary.map(move |((place, _), file)| {
             row(format!("temporary {}", place + 1), file, Tone::Quiet)

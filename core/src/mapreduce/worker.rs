@@ -210,7 +210,7 @@ impl Worker {
                 }
             }
             (Stage::Fetching, ServerInput::Timer(_)) if self.rules.reduce_needs_all_maps => {
-                self.fetch(work, cx)
+                self.fetch(work, cx);
             }
             (Stage::Fetching, ServerInput::Timer(_)) => self.compute(work, cx),
             (Stage::Computing { .. }, ServerInput::Timer(_)) => {

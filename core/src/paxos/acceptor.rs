@@ -57,6 +57,10 @@ impl<P: Payload> Replica<P> {
     }
 
     /// The entries from `first` to `last`. The snapshot stands in for those that the log has dropped.
+    #[expect(
+        clippy::unnecessary_box_returns,
+        reason = "messages hold reports in boxes"
+    )]
     pub(super) fn report(&self, first: Slot, last: Slot) -> Box<Report<P>> {
         let snapshot = self.snapshot.clone().filter(|_| first <= self.log.base());
         let from = snapshot.as_ref().map_or(first, |it| it.last().next());

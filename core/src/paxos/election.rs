@@ -267,7 +267,9 @@ impl<P: Payload> Replica<P> {
 
     pub(super) fn update_peers(&mut self) {
         let changes = self.state.changes.iter().map(|(_, members)| members);
-        let all = changes.chain([self.members()]).flat_map(|it| it.members());
+        let all = changes
+            .chain([self.members()])
+            .flat_map(crate::raft::Configuration::members);
         let mut peers: Vec<_> = all.copied().filter(|it| *it != self.id).collect();
         peers.sort_unstable();
         peers.dedup();

@@ -175,11 +175,10 @@ impl<P: Payload> Replica<P> {
                 Input::SetElectionTimer { at } if self.election_deadline.is_some() => {
                     self.set_election_timer(at, turn);
                 }
-                Input::SetElectionTimer { .. } => {}
                 Input::Reconfigure(members) if self.reign().is_some() => {
                     self.enqueue(Value::Members(members));
                 }
-                Input::Reconfigure(_) => {}
+                Input::SetElectionTimer { .. } | Input::Reconfigure(_) => {}
             }
         }
         self.lead(turn);

@@ -53,10 +53,10 @@ impl host::Server<QuorumStore> for Server {
         self.changed.clear();
         match input {
             ServerInput::Request { request, .. } => {
-                self.coordinator.on_request(request, &mut outbox, cx)
+                self.coordinator.on_request(request, &mut outbox, cx);
             }
             ServerInput::Message { from, message } => {
-                self.on_message(from, message, &mut outbox, cx)
+                self.on_message(from, message, &mut outbox, cx);
             }
             ServerInput::Timer(TICK) => self.run_round(&mut outbox, cx),
             ServerInput::Timer(_) => self.coordinator.on_timeout(&mut outbox, cx),
@@ -102,7 +102,7 @@ impl Server {
                 outbox.push_back((from, Message::Copy(ticket, found)));
             }
             Message::Store(ticket, id, versions) => {
-                self.store(id, versions, Some((from, Message::Stored(ticket))), cx)
+                self.store(id, versions, Some((from, Message::Stored(ticket))), cx);
             }
             Message::Compare(copies) => {
                 for (key, versions) in copies {

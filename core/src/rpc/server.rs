@@ -186,7 +186,7 @@ impl Exporter {
                 cx.send_datagram(ticket.client, answer);
             }
             Some(last) if last.ticket > ticket => {
-                cx.tell(skips().because("the caller has made a later call"))
+                cx.tell(skips().because("the caller has made a later call"));
             }
             None if self.rules.refuse_forgotten_calls && Some(ticket.began) <= self.forgotten => {
                 let note = Note::turn(format!("refuses call {ticket}"));

@@ -51,7 +51,7 @@ impl<P: Payload + Display> Message for paxos::Message<P> {
                 rows.push(("from slot", first.to_string()));
             }
             Self::Promise { report, .. } | Self::Learn { report, .. } => {
-                rows.extend(report_rows(report))
+                rows.extend(report_rows(report));
             }
             Self::Accept {
                 header,

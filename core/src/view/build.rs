@@ -109,15 +109,14 @@ fn server(world: &World, node: &Node, scope: &Scope) -> ServerView {
         drift_ppm: node.clock().drift_ppm(),
     };
     let Some(image) = world.raft_disk(node.id()) else {
-        return match node.disk().image() {
-            Durable::Zab(image) => gated!(
+        return if let Durable::Zab(image) = node.disk().image() {
+            gated!(
                 "zab",
                 super::zab::server(world, node, image, (disk, clock), scope)
-            ),
-            _ => {
-                let view = super::system::server(world, node, (disk, clock), scope);
-                super::paxos::server(world, node, scope, view)
-            }
+            )
+        } else {
+            let view = super::system::server(world, node, (disk, clock), scope);
+            super::paxos::server(world, node, scope, view)
         };
     };
     let Some((outline, replica)) = world.outline(node.id()).zip(world.replica(node.id())) else {

@@ -24,7 +24,7 @@ pub(super) fn check_host(headers: &HeaderMap) -> Result<(), Refusal> {
 
 /// Refuses a request from another site's page. Programs send no `Origin`.
 pub(super) fn check_origin(headers: &HeaderMap) -> Result<(), Refusal> {
-    let host = headers.get(HOST).map(|host| host.as_bytes());
+    let host = headers.get(HOST).map(hyper::header::HeaderValue::as_bytes);
     match headers.get(ORIGIN) {
         Some(origin) if origin.as_bytes().strip_prefix(b"http://") != host => Err(Refusal::new(
             StatusCode::FORBIDDEN,

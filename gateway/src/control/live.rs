@@ -23,7 +23,7 @@ use super::{Control, Refusal, Request, Response, blocking};
 /// The time between a page's answer and its next update.
 const INTERVAL: Duration = Duration::from_millis(30);
 /// How long a page may take to replay an update. A page that is dropped connects again.
-const REPLAY_TIMEOUT: Duration = Duration::from_secs(60);
+const REPLAY_TIMEOUT: Duration = Duration::from_mins(1);
 /// The size limit of a page's answer, in bytes.
 const MAX_ANSWER: usize = 1024;
 

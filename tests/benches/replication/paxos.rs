@@ -109,7 +109,7 @@ impl Paxos {
                         written = Some(token);
                     }
                     Output::Execute { command, .. } => {
-                        self.servers[position].applied.apply(&command.0)
+                        self.servers[position].applied.apply(&command.0);
                     }
                     _ => {}
                 }

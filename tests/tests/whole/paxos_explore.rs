@@ -124,7 +124,9 @@ impl Server {
 
     fn store(&mut self, out: &mut Vec<Output<Command>>) {
         let writes = std::mem::take(&mut self.writes);
-        writes.iter().for_each(|(_, write)| self.disk.apply(write));
+        for (_, write) in &*writes {
+            self.disk.apply(write);
+        }
         if let Some((token, _)) = writes.last() {
             self.step(Input::Stored(*token), out);
         }
@@ -180,7 +182,7 @@ impl Cell {
             Event::Deliver(digest) => {
                 let (from, to, message) = (*self.network.remove(&digest).unwrap()).clone();
                 self.act(to.position(), |it, out| {
-                    it.step(Input::Message { from, message }, out)
+                    it.step(Input::Message { from, message }, out);
                 });
             }
             Event::Timeout(at) => {
@@ -195,7 +197,7 @@ impl Cell {
                 left.commands -= 1;
                 let command = Command(left.commands);
                 self.act(at, |it, out| {
-                    it.replica.propose(Time::ZERO, command, out).unwrap()
+                    it.replica.propose(Time::ZERO, command, out).unwrap();
                 });
             }
             Event::Store(at) => self.act(at, Server::store),

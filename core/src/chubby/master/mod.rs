@@ -226,7 +226,7 @@ impl Master {
             }
             Command::AllowLease(_) => self.proposed_lease = None,
             Command::Call(Call { request, .. }) => {
-                self.complete(&request.path, outcome, database, cx)
+                self.complete(&request.path, outcome, database, cx);
             }
             Command::Collect(path) => self.complete(path, outcome, database, cx),
             _ => {}

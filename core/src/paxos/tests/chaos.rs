@@ -14,7 +14,7 @@ fn storm(seed: u64) -> Cluster {
         alpha: 1 + seed % 4,
         snapshot_every: [0, 3, 10][(seed % 3) as usize],
         snapshot_keep: seed % 5,
-        boost_every: Duration::from_millis(if seed % 7 == 0 { 200 } else { 0 }),
+        boost_every: Duration::from_millis(if seed.is_multiple_of(7) { 200 } else { 0 }),
         ..Settings::default()
     };
     let founders = if seed % 5 < 3 { 3 } else { 5 };
@@ -24,7 +24,7 @@ fn storm(seed: u64) -> Cluster {
         let drift = DRIFT_PERCENT * (cluster.below(3) as i64 - 1);
         cluster.set_drift(number, drift);
     }
-    cluster.is_rough = seed % 2 == 0;
+    cluster.is_rough = seed.is_multiple_of(2);
     let (wipes, reconfigures) = (seed % 11 < 4, seed % 13 < 5);
     for command in 0..150 {
         let (any, master) = (1 + cluster.below(count) as u16, cluster.master());
@@ -41,7 +41,7 @@ fn storm(seed: u64) -> Cluster {
             6 => cluster.at(any).side = cluster.below(2),
             7 | 8 => cluster.machines.iter_mut().for_each(|it| it.side = 0),
             9 if wipes && cluster.machines.iter().all(|it| it.disk.lost_disks == 0) => {
-                cluster.wipe(any)
+                cluster.wipe(any);
             }
             10 if reconfigures => {
                 let chosen = [0, 1, 2].map(|it| (any + it) % count as u16 + 1);

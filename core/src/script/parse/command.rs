@@ -132,11 +132,10 @@ fn needs(word: &str) -> Option<Ability> {
         "transfer" | "forget" | "priority" => Ability::Transfers,
         "leave" => Ability::JointConsensus,
         "configure" => Ability::ConfigurationFiles,
-        "load" => Ability::Znodes,
         "snapshot" => Ability::Snapshots,
         "add" | "reconfigure" => Ability::Membership,
         "client" => Ability::ClientConnections,
-        "raft" | "zab" | "read" | "program" => Ability::Znodes,
+        "raft" | "zab" | "read" | "program" | "load" => Ability::Znodes,
         "request" => Ability::Requests,
         _ => return None,
     })

@@ -36,7 +36,9 @@ pub(super) fn entry_term(world: &World, id: ServerId, index: u64) -> Option<u64>
 pub(super) fn vote(world: &World, id: ServerId) -> Option<ServerId> {
     if let Some(disk) = world.paxos_disk(id) {
         let replica = world.paxos_replica(id);
-        return replica.map_or(disk.promised, |it| it.promised()).owner();
+        return replica
+            .map_or(disk.promised, crate::paxos::AnyReplica::promised)
+            .owner();
     }
     persistent(world, id)?.hard.voted_for
 }
