@@ -5,6 +5,7 @@ use std::borrow::Cow;
 
 use quorumscope_core::ids::ServerId;
 use quorumscope_core::script::Protocol;
+use quorumscope_core::spec::Ability;
 use quorumscope_core::view::{ServerView, View};
 use quorumscope_core::zab::Phase;
 use yew::prelude::*;
@@ -133,6 +134,7 @@ impl Face {
             ("precandidate", ..) => "pre-vote".into(),
             ("follower", word, ..) if word != "voter" => word.into(),
             ("follower", _, Some(candidate), Words::All) => format!("voted for {candidate}").into(),
+            ("leader", ..) if self.protocol.has(Ability::Slots) => "master".into(),
             (role, ..) => role.into(),
         }
     }
