@@ -34,7 +34,7 @@ struct Cell<'a> {
 pub(super) fn fill(world: &World, mut view: CoordinationView) -> CoordinationView {
     let cell = Cell {
         world,
-        database: newest(world).map(crate::chubby::server::Server::database),
+        database: newest(world).map(crate::chubby::Server::database),
         master: master(world).map(|(id, _, master)| (id, master)),
         timers: lease_timers(world),
     };
