@@ -147,6 +147,49 @@ mod tests {
         assert!(summary.tally.answers > 1_500, "{:?}", summary.tally);
     }
 
+    /// For each of Chubby's rules, the seed at which the search for a violation begins.
+    const CHUBBY_SEEDS: [(&str, u64); 14] = [
+        ("write_waits_for_caches", 0),
+        ("uncachable_during_write", 0),
+        ("invalidate_absence", 0),
+        ("jeopardy_empties_cache", 19),
+        ("lease_counts_from_request", 60),
+        ("reject_old_epochs", 7),
+        ("failover_extends_leases", 10),
+        ("failover_empties_caches", 10),
+        ("failover_waits_for_sessions", 6),
+        ("ephemerals_wait_for_handles", 2),
+        ("store_every_session", 32),
+        ("remember_last_call", 0),
+        ("lock_delay", 0),
+        ("sequencer_checks_generation", 2),
+    ];
+
+    #[test]
+    fn chubby_needs_each_of_its_rules() {
+        let names = CHUBBY_SEEDS.map(|(name, _)| name);
+        assert_eq!(names, quorumscope_core::chubby::Rules::NAMES);
+        for (rule, first) in CHUBBY_SEEDS {
+            let options = Options {
+                off: vec![rule.into()],
+                ..options(System::Chubby)
+            };
+            let finding = (first..first + 500).find_map(|seed| run_seed(seed, &options).finding);
+            let finding = finding.expect(rule);
+            println!("{rule}: seed {}", finding.seed);
+            let is_expected = lost_without(rule).contains(&finding.property.as_str());
+            assert!(is_expected, "{rule}: {}", finding.property);
+            assert!(shows(&finding), "{rule}");
+        }
+    }
+
+    #[test]
+    fn chubby_recovers_from_random_faults_and_answers_many_operations() {
+        let summary = run_seeds(0..16, &options(System::Chubby), false, |_| {});
+        assert_eq!(summary.findings.values().next(), None);
+        assert!(summary.tally.answers > 2_000, "{:?}", summary.tally);
+    }
+
     #[test]
     fn a_refusal_that_outlasts_one_transaction_is_no_finding() {
         for seed in [3_000_167, 3_003_663, 3_004_939] {
