@@ -12,6 +12,9 @@ export const HEADER = [
   "successors", "founders", "virtual-nodes", "fingers", "stabilize", "peer-timeout",
   "session-lease", "max-session-lease", "busy-sessions", "grace-period", "max-lock-delay", "idle-timeout", "ephemeral-wait", "paper-times",
   "alpha", "master-lease", "boost-every",
+  "replicas", "read-quorum", "write-quorum", "sloppy", "last-writer-wins", "quorum-timeout", "anti-entropy",
+  "call-timeout", "call-attempts", "forget-after", "ttl", "mapping-ttl", "edge-heartbeat", "edge-timeout",
+  "task-time", "worker-ping", "worker-timeout",
   "vote-timeout", "decision-timeout", "decision-resend", "primary-heartbeat", "failover-timeout", "client-retry",
   "ballot-timeout", "max-backoff", "token-hold", "token-resend", "file-server", "file-server-compares", "file-server-asks",
 ];

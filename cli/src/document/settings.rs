@@ -2,7 +2,11 @@
 //!
 //! `static/element/settings.js` has the same words for the page, and a test compares them.
 
-use quorumscope_core::script::Setting;
+use std::sync::LazyLock;
+
+use quorumscope_core::script::{Protocol, Setting};
+use quorumscope_core::sim::Settings;
+use quorumscope_core::spec::Ability;
 
 /// How a run is shown.
 pub const SHOWN: [&str; 10] = [
@@ -24,8 +28,28 @@ pub fn header(word: &str) -> bool {
 
 /// Every setting of a header.
 pub fn headers() -> impl Iterator<Item = &'static str> {
-    PLAIN.iter().chain(Setting::NAMES).copied()
+    PLAIN
+        .iter()
+        .chain(Setting::NAMES)
+        .chain(&*OF_SERVICES)
+        .copied()
 }
+
+/// The settings that services declare. Those of a load are no attributes, because the element has a method `load`.
+static OF_SERVICES: LazyLock<Vec<&'static str>> = LazyLock::new(|| {
+    let protocols = Protocol::NAMES.into_iter().map(|(_, protocol)| protocol);
+    let services = protocols.filter(|it| !it.has(Ability::Znodes));
+    let settings = services.flat_map(|protocol| {
+        Setting::all(&Settings {
+            protocol,
+            ..Settings::default()
+        })
+    });
+    settings
+        .filter(|it| matches!(it, Setting::Service(_)))
+        .map(|it| it.name())
+        .collect()
+});
 
 #[cfg(test)]
 mod tests {

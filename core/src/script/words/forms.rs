@@ -81,7 +81,7 @@ use Group::{Clients, Header, Lesson, Membership, Messages, Network, Servers, Tim
 #[rustfmt::skip]
 pub static FORMS: &[Form] = &[
     form(Header, "quorumscope 1", "Says which version of the language the script is written in; 1 if it is not said. It is the first line.", "quorumscope 1"),
-    form(Header, "protocol PROTOCOL", "Chooses what the servers run: raft, zab or a small system; raft if it is not said. It comes before every set, off and given.", "protocol zab"),
+    form(Header, "protocol PROTOCOL", "Chooses what the servers run: raft, zab, another service or a small system; raft if it is not said. It comes before every set, off and given.", "protocol zab"),
     form(Header, "servers COUNT", "Says how many servers there are; 5 if it is not said.", "servers 3"),
     form(Header, "seed NUMBER", "Chooses every random choice of the run; 1 if it is not said.", "seed 42"),
     form(Header, "behaviour NUMBER", "Notes the behaviour number of the release that made a recording. If the digest at its end differs, this number tells an older release from an edited recording.", "behaviour 1"),
@@ -140,7 +140,7 @@ pub static FORMS: &[Form] = &[
     form(Network, "link SERVER SERVER QUALITY", "Changes how a link between two servers carries messages, both ways.", "link S1 S2 latency 10ms..20ms loss 5%"),
     form(Network, "link SERVER -> SERVER QUALITY", "Changes how a link between two servers carries messages, one way.", "link S1 -> S2 reorder 10%"),
     form(Network, "network QUALITY", "Changes how every link between two servers carries messages.", "network loss 5%"),
-    form(Network, "link CLIENT latency SPAN|normal", "Changes how long messages take between one client and every server, both ways.", "link A latency 100ms"),
+    form(Network, "link CLIENT normal|latency SPAN", "Changes how long messages take between one client and every server, both ways.", "link A latency 100ms"),
 
     form(Messages, "drop MESSAGE", "Loses a message on its way.", "drop m42"),
     form(Messages, "drop KIND [SERVER -> SERVER]", "Loses every such message that is on its way now.", "drop RequestVote S1 -> S2"),
