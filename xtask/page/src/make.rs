@@ -5,7 +5,7 @@ use anyhow::{Context, Result};
 use flate2::Compression;
 use std::fs;
 use std::path::{Path, PathBuf};
-use wasm_bindgen_cli_support::Bindgen;
+use wasm_bindgen_cli_support::{Bindgen, Output};
 use xtask::shell::{root, run};
 use xtask::tools::{self, ESBUILD, FIGURE, FULL, WASM_OPT, linked};
 
@@ -62,12 +62,33 @@ fn finish(folder: &Path) -> Result<()> {
 
 /// Makes the module that a browser takes, and its script, out of the one that was linked.
 fn bind(profile: &str, module: &str, folder: &Path) -> Result<()> {
-    Bindgen::new()
+    let mut output = Bindgen::new()
         .input_path(linked(profile, module))
         .out_name(module)
         .web(true)?
         .typescript(false)
-        .generate(folder)
+        .generate_output()?;
+    if profile == "web" {
+        name_by_size(&mut output);
+    }
+    output.emit(folder)
+}
+
+/// Replaces the hash in each function's name by the function's size. [`PASSES`] sorts by name, and the instances of a
+/// generic function that have the same size are mostly alike.
+fn name_by_size(output: &mut Output) {
+    let functions = &mut output.wasm_mut().funcs;
+    let sizes: Vec<_> = functions
+        .iter_local()
+        .map(|(id, it)| (id, it.size()))
+        .collect();
+    for (id, size) in sizes {
+        if let Some(name) = &mut functions.get_mut(id).name
+            && let Some((path, hash)) = name.rsplit_once("::h")
+        {
+            *name = format!("{path}::{size:06}{hash}");
+        }
+    }
 }
 
 /// Writes the element's scripts. `plain` names the module that plain figures load.
