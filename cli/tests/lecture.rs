@@ -1,4 +1,4 @@
-//! `rpc`, `cdn` and `mapreduce` from outside: random runs, what their rules save, state lines, errors and their pages.
+//! `quorum-store`, `rpc`, `cdn` and `mapreduce` from outside: random runs, what their rules save, state lines, errors and their pages.
 
 use quorumscope_cli::fuzz::{Options, run_seed, run_seeds};
 use quorumscope_cli::{Finished, run_to_end};
@@ -13,7 +13,11 @@ use quorumscope_core::systems::System;
 use quorumscope_core::time::{Duration, Time};
 use quorumscope_core::view::{acts_of, board_of, details_of, state_of, suggestions_of};
 
-const SYSTEMS: [(System, &str); 3] = [
+const SYSTEMS: [(System, &str); 4] = [
+    (
+        System::QuorumStore,
+        include_str!("../../docs/quorum-store.md"),
+    ),
     (System::Rpc, include_str!("../../docs/rpc.md")),
     (System::Cdn, include_str!("../../docs/cdn.md")),
     (System::MapReduce, include_str!("../../docs/mapreduce.md")),

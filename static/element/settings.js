@@ -25,7 +25,7 @@ export const LINES = [
   "add", "configure", "leave", "crash", "restart", "resume", "timeout", "snapshot", "transfer", "forget", "priority",
   "reconfigure", "spread", "align", "disk", "wipe", "clock", "cut", "isolate", "partition", "heal", "link", "network",
   "drop", "hold", "release", "delay", "deliver", "raft", "zab", "request", "client", "read",
-  "create", "delete", "deleteall", "get", "ls", "stat", "load",
+  "create", "delete", "deleteall", "get", "ls", "stat", "load", "program",
 ];
 
 // How the run is shown.

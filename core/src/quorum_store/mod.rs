@@ -142,13 +142,24 @@ impl Service for QuorumStore {
         ]
     }
 
-    /// Two clients write at the same instant, and clocks show different times of day.
+    /// Two clients write at the same instant, clocks show different times of day, and slow disks leave a write half done.
     fn random_run(dice: &mut Dice, settings: &Settings, length: Duration) -> RandomRun {
         let mut lines = Vec::new();
         for at in (0..length.as_millis()).step_by(900) {
             lines.extend(
                 ["D", "E"].map(|client| (at, format!("client {client} put tie{at} {client}"))),
             );
+            if dice.percent(40) {
+                let fast = 1 + dice.below(settings.servers.into());
+                for slow in (1..=u64::from(settings.servers)).filter(|it| *it != fast) {
+                    lines.push((at + 100, format!("disk S{slow} 300ms")));
+                    lines.push((at + 500, format!("disk S{slow} ok")));
+                }
+                lines.push((at + 100, format!("client F put half v{at}")));
+                for client in ["D", "E"].repeat(5) {
+                    lines.push((at + 120, format!("client {client} get half")));
+                }
+            }
             if dice.percent(20) {
                 let server = 1 + dice.below(settings.servers.into());
                 lines.push((

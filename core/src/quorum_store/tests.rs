@@ -8,10 +8,9 @@ fn history(settings: &str, lines: &str) -> HistoryView {
         settings.replace("; ", "\n")
     ))
     .unwrap();
-    for line in ["client A open S1", "client B open S3"]
-        .into_iter()
-        .chain(lines.split("; "))
-    {
+    player.run("client A open S1").unwrap();
+    player.run("client B open S3").unwrap();
+    for line in lines.split("; ") {
         player.run(line).unwrap();
         player.run("until client A idle and client B idle").unwrap();
     }
@@ -84,8 +83,9 @@ fn a_quorum_above_its_limit_is_refused_on_its_line() {
             "replicas is 3, but it cannot be above servers, which is 2",
         ),
     ] {
-        let error = parse(&format!("protocol quorum-store\n{header}\n"))
-            .unwrap_err()
+        let error = Player::open(&format!("protocol quorum-store\n{header}\n"))
+            .err()
+            .unwrap()
             .errors
             .remove(0);
         assert_eq!(error.line, line, "{error}");

@@ -60,7 +60,8 @@ mod tests {
                 ..Settings::default()
             };
             let own = Protocol::NAMES.iter().flat_map(|(_, it)| it.rules());
-            let all: Vec<_> = own.chain(crate::zookeeper::Rules::list()).collect();
+            let shared = [crate::zookeeper::Rules::list(), crate::paxos::Rules::list()];
+            let all: Vec<_> = own.chain(shared.into_iter().flatten()).collect();
             for rule in rules(protocol) {
                 let mut settings = usual.clone();
                 settings.switch_rule(rule.name, false).unwrap();
