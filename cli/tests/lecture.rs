@@ -25,6 +25,13 @@ const SYSTEMS: [(System, &str); 4] = [
 
 /// A seed that shows each rule. The rules that only save time or load have measuring tests instead.
 const SEEDS: &[(&str, u64)] = &[
+    ("wait_for_quorum", 0),
+    ("repair_before_answer", 4),
+    ("keep_conflicting_versions", 0),
+    ("break_ties_by_writer", 1),
+    ("compare_in_background", 0),
+    ("hand_back_hints", 1),
+    ("keep_tombstones", 0),
     ("send_call_again", 0),
     ("recognise_duplicates", 0),
     ("restart_breaks_bindings", 1),

@@ -16,7 +16,7 @@ fn chord_has_a_circle_and_tables_and_nothing_of_a_leader() {
     );
     assert_eq!(
         page.eval("$('.co-switch').textContent"),
-        "ServersTablesHistory"
+        "ServersTablesHistorySweep"
     );
 
     page.run("client A open S1");

@@ -3,7 +3,7 @@
 use crate::page::Page;
 
 fn chubby(lines: &[&str]) -> Page {
-    let page = Page::at("laboratory.html?paused&seed=3&servers=3&protocol=chubby");
+    let page = Page::with_clients("laboratory.html?paused&seed=3&servers=3&protocol=chubby");
     for line in ["timeout S1", "until serving"].iter().chain(lines) {
         page.run(line);
     }

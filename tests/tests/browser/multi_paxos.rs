@@ -4,7 +4,8 @@ use crate::page::Page;
 
 #[test]
 fn the_log_shows_a_hole_and_then_the_ballot_that_fills_it() {
-    let page = Page::at("laboratory.html?paused&seed=3&protocol=chubby");
+    let page = Page::with_clients("laboratory.html?paused&seed=3&protocol=chubby");
+    page.push("Servers");
     let label = |entry: &str| page.eval(&format!("$('[data-entry=\"{entry}\"]').ariaLabel"));
     page.run("timeout S1");
     page.advance(100);
@@ -21,6 +22,7 @@ fn the_log_shows_a_hole_and_then_the_ballot_that_fills_it() {
     page.run("timeout S2");
     page.advance(190);
     page.see("[data-entry='S2:2'][data-kind='no-op'][data-committed='true']");
+    page.wait_until("$('[data-entry=\"S2:2\"]').ariaLabel.includes('executed')");
     assert_eq!(
         label("S2:2"),
         "S2 slot 2, ballot 2.S2 no-op, chosen and executed"

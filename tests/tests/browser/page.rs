@@ -72,6 +72,16 @@ impl Page {
         page
     }
 
+    /// A laboratory that begins with the picture of the clients, which has no ring to wait for.
+    #[track_caller]
+    pub(crate) fn with_clients(path: &str) -> Self {
+        let page = Self::blank();
+        page.open(path);
+        page.see(".co-switch");
+        page.ask("cluster.ready");
+        page
+    }
+
     /// The default cluster, standing still at its beginning.
     #[track_caller]
     pub(crate) fn still() -> Self {
