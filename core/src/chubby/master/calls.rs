@@ -266,8 +266,8 @@ impl Master {
         job.stage = Stage::Invalidating;
         job.affects = match job.call().map(|it| &it.request.action) {
             // A cache does not say whether a lock is held. It does have the lock generation, which an acquire raises.
+            // That can happen to a shared lock that is held now, because its holders' sessions may end first.
             Some(Action::Release | Action::Close) => Vec::new(),
-            Some(Action::Acquire { .. }) if database.lock(&job.path).is_some() => Vec::new(),
             Some(Action::Write { .. } | Action::SetAcl(_) | Action::Acquire { .. })
                 if database.node(&job.path).is_some() =>
             {
