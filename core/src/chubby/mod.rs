@@ -217,6 +217,12 @@ pub(crate) fn client_of(world: &World, id: ClientId) -> Option<&Client> {
         .map(|(_, client)| client)
 }
 
+/// Whether the client has taken this session for expired. The cell keeps a session until a master ends it.
+pub(crate) fn has_given_up(world: &World, session: api::SessionId) -> bool {
+    client_of(world, session.client)
+        .is_some_and(|it| it.phase() != client::Phase::None && it.session() != Some(session))
+}
+
 /// The clients that are neither killed nor closed.
 pub(crate) fn live_clients(world: &World) -> impl Iterator<Item = (ClientId, &Client)> {
     let is_live = |id| {

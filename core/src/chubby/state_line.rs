@@ -1,4 +1,6 @@
 //! What the state line says about writes that wait, locks, sessions and caches. The sentences about Paxos are added.
+//!
+//! A sentence rounds a time up further than a card does, so it gives every time as a bound.
 
 use std::collections::BTreeSet;
 
@@ -6,7 +8,7 @@ use super::api::{Action, Mode, Path, SessionId};
 use super::client::{Client, Phase, Source};
 use super::database::Database;
 use super::master::Master;
-use super::{live_clients, master, newest};
+use super::{has_given_up, live_clients, master, newest};
 use crate::ids::{ClientId, ServerId};
 use crate::sentence::{Part, Sentence, Urgency, verb, words};
 use crate::sim::World;
@@ -68,7 +70,7 @@ impl Office<'_> {
         node.clock().true_time(local).since(self.world.now())
     }
 
-    /// ` until it acknowledges … or its lease ends in 400 ms`.
+    /// `B to acknowledge …, or for its lease at the master to end, within 400 ms.`
     fn deadline(self, sessions: &[SessionId], what: &str) -> Vec<Part> {
         let ends = sessions
             .iter()
@@ -78,8 +80,8 @@ impl Office<'_> {
         let names = clients(sessions);
         let leases = verb(
             names.len(),
-            ", or for its lease to end in ",
-            ", or for their leases to end within ",
+            ", or for its lease at the master to end, within ",
+            ", or for their leases at the master to end, within ",
         );
         words![&names[..], " to ", what, leases, left, "."]
     }
@@ -108,7 +110,7 @@ impl Office<'_> {
                 Some((client, Action::Delete)) => words![client, format!("'s deletion of {path}")],
                 Some((client, Action::Open(_))) => words![client, format!("'s creation of {path}")],
                 Some((client, _)) => words![client, format!("'s write to {path}")],
-                None => words![format!("The deletion of the ephemeral node {path}")],
+                None => words![format!("The deletion of the ephemeral file {path}")],
             };
             let mut parts = words![
                 subject,
@@ -155,9 +157,14 @@ fn lock(world: &World, database: &Database, office: Option<Office<'_>>, path: &P
         .iter()
         .flat_map(|it| it.holders.keys().copied())
         .collect();
-    let names = clients(&holders);
+    let (former, current): (Vec<_>, Vec<_>) = holders
+        .iter()
+        .copied()
+        .partition(|it| has_given_up(world, *it));
+    let (names, former) = (clients(&current), clients(&former));
     let mut urgency = Urgency::Notable;
     let mut parts = match lock {
+        Some(_) if names.is_empty() => Vec::new(),
         Some(lock) if lock.mode == Mode::Shared => words![
             &names[..],
             verb(names.len(), " holds", " hold"),
@@ -166,6 +173,23 @@ fn lock(world: &World, database: &Database, office: Option<Office<'_>>, path: &P
         Some(_) => words![&names[..], format!(" holds the lock {path}.")],
         None => words![format!("The lock {path} is free.")],
     };
+    if !former.is_empty() {
+        let gap = if parts.is_empty() { "" } else { " " };
+        parts = words![
+            parts,
+            gap,
+            &former[..],
+            verb(
+                former.len(),
+                " has given up its session",
+                " have given up their sessions"
+            ),
+            format!(
+                " and lost the lock {path}. The cell still lists the lock until a master ends the "
+            ),
+            verb(former.len(), "session.", "sessions.")
+        ];
+    }
     for (id, client) in live_clients(world).filter(|(_, it)| it.held().any(|it| it.path == *path)) {
         let is_holder = client.session().is_some_and(|it| holders.contains(&it));
         let belief = match (is_holder, client.phase()) {
@@ -174,10 +198,7 @@ fn lock(world: &World, database: &Database, office: Option<Office<'_>>, path: &P
             (false, Phase::Safe) => {
                 words![id, " has lost it, but still believes that it holds it."]
             }
-            (false, _) => words![
-                id,
-                " has lost it, but is in jeopardy and does not know yet."
-            ],
+            (false, _) => words![id, " has lost it, and is in jeopardy."],
         };
         (urgency, parts) = (Urgency::Deciding, words![parts, " ", belief]);
     }
@@ -198,7 +219,7 @@ fn lock(world: &World, database: &Database, office: Option<Office<'_>>, path: &P
                 parts,
                 " Without a KeepAlive, the session of ",
                 holder.client,
-                " expires in ",
+                " expires within ",
                 office.until(session.lease_end),
                 "."
             ];
@@ -207,7 +228,7 @@ fn lock(world: &World, database: &Database, office: Option<Office<'_>>, path: &P
     if let Some(end) = office.master.delay_end(path) {
         parts = words![
             parts,
-            " A lock-delay keeps other clients from it for ",
+            " A lock-delay keeps other clients from it for at most ",
             office.until(end),
             "."
         ];
@@ -247,7 +268,7 @@ fn session(
         .is_some_and(|it| it.state != ClientState::Connected);
     let blocked = client
         .current()
-        .map(|it| format!(" Its `{}` waits.", it.operation))
+        .map(|it| format!(" Its “{}” waits.", it.operation))
         .unwrap_or_default();
     let left = |end: Time| end.since(world.now());
     Some(match client.phase() {
@@ -276,7 +297,7 @@ fn session(
             Urgency::Deciding,
             words![
                 id,
-                " is in jeopardy: its own lease has ended. It gives up its session in ",
+                " is in jeopardy: its own lease has ended. It gives up its session within ",
                 left(until),
                 " unless a master answers.",
                 blocked
@@ -286,7 +307,7 @@ fn session(
             Urgency::Notable,
             words![
                 id,
-                " is looking for the master. Its own lease ends in ",
+                " is looking for the master. Its own lease ends within ",
                 left(client.lease_end()),
                 ".",
                 blocked
@@ -322,9 +343,9 @@ fn last_answer(world: &World) -> Option<Said> {
     let (operation, result) = (&record.operation, record.result()?);
     let told = match (answer.source, &answer.outcome) {
         (Source::Cache(_), _) => {
-            format!(" got {result} for `{operation}` from its cache, without a message.")
+            format!(" got {result} for “{operation}” from its cache, without a message.")
         }
-        (_, Err(error)) => format!(" got {result} for `{operation}`: {}.", error.explain()),
+        (_, Err(error)) => format!(" got {result} for “{operation}”: {}.", error.explain()),
         _ => return None,
     };
     Some((Urgency::Notable, words![id, told]))
@@ -335,9 +356,14 @@ fn summary(world: &World, database: &Database) -> Vec<Part> {
         0 => format!("no {many}"),
         _ => format!("{count} {}", verb(count, one, many)),
     };
-    let nodes = count(database.nodes().len() - 1, "node", "nodes");
+    let directories = database.nodes().filter(|(_, it)| it.stat.is_directory);
+    let files = count(
+        database.nodes().len() - directories.count(),
+        "file",
+        "files",
+    );
     let sessions = count(database.sessions().count(), "session", "sessions");
-    let cell = format!("The cell has {nodes} and {sessions}.");
+    let cell = format!("The cell has {files} and {sessions}.");
     let cachers: Vec<_> = live_clients(world)
         .filter(|(_, it)| it.cache().len() > 0)
         .collect();
@@ -349,7 +375,7 @@ fn summary(world: &World, database: &Database) -> Vec<Part> {
     let cached = match paths.first() {
         None => return words![cell],
         Some(path) if paths.len() == 1 => path.to_string(),
-        Some(_) => format!("{} nodes", paths.len()),
+        Some(_) => format!("{} files", paths.len()),
     };
     words![
         cell,

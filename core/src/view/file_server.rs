@@ -3,6 +3,7 @@
 use serde::Serialize;
 
 use super::Suggestion;
+use crate::chubby::Chubby;
 use crate::file_server::{File, FileServer, ID, Upload};
 use crate::ids::ClientId;
 use crate::sentence::{Part, Sentence, Topic, Urgency, words};
@@ -26,6 +27,9 @@ pub struct FileServerView {
     pub writer: Option<ClientId>,
     /// The token that came with it.
     pub token: Option<String>,
+    /// What the lock service calls a token: `token` or `sequencer`.
+    #[serde(skip)]
+    pub token_word: &'static str,
     /// Whether a former holder of the lock has overwritten the data of a later holder.
     pub damaged: bool,
     /// The clients whose latest upload was refused.
@@ -49,11 +53,20 @@ pub(super) fn view(world: &World) -> Option<FileServerView> {
         data: file.map(|it| it.current.quoted()),
         writer: file.map(|it| it.current.client),
         token: file.map(|it| it.current.token.text.to_string()),
+        token_word: token_word(world),
         damaged: file.is_some_and(File::is_damaged),
         refused: server.refused.iter().map(|(it, _)| it.client).collect(),
         holders: holders(world),
         held: held(world),
     })
+}
+
+fn token_word(world: &World) -> &'static str {
+    if cfg!(feature = "chubby") && world.clients_of::<Chubby>().next().is_some() {
+        "sequencer"
+    } else {
+        "token"
+    }
 }
 
 fn clients() -> impl Iterator<Item = ClientId> {
@@ -104,7 +117,7 @@ pub(super) fn tell(world: &World, line: &mut Vec<Sentence>) {
             data,
             ", sent by ",
             current.client,
-            " with token ",
+            format!(" with {} ", token_word(world)),
             token,
             "."
         ];
@@ -113,6 +126,7 @@ pub(super) fn tell(world: &World, line: &mut Vec<Sentence>) {
 }
 
 fn news(world: &World, server: &FileServer) -> Option<Vec<Part>> {
+    let word = token_word(world);
     if let Some(File { current, newest }) = server.files.iter().rfind(|it| it.is_damaged()) {
         let (old, new) = (&*current.token.text, &*newest.token.text);
         return Some(words![
@@ -121,9 +135,9 @@ fn news(world: &World, server: &FileServer) -> Option<Vec<Part>> {
             newest.client,
             "'s data. ",
             ID,
-            " accepted token ",
+            format!(" accepted {word} "),
             old,
-            " after token ",
+            format!(" after {word} "),
             new,
             "."
         ]);
@@ -134,7 +148,7 @@ fn news(world: &World, server: &FileServer) -> Option<Vec<Part>> {
             ID,
             " asks the cell whether ",
             upload.client,
-            "'s token ",
+            format!("'s {word} "),
             token,
             " is still valid."
         ]);
@@ -145,7 +159,7 @@ fn news(world: &World, server: &FileServer) -> Option<Vec<Part>> {
         let token = &*upload.token.text;
         words![
             upload.client,
-            "'s upload with token ",
+            format!("'s upload with {word} "),
             token,
             state,
             since.unwrap_or_default()
@@ -175,7 +189,7 @@ fn news(world: &World, server: &FileServer) -> Option<Vec<Part>> {
         " has refused ",
         upload.client,
         "'s upload, because ",
-        refusal.reason(upload),
+        refusal.reason(upload).replacen("token", word, 1),
         "."
     ])
 }

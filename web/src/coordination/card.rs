@@ -153,8 +153,19 @@ pub(super) fn rows(client: &CardView, hidden_lines: usize, width: f64) -> (Vec<R
         (PADDING + HEADINGS, 13.0)
     };
     for (topic, style, text) in statements(client, hidden_lines) {
-        let heading = if topic == previous { "" } else { topic };
+        let mut heading = if topic == previous { "" } else { topic };
         previous = topic;
+        // A narrow card has no room for a heading and a timer in one line.
+        if width < NARROW && !heading.is_empty() && matches!(style, Style::Timer(..)) {
+            rows.push(Row {
+                heading,
+                style: Style::Plain,
+                y,
+                lines: Vec::new(),
+            });
+            y += LINE_HEIGHT + 2.0;
+            heading = "";
+        }
         let runs_on = width < NARROW && !heading.is_empty();
         let indent = if runs_on {
             lettering::width(heading, 12.0) + 6.0

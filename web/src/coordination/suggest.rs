@@ -20,9 +20,18 @@ impl Scene {
             .map(|(label, line)| Suggestion { label, line })
             .collect();
         suggestions.retain(|it| all.iter().all(|own| own.line != it.line));
+        suggestions.retain(|it| !self.needs_lost_cache(it));
         all.append(suggestions);
         all.truncate(MAX_SUGGESTIONS);
         *suggestions = all;
+    }
+
+    /// Suggestions stay for a while, so one can outlive the cached copy that it offers to read.
+    fn needs_lost_cache(&self, suggestion: &Suggestion) -> bool {
+        self.view.clients.iter().any(|card| {
+            suggestion.label == format!("let {} read from its cache", card.id)
+                && card.ties.iter().all(|it| it.verb != "caches")
+        })
     }
 
     fn connected(&self) -> impl Iterator<Item = &CardView> {

@@ -28,7 +28,7 @@ pub(super) fn node(server: &FileServerView, layout: &Layout, marks: &Marks) -> O
         .token
         .as_ref()
         .map_or("no file yet".to_owned(), |token| {
-            let long = format!("token {token}");
+            let long = format!("{} {token}", server.token_word);
             if width(&long, 11.0) <= ROOM {
                 long
             } else {

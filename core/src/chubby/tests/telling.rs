@@ -81,7 +81,7 @@ fn the_state_line_says_whom_a_write_waits_for_and_until_when() {
     );
     assert_eq!(
         state(&player)[0],
-        "A's write to /f waits for B to acknowledge the cache invalidation, or for its lease to end in 400 ms."
+        "A's write to /f waits for B to acknowledge the cache invalidation, or for its lease at the master to end, within 400 ms."
     );
 }
 
@@ -95,7 +95,7 @@ fn the_state_line_says_who_holds_a_lock_and_who_only_believes_it() {
         ("pause A", "A holds the lock /l. B waits for it."),
         (
             "until lock-delayed /l",
-            "The lock /l is free. A has lost it, but still believes that it holds it. A lock-delay keeps other clients from it for 500 ms. B waits for it.",
+            "The lock /l is free. A has lost it, but still believes that it holds it. A lock-delay keeps other clients from it for at most 500 ms. B waits for it.",
         ),
         (
             "until client B holds /l",
@@ -110,6 +110,18 @@ fn the_state_line_says_who_holds_a_lock_and_who_only_believes_it() {
             state(&player)
         );
     }
+}
+
+#[test]
+fn a_client_that_has_given_up_is_not_called_the_holder() {
+    let player = play(
+        "",
+        "A: acquire /l; crash S1; crash S2; until client A expired",
+    );
+    let sentence = "A has given up its session and lost the lock /l. The cell still lists the lock until a master ends the session.";
+    let state = state(&player);
+    assert!(state.iter().any(|it| it == sentence), "{state:#?}");
+    assert!(!state.iter().any(|it| it.contains("holds the lock")));
 }
 
 fn follow(first: &str, ideas: &[(&str, &str)]) {

@@ -10,7 +10,7 @@ use crate::chubby::client::{Client, Phase, Source};
 use crate::chubby::database::Database;
 use crate::chubby::master::Master;
 use crate::chubby::settings::Timing;
-use crate::chubby::{Chubby, master, newest};
+use crate::chubby::{Chubby, has_given_up, master, newest};
 use crate::ids::{ClientId, ServerId};
 use crate::scene::Tone;
 use crate::sentence::{Topic, Urgency, join, words};
@@ -130,11 +130,19 @@ impl Cell<'_> {
             } else {
                 "locked by"
             };
-            statements.push(statement(
-                "lock",
-                Tone::Good,
-                format!("{verb} {}", names(lock.holders.keys())),
-            ));
+            let (former, holders): (Vec<_>, Vec<_>) = lock
+                .holders
+                .keys()
+                .copied()
+                .partition(|it| has_given_up(self.world, *it));
+            if !holders.is_empty() {
+                let text = format!("{verb} {}", names(&holders));
+                statements.push(statement("lock", Tone::Good, text));
+            }
+            if !former.is_empty() {
+                let text = format!("lock lost by {}, but still listed", names(&former));
+                statements.push(statement("lock", Tone::Warning, text));
+            }
         }
         if database.delays().any(|(of, _)| of == path) {
             let left = self
@@ -323,8 +331,9 @@ impl Cell<'_> {
         };
         let is_own = |session: &SessionId| session.client == id;
         for (path, lock) in self.database.into_iter().flat_map(Database::locks) {
-            if lock.holders.keys().any(is_own) {
-                tie(path, "holds");
+            if let Some(session) = lock.holders.keys().filter(|it| is_own(it)).max() {
+                let is_lost = has_given_up(self.world, *session);
+                tie(path, if is_lost { "has lost" } else { "holds" });
             }
         }
         let client =
