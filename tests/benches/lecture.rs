@@ -24,11 +24,15 @@ struct Workload {
 const WORKLOADS: &[Workload] = &[
     Workload {
         protocol: "quorum-store",
-        unit: "keys written and read",
+        unit: "writes and reads of 100 keys",
         size: 1_000,
         steps: |size| {
-            let round =
-                |key| format!("client A put k{key} v{key}\nclient A get k{key}\nwait 150ms\n");
+            let round = |turn| {
+                format!(
+                    "client A put k{0} v{turn}\nclient A get k{0}\nwait 150ms\n",
+                    turn % 100
+                )
+            };
             repeat(size, round) + &format!("until client A got v{}", size - 1)
         },
     },

@@ -179,6 +179,12 @@ impl Service for QuorumStore {
 
     /// The copies agree without any read, and a new client's write is read again.
     fn recovery_check(world: &World) -> Vec<String> {
+        // A sloppy read may be answered by stand-ins alone, unless a replica coordinates it.
+        let replicas = config::Config::of(world.settings()).replicas("recovered");
+        let open = replicas
+            .take(1)
+            .map(|it| format!("client Z open {it}"))
+            .collect();
         let check = [
             "until converged",
             "client Z put recovered yes",
@@ -186,6 +192,11 @@ impl Service for QuorumStore {
             "client Z get recovered",
             "until client Z got yes",
         ];
-        [kit::kill_clients(world), check.map(str::to_owned).into()].concat()
+        [
+            kit::kill_clients(world),
+            open,
+            check.map(str::to_owned).into(),
+        ]
+        .concat()
     }
 }
