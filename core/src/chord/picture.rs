@@ -32,13 +32,13 @@ fn latest(world: &World, most: usize) -> Vec<(ClientId, &Job)> {
     jobs
 }
 
-/// The servers that an operation has asked, the last one included.
+/// The servers that a lookup has passed, and the one that is asked now. A finished path ends at the server that named the owner.
 fn path(survey: &Survey<'_>, client: ClientId, job: &Job) -> Vec<ServerId> {
     let known = match &job.end {
-        Some(_) => job.answer().map(|it| (&it.path[..], it.owner.server)),
-        None => progress(survey, client, job),
+        Some(_) => job.answer().map(|it| it.path.clone()),
+        None => progress(survey, client, job).map(|(path, asked)| [path, &[asked]].concat()),
     };
-    known.map_or_else(Vec::new, |(path, last)| [path, &[last]].concat())
+    known.unwrap_or_default()
 }
 
 fn keys_on(nodes: &[Node]) -> usize {
@@ -107,6 +107,11 @@ pub(super) fn scene(world: &World) -> Scene {
         scene.arrows.extend(fingers.into_iter().map(finger));
     }
     let sought = latest(world, 1).pop();
+    // The step to the owner is no hop, so it has a colour of its own.
+    let to_owner = sought
+        .and_then(|(_, job)| job.answer())
+        .map(|it| Pointer::new(it.path[it.hops()], "owner", it.owner.server, Tone::Good));
+    scene.arrows.extend(to_owner);
     let sought =
         sought.map(|(client, job)| (&job.request.operation.key, path(&survey, client, job)));
     let is_named = survey

@@ -126,7 +126,10 @@ fn of_job(survey: &Survey<'_>, client: ClientId, job: &Job) -> (Urgency, Vec<Par
     let key = &job.request.operation.key;
     let key = format!("“{key}” (number {})", key.position.number());
     match (&job.end, progress(survey, client, job)) {
-        (Some((_, Ok(answer))), _) => (Urgency::Calm, words![client, "'s lookup of ", key, " ended at ", answer.owner.server, " after ", count(answer.hops(), "hop"), "."]),
+        (Some((_, Ok(answer))), _) => (Urgency::Calm, match answer.hops() {
+            0 => words![client, "'s lookup of ", key, " took no hop: ", answer.path[0], " knew the owner, ", answer.owner.server, "."],
+            hops => words![client, "'s lookup of ", key, " took ", count(hops, "hop"), " to ", answer.path[hops], ", which named the owner, ", answer.owner.server, "."],
+        }),
         (Some((_, Err(failure))), _) => (Urgency::Calm, words![client, " gave up on ", key, ": ", failure.text(), "."]),
         (None, Some((path, asked))) => (Urgency::Notable, words![path[0], " asks ", asked, " about ", key, " for ", client, "."]),
         (None, None) => (Urgency::Notable, words![client, " waits for an answer about ", key, "."]),
