@@ -224,6 +224,19 @@ fn the_state_line_names_what_a_run_waits_for() {
     }
 }
 
+#[test]
+fn an_earlier_answer_is_not_told_while_its_client_waits() {
+    let has_answer = |script: &str| {
+        let state = state_of(&run(script));
+        state.iter().any(|it| it.to_string().contains("the answer"))
+    };
+    let read = "protocol cdn; client A get news; until client A idle; crash S4";
+    assert!(has_answer(read));
+    assert!(!has_answer(&format!(
+        "{read}; client A get news; wait 10ms"
+    )));
+}
+
 /// Whatever a random run does, the sentences about servers and links are true, and tables and menus are well formed.
 #[test]
 fn pictures_stay_true_in_random_runs() {

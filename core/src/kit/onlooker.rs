@@ -67,12 +67,15 @@ pub(crate) fn open_operations<T: Stub>(
     live.filter_map(|(_, client)| Some((client, client.open()?)))
 }
 
-/// The operation of any client that ended last.
+/// The operation of any client that ended last, unless that client has begun another: its end would read as the new one's.
 pub(crate) fn last_finished<T: Stub>(world: &World) -> Option<&Finished<T::Answer>> {
     let last = world
         .clients_of::<T::Service>()
         .filter_map(|(_, it)| it.history.last());
-    last.max_by_key(|it| it.ended)
+    let last = last.max_by_key(|it| it.ended)?;
+    let client = last.operation.ticket.client;
+    let is_idle = open_operations::<T>(world).all(|(_, it)| it.ticket.client != client);
+    is_idle.then_some(last)
 }
 
 /// The `nth` client, from 0, that can begin an operation now.
