@@ -256,7 +256,7 @@ fn activity(world: &World, id: ServerId, task: Task) -> (&'static str, u64) {
         return ("is down", 0);
     };
     let Some(work) = worker.work.as_ref().filter(|it| it.assignment.task == task) else {
-        return ("is told", 0);
+        return ("is about to start", 0);
     };
     match work.stage {
         Stage::Fetching => ("fetches", 5),
@@ -272,7 +272,7 @@ fn activity(world: &World, id: ServerId, task: Task) -> (&'static str, u64) {
         Stage::Saving => ("waits for its disk", 80),
         Stage::Writing(step) => ("writes", 85 + 5 * u64::from(step)),
         Stage::Done => ("reports", 100),
-        Stage::Over => ("is told", 0),
+        Stage::Over => ("is about to start", 0),
     }
 }
 
@@ -285,10 +285,17 @@ fn task_row(world: &World, master: &Master, job: &Job, task: Task) -> Vec<Cell> 
     let runs: Vec<_> = runs
         .map(|(id, _)| (id, activity(world, id, task)))
         .collect();
+    let is_needed_map = matches!(task, Task::Map(_)) && job.took.is_none();
     let state = match (
         job.done_by(task),
         runs.iter().max_by_key(|(_, (_, share))| share),
     ) {
+        (Some(id), _) if is_needed_map && worker(world, id).is_none() => {
+            Cell::new(format!("lost with {id}"))
+                .about(id)
+                .tone(Tone::Bad)
+                .progress(0, 1)
+        }
         (Some(id), _) => Cell::new(format!("done by {id}"))
             .about(id)
             .tone(Tone::Good)
@@ -313,12 +320,29 @@ fn task_row(world: &World, master: &Master, job: &Job, task: Task) -> Vec<Cell> 
     vec![Cell::new(task.to_string()), Cell::new(input), state]
 }
 
+/// A row for the attempts beyond one for each task that runs or is done.
+fn repeats_row(master: &Master, job: &Job) -> Option<Vec<Cell>> {
+    let is_begun =
+        |task: &Task| job.done_by(*task).is_some() || master.runs().any(|(_, it)| it.task == *task);
+    let begun = job.maps().chain(job.reduces()).filter(is_begun).count();
+    let extra = job.attempts.saturating_sub(begun as u64);
+    let noun = if extra == 1 { "attempt" } else { "attempts" };
+    (extra > 0).then(|| {
+        vec![
+            Cell::new("again"),
+            Cell::new("lost or slow work"),
+            Cell::new(format!("{extra} extra {noun}")).tone(Tone::Warning),
+        ]
+    })
+}
+
 pub(super) fn board(world: &World) -> Vec<Table> {
     let job = master(world).and_then(|it| Some((it, it.job.as_ref()?)));
     let tasks = job.into_iter().flat_map(|(master, job)| {
         job.maps()
             .chain(job.reduces())
             .map(move |task| task_row(world, master, job, task))
+            .chain(repeats_row(master, job))
     });
     let row = |name: String, file: &File, tone| {
         vec![
