@@ -94,7 +94,7 @@ fn verdict(config: &Config, missed: &Entry<'_>) -> (Judgement, &'static str) {
         (
             config.reads_meet_writes(),
             WRITES_ARE_READ,
-            "R + W is not above N, so a read may ask only servers without the write",
+            "R + W is not above N, so a read can reach only servers that lack the write",
         )
     };
     match (is_promised, config.sloppy, config.last_writer_wins) {

@@ -136,7 +136,15 @@ pub(super) fn state_line(world: &World) -> Vec<Sentence> {
             .collect::<Vec<_>>()
     };
     let (replicas, behind) = (those(|it| it.is_replica), those(|it| it.is_behind));
-    if !behind.is_empty() {
+    // If every replica is behind, the newest version may also be a hint that conflicts with nothing.
+    let mut merged = Versions::default();
+    for it in &all {
+        merged.merge(&it.versions, config.resolution());
+    }
+    if behind == replicas && merged.0.len() > 1 {
+        let text = format!("The versions of {key} conflict, and no replica has them all.");
+        sentences.push(Sentence::of_system(Urgency::Notable, words![text]));
+    } else if !behind.is_empty() {
         let lack = verb(behind.len(), " lacks", " lack");
         sentences.push(Sentence::of_system(
             Urgency::Notable,
