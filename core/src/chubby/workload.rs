@@ -146,10 +146,16 @@ pub(super) fn recovery_check(world: &World) -> Vec<String> {
         "until client Y read yes",
         "until not file /e and not file /d/e and not session A and not session B and not session C",
     ];
+    let reads = each(|id| format!("client {id} read /probe"));
+    let answers = each(|id| {
+        format!(
+            "until client {id} caches /probe or client {id} expired or client {id} answered UNAVAILABLE or client {id} closed"
+        )
+    });
     each(|id| format!("resume {id}"))
         .chain(["until serving".to_owned()])
-        .chain(each(|id| format!("client {id} read /probe")))
-        .chain(each(|id| format!("until client {id} caches /probe or client {id} expired or client {id} answered UNAVAILABLE or client {id} closed")))
+        // One client after the other, because jeopardy may empty a cache while the check waits for another client.
+        .chain(reads.zip(answers).flat_map(<[String; 2]>::from))
         .chain(each(|id| format!("client {id} kill")))
         .chain(check.map(str::to_owned))
         .collect()

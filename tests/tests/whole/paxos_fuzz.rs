@@ -8,20 +8,20 @@ use quorumscope_core::systems::System;
 
 /// A seed that shows each rule. Any change of timing moves these, so the search goes on from there.
 const SEEDS: [(&str, u64); 14] = [
-    ("promise_on_disk", 1),
-    ("acceptance_on_disk", 1),
+    ("promise_on_disk", 0),
+    ("acceptance_on_disk", 0),
     ("accept_raises_promise", 1),
     ("adopt_reported_values", 1),
-    ("adopt_highest_ballot", 46),
-    ("fresh_ballot", 1),
-    ("execute_in_order", 1),
+    ("adopt_highest_ballot", 36),
+    ("fresh_ballot", 0),
+    ("execute_in_order", 0),
     ("prepare_before_accept", 3),
-    ("chosen_only_own_ballot", 1),
-    ("lost_disk_abstains", 33),
-    ("master_lease_margin", 25),
+    ("chosen_only_own_ballot", 3),
+    ("lost_disk_abstains", 30),
+    ("master_lease_margin", 12),
     ("read_within_lease", 3),
-    ("lease_survives_restart", 1),
-    ("members_change_after_alpha", 3),
+    ("lease_survives_restart", 60),
+    ("members_change_after_alpha", 4),
 ];
 
 #[test]
