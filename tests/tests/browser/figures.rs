@@ -12,12 +12,16 @@ const FRAMES: u32 = 240;
 const ROUNDS: usize = 3;
 
 /// Addresses, and the milliseconds of script that a frame may take there.
-const FRAME_BUDGETS: [(&str, f64); 10] = [
+const FRAME_BUDGETS: [(&str, f64); 14] = [
     ("embed.html?show=ring", 1.5),
     ("embed.html?show=clients", 1.5),
     ("embed.html?show=history", 1.5),
     ("embed.html?show=disk", 1.5),
     ("embed.html?show=revisions&protocol=etcd", 1.5),
+    ("embed.html?show=clients&protocol=chubby", 1.5),
+    ("embed.html?show=time&protocol=chubby", 1.5),
+    ("laboratory.html?paused&protocol=chubby", 2.5),
+    ("embed.html?show=board&protocol=quorum-store", 1.5),
     ("embed.html?show=ring&protocol=chord&servers=32", 4.0),
     ("laboratory.html?paused&protocol=chord&servers=32", 4.0),
     ("laboratory.html?paused&servers=5", 2.5),
@@ -159,10 +163,15 @@ fn per_frame(page: &Page, address: &str) -> Option<f64> {
     }
     if address.contains("chord") {
         page.run("until settled and fingers right");
-    } else {
+    } else if address.contains("chubby") {
+        page.run("until serving");
+        page.run("client B read /app");
+    } else if !address.contains("quorum-store") {
         page.run(&format!("client A open {}", page.elect()));
     }
-    page.run(if address.contains("protocol=") {
+    page.run(if address.contains("chubby") {
+        "client A write /app hello"
+    } else if address.contains("protocol=") {
         "client A put app hello"
     } else {
         "client A create /app hello"
