@@ -39,7 +39,7 @@ pub(crate) const SPEC: Spec = Spec {
     manual: Manual {
         title: "Quorum store",
         about: "Any server takes reads and writes, and waits for R or W of the N copies",
-        servers: 1..=config::MAX_SERVERS,
+        servers: 3..=config::MAX_SERVERS,
     },
     operations: table(IS_ON, language::OPERATIONS),
     client_conditions: table(IS_ON, language::CLIENT_CONDITIONS),

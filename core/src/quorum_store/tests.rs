@@ -78,9 +78,9 @@ fn a_quorum_above_its_limit_is_refused_on_its_line() {
         ),
         ("set replicas 1\nset read-quorum 1", 2, "write-quorum is 2"),
         (
-            "seed 2\nservers 2",
+            "servers 3\nset replicas 4",
             3,
-            "replicas is 3, but it cannot be above servers, which is 2",
+            "replicas is 4, but it cannot be above servers, which is 3",
         ),
     ] {
         let error = Player::open(&format!("protocol quorum-store\n{header}\n"))

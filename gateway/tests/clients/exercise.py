@@ -11,8 +11,9 @@ EXERCISE = SOLUTIONS.parents[3] / "course/election"
 # Each script, and what it reports of a program that has only this mistake.
 NEVER_LEADS = 'not znode /work = "idle" did not come about'
 LEADS_WRONGLY = '`expect znode /work = "idle"` failed'
-SCRIPTS = {"unsorted": NEVER_LEADS, "lost-reply": NEVER_LEADS, "lost-session": LEADS_WRONGLY}
 EITHER = [NEVER_LEADS, LEADS_WRONGLY]
+# Without sorting, a program leads too early or never. That depends on where its random name stands among the children.
+SCRIPTS = {"unsorted": EITHER, "lost-reply": [NEVER_LEADS], "lost-session": [LEADS_WRONGLY]}
 
 
 def failures(script, command, protocol):

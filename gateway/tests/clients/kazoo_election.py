@@ -9,11 +9,11 @@ from exercise import EITHER, EXERCISE, SCRIPTS, SOLUTIONS, check_all
 
 solution = [sys.executable, SOLUTIONS / "solution.py", "HOSTS"]
 cases = []
-for script, report in SCRIPTS.items():
+for script, reports in SCRIPTS.items():
     cases += [
         ("the solution", script, solution, []),
         ("the solution", script, solution, [], "raft"),
-        ("the solution with this mistake", script, [*solution, script], [report]),
+        ("the solution with this mistake", script, [*solution, script], reports),
         ("the draft", script, [sys.executable, EXERCISE / "election.py", "HOSTS"], EITHER),
     ]
 check_all(cases)

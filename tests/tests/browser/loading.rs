@@ -100,7 +100,8 @@ fn the_plain_module_runs_every_raft_scenario_to_the_native_digest() {
                 .any(|it| line.starts_with(it))
         });
         let script = lines.collect::<Vec<_>>().join("\n");
-        if script.contains("\nprotocol ") || script.contains("\noff ") {
+        let needs_full = ["\nprotocol ", "\noff ", "\nset file-server"];
+        if needs_full.iter().any(|it| script.contains(it)) {
             continue;
         }
         let recording = browser.execute(
