@@ -10,7 +10,7 @@ use crate::time::Time;
 pub struct LeaseBar {
     /// The client whose session it keeps alive.
     pub client: ClientId,
-    /// Whose timer it is.
+    /// The timer that the bar shows.
     pub kind: LeaseKind,
     /// When it began.
     pub from: Time,
@@ -20,7 +20,7 @@ pub struct LeaseBar {
     pub closed: Option<(Time, LeaseOutcome)>,
 }
 
-/// Whose timer a [`LeaseBar`] is.
+/// The timer that a [`LeaseBar`] shows.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub enum LeaseKind {
