@@ -9,9 +9,13 @@ use crate::sim::load::PATH;
 use crate::time::{Duration, Time};
 
 const FAULTS: Duration = Duration::from_secs(3);
-/// The servers can handle this load even without the operator's help, once their queues are empty.
-const RECOVERY: &str = "until leader and not overloaded within 60s\nload 40\nuntil load served for 1s within 30s\n\
+/// Every cluster that `header` makes can serve `load 40`. The slowest commits about 75 writes a second.
+const RECOVERY: &str = "load 40\nuntil load served for 1s within 60s\n\
                         load 0\nuntil not overloaded and caught up for 1s within 30s";
+/// What the operator does first, unless the clients keep a retry budget. A backlog makes even a light load time out,
+/// and the retries can then keep the service down. `overloaded` sees only the load's own requests, so the operator
+/// also leaves time for the leader's proposals and for the clients with a letter.
+const DRAIN: &str = "load 0\nuntil leader and not overloaded and caught up for 5s within 60s\n";
 
 fn header(seed: u64) -> String {
     let mut dice = Dice::new(!seed);
@@ -39,12 +43,21 @@ fn header(seed: u64) -> String {
     text
 }
 
-/// A storm, then the end of all faults and of the load, then the recovery.
+/// A storm, then the end of all faults, then the recovery.
 fn script_of(seed: u64) -> Script {
-    let mut text = header(seed) + &format!("at {FAULTS} load 0\nheal all\nrestart all\n");
+    let mut text = header(seed) + &format!("at {FAULTS} heal all\nrestart all\n");
     let header = script::parse(&text).unwrap().header;
     text.extend((1..=header.servers).map(|it| format!("disk S{it} ok\n")));
+    if !text.contains("retry-budget 10%") {
+        text += DRAIN;
+    }
     let mut script = storm(&header, seed, FAULTS);
+    // Zab refuses the commands of Raft, and a script that has them could not be run again by hand.
+    let is_readable = |step: &Step| {
+        let alone = Script::new(header.clone(), vec![step.clone()]);
+        script::parse(&alone.to_string()).is_ok()
+    };
+    script.steps.retain(|it| is_readable(&it.value));
     let calm = script::parse(&(text + RECOVERY)).unwrap();
     script.steps.extend(calm.steps);
     // The end has the history judged for linearizability. It is overdue, so it comes at once.
@@ -97,6 +110,15 @@ fn check_all(seeds: Range<u64>) {
 #[test]
 fn random_runs_under_load_are_clean_and_recover() {
     check_all(0..6);
+}
+
+/// When the faults end, the leader of 13 servers is behind with its proposals in seed 419. In seed 475, clients with a
+/// letter keep a single server busy.
+#[test]
+fn a_light_load_is_served_once_the_servers_have_worked_off_their_backlog() {
+    for seed in [419, 475] {
+        assert!(check(seed).unwrap() > 0);
+    }
 }
 
 /// `LOAD_SEEDS=100` runs fewer.
