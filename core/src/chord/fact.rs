@@ -38,6 +38,9 @@ impl Explain for Fact {
         match self {
             Self::Joined(before, after) => format!("joins the ring between {before} and {after}"),
             Self::Adopted(new, _) => format!("takes {new} as its successor"),
+            Self::Dropped(dead, Some(next)) if dead == next => {
+                format!("replaces its successor with the next virtual node of {next}")
+            }
             Self::Dropped(dead, Some(next)) => format!("replaces its successor {dead} with {next}"),
             Self::Dropped(dead, None) => format!("drops {dead}, the last successor that it knows"),
             Self::Rectified { new, .. } => format!("takes {new} as its predecessor"),

@@ -5,6 +5,7 @@ use super::survey::{Survey, nodes_of};
 use super::wire::{Operation, Verb};
 use super::{Chord, client::Job};
 use crate::ids::ClientId;
+use crate::kit::{check_lengths, compares};
 use crate::sim::World;
 use crate::spec::{Call, Param, Signature, Type};
 
@@ -16,9 +17,9 @@ const SIGN: Param = Param::required("SIGN", Type::Choice(&["=", "<=", ">="]));
 
 #[rustfmt::skip]
 pub(super) static OPERATIONS: &[Signature] = &[
-    Signature::new("lookup", &[KEY], "Finds the server that owns the key.", "lookup apple"),
-    Signature::new("put", &[KEY, VALUE], "Stores a value on the owner of the key.", "put apple red"),
-    Signature::new("get", &[KEY], "Reads the value from the owner of the key.", "get apple"),
+    Signature::new("lookup", &[KEY], "Finds the server that owns the key.", "lookup apple").checked(check_lengths),
+    Signature::new("put", &[KEY, VALUE], "Stores a value on the owner of the key.", "put apple red").checked(check_lengths),
+    Signature::new("get", &[KEY], "Reads the value from the owner of the key.", "get apple").checked(check_lengths),
 ];
 
 #[rustfmt::skip]
@@ -99,14 +100,5 @@ fn of_job(job: &Job, call: &Call) -> bool {
         "owner" => call.server("SERVER") == Some(answer.owner.server),
         "hops" => compares(call, answer.hops() as u64),
         other => unreachable!("`{other}` is not in the table of client conditions"),
-    }
-}
-
-fn compares(call: &Call, found: u64) -> bool {
-    let order = i128::from(found).cmp(&call.integer("NUMBER").unwrap_or(0).into());
-    match call.text("SIGN") {
-        Some("<=") => order.is_le(),
-        Some(">=") => order.is_ge(),
-        _ => order.is_eq(),
     }
 }

@@ -182,3 +182,9 @@ fn the_view_of_32_nodes_has_their_places_and_few_links() {
     assert_eq!(scene.arrows.iter().filter(|it| !it.on_demand).count(), 32);
     assert_eq!(view.servers[0].role, "member");
 }
+
+#[test]
+fn an_empty_key_is_refused() {
+    let error = crate::script::parse("protocol chord\nclient A put \"\" x").unwrap_err();
+    assert!(error.to_string().contains("1 to 40 characters"), "{error}");
+}

@@ -25,8 +25,9 @@ pub(crate) use check::{Checker, Finding, Judge, property};
 pub(crate) use client::{Finished, Operation, Reaction, Requester, Stub};
 pub(crate) use disk::{Journal, Mirror, Record};
 pub(crate) use onlooker::{
-    NUMBER, SIGN, ask, client_of, compares, free_client, is_between, kill_clients, last_finished,
-    obstacle, open_operations, operations_table, server_of, tell_clients, tell_servers,
+    NUMBER, SIGN, ask, check_lengths, client_of, compares, free_client, is_between, kill_clients,
+    last_finished, obstacle, open_operations, operations_table, server_of, tell_clients,
+    tell_servers,
 };
 
 /// The range of most settings.

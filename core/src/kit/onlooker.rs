@@ -41,6 +41,18 @@ pub(crate) fn is_between(
     }
 }
 
+/// Refuses a `KEY` or `VALUE` that is empty, or too long for the pictures.
+pub(crate) fn check_lengths(call: &Call) -> Result<(), Mistake> {
+    let mut texts = ["KEY", "VALUE"].into_iter().filter_map(|it| call.text(it));
+    match texts.find(|it| !(1..=40).contains(&it.chars().count())) {
+        Some(text) => Err(Mistake::at(
+            &super::brief(text),
+            "a text of 1 to 40 characters",
+        )),
+        None => Ok(()),
+    }
+}
+
 /// A server, while it runs.
 pub(crate) fn server_of<S: Service>(world: &World, id: ServerId) -> Option<&S::Server> {
     world.node(id)?.server_of::<S>()

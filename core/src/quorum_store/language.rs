@@ -8,16 +8,16 @@ use super::version::Text;
 use crate::ids::{ClientId, ServerId};
 use crate::kit::{self, NUMBER, SIGN, compares};
 use crate::sim::World;
-use crate::spec::{Call, Mistake, Param, Signature, Type};
+use crate::spec::{Call, Param, Signature, Type};
 
 const KEY: Param = Param::required("KEY", Type::Text);
 const VALUE: Param = Param::required("VALUE", Type::Text);
 
 #[rustfmt::skip]
 pub(super) const OPERATIONS: &[Signature] = &[
-    Signature::new("get", &[KEY], "Reads all versions of a key that R servers know.", "get cart").checked(check_lengths),
-    Signature::new("put", &[KEY, VALUE], "Writes a version that replaces those that the client has seen.", "put cart milk").checked(check_lengths),
-    Signature::new("delete", &[KEY], "Writes a version without a value.", "delete cart").checked(check_lengths),
+    Signature::new("get", &[KEY], "Reads all versions of a key that R servers know.", "get cart").checked(kit::check_lengths),
+    Signature::new("put", &[KEY, VALUE], "Writes a version that replaces those that the client has seen.", "put cart milk").checked(kit::check_lengths),
+    Signature::new("delete", &[KEY], "Writes a version without a value.", "delete cart").checked(kit::check_lengths),
 ];
 
 #[rustfmt::skip]
@@ -33,17 +33,6 @@ pub(super) const CLIENT_CONDITIONS: &[Signature] = &[
     Signature::new("got", &[VALUE], "The client's last operation was a read that returned this value, perhaps among others.", "got milk"),
     Signature::new("values", &[SIGN, NUMBER], "The client's last operation was a read that returned so many values.", "values = 2"),
 ];
-
-fn check_lengths(call: &Call) -> Result<(), Mistake> {
-    let mut texts = ["KEY", "VALUE"].into_iter().filter_map(|it| call.text(it));
-    match texts.find(|it| !(1..=40).contains(&it.chars().count())) {
-        Some(text) => Err(Mistake::at(
-            &kit::brief(text),
-            "a text of 1 to 40 characters",
-        )),
-        None => Ok(()),
-    }
-}
 
 pub(super) fn key(call: &Call) -> &str {
     call.text("KEY").unwrap_or_default()

@@ -17,7 +17,7 @@ use crate::kit::{self, Note, Requester, UP_TO_A_MINUTE, table};
 use crate::scene::{Scene, Table};
 use crate::sentence::Sentence;
 use crate::sim::host::{Dice, RandomRun, Service};
-use crate::sim::{Settings, World};
+use crate::sim::{Impossible, Settings, World};
 use crate::spec::{Call, Manual, SettingSpec, Spec};
 use crate::systems::{Idea, System};
 use crate::time::{Duration, Time};
@@ -94,6 +94,14 @@ impl Service for Rpc {
 
     fn operation(call: &Call) -> Arc<Call> {
         Arc::new(call.clone())
+    }
+
+    fn check_call(world: &World, client: ClientId, call: &Call) -> Result<(), Impossible> {
+        if exporters(world).any(|(_, it)| it == language::account(call)) {
+            return Ok(());
+        }
+        let reason = "no server exports it. `bob` needs `servers 3`, and `carol` needs `servers 4`";
+        Err(Impossible::because(client, "call that account", reason))
     }
 
     fn holds(world: &World, client: Option<ClientId>, condition: &Call) -> bool {

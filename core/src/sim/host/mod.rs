@@ -9,7 +9,7 @@ mod registry;
 mod server;
 mod world;
 
-use super::{AnyRaftCluster, Settings, World};
+use super::{AnyRaftCluster, Impossible, Settings, World};
 use crate::explain::Explain;
 use crate::file_server::Token;
 use crate::ids::{ClientId, ConnectionId, Endpoint};
@@ -59,6 +59,11 @@ pub(crate) trait Service: Value + Copy {
 
     /// Converts a call of one of the operations in the service's description.
     fn operation(call: &Call) -> Self::Operation;
+
+    /// Refuses a call that this cluster can never carry out, whatever its faults.
+    fn check_call(_world: &World, _client: ClientId, _call: &Call) -> Result<(), Impossible> {
+        Ok(())
+    }
 
     /// Whether one of the conditions in the service's description holds.
     fn holds(world: &World, client: Option<ClientId>, condition: &Call) -> bool;

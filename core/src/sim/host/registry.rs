@@ -124,6 +124,7 @@ impl<S: Service> AnyService for S {
     }
 
     fn call(&self, world: &mut World, client: ClientId, call: &Call) -> Result<(), Impossible> {
+        S::check_call(world, client, call)?;
         world.submit::<S>(client, S::operation(call))
     }
 
