@@ -150,7 +150,7 @@ fn calls_end_as_the_manual_says() {
     for script in [
         // Answers to probes keep a long call alive, and none of the copies runs.
         "client A deposit alice 1 --takes 2s; until client A got = 1; wait 3s; expect runs alice = 1",
-        "client A deposit carol 1; until client A answered UNBOUND",
+        "crash S1; client A deposit alice 1; until client A answered UNBOUND",
         "drop all Result; client A deposit alice 1; until client A answered TIMEOUT; expect balance alice = 1",
         "client A set alice 1; until client A idle; crash S2; restart S2; client A set alice 2; \
          until client A answered BROKEN_BINDING; client A balance alice; until client A got = 1",
@@ -210,7 +210,7 @@ fn the_state_line_names_what_a_run_waits_for() {
         ),
         (
             "mapreduce; client A count \"b a B\"; until client A idle",
-            "A has the answer to “count \"b a B\"”: b 2, a 1.",
+            "A has the answer to “count \"b a B\"”: b ×2, a ×1.",
         ),
     ] {
         let sentences: Vec<_> = state_of(&run(&format!("protocol {script}")))

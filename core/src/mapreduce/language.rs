@@ -3,6 +3,7 @@
 use super::client::User;
 use super::master::Master;
 use super::wire::Submission;
+use super::words::normalize;
 use super::{MASTER, MapReduce};
 use crate::ids::ClientId;
 use crate::kit::{self, NUMBER, Operation, SIGN, compares};
@@ -71,7 +72,7 @@ pub(super) fn holds(world: &World, client: Option<ClientId>, call: &Call) -> boo
             Some(word) => last
                 .result
                 .as_ref()
-                .is_ok_and(|it| compares(call, it.of(&word.to_lowercase()))),
+                .is_ok_and(|it| compares(call, it.of(&normalize(word)))),
             None => call.text("OUTCOME") == Some(last.outcome()),
         });
     }
@@ -80,6 +81,6 @@ pub(super) fn holds(world: &World, client: Option<ClientId>, call: &Call) -> boo
         .is_some_and(|job| match call.name() {
             "mapped" => compares(call, job.mapped() as u64),
             "reduced" => compares(call, job.reduced() as u64),
-            _ => compares(call, job.attempts),
+            _ => compares(call, job.attempts()),
         })
 }

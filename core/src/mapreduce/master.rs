@@ -56,7 +56,8 @@ pub(super) struct Job {
     sources: Sources,
     /// The worker that has finished each reduce.
     pub(super) reducers: Vec<Option<ServerId>>,
-    pub(super) attempts: u64,
+    /// How often each task has been given to a worker.
+    attempts: BTreeMap<Task, u64>,
     began: Time,
     pub(super) took: Option<Duration>,
 }
@@ -68,6 +69,14 @@ impl Job {
             Task::Map(map) => self.sources[usize::from(map)].1,
             Task::Reduce(reduce) => self.reducers[usize::from(reduce)],
         }
+    }
+
+    pub(super) fn attempts(&self) -> u64 {
+        self.attempts.values().sum()
+    }
+
+    pub(super) fn attempts_at(&self, task: Task) -> u64 {
+        self.attempts.get(&task).copied().unwrap_or(0)
     }
 
     pub(super) fn maps(&self) -> impl Iterator<Item = Task> + use<> {
@@ -233,7 +242,7 @@ impl Master {
                     splits: split(&submission.text, maps),
                     sources: (0..maps).map(|map| (map, None)).collect(),
                     reducers: vec![None; reduces.into()],
-                    attempts: 0,
+                    attempts: BTreeMap::new(),
                     began: cx.now,
                     took: None,
                 });
@@ -360,7 +369,14 @@ impl Master {
             let Some(worker) = free(self).or(reducers.last().map(|(id, _)| id)) else {
                 return;
             };
-            cx.tell(Note::step(format!("gives {task} to {worker}")));
+            cx.tell(match self.known(worker).run {
+                Some(run) => Note::turn(format!(
+                    "gives {task} to {worker}, in place of {}",
+                    run.task
+                ))
+                .because("every worker has a reduce, and the map is needed first"),
+                None => Note::step(format!("gives {task} to {worker}")),
+            });
             self.assign(worker, task, cx);
         }
         for &task in &wanted {
@@ -388,7 +404,7 @@ impl Master {
         };
         self.known(worker).run = Some(run);
         if let Some(job) = &mut self.job {
-            job.attempts += 1;
+            *job.attempts.entry(task).or_default() += 1;
             cx.send(worker, job.assignment(run));
         }
     }

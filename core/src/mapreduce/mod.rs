@@ -11,6 +11,8 @@ mod master;
 mod picture;
 mod rules;
 mod server;
+#[cfg(test)]
+mod tests;
 mod wire;
 mod words;
 mod worker;
@@ -128,7 +130,7 @@ impl Service for MapReduce {
     fn observable(server: &server::Server) -> String {
         let job = server.master().and_then(|it| it.job.as_ref());
         job.map_or_else(String::new, |it| {
-            format!("{} {} {}", it.mapped(), it.reduced(), it.attempts)
+            format!("{} {} {}", it.mapped(), it.reduced(), it.attempts())
         })
     }
 

@@ -139,7 +139,7 @@ pub(super) fn state_line(world: &World) -> Vec<Sentence> {
     match job.map(|(_, job)| (job, job.took)) {
         Some((_, None)) => {}
         Some((job, Some(took))) => {
-            let (tasks, attempts) = (job.splits.len() + job.reducers.len(), job.attempts);
+            let (tasks, attempts) = (job.splits.len() + job.reducers.len(), job.attempts());
             let text = format!(
                 "Job {} took {} ms, and {attempts} attempts for its {tasks} tasks.",
                 job.ticket,
@@ -317,23 +317,17 @@ fn task_row(world: &World, master: &Master, job: &Job, task: Task) -> Vec<Cell> 
         }
         (None, None) => Cell::new("waits").tone(Tone::Quiet).progress(0, 1),
     };
-    vec![Cell::new(task.to_string()), Cell::new(input), state]
-}
-
-/// A row for the attempts beyond one for each task that runs or is done.
-fn repeats_row(master: &Master, job: &Job) -> Option<Vec<Cell>> {
-    let is_begun =
-        |task: &Task| job.done_by(*task).is_some() || master.runs().any(|(_, it)| it.task == *task);
-    let begun = job.maps().chain(job.reduces()).filter(is_begun).count();
-    let extra = job.attempts.saturating_sub(begun as u64);
-    let noun = if extra == 1 { "attempt" } else { "attempts" };
-    (extra > 0).then(|| {
-        vec![
-            Cell::new("again"),
-            Cell::new("lost or slow work"),
-            Cell::new(format!("{extra} extra {noun}")).tone(Tone::Warning),
-        ]
-    })
+    let attempts = match job.attempts_at(task) {
+        0 => Cell::new(""),
+        1 => Cell::new("1").tone(Tone::Quiet),
+        count => Cell::new(count.to_string()).tone(Tone::Warning),
+    };
+    vec![
+        Cell::new(task.to_string()),
+        Cell::new(input),
+        state,
+        attempts,
+    ]
 }
 
 pub(super) fn board(world: &World) -> Vec<Table> {
@@ -342,7 +336,6 @@ pub(super) fn board(world: &World) -> Vec<Table> {
         job.maps()
             .chain(job.reduces())
             .map(move |task| task_row(world, master, job, task))
-            .chain(repeats_row(master, job))
     });
     let row = |name: String, file: &File, tone| {
         vec![
@@ -366,7 +359,7 @@ pub(super) fn board(world: &World) -> Vec<Table> {
     vec![
         Table::new(
             "Tasks",
-            ["Task", "Input", "State"],
+            ["Task", "Input", "State", "Attempts"],
             tasks,
             "The master has no job.",
         ),
@@ -407,7 +400,7 @@ pub(super) fn inspect(world: &World, of: Endpoint) -> Vec<(&'static str, String)
             let top: Vec<_> = words
                 .iter()
                 .take(50)
-                .map(|(word, count)| format!("{} {count}", brief(word)))
+                .map(|(word, count)| format!("{} ×{count}", brief(word)))
                 .collect();
             counts
                 .map(|_| ("most frequent words", top.join(", ")))

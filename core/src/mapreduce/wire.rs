@@ -10,7 +10,7 @@ use crate::message_kinds::message_kinds;
 use crate::sim::host::{self, Kind};
 use crate::time::Time;
 
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub(crate) enum Task {
     Map(u8),
     Reduce(u8),

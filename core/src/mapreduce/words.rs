@@ -4,6 +4,8 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::Arc;
 
+use unicode_segmentation::UnicodeSegmentation;
+
 use crate::digest::Digest;
 use crate::kit::brief;
 
@@ -11,12 +13,14 @@ use crate::kit::brief;
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub(crate) struct Counts(pub(super) Arc<BTreeMap<Arc<str>, u64>>);
 
-/// The words of a text, in lower case. An apostrophe belongs to a word only inside it.
+/// The words of a text, by the boundaries of Unicode's annex 29.
 pub(super) fn words(text: &str) -> impl Iterator<Item = String> {
-    let is_apostrophe = |c: char| c == '\'' || c == '’';
-    text.split(move |c: char| !c.is_alphanumeric() && !is_apostrophe(c))
-        .map(move |word| word.trim_matches(is_apostrophe).to_lowercase())
-        .filter(|word| !word.is_empty())
+    text.unicode_words().map(normalize)
+}
+
+/// A word counts the same in any case, and with a typographer's apostrophe.
+pub(super) fn normalize(word: &str) -> String {
+    word.to_lowercase().replace('’', "'")
 }
 
 /// Cuts a text at white space into so many pieces of about the same size. Some may be empty.
@@ -70,7 +74,7 @@ impl Counts {
     }
 }
 
-/// The most frequent words: `the 4, cat 2, sat 2, a 1 and 5 more`.
+/// The most frequent words: `the ×4, cat ×2, sat ×2, a ×1 (and 5 more)`.
 impl fmt::Display for Counts {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         const SHOWN: usize = 4;
@@ -84,13 +88,13 @@ impl fmt::Display for Counts {
         }
         let top: Vec<_> = top
             .iter()
-            .map(|(word, count)| format!("{} {count}", brief(word)))
+            .map(|(word, count)| format!("{} ×{count}", brief(word)))
             .collect();
         f.write_str(&top.join(", "))?;
         match self.0.len() {
             0 => f.write_str("no words"),
             1..=SHOWN => Ok(()),
-            all => write!(f, " and {} more", all - SHOWN),
+            all => write!(f, " (and {} more)", all - SHOWN),
         }
     }
 }
@@ -105,7 +109,7 @@ mod tests {
         let expected = [
             ("42", 1),
             ("end", 1),
-            ("end’s", 1),
+            ("end's", 1),
             ("it's", 2),
             ("the", 1),
             ("tis", 1),
@@ -124,7 +128,16 @@ mod tests {
                     .eq(expected),
                 "{counts:?}"
             );
-            assert_eq!(counts.to_string(), "it's 2, été 2, 42 1, end 1 and 3 more");
+            assert_eq!(
+                counts.to_string(),
+                "it's ×2, été ×2, 42 ×1, end ×1 (and 3 more)"
+            );
         }
+    }
+
+    #[test]
+    fn a_word_keeps_its_combining_marks_and_has_one_apostrophe() {
+        let found: Vec<_> = words("हिन्दी, Don’t don't").collect();
+        assert_eq!(found, ["हिन्दी", "don't", "don't"]);
     }
 }
