@@ -143,7 +143,7 @@ impl Coordinator {
             targets: config.replicas(&key).map(|it| (it, it)).collect(),
             key,
             phase,
-            versions: Versions(versions),
+            versions: Versions(versions.into()),
             stand_ins: 0,
             replies: BTreeMap::new(),
             needed: if config.rules.wait_for_quorum {

@@ -70,8 +70,9 @@ impl Storage for Disk {
             } => {
                 let own = self.copies.entry(id.clone()).or_default();
                 own.merge(versions, config.resolution());
-                own.0
-                    .retain(|it| it.value.is_some() || config.rules.keep_tombstones);
+                if !config.rules.keep_tombstones {
+                    own.drop_tombstones();
+                }
             }
             Change::Drop(id, versions) => {
                 if self.copies.get(id) == Some(versions) {

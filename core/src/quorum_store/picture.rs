@@ -7,7 +7,7 @@ use super::client::Session;
 use super::config::Config;
 use super::coordinator::Phase;
 use super::language::{disks, key};
-use super::version::{Text, Versions};
+use super::version::{Resolution, Text, Versions};
 use crate::ids::{ClientId, Endpoint, ServerId};
 use crate::kit::{self, ask};
 use crate::scene::{Cell, Look, Place, Scene, Table, Tone};
@@ -75,12 +75,16 @@ impl Holding {
         }
     }
 
-    fn text(&self) -> String {
+    fn text(&self, by: Resolution) -> String {
+        let versions = match &self.versions.0[..] {
+            [one] if by != Resolution::VectorClocks => format!("{one} at {} ms", one.timestamp),
+            _ => self.versions.to_string(),
+        };
         match self.hint_for {
-            Some(replica) => format!("{} for {replica}", self.versions),
+            Some(replica) => format!("{versions} for {replica}"),
             None if !self.is_replica => String::new(),
-            None if self.is_behind => format!("{} (behind)", self.versions),
-            None => self.versions.to_string(),
+            None if self.is_behind => format!("{versions} (behind)"),
+            None => versions,
         }
     }
 }
@@ -296,10 +300,11 @@ pub(super) fn board(world: &World) -> Vec<Table> {
         .iter()
         .map(|it| holdings(world, it))
         .collect::<Vec<_>>();
+    let by = Config::of(world.settings()).resolution();
     let rows = disks(world).enumerate().map(|(row, (id, _))| {
         let cells = columns
             .iter()
-            .map(|it| Cell::new(it[row].text()).tone(it[row].tone()));
+            .map(|it| Cell::new(it[row].text(by)).tone(it[row].tone()));
         std::iter::once(Cell::of(id)).chain(cells).collect()
     });
     let headings = std::iter::once("Server").chain(keys.iter().map(|it| &**it));
@@ -329,5 +334,5 @@ pub(super) fn inspect(world: &World, of: Endpoint) -> Vec<(&'static str, String)
             ),
         )
     };
-    own.flat_map(|it| it.versions.0).map(row).collect()
+    own.flat_map(|it| it.versions.0.to_vec()).map(row).collect()
 }

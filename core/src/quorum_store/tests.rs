@@ -103,3 +103,18 @@ fn a_setting_of_a_service_reads_back_and_belongs_to_that_service() {
         "{error}"
     );
 }
+
+#[test]
+fn the_board_shows_the_time_that_lets_the_last_writer_win() {
+    let mut player = Player::open("protocol quorum-store\nset last-writer-wins on\n").unwrap();
+    for line in [
+        "clock S1 +5s",
+        "client A open S1",
+        "client A put cart milk",
+        "wait 1s",
+    ] {
+        player.run(line).unwrap();
+    }
+    let copy = &super::picture::board(player.world())[0].rows[1][1].text;
+    assert!(copy.starts_with("\"milk\" at 50"), "{copy}");
+}

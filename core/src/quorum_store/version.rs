@@ -49,12 +49,17 @@ impl Resolution {
 }
 
 /// The versions of one key, of which none replaces another. They are sorted by ticket.
+///
+/// Disks, messages and invariants share one list until they change it, because most copies of a key are equal.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
-pub(crate) struct Versions(pub(super) Vec<Version>);
+pub(crate) struct Versions(pub(super) Arc<[Version]>);
 
 impl Versions {
     /// The first version of `other` that is neither here nor replaced by one that is.
     pub(super) fn lacks<'a>(&self, other: &'a Self, by: Resolution) -> Option<&'a Version> {
+        if Arc::ptr_eq(&self.0, &other.0) {
+            return None;
+        }
         other.0.iter().find(|it| !self.covers(it, by))
     }
 
@@ -63,13 +68,22 @@ impl Versions {
     }
 
     pub(super) fn merge(&mut self, other: &Self, by: Resolution) {
-        for version in &other.0 {
+        if self.0.is_empty() && other.0.len() == 1 {
+            return self.clone_from(other);
+        }
+        for version in other.0.iter() {
             if !self.covers(version, by) {
-                self.0.retain(|own| !by.covers(version, own));
-                self.0.push(version.clone());
+                let kept = self.0.iter().filter(|own| !by.covers(version, own));
+                let mut merged: Vec<_> = kept.chain([version]).cloned().collect();
+                merged.sort_by_key(|it| it.ticket);
+                self.0 = merged.into();
             }
         }
-        self.0.sort_by_key(|it| it.ticket);
+    }
+
+    pub(super) fn drop_tombstones(&mut self) {
+        let kept = self.0.iter().filter(|it| it.value.is_some());
+        self.0 = kept.cloned().collect();
     }
 
     pub(super) fn values(&self) -> impl Iterator<Item = &str> {
