@@ -43,17 +43,17 @@ pub struct Example {
 /// Throughput as in ZooKeeper's Table 1, downtime as in Raft's Figure 16, and a retry storm.
 pub const EXAMPLES: [Example; 3] = [
     Example {
-        title: "Reads and writes with more servers",
+        title: "Zab: reads and writes with more servers",
         script: include_str!("examples/throughput.scope"),
         sweep: "throughput by servers 3 5 7 9 13 and load-writes 0% 100% seeds 3",
     },
     Example {
-        title: "Downtime and the spread of timeouts",
+        title: "Raft: downtime and the spread of timeouts",
         script: include_str!("examples/downtime.scope"),
         sweep: "downtime by election-timeout 150ms..151ms 150ms..155ms 150ms..175ms 150ms..200ms 150ms..300ms seeds 40",
     },
     Example {
-        title: "Retries and backoff after a fault",
+        title: "Raft: retries and backoff after a fault",
         script: include_str!("examples/retries.scope"),
         sweep: "served by retry-backoff 0ms 250ms 500ms 1s 2s 4s seeds 5",
     },

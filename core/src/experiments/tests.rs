@@ -110,6 +110,14 @@ fn stopping_the_load_ends_an_overload_and_the_state_line_tells_each_stage() {
 }
 
 #[test]
+fn a_crashed_server_is_not_the_busiest() {
+    let script = "servers 1\nset request-cost 1ms\nset load 300\nuntil load served\n";
+    let has_busiest = |script: &str| said(played(script).world()).concat().contains("busiest");
+    assert!(has_busiest(script));
+    assert!(!has_busiest(&format!("{script}crash S1\nwait 100ms")));
+}
+
+#[test]
 fn a_client_with_a_letter_pays_the_costs_and_a_timer_does_not() {
     let script = "servers 3\nset latency 1ms\nset client-latency 1ms\nuntil leader\nclient A open leader\n\
                   until client A idle\nclient A get /\nclient A get /\nuntil client A idle";

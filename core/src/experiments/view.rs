@@ -115,7 +115,7 @@ pub(crate) fn state_line(world: &World) -> Vec<Sentence> {
     let Some(load) = world.load() else {
         return Vec::new();
     };
-    let said = [overload(world, load), clients(load), busiest(load)];
+    let said = [overload(world, load), clients(load), busiest(world, load)];
     let sentence = |(urgency, parts)| Sentence {
         topic: Topic::Client,
         urgency,
@@ -187,8 +187,11 @@ fn clients(load: &Load) -> Option<(Urgency, Vec<Part>)> {
     })
 }
 
-fn busiest(load: &Load) -> Option<(Urgency, Vec<Part>)> {
-    let shares = load.processors().map(|(id, it)| (it.busy_percent(), id));
+fn busiest(world: &World, load: &Load) -> Option<(Urgency, Vec<Part>)> {
+    let running = load
+        .processors()
+        .filter(|(id, _)| world.server(*id).is_some());
+    let shares = running.map(|(id, it)| (it.busy_percent(), id));
     let (busy, server) = shares.max().filter(|(busy, _)| *busy > 0)?;
     let share = format!(" is the busiest server: it worked {busy}% of the last second.");
     Some((Urgency::Calm, words![server, share]))

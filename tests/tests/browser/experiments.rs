@@ -55,3 +55,12 @@ fn a_sweep_is_stopped_keeps_its_runs_and_opens_one_of_them() {
     page.wait_until("$('.ex-opened')?.dataset.run === '1'");
     assert_eq!(page.eval(DOTS), kept);
 }
+
+#[test]
+fn the_picture_of_a_load_has_room_for_13_servers() {
+    let page = Page::at("embed.html?show=load&servers=13&height=380");
+    page.run("load 300");
+    page.wait_until("$$('.ex-busy').length === 13");
+    let overflow = "$('.co-host').scrollHeight - $('.co-host').clientHeight";
+    assert_eq!(page.eval(overflow), 0);
+}

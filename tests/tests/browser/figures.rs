@@ -12,7 +12,7 @@ const FRAMES: u32 = 240;
 const ROUNDS: usize = 3;
 
 /// Addresses, and the milliseconds of script that a frame may take there.
-const FRAME_BUDGETS: [(&str, f64); 14] = [
+const FRAME_BUDGETS: [(&str, f64); 15] = [
     ("embed.html?show=ring", 1.5),
     ("embed.html?show=clients", 1.5),
     ("embed.html?show=history", 1.5),
@@ -22,6 +22,7 @@ const FRAME_BUDGETS: [(&str, f64); 14] = [
     ("embed.html?show=time&protocol=chubby", 1.5),
     ("laboratory.html?paused&protocol=chubby", 2.5),
     ("embed.html?show=board&protocol=quorum-store", 1.5),
+    ("embed.html?show=load", 1.5),
     ("embed.html?show=ring&protocol=chord&servers=32", 4.0),
     ("laboratory.html?paused&protocol=chord&servers=32", 4.0),
     ("laboratory.html?paused&servers=5", 2.5),
@@ -160,6 +161,10 @@ fn per_frame(page: &Page, address: &str) -> Option<f64> {
     open(page, address);
     if page.eval("$('.notices')?.textContent.includes('has no part')") == true {
         return None;
+    }
+    if address.contains("load") {
+        page.run("load 300");
+        page.run("wait 16s");
     }
     if address.contains("chord") {
         page.run("until settled and fingers right");

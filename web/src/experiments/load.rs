@@ -17,7 +17,7 @@ use crate::stage::{Size, use_size};
 
 const LEFT: f64 = 50.0;
 /// The heights of a server's row: the least, and the usual one.
-const ROW: [f64; 2] = [18.0, 26.0];
+const ROW: [f64; 2] = [14.0, 26.0];
 const MIN_CHART: f64 = 135.0;
 /// The most seconds that the chart shows.
 const SECONDS: f64 = 16.0;
@@ -92,14 +92,20 @@ fn seconds(time: Time) -> f64 {
 }
 
 fn rates(view: &LoadView, right: f64, bottom: f64) -> Html {
-    let entries = CURVES.map(|(class, name, _)| (classes!("ex-curve", class), name.to_owned()));
-    let (legend, y) = legend(entries.into(), [LEFT, right], 30.0);
+    let most = |rate: Rate| view.rates.iter().map(rate).max().unwrap_or(0).max(10);
+    let (served, offered) = (most(|it| it.sent.max(it.answered)), most(|it| it.offered));
+    // Clients that saturate the servers skip most new requests, and that curve would flatten the other two.
+    let (curves, highest) = if offered > 5 * served {
+        (&CURVES[..2], served)
+    } else {
+        (&CURVES[..], served.max(offered))
+    };
+    let entries = curves.iter();
+    let entries =
+        entries.map(|(class, name, _)| (classes!("ex-curve", *class), (*name).to_owned()));
+    let (legend, y) = legend(entries.collect(), [LEFT, right], 30.0);
     let ends = [y + 18.0, bottom];
-    let most = view
-        .rates
-        .iter()
-        .map(|it| it.sent.max(it.offered).max(it.answered));
-    let scale = Scale::linear(most.max().unwrap_or(0).max(10) as f64);
+    let scale = Scale::linear(highest as f64);
     // The axis doubles when the run reaches its end, and slides once it is at its longest.
     let now = seconds(view.time);
     let mut spans = [2.0, 4.0, 8.0].into_iter();
@@ -122,7 +128,7 @@ fn rates(view: &LoadView, right: f64, bottom: f64) -> Html {
             { legend }
             { scale.grid([LEFT, right], ends) }
             { for ticks.map(tick) }
-            { for CURVES.map(line) }
+            { for curves.iter().copied().map(line) }
         </>
     }
 }
@@ -149,7 +155,8 @@ fn queue_row(queue: &QueueView, columns: &Columns, y: f64) -> Html {
         busy,
         ..
     } = *queue;
-    let bar = |class, left: f64, width: f64| rect(class, [left, y - 7.0, width, 14.0], 2.0);
+    let half = (columns.pitch / 2.0 - 2.0).min(7.0);
+    let bar = |class, left: f64, width: f64| rect(class, [left, y - half, width, 2.0 * half], 2.0);
     let [left, width] = columns.busy;
     let room = columns.right - 42.0 - columns.queue;
     let length = |count: usize| room * count as f64 / columns.longest;
@@ -162,7 +169,7 @@ fn queue_row(queue: &QueueView, columns: &Columns, y: f64) -> Html {
         <>
             { title(&format!("{server} worked {busy}% of the last second. Waiting requests: {waiting}, of which past their client's timeout: {abandoned}. Waiting messages: {messages}.")) }
             { rect("co-hit", [4.0, y - columns.pitch / 2.0, columns.right - 4.0, columns.pitch], 0.0) }
-            { rect("co-frame", [10.0, y - 8.0, 32.0, 16.0], 8.0) }
+            { rect("co-frame", [10.0, y - half - 1.5, 32.0, 2.0 * half + 3.0], 8.0) }
             { label("co-id", 26.0, y, &server.to_string()) }
             { bar("ex-track", left, width) }
             { bar("ex-busy", left, width * busy as f64 / 100.0) }

@@ -163,7 +163,7 @@ fn form(editor: &Editor, source: Option<Rc<str>>) -> Html {
             <input type="text" aria-label="Sweep" value={bench.words.clone()} spellcheck="false" autocapitalize="off" oninput={on_words}
                 title="MEASURE by SETTING VALUE… [and SETTING VALUE…] [seeds COUNT]" />
             <details>
-                <summary>{ "Script: its last wait or until is measured" }</summary>
+                <summary>{ "The script of each run (the sweep measures its last step)" }</summary>
                 <textarea aria-label="Script of the sweep" rows="7" value={bench.script.clone()} spellcheck="false" autocapitalize="off" oninput={on_script} />
             </details>
         </form>
