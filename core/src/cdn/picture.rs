@@ -10,7 +10,7 @@ use crate::kit::{self, ask};
 use crate::rules::Switches;
 use crate::scene::{Cell, Look, Place, Pointer, Scene, Table, Tone};
 use crate::sentence::{Sentence, Urgency, verb, words};
-use crate::sim::World;
+use crate::sim::{Node, World};
 use crate::systems::Idea;
 use crate::time::Time;
 
@@ -240,8 +240,15 @@ pub(super) fn board(world: &World) -> Vec<Table> {
     let parent = caches(world)
         .filter(|(id, ..)| *id == PARENT)
         .map(|(_, it, _)| it.hits + it.misses);
+    // The counters are in memory, so a crash takes an edge's requests out of the sum.
+    let is_whole = world.nodes()[FIRST_EDGE.position()..]
+        .iter()
+        .all(Node::is_up);
     let tiers = [
-        ("edges", edges.sum()),
+        (
+            if is_whole { "edges" } else { "running edges" },
+            edges.sum(),
+        ),
         ("parent", parent.sum()),
         ("origin", origin_fetches(world).unwrap_or(0)),
     ];
@@ -259,7 +266,7 @@ pub(super) fn board(world: &World) -> Vec<Table> {
             copies,
             "No cache has a copy yet.",
         ),
-        Table::new("Load", ["Tier", "Requests"], load, ""),
+        Table::new("Load", ["Tier", "Requests since boot"], load, ""),
         kit::operations_table::<Browser>(world, 4),
     ]
 }
