@@ -105,16 +105,24 @@ impl Layout {
     /// pixels.
     pub(crate) fn new(pixels: Size, servers: usize, seats: &[Seat]) -> Self {
         let pixels = pixels.at_least(SMALLEST);
-        let mut last = None;
+        let (mut first_fit, mut last) = (None, None);
         for plan in plans(pixels, servers) {
             let mut layout = plan.ring(pixels, servers);
             let fits = seats::place(&mut layout, seats);
-            if fits {
+            // A smaller ring is no cure for a stray client if its labels collide.
+            let is_clear = first_fit.is_none() || ring::is_clear(&layout);
+            if fits && is_clear && !seats::has_stray(&layout, seats) {
                 return layout;
             }
-            last = Some(layout);
+            if fits && first_fit.is_none() {
+                first_fit = Some(layout);
+            } else {
+                last = Some(layout);
+            }
         }
-        last.unwrap_or_else(|| ring::crowded(pixels, servers, Words::Name))
+        first_fit
+            .or(last)
+            .unwrap_or_else(|| ring::crowded(pixels, servers, Words::Name))
     }
 
     /// How much a server's drawing is scaled.

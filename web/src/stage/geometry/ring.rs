@@ -144,7 +144,7 @@ fn is_inside(layout: &Layout) -> bool {
 }
 
 /// Whether nothing on the ring covers anything else.
-fn is_clear(layout: &Layout) -> bool {
+pub(super) fn is_clear(layout: &Layout) -> bool {
     let all: Vec<_> = layout
         .servers
         .iter()

@@ -4,12 +4,14 @@
 //! the side or further out where that is taken. A client without a server waits at the edge.
 
 use std::collections::BTreeMap;
+use std::f64::consts::TAU;
 
 use quorumscope_core::ids::{ClientId, ServerId};
 use quorumscope_core::view::{ClientView, View};
 
 use super::shapes::{Area, Point, Segment};
 use super::{Layout, Place, ring};
+use crate::maths;
 
 /// A client and the server it is connected with or trying.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -120,6 +122,18 @@ pub(super) fn place(layout: &mut Layout, seats: &[Seat]) -> bool {
     }
     layout.clients = places;
     fits
+}
+
+/// Whether the first client of some server stands over a fifth of the ring away from it. Its session line would then
+/// pass other servers, and it would seem to be on their side of a partition.
+pub(super) fn has_stray(layout: &Layout, seats: &[Seat]) -> bool {
+    let is_stray = |(position, (seat, place)): (usize, (&Seat, &Place))| {
+        let is_first = seats[..position].iter().all(|it| it.server != seat.server);
+        let home = seat.server.and_then(|it| layout.spot_of(it));
+        let bearing = (place.at - layout.centre).bearing();
+        is_first && home.is_some_and(|it| maths::cos(bearing - it.bearing) < maths::cos(TAU / 5.0))
+    };
+    layout.servers.len() > 2 && seats.iter().zip(&layout.clients).enumerate().any(is_stray)
 }
 
 /// What a place is judged by.

@@ -251,6 +251,29 @@ fn clients_stand_outside_the_ring() {
 }
 
 #[test]
+fn on_a_phone_no_session_line_passes_behind_another_server() {
+    let mut strays = Vec::new();
+    for height in (240..=420).step_by(20) {
+        for (one, other) in (0..5).flat_map(|one| (0..one).map(move |other| (other, one))) {
+            let pair = seats(2, |position| Some([one, other][position]));
+            let (width, height) = (350.0, f64::from(height));
+            let layout = Layout::new(Size { width, height }, 5, &pair);
+            for (place, home) in layout.clients.iter().zip([one, other]) {
+                let session = Segment::new(layout.servers[home].at, place.at);
+                let discs = layout
+                    .servers
+                    .iter()
+                    .map(|it| Area::around(it.at, 1.5 * layout.node, 1.5 * layout.node));
+                let mut others = discs.enumerate().filter(|(server, _)| *server != home);
+                let is_hidden = others.any(|(_, disc)| session.crosses(disc));
+                strays.extend(is_hidden.then_some((height, one, other)));
+            }
+        }
+    }
+    assert_eq!(strays, []);
+}
+
+#[test]
 fn messages_in_opposite_directions_never_touch() {
     for size in sizes() {
         for servers in 2..=9 {
