@@ -59,7 +59,10 @@ impl Pictures {
             let mut scenarios = SCENARIOS.iter();
             scenarios.any(|it| Some(it.title) == app.desk.scenario && it.file.contains("paxos"))
         };
-        self.position.get().is_none() && offers::is_chubby(&app.view) && !is_of_replica()
+        crate::FULL
+            && self.position.get().is_none()
+            && offers::is_chubby(&app.view)
+            && !is_of_replica()
     }
 
     /// Takes the pictures that `face` shows, and gives the snapshot their state line. Side by side there is no face.

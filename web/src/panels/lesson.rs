@@ -128,7 +128,11 @@ fn buttons(props: &LessonProps, place: Option<Place>) -> Html {
     let go = |action: fn() -> Action| on.reform(move |_: MouseEvent| action());
     let is_first = place.is_some_and(|it| it.part <= 1) && waits;
     let is_over = place.is_some_and(|it| it.part == it.parts) && !waits;
-    let next = props.scenario.and_then(scenarios::after);
+    // Only the laboratory opens scenarios, so a figure need not download their list.
+    let next = props
+        .scenario
+        .filter(|_| crate::FULL)
+        .and_then(scenarios::after);
     let way_on = match (place, next) {
         (Some(Place { is_left: true, .. }), _) => {
             html! { <button type="button" class="primary" onclick={go(|| Action::Switch(0))}>{ "Return to it" }</button> }
