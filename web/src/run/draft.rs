@@ -3,6 +3,7 @@
 use quorumscope_core::history::Player;
 use quorumscope_core::script::limits::FORMAT_VERSION;
 use quorumscope_core::script::{self, Header, Names, Protocol, Setting, complete};
+use quorumscope_core::sim;
 
 use crate::run::crossing;
 
@@ -92,10 +93,15 @@ impl Draft {
             )
         }));
         fields.extend(header.settings.iter().filter_map(given));
-        let rules = protocol.rules().iter().map(|rule| (rule.name, rule.text));
-        fields.extend(rules.map(|(name, text)| {
-            let is_off = header.rules_off.iter().any(|off| off == name);
-            let value = if is_off { "off" } else { "on" };
+        let is_off = |name: &str| header.rules_off.iter().any(|off| off == name);
+        // The rules of ZooKeeper's service would swamp those of Raft or Zab, so they are listed only while they are off.
+        let rules = sim::rules(protocol).filter(|rule| {
+            let is_own = protocol.rules().iter().any(|it| it.name == rule.name);
+            is_own || is_off(rule.name) || matches!(protocol, Protocol::Of(_))
+        });
+        fields.extend(rules.map(|rule| {
+            let (name, text) = (rule.name, rule.text);
+            let value = if is_off(name) { "off" } else { "on" };
             Field {
                 words: vec!["on".to_owned(), "off".to_owned()],
                 ..field(&format!("{RULE}{name}"), text, "on", value.to_owned())
@@ -254,5 +260,16 @@ mod tests {
         assert!(many.objection().unwrap().contains("found \"many\""));
         let lease = draft.with(place("set lease-reads"), "on".to_owned());
         assert_eq!(lease.objection(), None, "it runs with a warning");
+    }
+
+    #[test]
+    fn the_form_keeps_each_rule_that_is_off_whichever_layer_has_it() {
+        for (name, protocol) in Protocol::NAMES {
+            for rule in sim::rules(protocol) {
+                let line = format!("off {}\n", rule.name);
+                let script = Draft::of(&format!("protocol {name}\n{line}")).script();
+                assert!(script.contains(&line), "{name}: {line}");
+            }
+        }
     }
 }
