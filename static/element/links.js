@@ -63,6 +63,8 @@ async function follow(link) {
   say(link);
   const figure = figureOf(link);
   if (!figure) return say(link, `There is no figure #${namedBy(link)} on this page.`);
+  // An open menu would hide what the link does.
+  figure.shadowRoot?.querySelector(".veil")?.dispatchEvent(new MouseEvent("click", { bubbles: true, composed: true }));
   try {
     await figure.act(link.dataset.quorum);
     // What is refused is told beside the link, which stays in sight.

@@ -70,6 +70,27 @@ function whenever(figure, holds, limit = Infinity) {
   });
 }
 
+/**
+ * Makes the test for the goal of a question or task. `… for 2s` asks for a stretch without a break.
+ * @param {{ time: number, holds(condition: string): boolean }} figure
+ * @param {string} until
+ * @param {(progress: string) => void} [onProgress] Gets a sentence on how much of the stretch has passed.
+ * @returns {() => boolean}
+ */
+function goal(figure, until, onProgress) {
+  const [, condition = until, span = 0, unit] = /^(.*?)\s+for\s+(\d+)\s*(ms|s)$/.exec(until) ?? [];
+  const long = Number(span) * (unit === "s" ? 1000 : 1);
+  /** @type {number | undefined} */
+  let since;
+  return () => {
+    const { time } = figure;
+    since = figure.holds(condition) ? Math.min(since ?? time, time) : undefined;
+    const lasted = since === undefined ? 0 : time - since;
+    if (long > 0) onProgress?.(lasted > 0 ? `${(lasted / 1000).toFixed(1)} of ${long / 1000} seconds` : "");
+    return since !== undefined && lasted >= long;
+  };
+}
+
 // How long a verdict may take, in simulated milliseconds.
 const PATIENCE = 10_000;
 
@@ -166,7 +187,8 @@ export class QuorumQuestion extends HTMLElement {
       this.#reopen(before + 1);
       for (const line of runs) await this.figure.act(line);
       if (until) this.figure.play();
-      if (until) await whenever(this.figure, () => !result.isConnected || this.figure.holds(until), PATIENCE);
+      const reached = until && goal(this.figure, until);
+      if (reached) await whenever(this.figure, () => !result.isConnected || reached(), PATIENCE);
       // The figure has started again, and the question with it.
       if (!result.isConnected) return;
       this.figure.pause();
@@ -245,18 +267,8 @@ export class QuorumQuestion extends HTMLElement {
         else setTimeout(give, after * 1000);
       }
     });
-    // `… for 2s` asks for a stretch without a break.
-    const [, condition, span = 0, unit] = /^(.*?)(?:\s+for\s+(\d+)\s*(ms|s))?$/.exec(until);
-    let since;
-    await whenever(this.figure, () => {
-      if (!result.isConnected) return true;
-      const { time } = this.figure;
-      since = time > 0 && this.figure.holds(condition) ? Math.min(since ?? time, time) : undefined;
-      const lasted = since === undefined ? 0 : time - since;
-      const long = span * (unit === "s" ? 1000 : 1);
-      if (long > 0) this.#said(lasted > 0 ? `${(lasted / 1000).toFixed(1)} of ${long / 1000} seconds` : "");
-      return since !== undefined && lasted >= long;
-    });
+    const reached = goal(this.figure, until, (progress) => this.#said(progress));
+    await whenever(this.figure, () => !result.isConnected || (this.figure.time > 0 && reached()));
     // The figure has started again, and the task with it.
     if (!result.isConnected) return;
     this.figure.pause();

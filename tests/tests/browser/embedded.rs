@@ -223,6 +223,31 @@ hint "Click it." after 0s
 }
 
 #[test]
+fn a_question_is_judged_once_its_condition_has_held_for_the_whole_stretch() {
+    let page = Course::with(
+        r#"<pre><code class="language-quorumscope">show ring
+speed 1
+ask "Does the leader stay?"
+choice "Yes" if leader because "No fault."
+choice "No" if not leader because "A fault."
+until leader for 1s
+</code></pre>"#,
+    );
+    page.eval("$('quorum-question >>> li button').click()");
+    page.wait_until("$('quorum-question >>> .right') !== null");
+    assert_eq!(page.ask("figure.time >= 1000"), true);
+}
+
+#[test]
+fn a_link_closes_the_menu_of_its_figure() {
+    let page = Course::with(LINKS);
+    page.click("#one >>> [data-server=S2]");
+    page.wait_until("$('#one >>> .menu') !== null");
+    page.click("#named");
+    page.wait_until("$('#one >>> .menu') === null");
+}
+
+#[test]
 fn a_wrong_step_is_commented_on_until_the_figure_starts_again() {
     let page = Course::with(
         r#"<pre><code class="language-quorumscope">show ring
