@@ -6,7 +6,7 @@ export {};
 /**
  * @typedef {{ open(header: string, send: (line: string) => void): void, push(lines: string, now: number): boolean }} Feed
  * @typedef {HTMLElement & { feed: Feed, started: Promise<unknown>, script: string }} Scope
- * @typedef {{ run: string, hosts: string, from: number, offset: number, text: string, now: number, full: boolean }} Update
+ * @typedef {{ run: string, hosts: string, from: number, offset: number, text: string, now: number, full: boolean, said: string, failure: string | null, ended: boolean }} Update
  */
 
 // How long to wait before the next attempt to connect, and how long a silent connection counts as open. In milliseconds.
@@ -15,7 +15,15 @@ const SILENCE = 5000;
 // How many lines are replayed before the browser may draw again.
 const SLICE = 200;
 
-const STATES = { waiting: "Not connected", live: "Live", past: "In the past", lost: "Connection lost", full: "No longer live" };
+const STATES = {
+  waiting: "Not connected",
+  live: "Live",
+  past: "In the past",
+  lost: "Connection lost",
+  full: "No longer live",
+  passed: "Script passed",
+  failed: "Script failed",
+};
 const START = "Start `quorumscope serve`, and open the address that it prints.";
 
 const part = (/** @type {string} */ name) => /** @type {HTMLElement} */ (document.getElementById(`live-${name}`));
@@ -27,6 +35,8 @@ const sleep = (/** @type {number} */ ms) => new Promise((done) => setTimeout(don
 let known = { run: "", offset: 0 };
 // Why the reader's latest command failed.
 let refusal = "";
+// Whether the page shows the verdict of a script. The server stops then, and that is no lost connection.
+let hasEnded = false;
 
 /**
  * @param {keyof STATES} state
@@ -64,7 +74,7 @@ function send(line) {
 }
 
 /** @param {Update} update */
-async function replay({ run, hosts, from, offset, text, now, full }) {
+async function replay({ run, hosts, from, offset, text, now, full, said, failure, ended }) {
   const lines = text.split("\n");
   if (from === 0) {
     scope.feed.open(lines.splice(0, lines.indexOf("")).join("\n"), send);
@@ -78,8 +88,10 @@ async function replay({ run, hosts, from, offset, text, now, full }) {
   }
   const isLive = scope.feed.push(lines.join("\n"), now);
   known = { run, offset };
-  if (full) show("full", "The recording has reached its limit, so this page shows nothing newer. The ensemble goes on serving.");
-  else show(isLive ? "live" : "past", refusal);
+  hasEnded = ended;
+  if (ended) show(failure ? "failed" : "passed", `${failure ?? "Nothing has failed."} The next run of \`quorumscope serve\` prints its own address.`);
+  else if (full) show("full", "The recording has reached its limit, so this page shows nothing newer. The ensemble goes on serving.");
+  else show(isLive ? "live" : "past", refusal || (failure ?? said));
 }
 
 /** Replays what one connection brings. Resolves when the connection ends, and rejects if the replay fails. */
@@ -128,7 +140,7 @@ try {
   for (; ; await sleep(RETRY)) {
     const why = await obstacle();
     if (!why) await listen();
-    show(known.run ? "lost" : "waiting", why);
+    if (!hasEnded) show(known.run ? "lost" : "waiting", why);
   }
 } catch (error) {
   const cure = "Reload the page. If that does not help, the page and the server come from different releases.";

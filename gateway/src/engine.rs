@@ -31,6 +31,9 @@ const SWEEP: Duration = Duration::from_secs(1);
 /// The first election is not waited for in real time, unless it takes longer than this.
 const HEAD_START: Time = Time::from_millis(2_000);
 
+/// How long the end of a script waits for an open page to fetch the verdict.
+const LINGER: WallDuration = WallDuration::from_secs(2);
+
 /// Work that another thread hands to the engine.
 pub(crate) type Job = Box<dyn FnOnce(&mut Engine) + Send>;
 
@@ -38,6 +41,8 @@ pub(crate) struct Engine {
     pub(crate) run: Run,
     pub(crate) tasks: Vec<Task>,
     pub(crate) is_stopped: bool,
+    /// How many updates pages have fetched.
+    pub(crate) updates: u64,
     poll: Poll,
     /// The address of S1. With port 0, each server takes any free port.
     first: SocketAddr,
@@ -62,6 +67,7 @@ impl Engine {
             run,
             tasks: vec![Task::new(steps, Time::ZERO, None)],
             is_stopped: false,
+            updates: 0,
             poll,
             first,
             listeners: Vec::new(),
@@ -147,10 +153,24 @@ impl Engine {
                 self.sweep();
             }
         }
+        if self.run.report.has_ended && self.updates > 0 {
+            self.linger(jobs);
+        }
         Ok(Outcome {
             recording: self.run.script(),
             has_failed: self.run.has_failed(),
         })
+    }
+
+    /// Serves two more updates. A page asks for the second only when it has shown the first.
+    fn linger(&mut self, jobs: &Receiver<Job>) {
+        let (start, enough) = (Instant::now(), self.updates + 2);
+        while self.updates < enough
+            && start.elapsed() < LINGER
+            && let Ok(job) = jobs.recv_timeout(LINGER.saturating_sub(start.elapsed()))
+        {
+            job(self);
+        }
     }
 
     fn take_jobs(&mut self, jobs: &Receiver<Job>) {
@@ -190,8 +210,8 @@ impl Engine {
         let mut due = Time::MAX;
         for task in &mut self.tasks {
             due = due.min(task.poll(&mut self.run));
-            self.is_stopped |= task.has_ended;
         }
+        self.is_stopped |= self.run.report.has_ended;
         self.tasks.retain(|task| !task.is_done());
         // A step may have added a server.
         if let Err(error) = self.listen() {

@@ -91,7 +91,10 @@ impl Handle {
 
     /// The recording from a byte offset on: 0 at first, and then the offset of the last update.
     pub fn follow(&self, offset: usize) -> Result<Update, Stopped> {
-        self.ask(move |engine| engine.run.since(offset))
+        self.ask(move |engine| {
+            engine.updates += 1;
+            engine.run.since(offset)
+        })
     }
 
     /// The run so far, as a script that replays without the programs.

@@ -6,7 +6,7 @@
 //! | module | job |
 //! |---|---|
 //! | `codec`, `words` | ZooKeeper's bytes and its four-letter words, without I/O |
-//! | `plan`, `task` | the script that is served, and the steps that are still to run |
+//! | `plan`, `task`, `report` | the script that is served, the steps that are still to run, and what they have found |
 //! | `run`, `names`, `recording` | the world with its programs, without I/O |
 //! | `connection`, `engine` | sockets and the event loop |
 //! | `gateway`, `handle` | what other threads can do |
@@ -21,6 +21,7 @@ mod handle;
 mod names;
 mod plan;
 mod recording;
+mod report;
 mod run;
 mod task;
 mod words;

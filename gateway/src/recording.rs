@@ -7,6 +7,8 @@ use quorumscope_core::sim::World;
 use quorumscope_core::time::{Duration, Time};
 use quorumscope_core::view::digest_of;
 
+use crate::report::Report;
+
 /// Room for the last line.
 const RESERVE: usize = 128;
 
@@ -22,6 +24,7 @@ pub struct Update {
     pub now: Time,
     /// Whether the recording has reached its limit. Then `now` is its end, though the ensemble goes on.
     pub is_full: bool,
+    pub(crate) report: Report,
 }
 
 pub(crate) struct Recording {
@@ -74,12 +77,13 @@ impl Recording {
         format!("{}{end}\n", self.text)
     }
 
-    pub(crate) fn since(&self, offset: usize, now: Time) -> Update {
+    pub(crate) fn since(&self, offset: usize, now: Time, report: Report) -> Update {
         Update {
             text: self.text.get(offset..).unwrap_or_default().to_owned(),
             offset: self.text.len(),
             now: self.end.as_ref().map_or(now, |it| it.0),
             is_full: self.is_full(),
+            report,
         }
     }
 }

@@ -15,6 +15,7 @@ use quorumscope_core::time::Time;
 use quorumscope_core::zookeeper::frame::ToClient;
 
 use crate::recording::{Recording, Update};
+use crate::report::Report;
 use crate::{Notice, names};
 
 /// The socket that stands behind a program's simulated connection.
@@ -37,6 +38,7 @@ pub(crate) struct Run {
     violated: Vec<&'static str>,
     is_violation_expected: bool,
     has_failed_step: bool,
+    pub(crate) report: Report,
 }
 
 impl Run {
@@ -53,6 +55,7 @@ impl Run {
             violated: Vec::new(),
             is_violation_expected: false,
             has_failed_step: false,
+            report: Report::default(),
         }
     }
 
@@ -84,6 +87,9 @@ impl Run {
     /// A notice is dropped if too many wait, so that a blocked terminal cannot stop the ensemble.
     pub(crate) fn notify(&mut self, notice: Notice) {
         self.has_failed_step |= matches!(notice, Notice::Failure { line: Some(_), .. });
+        if let Notice::Failure { line, text } = &notice {
+            self.report.fail(*line, text);
+        }
         let _ = self.notices.try_send(notice);
     }
 
@@ -239,6 +245,9 @@ impl Run {
     }
 
     pub(crate) fn since(&self, offset: usize) -> Update {
-        self.recording.since(offset, self.now())
+        let mut report = self.report.clone();
+        // A violation is no failure once the script has expected it.
+        report.failure.take_if(|_| !self.has_failed());
+        self.recording.since(offset, self.now(), report)
     }
 }

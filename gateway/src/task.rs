@@ -17,8 +17,6 @@ pub(crate) struct Task {
     patience: Patience,
     /// Receives the result of a single line. A script's results are notices.
     caller: Option<Sender<Result<String, LineError>>>,
-    /// Whether the script has reached its `end`.
-    pub(crate) has_ended: bool,
 }
 
 enum Progress {
@@ -38,7 +36,6 @@ impl Task {
             since: now,
             patience: Patience::default(),
             caller,
-            has_ended: false,
         }
     }
 
@@ -69,6 +66,7 @@ impl Task {
                 text: format!("at {}: {what}", run.now()),
             }),
             (None, Ok(text)) if step.value.speaks() && !text.is_empty() => {
+                run.report.said.clone_from(&text);
                 run.notify(Notice::Info(text));
             }
             (None, Ok(text)) if matches!(step.value, Step::Command { .. }) => {
@@ -124,7 +122,7 @@ impl Task {
             Step::Pause(text) => Ok(text.clone().unwrap_or_default()),
             Step::Wait(_) => expected(true),
             Step::End { .. } => {
-                self.has_ended = true;
+                run.report.has_ended = true;
                 expected(true)
             }
         })

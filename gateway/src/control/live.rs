@@ -70,6 +70,9 @@ async fn send_updates(control: &Control, upgrade: OnUpgrade, mut from: usize) ->
             "text": update.text,
             "now": update.now.as_micros(),
             "full": update.is_full,
+            "said": update.report.said,
+            "failure": update.report.failure,
+            "ended": update.report.has_ended,
         });
         let exchange = async {
             socket.send(Message::text(message.to_string())).await.ok()?;

@@ -93,8 +93,8 @@ impl Cable {
 }
 
 /// Starts an ensemble and its web server, and returns the server's host.
-fn serve() -> (Gateway, String) {
-    let plan = Plan::read("", None, false).unwrap();
+fn serve(script: &str) -> (Gateway, String) {
+    let plan = Plan::read(script, None, false).unwrap();
     let gateway = Gateway::start(plan, Ipv4Addr::LOCALHOST.into(), 0).unwrap();
     let token = Some("test-token".to_owned());
     let control = Control::new(gateway.handle(), gateway.connection_string(), token).unwrap();
@@ -120,7 +120,7 @@ fn see_request(page: &Page, path: &str) {
 #[test]
 fn a_program_is_watched_and_disturbed_while_the_ensemble_runs_on() {
     let page = Page::blank();
-    let (gateway, host) = serve();
+    let (gateway, host) = serve("");
     let until = |condition: &str| {
         gateway
             .handle()
@@ -187,7 +187,7 @@ fn a_program_is_watched_and_disturbed_while_the_ensemble_runs_on() {
 #[test]
 fn a_page_with_another_token_shows_no_cluster_and_says_what_to_do() {
     let page = Page::blank();
-    let (gateway, host) = serve();
+    let (gateway, host) = serve("");
     page.open(&format!("http://{host}/live.html#token=of-an-earlier-run"));
     page.wait_until("$('#live-notice').textContent.includes('another token')");
     page.wait_until("getComputedStyle($('.room-stage')).visibility === 'hidden'");
@@ -195,4 +195,30 @@ fn a_page_with_another_token_shows_no_cluster_and_says_what_to_do() {
     page.see("quorum-scope[data-live=live]");
     assert_only_requests_failed(&page);
     gateway.handle().stop();
+}
+
+#[test]
+fn the_page_shows_what_a_script_says_and_keeps_its_verdict() {
+    let page = Page::blank();
+    for (condition, state, notice) in [
+        ("znode /a", "passed", "Nothing has failed."),
+        (
+            "znode /b",
+            "failed",
+            "Line 4 failed. The script had said: “Is it there?”",
+        ),
+    ] {
+        let (gateway, host) = serve(&format!(
+            "say \"Start now.\"\nuntil znode /a\nsay \"Is it there?\"\nexpect {condition}\nend 0s\n"
+        ));
+        page.open(&format!("http://{host}/live.html#token=test-token"));
+        page.wait_until("$('#live-notice').textContent === 'Start now.'");
+        // The run may end before the reply is sent.
+        let _ = Program::connect(&gateway).create("/a");
+        gateway.wait(drop).unwrap();
+        page.see(&format!("quorum-scope[data-live={state}]"));
+        page.execute("await new Promise(done => setTimeout(done, 1500))", &[]);
+        assert!(page.text("#live-notice").starts_with(notice));
+        assert_only_requests_failed(&page);
+    }
 }
