@@ -120,7 +120,8 @@ pub(super) fn why(fact: &ZabFact) -> Option<String> {
             } else {
                 ": a quorum"
             };
-            format!("{} have it on disk{joint}", Servers(acks))
+            let have = if acks.len() == 1 { "has" } else { "have" };
+            format!("{} {have} it on disk{joint}", Servers(acks))
         }
         ZabFact::CommitLearned { leader, .. } => format!("{leader} says that it is committed"),
         ZabFact::Reconfigured { designated, .. } => {

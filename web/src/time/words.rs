@@ -27,14 +27,14 @@ pub(crate) fn explain(diagram: &Diagram, thing: Thing, runs: Protocol) -> Option
             let commit = diagram.commits.get(place)?;
             let holders: Vec<String> = commit.holders.iter().map(ToString::to_string).collect();
             let (last, first) = holders.split_last()?;
-            Some((
-                format!("{} commits {}", commit.leader, commit.what),
-                format!(
-                    "At {}, {} and {last} have it on disk. They are a majority.",
-                    clock(commit.at),
-                    first.join(", ")
-                ),
-            ))
+            let at = clock(commit.at);
+            let why = if first.is_empty() {
+                format!("At {at}, {last} has it on disk. It is a quorum by itself.")
+            } else {
+                let first = first.join(", ");
+                format!("At {at}, {first} and {last} have it on disk. They are a majority.")
+            };
+            Some((format!("{} commits {}", commit.leader, commit.what), why))
         }
         Thing::Timer(server, set) => {
             let mut timers = diagram.running.iter().chain(&diagram.timers);
