@@ -37,6 +37,16 @@ const WORKLOADS: &[Workload] = &[
         },
     },
     Workload {
+        protocol: "quorum-store",
+        unit: "writes and reads of new keys",
+        size: 1_000,
+        steps: |size| {
+            let round =
+                |turn| format!("client A put k{turn} v{turn}\nclient A get k{turn}\nwait 150ms\n");
+            repeat(size, round) + &format!("until client A got v{}", size - 1)
+        },
+    },
+    Workload {
         protocol: "rpc",
         unit: "calls",
         size: 2_000,
