@@ -115,7 +115,7 @@ impl Block {
         } else {
             &[""]
         };
-        let has_words = self.compares() || self.shows("state");
+        let has_words = self.compares() || self.shows("state") || !self.option("sweep").is_empty();
         let above = if has_words { STATE } else { 0.0 };
         let picture = |protocol: &&str| Wanted {
             script: format!("{protocol}{}", self.script),
@@ -137,6 +137,9 @@ impl Block {
             html += "<div class=\"picture\" slot=\"picture\">";
             if self.compares() {
                 let _ = write!(html, "<div class=\"state\"><p>{protocol}</p></div>");
+            } else if !self.option("sweep").is_empty() {
+                // The caption speaks of a plot, which only the running figure can make.
+                html += "<div class=\"state\"><p>This is one run of the sweep. The live figure plots all runs.</p></div>";
             } else if self.shows("state") {
                 let sentences = state.iter().map(|one| format!("<p>{}</p>", escaped(one)));
                 let sentences: String = sentences.collect();
@@ -242,6 +245,20 @@ mod tests {
         );
         assert!(!block.is_figure());
         assert!(block.html(&[]).contains("<ul><li>S1</li></ul>"));
+    }
+
+    #[test]
+    fn the_picture_of_a_sweep_says_that_it_is_one_run() {
+        let picture = Picture {
+            state: vec!["S1 leads.".to_owned()],
+            svgs: ["<svg/>".to_owned(), "<svg/>".to_owned()],
+        };
+        let block = Block::read("show state ring\nsweep time by servers 3 5\n\nuntil leader\n");
+        let html = block.html(&[picture]);
+        assert!(
+            html.contains("one run of the sweep") && !html.contains("S1 leads"),
+            "{html}"
+        );
     }
 
     #[test]
