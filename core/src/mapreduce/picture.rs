@@ -279,7 +279,7 @@ fn activity(world: &World, id: ServerId, task: Task) -> (&'static str, u64) {
 fn task_row(world: &World, master: &Master, job: &Job, task: Task) -> Vec<Cell> {
     let input = match task {
         Task::Map(map) => brief(&job.splits[usize::from(map)]),
-        Task::Reduce(_) => "its share of each map".into(),
+        Task::Reduce(_) => "map output".into(),
     };
     let runs = master.runs().filter(|(_, run)| run.task == task);
     let runs: Vec<_> = runs

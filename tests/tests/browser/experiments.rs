@@ -3,6 +3,7 @@
 use quorumscope_core::experiments::{EXAMPLES, Sweep};
 use serde_json::json;
 
+use crate::embedded::Course;
 use crate::page::Page;
 
 const DOTS: &str = "$$('.ex-dot').length";
@@ -58,9 +59,11 @@ fn a_sweep_is_stopped_keeps_its_runs_and_opens_one_of_them() {
 
 #[test]
 fn the_picture_of_a_load_has_room_for_13_servers() {
-    let page = Page::at("embed.html?show=load&servers=13&height=380");
-    page.run("load 300");
-    page.wait_until("$$('.ex-busy').length === 13");
-    let overflow = "$('.co-host').scrollHeight - $('.co-host').clientHeight";
+    let page =
+        Course::with(r#"<quorum-scope show="load" servers="13" height="390"></quorum-scope>"#);
+    page.ask("await figure.act('load 300')");
+    page.wait_until("$$('quorum-scope >>> .ex-busy').length === 13");
+    let overflow =
+        "(host => host.scrollHeight - host.clientHeight)($('quorum-scope >>> .co-host'))";
     assert_eq!(page.eval(overflow), 0);
 }

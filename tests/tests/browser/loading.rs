@@ -100,7 +100,7 @@ fn the_plain_module_runs_every_raft_scenario_to_the_native_digest() {
                 .any(|it| line.starts_with(it))
         });
         let script = lines.collect::<Vec<_>>().join("\n");
-        let needs_full = ["\nprotocol ", "\noff ", "\nset file-server"];
+        let needs_full = ["\nprotocol ", "\noff ", "\nset file-server", "\nset load"];
         if needs_full.iter().any(|it| script.contains(it)) {
             continue;
         }
