@@ -109,9 +109,12 @@ impl Layout {
         for plan in plans(pixels, servers) {
             let mut layout = plan.ring(pixels, servers);
             let fits = seats::place(&mut layout, seats);
-            // A smaller ring is no cure for a stray client if its labels collide.
-            let is_clear = first_fit.is_none() || ring::is_clear(&layout);
-            if fits && is_clear && !seats::has_stray(&layout, seats) {
+            // A later plan is no cure for a stray client if it drops the servers' roles, or if its labels collide.
+            let has_roles = |it: &Self| it.servers.iter().any(|it| it.label.words != Words::Name);
+            let is_as_good = first_fit.as_ref().is_none_or(|first| {
+                has_roles(&layout) >= has_roles(first) && ring::is_clear(&layout)
+            });
+            if fits && is_as_good && !seats::has_stray(&layout, seats) {
                 return layout;
             }
             if fits && first_fit.is_none() {
