@@ -269,8 +269,10 @@ fn Actor(props: &ActorProps) -> Html {
     let (radius, label) = (props.layout.node, spot.label);
     let role = if *up { look.role } else { "crashed" };
     let badge = Some(&look.badge).filter(|it| *up && !it.is_empty());
-    let mut name = vec![id.to_string(), role.to_owned()];
+    // The name begins with the visible text, so that speech input finds the server (WCAG 2.5.3).
+    let mut name = vec![id.to_string()];
     name.extend(badge.cloned());
+    name.push(role.to_owned());
     name.extend(paused.then(|| "paused".to_owned()));
     name.extend(
         props
@@ -327,7 +329,8 @@ fn chip(badge: &str, at: Point) -> Html {
     html! {
         <g class="tally" transform={format!("translate({})", pair(at))}>
             <rect x={num(-width / 2.0).to_string()} y="-6" width={num(width).to_string()} height="12" rx="6" />
-            <text>{ badge }</text>
+            // The space keeps the badge apart from the server's name in the element's text.
+            <text>{ format!(" {badge}") }</text>
         </g>
     }
 }
