@@ -1,6 +1,5 @@
 //! `serve` as a process. The gateway's own tests cover what it serves.
 
-use std::io::{BufRead, BufReader};
 use std::process::{Command, Stdio};
 
 fn tool(arguments: &[&str]) -> Command {
@@ -13,6 +12,8 @@ fn tool(arguments: &[&str]) -> Command {
 #[test]
 #[cfg(unix)]
 fn ctrl_c_saves_a_recording_that_replays() {
+    use std::io::{BufRead, BufReader};
+
     let folder = std::path::Path::new(env!("CARGO_TARGET_TMPDIR"));
     std::fs::write(
         folder.join("faults.scope"),
