@@ -63,7 +63,8 @@ fn the_picture_of_a_load_has_room_for_13_servers() {
         Course::with(r#"<quorum-scope show="load" servers="13" height="390"></quorum-scope>"#);
     page.ask("await figure.act('load 300')");
     page.wait_until("$$('quorum-scope >>> .ex-busy').length === 13");
-    let overflow =
-        "(host => host.scrollHeight - host.clientHeight)($('quorum-scope >>> .co-host'))";
-    assert_eq!(page.eval(overflow), 0);
+    let bottom =
+        |part| format!("$$('quorum-scope >>> {part}').at(-1).getBoundingClientRect().bottom");
+    let fits = format!("{} <= {}", bottom(".ex-busy"), bottom(".room-picture"));
+    assert_eq!(page.eval(&fits), true);
 }
