@@ -10,7 +10,7 @@ use crate::time::{Duration, Time};
 
 const FAULTS: Duration = Duration::from_secs(3);
 /// Every cluster that `header` makes can serve `load 40`. The slowest commits about 75 writes a second.
-const RECOVERY: &str = "load 40\nuntil load served for 1s within 60s\n\
+const RECOVERY: &str = "load 40\nuntil load served for 1s within 30s\n\
                         load 0\nuntil not overloaded and caught up for 1s within 30s";
 /// What the operator does first, unless the clients keep a retry budget. A backlog makes even a light load time out,
 /// and the retries can then keep the service down. `overloaded` sees only the load's own requests, so the operator
