@@ -51,12 +51,12 @@ impl Course {
 
     /// Waits until an expression about the first figure holds.
     #[track_caller]
-    fn until(&self, expression: &str) {
+    pub(crate) fn until(&self, expression: &str) {
         self.wait_until(&format!("(figure => {expression})($('quorum-scope'))"));
     }
 }
 
-const ROLES: &str = "figure.view().servers.map(server => server.role)";
+pub(crate) const ROLES: &str = "figure.view().servers.map(server => server.role)";
 
 #[test]
 fn a_figure_stands_at_its_start_until_it_is_played_and_returns_there() {
@@ -207,62 +207,12 @@ servers 3
 }
 
 #[test]
-fn a_hint_waits_until_the_reader_has_begun() {
-    let page = Course::with(
-        r#"<pre><code class="language-quorumscope">show ring
-task "Crash S1."
-until S1 crashed
-hint "Click it." after 0s
-</code></pre>"#,
-    );
-    page.execute("await new Promise(done => setTimeout(done, 300))", &[]);
-    let hints = "$$('quorum-question >>> .hint').length";
-    assert_eq!(page.eval(hints), 0);
-    page.ask("figure.play()");
-    page.wait_until(&format!("{hints} === 1"));
-}
-
-#[test]
-fn a_question_is_judged_once_its_condition_has_held_for_the_whole_stretch() {
-    let page = Course::with(
-        r#"<pre><code class="language-quorumscope">show ring
-speed 1
-ask "Does the leader stay?"
-choice "Yes" if leader because "No fault."
-choice "No" if not leader because "A fault."
-until leader for 1s
-</code></pre>"#,
-    );
-    page.eval("$('quorum-question >>> li button').click()");
-    page.wait_until("$('quorum-question >>> .right') !== null");
-    assert_eq!(page.ask("figure.time >= 1000"), true);
-}
-
-#[test]
 fn a_link_closes_the_menu_of_its_figure() {
     let page = Course::with(LINKS);
     page.click("#one >>> [data-server=S2]");
     page.wait_until("$('#one >>> .menu') !== null");
     page.click("#named");
     page.wait_until("$('#one >>> .menu') === null");
-}
-
-#[test]
-fn a_wrong_step_is_commented_on_until_the_figure_starts_again() {
-    let page = Course::with(
-        r#"<pre><code class="language-quorumscope">show ring
-task "Crash S1."
-until S1 crashed
-hint "That was S2." if S2 crashed
-</code></pre>"#,
-    );
-    let hints = "$$('quorum-question >>> .hint').length";
-    page.ask("await figure.act('crash S2')");
-    page.wait_until(&format!("{hints} === 1"));
-    page.ask("await figure.act('again')");
-    page.wait_until(&format!("{hints} === 0"));
-    page.ask("await figure.act('crash S1')");
-    page.wait_until("$('quorum-question >>> .done') !== null");
 }
 
 #[test]
@@ -291,50 +241,6 @@ client A recipe lock /lock
         let page = Course::with(&figure.replace("SHOWN", shown));
         let line = page.text("quorum-scope >>> .state");
         assert!(line.starts_with(first), "{line}");
-    }
-}
-
-/// A figure whose script begins with a question, and stands where there is a leader.
-const ASKS: &str = r#"<quorum-scope show="ring" start="until leader" seed="5"><script type="text/plain">
-ask "The leader crashes. Will there be another?" choice "Yes" if leader choice "No" if no leader
-crash leader
-until leader
-</script></quorum-scope>"#;
-
-#[test]
-fn a_question_of_a_script_is_asked_at_the_start_and_judged_by_the_cluster() {
-    let page = Course::with(ASKS);
-    assert_eq!(page.ask(ROLES)[0], "leader");
-    page.see(".play:disabled");
-    page.click(".choices li:nth-child(2) button");
-    page.until("figure.playing");
-    page.ask("await figure.advance(2000)");
-    page.see(".choices li:nth-child(1) .right");
-    page.see(".choices li:nth-child(2) .wrong");
-    assert_eq!(page.text(".lesson .result"), "It came out differently.");
-}
-
-#[test]
-fn the_laboratory_asks_what_the_page_asks() {
-    let question =
-        "<pre><code class=\"language-quorumscope\">ask \"Will there be another \\\"leader\\\"?\"
-choice \"Yes\" if leader because \"Two of three are a majority.\"
-choice \"No\" if no leader
-run crash leader
-until leader</code></pre>";
-    let figure = r#"<quorum-scope show="ring" start="until leader" servers="3"></quorum-scope>"#;
-    for body in [ASKS, &format!("{figure}{question}")] {
-        let page = Course::with(body);
-        let time = page.ask("figure.time");
-        page.hover(".lab");
-        let address = page.attribute(".lab", "href").unwrap();
-        page.open(&address);
-        page.wait_until("$('quorum-scope')?.dataset.ready === ''");
-        assert_eq!(page.ask("figure.time"), time);
-        page.click(".choices li:nth-child(1) button");
-        page.ask("await figure.advance(2000)");
-        page.see(".choices .right");
-        assert_eq!(page.text(".lesson .result"), "You were right.");
     }
 }
 

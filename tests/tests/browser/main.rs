@@ -36,6 +36,7 @@ mod one_screen;
 mod packages;
 mod page;
 mod pictures;
+mod questions;
 mod raft;
 mod recipes;
 mod released;
