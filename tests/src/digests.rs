@@ -4,8 +4,10 @@ use std::fmt::Write;
 
 use quorumscope_core::digest::Digest;
 use quorumscope_core::history::Player;
+use quorumscope_core::time::Duration;
+use quorumscope_core::view::digest_of;
 
-use crate::scripts::{STORIES, STORM};
+use crate::scripts::{STORIES, STORM, Script};
 
 /// The digests as they were when behaviour was last changed on purpose.
 pub const PINNED: &str = include_str!("../digests.txt");
@@ -15,6 +17,54 @@ const EVENTS: u64 = 2_000;
 
 /// Every so many events, the digest is a line of its own, so that a difference can be placed.
 const INTERVAL: u64 = 100;
+
+/// A scenario of release 7384e89, with its name.
+macro_rules! released {
+    ($($name:literal),* $(,)?) => {
+        [$(($name, include_str!(concat!("../released/7384e89/scenarios/", $name, ".scope")))),*]
+    };
+}
+
+/// A run of every protocol, and one under load.
+pub const PROTOCOL_RUNS: [Script; 14] = released![
+    "lock-fencing",
+    "zab-leader-crash",
+    "two-phase-commit-asks-others",
+    "primary-backup",
+    "paxos-duel",
+    "token-ring",
+    "etcd-lock-needs-fence",
+    "chubby-write-waits",
+    "quorum-store-sloppy",
+    "chord-join",
+    "rpc-lost-result",
+    "cdn-ttl",
+    "mapreduce-worker-dies",
+    "retry-storm",
+];
+
+/// Each of these runs is sampled at this interval, so many times a second, for so many seconds.
+const SAMPLE_INTERVAL: Duration = Duration::from_millis(20);
+const SAMPLES_PER_SECOND: u32 = 50;
+const SECONDS: u32 = 4;
+
+/// Adds a line for each second of each protocol's run. It folds the digests that recordings hold, so a server may
+/// gain hidden state or a hidden event, but nothing that a reader sees may change.
+fn sample_protocols(lines: &mut String) {
+    lines.push_str("# run, second, digest of all visible states so far\n");
+    for (name, text) in PROTOCOL_RUNS {
+        let mut player = Player::open(text).expect("a released scenario opens");
+        let mut all = digest_of(player.world());
+        for second in 1..=SECONDS {
+            for _ in 0..SAMPLES_PER_SECOND {
+                player.go_on();
+                player.advance(SAMPLE_INTERVAL);
+                all = Digest::of(&(all, digest_of(player.world())));
+            }
+            writeln!(lines, "{name} {second}s {all}").expect("a string takes any text");
+        }
+    }
+}
 
 /// The digests of this platform: of each run, the state after every hundredth event, and at the end
 /// all states after all events folded into one.
@@ -38,5 +88,6 @@ pub fn compute() -> String {
         }
         writeln!(lines, "{name} all {all}").expect("a string takes any text");
     }
+    sample_protocols(&mut lines);
     lines
 }

@@ -1,4 +1,4 @@
-//! The samples of the release ac2cf1b, for native tests and for the page's.
+//! The samples of earlier releases, for native tests and for the page's.
 
 use std::fs;
 use std::path::PathBuf;
@@ -6,25 +6,28 @@ use std::path::PathBuf;
 use serde_json::Value;
 
 fn folder() -> PathBuf {
-    PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("released/ac2cf1b")
+    PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("released")
 }
 
-/// The text of a sample.
+/// The text of a sample, such as `ac2cf1b/figures.json`.
 pub fn read(file: &str) -> String {
     fs::read_to_string(folder().join(file)).unwrap_or_else(|error| panic!("{file}: {error}"))
 }
 
-/// The shared links, each as its path without an extension.
+/// The shared links of all releases, the oldest first. Each is its path without an extension.
 pub fn links() -> Vec<String> {
-    let entries = fs::read_dir(folder().join("links")).expect("the samples lie beside the tests");
-    let paths = entries
-        .flatten()
-        .map(|entry| format!("links/{}", entry.file_name().display()));
-    let mut links: Vec<_> = paths
-        .filter_map(|path| Some(path.strip_suffix(".url")?.to_owned()))
-        .collect();
-    links.sort();
-    assert_eq!(links.len(), 10);
+    let mut links = Vec::new();
+    for release in ["ac2cf1b", "7384e89"] {
+        let entries = fs::read_dir(folder().join(release).join("links"));
+        let paths = entries
+            .expect("the samples lie beside the tests")
+            .flatten()
+            .map(|entry| format!("{release}/links/{}", entry.file_name().display()));
+        let first = links.len();
+        links.extend(paths.filter_map(|path| Some(path.strip_suffix(".url")?.to_owned())));
+        links[first..].sort();
+    }
+    assert_eq!(links.len(), 20);
     links
 }
 
@@ -45,11 +48,21 @@ pub fn assert_state(link: &str, view: &Value) {
             "{link}: {key}"
         );
     }
-    for (place, key) in ["path", "data"].iter().enumerate() {
-        assert_eq!(
-            column(view, "znodes", key),
-            column(&state, "znodes", &place),
-            "{link}: {key}"
-        );
+    if state.get("znodes").is_some() {
+        for (place, key) in ["path", "data"].iter().enumerate() {
+            assert_eq!(
+                column(view, "znodes", key),
+                column(&state, "znodes", &place),
+                "{link}: {key}"
+            );
+        }
+    }
+    for client in state["clients"].as_array().into_iter().flatten() {
+        if let Some(outcomes) = client["outcomes"].as_array() {
+            let mut shown = view["clients"].as_array().into_iter().flatten();
+            let shown = shown.find(|shown| shown["id"] == client["id"]);
+            let shown = shown.unwrap_or_else(|| panic!("{link} lacks client {}", client["id"]));
+            assert_eq!(column(shown, "operations", &"ok"), *outcomes, "{link}");
+        }
     }
 }

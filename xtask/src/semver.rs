@@ -4,7 +4,7 @@ use anyhow::{Context, Result, ensure};
 use xtask::shell::{command, find, run};
 
 /// The last release.
-const BASELINE: &str = "ac2cf1b";
+const BASELINE: &str = "7384e89";
 
 /// The tool's version, which must be able to read this toolchain's documentation format.
 const TOOL: &str = "cargo-semver-checks@0.51.0";

@@ -28,13 +28,18 @@ fn released_links_open_in_their_state_without_a_notice() {
         page.open(&read(&format!("{link}.url")).trim().replace(HOST, &address));
         assert_opens(&page, &link);
         let state: Value = serde_json::from_str(&read(&format!("{link}.state.json"))).unwrap();
-        assert_eq!(page.ask("cluster.compared"), state["compared"], "{link}");
+        let is_compared = state["compared"] == true;
+        assert_eq!(page.ask("cluster.compared"), is_compared, "{link}");
     }
 }
 
 #[test]
 fn released_snippets_show_their_run() {
-    let link = "links/01-raft-crash";
+    assert_snippets_open("ac2cf1b/links/01-raft-crash");
+    assert_snippets_open("7384e89/links/01-etcd");
+}
+
+fn assert_snippets_open(link: &str) {
     let snippet = |ending: &str| read(&format!("{link}.{ending}")).replace(HOST, "");
     let head = r#"<!doctype html><link rel="icon" href="data:,"><script type="module" src="/quorum-scope.js"></script>"#;
     let block = snippet("md").replace(
@@ -58,7 +63,7 @@ fn released_snippets_show_their_run() {
 
 #[test]
 fn a_page_written_for_the_released_api_works() {
-    let site = Site::dist_below("", &[("/api.html", &read("callers/api.html"))]);
+    let site = Site::dist_below("", &[("/api.html", &read("ac2cf1b/callers/api.html"))]);
     let browser = Browser::start(&site);
     browser.open("api.html");
     let results = browser.eval("await results");
@@ -72,7 +77,7 @@ fn a_page_written_for_the_released_api_works() {
 
 #[test]
 fn an_old_recording_or_unworkable_settings_get_one_calm_line() {
-    let recording = read("links/01-raft-crash.scope");
+    let recording = read("ac2cf1b/links/01-raft-crash.scope");
     let unworkable = workspace().join("tests/cases/settings-that-cannot-work-still-run.scope");
     let cases = [
         (

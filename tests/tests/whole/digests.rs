@@ -4,7 +4,9 @@
 //! that is meant, `UPDATE=1 cargo test -p quorumscope-tests --test whole digests` pins the digests anew;
 //! raise `history::BEHAVIOUR` with it.
 
-use quorumscope_tests::digests::{PINNED, compute};
+use quorumscope_core::script::parse;
+use quorumscope_core::server::Protocol;
+use quorumscope_tests::digests::{PINNED, PROTOCOL_RUNS, compute};
 
 #[test]
 fn every_state_of_the_pinned_runs_is_as_it_was() {
@@ -18,4 +20,12 @@ fn every_state_of_the_pinned_runs_is_as_it_was() {
         assert_eq!(here, pinned);
     }
     assert_eq!(digests.lines().count(), PINNED.lines().count());
+}
+
+#[test]
+fn every_protocol_has_a_pinned_run() {
+    let pinned = PROTOCOL_RUNS.map(|(_, text)| parse(text).unwrap().header.protocol);
+    for (name, protocol) in Protocol::NAMES {
+        assert!(pinned.contains(&protocol), "{name}");
+    }
 }

@@ -38,7 +38,7 @@ fn released_links_replay_to_their_state() {
 fn the_digest_of_recordings_is_frozen() {
     let digest =
         |name: &String| digest_of(replayed(&read(&format!("{name}.scope"))).world()).to_string();
-    let digests: Vec<_> = links().iter().map(digest).collect();
+    let digests: Vec<_> = links().iter().take(10).map(digest).collect();
     assert_eq!(
         digests,
         [

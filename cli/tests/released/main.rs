@@ -1,0 +1,172 @@
+//! What users stored or wrote with earlier releases still works with the same result. See `tests/released/README.md`.
+
+mod ac2cf1b;
+mod v0_1_1;
+
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+use serde_json::Value;
+
+/// The samples of one release, by the name of their folder.
+#[derive(Clone, Copy)]
+struct Release(&'static str);
+
+const AC2CF1B: Release = Release("ac2cf1b");
+const V0_1_1: Release = Release("7384e89");
+
+impl Release {
+    fn folder(self) -> PathBuf {
+        let samples = Path::new(env!("CARGO_MANIFEST_DIR")).join("../tests/released");
+        samples.join(self.0)
+    }
+
+    fn read(self, file: &str) -> String {
+        fs::read_to_string(self.folder().join(file)).unwrap()
+    }
+
+    /// The files of a folder that have an extension, as paths below the release's folder.
+    fn files(self, folder: &str, extension: &str) -> Vec<String> {
+        let entries = fs::read_dir(self.folder().join(folder)).unwrap();
+        let names =
+            entries.map(|entry| format!("{folder}/{}", entry.unwrap().file_name().display()));
+        let mut names: Vec<_> = names.filter(|name| name.ends_with(extension)).collect();
+        names.sort();
+        assert!(!names.is_empty());
+        names
+    }
+
+    fn command(self, line: &str) -> Command {
+        let mut command = Command::new(env!("CARGO_BIN_EXE_quorumscope"));
+        command.args(line.split_whitespace());
+        command.current_dir(self.folder());
+        command
+    }
+
+    /// Exit code, output and error output of a command line, with a file as its last argument.
+    fn call(self, line: &str, file: Option<&Path>) -> (i32, String, String) {
+        let output = self.command(line).args(file).output().unwrap();
+        let [out, err] =
+            [output.stdout, output.stderr].map(|bytes| String::from_utf8(bytes).unwrap());
+        (output.status.code().unwrap(), out, err)
+    }
+
+    /// The output of a command line that must succeed without a warning.
+    fn tool(self, line: &str) -> String {
+        let (code, out, err) = self.call(line, None);
+        assert!(code == 0 && err.is_empty(), "{out}{err}");
+        out
+    }
+
+    /// Asserts that all scenarios pass, and that only the `corrected` ones end in another state.
+    fn assert_scenarios(self, count: usize, corrected: &[&str], release_name: &str) {
+        let scenarios = self.files("scenarios", ".scope").join(" ");
+        assert_eq!(
+            self.tool(&format!("check {scenarios}")).lines().count(),
+            count
+        );
+        let line = format!("check {scenarios} --against scenario-digests.json");
+        let (_, out, _) = self.call(&line, None);
+        let changed: Vec<_> = out
+            .lines()
+            .filter_map(|line| line.strip_prefix("failed  "))
+            .collect();
+        assert_eq!(changed, corrected, "{out}");
+        let notice = format!("release {release_name} then");
+        assert_eq!(out.matches(&notice).count(), corrected.len());
+    }
+}
+
+/// Asserts that JSON holds all that a release printed. Fields may be added, and sentences may be reworded.
+fn assert_extends(now: &Value, then: &Value, path: &str) {
+    match then {
+        Value::Object(fields) => {
+            for (key, then) in fields {
+                let path = format!("{path}.{key}");
+                assert_extends(now.get(key).expect(&path), then, &path);
+            }
+        }
+        // A reworded sentence may be cut into other parts, but it still links to all that it named.
+        Value::Array(parts) if path.rsplit('.').next() == Some("parts") => {
+            let is_link = |part: &&Value| part.as_object().is_some_and(|it| it.len() > 1);
+            for link in parts.iter().filter(is_link) {
+                assert!(now.as_array().expect(path).contains(link), "{path}: {link}");
+            }
+        }
+        Value::Array(items) => {
+            for (place, then) in items.iter().enumerate() {
+                // New invariants may stand between the released ones. The names of a scene's parts are not unique.
+                let mut all = now.as_array().expect(path).iter();
+                let now = match then.get("name").filter(|_| !path.contains(".scene.")) {
+                    Some(name) => all.find(|item| item["name"] == *name),
+                    None => all.nth(place),
+                };
+                assert_extends(now.expect(path), then, &format!("{path}[{place}]"));
+            }
+        }
+        Value::String(text) if text.contains(' ') => assert!(now.is_string(), "{path}"),
+        _ => assert_eq!(now, then, "{path}"),
+    }
+}
+
+fn json(text: &str) -> Value {
+    serde_json::from_str(text).unwrap()
+}
+
+#[test]
+fn released_examinations_keep_their_scores() {
+    for release in [AC2CF1B, V0_1_1] {
+        assert_eq!(
+            release.tool("grade examination/class.txt"),
+            release.read("examination/grade.txt")
+        );
+        assert_eq!(
+            release.tool("grade examination/class.txt --csv"),
+            release.read("examination/grade.csv")
+        );
+    }
+}
+
+#[test]
+fn released_flags_and_rules_still_exist() {
+    for release in [AC2CF1B, V0_1_1] {
+        for (file, query) in [
+            ("callers/flags.txt", "{} -h"),
+            ("callers/rules.txt", "rules {} --names"),
+        ] {
+            for line in release.read(file).lines() {
+                let (subject, names) = line.split_once(' ').unwrap();
+                let listed = release.tool(&query.replace("{}", subject));
+                for name in names.split(' ') {
+                    assert!(
+                        listed.split([' ', ',', '\n']).any(|word| word == name),
+                        "{subject} {name}"
+                    );
+                }
+            }
+        }
+    }
+}
+
+#[test]
+fn the_json_of_a_run_holds_all_that_it_held() {
+    for release in [AC2CF1B, V0_1_1] {
+        for file in release.files("callers", ".json") {
+            let script = file.replace("callers", "links").replace(".json", ".scope");
+            assert_extends(
+                &json(&release.tool(&format!("run {script} --json"))),
+                &json(&release.read(&file)),
+                &file,
+            );
+        }
+    }
+}
+
+#[test]
+fn the_version_names_the_release() {
+    assert_eq!(
+        V0_1_1.tool("--version").trim(),
+        format!("quorumscope {}", quorumscope_core::history::RELEASE)
+    );
+}

@@ -1,0 +1,197 @@
+//! The samples of release 0.1.1 (7384e89), and callers of what was new in it.
+
+use std::fs;
+use std::io::{BufRead, BufReader, Read, Write};
+use std::net::TcpStream;
+use std::path::{Path, PathBuf};
+use std::process::{Child, Stdio};
+
+use serde_json::{Value, json};
+
+use crate::{V0_1_1, assert_extends, json};
+
+/// The scenarios that meet a corrected fault.
+const CORRECTED: [&str; 0] = [];
+
+fn scratch(name: &str) -> PathBuf {
+    Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("released-{name}"))
+}
+
+#[test]
+fn released_scenarios_run_as_they_did() {
+    V0_1_1.assert_scenarios(99, &CORRECTED, "0.1.1");
+}
+
+#[test]
+fn saved_figures_and_their_answers_are_as_they_were() {
+    let links = V0_1_1.files("links", ".scope").join(" ");
+    let files = format!("course/1-sessions.md course/2-locks.md {links} serve/recording.scope");
+    let out = V0_1_1.tool(&format!("check {files} --against figures.json"));
+    let passed = out.lines().filter(|line| line.starts_with("ok"));
+    assert_eq!(passed.count(), 13, "{out}");
+}
+
+#[test]
+fn a_gradebook_keeps_its_columns() {
+    let (code, out, _) = V0_1_1.call("grade examination/gradebook.csv --keep-columns", None);
+    assert_eq!(
+        (code, out),
+        (2, V0_1_1.read("examination/gradebook-graded.csv"))
+    );
+}
+
+#[test]
+fn a_recording_of_real_clients_replays_to_their_znodes() {
+    let view = json(&V0_1_1.tool("run serve/recording.scope --json"));
+    let znodes = view["znodes"].as_array().unwrap().iter();
+    let znodes = znodes.map(|znode| json!([znode["path"], znode["data"], znode["version"]]));
+    assert_eq!(
+        znodes.collect::<Value>(),
+        json(&V0_1_1.read("serve/znodes.json"))
+    );
+}
+
+#[test]
+fn a_sweep_prints_the_rows_that_the_page_saved() {
+    let line = "sweep sweep/crash.scope downtime by servers 3 5 7 seeds 5";
+    let (code, out, _) = V0_1_1.call(line, None);
+    assert_eq!((code, out), (0, V0_1_1.read("sweep/downtime.csv")));
+}
+
+#[test]
+fn a_course_folder_builds() {
+    let [page, site] = ["page", "site"].map(scratch);
+    let _ = fs::remove_dir_all(&site);
+    fs::create_dir_all(&page).unwrap();
+    for file in ["quorum-scope.js", "present.js", "laboratory.html"] {
+        fs::write(page.join(file), "a stand-in for the built page").unwrap();
+    }
+    let mut course = V0_1_1.command("course course --page");
+    let output = course
+        .arg(&page)
+        .arg("--output")
+        .arg(&site)
+        .output()
+        .unwrap();
+    assert!(output.status.success(), "{output:?}");
+    for (file, text) in [
+        ("index.html", "Distributed Systems, week 7"),
+        ("sessions.html", "Who is still alive?"),
+        ("locks.html", "One oven, two cooks"),
+        ("img/shop.svg", "<svg"),
+    ] {
+        assert!(
+            fs::read_to_string(site.join(file)).unwrap().contains(text),
+            "{file}"
+        );
+    }
+}
+
+#[test]
+fn a_fuzz_result_merges_with_a_new_share_and_a_finding_still_fails() {
+    let share = scratch("share-1.json");
+    let line = "fuzz --seeds 0..8 --duration 1s --partition 1/2 --json";
+    fs::write(&share, V0_1_1.call(line, None).1).unwrap();
+    let (code, out, err) = V0_1_1.call("merge --json fuzz/share-0.json", Some(&share));
+    assert_eq!(
+        (code, &json(&out)["tally"]["runs"]),
+        (0, &json!(8)),
+        "{err}"
+    );
+
+    let (code, out, _) = V0_1_1.call("check fuzz/finding.scope", None);
+    assert!(code == 1 && out.contains("leader_completeness"), "{out}");
+}
+
+/// A process that ends with the test, even if an assertion fails.
+struct Serve(Child);
+
+impl Drop for Serve {
+    fn drop(&mut self) {
+        let _ = self.0.kill();
+        let _ = self.0.wait();
+    }
+}
+
+/// The first address on loopback in a line, with its port.
+fn address_in(line: &str) -> String {
+    let port = line.split_once("127.0.0.1:").unwrap().1;
+    let port: String = port.chars().take_while(char::is_ascii_digit).collect();
+    format!("127.0.0.1:{port}")
+}
+
+/// The status and the body of an answer of the control interface.
+fn request(host: &str, route: &str, token: &str, body: &str) -> (u64, String) {
+    let mut stream = TcpStream::connect(host).unwrap();
+    let head = format!(
+        "Host: {host}\r\nAuthorization: Bearer {token}\r\nContent-Length: {}",
+        body.len()
+    );
+    write!(stream, "{route} HTTP/1.0\r\n{head}\r\n\r\n{body}").unwrap();
+    let mut answer = String::new();
+    stream.read_to_string(&mut answer).unwrap();
+    let (head, body) = answer.split_once("\r\n\r\n").unwrap();
+    (head[9..12].parse().unwrap(), body.to_owned())
+}
+
+#[test]
+fn a_fixture_written_for_serve_and_its_control_interface_works() {
+    let caller = json(&V0_1_1.read("callers/serve.exchange"));
+    let text = |value: &Value| value.as_str().unwrap().to_owned();
+    let recording = scratch("recording.scope");
+    let mut command = V0_1_1.command(&text(&caller["command"]));
+    command
+        .arg(&recording)
+        .stdin(Stdio::piped())
+        .stdout(Stdio::piped())
+        .stderr(Stdio::piped());
+    let mut serve = Serve(command.spawn().unwrap());
+    let mut lines = BufReader::new(serve.0.stdout.take().unwrap())
+        .lines()
+        .map(Result::unwrap);
+
+    let hosts = lines.next().unwrap();
+    let hosts = hosts.strip_prefix("Connect to ").unwrap();
+    let mut notes = BufReader::new(serve.0.stderr.take().unwrap())
+        .lines()
+        .map(Result::unwrap);
+    let control = address_in(&notes.find(|line| line.contains("/api/run")).unwrap());
+    let token = text(&caller["token"]);
+    let (_, status) = request(&control, "GET /api/status", &token, "");
+    assert_eq!(json(&status)["hosts"], hosts);
+
+    let mut zookeeper = TcpStream::connect(address_in(hosts)).unwrap();
+    zookeeper.write_all(b"ruok").unwrap();
+    let mut answer = String::new();
+    zookeeper.read_to_string(&mut answer).unwrap();
+    assert_eq!(answer, "imok");
+
+    for exchange in caller["http"].as_array().unwrap() {
+        let route = text(&exchange["route"]);
+        let token = exchange["token"].as_str().unwrap_or(&token);
+        let (status, body) = request(
+            &control,
+            &route,
+            token,
+            exchange["body"].as_str().unwrap_or(""),
+        );
+        assert_eq!(exchange["status"], status, "{route}: {body}");
+        match exchange["contains"].as_str() {
+            Some(part) => assert!(body.contains(part), "{route}: {body}"),
+            None => assert_extends(&json(&body), &exchange["answer"], &route),
+        }
+    }
+
+    let mut console = serve.0.stdin.take().unwrap();
+    for exchange in caller["console"].as_array().unwrap() {
+        writeln!(console, "{}", text(&exchange["line"])).unwrap();
+        let answer = lines.find(|line| line.starts_with("ok: ") || line.starts_with("error: "));
+        assert!(
+            answer.unwrap().starts_with(&text(&exchange["answer"])),
+            "{exchange}"
+        );
+    }
+    drop(console);
+    assert_eq!(serve.0.wait().unwrap().code(), Some(0));
+    assert_eq!(V0_1_1.call("check", Some(&recording)).0, 0);
+}
