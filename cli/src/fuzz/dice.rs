@@ -8,6 +8,7 @@ pub(super) enum Beside {
     Settings,
     Incidents,
     Endurance,
+    Silence,
 }
 
 impl Beside {

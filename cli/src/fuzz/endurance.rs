@@ -62,7 +62,7 @@ pub(super) fn endure(trial: &mut Trial, seed: u64) -> Result<(), Failed> {
 /// have to be in it, so all clients go, and all servers become members again.
 fn settle_members(trial: &mut Trial) -> Result<(), Failed> {
     dismiss_clients(trial);
-    pass(trial, Duration::from_secs(1));
+    trial.pass(Duration::from_secs(1));
     gather(trial)?;
     wait_until(trial, ALIVE, PATIENCE)
 }
@@ -144,7 +144,7 @@ fn leader_sleeps(trial: &mut Trial) -> Result<(), Failed> {
     dismiss_clients(trial);
     trial.order("client Z kill");
     let longest_session = trial.world.settings().tick.fraction(22, 1);
-    pass(trial, longest_session);
+    trial.pass(longest_session);
     let Some(leader) = leader_of(&trial.world) else {
         return wait_until(trial, ALIVE, PATIENCE);
     };
@@ -170,9 +170,9 @@ fn leader_sleeps(trial: &mut Trial) -> Result<(), Failed> {
     wait_until(trial, settled, PATIENCE)?;
     trial.order("client Z sync /");
     trial.order("client Z children /");
-    pass(trial, Duration::from_millis(10));
+    trial.pass(Duration::from_millis(10));
     trial.order(&format!("resume {leader}"));
-    pass(trial, Duration::from_millis(20));
+    trial.pass(Duration::from_millis(20));
     trial.order("heal all");
     wait_until(trial, ALIVE, PATIENCE)
 }
@@ -181,12 +181,6 @@ fn leader_sleeps(trial: &mut Trial) -> Result<(), Failed> {
 fn last_term(trial: &Trial) -> Option<u64> {
     let servers = trial.world.nodes().iter().filter_map(Node::server);
     servers.map(|server| server.outline().term).max()
-}
-
-/// Lets so much time pass.
-fn pass(trial: &mut Trial, duration: Duration) {
-    let end = trial.world.now() + duration;
-    while trial.is_safe() && trial.event(end) {}
 }
 
 /// A server that does not lead, if there is one.

@@ -7,6 +7,7 @@
 
 mod adversary;
 mod calm;
+mod demands;
 mod dice;
 mod endurance;
 mod incidents;
@@ -23,6 +24,7 @@ mod report;
 mod result;
 mod returner;
 mod seeds;
+mod silence;
 mod small;
 mod trial;
 mod usurper;

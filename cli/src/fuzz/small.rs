@@ -6,10 +6,8 @@ use quorumscope_core::spec::Ability;
 use quorumscope_core::time::{Duration, Time};
 
 use super::calm::{self, Failed};
+use super::demands::demand;
 use super::trial::Trial;
-
-/// How long each step of the recovery may take: many times the longest backoff of a Paxos proposer.
-const RECOVERY_TIMEOUT: Duration = Duration::from_secs(60);
 
 pub(super) fn run(header: Header, duration: Duration) -> (Trial, Result<(), Failed>) {
     let script = storm(&header, header.seed, duration);
@@ -44,14 +42,8 @@ fn recover(trial: &mut Trial) -> Result<(), Failed> {
         calm::gather(trial)?;
         calm::catch_up(trial)?;
     }
-    for line in trial.world.recovery_check() {
-        if let Some(condition) = line.strip_prefix("until ") {
-            calm::wait_until(trial, condition, RECOVERY_TIMEOUT)?;
-        } else if trial.is_safe() {
-            trial.order(&line);
-        }
-    }
-    Ok(())
+    let lines = trial.world.recovery_check();
+    demand(trial, &lines)
 }
 
 #[cfg(test)]

@@ -10,7 +10,7 @@ use quorumscope_core::script::{
 use quorumscope_core::server::Server;
 use quorumscope_core::sim::World;
 use quorumscope_core::spec::Ability;
-use quorumscope_core::time::Time;
+use quorumscope_core::time::{Duration, Time};
 use quorumscope_core::view::digest_of;
 use quorumscope_core::view::{Scope, View};
 use quorumscope_core::zookeeper::Request;
@@ -97,6 +97,12 @@ impl Trial {
         self.tally.events += 1;
         self.count_leader();
         true
+    }
+
+    /// Lets so much time pass, or less if an invariant is violated.
+    pub(super) fn pass(&mut self, duration: Duration) {
+        let end = self.world.now() + duration;
+        while self.is_safe() && self.event(end) {}
     }
 
     /// Lets everything happen that is due now.
@@ -232,7 +238,6 @@ pub(super) fn shows(finding: &Finding) -> bool {
 mod tests {
     use super::*;
     use quorumscope_core::server::Protocol;
-    use quorumscope_core::time::Duration;
 
     /// Tries a random command at each of many random moments. Returns how many were refused.
     fn refused(protocol: Protocol, seed: u64) -> usize {

@@ -63,7 +63,8 @@ pub trait Program: Clone + Eq + Hash + Debug + Sized + 'static {
     /// What a reader could try next, the most instructive first.
     fn ideas(cluster: &Cluster<'_, Self>) -> Vec<Idea>;
     /// How a random run checks that the cluster works after its faults have ended: lines of the language, each a
-    /// command or `until CONDITION`. All servers are up, and all links work.
+    /// command, `wait`, `until` or `expect`. All servers are up, and all links work. The extra line `silence SERVER …`
+    /// pauses, isolates or slows one of those servers for the rest of the check.
     fn recovery_check(_cluster: &Cluster<'_, Self>) -> Vec<String> {
         Vec::new()
     }
