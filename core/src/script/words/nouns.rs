@@ -251,7 +251,9 @@ impl Cursor<'_> {
     pub(in crate::script) fn invariant(&mut self) -> Parsed<&'static str> {
         let names = self.names();
         self.read_word(Expected::Invariant, |word| {
-            let known = Monitor::every_property().find(|(property, _)| property.name == word);
+            // Several protocols may have an invariant of this name. The script's own comes first.
+            let named = Monitor::every_property().filter(|(property, _)| property.name == word);
+            let known = named.min_by_key(|(_, own)| names.bars(*own));
             let Some((Property { name: what, .. }, own)) = known else {
                 return Ok(None);
             };
