@@ -12,9 +12,8 @@ const FAULTS: Duration = Duration::from_secs(3);
 /// Every cluster that `header` makes can serve `load 40`. The slowest commits about 75 writes a second.
 const RECOVERY: &str = "load 40\nuntil load served for 1s within 30s\n\
                         load 0\nuntil not overloaded and caught up for 1s within 30s";
-/// What the operator does first, unless the clients keep a retry budget. A backlog makes even a light load time out,
-/// and the retries can then keep the service down. `overloaded` sees only the load's own requests, so the operator
-/// also leaves time for the leader's proposals and for the clients with a letter.
+/// How an operator ends a retry storm that no remedy ends. `overloaded` sees only the load's own requests, so the
+/// operator also leaves time for the leader's proposals and for the clients with a letter.
 const DRAIN: &str = "load 0\nuntil leader and not overloaded and caught up for 5s within 60s\n";
 
 fn header(seed: u64) -> String {
@@ -43,14 +42,22 @@ fn header(seed: u64) -> String {
     text
 }
 
-/// A storm, then the end of all faults, then the recovery.
-fn script_of(seed: u64) -> Script {
+/// Whether chapter 27 admits that a retry storm can last in this cluster. Either it has no remedy
+/// (`scenarios/retry-storm.scope`), or it has no retry budget and its leader is the bottleneck
+/// (`tests/cases/load-*-fails-with-a-backlog-at-the-leader.scope`).
+fn may_stay_down(header: &str) -> bool {
+    let has = |line: &&str| header.lines().any(|own| own.ends_with(line));
+    let remedies = ["retry-backoff 2s", "queue-limit 10", "drop-abandoned on"];
+    let slow_leader = ["servers 13", "message-cost 300us", "load-writes 100%"];
+    !has(&"retry-budget 10%") && (!remedies.iter().any(has) || slow_leader.iter().all(has))
+}
+
+/// A storm, then the end of all faults, then what the `operator` does, then the recovery.
+fn script_of(seed: u64, operator: &str) -> Script {
     let mut text = header(seed) + &format!("at {FAULTS} heal all\nrestart all\n");
     let header = script::parse(&text).unwrap().header;
     text.extend((1..=header.servers).map(|it| format!("disk S{it} ok\n")));
-    if !text.contains("retry-budget 10%") {
-        text += DRAIN;
-    }
+    text += operator;
     let mut script = storm(&header, seed, FAULTS);
     // Zab refuses the commands of Raft, and a script that has them could not be run again by hand.
     let is_readable = |step: &Step| {
@@ -68,8 +75,8 @@ fn script_of(seed: u64) -> Script {
 }
 
 /// Returns how many writes were confirmed to the load.
-fn check(seed: u64) -> Result<u64, String> {
-    let script = script_of(seed);
+fn check(seed: u64, operator: &str) -> Result<u64, String> {
+    let script = script_of(seed, operator);
     let mut attempt = Attempt::new(script.clone(), Time::MAX).unwrap();
     let fail = |what: &str| Err(format!("seed {seed}: {what}\n{script}"));
     if let Some(Ended::Violated(violation)) = attempt.go_on(u32::MAX) {
@@ -97,7 +104,16 @@ fn check(seed: u64) -> Result<u64, String> {
 fn check_all(seeds: Range<u64>) {
     let (mut writes, mut findings) = (0, Vec::new());
     for seed in seeds {
-        match check(seed) {
+        let outcome = check(seed, "").or_else(|finding| {
+            let is_storm =
+                finding.contains("waited 30s until load served") && may_stay_down(&header(seed));
+            if is_storm {
+                check(seed, DRAIN)
+            } else {
+                Err(finding)
+            }
+        });
+        match outcome {
             Ok(confirmed) => writes += confirmed,
             Err(finding) => findings.push(finding),
         }
@@ -115,9 +131,30 @@ fn random_runs_under_load_are_clean_and_recover() {
 /// When the faults end, the leader of 13 servers is behind with its proposals in seed 419. In seed 475, clients with a
 /// letter keep a single server busy.
 #[test]
-fn a_light_load_is_served_once_the_servers_have_worked_off_their_backlog() {
+fn a_storm_that_no_remedy_ends_is_over_once_the_operator_has_paused_the_load() {
     for seed in [419, 475] {
-        assert!(check(seed).unwrap() > 0);
+        assert!(may_stay_down(&header(seed)) && check(seed, "").is_err());
+        assert!(check(seed, DRAIN).unwrap() > 0);
+    }
+}
+
+#[test]
+fn each_remedy_ends_the_storm_of_chapter_27_without_a_pause() {
+    let storm = "until load served\nwait 1s\npause S1\npause S2\npause S3\nwait 2s\nrestart all\n\
+                 until load served for 1s within 20s";
+    for remedy in [
+        "retry-backoff 2s",
+        "retry-budget 10%",
+        "queue-limit 10",
+        "drop-abandoned on",
+    ] {
+        for writes in ["0%", "50%", "100%"] {
+            let header = "servers 3\nset request-cost 5ms\nset load 300\nset load-clients 500";
+            let text = format!("{header}\nset {remedy}\nset load-writes {writes}\n{storm}");
+            let mut attempt = Attempt::new(script::parse(&text).unwrap(), Time::MAX).unwrap();
+            assert!(matches!(attempt.go_on(u32::MAX), Some(Ended::Held)));
+            assert_eq!(attempt.failures(), [], "{remedy} with {writes} writes");
+        }
     }
 }
 

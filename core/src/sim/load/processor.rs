@@ -52,7 +52,8 @@ impl Processor {
         let Some(&Job::Load(attempt)) = self.requests.front() else {
             return None;
         };
-        let answered = self.free_at.max(now) + config.request_cost + config.latency.1;
+        let wait = self.session.expected_wait(now, attempt, config.timeout);
+        let answered = self.free_at.max(now) + config.request_cost + wait + config.latency.1;
         if self.session.is_open() && !(config.drops_abandoned && answered >= attempt.deadline) {
             return None;
         }

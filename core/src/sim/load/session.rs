@@ -43,8 +43,10 @@ pub(super) struct Session {
     /// When the connection was opened.
     since: Time,
     last_xid: i32,
-    /// The requests that the server has taken in and not answered, oldest first.
-    in_process: VecDeque<Attempt>,
+    /// The requests that the server has taken in and not answered, oldest first, each with the time of taking it in.
+    in_process: VecDeque<(Attempt, Time)>,
+    /// The longest that a request has lately been in process. Each answer lowers it by an eighth.
+    slowest: Duration,
 }
 
 /// What a frame of the server means for the load.
@@ -66,6 +68,17 @@ impl Session {
 
     pub(super) fn in_process(&self) -> usize {
         self.in_process.len()
+    }
+
+    /// How long a request will be in process, judged by those before it. A write waits for its commit, and a read for the
+    /// writes ahead of it.
+    pub(super) fn expected_wait(&self, now: Time, attempt: Attempt, timeout: Duration) -> Duration {
+        match self.in_process.front() {
+            Some((_, since)) => self.slowest.max(now.since(*since)),
+            // Only an answer can lower the estimate, so an idle session must let some write through.
+            None if attempt.is_write => self.slowest.min(timeout.fraction(1, 2)),
+            None => Duration::ZERO,
+        }
     }
 
     /// The next step towards an open session, or a ping. `opened` counts the connections of the load.
@@ -96,11 +109,11 @@ impl Session {
     }
 
     /// Hands a request to the server, if the session is open.
-    pub(super) fn send(&mut self, attempt: Attempt) -> Option<Input> {
+    pub(super) fn send(&mut self, now: Time, attempt: Attempt) -> Option<Input> {
         if !self.is_open() {
             return None;
         }
-        self.in_process.push_back(attempt);
+        self.in_process.push_back((attempt, now));
         let frame = self.request(if attempt.is_write {
             Request::Set {
                 path: PATH.into(),
@@ -124,7 +137,7 @@ impl Session {
         Some(Input::Frame { connection, frame })
     }
 
-    pub(super) fn receive(&mut self, frame: &ToClient) -> Received {
+    pub(super) fn receive(&mut self, now: Time, frame: &ToClient) -> Received {
         match frame {
             ToClient::Connected { .. } => {
                 self.state = State::Connected;
@@ -136,16 +149,20 @@ impl Session {
                 Received::Nothing
             }
             ToClient::Reply { .. } => {
-                let answered = self.in_process.pop_front();
-                answered.map_or(Received::Nothing, Received::Answer)
+                let Some((attempt, since)) = self.in_process.pop_front() else {
+                    return Received::Nothing;
+                };
+                self.slowest = self.slowest.fraction(7, 8).max(now.since(since));
+                Received::Answer(attempt)
             }
             _ => Received::Nothing,
         }
     }
 
     /// The connection is gone. Returns the requests that will get no answer.
-    pub(super) fn close(&mut self) -> VecDeque<Attempt> {
-        std::mem::take(self).in_process
+    pub(super) fn close(&mut self) -> Vec<Attempt> {
+        let lost = std::mem::take(self).in_process;
+        lost.into_iter().map(|(attempt, _)| attempt).collect()
     }
 }
 

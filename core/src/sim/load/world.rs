@@ -186,7 +186,7 @@ impl World {
         match job.flatten().map(|(_, job)| job) {
             Some(Job::Load(attempt)) => {
                 let input = self.with_load(|load, now| {
-                    let input = load.processor_mut(server).session.send(attempt);
+                    let input = load.processor_mut(server).session.send(now, attempt);
                     if input.is_none() {
                         load.reject(now, attempt);
                     }
@@ -221,7 +221,7 @@ impl Load {
             }
             Output::Frame { connection, frame } if processor.session.uses(*connection) => {
                 let was_open = processor.session.is_open();
-                let received = processor.session.receive(frame);
+                let received = processor.session.receive(now, frame);
                 if !was_open && processor.session.is_open() {
                     self.reachable.push(server);
                 }
