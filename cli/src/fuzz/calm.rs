@@ -42,10 +42,6 @@ pub(super) fn recover(trial: &mut Trial) -> Result<(), Failed> {
     for step in [gather, catch_up] {
         if step(trial).is_err() {
             dismiss_clients(trial);
-            // A forwarded request dies with its connection. Without connections, a server repeats it until it restarts.
-            if !trial.world.settings().protocol.traits().connections {
-                restart_servers(trial);
-            }
             step(trial)?;
         }
     }
@@ -124,15 +120,6 @@ pub(super) fn dismiss_clients(trial: &mut Trial) {
         let action = ClientAction::Kill;
         trial.command(&Command::Client { client, action });
     }
-}
-
-/// With a restart of every server goes what clients that are gone had asked for and no log holds yet.
-fn restart_servers(trial: &mut Trial) {
-    for number in 1..=trial.world.servers() {
-        let server = ServerId::new(number).into();
-        trial.command(&Command::Crash { server, keep: None });
-    }
-    trial.command(&Command::RestartAll);
 }
 
 /// The client that comes when the cluster lives.

@@ -2,6 +2,7 @@
 //! server restarts or is lost, disks are slow. Its clients are served all the same.
 
 use quorumscope_core::ids::ServerId;
+use quorumscope_core::raft::PreVote;
 use quorumscope_core::sim::Node;
 use quorumscope_core::spec::Ability;
 use quorumscope_core::time::Duration;
@@ -10,6 +11,7 @@ use quorumscope_core::view::leader_of;
 use super::calm::{
     ALIVE, Failed, PATIENCE, ask, dismiss_clients, gather, serve, settle_sessions, wait_until,
 };
+use super::demands::demand;
 use super::dice::{Beside, Dice};
 use super::trial::Trial;
 
@@ -26,6 +28,9 @@ const FAILS: [&str; 2] = [
     "client Z multi [ create /half-done | delete /nobody ]",
     "client Z idle and client Z answered NONODE",
 ];
+
+/// A cluster whose every server has gone through more terms than this has been disrupted, not merely re-elected.
+const DISRUPTED_TERMS: u64 = 10;
 
 /// Lays one burden on the cluster. What did not come about is the error.
 pub(super) fn endure(trial: &mut Trial, seed: u64) -> Result<(), Failed> {
@@ -55,7 +60,43 @@ pub(super) fn endure(trial: &mut Trial, seed: u64) -> Result<(), Failed> {
         Burden::ServerLost => server_lost(trial, &mut dice),
         Burden::SlowDisks => slow_disks(trial, &mut dice),
         Burden::LeaderSleeps => leader_sleeps(trial),
+    }?;
+    if trial.world.servers() > 2 {
+        server_falls_silent(trial, &mut dice)?;
     }
+    Ok(())
+}
+
+/// A client keeps its session and its lock while one server is silent, and is then served again.
+fn server_falls_silent(trial: &mut Trial, dice: &mut Dice) -> Result<(), Failed> {
+    dismiss_clients(trial);
+    trial.order("client Z kill");
+    settle_sessions(trial);
+    wait_until(trial, ALIVE, PATIENCE)?;
+    let follower = any_follower(trial, dice).to_string();
+    let settings = trial.world.settings();
+    // Without check-quorum, a Raft leader that is cut off keeps its clients while their sessions expire elsewhere
+    // (dissertation §6.2; `tests/cases/silent-leader-keeps-its-client-without-check-quorum.scope`).
+    let leader_steps_down = !settings.protocol.runs_raft() || settings.raft.check_quorum;
+    let is_at_leader = dice.percent(50) && leader_steps_down;
+    let seat = if is_at_leader { "leader" } else { &follower };
+    let lines = [
+        &format!("client Z open {seat} timeout 2s"),
+        "client Z recipe lock /silence",
+        "until client Z holds /silence and client Z idle",
+        &format!("silence leader {follower}"),
+        "wait 4s",
+        "until client Z holds /silence within 20s",
+        "client Z create /silence/after sequential",
+        "until client Z idle within 20s",
+    ];
+    let has_pre_vote = !settings.protocol.runs_raft() || settings.raft.pre_vote != PreVote::Off;
+    let term = last_term(trial).unwrap_or(0);
+    let outcome = demand(trial, &lines.map(str::to_owned));
+    // Without pre-vote, a Raft follower on slow links deposes one leader after another (dissertation §9.6;
+    // `tests/cases/slow-follower-deposes-every-leader-without-pre-vote.scope`).
+    let is_disrupted = !has_pre_vote && lowest_term(trial) > term + DISRUPTED_TERMS;
+    if is_disrupted { Ok(()) } else { outcome }
 }
 
 /// What a client asked for while there were faults may still change the ensemble. The servers that are burdened
@@ -181,6 +222,15 @@ fn leader_sleeps(trial: &mut Trial) -> Result<(), Failed> {
 fn last_term(trial: &Trial) -> Option<u64> {
     let servers = trial.world.nodes().iter().filter_map(Node::server);
     servers.map(|server| server.outline().term).max()
+}
+
+/// The lowest term among the running servers.
+fn lowest_term(trial: &Trial) -> u64 {
+    let servers = trial.world.nodes().iter().filter_map(Node::server);
+    servers
+        .map(|server| server.outline().term)
+        .min()
+        .unwrap_or(0)
 }
 
 /// A server that does not lead, if there is one.

@@ -1,4 +1,4 @@
-//! A thousand random runs: none breaks a promise, and each rule that is switched off is missed.
+//! Random runs: none breaks a promise, and each rule that is switched off is missed.
 
 use quorumscope_cli::fuzz::{Finding, Options, run_seeds};
 use quorumscope_cli::{Finished, run_to_end};
@@ -14,20 +14,31 @@ const STRIDE: usize = 8;
 
 #[test]
 #[ignore = "a long search: cargo xtask test --all"]
-fn in_a_thousand_random_runs_every_promise_is_kept() {
-    let options = Options {
-        duration: Duration::from_secs(5),
-        ..Options::default()
-    };
-    let summary = run_seeds(0..1_000, &options, false, |_| {});
-    assert_eq!(summary.findings.into_values().next(), None);
-    // The runs were worth something: leaders came and went, and entries were committed.
-    let tally = summary.tally;
-    assert_eq!(tally.runs, 1_000);
-    assert!(tally.leaders > 5_000, "{tally:?}");
-    assert!(tally.entries > 20_000, "{tally:?}");
-    assert!(tally.recipes > 1_000, "{tally:?}");
-    assert!(tally.undecided < 5, "{tally:?}");
+fn two_thousand_random_runs_of_every_protocol_are_clean_and_recover() {
+    for (name, protocol) in Protocol::NAMES {
+        let options = Options {
+            protocol,
+            ..Options::default()
+        };
+        let summary = run_seeds(0..2_000, &options, false, |_| {});
+        assert_eq!(summary.findings.into_values().next(), None, "{name}");
+        // The runs were worth something: faults struck, leaders came and went, and entries were committed.
+        let tally = summary.tally;
+        assert!(
+            tally.runs == 2_000 && tally.commands > 20_000,
+            "{name}: {tally:?}"
+        );
+        if matches!(protocol, Protocol::Raft | Protocol::Zab) {
+            assert!(
+                tally.leaders > 10_000 && tally.entries > 100_000,
+                "{name}: {tally:?}"
+            );
+            assert!(
+                tally.recipes > 2_000 && tally.undecided < 10,
+                "{name}: {tally:?}"
+            );
+        }
+    }
 }
 
 #[test]
@@ -63,22 +74,6 @@ fn a_cluster_that_recovers_slowly_for_a_good_reason_is_not_called_stuck() {
         let outcome = quorumscope_cli::fuzz::run_seed(seed, &Options::default());
         assert_eq!(outcome.finding.map(|it| it.what), None, "{reason}");
     }
-}
-
-#[test]
-#[ignore = "a long search: cargo xtask test --all"]
-fn in_two_hundred_random_runs_of_zab_every_promise_is_kept() {
-    let options = Options {
-        protocol: Protocol::Zab,
-        duration: Duration::from_secs(6),
-        ..Options::default()
-    };
-    let summary = run_seeds(0..200, &options, false, |_| {});
-    assert_eq!(summary.findings.into_values().next(), None);
-    let tally = summary.tally;
-    assert!(tally.leaders > 1_000, "{tally:?}");
-    assert!(tally.entries > 10_000, "{tally:?}");
-    assert!(tally.recipes > 200, "{tally:?}");
 }
 
 /// The first of so many runs without a rule that violates each of the invariants that are said to

@@ -260,6 +260,13 @@ impl Program for Server {
             .iter()
             .map(|id| format!("until {id} learned"))
             .collect();
+        // With one of three or more servers silent, S1 still has a majority.
+        if let [_, _, .., last] = &cluster.seats[..] {
+            lines.push(format!("silence {}", last.id));
+            let decide = ["request S1 propose-blue", "until S1 learned"];
+            let mend = ["restart all", "heal all", "network normal"];
+            lines.extend(decide.into_iter().chain(mend).map(str::to_owned));
+        }
         for seat in &cluster.seats {
             lines.push(format!("request {} propose-blue", seat.id));
             lines.push(format!("until {} learned", seat.id));

@@ -201,6 +201,12 @@ impl Program for Server {
         lines.push(format!(
             "until (S1 primary and S2 backup) or (S2 primary and S1 backup){excuse}"
         ));
+        // One copy falls silent, and the other sells the next ticket.
+        lines.push("silence S1 S2".to_owned());
+        for (client, _) in &cluster.clients {
+            lines.push(format!("request {client} buy"));
+            lines.push(format!("until {client} idle{excuse}"));
+        }
         lines
     }
 }
