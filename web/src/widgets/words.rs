@@ -3,7 +3,7 @@
 
 use quorumscope_core::script::Protocol;
 use quorumscope_core::spec::Ability;
-use quorumscope_core::view::{Piece, Reader};
+use quorumscope_core::view::{Piece, Reader, meaning_of};
 use web_sys::HtmlElement;
 use yew::prelude::*;
 
@@ -69,10 +69,31 @@ pub(crate) fn under(protocol: Protocol, content: Html) -> Html {
     html! { <ContextProvider<Protocol> context={protocol}>{ content }</ContextProvider<Protocol>> }
 }
 
-/// A word of the glossary. Systems without a leader use words such as "commit" in another sense, so there it is plain text.
+/// Whether the glossary's sense of a word is the protocol's. Systems without a leader use even "commit" in another sense.
+fn is_meant(protocol: Protocol, meaning: &str) -> bool {
+    let is_among = |words: &[&str]| words.iter().any(|word| meaning_of(word) == Some(meaning));
+    if is_among(&["proposal"]) {
+        protocol == Protocol::Zab
+    } else if is_among(&["container", "ephemeral", "sequential", "sync", "version"]) {
+        protocol.has(Ability::Znodes)
+    } else if is_among(&[
+        "acknowledgement",
+        "commit",
+        "learner",
+        "term",
+        "vote",
+        "watch",
+    ]) {
+        protocol.has(Ability::Leader) && !protocol.has(Ability::Slots)
+    } else {
+        protocol.has(Ability::Leader)
+    }
+}
+
+/// A word of the glossary, or plain text where the protocol uses the word in another sense.
 #[function_component]
 fn GlossaryTerm(props: &TermProps) -> Html {
-    if use_context::<Protocol>().is_some_and(|it| !it.has(Ability::Leader)) {
+    if use_context::<Protocol>().is_some_and(|protocol| !is_meant(protocol, &props.meaning)) {
         return html! { { &props.word } };
     }
     html! { <Term ..props.clone() /> }
@@ -144,4 +165,29 @@ fn place(tip: &HtmlElement) {
     // These are valid values of these properties.
     let _ = style.set_property("left", &length(left - own.left()));
     let _ = style.set_property("top", &length(top - own.top()));
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_word_is_explained_only_in_the_sense_of_its_protocol() {
+        for (protocol, explained, plain) in [
+            ("zab", "proposes acknowledged ephemeral", ""),
+            ("raft", "acknowledged ephemeral", "proposes"),
+            ("etcd", "acknowledged watch lease", "version proposes"),
+            (
+                "chubby",
+                "jeopardy lease",
+                "proposes acknowledged ephemeral",
+            ),
+            ("2pc", "", "commit log"),
+        ] {
+            let protocol = Protocol::of_name(protocol).unwrap();
+            let is_explained = |word| is_meant(protocol, meaning_of(word).unwrap());
+            assert!(explained.split_whitespace().all(is_explained), "{protocol}");
+            assert!(!plain.split_whitespace().any(is_explained), "{protocol}");
+        }
+    }
 }

@@ -51,6 +51,17 @@ fn waits(
     let hitch = hitch(ground, id, server);
     match client.state() {
         State::Expired | State::Closed | State::AuthFailed => None,
+        State::Disconnected | State::Connecting if is_turned_away(ground, id, client) => {
+            let parts = words![
+                id,
+                " cannot connect: it has seen a newer state than ",
+                server,
+                " has, so ",
+                server,
+                " refuses it."
+            ];
+            Some((Urgency::Notable, parts))
+        }
         State::Disconnected => {
             let parts = words![id, " is not connected. It will try ", server, " next."];
             Some((Urgency::Passing, parts))
@@ -74,6 +85,24 @@ fn waits(
             })
         }
     }
+}
+
+/// Whether a client's next server has a leader, yet refuses the client because it is behind, and cannot catch up now.
+fn is_turned_away(ground: Ground<'_>, id: ClientId, client: &Client) -> bool {
+    let next = client.server();
+    let Some(server) = ground
+        .server(next)
+        .filter(|_| hitch(ground, id, next).is_none())
+    else {
+        return false;
+    };
+    let is_ahead = |server: &Server| server.service().last_zxid() < client.last_zxid();
+    let will_catch_up = |leader| {
+        ground.obstacle(leader, next).is_none() && !ground.server(leader).is_some_and(is_ahead)
+    };
+    server.service().rules().refuse_client_ahead
+        && is_ahead(server)
+        && server.leader().is_some_and(|leader| !will_catch_up(leader))
 }
 
 /// `create /app`.

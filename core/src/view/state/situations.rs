@@ -47,6 +47,23 @@ fn with<'a>(lines: &[&'a str]) -> Vec<&'a str> {
 }
 
 #[test]
+fn a_client_that_is_ahead_of_its_server_is_said_to_be_refused() {
+    let lines = [
+        "timeout S1",
+        "until S1 leader and caught up",
+        "client A open S1 timeout 2s",
+        "until client A idle and caught up",
+        "cut S1 S3",
+        "client A create /app",
+        "until client A idle",
+        "client A servers S3",
+        "wait 20ms",
+    ];
+    let expected = "A cannot connect: it has seen a newer state than S3 has, so S3 refuses it.";
+    among("servers 3", &lines, expected);
+}
+
+#[test]
 fn a_cluster_without_a_leader_says_who_tries_next_and_when() {
     let next = "No leader yet. S3 will stand for election in 40 ms.";
     first(RAFT, &[], next);

@@ -68,6 +68,9 @@ pub fn suggestions_of(world: &World) -> Vec<Suggestion> {
         .into_iter()
         .chain(super::file_server::ideas(&world));
     let ideas = ideas.chain(ideas::of(&world));
+    // Several sources may propose the same act under different labels.
+    let mut lines = BTreeSet::new();
+    let ideas = ideas.filter(|idea| lines.insert(idea.line.clone()));
     ideas.filter(makes_news).take(MOST).collect()
 }
 
