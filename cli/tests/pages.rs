@@ -271,3 +271,48 @@ fn figures_that_run_differently_than_when_they_were_saved_are_named() {
     std::fs::write(file, text.replace("servers 3", "servers 5")).unwrap();
     assert_eq!(check(&[file, "--against", record]).1, Some(0));
 }
+
+#[test]
+fn lines_that_would_never_run_get_a_warning_at_their_place() {
+    let figure =
+        "```quorumscope\nid f\nstart until leader\n\nuntil leader\nclient A create /app\n```\n\n";
+    let ask =
+        "```quorumscope\nask \"Up?\"\nchoice \"Yes\" if S3 up\nchoice \"No\" if S3 crashed\nin f\n";
+    let script = "<script type=\"text/plain\">crash S1</script>";
+    page("never-run", "run.scope", "servers 3");
+    for (text, warning) in [
+        (
+            format!("{figure}{ask}run crash S3\n```"),
+            ":14:5: warning: `crash S3` cancels `client A create /app`,",
+        ),
+        (
+            format!("{figure}[Crash](<#f: crash S3>)"),
+            ":9:14: warning: `crash S3` cancels `client A create /app`,",
+        ),
+        (
+            format!("{figure}```quorumscope\ntask \"Crash S3.\"\nuntil S3 crashed\n```"),
+            "warning: the reader's first act cancels `client A create /app`,",
+        ),
+        (
+            format!("{figure}{ask}crash S3\n```"),
+            ":14:1: warning: these lines never run in the figure `f`",
+        ),
+        (
+            format!("{figure}{ask}rnu crash S3\n```"),
+            ":14:1: warning: a question about the figure `f` ignores this line",
+        ),
+        (
+            "```quorumscope\nsrc run.scope\n\ncrash S1\n```".to_owned(),
+            ":4:1: warning: these lines never run, because the figure takes",
+        ),
+        (
+            format!("<quorum-scope>\n{script}\n{script}\n</quorum-scope>"),
+            ":3:27: warning: these lines never run, because a figure reads",
+        ),
+    ] {
+        let file = page("never-run", "page.md", &text);
+        let (said, code) = check(&[file.to_str().unwrap()]);
+        assert!(said.contains(warning) && code == Some(0), "{said}");
+        assert_eq!(said.matches("warning").count(), 1, "{said}");
+    }
+}

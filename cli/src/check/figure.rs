@@ -80,6 +80,11 @@ pub(super) fn run(
     let fetched = figure
         .setting("src")
         .map(|src| fetched(src, folder, mistakes));
+    if figure.setting("src").is_some() && !figure.script.text().trim().is_empty() {
+        let what = "warning: these lines never run, because the figure takes its script from `src`. Move them into that file.";
+        let at = figure.script.trimmed().start();
+        remarks.warnings.push(Mistake::new(at, what));
+    }
     let script = match &fetched {
         Some(fetched) => fetched.as_ref()?,
         None => &figure.script,

@@ -3,6 +3,7 @@
 use std::collections::HashMap;
 use std::path::Path;
 
+use quorumscope_core::history::Player;
 use quorumscope_core::script::nearest;
 
 use super::changes::Ran;
@@ -40,11 +41,14 @@ pub(super) fn check(file: &Path, text: &str, format: Format) -> Checked {
         mistakes.extend(wrong.map(|(at, what)| Mistake::new(at, what)));
         from = length;
     }
-    let document = Document::read(&text[from..], from, format);
+    let (document, ignored) = Document::read_with_warnings(&text[from..], from, format);
     mistakes.extend(document.mistakes.iter().cloned());
     mistakes.extend(repeated_names(&document, text));
     let mut runs = Vec::new();
-    let mut remarks = Remarks::default();
+    let mut remarks = Remarks {
+        warnings: ignored,
+        ..Remarks::default()
+    };
     for figure in &document.figures {
         runs.push(figure::run(figure, folder, &mut mistakes, &mut remarks));
     }
@@ -54,6 +58,7 @@ pub(super) fn check(file: &Path, text: &str, format: Format) -> Checked {
         Mistake::new(*at, format!("right is {right}"))
     });
     remarks.warnings.extend(command_warnings(&document, &runs));
+    remarks.warnings.extend(cancelling_tasks(&document, &runs));
     let notes = remarks.warnings.into_iter().chain(notes).collect();
     let ran = record(&document, &runs, &judged);
     let moments = runs.iter().enumerate().map(|(place, runs)| {
@@ -93,8 +98,12 @@ fn command_warnings(document: &Document, runs: &[Option<Runs>]) -> Vec<Mistake> 
         let mut run = runs.start.clone();
         for line in lines {
             let known = run.located_warnings().to_vec();
+            let had_left = !run.skipped_commands().is_empty();
             // A line that cannot run is reported where links and questions are judged.
             let _ = run.run(line.text());
+            if !had_left {
+                warnings.extend(cancelled(&run, line.start(), &format!("`{}`", line.text())));
+            }
             let new = run
                 .located_warnings()
                 .iter()
@@ -104,6 +113,37 @@ fn command_warnings(document: &Document, runs: &[Option<Runs>]) -> Vec<Mistake> 
         }
     }
     warnings
+}
+
+/// A warning for each task without a solution whose figure starts before its script has given all its commands.
+fn cancelling_tasks(document: &Document, runs: &[Option<Runs>]) -> Vec<Mistake> {
+    let tasks = document.questions.iter();
+    let tasks = tasks.filter(|(asked, _)| asked.is_task && asked.runs.is_empty());
+    let warnings = tasks.filter_map(|(task, own)| {
+        let named = task.figure.as_ref().map(Passage::text);
+        let figure = own.or_else(|| document.figure_for(task.at, named))?;
+        let mut run = runs[figure].as_ref()?.start.clone();
+        run.fork(String::new()).ok()?;
+        cancelled(&run, task.at, "the reader's first act")
+    });
+    warnings.collect()
+}
+
+/// The warning that `act` has cancelled commands of the figure's script, if it has.
+fn cancelled(run: &Player, at: usize, act: &str) -> Option<Mistake> {
+    let skipped = run.skipped_commands();
+    let more = match skipped.len() {
+        0 => return None,
+        1 => String::new(),
+        2 => " and the command after it".to_owned(),
+        count => format!(" and the {} commands after it", count - 1),
+    };
+    let what = format!(
+        "warning: {act} cancels `{}`{more}, because the figure starts before its script has finished. \
+         Choose a later `start`, or give these commands in `run` lines.",
+        skipped[0]
+    );
+    Some(Mistake::new(at, what))
 }
 
 /// How the figures ran.

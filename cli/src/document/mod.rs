@@ -23,6 +23,9 @@ use quorumscope_core::script::{FORMS, is_invisible, nearest};
 /// The language of a fenced block that becomes a figure.
 const LANGUAGE: &str = "quorumscope";
 
+/// Marks those mistakes that only are warnings, while a page is being read.
+const WARNING: &str = "warning: ";
+
 /// The classes by which renderers mark the language of a block.
 const CLASSES: [&str; 4] = [
     "language-quorumscope",
@@ -106,6 +109,15 @@ pub struct Document {
 impl Document {
     /// Reads a page, or the part of one that begins at the byte `from`.
     pub fn read(text: &str, from: usize, format: Format) -> Self {
+        Self::read_with_warnings(text, from, format).0
+    }
+
+    /// The same, with a warning for each line that the page would ignore.
+    pub(crate) fn read_with_warnings(
+        text: &str,
+        from: usize,
+        format: Format,
+    ) -> (Self, Vec<Mistake>) {
         let mut document = Self::default();
         let page = match format {
             Format::Markdown => markdown::to_html(text, from, &mut document.mistakes),
@@ -123,7 +135,18 @@ impl Document {
                 Token::End { .. } => {}
             }
         }
-        document
+        let is_warning = |mistake: &mut Mistake| mistake.what.starts_with(WARNING);
+        let warnings = document.mistakes.extract_if(.., is_warning).collect();
+        (document, warnings)
+    }
+
+    /// Adds a warning about a passage, unless the passage is empty.
+    fn warn(&mut self, passage: &Passage, what: &str) {
+        if !passage.text().trim().is_empty() {
+            let at = passage.trimmed().start();
+            self.mistakes
+                .push(Mistake::new(at, format!("{WARNING}{what}")));
+        }
     }
 
     /// The figure that a link or a question at a place of the file means: the one that it names, or else the last
@@ -234,6 +257,22 @@ impl Document {
         let is_about_another = question.as_ref().is_some_and(|question| {
             !has_script && (question.figure.is_some() || block.options.is_empty())
         });
+        if let Some(named) = question.as_ref().and_then(|asked| asked.figure.as_ref()) {
+            let figure = named.text();
+            if has_script {
+                let what = format!(
+                    "these lines never run in the figure `{figure}`: they make a new figure. Put `run` before each line, and no empty line above them."
+                );
+                self.warn(&block.script, &what);
+            } else {
+                for line in &block.options {
+                    let what = format!(
+                        "a question about the figure `{figure}` ignores this line. For a command, put `run` before it."
+                    );
+                    self.warn(&Passage::new(&line.word, line.at), &what);
+                }
+            }
+        }
         let own = (!is_about_another).then_some(self.figures.len());
         if own.is_some() {
             let options = block.options.into_iter();
@@ -268,6 +307,7 @@ impl Document {
             "br",
             "figcaption",
         ];
+        const BESIDE_SCRIPT: &str = "these lines never run, because a figure reads only its first <script>. Move them there.";
         let mut script = None;
         let mut is_closed = false;
         let mut written = Passage::new("", at);
@@ -281,7 +321,10 @@ impl Document {
                 Token::Text(text) => written.push_part(&text, 0..text.text().len()),
                 Token::Start { name, .. } if matches!(&*name, "script" | "pre" | "template") => {
                     let text = text_within(&name, rest);
-                    script.get_or_insert(text);
+                    match script {
+                        None => script = Some(text),
+                        Some(_) => self.warn(&text, BESIDE_SCRIPT),
+                    }
                 }
                 Token::Start {
                     name, attributes, ..
@@ -307,6 +350,9 @@ impl Document {
         if !is_closed {
             let what = "This figure is never closed, so the rest of the page belongs to it. Write </quorum-scope> after it.";
             self.mistakes.push(Mistake::new(at, what));
+        }
+        if script.is_some() {
+            self.warn(&written, BESIDE_SCRIPT);
         }
         let script = script.unwrap_or(written).trimmed();
         let lines = script.lines();

@@ -507,6 +507,17 @@ impl Player {
         self.branch().program.rest(self.end())
     }
 
+    /// The commands that the opened script had yet to give when the reader left it for this branch.
+    pub fn skipped_commands(&self) -> Vec<Command> {
+        let script = &self.branches[0];
+        let rest = script.program.rest(script.frontier.now()).into_iter();
+        let commands = rest.filter_map(|step| match step {
+            Step::Command { command, .. } if self.current != 0 => Some(command),
+            _ => None,
+        });
+        commands.collect()
+    }
+
     /// What a lesson has said up to now, oldest first.
     pub fn notes(&self) -> impl Iterator<Item = &Note> {
         let now = self.now();

@@ -339,7 +339,8 @@ impl Model {
             .player
             .release_notice()
             .into_iter()
-            .chain(self.player.warnings());
+            .chain(self.player.warnings())
+            .chain(self.skipped_script());
         all.filter(|line| !self.dismissed.contains(line)).collect()
     }
 

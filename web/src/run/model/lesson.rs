@@ -25,6 +25,15 @@ impl Model {
         self.play();
     }
 
+    /// Says that the reader's act has cancelled the rest of the script. A lesson's own panel says that, too.
+    pub(super) fn skipped_script(&self) -> Option<String> {
+        let skipped = self.player.skipped_commands();
+        let first = skipped.first().filter(|_| self.player.lesson().is_none())?;
+        Some(format!(
+            "You acted before the script had finished, so it stops before “{first}”. Start again to see the rest."
+        ))
+    }
+
     /// The run up to now with what its reader has yet to be told and asked: by the rest of its own
     /// script, and by the page, whose questions are lines of the language with an empty line between
     /// two. Also when the run is now. None if there is nothing of that kind.
@@ -89,6 +98,19 @@ mod tests {
             .advance(quorumscope_core::time::Duration::from_secs(5));
         let made = there.player().prediction().unwrap();
         assert_eq!(made.verdict.unwrap().right, [true, false]);
+    }
+
+    #[test]
+    fn an_act_that_cancels_commands_of_the_script_says_so() {
+        let mut model = Model::open("until leader\nclient A create /app\nwait 1s", &[]);
+        model.begin_at("until leader");
+        assert_eq!(model.warnings(), [""; 0]);
+        model.run("crash S3").unwrap();
+        assert!(model.warnings()[0].contains("before “client A create /app”"));
+        model.again();
+        model.run("wait 10ms").unwrap();
+        model.run("crash S3").unwrap();
+        assert_eq!(model.warnings(), [""; 0]);
     }
 
     #[test]
