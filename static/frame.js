@@ -2,4 +2,5 @@
 const figure = document.querySelector("quorum-scope");
 const tell = () => parent !== window && parent.postMessage({ source: "quorum-scope", height: Math.ceil(figure.wantedHeight) }, "*");
 new ResizeObserver(tell).observe(figure);
-figure.addEventListener("quorum-ready", tell);
+// A listener for the element's event would make a plain figure download the full module.
+new MutationObserver(tell).observe(figure, { attributeFilter: ["ready"] });

@@ -56,6 +56,10 @@ export class QuorumScope extends HTMLElement {
   #module;
   #mounted;
   #ready;
+  // Whether the page has a listener for `quorum-ready` on this element.
+  #isAwaited = false;
+  // The resolvers of the promises that `started` has handed out.
+  #starters = [];
   // The reader's last click on the still picture, as a function that repeats it.
   #click;
   // Calls that wait for the full module, and the attempt to fetch it, which resolves even if it fails.
@@ -85,8 +89,15 @@ export class QuorumScope extends HTMLElement {
     waitForHands(shadow);
     containKeys(shadow);
     aliasEvents(this);
+    // The alias's own listener does not count.
+    this.#isAwaited = false;
     // Some browsers forget where the page was scrolled to.
     this.addEventListener("fullscreenchange", () => document.fullscreenElement || this.scrollIntoView({ block: "nearest" }));
+  }
+
+  addEventListener(type, ...rest) {
+    this.#isAwaited ||= type === "quorum-ready" || type === "ready";
+    super.addEventListener(type, ...rest);
   }
 
   connectedCallback() {
@@ -154,7 +165,7 @@ export class QuorumScope extends HTMLElement {
   // Like `ready`, but fetches nothing that the run does not need, and waits through failed downloads.
   get started() {
     if (this.dataset.ready !== undefined) return Promise.resolve(this);
-    return new Promise((done) => this.addEventListener("quorum-ready", () => done(this), { once: true }));
+    return new Promise((done) => this.#starters.push(done));
   }
 
   // Runs a line of the command language; returns what was done. Throws when it cannot be done.
@@ -326,7 +337,8 @@ export class QuorumScope extends HTMLElement {
     this.#showStill(settings.get("servers"));
     const fragment = this.#isPage ? location.hash : "";
     const script = await this.#text(settings.get("src"), replaced);
-    const module = await load(settingsNeedFull(settings) || scriptNeedsFull(script.text) || (await fragmentNeedsFull(fragment)));
+    const needsFull = settingsNeedFull(settings) || scriptNeedsFull(script.text) || (await fragmentNeedsFull(fragment));
+    const module = await load(needsFull || this.#isAwaited);
     if (this.#mounting === mounting) {
       await this.#draw(module, script.text, fragment, settings.get("show") ?? "", settings.get("start") ?? "", this.#header(settings));
       await picture();
@@ -343,8 +355,15 @@ export class QuorumScope extends HTMLElement {
     this.#click?.();
     this.#click = undefined;
     this.#adapt();
-    this.dispatchEvent(new CustomEvent("quorum-ready", { bubbles: true }));
+    for (const done of this.#starters.splice(0)) done(this);
+    this.#announce(mounting);
     return this;
+  }
+
+  // A listener that came after the choice of the module still gets the full one first.
+  async #announce(mounting) {
+    if (this.#isAwaited && !this.#isFull) await this.#upgrade();
+    if (this.#mounting === mounting) this.dispatchEvent(new CustomEvent("quorum-ready", { bubbles: true }));
   }
 
   // Until it runs, a figure shows the picture that its page has of it, and remembers a click on it.

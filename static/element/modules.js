@@ -2,6 +2,7 @@
 // share each of them.
 
 import { HAS_PLAIN_MODULE, instantiate } from "./files.js";
+import { pageAwaitsReady } from "./listeners.js";
 import { normalize } from "./typography.js";
 
 // The words of `show` that the plain module can draw.
@@ -71,5 +72,6 @@ export async function load(needsFull) {
       setTimeout(done, GRACE);
     });
   }
-  return download(downloads.full && !downloads.plain ? "full" : "plain");
+  const isAwaited = await pageAwaitsReady();
+  return download(isAwaited || (downloads.full && !downloads.plain) ? "full" : "plain");
 }

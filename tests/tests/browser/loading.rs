@@ -246,3 +246,47 @@ fn a_script_that_awaits_ready_downloads_only_the_full_module() {
     browser.wait_until("window.done");
     assert_eq!(downloads(&browser, ".wasm"), json!([FULL]));
 }
+
+/// What a page written for ac2cf1b does once the servers run.
+const LISTENER: &str = r#"() => {
+    try { figure.load("protocol zab\nnonsense") } catch { window.threw = true }
+    figure.load("protocol zab\nservers 3");
+    window.protocol = figure.view().protocol;
+}"#;
+
+#[test]
+fn a_page_that_waits_for_the_event_can_load_any_protocol_at_once() {
+    let listen = |target| format!("{target}.addEventListener('quorum-ready', {LISTENER})");
+    let on_figure = listen("figure");
+    // The name is hidden from a reader of the text, so only the element can notice this listener.
+    let disguised = on_figure.replace("'quorum-ready'", "['quorum', 'ready'].join('-')");
+    for script in [
+        format!("<script>{on_figure}</script>"),
+        format!("<script>{}</script>", listen("document")),
+        format!("<script type=module>{disguised}</script>"),
+        "<script src=host.js></script>".to_owned(),
+        "<script type=module>import './host.js'</script>".to_owned(),
+    ] {
+        let head = "<!doctype html><link rel=icon href=data:,><script type=module src=quorum-scope.js></script>";
+        let page = format!("{head}{FIGURE}{script}");
+        let site = Site::dist_below(
+            "",
+            &[("/page.html", &page), ("/host.js", &listen("document"))],
+        );
+        let browser = open(&site);
+        browser.wait_until("window.protocol === 'zab' && window.threw");
+        assert_eq!(downloads(&browser, ".wasm"), json!([FULL]), "{script}");
+    }
+}
+
+#[test]
+fn a_listener_that_comes_during_the_small_download_gets_the_full_module_first() {
+    let site = site(&format!("{HOLD}{FIGURE}"));
+    let browser = open(&site);
+    browser.wait_until("performance.getEntriesByType('resource').some(file => file.name.endsWith('quorumscope-figure.js'))");
+    browser.execute(
+        &format!("figure.addEventListener('quorum-ready', {LISTENER}); release()"),
+        &[],
+    );
+    browser.wait_until("window.protocol === 'zab' && window.threw");
+}

@@ -34,8 +34,14 @@ fn address(hand_in: &HandIn) -> String {
 fn released_links_show_the_scores_that_they_showed() {
     let site = Site::dist();
     let browser = Browser::start(&site);
-    let said = released("examination/page-said.txt");
-    for (link, said) in released("examination/class.txt").lines().zip(said.lines()) {
+    let [class, said] = ["class.txt", "page-said.txt"].map(|file| {
+        let of = |release| sample(&format!("released/{release}/examination/{file}"));
+        ["ac2cf1b", "7384e89"]
+            .map(|release| of(release).trim().to_owned())
+            .join("\n")
+    });
+    assert_eq!(said.lines().count(), 5);
+    for (link, said) in class.lines().zip(said.lines()) {
         let (name, score) = said.split_once(": ").unwrap();
         open(&browser, local(link));
         browser.see(".foot h2");
@@ -62,6 +68,26 @@ fn released_storage_keeps_its_answers_and_its_progress() {
             .text("li[data-chapter=elections]")
             .contains("1 of 3 questions answered")
     );
+}
+
+#[test]
+fn the_storage_of_0_1_1_keeps_its_answers_and_its_progress() {
+    let site = Site::dist();
+    let browser = Browser::start(&site);
+    let stored = |state| {
+        sample(&format!(
+            "released/7384e89/browser/localStorage-{state}.json"
+        ))
+    };
+    store(&browser, &stored("unfinished"));
+    open(&browser, "examination.html#2027");
+    assert_answered(&browser, 6);
+    store(&browser, &stored("finished"));
+    open(&browser, "examination.html");
+    assert_score(&browser, 5);
+    browser.open("index.html");
+    let progress = browser.text("li[data-chapter=watches]");
+    assert!(progress.contains("1 of 4 questions answered"), "{progress}");
 }
 
 /// `cli/tests/grade.rs` gives the same recordings to the tool.
