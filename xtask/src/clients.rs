@@ -1,4 +1,4 @@
-//! Real ZooKeeper clients against `quorumscope serve`: kazoo from `PyPI`, and the Java clients from Debian.
+//! Real programs for the tests: kazoo from `PyPI`, and ZooKeeper's Java clients and etcd from Debian.
 
 use crate::{apt, hosts};
 use anyhow::{Context, Result};
@@ -17,8 +17,22 @@ const JAVA: [(&str, &str); 3] = [
     ("/usr/bin/javac", "default-jdk-headless"),
 ];
 
+/// The same for the tests that compare the simulator with real members of etcd.
+const ETCD: [(&str, &str); 2] = [
+    ("/usr/bin/etcd", "etcd-server"),
+    ("/usr/bin/etcdctl", "etcd-client"),
+];
+
 pub(crate) fn install_java() -> Result<()> {
-    let missing = JAVA.iter().filter(|(file, _)| !Path::new(file).exists());
+    install_missing(&JAVA)
+}
+
+pub(crate) fn install_etcd() -> Result<()> {
+    install_missing(&ETCD)
+}
+
+fn install_missing(files: &[(&str, &str)]) -> Result<()> {
+    let missing = files.iter().filter(|(file, _)| !Path::new(file).exists());
     let packages: Vec<_> = missing.map(|(_, package)| *package).collect();
     if packages.is_empty() {
         return Ok(());

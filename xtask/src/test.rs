@@ -81,7 +81,17 @@ const STEPS: [Step; 14] = [
         name: "searches",
         holds: "long random runs and exhaustive searches",
         tier: Tier::Slow,
-        check: searches,
+        check: |tests| ignored_tests(&["--skip", REAL_ETCD], tests),
+    },
+    Step {
+        name: "etcd",
+        holds: "the simulator's members answer as three real members of etcd do",
+        tier: Tier::Slow,
+        check: |tests| {
+            clients::install_etcd()?;
+            // One cluster at a time, so that no two are given the same free port.
+            ignored_tests(&[REAL_ETCD, "--test-threads", "1"], tests)
+        },
     },
     Step {
         name: "java",
@@ -321,12 +331,16 @@ fn native(tests: &mut Tests) -> Result<()> {
     results.into_iter().collect()
 }
 
-/// Runs the native tests that are marked `#[ignore]`.
-fn searches(tests: &mut Tests) -> Result<()> {
+/// The module of the tests that need a real etcd.
+const REAL_ETCD: &str = "etcd_real";
+
+/// Runs the native tests that are marked `#[ignore]` and pass the filter.
+fn ignored_tests(filter: &[&str], tests: &mut Tests) -> Result<()> {
     let mut cargo = command("cargo", &["test", "--locked", "--no-fail-fast", "--tests"]);
     cargo.args(EVERYTHING);
     cargo.args(["--features", "quorumscope-tests/cross-check"]);
-    run_and_read(cargo.args(["--", "--ignored"]), |line| tests.read(line))
+    cargo.args(["--", "--ignored"]).args(filter);
+    run_and_read(&mut cargo, |line| tests.read(line))
 }
 
 fn windows(_: &mut Tests) -> Result<()> {

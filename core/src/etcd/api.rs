@@ -6,8 +6,10 @@ use std::fmt;
 
 pub(crate) use super::bytes::{Bytes, KeyRange};
 pub(crate) use super::error::Error;
+use super::members::{MemberChange, Status};
+use crate::raft::Configuration;
 
-/// The store's logical clock. An empty store is at revision 1, and every change adds 1.
+/// The store's logical clock. A new store is at revision 1, and every change adds 1.
 pub(crate) type Revision = i64;
 
 /// The number of a watch within its stream.
@@ -69,6 +71,9 @@ pub(crate) enum Request {
         keys: bool,
     },
     Leases,
+    Members,
+    Member(MemberChange),
+    Status,
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -105,6 +110,8 @@ pub(crate) enum Response {
         keys: Vec<Bytes>,
     },
     Leases(Vec<LeaseId>),
+    Members(Configuration),
+    Status(Status),
 }
 
 /// A response with its header.
@@ -193,13 +200,17 @@ impl Put {
 pub(crate) struct Delete {
     pub(crate) keys: KeyRange,
     pub(crate) prev_kv: bool,
+    /// The release of a lock deletes its key only while the key has this lease.
+    ///
+    /// etcd has no such field. Its lease ids are too long for a user to write to a lock's key by chance.
+    pub(crate) only_lease: Option<LeaseId>,
 }
 
 impl Delete {
     pub(crate) fn of(keys: KeyRange) -> Self {
         Self {
             keys,
-            prev_kv: false,
+            ..Self::default()
         }
     }
 }
@@ -297,6 +308,8 @@ pub(crate) struct Watch {
     pub(crate) no_put: bool,
     pub(crate) no_delete: bool,
     pub(crate) progress_notify: bool,
+    /// The client library's `WithRequireLeader`.
+    pub(crate) require_leader: bool,
     /// 0 lets the server choose.
     pub(crate) watch_id: WatchId,
 }
@@ -342,4 +355,21 @@ pub(crate) enum Cancellation {
     Compacted(Revision),
     EmptyRange,
     DuplicateWatchId,
+    /// The server is a learner, or lacks the leader that the watch requires.
+    Failed(Error),
+}
+
+/// The reason as a clause without a full stop.
+impl fmt::Display for Cancellation {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Requested => f.write_str("the client has canceled it"),
+            Self::Compacted(revision) => {
+                write!(f, "the history before revision {revision} is compacted")
+            }
+            Self::EmptyRange => f.write_str("the range ends before it begins"),
+            Self::DuplicateWatchId => f.write_str("another watch has that id"),
+            Self::Failed(error) => f.write_str(error.explain()),
+        }
+    }
 }

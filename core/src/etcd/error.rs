@@ -61,11 +61,23 @@ errors! {
         "the server knows no leader";
     Unreachable, "UNREACHABLE", "Unavailable", "connection error",
         "the connection failed, so a write that was sent may or may not have happened";
+    Learner, "LEARNER", "Unavailable", "etcdserver: rpc not supported for learner",
+        "a learner serves only serializable reads and its status";
+    Unhealthy, "UNHEALTHY", "Unavailable", "etcdserver: unhealthy cluster",
+        "the leader reaches too few voters to risk this change";
+    MemberExists, "MEMBER_EXISTS", "FailedPrecondition", "etcdserver: member ID already exist",
+        "that server is a member already";
+    MemberNotFound, "MEMBER_NOT_FOUND", "NotFound", "etcdserver: member not found",
+        "that server is no member";
+    NotLearner, "NOT_LEARNER", "FailedPrecondition", "etcdserver: can only promote a learner member",
+        "that member is a voter already";
+    LearnerNotReady, "LEARNER_NOT_READY", "FailedPrecondition", "etcdserver: can only promote a learner member which is in sync with leader",
+        "the learner does not keep up with the leader";
 }
 
 impl Error {
     /// Whether the cluster gave no verdict on the request, as opposed to refusing it.
-    pub(crate) fn is_unavailable(self) -> bool {
-        self.code() == "Unavailable"
+    pub(crate) const fn is_unavailable(self) -> bool {
+        matches!(self, Self::Timeout | Self::NoLeader | Self::Unreachable)
     }
 }

@@ -3,7 +3,7 @@
 use super::api::{Bytes, KeyRange};
 use super::language::Word;
 use super::store::Store;
-use super::{Etcd, live_clients, newest};
+use super::{Etcd, committed, live_clients};
 use crate::ids::ClientId;
 use crate::sim::World;
 use crate::systems::Idea;
@@ -26,10 +26,10 @@ fn ask(client: ClientId, label: impl Into<String>, operation: &str) -> Idea {
 }
 
 pub(super) fn of(world: &World) -> Vec<Idea> {
-    let (Some(newest), Some(client)) = (newest(world), free_clients(world).next()) else {
+    let (Some(server), Some(client)) = (committed(world), free_clients(world).next()) else {
         return Vec::new();
     };
-    let store = newest.store();
+    let store = server.store();
     let mut ideas = locks(world, store, client);
     ideas.extend(stale_read(world, store));
     ideas.extend(leases(world, store, client));
@@ -144,7 +144,8 @@ fn stale_read(world: &World, store: &Store) -> Option<Idea> {
     world.network().cuts().next()?;
     free_clients(world).find_map(|client| {
         let at = world.client_outline(client)?.server?;
-        let own = world.node(at)?.server_of::<Etcd>()?.store();
+        let server = world.node(at)?.server_of::<Etcd>();
+        let own = server.filter(|server| !server.is_starting())?.store();
         let all = KeyRange::all();
         let key: &Bytes = &store
             .pairs(&all, 0)

@@ -7,6 +7,7 @@
 //! | `api`, `bytes`, `error` | requests, responses and errors |
 //! | `store`, `state` | the state machine, and the commands in the log |
 //! | `server`, `client`, `wire` | the server, the client library, and their messages |
+//! | `members` | changes of the members, and their health check |
 //! | `rules`, `timing` | what can be switched off, and how long things take |
 //! | `language` | operations and conditions in scripts |
 //! | `fact`, `state_line`, `ideas` | the story, the state line, and what to try next |
@@ -20,6 +21,7 @@ mod error;
 mod fact;
 mod ideas;
 pub(crate) mod language;
+mod members;
 mod rules;
 pub(crate) mod server;
 pub(crate) mod state;
@@ -33,21 +35,21 @@ mod wire;
 mod workload;
 
 use crate::file_server::Token;
-use crate::ids::ClientId;
+use crate::ids::{ClientId, ServerId};
 use crate::machine::PeerMessage;
 use crate::raft::{self, PreVote, RaftServer};
 use crate::sentence::Sentence;
-use crate::sim::host::{Dice, Service};
-use crate::sim::{AnyRaftCluster, Node, RaftCluster, Settings, World};
+use crate::sim::host::{Dice, RandomRun, Service};
+use crate::sim::{AnyRaftCluster, Impossible, Node, RaftCluster, Settings, World};
 use crate::spec::{Ability, Call, Manual, Spec};
 use crate::systems::{Idea, System};
-use crate::time::Time;
+use crate::time::{Duration, Time};
 
 use client::Client;
 pub use rules::Rules;
 use server::Server;
 use state::Command;
-pub(crate) use timing::seconds;
+pub(crate) use timing::{fast_clock, seconds};
 pub use wire::MessageKind;
 use wire::Peer;
 
@@ -119,6 +121,18 @@ impl Service for Etcd {
         language::operation(call)
     }
 
+    fn check_call(world: &World, _client: ClientId, call: &Call) -> Result<(), Impossible> {
+        members::check_machine(world, call)
+    }
+
+    fn check_members(
+        world: &World,
+        leader: ServerId,
+        target: &raft::Configuration,
+    ) -> Result<(), Impossible> {
+        members::check_command(world, leader, target)
+    }
+
     fn holds(world: &World, client: Option<ClientId>, condition: &Call) -> bool {
         language::holds(world, client, condition)
     }
@@ -168,6 +182,10 @@ impl Service for Etcd {
         workload::operations(dice, now)
     }
 
+    fn random_run(dice: &mut Dice, settings: &Settings, length: Duration) -> RandomRun {
+        workload::random_run(dice, settings.servers, length.as_millis())
+    }
+
     fn recovery_check(world: &World) -> Vec<String> {
         workload::recovery_check(world)
     }
@@ -192,10 +210,11 @@ impl RaftCluster for Etcd {
     }
 }
 
-/// The running server that has applied the most.
-pub(crate) fn newest(world: &World) -> Option<&Server> {
-    let servers = world.nodes().iter().filter_map(Node::server_of::<Etcd>);
-    servers.max_by_key(|it| it.applied())
+/// A server with the committed store: it has applied every entry that any server has. It may have crashed since.
+pub(crate) fn committed(world: &World) -> Option<&Server> {
+    let nodes = world.foremost().into_iter().chain(world.nodes());
+    let servers = nodes.filter_map(Node::server_of::<Etcd>);
+    servers.max_by_key(|server| server.applied())
 }
 
 /// A client that has been started. A killed client keeps its last state.

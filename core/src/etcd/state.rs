@@ -3,7 +3,9 @@
 use std::fmt;
 use std::sync::Arc;
 
-use super::api::{Error, LeaseId, Op, Reply, Request, Txn};
+use imbl::OrdSet;
+
+use super::api::{Delete, Error, LeaseId, Op, Reply, Request, Txn};
 use super::fact::brief;
 use super::store::Store;
 use crate::ids::ClientId;
@@ -60,6 +62,8 @@ pub(crate) struct State {
     pub(crate) store: Store,
     /// The last lease id that the cluster picked. etcd's ids have 16 digits; these are short enough to type.
     last_lease: i64,
+    /// The ids that users have chosen. The cluster never picks one, because its user may still renew or revoke it.
+    chosen: OrdSet<LeaseId>,
 }
 
 impl State {
@@ -67,13 +71,23 @@ impl State {
         match *request {
             Request::LeaseGrant { id, ttl } if id.is_none() => {
                 let mut id = LeaseId(self.last_lease + 1);
-                while self.store.lease(id).is_some() {
+                while self.chosen.contains(&id) {
                     id.0 += 1;
                 }
                 let reply = self.store.apply(&Request::LeaseGrant { id, ttl })?;
                 self.last_lease = id.0;
                 Ok(reply)
             }
+            Request::LeaseGrant { id, .. } => {
+                let reply = self.store.apply(request)?;
+                self.chosen.insert(id);
+                Ok(reply)
+            }
+            // The lock's lease has ended, and a user has chosen its id since.
+            Request::Delete(Delete {
+                only_lease: Some(lease),
+                ..
+            }) if self.chosen.contains(&lease) => Err(Error::LeaseNotFound),
             _ => self.store.apply(request),
         }
     }

@@ -2,7 +2,8 @@
 //!
 //! With etcd's election timeout of 1 s these are etcd's own times. The default of 150 ms scales them for teaching.
 
-use crate::sim::Settings;
+use crate::ids::ServerId;
+use crate::sim::{Settings, World};
 use crate::time::Duration;
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -41,4 +42,12 @@ pub(crate) fn seconds(ttl: i64) -> Duration {
 /// A duration in seconds, rounded up.
 pub(super) fn whole_seconds(duration: Duration) -> i64 {
     duration.as_micros().div_ceil(1_000_000) as i64
+}
+
+/// How a server's clock exceeds the drift that leases allow for, as the end of a sentence about that clock.
+pub(crate) fn fast_clock(world: &World, server: ServerId) -> Option<String> {
+    let drift = u32::try_from(world.node(server)?.clock().drift_ppm()).ok()?;
+    let allowed = world.settings().raft.max_drift_ppm;
+    (drift > allowed)
+        .then(|| format!("runs {drift} ppm fast, and `max-drift` allows {allowed} ppm"))
 }

@@ -6,7 +6,7 @@ use super::api::{Error, Notice, Reply, Request, WatchRequest, WatchResponse};
 use super::fact::{brief, list_events};
 use super::state::{CallId, Command};
 use crate::message_kinds::message_kinds;
-use crate::raft::{self, Payload, Term};
+use crate::raft::{self, Index, Payload, Term};
 use crate::sim::host::{Kind, Message};
 
 message_kinds! {
@@ -42,6 +42,12 @@ message_kinds! {
         /// The events of a watch, or news about it.
         WatchResponse = asks("WatchResponse", "!", Family::Client, Purpose::Client),
             "F sends T the events of a watch, or news about the watch." as "watch response";
+        /// The leader refuses a change of the members that another server has forwarded.
+        Refusal = answers("Refusal", Family::Forward, Purpose::Forwarding),
+            "F tells T that it refuses to change the members." as "refusal";
+        /// A member answers a removed server that still campaigns.
+        Removed = answers("Removed", Family::Forward, Purpose::Forwarding),
+            "F tells T that T was removed from the cluster." as "removed";
     }
 }
 
@@ -60,6 +66,14 @@ pub(crate) enum Peer {
     LeaseAnswer {
         call: CallId,
         reply: Box<Reply>,
+    },
+    Refusal {
+        call: CallId,
+        error: Error,
+    },
+    /// The sender has applied this entry, and the receiver is no member there.
+    Removed {
+        applied: Index,
     },
 }
 
@@ -96,6 +110,8 @@ impl Message for Peer {
             Self::Propose { .. } => MessageKind::Propose.into(),
             Self::LeaseQuery { .. } => MessageKind::LeaseQuery.into(),
             Self::LeaseAnswer { .. } => MessageKind::LeaseAnswer.into(),
+            Self::Refusal { .. } => MessageKind::Refusal.into(),
+            Self::Removed { .. } => MessageKind::Removed.into(),
         }
     }
 
@@ -120,6 +136,8 @@ impl Message for Peer {
                     ("client", call.client.to_string()),
                 ]
             }
+            Self::Refusal { error, .. } => vec![("error", error.to_string())],
+            Self::Removed { applied } => vec![("applied", applied.to_string())],
         }
     }
 
@@ -127,6 +145,7 @@ impl Message for Peer {
         match self {
             Self::Raft(message) => message.says_yes(),
             Self::LeaseAnswer { .. } => Some(true),
+            Self::Refusal { .. } | Self::Removed { .. } => Some(false),
             _ => None,
         }
     }
@@ -143,7 +162,7 @@ impl Message for Peer {
             Self::Raft(message) => message.summary(),
             Self::Propose { command, .. } => Some(format!("with `{command}`")),
             Self::LeaseQuery { request, .. } => Some(format!("with `{}`", brief(request))),
-            Self::LeaseAnswer { .. } => None,
+            Self::LeaseAnswer { .. } | Self::Refusal { .. } | Self::Removed { .. } => None,
         }
     }
 
@@ -153,6 +172,7 @@ impl Message for Peer {
             Self::Propose { command, .. } => command.size() as u64,
             Self::LeaseQuery { request, .. } => request.size(),
             Self::LeaseAnswer { reply, .. } => reply.size(),
+            Self::Refusal { .. } | Self::Removed { .. } => 0,
         }
     }
 }

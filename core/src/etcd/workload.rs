@@ -2,7 +2,7 @@
 
 use super::live_clients;
 use crate::sim::World;
-use crate::sim::host::Dice;
+use crate::sim::host::{Dice, RandomRun};
 use crate::time::Time;
 
 const KEYS: [&str; 3] = ["k/a", "k/b", "k/c"];
@@ -17,7 +17,13 @@ pub(super) fn operations(dice: &mut Dice, now: Time) -> Vec<String> {
     let micros_per_write = dice.one(&[100_000, 400_000]);
     let revision = 1 + dice.below(3 + now.as_micros() / micros_per_write);
     let script = match dice.below(100) {
-        0..16 => format!("put {key} {value}"),
+        0..13 => format!("put {key} {value}"),
+        // The lock `m` meets keys of users that have the name of its own key.
+        13..15 => format!(
+            "unlock m; del m/ --prefix; put m/{} {value}; lock m",
+            1 + dice.below(8)
+        ),
+        15..16 => dice.one(&["member list", "endpoint status"]).into(),
         16..22 => format!("del {range} --prev-kv"),
         22..36 => format!("get {range}"),
         36..39 => format!("get {range} --consistency s"),
@@ -31,7 +37,12 @@ pub(super) fn operations(dice: &mut Dice, now: Time) -> Vec<String> {
         54..58 => format!("watch {range}"),
         58..61 => format!(
             "watch {range} --rev {revision} {}",
-            dice.one(&["--prev-kv", "--no-put", "--progress-notify"])
+            dice.one(&[
+                "--prev-kv",
+                "--no-put",
+                "--progress-notify",
+                "--require-leader"
+            ])
         ),
         61..64 => dice
             .one(&["watch cancel", "watch cancel", "watch progress"])
@@ -53,6 +64,51 @@ pub(super) fn operations(dice: &mut Dice, now: Time) -> Vec<String> {
             .into(),
     };
     script.split("; ").map(str::to_owned).collect()
+}
+
+/// Adds slow links to the usual faults, and an operator who changes the members with `etcdctl`. Times are in milliseconds.
+pub(super) fn random_run(dice: &mut Dice, servers: u16, length: u64) -> RandomRun {
+    let server = |dice: &mut Dice| 1 + dice.below(servers.into());
+    let mut lines = Vec::new();
+    for _ in 0..dice.below(4) {
+        let (start, slow) = (dice.below(length.max(1)), server(dice));
+        let (end, latency) = (start + dice.below(2_000), dice.one(&[60, 150, 400, 1_200]));
+        for other in (1..=servers.into()).filter(|other| *other != slow) {
+            lines.push((start, format!("link S{slow} S{other} latency {latency}ms")));
+            lines.push((end, format!("link S{slow} S{other} normal")));
+        }
+    }
+    // The operator comes early, so that none of its changes is still under way during the check of recovery.
+    if length >= 6_000 && dice.percent(40) {
+        let (start, member) = (dice.below(1_500), server(dice));
+        let changes = [("remove", ""), ("add", " --learner"), ("promote", "")];
+        for (verb, flag) in changes {
+            lines.push((start, format!("client D member {verb} S{member}{flag}")));
+        }
+        lines.push((start + 2_000, "client D kill".into()));
+    }
+    RandomRun {
+        lines,
+        ..RandomRun::USUAL
+    }
+}
+
+/// Clients must keep their locks, and so their leases, while one server is silent and the others are a majority.
+fn survive_silence(servers: u16) -> Vec<String> {
+    if servers < 3 {
+        return Vec::new();
+    }
+    let lines = [
+        "client X open leader",
+        "client X lock x --ttl 2",
+        "client Y open S1",
+        "client Y lock y --ttl 2",
+        "until client X holds x and client Y holds y",
+        "silence leader S1",
+        "wait 6s",
+        "expect client X holds x and client Y holds y and keys x/ 1 and keys y/ 1",
+    ];
+    lines.map(str::to_owned).into()
 }
 
 /// Once the old clients are gone, their locks must pass to a new client, whose watch must see its write.
@@ -80,5 +136,6 @@ pub(super) fn recovery_check(world: &World) -> Vec<String> {
         .chain(wait)
         .chain(kills)
         .chain(check.map(str::to_owned))
+        .chain(survive_silence(world.servers()))
         .collect()
 }

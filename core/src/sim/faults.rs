@@ -152,10 +152,14 @@ pub enum Impossible {
 
 /// `buy or refuse`, or else `nothing that a reader could ask for`.
 impl Impossible {
-    /// "`client` cannot `act`: `reason`". This public type cannot gain variants, so an empty name marks the reason.
-    pub(crate) fn because(client: ClientId, act: &'static str, reason: &'static str) -> Self {
+    /// "`who` cannot `act`: `reason`". This public type cannot gain variants, so an empty name marks the reason.
+    pub(crate) fn because(
+        who: impl Into<Endpoint>,
+        act: &'static str,
+        reason: &'static str,
+    ) -> Self {
         Self::NotAsked {
-            who: client.into(),
+            who: who.into(),
             name: act,
             known: vec!["", reason],
         }
@@ -229,6 +233,7 @@ impl World {
             return Err(Impossible::AlreadyDown(server));
         }
         self.begin_act();
+        self.keep_if_foremost(server);
         let node = &mut self.nodes[server.position()];
         let lost_writes = node.disk.pending().saturating_sub(keep);
         node.disk.crash(keep);
@@ -396,6 +401,7 @@ impl World {
         self.begin_act();
         let blank = self.replacement_disk(server);
         self.nodes[server.position()].disk.wipe(blank);
+        self.forget_lost_foremost();
         self.touch(server);
         self.tell(None, WorldFact::Wiped { server });
         Ok(())

@@ -133,8 +133,11 @@ impl World {
             let checked = leader.may_reconfigure(&ensemble);
             checked.map_err(|error| Impossible::ReconfigureEnsemble { server, error })?;
         }
-        self.begin_act();
         let to = change.target();
+        if let Some(service) = self.settings.protocol.service() {
+            service.check_members(self, server, &to)?;
+        }
+        self.begin_act();
         self.tell(None, WorldFact::Reconfigured { server, to });
         self.input(server, Input::Operator(Operator::Reconfigure(change)));
         Ok(())

@@ -106,6 +106,37 @@ impl World {
         replica.is_some_and(|replica| replica.membership().pending().is_none())
     }
 
+    /// Of the crashed servers of a service on Raft, the one that had applied the most, as it was before its crash.
+    ///
+    /// Raft keeps the commit index in memory only. So after a crash, an onlooker needs this to see what is committed.
+    pub(crate) fn foremost(&self) -> Option<&Node> {
+        self.foremost.as_deref()
+    }
+
+    pub(super) fn keep_if_foremost(&mut self, id: ServerId) {
+        let applied = |node: &Node| Some(node.process()?.outline()?.applied);
+        let (protocol, node) = (self.settings.protocol, &self.nodes[id.position()]);
+        if protocol.service().is_some()
+            && protocol.runs_raft()
+            && applied(node) > self.foremost().and_then(applied)
+        {
+            self.foremost = Some(Arc::new(node.clone()));
+        }
+    }
+
+    /// Once every disk that held its last entry is wiped, the foremost server's state is really lost.
+    pub(super) fn forget_lost_foremost(&mut self) {
+        let outline = self.foremost().and_then(|node| node.process()?.outline());
+        let applied = outline.map_or(0, |outline| outline.applied);
+        let mut disks = self
+            .nodes
+            .iter()
+            .filter_map(|node| self.raft_disk(node.id()));
+        if disks.all(|disk| disk.log.last_index().number() < applied) {
+            self.foremost = None;
+        }
+    }
+
     /// The Raft replica of a running server.
     pub(crate) fn replica(&self, id: ServerId) -> Option<&dyn AnyReplica> {
         self.settings.protocol.raft()?.replica(self.node(id)?)

@@ -64,6 +64,8 @@ pub struct World {
     /// The last command that set an election timer. No link is to blame for that timeout.
     pub(super) forced_timeout: Option<EventId>,
     commit: Option<Commit>,
+    /// See [`World::foremost`].
+    pub(super) foremost: Option<Arc<Node>>,
     records: Vec<Record>,
     pub(super) outputs: Vec<Output>,
     /// What servers took in, while a test wants to know.
@@ -99,6 +101,7 @@ impl World {
             observed: true,
             forced_timeout: None,
             commit: None,
+            foremost: None,
             records: Vec::new(),
             outputs: Vec::new(),
             #[cfg(test)]

@@ -4,6 +4,8 @@ mod architecture;
 mod chord;
 mod conform;
 mod digests;
+mod etcd_edges;
+mod etcd_real;
 mod fuzz;
 mod impossible;
 mod language;

@@ -8,7 +8,7 @@ use super::{
     Checker, FENCED_WRITES, LINEARIZABLE, LOCK_ORDER, Verdict, WRITES_ONCE, Witness, violated,
 };
 use crate::digest::Digest;
-use crate::etcd::api::{Bytes, Error, Reply, Request, Revision};
+use crate::etcd::api::{Bytes, Error, LeaseId, Reply, Request, Revision};
 use crate::etcd::client::{Fence, Lock};
 use crate::etcd::state::{CallId, Command};
 use crate::ids::ServerId;
@@ -43,6 +43,10 @@ impl Checker {
         request: &Arc<Request>,
         fence: Option<&Fence>,
     ) {
+        // The model has no members. Raft's invariants judge their changes.
+        if matches!(**request, Request::Member(_)) {
+            return;
+        }
         let answer =
             is_linearizable_read(request).then(|| Digest::of(&self.model.store.read(request)));
         let call = Call {
@@ -115,6 +119,10 @@ impl Checker {
         let Some(call) = read.or_else(|| self.writes.remove(&id)) else {
             return Ok(());
         };
+        // A learner refuses a request before the log, so the model has no answer of its own.
+        if *result == Err(Error::Learner) && (call.answers.is_empty() || !call.request.is_write()) {
+            return Ok(());
+        }
         let request = &*call.request;
         if let (Request::LeaseKeepAlive(_), Ok(reply)) = (request, result) {
             return self.check_renewal(world, witness, call.sent, &reply.response);
@@ -191,6 +199,29 @@ impl Checker {
             [
                 (by, format!("has deleted the lock's key {key}")),
                 (by, format!("applies `{command}`")),
+            ],
+        )
+    }
+
+    /// A holder's key was created with the lease of the lock. Any other key is a user's.
+    pub(super) fn check_owner(&self, witness: Witness, fence: &Fence, lease: LeaseId) -> Verdict {
+        let (Witness { client, server }, Fence { key, revision }) = (witness, fence);
+        let mut pairs = self
+            .change(*revision)
+            .into_iter()
+            .flat_map(|change| &change.pairs);
+        if pairs.any(|kv| kv.key == *key && kv.lease == lease) {
+            return Ok(());
+        }
+        violated(
+            LOCK_ORDER,
+            format!("{client} holds a lock with the key {key}, which the lock did not create"),
+            [
+                (
+                    self.author(*revision, server),
+                    format!("created {key} without lease {lease}"),
+                ),
+                (server, format!("answered the last read of {client}")),
             ],
         )
     }

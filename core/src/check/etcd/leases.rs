@@ -2,8 +2,8 @@
 
 use super::{Checker, LEASES_LAST, Verdict, Witness, violated};
 use crate::etcd::api::{LeaseId, Request, Response};
-use crate::etcd::seconds;
 use crate::etcd::state::Command;
+use crate::etcd::{fast_clock, seconds};
 use crate::ids::{ClientId, ServerId};
 use crate::sim::World;
 use crate::time::Time;
@@ -43,14 +43,17 @@ fn promise(world: &World, to: ClientId, by: ServerId, sent: Time, ttl: i64) -> P
 }
 
 impl Life {
-    fn check(self, lease: LeaseId) -> Verdict {
+    fn check(self, world: &World, lease: LeaseId) -> Verdict {
         match (self.promise, self.end) {
             (Some(Promise { to, by, until }), Some(end)) if end.expired && end.at < until => {
+                let fast = fast_clock(world, end.by)
+                    .map(|excess| format!(", because the clock of {} {excess}", end.by));
                 violated(
                     LEASES_LAST,
                     format!(
-                        "lease {lease} expires {} before the time that {to} was promised",
-                        until.since(end.at)
+                        "lease {lease} expires {} before the time that {to} was promised{}",
+                        until.since(end.at),
+                        fast.unwrap_or_default()
                     ),
                     [
                         (by, format!("confirmed the lease until {until}")),
@@ -95,7 +98,7 @@ impl Checker {
                 by,
                 expired: command.call.is_none(),
             });
-            return life.check(id);
+            return life.check(world, id);
         }
         Ok(())
     }
@@ -122,6 +125,6 @@ impl Checker {
         if life.promise.is_none_or(|old| old.until < new.until) {
             life.promise = Some(new);
         }
-        life.check(id)
+        life.check(world, id)
     }
 }

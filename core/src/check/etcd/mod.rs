@@ -54,7 +54,7 @@ properties! {
         "a lease does not expire within its time to live after a client sent its grant or a confirmed renewal",
         "etcd, Lease API";
     LOCK_ORDER "oldest_key_holds" "Oldest key holds"
-        "a client is told that it holds a lock only if its key was the oldest of that lock",
+        "a client is told that it holds a lock only if its own key was the oldest of that lock",
         "etcd, concurrency.Mutex";
     FENCED_WRITES "fenced_writes" "Fenced writes"
         "a write under a lock takes effect only while the writer's key of the lock exists",
@@ -239,8 +239,10 @@ impl Checker {
             Observation::Acquired {
                 name,
                 fence,
+                lease,
                 revision,
             } => {
+                self.check_owner(witness, fence, *lease)?;
                 return self.check_holder(witness, name, fence, *revision);
             }
             Observation::Disconnected => {}

@@ -133,15 +133,30 @@ impl Client {
         if self.calls.get(&id.number).is_none_or(|it| it.id != id) {
             return;
         }
-        let is_unavailable = result.as_ref().is_err_and(|it| it.is_unavailable());
+        let loss = match result {
+            Err(Error::Learner) => Some(Loss::Learner),
+            Err(error) if error.is_unavailable() => Some(Loss::Unavailable),
+            _ => None,
+        };
         self.end_attempt(id.number, result, cx);
+        if let Some(loss) = loss {
+            self.try_another_server(loss, cx);
+        }
+    }
+
+    /// Whether a request that has failed in this way may succeed if the client repeats it.
+    pub(super) fn is_transient(&self, error: Error) -> bool {
+        error.is_unavailable() || error == Error::Learner && self.link.has_alternative()
+    }
+
+    pub(super) fn try_another_server(&mut self, loss: Loss, cx: &mut Context<'_>) {
         // Leaving would lose the answer to a write that is under way.
         let writes = self
             .calls
             .values()
             .any(|it| it.sent && it.request.is_write());
-        if is_unavailable && !writes && self.link.has_alternative() {
-            self.fail_over(Loss::Unavailable, cx);
+        if !writes && self.link.has_alternative() {
+            self.fail_over(loss, cx);
         }
     }
 
@@ -172,6 +187,24 @@ impl Client {
         }
     }
 
+    /// Locks, renewals and observers repeat their own requests.
+    fn may_retry(&self, id: CallId, request: &Request, purpose: &Purpose, error: Error) -> bool {
+        if !self.is_transient(error) {
+            return false;
+        }
+        // A learner has not passed the request on, so even a write can go to each other server.
+        if error == Error::Learner {
+            let repeats_itself = matches!(
+                purpose,
+                Purpose::Renew(_) | Purpose::Lock(_) | Purpose::Observe(_)
+            );
+            return !repeats_itself && usize::from(id.attempt) < self.link.servers();
+        }
+        matches!(purpose, Purpose::Operation | Purpose::Keep(_))
+            && id.attempt < MAX_ATTEMPTS
+            && (!request.is_write() || !self.rules.never_retry_writes)
+    }
+
     fn end_attempt(&mut self, number: u64, result: Result<Reply, Error>, cx: &mut Context<'_>) {
         let Some(Call {
             id,
@@ -187,10 +220,7 @@ impl Client {
             result: result.clone(),
         });
         if let Err(error) = result
-            && error.is_unavailable()
-            && matches!(purpose, Purpose::Operation | Purpose::Keep(_))
-            && id.attempt < MAX_ATTEMPTS
-            && (!request.is_write() || !self.rules.never_retry_writes)
+            && self.may_retry(id, &request, &purpose, error)
         {
             tell(
                 cx,
@@ -214,6 +244,10 @@ impl Client {
                 self.finish_running(result.map(Answer::Reply).map_err(Failure::Etcd), cx);
             }
             Purpose::Fenced(fence) => self.on_fenced(&fence, result, cx),
+            // The id now names a user's lease, which the client must not revoke.
+            Purpose::Unlock(_) if result == Err(Error::LeaseNotFound) => {
+                self.finish_running(Ok(Answer::Done), cx);
+            }
             Purpose::Unlock(lease) => {
                 self.call(Request::LeaseRevoke(lease), Purpose::Revoke, cx);
                 self.finish_running(result.map(|_| Answer::Done).map_err(Failure::Etcd), cx);

@@ -49,6 +49,9 @@ pub(crate) enum Loss {
     Silent,
     /// The server answers, but cannot reach a leader.
     Unavailable,
+    /// The server answers, but too late to keep a lease alive.
+    Slow,
+    Learner,
     Moved,
 }
 
@@ -91,6 +94,10 @@ impl Link {
 
     pub(super) fn has_alternative(&self) -> bool {
         self.servers.iter().any(|it| *it != self.server)
+    }
+
+    pub(super) const fn servers(&self) -> usize {
+        self.servers.len()
     }
 
     /// Sends a frame if the client is connected.

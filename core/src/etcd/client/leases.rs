@@ -1,11 +1,12 @@
 //! Leases that the client keeps alive: it renews each three times in its time to live.
 
 use super::calls::Purpose;
-use super::{Answer, Client, Context, Failure, tell};
+use super::{Answer, Client, Context, Failure, Loss, tell};
 use crate::etcd::api::{Error, LeaseId, Reply, Request, Response};
 use crate::etcd::fact::ClientFact;
 use crate::etcd::timing::seconds;
-use crate::time::Time;
+use crate::sim::host::ClientState;
+use crate::time::{Duration, Time};
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct KeptLease {
@@ -13,6 +14,9 @@ pub(super) struct KeptLease {
     renew_at: Option<Time>,
     /// When the client gives the lease up, unless a renewal is confirmed.
     expires: Time,
+    ttl: Duration,
+    /// When the client leaves its server, unless the renewal that is under way has an answer by then.
+    leave_at: Option<Time>,
 }
 
 /// The time to live that a renewal has confirmed. It is 0 if the lease has ended.
@@ -34,6 +38,8 @@ impl Client {
         let kept = KeptLease {
             renew_at: Some(now + ttl.fraction(1, 3)),
             expires: now + ttl,
+            ttl,
+            leave_at: None,
         };
         self.leases.insert(lease, kept);
     }
@@ -63,6 +69,7 @@ impl Client {
         let Some(kept) = self.leases.get_mut(&lease) else {
             return;
         };
+        kept.leave_at = None;
         match result.as_ref().map(ttl_of) {
             Ok(0) => self.lose_lease(lease, true, cx),
             Ok(ttl) => self.keep_alive(lease, ttl, cx.now),
@@ -74,19 +81,36 @@ impl Client {
         while let Some((&lease, _)) = self.leases.iter().find(|(_, it)| it.expires <= cx.now) {
             self.lose_lease(lease, false, cx);
         }
-        let is_due = |at: &mut Time| *at <= cx.now;
-        let leases = self.leases.iter_mut();
-        let due: Vec<_> = leases
-            .filter_map(|(id, it)| it.renew_at.take_if(is_due).map(|_| *id))
-            .collect();
+        let now = cx.now;
+        let is_due = |at: &mut Time| *at <= now;
+        // A server with slow links to the leader answers every probe, so only the late renewal reveals it.
+        let leases = self.leases.values_mut();
+        let late = leases.filter_map(|kept| kept.leave_at.take_if(is_due));
+        if late.count() > 0
+            && self.link.state() == ClientState::Connected
+            && self.link.has_alternative()
+        {
+            self.fail_over(Loss::Slow, cx);
+            for kept in self.leases.values_mut() {
+                kept.renew_at = Some(cx.now);
+            }
+            self.abandon_calls(|purpose| matches!(purpose, Purpose::Renew(_)));
+        }
+        let mut due = Vec::new();
+        for (&lease, kept) in &mut self.leases {
+            if kept.renew_at.take_if(is_due).is_some() {
+                kept.leave_at = Some(cx.now + kept.ttl.fraction(1, 2));
+                due.push(lease);
+            }
+        }
         for lease in due {
             self.call(Request::LeaseKeepAlive(lease), Purpose::Renew(lease), cx);
         }
     }
 
     pub(super) fn next_lease_due(&self) -> Option<Time> {
-        let due = |it: &KeptLease| it.renew_at.map_or(it.expires, |at| at.min(it.expires));
-        self.leases.values().map(due).min()
+        let times = |kept: &KeptLease| [kept.renew_at, kept.leave_at, Some(kept.expires)];
+        self.leases.values().flat_map(times).flatten().min()
     }
 
     /// `told` says whether the cluster has reported the end of the lease, or the client assumes it.

@@ -2,6 +2,9 @@
 //!
 //! Each contender puts the key `NAME/LEASE` with a lease that it keeps alive. The key with the lowest create revision
 //! holds the lock. Every other contender watches only the key before its own, so a release wakes one client.
+//!
+//! Lease ids are short here, so a user's key may have that name. The contender then takes another, and never
+//! overwrites or deletes a key that lacks its lease.
 
 use super::calls::Purpose;
 use super::watches::Owner;
@@ -151,13 +154,16 @@ impl Client {
         result: Result<Reply, Error>,
         cx: &mut Context<'_>,
     ) {
+        let repeats = result
+            .as_ref()
+            .is_err_and(|error| self.is_transient(*error));
         let Some(lock) = self.locks.get_mut(name) else {
             return;
         };
         let Reply { revision, response } = match result {
             Ok(reply) => reply,
             // Each step may happen twice. A surplus lease has no keys and expires.
-            Err(error) if error.is_unavailable() => {
+            Err(_) if repeats => {
                 return self.call(request.clone(), Purpose::Lock(name.clone()), cx);
             }
             Err(Error::LeaseNotFound) => return self.give_up(name, Failure::SessionExpired, cx),
@@ -173,6 +179,11 @@ impl Client {
             }
             (Stage::Enqueueing, Response::Txn { responses, .. }, _) => {
                 let pair = |place: usize| responses.get(place).and_then(first_pair);
+                if pair(0).is_some_and(|taken| taken.lease != lock.lease) {
+                    lock.fence.key = Bytes::new(&[&lock.fence.key, &b"-lock"[..]].concat());
+                    let txn = enqueue(name, lock);
+                    return self.call(Request::Txn(txn), Purpose::Lock(name.clone()), cx);
+                }
                 lock.fence.revision = pair(0).map_or(revision, |own| own.create_revision);
                 if pair(1).is_some_and(|oldest| oldest.key == lock.fence.key) {
                     self.acquire(name, revision, cx);
@@ -227,11 +238,12 @@ impl Client {
     fn acquire(&mut self, name: &Bytes, revision: Revision, cx: &mut Context<'_>) {
         if let Some(lock) = self.locks.get_mut(name) {
             lock.stage = Stage::Held;
-            let (operation, fence) = (lock.operation, lock.fence.clone());
+            let (operation, fence, lease) = (lock.operation, lock.fence.clone(), lock.lease);
             self.finish(operation, Ok(Answer::Holds(fence.revision)), cx);
             self.journal.push(Observation::Acquired {
                 name: name.clone(),
                 fence,
+                lease,
                 revision,
             });
         }
@@ -255,7 +267,10 @@ impl Client {
             None => self.finish_running(Err(Failure::NotHolder), cx),
             Some(lock) if lock.lease.is_none() => self.finish_running(Ok(Answer::Done), cx),
             Some(lock) => {
-                let delete = Delete::of(KeyRange::key(lock.fence.key));
+                let delete = Delete {
+                    only_lease: Some(lock.lease),
+                    ..Delete::of(KeyRange::key(lock.fence.key))
+                };
                 self.call(Request::Delete(delete), Purpose::Unlock(lock.lease), cx);
             }
         }
@@ -286,10 +301,12 @@ impl Client {
         let Some(lock) = self.locks.get(name).filter(|it| !it.is_awaited()) else {
             return self.finish_running(Err(Failure::NotHolder), cx);
         };
-        let compare = self
-            .rules
-            .fence_checks_revision
-            .then(|| lock.fence.comparison());
+        let mut compare = lock.fence.comparison();
+        // A proclamation must not replace a value that a user has put under the same key.
+        if put.key == lock.fence.key && put.lease == lock.lease {
+            compare.target = Target::Lease(lock.lease);
+        }
+        let compare = self.rules.fence_checks_revision.then_some(compare);
         let txn = Txn {
             compare: compare.into_iter().collect(),
             success: vec![Op::Put(put)],
@@ -372,7 +389,7 @@ impl Client {
     ) {
         let reply = match result {
             Ok(reply) => reply,
-            Err(error) if error.is_unavailable() => return self.read_leader(name, cx),
+            Err(error) if self.is_transient(error) => return self.read_leader(name, cx),
             Err(_) => return drop(self.observed.remove(&name)),
         };
         let leader = first_pair(&reply.response).cloned();

@@ -21,7 +21,7 @@ use std::collections::{BTreeMap, VecDeque};
 
 use imbl::Vector;
 
-use super::api::{Bytes, KeyValue, LeaseId, Request, WatchRequest};
+use super::api::{Bytes, Cancellation, KeyRange, KeyValue, LeaseId, Request, WatchRequest};
 use super::fact::{ClientFact, Fact};
 use super::language::Operation;
 use super::timing::{Timing, whole_seconds};
@@ -73,6 +73,8 @@ pub(crate) struct Client {
     /// The watches that the server has yet to confirm. It does so in order.
     creating: VecDeque<u64>,
     events: u64,
+    /// The watch that a server has last ended, until the application begins another.
+    lost_watch: Option<(KeyRange, Cancellation)>,
     leases: BTreeMap<LeaseId, KeptLease>,
     locks: BTreeMap<Bytes, Lock>,
     /// The elections that the client observes, each with the key of the last leader that it saw.
@@ -103,6 +105,7 @@ impl host::Client<Etcd> for Client {
             watchers: BTreeMap::new(),
             creating: VecDeque::new(),
             events: 0,
+            lost_watch: None,
             leases: BTreeMap::new(),
             locks: BTreeMap::new(),
             observed: BTreeMap::new(),

@@ -7,7 +7,7 @@ use imbl::Vector;
 
 use super::Fence;
 use crate::etcd::api::{
-    Bytes, Cancellation, Error, Reply, Request, Revision, Watch, WatchResponse,
+    Bytes, Cancellation, Error, LeaseId, Reply, Request, Revision, Watch, WatchResponse,
 };
 use crate::etcd::language::Operation;
 use crate::etcd::state::CallId;
@@ -154,6 +154,7 @@ pub(crate) enum Observation {
     Acquired {
         name: Bytes,
         fence: Fence,
+        lease: LeaseId,
         revision: Revision,
     },
     Disconnected,

@@ -2,9 +2,9 @@
 
 use imbl::Vector;
 
-use super::{Answer, Client, Context, Failure, Observation, tell};
+use super::{Answer, Client, Context, Failure, Loss, Observation, tell};
 use crate::etcd::api::{
-    Bytes, Cancellation, Event, KeyRange, Notice, Revision, Watch, WatchId, WatchRequest,
+    Bytes, Cancellation, Error, Event, KeyRange, Notice, Revision, Watch, WatchId, WatchRequest,
     WatchResponse,
 };
 use crate::etcd::fact::ClientFact;
@@ -55,8 +55,13 @@ impl Client {
         all.filter(|it| !it.canceled && matches!(it.owner, Owner::Application(_)))
     }
 
+    pub(crate) const fn lost_watch(&self) -> Option<&(KeyRange, Cancellation)> {
+        self.lost_watch.as_ref()
+    }
+
     pub(super) fn watch(&mut self, watch: Watch, owner: Owner) {
         let number = if let Owner::Application(number) = owner {
+            self.lost_watch = None;
             number
         } else {
             self.calls_made += 1;
@@ -169,10 +174,16 @@ impl Client {
                 .find(|(_, it)| it.stage == Stage::Active(id))
                 .map(|(number, _)| *number),
         };
+        let may_move = self.link.has_alternative();
         let Some((number, watcher)) = number.and_then(|it| Some((it, self.watchers.get_mut(&it)?)))
         else {
             return;
         };
+        let learner = Notice::Canceled(Cancellation::Failed(Error::Learner));
+        if response.notice == learner && may_move && !watcher.canceled {
+            watcher.stage = Stage::Unsent;
+            return self.try_another_server(Loss::Learner, cx);
+        }
         self.journal.push(Observation::Watched {
             watch: number,
             response: response.clone(),
@@ -210,21 +221,7 @@ impl Client {
                 true
             }
             Notice::Canceled(why) => {
-                let (keys, next) = (watcher.watch.range(), watcher.next);
-                self.watchers.remove(&number);
-                if let (Cancellation::Compacted(compacted), Some(Owner::Application(_))) =
-                    (why, &owner)
-                {
-                    tell(
-                        cx,
-                        ClientFact::WatchCompacted {
-                            keys,
-                            next,
-                            compacted,
-                        },
-                    );
-                }
-                self.finish(number, Err(Failure::Refused(why)), cx);
+                self.end_watch(number, why, cx);
                 true
             }
         };
@@ -234,6 +231,34 @@ impl Client {
             Some(Owner::Observer(name)) => self.read_leader(name, cx),
             Some(Owner::Application(_)) | None => {}
         }
+    }
+
+    /// A server has ended or refused a watch.
+    fn end_watch(&mut self, number: u64, why: Cancellation, cx: &mut Context<'_>) {
+        let lost = self.watchers.remove(&number).filter(|watcher| {
+            watcher.resumes && !watcher.canceled && matches!(watcher.owner, Owner::Application(_))
+        });
+        if let Some(Watcher { watch, next, .. }) = lost {
+            let keys = watch.range();
+            self.lost_watch = Some((keys.clone(), why));
+            match why {
+                Cancellation::Compacted(compacted) => tell(
+                    cx,
+                    ClientFact::WatchCompacted {
+                        keys,
+                        next,
+                        compacted,
+                    },
+                ),
+                Cancellation::Failed(error) => tell(cx, ClientFact::WatchFailed { keys, error }),
+                _ => {}
+            }
+        }
+        let failure = match why {
+            Cancellation::Failed(error) => Failure::Etcd(error),
+            _ => Failure::Refused(why),
+        };
+        self.finish(number, Err(failure), cx);
     }
 
     fn on_stream_progress(&mut self, revision: Revision, cx: &mut Context<'_>) {

@@ -56,6 +56,10 @@ pub(crate) enum ClientFact {
         next: Revision,
         compacted: Revision,
     },
+    WatchFailed {
+        keys: KeyRange,
+        error: Error,
+    },
     /// `told` says whether the cluster has reported the end of the lease.
     LeaseLost {
         lease: LeaseId,
@@ -137,7 +141,9 @@ impl Explain for ClientFact {
             Self::Resumed { keys, from } => {
                 format!("resumes its watch on {keys} from revision {from}")
             }
-            Self::WatchCompacted { keys, .. } => format!("loses its watch on {keys}"),
+            Self::WatchCompacted { keys, .. } | Self::WatchFailed { keys, .. } => {
+                format!("loses its watch on {keys}")
+            }
             Self::LeaseLost { lease, told: true } => format!("learns that lease {lease} has ended"),
             Self::LeaseLost { lease, .. } => format!("gives up lease {lease}"),
             Self::Queued {
@@ -166,6 +172,21 @@ impl Explain for ClientFact {
                 loss: Loss::Unavailable,
                 ..
             } => format!("{server} cannot reach a leader in time"),
+            Self::Left {
+                server,
+                loss: Loss::Learner,
+                ..
+            } => format!("{server} is a learner"),
+            Self::Left {
+                server,
+                loss: Loss::Slow,
+                ..
+            } => format!("{server} has not confirmed a renewal within half of the lease's time"),
+            Self::WatchFailed { error, .. } => error.explain().into(),
+            Self::Retried {
+                error: Error::Learner,
+                ..
+            } => "a learner has refused the request, so it has not happened".into(),
             Self::Sent { motive, .. } => (*motive)?.into(),
             Self::Retried { request, .. } if request.is_write() => {
                 "it assumes that the write has failed".into()
@@ -224,7 +245,7 @@ impl Explain for ClientFact {
                 }
                 _ => return None,
             },
-            Self::Received { .. } => WATCHES,
+            Self::Received { .. } | Self::WatchFailed { .. } => WATCHES,
             Self::Resumed { .. } => RESUME_FROM_NEXT_REVISION.rule(),
             Self::WatchCompacted { .. } => CANCEL_COMPACTED_WATCHES.rule(),
             Self::LeaseLost { .. } | Self::LockLost { .. } => LEASES,

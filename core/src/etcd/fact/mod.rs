@@ -35,6 +35,10 @@ const WATCHES: Rule = Rule {
     text: "a watch delivers events in the order of their revisions, each once, and never splits a revision",
     source: "etcd, API guarantees",
 };
+const MEMBERS: Rule = Rule {
+    text: "a server serves clients only while it is a member, and only once it has caught up after its start",
+    source: "etcd, EtcdServer",
+};
 const LOCKS: Rule = Rule {
     text: "the key with the lowest create revision holds the lock, and each waiter watches the key before its own",
     source: "etcd, concurrency.Mutex",

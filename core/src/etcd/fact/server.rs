@@ -2,7 +2,9 @@
 
 use std::sync::Arc;
 
-use super::{COMPACTION, CONSENSUS, LEASES, REVISIONS, SERIALIZABLE, WATCHES, brief, list};
+use super::{
+    COMPACTION, CONSENSUS, LEASES, MEMBERS, REVISIONS, SERIALIZABLE, WATCHES, brief, list,
+};
 use crate::etcd::api::{Bytes, Error, LeaseId, Request, Revision};
 use crate::etcd::rules::{
     NEW_LEADER_EXTENDS_LEASES, ONLY_LEADER_EXPIRES_LEASES, READS_ASK_MAJORITY,
@@ -22,6 +24,8 @@ pub(crate) enum ServerFact {
         request: Arc<Request>,
         outcome: Result<Option<Revision>, Error>,
         comparison_failed: bool,
+        /// The key of the comparison that has failed, if that key does not exist.
+        missing: Option<Bytes>,
     },
     Compacted {
         revision: Revision,
@@ -61,11 +65,15 @@ pub(crate) enum ServerFact {
         client: ClientId,
         revisions: (Revision, Revision),
     },
+    HoldsBack,
+    ShutDown,
 }
 
 impl Explain for ServerFact {
     fn what(&self) -> String {
         match self {
+            Self::HoldsBack => "does not answer from its own store yet".into(),
+            Self::ShutDown => "shuts down its service for clients".into(),
             Self::Forwarded { leader, request } => {
                 format!("forwards `{}` to {leader}", brief(request))
             }
@@ -142,6 +150,15 @@ impl Explain for ServerFact {
     fn why(&self) -> Option<String> {
         Some(match self {
             Self::Forwarded { .. } => "only the leader appends to the log".into(),
+            Self::HoldsBack => "it has not caught up with a leader since it started".into(),
+            Self::ShutDown => "it was removed from the cluster".into(),
+            Self::Applied {
+                missing: Some(key),
+                outcome: Ok(_),
+                ..
+            } => format!(
+                "a comparison fails because {key} does not exist, so the second branch runs"
+            ),
             Self::Applied {
                 comparison_failed: true,
                 ..
@@ -198,6 +215,7 @@ impl Explain for ServerFact {
                 LEASES
             }
             Self::EventsSent { .. } => WATCHES,
+            Self::HoldsBack | Self::ShutDown => MEMBERS,
         })
     }
 

@@ -5,7 +5,7 @@ use super::read::{bytes, comparison, lease};
 use crate::etcd::api::{Error, KeyRange, Response};
 use crate::etcd::client::{Answer, Client, Failure};
 use crate::etcd::store::Store;
-use crate::etcd::{Etcd, client_of, newest};
+use crate::etcd::{Etcd, client_of, committed};
 use crate::ids::ClientId;
 use crate::sim::World;
 use crate::spec::{Call, Param, Signature, Type};
@@ -47,17 +47,19 @@ pub(crate) static CLIENT_CONDITIONS: &[Signature] = &[
     Signature::new("holds", &[NAME], "The client believes that it holds the lock or leads the election.", "holds printer"),
     Signature::new("events", &[SIGN, NUMBER], "The client's watches have received so many events.", "events = 3"),
     Signature::new("behind", &[SIGN, NUMBER], "A watch of the client has yet to receive so many events that the store still has.", "behind >= 2"),
+    Signature::new("watching", &[SIGN, NUMBER], "The client has so many watches that have not ended.", "watching = 0"),
 ];
 
-/// Whether a condition holds. Without `on`, the store is that of the running server that has applied the most.
+/// Whether a condition holds. Without `on`, the store is the committed one.
 pub(crate) fn holds(world: &World, client: Option<ClientId>, call: &Call) -> bool {
     if let Some(id) = client {
         return client_of(world, id).is_some_and(|client| of_client(world, client, call))
-            && !(matches!(call.name(), "holds" | "behind") && world.is_client_killed(id));
+            && !(matches!(call.name(), "holds" | "behind" | "watching")
+                && world.is_client_killed(id));
     }
     let server = match call.server("on") {
         Some(id) => world.node(id).and_then(|node| node.server_of::<Etcd>()),
-        None => newest(world),
+        None => committed(world),
     };
     server.is_some_and(|server| of_store(server.store(), call))
 }
@@ -112,9 +114,10 @@ fn of_client(world: &World, client: &Client, call: &Call) -> bool {
         "read" => response.is_some_and(|response| contains(response, call)),
         "holds" => client.holds(&bytes(call, "NAME")),
         "events" => compares(call, client.events() as i64),
+        "watching" => compares(call, client.watchers().count() as i64),
         "behind" => client.watchers().filter(|it| it.next > 0).any(|watcher| {
-            let batch =
-                newest(world).and_then(|it| it.store().events(&watcher.watch, watcher.next).ok());
+            let batch = committed(world)
+                .and_then(|it| it.store().events(&watcher.watch, watcher.next).ok());
             batch.is_some_and(|it| compares(call, it.events.len() as i64))
         }),
         other => unreachable!("`{other}` is not in the table of client conditions"),

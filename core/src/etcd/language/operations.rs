@@ -7,6 +7,7 @@ pub(super) const KEY: Param = Param::required("KEY", Type::Text);
 pub(super) const NAME: Param = Param::required("NAME", Type::Text);
 pub(super) const ID: Param = Param::required("ID", Type::Text);
 const END: Param = Param::optional("END", Type::Text);
+const MEMBER: Param = Param::required("SERVER", Type::Server);
 const PREFIX: Param = Param::flag("--prefix");
 const FROM_KEY: Param = Param::flag("--from-key");
 const PREV_KV: Param = Param::flag("--prev-kv");
@@ -138,7 +139,7 @@ pub(crate) static OPERATIONS: &[Signature] = &[
     TXN,
     row("compact", REVISION, "Discards the history below a revision.", "compact 3"),
     row("compaction", REVISION, "Is another name for compact.", "compaction 3"),
-    row("watch", &[KEY, END, PREFIX, FROM_KEY, REV, PREV_KV, Param::flag("--no-put"), Param::flag("--no-delete"), Param::flag("--progress-notify")],
+    row("watch", &[KEY, END, PREFIX, FROM_KEY, REV, PREV_KV, Param::flag("--no-put"), Param::flag("--no-delete"), Param::flag("--progress-notify"), Param::flag("--require-leader")],
         "Reports every change of a key or a range, from now or from a revision. The watch resumes after a disconnect.", "watch jobs/ --prefix --rev 2"),
     row("watch cancel", &[Param::optional("KEY", Type::Text), END, PREFIX, FROM_KEY], "Cancels the client's watches on these keys, or all of them.", "watch cancel jobs/ --prefix"),
     row("watch progress", &[], "Asks up to which revision the client's watches have seen everything.", "watch progress"),
@@ -152,6 +153,11 @@ pub(crate) static OPERATIONS: &[Signature] = &[
     row("unlock", &[NAME], "Releases a lock, or stops waiting for it.", "unlock printer"),
     row("elect", &[NAME, Param::optional("PROPOSAL", Type::Text), TTL, Param::flag("--listen")], "Campaigns in an election, or proclaims a new value as its leader. With --listen, it only observes.", "elect primary node-a"),
     row("resign", &[NAME], "Gives up the leadership of an election, or stops campaigning.", "resign primary"),
+    row("member list", &[], "Lists the members that the client's server knows.", "member list"),
+    row("member add", &[MEMBER, Param::flag("--learner")], "Makes a server a voter or a learner, if the leader reaches every voter. The command add starts a new server.", "member add S3 --learner"),
+    row("member promote", &[MEMBER], "Makes a learner a voter, if it keeps up with the leader.", "member promote S3"),
+    row("member remove", &[MEMBER], "Removes a member, unless the voters that remain would lack a majority.", "member remove S3"),
+    row("endpoint status", &[], "Asks the client's server for its role, term, commit index and revision.", "endpoint status"),
 ];
 
 /// What to write in place of a word of ZooKeeper. Each replacement contains a word that can stand in its place.

@@ -138,6 +138,9 @@ impl Display for Request {
                 flag(f, "--keys", *keys)
             }
             Self::Leases => f.write_str("lease list"),
+            Self::Members => f.write_str("member list"),
+            Self::Member(change) => change.fmt(f),
+            Self::Status => f.write_str("endpoint status"),
         }
     }
 }
@@ -241,7 +244,8 @@ impl Display for Watch {
         flag(f, "--prev-kv", self.prev_kv)?;
         flag(f, "--no-put", self.no_put)?;
         flag(f, "--no-delete", self.no_delete)?;
-        flag(f, "--progress-notify", self.progress_notify)
+        flag(f, "--progress-notify", self.progress_notify)?;
+        flag(f, "--require-leader", self.require_leader)
     }
 }
 
@@ -279,7 +283,9 @@ impl Display for Reply {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         let Self { response, revision } = self;
         match response {
-            Response::Range(_) => write!(f, "{response} (store at revision {revision})"),
+            Response::Range(_) | Response::Status(_) => {
+                write!(f, "{response} (store at revision {revision})")
+            }
             Response::Put { .. }
             | Response::Delete { .. }
             | Response::Txn { .. }
@@ -317,6 +323,8 @@ impl Display for Response {
                 f.write_str(if *succeeded { "SUCCESS" } else { "FAILURE" })?;
                 bracket(f, responses, |f, response| response.fmt(f))
             }
+            Self::Members(members) => write!(f, "members {members}"),
+            Self::Status(status) => status.fmt(f),
             Self::Compact => f.write_str("compacted"),
             Self::LeaseGrant { id, ttl } => write!(f, "lease {id} granted for {ttl} s"),
             Self::LeaseRevoke => f.write_str("lease revoked"),

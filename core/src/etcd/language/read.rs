@@ -5,6 +5,7 @@ use crate::etcd::api::{
     Bytes, Compare, Delete, KeyRange, LeaseId, Op, Put, Range, Relation, Request, SortOrder,
     SortTarget, Target, Txn, Watch,
 };
+use crate::etcd::members::{ChangeKind, MemberChange};
 use crate::spec::{Call, Mistake};
 
 type Read<T> = Result<T, Mistake>;
@@ -40,6 +41,7 @@ fn try_operation(call: &Call) -> Read<Operation> {
             no_put: call.flag("--no-put"),
             no_delete: call.flag("--no-delete"),
             progress_notify: call.flag("--progress-notify"),
+            require_leader: call.flag("--require-leader"),
             watch_id: 0,
         }),
         "watch cancel" => {
@@ -69,7 +71,17 @@ fn try_operation(call: &Call) -> Read<Operation> {
 
 fn request(call: &Call) -> Read<Request> {
     let id = lease(call, "ID")?;
+    let change = |kind| {
+        let member = call.server("SERVER").ok_or(Mistake::missing("a server"))?;
+        Ok(Request::Member(MemberChange { member, kind }))
+    };
     Ok(match call.name() {
+        "member list" => Request::Members,
+        "member add" if call.flag("--learner") => change(ChangeKind::AddLearner)?,
+        "member add" => change(ChangeKind::Add)?,
+        "member promote" => change(ChangeKind::Promote)?,
+        "member remove" => change(ChangeKind::Remove)?,
+        "endpoint status" => Request::Status,
         "compact" | "compaction" => Request::Compact(number(call, "REVISION")),
         "lease grant" => Request::LeaseGrant {
             id: lease(call, "--id")?,
@@ -94,6 +106,7 @@ fn op(call: &Call) -> Read<Op> {
         "del" => Op::Delete(Delete {
             keys: keys(call, "END")?,
             prev_kv: call.flag("--prev-kv"),
+            only_lease: None,
         }),
         "txn" => Op::Txn(Txn {
             compare: call

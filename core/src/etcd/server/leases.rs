@@ -115,7 +115,7 @@ impl Server {
                 let term = self.replica.term();
                 cx.send(leader, Peer::Propose { term, command });
             }
-            Some(_) if self.propose(command, cx) => {}
+            Some(leader) if self.propose(leader, command, cx) => {}
             _ => return self.lessor.set_deadline(lease, cx.now + self.timing.resend),
         }
         let ttl = self.store().lease(lease).map_or(0, |it| it.ttl);

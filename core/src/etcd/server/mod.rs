@@ -2,11 +2,15 @@
 //!
 //! | file | concern |
 //! |---|---|
+//! | `admission` | which clients a learner, a restarted member and a removed one serve |
+//! | `members` | changes of the members, and the status |
 //! | `requests` | writes on their way to the leader, reads, and timeouts |
 //! | `leases` | the leader's clock for leases |
 //! | `watches` | watch streams |
 
+mod admission;
 mod leases;
+mod members;
 mod requests;
 mod watches;
 
@@ -17,7 +21,7 @@ use super::fact::{Fact, ServerFact};
 use super::state::{CallId, Command, State, without_reads};
 use super::store::Store;
 use super::timing::Timing;
-use super::wire::{Peer, ToClient, ToServer};
+use super::wire::Peer;
 use super::{Etcd, Rules};
 use crate::ids::{ClientId, ConnectionId};
 use crate::machine::Timer;
@@ -29,7 +33,9 @@ use crate::server::ServerOutline;
 use crate::sim::host::{self, Boot, ServerInput};
 use crate::time::Time;
 
+use admission::Admission;
 use leases::Lessor;
+use members::HealthCheck;
 use requests::{Pending, Reader};
 use watches::Stream;
 
@@ -54,6 +60,8 @@ pub(crate) struct Server {
     proposed: BTreeMap<ClientId, BTreeSet<CallId>>,
     lessor: Lessor,
     streams: BTreeMap<ConnectionId, Stream>,
+    admission: Admission,
+    health_check: Option<HealthCheck>,
     /// When the server's one timer rings.
     alarm: Option<Time>,
 }
@@ -63,6 +71,12 @@ impl host::Server<Etcd> for Server {
         let (state, applied) = match &disk.snapshot {
             Some(snapshot) => (snapshot.image.clone(), snapshot.last.index),
             None => Default::default(),
+        };
+        // The founders of a cluster have missed nothing.
+        let admission = if cx.now == Time::ZERO {
+            Admission::default()
+        } else {
+            Admission::after_start(disk.log.last_index())
         };
         let (settings, mut outputs) = (boot.settings, Vec::new());
         let replica = Replica::boot(
@@ -88,6 +102,8 @@ impl host::Server<Etcd> for Server {
             reads_begun: 0,
             proposed: BTreeMap::new(),
             streams: BTreeMap::new(),
+            admission,
+            health_check: None,
             alarm: None,
         };
         server.settle(cx);
@@ -102,27 +118,23 @@ impl host::Server<Etcd> for Server {
         match input {
             ServerInput::Message { from, message } => match message {
                 Peer::Raft(message) => {
+                    self.overhear(from, &message, cx);
                     self.step_replica(raft::Input::Message { from, message }, cx);
                 }
                 Peer::Propose { term, command } if term == self.replica.term() => {
-                    self.propose(command, cx);
+                    self.propose(from, command, cx);
                 }
                 Peer::Propose { .. } => {}
                 Peer::LeaseQuery { call, request } => self.on_lease_query(from, call, request, cx),
                 Peer::LeaseAnswer { call, reply } => self.on_lease_answer(call, *reply, cx),
+                Peer::Refusal { call, error } => self.answer(call, Err(error), cx),
+                Peer::Removed { applied } => self.on_removed(applied),
             },
             ServerInput::Request {
                 connection,
                 request,
-            } => match request {
-                ToServer::Dial | ToServer::Probe => cx.respond(connection, ToClient::Ready),
-                ToServer::Call { call, request } => self.on_call(connection, call, request, cx),
-                ToServer::Watch(request) => self.on_watch_request(connection, request, cx),
-            },
-            ServerInput::Disconnected(connection) => {
-                self.pending.retain(|_, it| it.connection != connection);
-                self.streams.remove(&connection);
-            }
+            } => self.admit(connection, request, cx),
+            ServerInput::Disconnected(connection) => self.on_disconnected(connection),
             ServerInput::Timer(Timer::Raft(timer)) => {
                 self.step_replica(raft::Input::Timer(timer), cx);
             }
@@ -185,6 +197,12 @@ impl Server {
         (self.replica.role() == Role::Leader).then(|| self.replica.term())
     }
 
+    fn on_disconnected(&mut self, connection: ConnectionId) {
+        self.pending.retain(|_, it| it.connection != connection);
+        self.streams.remove(&connection);
+        self.admission.forget(connection);
+    }
+
     fn step_replica(&mut self, input: raft::Input<Command>, cx: &Context<'_>) {
         self.replica
             .step(cx.now, cx.random, input, &mut self.outputs);
@@ -204,25 +222,32 @@ impl Server {
     fn settle(&mut self, cx: &mut Context<'_>) {
         loop {
             self.carry_out(cx);
+            // A member that has removed itself answers that request before it closes its connections.
+            self.confirm_member_changes(cx);
+            self.tend_admission(cx);
             // Most steps are heartbeats of a server that has nothing else to do.
             if self.pending.is_empty()
                 && self.streams.is_empty()
                 && self.outputs.is_empty()
+                && self.health_check.is_none()
                 && self.lessor.is_idle(self.led_term())
             {
                 return;
             }
             self.tend_leases(cx);
             self.tend_requests(cx);
+            self.tend_health_check(cx);
             if self.outputs.is_empty() {
                 break;
             }
         }
+        self.end_leaderless_watches(cx);
         self.send_progress_notices(cx);
         let due = [
             self.next_request_due(),
             self.lessor.next_due(),
-            self.next_notice_due(),
+            self.next_watch_due(),
+            self.health_check.map(|check| check.ends),
         ];
         if let Some(due) = due.into_iter().flatten().min()
             && self.alarm.is_none_or(|alarm| due < alarm)
@@ -264,6 +289,10 @@ impl Server {
     fn apply(&mut self, command: &Command, cx: &mut Context<'_>) {
         let before = self.store().revision();
         let waiting = command.call.filter(|call| self.pending.contains_key(call));
+        let missing = match &*command.request {
+            Request::Txn(txn) => self.store().missing_key(txn).cloned(),
+            _ => None,
+        };
         let result = match &*command.request {
             Request::Txn(txn) if waiting.is_none() && !self.rules.apply_reads_everywhere => {
                 self.state.apply(&Request::Txn(without_reads(txn)))
@@ -280,6 +309,7 @@ impl Server {
                     ..
                 })
             ),
+            missing,
             request: command.request.clone(),
             outcome: result.as_ref().map(|_| revision).map_err(|error| *error),
         };

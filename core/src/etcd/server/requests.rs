@@ -76,13 +76,13 @@ impl Server {
             resend: None,
         };
         self.pending.insert(call, pending);
-        if let Err(error) = request.check() {
+        if let Err(error) = self.check(&request) {
             return self.answer(call, Err(error), cx);
         }
         if route != Route::ReadIndex {
             return;
         }
-        let serializable = request.is_serializable() || *request == Request::Leases;
+        let serializable = request.is_local();
         if serializable || !self.rules.reads_ask_majority && self.led_term().is_some() {
             let (client, revision) = (call.client, self.store().revision());
             cx.tell(Fact::Server(ServerFact::ReadsAlone {
@@ -90,9 +90,28 @@ impl Server {
                 revision,
                 serializable,
             }));
-            self.answer(call, self.store().read(&request), cx);
+            self.answer(call, self.read_alone(&request), cx);
         } else {
             self.begin_read(Reader::Client(call), cx);
+        }
+    }
+
+    fn check(&self, request: &Request) -> Result<(), Error> {
+        // The list is that of etcd's `isRPCSupportedForLearner`.
+        match request {
+            Request::Status => Ok(()),
+            Request::Range(range) if range.serializable => request.check(),
+            _ if self.is_learner() => Err(Error::Learner),
+            Request::Member(change) => change.plan(self.members()).map(drop),
+            _ => request.check(),
+        }
+    }
+
+    pub(super) fn confirm_member_changes(&mut self, cx: &mut Context<'_>) {
+        while let Some((&call, pending)) = self.pending.iter().find(|(_, pending)| {
+            matches!(*pending.request, Request::Member(change) if change.is_done(self.members()))
+        }) {
+            self.answer(call, self.read_alone(&pending.request), cx);
         }
     }
 
@@ -132,8 +151,8 @@ impl Server {
         }
     }
 
-    /// Appends a command unless this server has done so before. Returns false if it cannot append now.
-    pub(super) fn propose(&mut self, command: Command, cx: &Context<'_>) -> bool {
+    /// Takes a command of the server `origin`, unless this server has done so before. Returns false if it cannot now.
+    pub(super) fn propose(&mut self, origin: ServerId, command: Command, cx: &Context<'_>) -> bool {
         let call = command.call;
         if let Some(call) = call.filter(|_| self.replica.rules().deduplicate)
             && let Some(known) = self.proposed.get(&call.client)
@@ -142,18 +161,20 @@ impl Server {
         {
             return true;
         }
-        let appended = self
-            .replica
-            .propose(cx.now, command, &mut self.outputs)
-            .is_ok();
-        if let Some(call) = call.filter(|_| appended) {
+        let taken = if let (&Request::Member(change), Some(call)) = (&*command.request, call) {
+            self.begin_health_check(origin, call, change, cx.now)
+        } else {
+            let position = self.replica.propose(cx.now, command, &mut self.outputs);
+            position.is_ok()
+        };
+        if let Some(call) = call.filter(|_| taken) {
             let known = self.proposed.entry(call.client).or_default();
             known.insert(call);
             if known.len() > REMEMBERED_WRITES {
                 known.pop_first();
             }
         }
-        appended
+        taken
     }
 
     /// Passes requests to the leader, and fails those whose time is up.
@@ -204,6 +225,7 @@ impl Server {
             _ if is_own => {
                 // A leader that hands over takes no writes. Its successor gets them.
                 if !self.propose(
+                    leader,
                     Command {
                         call: Some(call),
                         request,

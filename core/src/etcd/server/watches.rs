@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use super::{Context, Server};
 use crate::etcd::api::{
-    Cancellation, Notice, Revision, Watch, WatchId, WatchRequest, WatchResponse,
+    Cancellation, Error, Notice, Revision, Watch, WatchId, WatchRequest, WatchResponse,
 };
 use crate::etcd::fact::{Fact, ServerFact};
 use crate::etcd::wire::ToClient;
@@ -27,6 +27,8 @@ pub(crate) struct Watcher {
     pub(crate) next: Revision,
     /// When a progress notice is due, if the client wants them.
     notice_at: Option<Time>,
+    /// When the watch ends unless the server finds a leader, if the client requires one.
+    ends_at: Option<Time>,
 }
 
 fn respond(
@@ -58,19 +60,21 @@ impl Server {
         cx: &mut Context<'_>,
     ) {
         let revision = self.store().revision();
+        let (is_learner, lacks_leader) = (self.is_learner(), self.replica.leader().is_none());
         let stream = self.streams.entry(connection).or_default();
+        let refusal = |why| (WatchResponse::NO_WATCH, Notice::Canceled(why));
         let (id, notice) = match request {
-            WatchRequest::Create(watch) if watch.range().is_empty() => (
-                WatchResponse::NO_WATCH,
-                Notice::Canceled(Cancellation::EmptyRange),
-            ),
+            WatchRequest::Create(_) if is_learner => refusal(Cancellation::Failed(Error::Learner)),
+            WatchRequest::Create(watch) if watch.require_leader && lacks_leader => {
+                refusal(Cancellation::Failed(Error::NoLeader))
+            }
+            WatchRequest::Create(watch) if watch.range().is_empty() => {
+                refusal(Cancellation::EmptyRange)
+            }
             WatchRequest::Create(Watch { watch_id: id, .. })
                 if id != 0 && stream.watchers.contains_key(&id) =>
             {
-                (
-                    WatchResponse::NO_WATCH,
-                    Notice::Canceled(Cancellation::DuplicateWatchId),
-                )
+                refusal(Cancellation::DuplicateWatchId)
             }
             WatchRequest::Create(watch) => return self.create_watch(connection, watch, cx),
             WatchRequest::Cancel(id) => match stream.watchers.remove(&id) {
@@ -103,6 +107,7 @@ impl Server {
             client,
             next: watch.start_revision,
             notice_at: watch.progress_notify.then(|| cx.now + self.timing.election),
+            ends_at: None,
             watch,
         };
         stream.watchers.insert(id, watcher);
@@ -172,7 +177,26 @@ impl Server {
         }
     }
 
-    pub(super) fn next_notice_due(&self) -> Option<Time> {
-        self.watchers().filter_map(|it| it.notice_at).min()
+    /// Ends the watches that require a leader after three election timeouts without one (etcd's `monitorLeader`).
+    pub(super) fn end_leaderless_watches(&mut self, cx: &mut Context<'_>) {
+        let (revision, lacks_leader) = (self.store().revision(), self.replica.leader().is_none());
+        let deadline = cx.now + self.timing.election * 3;
+        for (&connection, stream) in &mut self.streams {
+            stream.watchers.retain(|&id, watcher| {
+                let is_at_risk = lacks_leader && watcher.watch.require_leader;
+                watcher.ends_at = is_at_risk.then(|| watcher.ends_at.unwrap_or(deadline));
+                let ends = watcher.ends_at.is_some_and(|at| at <= cx.now);
+                if ends {
+                    let notice = Notice::Canceled(Cancellation::Failed(Error::NoLeader));
+                    respond(cx, connection, id, revision, notice);
+                }
+                !ends
+            });
+        }
+    }
+
+    pub(super) fn next_watch_due(&self) -> Option<Time> {
+        let times = |watcher: &Watcher| [watcher.notice_at, watcher.ends_at];
+        self.watchers().flat_map(times).flatten().min()
     }
 }

@@ -17,7 +17,7 @@ use std::sync::Arc;
 use imbl::{OrdMap, OrdSet, Vector};
 
 use super::api::{
-    Bytes, Delete, Error, KeyValue, LeaseId, Put, Reply, Request, Response, Revision,
+    Bytes, Delete, Error, KeyValue, LeaseId, Put, Reply, Request, Response, Revision, Txn,
 };
 use crate::digest::Digest;
 
@@ -155,9 +155,22 @@ impl Store {
                 }
             }
             Request::Leases => Response::Leases(self.leases.keys().copied().collect()),
+            Request::Members | Request::Member(_) | Request::Status => {
+                unreachable!("a server answers `{request}` without its store")
+            }
             _ => return self.clone().apply(request),
         };
         Ok(self.reply(response))
+    }
+
+    /// The key of the first comparison that fails, if that key does not exist.
+    pub(crate) fn missing_key<'a>(&self, txn: &'a Txn) -> Option<&'a Bytes> {
+        let keys = &txn
+            .compare
+            .iter()
+            .find(|compare| !self.holds(compare))?
+            .keys;
+        (keys.is_single() && self.get(&keys.key).is_none()).then_some(&keys.key)
     }
 
     fn reply(&self, response: Response) -> Reply {
@@ -200,7 +213,9 @@ impl Store {
     }
 
     fn delete(&mut self, delete: &Delete) -> Response {
-        let mut prev_kvs: Vec<_> = self.pairs(&delete.keys, 0).cloned().collect();
+        let is_meant = |kv: &&KeyValue| delete.only_lease.is_none_or(|lease| lease == kv.lease);
+        let pairs = self.pairs(&delete.keys, 0).filter(is_meant);
+        let mut prev_kvs: Vec<_> = pairs.cloned().collect();
         for old in &prev_kvs {
             self.write_tombstone(&old.key);
         }

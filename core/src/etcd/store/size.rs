@@ -47,6 +47,8 @@ fn response(of: &Response) -> u64 {
         Response::LeaseTimeToLive { keys, .. } => LEASE + keys.iter().map(bytes).sum::<u64>(),
         Response::Leases(ids) => LEASE * ids.len() as u64,
         Response::LeaseGrant { .. } | Response::LeaseKeepAlive { .. } => LEASE,
+        Response::Members(members) => LEASE * members.members().len() as u64,
+        Response::Status(_) => 5 * FIELD,
         Response::Compact | Response::LeaseRevoke => 0,
     }
 }

@@ -42,13 +42,21 @@ impl Request {
             | Self::Delete(_)
             | Self::Compact(_)
             | Self::LeaseGrant { .. }
-            | Self::LeaseRevoke(_) => true,
+            | Self::LeaseRevoke(_)
+            | Self::Member(_) => true,
             Self::Txn(txn) => !txn.ops().all(|op| matches!(op, Op::Range(_))),
             Self::Range(_)
             | Self::LeaseKeepAlive(_)
             | Self::LeaseTimeToLive { .. }
-            | Self::Leases => false,
+            | Self::Leases
+            | Self::Members
+            | Self::Status => false,
         }
+    }
+
+    /// Whether the asked server answers from its own state, without the leader.
+    pub(crate) fn is_local(&self) -> bool {
+        self.is_serializable() || matches!(self, Self::Leases | Self::Members | Self::Status)
     }
 
     /// Whether the asked server answers alone. As in etcd, a transaction without operations is serializable.

@@ -132,7 +132,10 @@ impl Outcome {
                 it.keys = keys.iter().map(Scalar::from).collect();
             }
             Response::Leases(ids) => it.leases = ids.iter().map(|id| leases.name(*id)).collect(),
-            Response::Compact | Response::LeaseRevoke => {}
+            Response::Compact
+            | Response::LeaseRevoke
+            | Response::Members(_)
+            | Response::Status(_) => {}
         }
         it
     }
@@ -158,6 +161,7 @@ impl Outcome {
                     }
                     Cancellation::EmptyRange => it.reason = "EMPTY_RANGE",
                     Cancellation::DuplicateWatchId => it.reason = "DUPLICATE_WATCH_ID",
+                    Cancellation::Failed(error) => it.reason = error.name(),
                 }
             }
         }

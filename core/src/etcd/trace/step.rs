@@ -231,6 +231,7 @@ impl Args {
             no_put: self.filters.contains(&Filter::NoPut),
             no_delete: self.filters.contains(&Filter::NoDelete),
             progress_notify: self.progress_notify,
+            require_leader: false,
             watch_id: self.watch_id.unwrap_or(0),
         })
     }
@@ -259,6 +260,7 @@ impl Args {
                 ignore_lease: self.ignore_lease,
             }),
             Some(Action::DeleteRange) => Op::Delete(Delete {
+                only_lease: None,
                 keys: self.key_range()?,
                 prev_kv: self.prev_kv,
             }),

@@ -12,8 +12,9 @@ mod world;
 use super::{AnyRaftCluster, Impossible, Settings, World};
 use crate::explain::Explain;
 use crate::file_server::Token;
-use crate::ids::{ClientId, ConnectionId, Endpoint};
+use crate::ids::{ClientId, ConnectionId, Endpoint, ServerId};
 use crate::machine::PeerMessage;
+use crate::raft::Configuration;
 use crate::scene::{Scene, Table};
 use crate::sentence::Sentence;
 use crate::spec::Call;
@@ -62,6 +63,15 @@ pub(crate) trait Service: Value + Copy {
 
     /// Refuses a call that this cluster can never carry out, whatever its faults.
     fn check_call(_world: &World, _client: ClientId, _call: &Call) -> Result<(), Impossible> {
+        Ok(())
+    }
+
+    /// Refuses a change of the members that the replica of `leader` would accept.
+    fn check_members(
+        _world: &World,
+        _leader: ServerId,
+        _target: &Configuration,
+    ) -> Result<(), Impossible> {
         Ok(())
     }
 

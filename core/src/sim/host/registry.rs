@@ -4,9 +4,10 @@ use super::client::HostedClient;
 use super::server::HostedServer;
 use super::{Boot, Client, ClientContext, ClientStart, Context, Dice, RandomRun, Server, Service};
 use crate::file_server::Token;
-use crate::ids::{ClientId, Endpoint};
+use crate::ids::{ClientId, Endpoint, ServerId};
 use crate::machine::service_client::{AnyClient, AnyOperation};
 use crate::machine::{ClientOutput, Output};
+use crate::raft::Configuration;
 use crate::random::Bits;
 use crate::scene::{Scene, Table};
 use crate::sentence::Sentence;
@@ -62,6 +63,12 @@ pub(crate) trait AnyService {
         out: &mut Vec<ClientOutput>,
     ) -> AnyClient;
     fn call(&self, world: &mut World, client: ClientId, call: &Call) -> Result<(), Impossible>;
+    fn check_members(
+        &self,
+        world: &World,
+        leader: ServerId,
+        target: &Configuration,
+    ) -> Result<(), Impossible>;
     fn holds(&self, world: &World, client: Option<ClientId>, condition: &Call) -> bool;
     fn state_line(&self, world: &World) -> Vec<Sentence>;
     fn ideas(&self, world: &World) -> Vec<Idea>;
@@ -126,6 +133,15 @@ impl<S: Service> AnyService for S {
     fn call(&self, world: &mut World, client: ClientId, call: &Call) -> Result<(), Impossible> {
         S::check_call(world, client, call)?;
         world.submit::<S>(client, S::operation(call))
+    }
+
+    fn check_members(
+        &self,
+        world: &World,
+        leader: ServerId,
+        target: &Configuration,
+    ) -> Result<(), Impossible> {
+        <S as Service>::check_members(world, leader, target)
     }
 
     fn holds(&self, world: &World, client: Option<ClientId>, condition: &Call) -> bool {

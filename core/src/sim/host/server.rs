@@ -98,6 +98,11 @@ impl<'a, S: Service> Context<'a, S> {
         self.out.push(Output::Answer { client, message });
     }
 
+    /// Closes a client's connection. The responses that were sent before still arrive.
+    pub(crate) fn close(&mut self, connection: ConnectionId) {
+        self.out.push(Output::Close(connection));
+    }
+
     pub(crate) fn set_timer(&mut self, timer: Timer, at: Time) {
         self.out.push(Output::SetTimer { timer, at });
     }

@@ -65,6 +65,7 @@ impl Hash for World {
             observed: _,
             forced_timeout: _,
             commit: _,
+            foremost: _,
             records: _,
             // Empty between events.
             outputs: _,

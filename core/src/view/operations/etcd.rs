@@ -5,7 +5,7 @@ use crate::etcd::api::{Bytes, KeyRange, Op, Range, Reply, Request, Response};
 use crate::etcd::client::{Answer, Failure, Record};
 use crate::etcd::language::Operation;
 use crate::etcd::server::Server;
-use crate::etcd::{Etcd, newest};
+use crate::etcd::{Etcd, committed};
 use crate::ids::ClientId;
 use crate::sim::{Node, World};
 
@@ -206,7 +206,7 @@ pub(super) fn copies(world: &World, label: Option<&str>) -> Vec<CopyView> {
         };
         Some((text, pairs.iter().map(|it| it.mod_revision).max()))
     };
-    let latest = newest(world).and_then(contents);
+    let latest = committed(world).and_then(contents);
     let copy = |node: &Node| {
         let own = node.server_of::<Etcd>().and_then(contents);
         CopyView {

@@ -3,8 +3,8 @@
 use std::cmp::Reverse;
 
 use super::{CursorView, KeyView, LeaseView, NoteView, ReaderView, RevisionsView, VersionView};
-use crate::etcd::api::{Bytes, Cancellation, KeyValue, Notice, Revision};
-use crate::etcd::client::{Client, Observation};
+use crate::etcd::api::{Bytes, KeyValue, Revision};
+use crate::etcd::client::Client;
 use crate::etcd::store::Store;
 use crate::etcd::{Etcd, seconds};
 use crate::ids::ClientId;
@@ -139,9 +139,8 @@ fn notes(store: &Store, client: &Client) -> Vec<NoteView> {
             }
         })
         .collect();
-    if let Some(compacted) = lost_watch(client) {
-        let text = format!("lost its watch: the history before revision {compacted} is compacted");
-        notes.push(note(text, true));
+    if let Some((_, why)) = client.lost_watch() {
+        notes.push(note(format!("lost its watch: {why}"), true));
     }
     let latest = client.running().or_else(|| client.records().last());
     notes.extend(latest.map(|record| {
@@ -153,19 +152,6 @@ fn notes(store: &Store, client: &Client) -> Vec<NoteView> {
         }
     }));
     notes
-}
-
-/// The compacted revision that has ended the client's latest watch.
-fn lost_watch(client: &Client) -> Option<Revision> {
-    let observations = client.journal().since(0);
-    observations.fold(None, |lost, observation| match observation {
-        Observation::Watching { .. } => None,
-        Observation::Watched { response, .. } => match response.notice {
-            Notice::Canceled(Cancellation::Compacted(revision)) => Some(revision),
-            _ => lost,
-        },
-        _ => lost,
-    })
 }
 
 fn leases(world: &World, store: &Store) -> Vec<LeaseView> {

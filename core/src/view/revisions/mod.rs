@@ -109,7 +109,7 @@ pub struct LeaseView {
 /// The revisions of a world's store. The view is empty if the servers keep no such store.
 pub fn revisions_of(world: &World) -> RevisionsView {
     let state = super::state_of(world);
-    match crate::etcd::newest(world) {
+    match crate::etcd::committed(world) {
         Some(server) => etcd::view(world, server.store(), state),
         None => RevisionsView {
             state,

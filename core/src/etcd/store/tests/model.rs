@@ -339,6 +339,7 @@ impl Requests {
                 })
             }
             4 => Op::Delete(Delete {
+                only_lease: None,
                 keys: self.keys(),
                 prev_kv: self.dice.percent(50),
             }),

@@ -13,6 +13,7 @@ const COMMANDS: &[&str] = &[
     "pause S?",
     "isolate S?",
     "cut C? S?",
+    "isolate C?",
     "restart all; heal all",
     "restart all; heal all",
     "restart all; heal all",
@@ -87,6 +88,11 @@ const CLAIMS: &[Claim] = &[
                 .after("restart all; heal all")
                 .later(super::HORIZON)
                 .soon(&format!("not {lease}"))
+    }),
+    ("@ is cut off and cannot renew", |case| {
+        let lease = case.word_after("lease ");
+        let mut kept = case.etcd_client(0).leases();
+        case.now(&format!("lease {lease}")) && kept.any(|id| id.to_string() == lease)
     }),
     ("@ has proposed to revoke", |it| {
         it.now("$0 leader") && it.now(&format!("lease {} on $0", it.word_after("lease ")))

@@ -1,19 +1,20 @@
 //! What the state line says about the store, leases, locks and clients. Raft's sentences are added to these.
 
-use std::collections::BTreeMap;
+mod leases;
+mod locks;
 
-use super::api::{Bytes, Request};
-use super::client::Client;
-use super::fact::{brief, list, prize};
+use super::api::{Error, Request, Response};
+use super::client::{Answer, Client, Failure};
+use super::fact::brief;
 use super::language::Operation;
 use super::server::Server;
 use super::store::Store;
-use super::{Etcd, live_clients, newest};
+use super::{Etcd, committed, live_clients};
 use crate::ids::{ClientId, ServerId};
 use crate::raft::RaftServer;
 use crate::sentence::{Part, Sentence, Urgency, verb, words};
-use crate::sim::World;
 use crate::sim::host::ClientState;
+use crate::sim::{Node, World};
 use crate::time::Duration;
 use crate::view::leader_of;
 
@@ -24,18 +25,28 @@ type Said = (Urgency, Vec<Part>);
 
 pub(super) fn tell(world: &World) -> Vec<Sentence> {
     let mut said = Vec::new();
-    if let Some(newest) = newest(world) {
-        said.extend(locks(world, newest.store()));
-        said.extend(leases(world, newest.store()));
+    if let Some(newest) = committed(world) {
+        let store = newest.store();
+        said.extend(locks::tell(world, store));
+        said.extend(leases::tell(world, store));
         for (id, client) in live_clients(world) {
             said.extend(waits(world, id, client));
             said.extend(lags(world, id, client, newest));
+            said.extend(lost_watch(id, client));
         }
-        said.extend(last_answer(world));
+        said.extend(last_answer(world, store));
+        let mut running = world.nodes().iter().filter_map(Node::server_of::<Etcd>);
+        let is_applied = running.any(|server| server.store().revision() >= store.revision());
+        let unapplied = if is_applied || store.revision() == 1 {
+            ""
+        } else {
+            " No running server has applied that yet."
+        };
         said.push((
             Urgency::Calm,
-            words![summary(newest.store()), watches(world)],
+            words![summary(store), unapplied, watches(world)],
         ));
+        said.extend(outsiders(world, newest));
     }
     said.into_iter()
         .map(|(urgency, parts)| Sentence::of_system(urgency, parts))
@@ -64,6 +75,35 @@ fn summary(store: &Store) -> Vec<Part> {
         ),
         history
     ]
+}
+
+/// The running servers that turn clients away.
+fn outsiders(world: &World, newest: &Server) -> Option<Said> {
+    let is_outside = |id: &ServerId| {
+        !newest.members().contains(*id) && server(world, *id).is_some_and(Server::is_outside)
+    };
+    let ids = world.nodes().iter().map(Node::id).filter(is_outside);
+    // A server that was never added has an empty log, and knows of no members.
+    let was_member = |id: &ServerId| {
+        world
+            .configuration_of(*id)
+            .is_some_and(|known| !known.members().is_empty())
+    };
+    let removed: Vec<_> = ids.filter(was_member).collect();
+    let serve = verb(
+        removed.len(),
+        " was removed from the cluster and serves",
+        " were removed from the cluster and serve",
+    );
+    (!removed.is_empty()).then(|| (Urgency::Calm, words![&removed[..], serve, " no clients."]))
+}
+
+fn lost_watch(id: ClientId, client: &Client) -> Option<Said> {
+    let (keys, why) = client.lost_watch()?;
+    Some((
+        Urgency::Notable,
+        words![id, format!(" has lost its watch on {keys}: {why}.")],
+    ))
 }
 
 /// The only watch, or the clients that have watches.
@@ -100,8 +140,8 @@ fn watches(world: &World) -> Vec<Part> {
     }
 }
 
-/// The latest answer to any client, if it is a failure or may show old data.
-fn last_answer(world: &World) -> Option<Said> {
+/// The latest answer to any client, if it is a failure, may show old data, or is due to a missing key.
+fn last_answer(world: &World, store: &Store) -> Option<Said> {
     let records =
         live_clients(world).filter_map(|(id, client)| Some((id, client.last_answered()?)));
     let (id, record) = records.max_by_key(|(_, it)| it.answer.as_ref().map(|(at, _)| *at))?;
@@ -110,11 +150,39 @@ fn last_answer(world: &World) -> Option<Said> {
         return None;
     }
     let told = match (&record.operation, result) {
+        // The name of the error does not say what the limit is.
+        (
+            operation,
+            Err(Failure::Etcd(
+                error @ (Error::TooManyOps | Error::RequestTooLarge | Error::LeaseTtlTooLarge),
+            )),
+        ) => {
+            format!(
+                " got {} for `{}`: {}.",
+                error.name(),
+                brief(operation),
+                error.explain()
+            )
+        }
         (operation, Err(failure)) => format!(" got {} for `{}`.", failure.name(), brief(operation)),
         (Operation::Request(read @ Request::Range(range)), Ok(answer))
             if range.revision > 0 || range.serializable =>
         {
             format!(" read with `{}` and got {}.", brief(read), brief(answer))
+        }
+        (Operation::Request(Request::Txn(txn)), Ok(Answer::Reply(reply)))
+            if matches!(
+                reply.response,
+                Response::Txn {
+                    succeeded: false,
+                    ..
+                }
+            ) =>
+        {
+            format!(
+                "'s comparison has failed, and the key {} does not exist.",
+                store.missing_key(txn)?
+            )
         }
         _ => return None,
     };
@@ -146,6 +214,9 @@ fn waits(world: &World, id: ClientId, client: &Client) -> Option<Said> {
         () if is_cut => Some(words!["the link to ", at, " is cut"]),
         () if !node.is_up() => Some(words![at, " is down"]),
         () if node.is_paused() => Some(words![at, " is paused"]),
+        () if server(world, at).is_some_and(Server::is_outside) => {
+            Some(words![at, " is no member"])
+        }
         () => None,
     };
     if outline.state != ClientState::Connected {
@@ -164,13 +235,15 @@ fn waits(world: &World, id: ClientId, client: &Client) -> Option<Said> {
         at,
         format!(" to answer `{}`", brief(operation))
     ];
-    let lacks_leader = server(world, at).is_some_and(|it| it.replica().leader().is_none());
-    Some(
-        match hitch.or_else(|| lacks_leader.then(|| words![at, " knows no leader"])) {
-            Some(hitch) => (Urgency::Deciding, words![waits, ", but ", hitch, "."]),
-            None => (Urgency::Passing, words![waits, "."]),
-        },
-    )
+    let unready = server(world, at).and_then(|server| match () {
+        () if server.is_starting() => Some(words![at, " has not caught up since it started"]),
+        () if server.replica().leader().is_none() => Some(words![at, " knows no leader"]),
+        () => None,
+    });
+    Some(match hitch.or(unready) {
+        Some(hitch) => (Urgency::Deciding, words![waits, ", but ", hitch, "."]),
+        None => (Urgency::Passing, words![waits, "."]),
+    })
 }
 
 /// A client whose server is behind.
@@ -180,7 +253,10 @@ fn lags(world: &World, id: ClientId, client: &Client, newest: &Server) -> Option
         .filter(|it| it.state == ClientState::Connected)?;
     let (at, ahead) = (outline.server?, newest.replica().id());
     let (own, latest) = (
-        server(world, at)?.store().revision(),
+        server(world, at)
+            .filter(|server| !server.is_starting())?
+            .store()
+            .revision(),
         newest.store().revision(),
     );
     if own >= latest {
@@ -211,116 +287,4 @@ fn lags(world: &World, id: ClientId, client: &Client, newest: &Server) -> Option
         },
         parts,
     ))
-}
-
-/// The next lease to expire among those that no running client renews.
-fn leases(world: &World, store: &Store) -> Option<Said> {
-    store.leases().next()?;
-    let Some(leader) = leader_of(world) else {
-        return Some((
-            Urgency::Notable,
-            words!["No lease expires while there is no leader."],
-        ));
-    };
-    let node = world.node(leader).filter(|it| !it.is_paused())?;
-    let server = server(world, leader)?;
-    let awake = live_clients(world).filter(|(id, _)| !world.is_client_paused(*id));
-    let renewed: Vec<_> = awake.flat_map(|(_, client)| client.leases()).collect();
-    let neglected = server
-        .deadlines()
-        .filter(|(lease, _)| !renewed.contains(lease));
-    let with_keys = neglected.filter_map(|(id, at)| {
-        Some((
-            at,
-            id,
-            server.store().lease(id).filter(|it| !it.keys.is_empty())?,
-        ))
-    });
-    let (deadline, id, lease) = with_keys.min_by_key(|(at, ..)| *at)?;
-    let keys: Vec<_> = lease.keys.iter().collect();
-    let keys = list(keys.into_iter());
-    if server.is_ending(id) {
-        let parts = words![
-            leader,
-            format!(" has proposed to revoke lease {id}. The commit will delete {keys}.")
-        ];
-        return Some((Urgency::Deciding, parts));
-    }
-    let left = node.clock().true_time(deadline).since(world.now());
-    let parts = words![
-        format!("No client keeps lease {id} alive. Unless it is renewed, it expires in "),
-        left,
-        format!(" and takes {keys} with it.")
-    ];
-    Some((Urgency::Notable, parts))
-}
-
-/// The clients that take part in one lock or election.
-#[derive(Default)]
-struct Line {
-    holds: Vec<ClientId>,
-    /// They believe that they hold the lock, but their keys are gone.
-    mistaken: Vec<ClientId>,
-    waits: Vec<ClientId>,
-    is_election: bool,
-}
-
-fn locks(world: &World, store: &Store) -> Vec<Said> {
-    let mut lines: BTreeMap<&Bytes, Line> = BTreeMap::new();
-    for (id, client) in live_clients(world) {
-        for (name, lock) in client.locks() {
-            let line = lines.entry(name).or_default();
-            line.is_election |= lock.proposal.is_some();
-            let key = store
-                .get(&lock.fence.key)
-                .filter(|it| it.create_revision == lock.fence.revision);
-            // After a restart, every running server may be behind the client.
-            let is_gone = key.is_none() && store.revision() >= lock.fence.revision;
-            match (lock.is_held(), is_gone) {
-                (true, false) => line.holds.push(id),
-                (true, true) => line.mistaken.push(id),
-                _ if lock.is_awaited() => line.waits.push(id),
-                _ => {}
-            }
-        }
-    }
-    lines
-        .into_iter()
-        .filter_map(|(name, line)| line.tell(name))
-        .collect()
-}
-
-impl Line {
-    fn tell(&self, name: &Bytes) -> Option<Said> {
-        let prize = prize(name, self.is_election);
-        let (holds, mistaken, waits) = (&self.holds[..], &self.mistaken[..], &self.waits[..]);
-        let hold = |clients: &[ClientId]| verb(clients.len(), " holds ", " hold ");
-        let wait = verb(waits.len(), " waits", " wait");
-        let parts = match (mistaken, holds, waits) {
-            ([], [], []) => return None,
-            ([], [], _) => words![waits, wait, " for ", prize, "."],
-            ([], _, []) => words![holds, hold(holds), prize, "."],
-            ([], ..) => words![holds, hold(holds), prize, ", and ", waits, wait, " for it."],
-            ([first, ..], ..) => {
-                let belief = words![
-                    *first,
-                    " believes that it holds ",
-                    prize,
-                    ", but its key is gone."
-                ];
-                match holds {
-                    [] => belief,
-                    _ => words![belief, " ", holds, hold(holds), "it now."],
-                }
-            }
-        };
-        Some((
-            if mistaken.is_empty() {
-                Urgency::Notable
-            } else {
-                Urgency::Deciding
-            },
-            parts,
-        ))
-    }
 }

@@ -1,0 +1,94 @@
+//! The leases that are about to end.
+
+use super::{Said, server};
+use crate::etcd::fact::list;
+use crate::etcd::store::Store;
+use crate::etcd::{fast_clock, live_clients};
+use crate::ids::{ClientId, ServerId};
+use crate::sentence::{Urgency, words};
+use crate::sim::World;
+use crate::view::leader_of;
+
+pub(super) fn tell(world: &World, store: &Store) -> Vec<Said> {
+    if store.leases().next().is_none() {
+        return Vec::new();
+    }
+    let Some(leader) = leader_of(world) else {
+        return vec![(
+            Urgency::Notable,
+            words!["No lease expires while there is no leader."],
+        )];
+    };
+    let clock = fast_clock(world, leader).map(|excess| {
+        let parts = words![
+            "The clock of ",
+            leader,
+            format!(" {excess}. So leases may expire early.")
+        ];
+        (Urgency::Notable, parts)
+    });
+    next_expiry(world, leader, store)
+        .into_iter()
+        .chain(clock)
+        .collect()
+}
+
+/// Whether cuts keep the client's renewals from every running server that can pass them to the leader.
+fn is_cut_off(world: &World, client: ClientId, leader: ServerId) -> bool {
+    let is_cut = |from, to| world.network().is_cut(from, to);
+    world.nodes().iter().all(|node| {
+        let via = node.id();
+        !node.is_up()
+            || is_cut(client.into(), via.into())
+            || via != leader && is_cut(via.into(), leader.into())
+    })
+}
+
+/// The next lease to expire among those that no running client can renew.
+fn next_expiry(world: &World, leader: ServerId, store: &Store) -> Option<Said> {
+    let node = world.node(leader).filter(|node| !node.is_paused())?;
+    let server = server(world, leader)?;
+    let keepers = |lease| {
+        let awake = live_clients(world).filter(|(id, _)| !world.is_client_paused(*id));
+        let keeping = awake.filter(move |(_, client)| client.leases().any(|kept| kept == lease));
+        keeping.map(|(id, _)| id)
+    };
+    let neglected = server
+        .deadlines()
+        .filter(|(lease, _)| keepers(*lease).all(|client| is_cut_off(world, client, leader)));
+    let with_keys = neglected.filter_map(|(id, at)| {
+        Some((
+            at,
+            id,
+            store.lease(id).filter(|lease| !lease.keys.is_empty())?,
+        ))
+    });
+    let (deadline, id, lease) = with_keys.min_by_key(|(at, ..)| *at)?;
+    let keys: Vec<_> = lease.keys.iter().collect();
+    let keys = list(keys.into_iter());
+    if server.is_ending(id) {
+        let parts = words![
+            leader,
+            format!(" has proposed to revoke lease {id}. The commit will delete {keys}.")
+        ];
+        return Some((Urgency::Deciding, parts));
+    }
+    let (urgency, neglect) = match keepers(id).next() {
+        Some(client) => (
+            Urgency::Deciding,
+            words![client, format!(" is cut off and cannot renew lease {id}.")],
+        ),
+        None => (
+            Urgency::Notable,
+            words![format!("No client keeps lease {id} alive.")],
+        ),
+    };
+    let left = node.clock().true_time(deadline).since(world.now());
+    let parts = words![
+        neglect,
+        " Unless it is renewed, it expires in ",
+        left,
+        format!(" and takes {keys} with it.")
+    ];
+    Some((urgency, parts))
+}
