@@ -1,8 +1,9 @@
 //! The operations of random runs. Few keys, leases and locks, so that clients get in each other's way.
 
 use super::live_clients;
-use crate::sim::World;
+use crate::raft::PreVote;
 use crate::sim::host::{Dice, RandomRun};
+use crate::sim::{Settings, World};
 use crate::time::Time;
 
 const KEYS: [&str; 3] = ["k/a", "k/b", "k/c"];
@@ -94,21 +95,27 @@ pub(super) fn random_run(dice: &mut Dice, servers: u16, length: u64) -> RandomRu
 }
 
 /// Clients must keep their locks, and so their leases, while one server is silent and the others are a majority.
-fn survive_silence(servers: u16) -> Vec<String> {
-    if servers < 3 {
+fn survive_silence(world: &World) -> Vec<String> {
+    if world.servers() < 3 {
         return Vec::new();
     }
-    let lines = [
-        "client X open leader",
-        "client X lock x --ttl 2",
-        "client Y open S1",
-        "client Y lock y --ttl 2",
-        "until client X holds x and client Y holds y",
-        "silence leader S1",
-        "wait 6s",
-        "expect client X holds x and client Y holds y and keys x/ 1 and keys y/ 1",
-    ];
-    lines.map(str::to_owned).into()
+    let Settings { raft, seed, .. } = world.settings();
+    // etcd draws its timers between one and two election timeouts. Closer timers split the vote for seconds.
+    let (least, most) = raft.election_timeout;
+    let ttl = if most >= least * 2 { 3 } else { 10 };
+    // Without pre-votes, a slow server deposes every leader: `etcd-slow-member-without-pre-vote.scope`.
+    let fault = match raft.pre_vote {
+        PreVote::Off => {
+            Dice::new(*seed).one(&["pause leader", "isolate leader", "pause S1", "isolate S1"])
+        }
+        PreVote::On | PreVote::Strict => "silence leader S1",
+    };
+    let script = format!(
+        "client X open leader; client X lock x --ttl {ttl}; client Y open S1; client Y lock y --ttl {ttl}; \
+         until client X holds x and client Y holds y; {fault}; wait {ttl}s; wait {ttl}s; \
+         expect client X holds x and client Y holds y and keys x/ = 1 and keys y/ = 1"
+    );
+    script.split("; ").map(str::to_owned).collect()
 }
 
 /// Once the old clients are gone, their locks must pass to a new client, whose watch must see its write.
@@ -136,6 +143,6 @@ pub(super) fn recovery_check(world: &World) -> Vec<String> {
         .chain(wait)
         .chain(kills)
         .chain(check.map(str::to_owned))
-        .chain(survive_silence(world.servers()))
+        .chain(survive_silence(world))
         .collect()
 }

@@ -148,6 +148,11 @@ impl Real {
         for member in 1..=3 {
             real.restart(member);
         }
+        // On a busy machine, the members may take seconds to start.
+        for member in 1..=3 {
+            let serves = (0..10).any(|_| real.ask(&[member], "get color") == Seen::Done);
+            assert!(serves, "S{member} does not start");
+        }
         sleep(HEALTH_INTERVAL);
         real
     }

@@ -62,14 +62,18 @@ impl Purpose {
 }
 
 impl Client {
-    pub(super) fn call(&mut self, request: Request, purpose: Purpose, cx: &Context<'_>) {
+    pub(super) const fn next_call_id(&mut self) -> CallId {
         self.calls_made += 1;
-        let id = CallId {
+        CallId {
             client: self.id,
             process: self.process,
             number: self.calls_made,
             attempt: 1,
-        };
+        }
+    }
+
+    pub(super) fn call(&mut self, request: Request, purpose: Purpose, cx: &Context<'_>) {
+        let id = self.next_call_id();
         self.attempt(id, Arc::new(request), purpose, cx);
     }
 
@@ -149,13 +153,14 @@ impl Client {
         error.is_unavailable() || error == Error::Learner && self.link.has_alternative()
     }
 
+    /// Whether a write is under way. If the client left its server, it would lose the answer.
+    pub(super) fn has_sent_write(&self) -> bool {
+        let mut calls = self.calls.values();
+        calls.any(|call| call.sent && call.request.is_write())
+    }
+
     pub(super) fn try_another_server(&mut self, loss: Loss, cx: &mut Context<'_>) {
-        // Leaving would lose the answer to a write that is under way.
-        let writes = self
-            .calls
-            .values()
-            .any(|it| it.sent && it.request.is_write());
-        if !writes && self.link.has_alternative() {
+        if !self.has_sent_write() && self.link.has_alternative() {
             self.fail_over(loss, cx);
         }
     }

@@ -3,7 +3,7 @@
 use super::{Client, Context, Observation, tell};
 use crate::etcd::fact::ClientFact;
 use crate::etcd::wire::ToServer;
-use crate::ids::{ConnectionId, ServerId};
+use crate::ids::{ClientId, ConnectionId, ServerId};
 use crate::sim::host::{ClientStart, ClientState};
 use crate::time::{Duration, Time};
 
@@ -49,7 +49,7 @@ pub(crate) enum Loss {
     Silent,
     /// The server answers, but cannot reach a leader.
     Unavailable,
-    /// The server answers, but too late to keep a lease alive.
+    /// Another server has confirmed a renewal first.
     Slow,
     Learner,
     Moved,
@@ -98,6 +98,26 @@ impl Link {
 
     pub(super) const fn servers(&self) -> usize {
         self.servers.len()
+    }
+
+    pub(super) fn next_server(&self) -> ServerId {
+        let place = self
+            .servers
+            .iter()
+            .position(|server| *server == self.server);
+        self.servers[place.map_or(0, |place| place + 1) % self.servers.len()]
+    }
+
+    pub(super) fn open(
+        &mut self,
+        client: ClientId,
+        server: ServerId,
+        cx: &mut Context<'_>,
+    ) -> ConnectionId {
+        let connection = ConnectionId::of_client(client, self.opened);
+        self.opened += 1;
+        cx.open(connection, server);
+        connection
     }
 
     /// Sends a frame if the client is connected.
@@ -174,13 +194,11 @@ impl Client {
         }
         match self.link.phase {
             Phase::Waiting { .. } => {
-                let connection = ConnectionId::of_client(self.id, self.link.opened);
-                self.link.opened += 1;
+                let connection = self.link.open(self.id, self.link.server, cx);
                 self.link.phase = Phase::Dialing {
                     connection,
                     since: cx.now,
                 };
-                cx.open(connection, self.link.server);
                 cx.send(connection, ToServer::Dial);
             }
             Phase::Up {
@@ -202,8 +220,7 @@ impl Client {
     /// Tries the next server. After each round of failures, the client waits longer.
     pub(super) fn fail_over(&mut self, loss: Loss, cx: &mut Context<'_>) {
         let link = &mut self.link;
-        let place = link.servers.iter().position(|it| *it == link.server);
-        let next = link.servers[place.map_or(0, |it| it + 1) % link.servers.len()];
+        let next = link.next_server();
         link.failures += u32::from(link.state() != ClientState::Connected);
         let rounds = link.failures / link.servers.len() as u32;
         let backoff = self
@@ -229,7 +246,7 @@ impl Client {
         }
     }
 
-    fn leave(&mut self, loss: Loss, next: ServerId, until: Time, cx: &mut Context<'_>) {
+    pub(super) fn leave(&mut self, loss: Loss, next: ServerId, until: Time, cx: &mut Context<'_>) {
         let (server, was_up) = (
             self.link.server,
             self.link.state() == ClientState::Connected,

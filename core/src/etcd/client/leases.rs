@@ -1,7 +1,7 @@
 //! Leases that the client keeps alive: it renews each three times in its time to live.
 
 use super::calls::Purpose;
-use super::{Answer, Client, Context, Failure, Loss, tell};
+use super::{Answer, Client, Context, Failure, tell};
 use crate::etcd::api::{Error, LeaseId, Reply, Request, Response};
 use crate::etcd::fact::ClientFact;
 use crate::etcd::timing::seconds;
@@ -15,8 +15,9 @@ pub(super) struct KeptLease {
     /// When the client gives the lease up, unless a renewal is confirmed.
     expires: Time,
     ttl: Duration,
-    /// When the client leaves its server, unless the renewal that is under way has an answer by then.
-    leave_at: Option<Time>,
+    /// When the renewal that is under way counts as late.
+    late_at: Option<Time>,
+    pub(super) is_late: bool,
 }
 
 /// The time to live that a renewal has confirmed. It is 0 if the lease has ended.
@@ -39,7 +40,8 @@ impl Client {
             renew_at: Some(now + ttl.fraction(1, 3)),
             expires: now + ttl,
             ttl,
-            leave_at: None,
+            late_at: None,
+            is_late: false,
         };
         self.leases.insert(lease, kept);
     }
@@ -69,7 +71,7 @@ impl Client {
         let Some(kept) = self.leases.get_mut(&lease) else {
             return;
         };
-        kept.leave_at = None;
+        kept.late_at = None;
         match result.as_ref().map(ttl_of) {
             Ok(0) => self.lose_lease(lease, true, cx),
             Ok(ttl) => self.keep_alive(lease, ttl, cx.now),
@@ -81,35 +83,30 @@ impl Client {
         while let Some((&lease, _)) = self.leases.iter().find(|(_, it)| it.expires <= cx.now) {
             self.lose_lease(lease, false, cx);
         }
-        let now = cx.now;
-        let is_due = |at: &mut Time| *at <= now;
-        // A server with slow links to the leader answers every probe, so only the late renewal reveals it.
-        let leases = self.leases.values_mut();
-        let late = leases.filter_map(|kept| kept.leave_at.take_if(is_due));
-        if late.count() > 0
-            && self.link.state() == ClientState::Connected
-            && self.link.has_alternative()
-        {
-            self.fail_over(Loss::Slow, cx);
-            for kept in self.leases.values_mut() {
-                kept.renew_at = Some(cx.now);
-            }
-            self.abandon_calls(|purpose| matches!(purpose, Purpose::Renew(_)));
-        }
-        let mut due = Vec::new();
+        let is_due = |at: &mut Time| *at <= cx.now;
+        let may_detour = self.link.state() == ClientState::Connected && self.link.has_alternative();
+        let (mut due, mut late) = (Vec::new(), Vec::new());
         for (&lease, kept) in &mut self.leases {
             if kept.renew_at.take_if(is_due).is_some() {
-                kept.leave_at = Some(cx.now + kept.ttl.fraction(1, 2));
+                kept.late_at = Some(cx.now + kept.ttl.fraction(1, 2));
                 due.push(lease);
+            }
+            if kept.late_at.take_if(is_due).is_some() && may_detour {
+                kept.is_late = true;
+                late.push(lease);
             }
         }
         for lease in due {
             self.call(Request::LeaseKeepAlive(lease), Purpose::Renew(lease), cx);
         }
+        for lease in late {
+            self.begin_detour(lease, cx);
+        }
+        self.end_detours(cx);
     }
 
     pub(super) fn next_lease_due(&self) -> Option<Time> {
-        let times = |kept: &KeptLease| [kept.renew_at, kept.leave_at, Some(kept.expires)];
+        let times = |kept: &KeptLease| [kept.renew_at, kept.late_at, Some(kept.expires)];
         self.leases.values().flat_map(times).flatten().min()
     }
 

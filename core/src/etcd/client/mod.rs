@@ -7,13 +7,16 @@
 //! | `connection` | connecting, and failing over |
 //! | `calls` | requests, and which of them are retried |
 //! | `watches`, `leases` | watches that resume, and leases that are kept alive |
-//! | `locks` | locks and elections, after the `concurrency` package |
+//! | `detours` | a late renewal through a second server |
+//! | `locks`, `observers` | locks and elections, after the `concurrency` package |
 //! | `record` | answers, and the journal that invariants read |
 
 mod calls;
 mod connection;
+mod detours;
 mod leases;
 mod locks;
+mod observers;
 mod record;
 mod watches;
 
@@ -27,7 +30,7 @@ use super::language::Operation;
 use super::timing::{Timing, whole_seconds};
 use super::wire::{ToClient, ToServer};
 use super::{Etcd, Rules};
-use crate::ids::ClientId;
+use crate::ids::{ClientId, ConnectionId};
 use crate::rules::Switches;
 use crate::sim::host::{
     self, ClientEvent, ClientInput, ClientOutline, ClientStart, ClientState, OperationOutline,
@@ -37,6 +40,7 @@ use crate::time::Time;
 use calls::{Call, Purpose};
 use connection::Link;
 pub(crate) use connection::Loss;
+use detours::Detour;
 use leases::KeptLease;
 pub(crate) use locks::{Fence, Lock};
 pub(crate) use record::{Answer, Failure, Journal, Observation, Record};
@@ -76,6 +80,7 @@ pub(crate) struct Client {
     /// The watch that a server has last ended, until the application begins another.
     lost_watch: Option<(KeyRange, Cancellation)>,
     leases: BTreeMap<LeaseId, KeptLease>,
+    detours: BTreeMap<ConnectionId, Detour>,
     locks: BTreeMap<Bytes, Lock>,
     /// The elections that the client observes, each with the key of the last leader that it saw.
     observed: BTreeMap<Bytes, Option<KeyValue>>,
@@ -107,6 +112,7 @@ impl host::Client<Etcd> for Client {
             events: 0,
             lost_watch: None,
             leases: BTreeMap::new(),
+            detours: BTreeMap::new(),
             locks: BTreeMap::new(),
             observed: BTreeMap::new(),
             journal: Journal::default(),
@@ -145,7 +151,13 @@ impl host::Client<Etcd> for Client {
             ClientEvent::Disconnected(connection) if self.link.uses(connection) => {
                 self.fail_over(Loss::Broken, cx);
             }
-            ClientEvent::Response { .. } | ClientEvent::Disconnected(_) => {}
+            ClientEvent::Response {
+                connection,
+                response,
+            } => self.on_detour_response(connection, response, cx),
+            ClientEvent::Disconnected(connection) => {
+                self.detours.remove(&connection);
+            }
             ClientEvent::Timer(_) => self.alarm = None,
             ClientEvent::Connect(server) => self.move_to(server, cx),
             ClientEvent::Servers(servers) => self.use_servers(servers, cx),
@@ -319,6 +331,7 @@ impl Client {
         self.abandon_calls(|_| true);
         self.watchers.clear();
         self.leases.clear();
+        self.end_detours(cx);
         self.locks.clear();
         self.observed.clear();
         self.link.close(cx);

@@ -181,7 +181,7 @@ impl Explain for ClientFact {
                 server,
                 loss: Loss::Slow,
                 ..
-            } => format!("{server} has not confirmed a renewal within half of the lease's time"),
+            } => format!("another server has confirmed a renewal sooner than {server}"),
             Self::WatchFailed { error, .. } => error.explain().into(),
             Self::Retried {
                 error: Error::Learner,

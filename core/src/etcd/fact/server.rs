@@ -156,9 +156,7 @@ impl Explain for ServerFact {
                 missing: Some(key),
                 outcome: Ok(_),
                 ..
-            } => format!(
-                "a comparison fails because {key} does not exist, so the second branch runs"
-            ),
+            } => format!("{key} does not exist, so a comparison fails and the second branch runs"),
             Self::Applied {
                 comparison_failed: true,
                 ..
