@@ -94,24 +94,24 @@ mod tests {
 
     /// Seeds that show each of etcd's rules, and some of Raft's under etcd.
     const ETCD_SEEDS: [(&str, u64); 18] = [
-        ("reads_ask_majority", 31),
-        ("apply_reads_everywhere", 1),
+        ("reads_ask_majority", 2),
+        ("apply_reads_everywhere", 0),
         ("never_retry_writes", 0),
         ("new_leader_extends_leases", 0),
         ("only_leader_expires_leases", 0),
-        ("renewals_ask_majority", 84),
+        ("renewals_ask_majority", 27),
         ("resume_from_next_revision", 0),
         ("cancel_compacted_watches", 0),
         ("compaction_keeps_tombstones", 1),
-        ("watches_keep_their_place", 21),
-        ("waiter_checks_own_key", 2),
+        ("watches_keep_their_place", 16),
+        ("waiter_checks_own_key", 0),
         ("fence_checks_revision", 0),
         ("up_to_date_vote", 0),
-        ("sync_before_reply", 1),
-        ("commit_bound_by_new_entries", 0),
-        ("joint_majorities", 29),
-        ("one_change_at_a_time", 1),
-        ("read_fresh_acks", 7),
+        ("sync_before_reply", 6),
+        ("commit_bound_by_new_entries", 1),
+        ("joint_majorities", 13),
+        ("one_change_at_a_time", 3),
+        ("read_fresh_acks", 14),
     ];
 
     #[test]

@@ -56,14 +56,14 @@ fn holders_of_the_shortest_lease_keep_their_locks_whenever_one_server_falls_sile
                 each_link("link", "latency 2s"),
             ] {
                 let mut player = healthy.clone();
-                run(&mut player, &fault);
-                // A renewal begins two thirds of a second before the lease ends. After split votes, no leader is there in time.
-                let needs_election = victim == "S1" && !fault.contains("100ms");
-                if needs_election
-                    && player
-                        .run("until S2 leader or S3 leader within 500ms")
-                        .is_err()
-                {
+                run(&mut player, &format!("{fault}; wait 500ms"));
+                // A renewal begins 667 ms before its lease ends. After split votes, no leader is there in time.
+                let has_leader = if victim == "S1" && !fault.contains("100ms") {
+                    "expect S2 leader or S3 leader"
+                } else {
+                    "expect leader"
+                };
+                if player.run(has_leader).is_err() {
                     split_votes += 1;
                     continue;
                 }
@@ -78,7 +78,7 @@ fn holders_of_the_shortest_lease_keep_their_locks_whenever_one_server_falls_sile
     assert_eq!(lost, [""; 0]);
     assert!(
         split_votes < 30,
-        "{split_votes} of 200 elections took too long"
+        "{split_votes} of 480 runs had no leader in time"
     );
 }
 

@@ -339,7 +339,7 @@ fn a_learner_serves_only_serializable_reads_and_its_status() {
     use Seen::{Done, Learner, Red};
     compare(
         "learner",
-        &[Done, Red, Done, Learner, Learner, Learner, Done],
+        &[Done, Red, Done, Learner, Learner, Learner, Red],
         |cluster| {
             let mut seen = vec![cluster.add_learner()];
             let lines = [
@@ -350,7 +350,8 @@ fn a_learner_serves_only_serializable_reads_and_its_status() {
                 "member list",
             ];
             seen.extend(lines.map(|line| cluster.ask(&[4], line)));
-            seen.push(cluster.ask(&[4, 1], "put size small"));
+            // The client of etcd 3.4 takes only a read to another endpoint.
+            seen.push(cluster.ask(&[4, 1], "get color"));
             seen
         },
     );
