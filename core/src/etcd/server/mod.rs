@@ -198,7 +198,8 @@ impl Server {
     }
 
     fn on_disconnected(&mut self, connection: ConnectionId) {
-        self.pending.retain(|_, it| it.connection != connection);
+        self.pending
+            .retain(|_, pending| pending.connection != connection);
         self.streams.remove(&connection);
         self.admission.forget(connection);
     }
