@@ -194,7 +194,8 @@ fn the_state_line_names_what_a_run_waits_for() {
         ),
         (
             "rpc; drop all Result; client A set bob 3; until client A idle; drop none",
-            "A got the error TIMEOUT for “set bob 3”. A cannot know whether that call ran.",
+            "A got the error TIMEOUT for “set bob 3”. It gave up after 5 unanswered attempts of 100ms each \
+             (call-attempts, call-timeout). A cannot know whether that call ran.",
         ),
         (
             "cdn; pause S1; client A get news; client B get news; wait 100ms",

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use super::rules::{COLLAPSE_MISSES, EXPIRE_COPIES, SHARE_NOTHING_PRIVATE};
 use super::server::Context;
 use super::wire::{Content, Message, Page, Request, RequestId};
-use super::{EDGE_HEARTBEAT, MAPPER, ORIGIN, PARENT, Rules, TTL};
+use super::{EDGE_HEARTBEAT, MAPPER, ORIGIN, PARENT, REQUEST_TIMEOUT, Rules, TTL};
 use crate::ids::ServerId;
 use crate::kit::{DEADLINE, Note, TICK};
 use crate::sim::host::Boot;
@@ -14,8 +14,10 @@ use crate::time::{Duration, Time};
 /// How many copies a cache keeps. The copy that expires first makes room.
 const CAPACITY: usize = 32;
 const FETCH_TIMEOUT: Duration = Duration::from_millis(150);
-/// An edge tries the parent twice, and then the origin. After the last attempt, only a new request starts a fetch.
+/// An edge tries the parent twice, and then the origin. After the last attempt, the fetch is overdue.
 const ATTEMPTS_AT_PARENT: u8 = 2;
+pub(super) const PARENT_TIMEOUT: Duration =
+    Duration::from_millis(FETCH_TIMEOUT.as_millis() * ATTEMPTS_AT_PARENT as u64);
 const ATTEMPTS: u8 = 5;
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -26,6 +28,8 @@ pub(crate) struct Cache {
     heartbeat: Duration,
     pub(super) copies: BTreeMap<Page, Cached>,
     pub(super) fetches: Vec<Fetch>,
+    /// The cache repeats these fetches no more, and a new request starts another. It still takes their answers.
+    overdue: Vec<Fetch>,
     pub(super) hits: u64,
     pub(super) misses: u64,
     started: u64,
@@ -65,6 +69,7 @@ impl Cache {
             heartbeat: boot.settings.service.duration(&EDGE_HEARTBEAT),
             copies: BTreeMap::new(),
             fetches: Vec::new(),
+            overdue: Vec::new(),
             hits: 0,
             misses: 0,
             started: 0,
@@ -76,7 +81,13 @@ impl Cache {
     }
 
     pub(super) fn heartbeat(&self, cx: &mut Context<'_>) {
-        cx.send(MAPPER, Message::Alive);
+        let waiters = self
+            .fetches
+            .iter()
+            .chain(&self.overdue)
+            .flat_map(|fetch| &fetch.waiters);
+        let clients = waiters.map(|(request, _)| request.user).collect();
+        cx.send(MAPPER, Message::Alive(clients));
         cx.set_timer(TICK, cx.now + self.heartbeat);
     }
 
@@ -161,8 +172,16 @@ impl Cache {
         self.set_deadline(cx);
     }
 
+    fn next_due(&self) -> Option<Time> {
+        self.fetches
+            .iter()
+            .chain(&self.overdue)
+            .map(|fetch| fetch.due)
+            .min()
+    }
+
     fn set_deadline(&self, cx: &mut Context<'_>) {
-        match self.fetches.iter().map(|it| it.due).min() {
+        match self.next_due() {
             Some(due) => cx.set_timer(DEADLINE, due),
             None => cx.cancel_timer(DEADLINE),
         }
@@ -170,10 +189,20 @@ impl Cache {
 
     pub(super) fn repeat_fetches(&mut self, cx: &mut Context<'_>) {
         // A drifting clock may show a little less than the deadline when the timer rings.
-        let first = self.fetches.iter().map(|it| it.due).min();
-        let now = first.map_or(cx.now, |it| it.max(cx.now));
-        self.fetches
-            .retain(|it| it.due > now || it.attempts < ATTEMPTS);
+        let now = self.next_due().map_or(cx.now, |due| due.max(cx.now));
+        for fetch in self.overdue.extract_if(.., |fetch| fetch.due <= now) {
+            let note = Note::step(format!("gives up a fetch of {}", fetch.request.page));
+            cx.tell(note.because(format!(
+                "{} has not answered within {REQUEST_TIMEOUT}, and no client waits longer",
+                fetch.from
+            )));
+        }
+        let is_overdue = |fetch: &mut Fetch| fetch.due <= now && fetch.attempts >= ATTEMPTS;
+        for fetch in self.fetches.extract_if(.., is_overdue) {
+            let arrivals = fetch.waiters.iter().map(|(_, arrived)| *arrived);
+            let due = now.max(arrivals.max().unwrap_or(now) + REQUEST_TIMEOUT);
+            self.overdue.push(Fetch { due, ..fetch });
+        }
         for fetch in self.fetches.iter_mut().filter(|it| it.due <= now) {
             let silent = fetch.from;
             if fetch.attempts >= ATTEMPTS_AT_PARENT {
@@ -188,7 +217,11 @@ impl Cache {
     }
 
     fn on_content(&mut self, id: RequestId, content: Content, age: Duration, cx: &mut Context<'_>) {
-        let Some(place) = self.fetches.iter().position(|it| it.request.id == id) else {
+        let take =
+            |list: &mut Vec<Fetch>| list.extract_if(.., |fetch| fetch.request.id == id).next();
+        let overdue = take(&mut self.overdue);
+        let is_overdue = overdue.is_some();
+        let Some(fetch) = overdue.or_else(|| take(&mut self.fetches)) else {
             return;
         };
         let owner = content.owner.filter(|_| self.rules.share_nothing_private);
@@ -198,7 +231,7 @@ impl Cache {
             age,
         };
         let mut late = Vec::new();
-        for (request, arrived) in self.fetches.remove(place).waiters {
+        for (request, arrived) in fetch.waiters {
             // The tier above vouches for requests that are older than the fetch, however short the TTL is.
             let is_current = arrived <= copy.asked || self.is_fresh(&copy, arrived);
             if owner.is_none_or(|it| it == request.user) && is_current {
@@ -217,15 +250,27 @@ impl Cache {
                 late.push((request, arrived));
             }
         }
-        if !late.is_empty() {
-            let note = Note::step(format!("fetches {} again", copy.content.page));
+        let page = &copy.content.page;
+        if let Some(next) = self
+            .fetches
+            .iter_mut()
+            .find(|next| next.request.page == *page)
+        {
+            next.waiters.extend(late);
+        } else if !late.is_empty() {
+            let note = Note::step(format!("fetches {page} again"));
             cx.tell(
                 note.because("the answer is too old for the later requests")
                     .by(EXPIRE_COPIES),
             );
             self.start_fetch(late, cx);
         }
-        if owner.is_none() {
+        // The answer to an overdue fetch may come after that to a later one.
+        let is_superseded = self
+            .copies
+            .get(page)
+            .is_some_and(|kept| is_overdue && kept.asked > copy.asked);
+        if owner.is_none() && !is_superseded {
             cx.tell(Note::step(format!("keeps a copy of {}", copy.content)));
             self.keep(copy, cx.now);
         }

@@ -1,8 +1,10 @@
 //! A client: it asks the mapper for an edge, and that edge for a page. It publishes at the origin.
 
+use std::collections::BTreeMap;
+
 use super::language::page;
 use super::wire::{Content, Message, Request, RequestId};
-use super::{Cdn, FIRST_EDGE, MAPPER, MAPPING_TTL, ORIGIN, Rules};
+use super::{Cdn, FIRST_EDGE, MAPPER, MAPPING_TTL, ORIGIN, REQUEST_TIMEOUT, Rules};
 use crate::ids::ServerId;
 use crate::kit::{Note, Operation, Reaction, Stub};
 use crate::rules::Switches;
@@ -10,8 +12,8 @@ use crate::sim::host::{ClientContext, ClientStart};
 use crate::time::{Duration, Time};
 
 const TIMEOUT: Duration = Duration::from_millis(200);
-/// How long an operation may take in all.
-const DEADLINE: Duration = Duration::from_secs(3);
+/// After so many requests without an answer, the client tells the mapper about the edge.
+const ATTEMPTS_AT_EDGE: u32 = 5;
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(crate) struct Browser {
@@ -21,6 +23,8 @@ pub(crate) struct Browser {
     pub(super) near: ServerId,
     /// The edge that the mapper named, and until when.
     pub(super) mapping: Option<(ServerId, Time)>,
+    /// The number of the latest read, and how often it has been sent to each edge.
+    attempts: (u64, BTreeMap<ServerId, u32>),
 }
 
 const fn id(operation: &Operation) -> RequestId {
@@ -39,6 +43,7 @@ impl Stub for Browser {
             mapping_ttl: start.settings.service.duration(&MAPPING_TTL),
             near: named.unwrap_or(edges[start.id.position() % edges.len()]),
             mapping: None,
+            attempts: (0, BTreeMap::new()),
         }
     }
 
@@ -53,19 +58,28 @@ impl Stub for Browser {
         }
         self.mapping
             .take_if(|(_, expires)| *expires <= now && self.rules.mappings_expire);
-        let (asker, id) = (user.into(), id(operation));
-        match self.mapping {
-            Some((edge, _)) => (
-                edge,
-                Message::Get(Request {
-                    asker,
-                    id,
-                    page,
-                    user,
-                }),
-            ),
-            None => (MAPPER, Message::Resolve(self.near)),
+        if self.attempts.0 != operation.ticket.number {
+            self.attempts = (operation.ticket.number, BTreeMap::new());
         }
+        let attempts = &mut self.attempts.1;
+        let Some((edge, _)) = self.mapping else {
+            let unanswered = attempts
+                .iter()
+                .filter(|(_, count)| **count >= ATTEMPTS_AT_EDGE);
+            let unanswered = unanswered.map(|(edge, _)| *edge).collect();
+            return (MAPPER, Message::Resolve(self.near, unanswered));
+        };
+        *attempts.entry(edge).or_default() += 1;
+        let (asker, id) = (user.into(), id(operation));
+        (
+            edge,
+            Message::Get(Request {
+                asker,
+                id,
+                page,
+                user,
+            }),
+        )
     }
 
     fn receive(
@@ -75,9 +89,7 @@ impl Stub for Browser {
         cx: &mut ClientContext<'_, Cdn>,
     ) -> Reaction<Content> {
         match response {
-            Message::Mapping(Some(edge))
-                if self.mapping.is_none() && operation.call.name() == "get" =>
-            {
+            Message::Mapping(edge) if self.mapping.is_none() && operation.call.name() == "get" => {
                 cx.tell(Note::step(format!(
                     "uses the edge {edge} for the next {}",
                     self.mapping_ttl
@@ -96,7 +108,11 @@ impl Stub for Browser {
     }
 
     fn give_up(&mut self, operation: &Operation, _: u32, now: Time) -> Option<&'static str> {
-        (now >= operation.ticket.began + DEADLINE).then_some("TIMEOUT")
+        (now >= operation.ticket.began + REQUEST_TIMEOUT).then_some("TIMEOUT")
+    }
+
+    fn limit(&self, _: &Operation) -> Option<String> {
+        Some(REQUEST_TIMEOUT.to_string())
     }
 
     fn prefer(&mut self, server: ServerId) {

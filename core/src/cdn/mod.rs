@@ -32,6 +32,9 @@ const PARENT: ServerId = ServerId::new(2);
 const MAPPER: ServerId = ServerId::new(3);
 const FIRST_EDGE: ServerId = ServerId::new(4);
 
+/// How long a client waits for an operation, and so how long a cache waits for an answer.
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(3);
+
 const TTL: SettingSpec = SettingSpec::duration(
     "ttl",
     Duration::from_secs(1),
@@ -151,8 +154,8 @@ impl Service for Cdn {
         ]
     }
 
-    /// Crowds ask for one page at the same instant, at two edges.
-    fn random_run(dice: &mut Dice, _: &Settings, length: Duration) -> RandomRun {
+    /// Crowds ask for one page at the same instant, at two edges, and links are slow.
+    fn random_run(dice: &mut Dice, settings: &Settings, length: Duration) -> RandomRun {
         let crowd = [("D", 4), ("E", 4), ("F", 5)];
         let mut lines: Vec<_> = crowd
             .map(|(client, edge)| (0, format!("client {client} open S{edge}")))
@@ -161,15 +164,32 @@ impl Service for Cdn {
             let page = dice.one(&["news", "news", "my/inbox"]);
             lines.extend(crowd.map(|(client, _)| (at, format!("client {client} get {page}"))));
         }
+        lines.extend(kit::slow_links(dice, settings, length, &kit::SLOW_LINKS));
         RandomRun {
             lines,
             ..RandomRun::USUAL
         }
     }
 
-    /// A new client publishes and reads, and reads again after its edge has crashed.
+    /// A new client publishes and reads. It reads again after its edge has crashed, with broken links, and with a silent cache.
     fn recovery_check(world: &World) -> Vec<String> {
+        let mut dice = Dice::new(world.settings().seed);
+        let deaf_mapper =
+            kit::servers_from(FIRST_EDGE, world.servers()).map(|edge| format!("cut {edge} S3"));
+        let slow_origin = kit::servers_from(PARENT, world.servers())
+            .map(|other| format!("link S1 {other} latency 600ms"));
+        let mut faults = vec![
+            slow_origin.collect(),
+            deaf_mapper.collect(),
+            vec!["silence S2".into()],
+            vec!["silence S4".into()],
+        ];
+        faults.extend(
+            ["S1 S2", "S1 S4", "S2 S4", "S3 S4", "Z S4"].map(|link| vec![format!("cut {link}")]),
+        );
         let check = [
+            // By then the slow links of the run have delivered their messages.
+            "wait 2s",
             "client Z open S4",
             "client Z publish recovered",
             "client Z get recovered",
@@ -177,7 +197,21 @@ impl Service for Cdn {
             "crash S4",
             "client Z get recovered",
             "until client Z idle and client Z got = 2",
+            "restart S4",
+            "wait 1s",
         ];
-        [kit::kill_clients(world), check.map(str::to_owned).into()].concat()
+        let read = [
+            "client Z get unseen",
+            "until client Z idle",
+            "expect client Z got = 1",
+        ];
+        [
+            kit::kill_clients(world),
+            check.map(str::to_owned).into(),
+            faults.swap_remove(dice.below(faults.len() as u64) as usize),
+            vec![format!("wait {}ms", dice.one(&[1, 500, 2_500]))],
+            read.map(str::to_owned).into(),
+        ]
+        .concat()
     }
 }

@@ -1,10 +1,10 @@
 //! What a reader sees and can try: the state line, ideas, the stage and the board.
 
-use super::cache::{Cache, Cached};
+use super::cache::{Cache, Cached, PARENT_TIMEOUT};
 use super::client::Browser;
 use super::language::{caches, origin_fetches, page};
 use super::server::Server;
-use super::{Cdn, FIRST_EDGE, MAPPER, ORIGIN, PARENT, Rules};
+use super::{Cdn, FIRST_EDGE, MAPPER, ORIGIN, PARENT, REQUEST_TIMEOUT, Rules};
 use crate::ids::{ClientId, Endpoint, ServerId};
 use crate::kit::{self, ask};
 use crate::rules::Switches;
@@ -63,16 +63,21 @@ pub(super) fn state_line(world: &World) -> Vec<Sentence> {
             from,
             format!(" to send {}", fetch.request.page)
         ];
-        sentences.push(match kit::obstacle(world, id.into(), from) {
-            Some(obstacle) => {
-                Sentence::of_system(Urgency::Stuck, words![waits, ", but ", obstacle, "."])
-            }
-            None if waiters > 1 => Sentence::of_system(
-                Urgency::Deciding,
-                words![waits, ". ", waiters, " requests share that fetch."],
-            ),
-            None => Sentence::of_system(Urgency::Deciding, words![waits, "."]),
-        });
+        let limit = if from == PARENT {
+            format!(" also asks the origin after {PARENT_TIMEOUT}.")
+        } else {
+            format!(" waits up to {REQUEST_TIMEOUT}, as long as a client does.")
+        };
+        sentences.push(
+            match kit::obstacle(world, id.into(), from, PARENT_TIMEOUT) {
+                Some(obstacle) => obstacle.tell(waits, words![id, limit]),
+                None if waiters > 1 => Sentence::of_system(
+                    Urgency::Deciding,
+                    words![waits, ". ", waiters, " requests share that fetch."],
+                ),
+                None => Sentence::of_system(Urgency::Deciding, words![waits, "."]),
+            },
+        );
     }
     sentences.extend(kit::tell_clients::<Browser>(world, |client, operation| {
         let page = page(&operation.call);
@@ -82,6 +87,14 @@ pub(super) fn state_line(world: &World) -> Vec<Sentence> {
             _ => format!("to send {page}"),
         })
     }));
+    if world
+        .node(ORIGIN)
+        .is_some_and(|node| node.disk().pending() > 0)
+        && let Some(obstacle) = kit::slow_disk(world, ORIGIN, PARENT_TIMEOUT)
+    {
+        let limit = words!["Until the write is done, readers get the old version."];
+        sentences.push(obstacle.tell(words![ORIGIN, " stores a new version"], limit));
+    }
     let page = focus(world);
     let (version, outdated, current) = (
         current_version(world, page),

@@ -77,7 +77,7 @@ impl host::Server<Cdn> for Server {
                 rules,
                 timeout: boot.settings.service.duration(&EDGE_TIMEOUT),
                 heard: kit::servers_from(FIRST_EDGE, boot.settings.servers)
-                    .map(|it| (it, cx.now))
+                    .map(|edge| (edge, (cx.now, Vec::new())))
                     .collect(),
             }),
             _ => Self::Cache(Cache::boot(&boot, rules, cx)),
@@ -87,17 +87,23 @@ impl host::Server<Cdn> for Server {
     fn step(&mut self, input: ServerInput<Cdn>, cx: &mut Context<'_>) {
         match (self, input) {
             (Self::Origin(origin), input) => origin.step(input, cx),
-            (Self::Mapper(mapper), ServerInput::Message { from, .. }) => {
-                mapper.heard.insert(from, cx.now);
+            (
+                Self::Mapper(mapper),
+                ServerInput::Message {
+                    from,
+                    message: Message::Alive(clients),
+                },
+            ) => {
+                mapper.heard.insert(from, (cx.now, clients));
             }
             (
                 Self::Mapper(mapper),
                 ServerInput::Request {
                     connection,
-                    request: Message::Resolve(near),
+                    request: Message::Resolve(near, unanswered),
                 },
             ) => {
-                mapper.resolve(kit::sender(connection), near, cx);
+                mapper.resolve(kit::sender(connection), near, &unanswered, cx);
             }
             (
                 Self::Cache(cache),
@@ -173,29 +179,60 @@ impl Origin {
 pub(crate) struct Mapper {
     rules: Rules,
     timeout: Duration,
-    /// The last heartbeat of each edge.
-    heard: BTreeMap<ServerId, Time>,
+    /// The last heartbeat of each edge, and the clients that it named.
+    heard: BTreeMap<ServerId, (Time, Vec<ClientId>)>,
 }
 
 impl Mapper {
     /// The edges that the mapper would name.
     pub(super) fn live_edges(&self, now: Time) -> impl Iterator<Item = ServerId> {
         let edges = self.heard.iter();
-        let live = edges.filter(move |(_, heard)| {
-            now <= **heard + self.timeout || !self.rules.map_to_live_edges
+        let live = edges.filter(move |(_, (heard, _))| {
+            now <= *heard + self.timeout || !self.rules.map_to_live_edges
         });
         live.map(|(edge, _)| *edge)
     }
 
     /// The edges stand in a row, in the order of their numbers.
-    fn resolve(&self, client: ClientId, near: ServerId, cx: &mut Context<'_>) {
-        let edge = self
-            .live_edges(cx.now)
-            .min_by_key(|it| it.number().abs_diff(near.number()));
-        if let Some(edge) = edge.filter(|it| *it != near) {
-            let note = Note::turn(format!("sends {client} to {edge}"));
+    ///
+    /// A mapper that hears no edge may be cut off itself. It then names the nearest one, as Amazon's Route 53 does when
+    /// all health checks fail.
+    fn resolve(
+        &self,
+        client: ClientId,
+        near: ServerId,
+        unanswered: &[ServerId],
+        cx: &mut Context<'_>,
+    ) {
+        let is_silent = |edge| self.live_edges(cx.now).all(|live| live != edge);
+        // An edge that fetches for the client is not at fault, and another edge would wait for the same origin.
+        let is_out_of_reach = |edge| {
+            self.rules.map_to_live_edges
+                && unanswered.contains(&edge)
+                && !self.heard[&edge].1.contains(&client)
+        };
+        let rank = |edge: &ServerId| {
+            (
+                is_out_of_reach(*edge),
+                is_silent(*edge),
+                edge.number().abs_diff(near.number()),
+            )
+        };
+        let edge = self.heard.keys().copied().min_by_key(rank).unwrap_or(near);
+        let note = Note::turn(format!("sends {client} to {edge}"));
+        if is_silent(edge) {
+            cx.tell(note.because(format!(
+                "it has heard from no better edge for {}",
+                self.timeout
+            )));
+        } else if edge != near {
+            let fault = if is_silent(near) {
+                "is silent".into()
+            } else {
+                format!("does not answer {client}")
+            };
             cx.tell(
-                note.because(format!("the nearest edge, {near}, is silent"))
+                note.because(format!("the nearest edge, {near}, {fault}"))
                     .by(MAP_TO_LIVE_EDGES),
             );
         }

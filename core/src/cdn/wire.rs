@@ -55,10 +55,11 @@ impl fmt::Display for Content {
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(crate) enum Message {
-    Alive,
-    /// With the edge that is nearest to the client.
-    Resolve(ServerId),
-    Mapping(Option<ServerId>),
+    /// With the clients for which the edge fetches a page.
+    Alive(Vec<ClientId>),
+    /// With the edge that is nearest to the client, and the edges that have left its request unanswered.
+    Resolve(ServerId, Vec<ServerId>),
+    Mapping(ServerId),
     Get(Request),
     /// With its age when it was sent.
     Content(RequestId, Content, Duration),
@@ -74,8 +75,7 @@ message_kinds! {
         /// A client asks the mapper.
         Resolve = asks("Resolve", "R", Family::Vote, Purpose::Client), "F asks T for an edge.";
         /// The mapper answers.
-        Mapping = answers("Mapping", Family::Vote, Purpose::Client),
-            "F names an edge for T.", or "F knows no live edge for T." as "no edge";
+        Mapping = answers("Mapping", Family::Vote, Purpose::Client), "F names an edge for T.";
         /// A client asks an edge.
         Get = asks("Get", "G", Family::Client, Purpose::Client), "F asks T for a page.";
         /// A cache asks the next tier.
@@ -92,8 +92,8 @@ message_kinds! {
 impl host::Message for Message {
     fn kind(&self) -> Kind {
         Kind::from(match self {
-            Self::Alive => MessageKind::Alive,
-            Self::Resolve(_) => MessageKind::Resolve,
+            Self::Alive(_) => MessageKind::Alive,
+            Self::Resolve(..) => MessageKind::Resolve,
             Self::Mapping(_) => MessageKind::Mapping,
             Self::Get(Request {
                 asker: Endpoint::Client(_),
@@ -108,9 +108,9 @@ impl host::Message for Message {
 
     fn fields(&self) -> Vec<(&'static str, String)> {
         match self {
-            Self::Alive | Self::Mapping(None) => Vec::new(),
-            Self::Resolve(edge) => vec![("near", edge.to_string())],
-            Self::Mapping(Some(edge)) => vec![("edge", edge.to_string())],
+            Self::Alive(_) => Vec::new(),
+            Self::Resolve(edge, _) => vec![("near", edge.to_string())],
+            Self::Mapping(edge) => vec![("edge", edge.to_string())],
             Self::Get(it) => vec![("page", it.page.to_string()), ("for", it.user.to_string())],
             Self::Content(_, content, age) => {
                 vec![("content", content.to_string()), ("age", age.to_string())]
@@ -122,8 +122,7 @@ impl host::Message for Message {
 
     fn says_yes(&self) -> Option<bool> {
         match self {
-            Self::Mapping(edge) => Some(edge.is_some()),
-            Self::Content(..) | Self::Published(..) => Some(true),
+            Self::Mapping(_) | Self::Content(..) | Self::Published(..) => Some(true),
             _ => None,
         }
     }

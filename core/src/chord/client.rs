@@ -14,7 +14,7 @@ use crate::time::{Duration, Time};
 
 const TIMEOUT: Duration = Duration::from_secs(5);
 /// Together the attempts outlast the repair of a ring with the default settings.
-const ATTEMPTS: u32 = 6;
+pub(super) const ATTEMPTS: u32 = 6;
 const BACKOFF: Duration = Duration::from_millis(300);
 const REMEMBERED: usize = 50;
 
@@ -54,10 +54,10 @@ impl Job {
 pub(crate) struct Client {
     id: ClientId,
     servers: Vec<ServerId>,
-    server: ServerId,
+    pub(super) server: ServerId,
     connection: Option<ConnectionId>,
     opened: u64,
-    timeout: Duration,
+    pub(super) timeout: Duration,
     is_closed: bool,
     /// Whether the first waiting operation is at the server.
     is_sent: bool,
@@ -196,8 +196,11 @@ impl Client {
 
     fn fail(&mut self, failure: Failure, cx: &mut Context<'_>) {
         let was_sent = std::mem::take(&mut self.is_sent);
+        // The ring has had time to repair itself, so the fault may lie in a link of this server. The last attempt avoids it.
+        let is_last_chance =
+            was_sent && failure == Failure::Unreachable && self.failures + 2 == ATTEMPTS;
         // A new connection also keeps a late answer from being taken for that of the next attempt.
-        if matches!(failure, Failure::Silent | Failure::NotInRing) {
+        if is_last_chance || matches!(failure, Failure::Silent | Failure::NotInRing) {
             self.hang_up(cx);
             let mut later = self.servers.iter().skip_while(|it| **it != self.server);
             self.server = *later

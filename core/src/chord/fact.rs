@@ -59,7 +59,7 @@ impl Explain for Fact {
         Some(match self {
             Self::Joined(..) => "the lookup of its own number ends there".into(),
             Self::Adopted(new, old) => format!("{old} names {new} as its predecessor"),
-            Self::Dropped(dead, _) => format!("{dead} does not answer"),
+            Self::Dropped(dead, _) => format!("{dead} does not answer within peer-timeout"),
             Self::Rectified {
                 old, is_old_dead, ..
             } if *is_old_dead => format!("{old} does not answer"),

@@ -1,11 +1,14 @@
 //! The state line, and what to try next.
 
 use super::Chord;
-use super::client::Job;
+use super::circle::Peer;
+use super::client::{ATTEMPTS, Client, Job};
 use super::fact::count;
 use super::node::Node;
 use super::survey::{Survey, nodes_of};
+use super::wire::{Failure, Verb};
 use crate::ids::{ClientId, Endpoint, ServerId};
+use crate::kit;
 use crate::sentence::{Part, Sentence, Urgency, verb, words};
 use crate::sim::World;
 use crate::systems::Idea;
@@ -17,19 +20,26 @@ pub(super) const FRUITS: [&str; 8] = [
 
 pub(super) fn tell(world: &World) -> Vec<Sentence> {
     let survey = Survey::of(world);
-    let mut sentences = vec![of_ring(world, &survey)];
+    let (urgency, ring) = of_ring(world, &survey);
+    let mut sentences = vec![Sentence::of_system(urgency, ring)];
     sentences.extend(of_silence(world, &survey));
     let running = world
         .clients_of::<Chord>()
         .filter(|(id, _)| !world.is_client_killed(*id));
     let mut clients: Vec<_> = running
-        .filter_map(|(id, it)| Some((id, it.waiting.front().or(it.finished.back())?)))
+        .filter_map(|(id, client)| {
+            Some((
+                id,
+                client,
+                client.waiting.front().or(client.finished.back())?,
+            ))
+        })
         .collect();
-    clients.sort_by_key(|(_, job)| std::cmp::Reverse(job.invoked));
-    sentences.extend(clients.iter().map(|(id, job)| of_job(&survey, *id, job)));
-    sentences.sort_by_key(|(urgency, _)| *urgency);
-    let sentence = |(urgency, parts)| Sentence::of_system(urgency, parts);
-    sentences.into_iter().map(sentence).collect()
+    clients.sort_by_key(|(.., job)| std::cmp::Reverse(job.invoked));
+    let jobs = clients.into_iter();
+    sentences.extend(jobs.map(|(id, client, job)| of_job(world, &survey, id, client, job)));
+    sentences.sort_by_key(|sentence| sentence.urgency);
+    sentences
 }
 
 /// Up to three servers by name, and more by their number.
@@ -60,6 +70,12 @@ fn of_ring(world: &World, survey: &Survey<'_>) -> (Urgency, Vec<Part>) {
     if let Some((node, _)) = survey.wrong_successors().find(|(it, _)| !survey.is_live(it.successor())) {
         return (Deciding, words![node.server(), " still points at ", node.successor().server, ", and has not noticed its crash. Its list has a live node to fall back on."]);
     }
+    for (node, _) in survey.wrong_successors() {
+        let is_skipped = |peer: &Peer| survey.is_live(*peer) && peer.position.is_between(node.position(), node.successor().position);
+        if let Some(Peer { server: dropped, .. }) = node.pointers.dropped.filter(is_skipped) {
+            return (Deciding, words![node.server(), " has taken ", dropped, " for dead and points past it, at ", node.successor().server, ". ", dropped, " is running."]);
+        }
+    }
     if let Some((node, next)) = survey.wrong_successors().next() {
         return (Deciding, words![next.server, " has joined, but ", node.server(), " still points past it, at ", node.successor().server, "."]);
     }
@@ -89,23 +105,21 @@ fn of_ring(world: &World, survey: &Survey<'_>) -> (Urgency, Vec<Part>) {
 }
 
 /// A fault that makes a live node look dead.
-fn of_silence(world: &World, survey: &Survey<'_>) -> Option<(Urgency, Vec<Part>)> {
-    let is_cut = |a: ServerId, b: ServerId| world.network().is_cut(a.into(), b.into());
+fn of_silence(world: &World, survey: &Survey<'_>) -> Option<Sentence> {
+    let timeout = survey.config.timeout;
     let is_paused = |id| world.node(id).is_some_and(crate::sim::Node::is_paused);
-    let pairs = survey
-        .members
-        .iter()
-        .filter(|it| survey.is_live(it.successor()));
-    let mut pairs = pairs.map(|it| (it.server(), it.successor().server));
-    let (own, next) =
-        pairs.find(|&(a, b)| !is_paused(a) && (is_paused(b) || is_cut(a, b) || is_cut(b, a)))?;
-    let parts = words![
-        own,
-        " can get no answer from its successor ",
-        next,
-        ". If that lasts, it will take a live node for dead."
-    ];
-    Some((Urgency::Deciding, parts))
+    let mut members = survey.members.iter();
+    members.find_map(|node| {
+        let (own, next) = (node.server(), node.successor().server);
+        (!is_paused(own) && survey.is_live(node.successor())).then_some(())?;
+        let waits = words![own, " needs answers from its successor ", next];
+        let limit = format!(" takes a node for dead after {timeout} of silence (peer-timeout).");
+        let obstacle = kit::obstacle(world, own.into(), next, timeout)?;
+        Some(Sentence {
+            urgency: Urgency::Deciding,
+            ..obstacle.tell(waits, words![own, limit])
+        })
+    })
 }
 
 /// The path so far of a client's present lookup, and the server that is asked now.
@@ -122,18 +136,43 @@ pub(super) fn progress<'a>(
 }
 
 #[rustfmt::skip]
-fn of_job(survey: &Survey<'_>, client: ClientId, job: &Job) -> (Urgency, Vec<Part>) {
-    let key = &job.request.operation.key;
-    let key = format!("“{key}” (number {})", key.position.number());
-    match (&job.end, progress(survey, client, job)) {
-        (Some((_, Ok(answer))), _) => (Urgency::Calm, match answer.hops() {
-            0 => words![client, "'s lookup of ", key, " took no hop: ", answer.path[0], " knew the owner, ", answer.owner.server, "."],
-            hops => words![client, "'s lookup of ", key, " took ", count(hops, "hop"), " to ", answer.path[hops], ", which named the owner, ", answer.owner.server, "."],
-        }),
-        (Some((_, Err(failure))), _) => (Urgency::Calm, words![client, " gave up on ", key, ": ", failure.text(), "."]),
-        (None, Some((path, asked))) => (Urgency::Notable, words![path[0], " asks ", asked, " about ", key, " for ", client, "."]),
-        (None, None) => (Urgency::Notable, words![client, " waits for an answer about ", key, "."]),
-    }
+fn of_job(world: &World, survey: &Survey<'_>, id: ClientId, client: &Client, job: &Job) -> Sentence {
+    let operation = &job.request.operation;
+    let key = format!("“{}” (number {})", operation.key, operation.key.position.number());
+    let (urgency, parts) = match (&job.end, progress(survey, id, job)) {
+        (Some((_, Ok(answer))), _) => {
+            let owner = answer.owner.server;
+            let way = match answer.hops() {
+                0 => words![" took no hop: ", answer.path[0], " knew the owner, "],
+                hops => words![" took ", count(hops, "hop"), " to ", answer.path[hops], ", which named the owner, "],
+            };
+            let is_missing = operation.verb == Verb::Get && answer.entry.is_none();
+            let mut holders = survey.members.iter().filter(|node| node.store.contains_key(&operation.key));
+            let found = match holders.next() {
+                _ if !is_missing => Vec::new(),
+                Some(holder) => words![" ", id, " found no value there, but ", holder.server(), " has one now."],
+                None => words![" ", id, " found no value there."],
+            };
+            (Urgency::Calm, words![id, "'s lookup of ", key, way, owner, ".", found])
+        }
+        (Some((_, Err(Failure::Closed))), _) => (Urgency::Calm, words![id, " was closed before it had an answer about ", key, "."]),
+        (Some((_, Err(failure))), _) => (Urgency::Notable, words![id, " gave up on ", key, format!(" after {ATTEMPTS} attempts: {}.", failure.text())]),
+        (None, _) if world.is_client_paused(id) => (Urgency::Notable, words![id, " is paused while it asks about ", key, "."]),
+        (None, _) if let Some(obstacle) = kit::obstacle(world, id.into(), client.server, client.timeout) => {
+            let limit = format!(" waits up to {} for each server, and gives up after {ATTEMPTS} attempts.", client.timeout);
+            return obstacle.tell(words![id, " waits for ", client.server, " to answer about ", key], words![id, limit]);
+        }
+        (None, Some((path, asked))) => {
+            let (asks, timeout) = (words![path[0], " asks ", asked, " about ", key, " for ", id], survey.config.timeout);
+            if let Some(obstacle) = kit::obstacle(world, path[0].into(), asked, timeout) {
+                let told = obstacle.tell(asks, words![path[0], format!(" waits {timeout} for each node (peer-timeout).")]);
+                return Sentence { urgency: Urgency::Notable, ..told };
+            }
+            (Urgency::Notable, words![asks, "."])
+        }
+        (None, None) => (Urgency::Notable, words![id, " waits for an answer about ", key, "."]),
+    };
+    Sentence::of_system(urgency, parts)
 }
 
 /// A key that no running server holds, if there is one among the examples.

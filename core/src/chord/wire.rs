@@ -160,7 +160,7 @@ impl Failure {
     pub(super) const fn text(self) -> &'static str {
         match self {
             Self::NotInRing => "the server is not in the ring",
-            Self::Unreachable => "a node on the way did not answer",
+            Self::Unreachable => "a node on the way did not answer within peer-timeout",
             Self::NotOwner => "the lookup ended at a node that does not own the key",
             Self::Silent => "the server did not answer",
             Self::Closed => "the client was closed",

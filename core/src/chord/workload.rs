@@ -70,6 +70,12 @@ pub(super) fn faults(dice: &mut Dice, settings: &Settings, length: Duration) -> 
             (format!("cut S{one} S{other}"), "heal all".into())
         };
         lines.extend([(at, start), (at + timeout / 8, end)]);
+        // Then one link is so slow that calls are repeated, but not so slow that they fail.
+        let (slow, fast) = (at + timeout / 2, at + timeout);
+        if one != other && fast < length.as_millis() {
+            let link = |latency| format!("link S{one} S{other} latency {latency}");
+            lines.extend([(slow, link("45ms")), (fast, link("2ms..20ms"))]);
+        }
         at += timeout + dice.below(4 * period);
     }
     RandomRun {
@@ -79,7 +85,8 @@ pub(super) fn faults(dice: &mut Dice, settings: &Settings, length: Duration) -> 
     }
 }
 
-/// Every server must join one right ring. It must also close round a server that stays down, and then serve a new client.
+/// Every server must join one right ring. It must also close round a server that stays down, and then serve a new client,
+/// also one that is cut off from its first server, and over slow links.
 pub(super) fn recovery_check(settings: &Settings) -> Vec<String> {
     let config = Config::of(settings);
     let mut lines = vec!["until settled and fingers right"];
@@ -91,6 +98,11 @@ pub(super) fn recovery_check(settings: &Settings) -> Vec<String> {
         "client Z put recovered yes",
         "client Z get recovered",
         "until client Z read yes",
+        "network latency 70ms",
+        "client Y open S2",
+        "cut Y S2",
+        "client Y get recovered",
+        "until client Y read yes",
     ]);
     lines.into_iter().map(str::to_owned).collect()
 }

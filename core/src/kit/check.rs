@@ -1,5 +1,6 @@
 //! Connects the invariants of a service to the monitor.
 
+use std::collections::BTreeSet;
 use std::fmt::Debug;
 use std::panic::{RefUnwindSafe, UnwindSafe};
 
@@ -9,7 +10,8 @@ use crate::check::services::ServiceChecker;
 use crate::explain::{Clash, Property, Rule};
 use crate::ids::{ClientId, ServerId};
 use crate::raft::Index;
-use crate::sim::World;
+use crate::sim::host::Service;
+use crate::sim::{Node, World};
 
 pub(crate) const fn property(
     name: &'static str,
@@ -48,11 +50,30 @@ pub(crate) trait Judge:
     ) -> Option<Finding>;
 }
 
+type ServiceOf<J> = <<J as Judge>::Stub as Stub>::Service;
+
 #[derive(Clone, Default, Debug)]
 pub(crate) struct Checker<J> {
     judge: J,
     /// For each client: its life, and how many operations of that life have been judged.
     judged: [(u64, usize); ClientId::LIMIT],
+    /// The servers that have crashed with data on their disks.
+    had_data: BTreeSet<ServerId>,
+    /// The server that last lost such data.
+    wiped: Option<ServerId>,
+}
+
+impl<J: Judge> Checker<J> {
+    /// Every service here trusts its disks, so a violation after a wipe names the wipe.
+    fn report(&self, Finding(name, mut clash): Finding, world: &World, out: &mut Violations) {
+        if let Some(server) = self.wiped {
+            clash.what = format!(
+                "{}. Before that, the disk of {server} was wiped",
+                clash.what
+            );
+        }
+        out.add(world, name, clash);
+    }
 }
 
 impl<J: Judge> ServiceChecker for Checker<J> {
@@ -63,13 +84,21 @@ impl<J: Judge> ServiceChecker for Checker<J> {
         _: Option<Index>,
         violations: &mut Violations,
     ) {
-        if let Some(Finding(name, clash)) = self.judge.look_at(world, server) {
-            violations.add(world, name, clash);
+        let crashed = world.node(server).filter(|node| !node.is_up());
+        if let Some(disk) = crashed.and_then(Node::disk_of::<ServiceOf<J>>) {
+            if *disk != <ServiceOf<J> as Service>::Disk::default() {
+                self.had_data.insert(server);
+            } else if self.had_data.remove(&server) {
+                self.wiped = Some(server);
+            }
+        }
+        if let Some(finding) = self.judge.look_at(world, server) {
+            self.report(finding, world, violations);
         }
     }
 
     fn listen(&mut self, world: &World, violations: &mut Violations) {
-        for (id, client) in world.clients_of::<<J::Stub as Stub>::Service>() {
+        for (id, client) in world.clients_of::<ServiceOf<J>>() {
             let now = (client.life, client.history.len());
             let (life, count) = std::mem::replace(&mut self.judged[id.position()], now);
             for finished in client
@@ -77,9 +106,9 @@ impl<J: Judge> ServiceChecker for Checker<J> {
                 .since(if life == client.life { count } else { 0 })
             {
                 if let Ok(answer) = &finished.result
-                    && let Some(Finding(name, clash)) = self.judge.judge(world, finished, answer)
+                    && let Some(finding) = self.judge.judge(world, finished, answer)
                 {
-                    violations.add(world, name, clash);
+                    self.report(finding, world, violations);
                 }
             }
         }

@@ -47,6 +47,9 @@ pub(crate) trait Stub: Value {
         now: Time,
     ) -> Option<&'static str>;
 
+    /// The limit behind [`Self::give_up`], if the operation has one. It completes "A gives up after …".
+    fn limit(&self, operation: &Operation) -> Option<String>;
+
     /// The application prefers this server from now on.
     fn prefer(&mut self, _server: ServerId) {}
 }
@@ -78,6 +81,8 @@ pub(crate) struct Finished<A> {
     /// The server that the client asked last.
     pub(crate) server: ServerId,
     pub(crate) result: Result<A, &'static str>,
+    /// The limit at which the client gave up.
+    pub(crate) limit: Option<String>,
 }
 
 impl<A: Display> Finished<A> {
@@ -162,6 +167,7 @@ impl<T: Stub> Requester<T> {
     fn finish(
         &mut self,
         result: Result<T::Answer, &'static str>,
+        limit: Option<String>,
         cx: &mut ClientContext<'_, T::Service>,
     ) {
         let finished = Finished {
@@ -169,12 +175,17 @@ impl<T: Stub> Requester<T> {
             ended: cx.now,
             server: self.server,
             result,
+            limit,
         };
         let (label, text) = (&finished.operation.label, finished.text());
-        cx.tell(Note::turn(match finished.result {
+        let note = Note::turn(match finished.result {
             Ok(_) => format!("gets the answer to `{label}`: {text}"),
             Err(_) => format!("ends `{label}` with the error {text}"),
-        }));
+        });
+        cx.tell(match &finished.limit {
+            Some(limit) => note.because(format!("it gives up after {limit}")),
+            None => note,
+        });
         self.history.push(finished);
         self.begin(cx);
     }
@@ -206,12 +217,12 @@ impl<T: Stub> Client<T::Service> for Requester<T> {
                         self.unanswered = 0;
                         self.transmit(cx);
                     }
-                    Reaction::Finish(result) => self.finish(result, cx),
+                    Reaction::Finish(result) => self.finish(result, None, cx),
                 }
             }
             (ClientEvent::Timer(_), Some(open)) => {
                 match self.stub.give_up(open, self.unanswered, cx.now) {
-                    Some(error) => self.finish(Err(error), cx),
+                    Some(error) => self.finish(Err(error), self.stub.limit(open), cx),
                     None => self.transmit(cx),
                 }
             }

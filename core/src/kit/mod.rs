@@ -6,11 +6,13 @@
 //! | `disk` | a disk that applies commands, and the server's copy of it |
 //! | `check` | hands each answer to the invariants, once |
 //! | `onlooker` | conditions, sentences and tables about clients |
+//! | `silence` | why a server does not answer |
 
 mod check;
 mod client;
 mod disk;
 mod onlooker;
+mod silence;
 
 use std::fmt;
 
@@ -26,13 +28,16 @@ pub(crate) use client::{Finished, Operation, Reaction, Requester, Stub};
 pub(crate) use disk::{Journal, Mirror, Record};
 pub(crate) use onlooker::{
     NUMBER, SIGN, ask, check_lengths, client_of, compares, free_client, is_between, kill_clients,
-    last_finished, obstacle, open_operations, operations_table, server_of, tell_clients,
-    tell_servers,
+    last_finished, open_operations, operations_table, server_of, tell_clients, tell_servers,
 };
+pub(crate) use silence::{obstacle, slow_disk, slow_links};
 
 /// The range of most settings.
 pub(crate) const UP_TO_A_MINUTE: (Duration, Duration) =
     (Duration::from_millis(1), Duration::from_secs(60));
+
+/// Latencies of slow links in random runs, in milliseconds: below most timeouts, between them, and above them.
+pub(crate) const SLOW_LINKS: [u64; 3] = [60, 400, 2_000];
 
 /// The timer for whatever a server does at regular intervals.
 pub(crate) const TICK: Timer = Timer::System(0);

@@ -1,7 +1,7 @@
 //! What conditions, state lines and boards say about the clients of every such service.
 
-use super::{Finished, Operation, Requester, Stub};
-use crate::ids::{ClientId, Endpoint, ServerId};
+use super::{Finished, Operation, Requester, Stub, obstacle};
+use crate::ids::{ClientId, ServerId};
 use crate::scene::{Cell, Table, Tone};
 use crate::sentence::{Part, Sentence, Urgency, verb, words};
 use crate::sim::host::Service;
@@ -115,22 +115,6 @@ pub(crate) fn kill_clients(world: &World) -> Vec<String> {
     live.map(|(id, _)| format!("client {id} kill")).collect()
 }
 
-/// Why a server cannot answer, as a clause: `S2 is down`.
-pub(crate) fn obstacle(world: &World, asker: Endpoint, server: ServerId) -> Option<Vec<Part>> {
-    let (node, network) = (world.node(server)?, world.network());
-    if !node.is_up() {
-        Some(words![server, " is down"])
-    } else if node.is_paused() {
-        Some(words![server, " is paused"])
-    } else {
-        let ways = [(asker, server.into()), (server.into(), asker)];
-        let (from, to) = ways
-            .into_iter()
-            .find(|(from, to)| network.is_cut(*from, *to))?;
-        Some(words!["the link ", Part::Link(from, to), " is cut"])
-    }
-}
-
 /// A sentence for each client that waits, and one for the last answer. `wants` completes "A waits for S2 …".
 pub(crate) fn tell_clients<T: Stub>(
     world: &World,
@@ -150,7 +134,12 @@ pub(crate) fn tell_clients<T: Stub>(
             " ",
             wanted.as_deref().unwrap_or("to answer")
         ];
-        sentences.push(match obstacle(world, id.into(), server) {
+        let timeout = client.stub.timeout();
+        let limit = match client.stub.limit(operation) {
+            Some(limit) => words![id, format!(" gives up after {limit}.")],
+            None => words![id, " never gives up."],
+        };
+        sentences.push(match obstacle(world, id.into(), server, timeout) {
             _ if world.is_client_paused(id) => {
                 let parts = words![
                     id,
@@ -158,11 +147,12 @@ pub(crate) fn tell_clients<T: Stub>(
                 ];
                 Sentence::of_system(Urgency::Notable, parts)
             }
-            Some(obstacle) => {
-                Sentence::of_system(Urgency::Stuck, words![waits, ", but ", obstacle, "."])
+            Some(obstacle) => obstacle.tell(waits, limit),
+            None if wanted.is_none() => continue,
+            None if world.now() > operation.ticket.began + timeout => {
+                Sentence::of_system(Urgency::Deciding, words![waits, ". ", limit])
             }
-            None if wanted.is_some() => Sentence::of_system(Urgency::Deciding, words![waits, "."]),
-            None => continue,
+            None => Sentence::of_system(Urgency::Deciding, words![waits, "."]),
         });
     }
     sentences.extend(last_finished::<T>(world).map(|last| {
@@ -171,6 +161,8 @@ pub(crate) fn tell_clients<T: Stub>(
             &last.operation.label,
             last.text(),
         );
+        let limit = last.limit.as_ref();
+        let limit = limit.map_or_else(String::new, |limit| format!(" It gave up after {limit}."));
         match last.result {
             Ok(_) => Sentence::of_system(
                 Urgency::Calm,
@@ -178,7 +170,7 @@ pub(crate) fn tell_clients<T: Stub>(
             ),
             Err(_) => Sentence::of_system(
                 Urgency::Notable,
-                words![id, format!(" got the error {text} for “{label}”.")],
+                words![id, format!(" got the error {text} for “{label}”.{limit}")],
             ),
         }
     }));
@@ -195,10 +187,13 @@ pub(crate) fn tell_servers(world: &World, mut sentences: Vec<Sentence>) -> Vec<S
             .filter(|it| is_so(it))
             .map(Node::id)
             .collect();
-        let is_said = |id| {
-            sentences
-                .iter()
-                .any(|it| it.to_string().contains(&format!("{id} is {state}")))
+        // Only a server's own part counts, because a user's key or value may hold the same words.
+        let is_said = |id: &ServerId| {
+            let mut pairs = sentences.iter().flat_map(|it| it.parts.windows(2));
+            pairs.any(|pair| {
+                pair[0] == Part::Server(*id)
+                    && pair[1].to_string().starts_with(&format!(" is {state}"))
+            })
         };
         if !ids.iter().all(is_said) {
             let parts = words![&ids[..], verb(ids.len(), " is ", " are "), state, "."];

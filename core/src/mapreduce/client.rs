@@ -69,12 +69,20 @@ impl Stub for User {
                     JobState::Unknown => Reaction::Finish(Err("ABORTED")),
                 }
             }
-            Message::Output(ticket, files) if ticket == own => Reaction::Finish(Ok(reduce(&files))),
+            Message::Output(ticket, halves) if ticket == own => {
+                let is_whole = halves.len() == 2 * usize::from(submission(operation).reduces);
+                Reaction::Finish(is_whole.then(|| reduce(&halves)).ok_or("OUTPUT_LOST"))
+            }
             _ => Reaction::Ignore,
         }
     }
 
     fn give_up(&mut self, _: &Operation, unanswered: u32, _: Time) -> Option<&'static str> {
         (unanswered >= ATTEMPTS).then_some("TIMEOUT")
+    }
+
+    fn limit(&self, _: &Operation) -> Option<String> {
+        let limit = POLL_EVERY * ATTEMPTS.into();
+        Some(format!("{limit} without an answer"))
     }
 }

@@ -33,7 +33,7 @@ pub(super) const CONDITIONS: &[Signature] = &[
 
 #[rustfmt::skip]
 pub(super) const CLIENT_CONDITIONS: &[Signature] = &[
-    Signature::new("answered", &[Param::required("OUTCOME", Type::Choice(&["ok", "ABORTED", "TIMEOUT"]))], "The client's last job gave counts, or ended with this error.", "answered ABORTED"),
+    Signature::new("answered", &[Param::required("OUTCOME", Type::Choice(&["ok", "ABORTED", "TIMEOUT", "OUTPUT_LOST"]))], "The client's last job gave counts, or ended with this error.", "answered ABORTED"),
     Signature::new("counted", &[Param::required("WORD", Type::Text), SIGN, NUMBER], "The client's last job gave this count for the word.", "counted the = 6"),
 ];
 

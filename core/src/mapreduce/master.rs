@@ -1,13 +1,14 @@
 //! The master: it hands out tasks, pings the workers, and repeats what is lost or slow. A crash aborts its job (§3.3).
 
 use std::collections::BTreeMap;
-use std::sync::Arc;
 
+use super::job::Job;
 use super::rules::{BACKUP_TASKS, IGNORE_SECOND_COMPLETION, REDO_LOST_MAPS};
 use super::server::Context;
-use super::wire::{Assignment, Attempt, JobState, Message, Sources, Submission, Task};
-use super::words::split;
-use super::{FIRST_WORKER, MapReduce, Rules, TASK_TIME, WORKER_PING, WORKER_TIMEOUT};
+use super::wire::{Attempt, JobState, Message, Stall, Submission, Task};
+use super::{
+    FILES, FIRST_WORKER, MapReduce, Rules, TASK_TIME, WORKER_PING, WORKER_TIMEOUT, stall_timeout,
+};
 use crate::ids::{ClientId, ServerId};
 use crate::kit::{self, Note, TICK, Ticket};
 use crate::rules::Switches;
@@ -20,10 +21,11 @@ const SLOW: u64 = 3;
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(crate) struct Master {
-    rules: Rules,
+    pub(super) rules: Rules,
     ping: Duration,
-    timeout: Duration,
-    slow: Duration,
+    pub(super) timeout: Duration,
+    pub(super) slow: Duration,
+    pub(super) stall_timeout: Duration,
     issued: Attempt,
     pub(super) workers: BTreeMap<ServerId, Known>,
     /// The job that runs, or the last one.
@@ -46,80 +48,8 @@ pub(super) struct Run {
     attempt: Attempt,
     pub(super) task: Task,
     since: Time,
-}
-
-#[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub(super) struct Job {
-    pub(super) ticket: Ticket,
-    pub(super) splits: Vec<Arc<str>>,
-    /// Begins with one entry for each map, in order.
-    sources: Sources,
-    /// The worker that has finished each reduce.
-    pub(super) reducers: Vec<Option<ServerId>>,
-    /// How often each task has been given to a worker.
-    attempts: BTreeMap<Task, u64>,
-    began: Time,
-    pub(super) took: Option<Duration>,
-}
-
-impl Job {
-    /// The worker whose run of the task counts.
-    pub(super) fn done_by(&self, task: Task) -> Option<ServerId> {
-        match task {
-            Task::Map(map) => self.sources[usize::from(map)].1,
-            Task::Reduce(reduce) => self.reducers[usize::from(reduce)],
-        }
-    }
-
-    pub(super) fn attempts(&self) -> u64 {
-        self.attempts.values().sum()
-    }
-
-    pub(super) fn attempts_at(&self, task: Task) -> u64 {
-        self.attempts.get(&task).copied().unwrap_or(0)
-    }
-
-    pub(super) fn maps(&self) -> impl Iterator<Item = Task> + use<> {
-        (0..self.splits.len() as u8).map(Task::Map)
-    }
-
-    pub(super) fn reduces(&self) -> impl Iterator<Item = Task> + use<> {
-        (0..self.reducers.len() as u8).map(Task::Reduce)
-    }
-
-    pub(super) fn mapped(&self) -> usize {
-        self.maps().filter_map(|it| self.done_by(it)).count()
-    }
-
-    pub(super) fn reduced(&self) -> usize {
-        self.reducers.iter().flatten().count()
-    }
-
-    /// The unfinished maps, or else the unfinished reduces.
-    fn wanted(&self) -> Vec<Task> {
-        let is_open = |task: &Task| self.done_by(*task).is_none();
-        if self.mapped() < self.splits.len() {
-            self.maps().filter(is_open).collect()
-        } else {
-            self.reduces().filter(is_open).collect()
-        }
-    }
-
-    fn assignment(&self, Run { attempt, task, .. }: Run) -> Message {
-        let (input, sources) = match task {
-            Task::Map(map) => (self.splits[usize::from(map)].clone(), Vec::new()),
-            Task::Reduce(_) => ("".into(), self.sources.clone()),
-        };
-        let (job, reduces) = (self.ticket, self.reducers.len() as u8);
-        Message::Assign(Assignment {
-            job,
-            attempt,
-            task,
-            reduces,
-            input,
-            sources,
-        })
-    }
+    /// The worker has reported that the file system does not answer.
+    cannot_write: bool,
 }
 
 impl Master {
@@ -135,6 +65,7 @@ impl Master {
             ping: settings.service.duration(&WORKER_PING),
             timeout: settings.service.duration(&WORKER_TIMEOUT),
             slow: settings.service.duration(&TASK_TIME) * SLOW,
+            stall_timeout: stall_timeout(settings),
             issued: Attempt {
                 epoch: cx.now,
                 number: 0,
@@ -182,14 +113,15 @@ impl Master {
             }
             ServerInput::Message {
                 from,
-                message: Message::Pong { boot, lacks },
+                message: Message::Pong { boot, lacks, stall },
             } => {
-                if let Some(run) = self
-                    .hear(from, boot, cx)
-                    .filter(|it| Some(it.attempt) == lacks)
-                    && let Some(job) = self.running()
-                {
-                    cx.send(from, job.assignment(run));
+                if let Some(run) = self.hear(from, boot, cx) {
+                    if let Some(job) = self.running().filter(|_| lacks == Some(run.attempt)) {
+                        cx.send(from, job.assignment(from, run.attempt, run.task));
+                    }
+                    if let Some((_, stall)) = stall.filter(|(attempt, _)| *attempt == run.attempt) {
+                        self.on_stall(from, run, stall, cx);
+                    }
                 }
             }
             ServerInput::Message {
@@ -206,6 +138,10 @@ impl Master {
             {
                 self.known(from).run = None;
                 self.on_done(from, task, cx);
+                if let Some(map) = self.running().and_then(|job| job.next_repeat(from)) {
+                    cx.tell(Note::step(format!("gives {map} to {from}")));
+                    self.assign(from, map, cx);
+                }
             }
             ServerInput::Timer(_) => self.tick(cx),
             _ => {}
@@ -237,15 +173,7 @@ impl Master {
                 cx.tell(Note::turn(format!(
                     "splits job {ticket} into {maps} map and {reduces} reduce tasks"
                 )));
-                self.job = Some(Job {
-                    ticket,
-                    splits: split(&submission.text, maps),
-                    sources: (0..maps).map(|map| (map, None)).collect(),
-                    reducers: vec![None; reduces.into()],
-                    attempts: BTreeMap::new(),
-                    began: cx.now,
-                    took: None,
-                });
+                self.job = Some(Job::new(submission, cx.now));
                 JobState::Running
             }
             state => state,
@@ -271,6 +199,9 @@ impl Master {
     /// Gives up a worker's task and its map output. Its finished reduces are safe in the file system.
     fn write_off(&mut self, worker: ServerId, cx: &mut Context<'_>) {
         self.known(worker).run = None;
+        if let Some(job) = &mut self.job {
+            job.repeats.retain(|(owner, _), _| *owner != worker);
+        }
         let job = self
             .job
             .as_mut()
@@ -286,11 +217,44 @@ impl Master {
         }
     }
 
+    /// The paper has no remedy for a broken link between workers. Hadoop runs a map again if reducers fail to fetch its
+    /// output. Here it runs on the reducer's own worker, which needs no link, so the job ends whichever links are broken.
+    fn on_stall(&mut self, worker: ServerId, run: Run, stall: Stall, cx: &mut Context<'_>) {
+        match (stall, &mut self.job) {
+            (Stall::Fetching(maps), Some(job)) if self.rules.redo_lost_maps => {
+                job.repeats
+                    .extend(maps.into_iter().map(|map| ((worker, map), false)));
+                if let Some(map) = job.next_repeat(worker) {
+                    let note = format!("gives {map} to {worker}, in place of {}", run.task);
+                    cx.tell(Note::turn(note).because(format!(
+                        "{worker} has failed for {} to fetch that map's output",
+                        self.stall_timeout
+                    )));
+                    self.assign(worker, map, cx);
+                }
+            }
+            (Stall::Writing, _) => {
+                let cannot_write = true;
+                self.known(worker).run = Some(Run {
+                    cannot_write,
+                    ..run
+                });
+            }
+            _ => {}
+        }
+    }
+
     fn on_done(&mut self, worker: ServerId, task: Task, cx: &mut Context<'_>) {
         let Some(job) = &mut self.job else {
             return;
         };
+        let repeat = match task {
+            Task::Map(map) => job.repeats.get_mut(&(worker, map)),
+            Task::Reduce(_) => None,
+        };
+        let is_repeat = repeat.map(|is_done| *is_done = true).is_some();
         match (task, job.done_by(task)) {
+            (_, Some(_)) if is_repeat => {}
             (Task::Map(map), None) => job.sources[usize::from(map)].1 = Some(worker),
             (Task::Reduce(reduce), None) => job.reducers[usize::from(reduce)] = Some(worker),
             (Task::Map(map), Some(_)) if !self.rules.ignore_second_completion => {
@@ -335,7 +299,7 @@ impl Master {
             let expects = self.known(id).run.map(|it| it.attempt);
             let sources = self
                 .running()
-                .map_or_else(Vec::new, |it| it.sources.clone());
+                .map_or_else(Vec::new, |job| job.sources_for(id));
             cx.send(
                 id,
                 Message::Ping {
@@ -350,23 +314,13 @@ impl Master {
 
     fn schedule(&mut self, cx: &mut Context<'_>) {
         let wanted = self.running().map_or_else(Vec::new, Job::wanted);
-        let free = |master: &Self| {
-            let mut workers = master.workers.iter();
-            workers
-                .find(|(_, it)| !it.is_dead && it.run.is_none())
-                .map(|(id, _)| *id)
-        };
         for &task in &wanted {
             if self.runs().any(|(_, it)| it.task == task) {
                 continue;
             }
             // If every worker is a reducer that waits for a lost map, one of them must make way.
-            let is_blocked = matches!(task, Task::Map(_))
-                && self.runs().all(|(_, it)| !wanted.contains(&it.task));
-            let reducers = self
-                .runs()
-                .filter(|(_, it)| is_blocked && matches!(it.task, Task::Reduce(_)));
-            let Some(worker) = free(self).or(reducers.last().map(|(id, _)| id)) else {
+            let is_blocked = self.runs().all(|(_, it)| !wanted.contains(&it.task));
+            let Some(worker) = self.worker_for(task, is_blocked) else {
                 return;
             };
             cx.tell(match self.known(worker).run {
@@ -380,18 +334,45 @@ impl Master {
             self.assign(worker, task, cx);
         }
         for &task in &wanted {
-            let runs: Vec<_> = self.runs().filter(|(_, it)| it.task == task).collect();
-            if let ([(straggler, run)], Some(worker)) = (&runs[..], free(self))
-                && self.rules.backup_tasks
-                && cx.now >= run.since + self.slow
-            {
-                let note = Note::turn(format!("gives {task} to {worker}, too"));
-                cx.tell(
-                    note.because(format!("{straggler} is slow"))
-                        .by(BACKUP_TASKS),
-                );
-                self.assign(worker, task, cx);
-            }
+            self.back_up(task, cx);
+        }
+    }
+
+    /// A free worker, or for a map that blocks the job, one that reduces.
+    fn worker_for(&self, task: Task, is_blocked: bool) -> Option<ServerId> {
+        let mut workers = self.workers.iter();
+        let free = workers.find(|(_, known)| !known.is_dead && known.run.is_none());
+        let reducers = self.runs().filter(|(_, run)| {
+            is_blocked && matches!((task, run.task), (Task::Map(_), Task::Reduce(_)))
+        });
+        free.map(|(id, _)| *id)
+            .or(reducers.last().map(|(id, _)| id))
+    }
+
+    /// Starts one more attempt if the only one is slow, or if all of them are stuck.
+    fn back_up(&mut self, task: Task, cx: &mut Context<'_>) {
+        let runs = || self.runs().filter(|(_, run)| run.task == task);
+        let Some((straggler, newest)) = runs().max_by_key(|(_, run)| run.attempt) else {
+            return;
+        };
+        let is_older = |age| self.rules.backup_tasks && cx.now >= newest.since + age;
+        let is_stuck = is_older(self.slow + self.stall_timeout);
+        let is_slow = is_stuck || (runs().count() == 1 && is_older(self.slow));
+        let cannot_write = runs().all(|(_, run)| run.cannot_write);
+        if (is_slow || cannot_write)
+            && let Some(worker) = self.worker_for(task, is_stuck)
+        {
+            let note = Note::turn(format!("gives {task} to {worker}, too"));
+            cx.tell(if cannot_write {
+                let timeout = self.stall_timeout;
+                note.because(format!(
+                    "{FILES} has not answered {straggler} for {timeout}"
+                ))
+            } else {
+                note.because(format!("{straggler} is slow"))
+                    .by(BACKUP_TASKS)
+            });
+            self.assign(worker, task, cx);
         }
     }
 
@@ -401,11 +382,12 @@ impl Master {
             attempt: self.issued,
             task,
             since: cx.now,
+            cannot_write: false,
         };
         self.known(worker).run = Some(run);
         if let Some(job) = &mut self.job {
             *job.attempts.entry(task).or_default() += 1;
-            cx.send(worker, job.assignment(run));
+            cx.send(worker, job.assignment(worker, run.attempt, task));
         }
     }
 }

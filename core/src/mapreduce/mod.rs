@@ -6,11 +6,13 @@
 mod check;
 mod client;
 mod files;
+mod job;
 mod language;
 mod master;
 mod picture;
 mod rules;
 mod server;
+mod state_line;
 #[cfg(test)]
 mod tests;
 mod wire;
@@ -56,6 +58,11 @@ const WORKER_TIMEOUT: SettingSpec = SettingSpec::duration(
     UP_TO_A_MINUTE,
     "After how long a silence the master takes a worker for dead",
 );
+
+/// How long a reducer asks a silent server before it tells the master. By then the master has noticed any crash.
+fn stall_timeout(settings: &Settings) -> Duration {
+    settings.service.duration(&WORKER_TIMEOUT) * 3
+}
 
 const IS_ON: bool = cfg!(feature = "mapreduce");
 
@@ -104,7 +111,7 @@ impl Service for MapReduce {
     }
 
     fn state_line(world: &World) -> Vec<Sentence> {
-        picture::state_line(world)
+        state_line::tell(world)
     }
 
     fn ideas(world: &World) -> Vec<Idea> {
@@ -155,7 +162,7 @@ impl Service for MapReduce {
         )]
     }
 
-    /// Workers straggle, and workers restart.
+    /// Workers straggle, workers restart, and links are slow.
     fn random_run(dice: &mut Dice, settings: &Settings, length: Duration) -> RandomRun {
         let workers: Vec<_> = kit::servers_from(FIRST_WORKER, settings.servers).collect();
         let mut lines = Vec::new();
@@ -166,22 +173,51 @@ impl Service for MapReduce {
             let named = |line: &str| line.replace('#', &worker.to_string());
             lines.extend([(start, named(fault)), (at + 999, named(repair))]);
         }
+        lines.extend(kit::slow_links(dice, settings, length, &kit::SLOW_LINKS));
         RandomRun {
             lines,
             ..RandomRun::USUAL
         }
     }
 
-    /// A new client's job ends with the right counts, although a worker crashes after the map phase.
+    /// A new client's jobs end with the right counts: with broken links, after a worker's crash, and with a silent worker.
     fn recovery_check(world: &World) -> Vec<String> {
-        let check = [
-            "client Z count \"a\" --maps 1 --reduces 1",
-            "until client Z idle",
-            "client Z count \"a b a c a b a d a b a\" --maps 11",
-            "until mapped = 11",
-            "crash S3",
-            "until client Z idle and client Z counted a = 6",
-        ];
-        [kit::kill_clients(world), check.map(str::to_owned).into()].concat()
+        let job = "client Z count \"a b a c a b a d a b a\" --maps 11";
+        let counted = "until client Z idle and client Z counted a = 6";
+        let workers: Vec<_> = kit::servers_from(FIRST_WORKER, world.servers()).collect();
+        let mut dice = Dice::new(world.settings().seed);
+        // One worker stays within reach of the master and the file system. Any other link of a worker may be cut.
+        let spared = dice.one(&workers);
+        let mut lines = kit::kill_clients(world);
+        lines.extend(
+            [
+                "client Z count \"a\" --maps 1 --reduces 1",
+                "until client Z idle",
+            ]
+            .map(String::from),
+        );
+        for &worker in &workers {
+            for other in kit::servers_from(FILES, world.servers()) {
+                if other != worker && (worker, other) != (spared, FILES) && dice.percent(25) {
+                    lines.push(format!("cut {worker} -> {other}"));
+                }
+            }
+        }
+        lines.extend(
+            [
+                job,
+                counted,
+                "heal all",
+                job,
+                "until mapped < 11",
+                "until mapped = 11",
+                "crash S3",
+                counted,
+            ]
+            .map(String::from),
+        );
+        lines.extend(["restart S3", job, &format!("wait {}ms", dice.below(500))].map(String::from));
+        lines.extend([format!("silence {spared}"), counted.into()]);
+        lines
     }
 }

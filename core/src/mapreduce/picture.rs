@@ -1,9 +1,10 @@
-//! What a reader sees and can try: the state line, ideas, the stage and the board.
+//! What a reader sees and can try: ideas, the stage and the board.
 
 use super::client::User;
 use super::files::{Directory, File, is_whole};
+use super::job::Job;
 use super::language::master;
-use super::master::{Job, Master};
+use super::master::Master;
 use super::wire::Task;
 use super::words::reduce;
 use super::worker::{Stage, Work, Worker};
@@ -11,7 +12,7 @@ use super::{FILES, FIRST_WORKER, MASTER, MapReduce};
 use crate::ids::{Endpoint, ServerId};
 use crate::kit::{self, ask, brief};
 use crate::scene::{Cell, Look, Place, Scene, Table, Tone};
-use crate::sentence::{Part, Sentence, Urgency, verb, words};
+use crate::sentence::verb;
 use crate::sim::World;
 use crate::systems::Idea;
 
@@ -20,7 +21,7 @@ fn worker(world: &World, id: ServerId) -> Option<&Worker> {
 }
 
 /// The task that a worker is busy with, whatever the master believes.
-fn work(world: &World, id: ServerId) -> Option<&Work> {
+pub(super) fn work(world: &World, id: ServerId) -> Option<&Work> {
     worker(world, id)?
         .work
         .as_ref()
@@ -34,125 +35,6 @@ fn directory(world: &World) -> Option<&Directory> {
         Some(job) => directories.of(job.ticket),
         None => directories.0.values().max_by_key(|it| it.job.began),
     }
-}
-
-/// What keeps a worker from finishing its task.
-fn hindrance(world: &World, id: ServerId, task: Task) -> Option<Vec<Part>> {
-    if let Some(obstacle) = kit::obstacle(world, MASTER.into(), id) {
-        return Some(words![
-            "The master waits for ",
-            id,
-            format!(" to finish {task}, but "),
-            obstacle,
-            "."
-        ]);
-    }
-    let work = work(world, id)?;
-    match work.stage {
-        Stage::Fetching => work.lacking().find_map(|(_, map, place)| {
-            let obstacle = kit::obstacle(world, id.into(), place?)?;
-            Some(words![
-                id,
-                format!(" needs the output of {}, but ", Task::Map(map)),
-                obstacle,
-                "."
-            ])
-        }),
-        Stage::Writing(_) => Some(words![
-            id,
-            " wants to write its output, but ",
-            kit::obstacle(world, id.into(), FILES)?,
-            "."
-        ]),
-        _ => None,
-    }
-}
-
-fn tell_job(world: &World, master: &Master, job: &Job) -> Vec<Sentence> {
-    let hindrances = master
-        .runs()
-        .filter_map(|(id, run)| hindrance(world, id, run.task));
-    let mut sentences: Vec<_> = hindrances
-        .take(1)
-        .map(|it| Sentence::of_system(Urgency::Stuck, it))
-        .collect();
-    if master.workers.values().all(|it| it.is_dead) {
-        sentences.push(Sentence::of_system(
-            Urgency::Stuck,
-            words!["The master takes every worker for dead."],
-        ));
-    }
-    let (maps, reduces) = (job.splits.len(), job.reducers.len());
-    let done = format!(
-        "Maps done: {} of {maps}. Reduces done: {} of {reduces}.",
-        job.mapped(),
-        job.reduced()
-    );
-    let open = master
-        .runs()
-        .filter(|(_, run)| job.done_by(run.task).is_none());
-    let busy: Vec<_> = open.map(|(id, _)| id).collect();
-    sentences.push(Sentence::of_system(
-        Urgency::Deciding,
-        if busy.is_empty() {
-            words![done]
-        } else {
-            words![done, " The master waits for ", &busy[..], "."]
-        },
-    ));
-    let twice = job.maps().chain(job.reduces()).find_map(|task| {
-        let ids: Vec<_> = master
-            .runs()
-            .filter(|(_, it)| it.task == task)
-            .map(|(id, _)| id)
-            .collect();
-        (ids.len() > 1).then(|| {
-            words![
-                &ids[..],
-                format!(" both have {task}. The first to finish counts.")
-            ]
-        })
-    });
-    sentences.extend(twice.map(|it| Sentence::of_system(Urgency::Deciding, it)));
-    sentences
-}
-
-pub(super) fn state_line(world: &World) -> Vec<Sentence> {
-    let job = master(world).and_then(|it| Some((it, it.job.as_ref()?)));
-    let mut sentences = match job {
-        Some((master, job)) if job.took.is_none() => tell_job(world, master, job),
-        _ => Vec::new(),
-    };
-    sentences.extend(kit::tell_clients::<User>(
-        world,
-        |client, operation| match client.server {
-            FILES => Some("to send the output".into()),
-            _ if client.stub.accepted != operation.ticket.number => {
-                Some("to accept its job".into())
-            }
-            _ if job.is_none_or(|(_, it)| it.ticket != operation.ticket) => {
-                Some("to report on its job".into())
-            }
-            _ => None,
-        },
-    ));
-    match job.map(|(_, job)| (job, job.took)) {
-        Some((_, None)) => {}
-        Some((job, Some(took))) => {
-            let (tasks, attempts) = (job.splits.len() + job.reducers.len(), job.attempts());
-            let text = format!(
-                "Job {} took {} ms, and {attempts} attempts for its {tasks} tasks.",
-                job.ticket,
-                took.as_millis()
-            );
-            sentences.push(Sentence::of_system(Urgency::Calm, words![text]));
-        }
-        None => sentences.push(Sentence::of_system(
-            Urgency::Calm,
-            words!["The master, ", MASTER, ", has no job."],
-        )),
-    }
-    kit::tell_servers(world, sentences)
 }
 
 fn slow_down(id: ServerId) -> Idea {

@@ -67,6 +67,14 @@ pub(crate) struct FileStep {
     pub(super) is_temporary: bool,
 }
 
+/// What a reducer has long asked for in vain.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub(crate) enum Stall {
+    /// The output of these maps.
+    Fetching(Vec<u8>),
+    Writing,
+}
+
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub(crate) enum JobState {
     /// The master works on another job.
@@ -93,6 +101,7 @@ pub(crate) enum Message {
     Pong {
         boot: Time,
         lacks: Option<Attempt>,
+        stall: Option<(Attempt, Stall)>,
     },
     Done {
         boot: Time,
@@ -119,6 +128,7 @@ pub(crate) enum Message {
         is_ok: bool,
     },
     Read(Ticket),
+    /// The halves of all files that are there.
     Output(Ticket, Vec<Counts>),
 }
 

@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 
 use super::files::Write;
 use super::server::Context;
-use super::wire::{Assignment, Attempt, FileStep, Message, Sources, Task};
+use super::wire::{Assignment, Attempt, FileStep, Message, Sources, Stall, Task};
 use super::words::{self, Counts};
-use super::{FILES, MASTER, MapReduce, Rules, TASK_TIME, WORKER_PING};
+use super::{FILES, MASTER, MapReduce, Rules, TASK_TIME, WORKER_PING, stall_timeout};
 use crate::ids::ServerId;
 use crate::kit::{DEADLINE, Note, Record, Ticket};
 use crate::machine::Token;
@@ -24,6 +24,7 @@ pub(crate) struct Worker {
     rules: Rules,
     pub(super) task_time: Duration,
     retry: Duration,
+    stall_timeout: Duration,
     boot: Time,
     writes: u64,
     /// The latest assignment. It stays when it is over, so that a copy of it starts nothing.
@@ -40,6 +41,8 @@ pub(super) struct Work {
     pub(super) fetched: BTreeMap<usize, Counts>,
     /// A map's files, or the halves of a reduce's file.
     result: Vec<Counts>,
+    /// For how long a reducer has repeated its requests without progress. A pause of the worker does not count.
+    waited: Duration,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -65,6 +68,21 @@ impl Work {
             .filter(|(place, _)| !self.fetched.contains_key(place))
             .map(|(place, (map, at))| (place, *map, *at))
     }
+
+    fn stall(&self, timeout: Duration) -> Option<(Attempt, Stall)> {
+        let stall = match self.stage {
+            _ if self.waited < timeout => return None,
+            Stage::Fetching => {
+                let maps = self
+                    .lacking()
+                    .filter_map(|(_, map, holder)| holder.and(Some(map)));
+                Stall::Fetching(maps.collect())
+            }
+            Stage::Writing(_) => Stall::Writing,
+            _ => return None,
+        };
+        Some((self.assignment.attempt, stall))
+    }
 }
 
 impl Worker {
@@ -74,6 +92,7 @@ impl Worker {
             rules: Rules::without(&settings.system_rules_off),
             task_time: settings.service.duration(&TASK_TIME),
             retry: settings.service.duration(&WORKER_PING),
+            stall_timeout: stall_timeout(settings),
             boot: now,
             writes: 0,
             work: None,
@@ -145,6 +164,7 @@ impl Worker {
             stage: Stage::Fetching,
             fetched: BTreeMap::new(),
             result: Vec::new(),
+            waited: Duration::ZERO,
         };
         self.fetch(&mut work, cx);
         self.work = Some(work);
@@ -159,11 +179,16 @@ impl Worker {
     ) {
         let latest = self.work.as_ref().map(|it| it.assignment.attempt);
         let lacks = expects.filter(|it| Some(*it) > latest);
+        let stall = self
+            .work
+            .as_ref()
+            .and_then(|work| work.stall(self.stall_timeout));
         cx.send(
             MASTER,
             Message::Pong {
                 boot: self.boot,
                 lacks,
+                stall,
             },
         );
         let Some(work) = self
@@ -176,7 +201,9 @@ impl Worker {
         let Assignment { attempt, task, .. } = work.assignment;
         match work.stage {
             _ if expects != latest => work.stage = Stage::Over,
-            Stage::Fetching => work.assignment.sources = sources,
+            Stage::Fetching if work.assignment.sources != sources => {
+                (work.assignment.sources, work.waited) = (sources, Duration::ZERO);
+            }
             Stage::Done => cx.send(
                 MASTER,
                 Message::Done {
@@ -190,7 +217,10 @@ impl Worker {
     }
 
     fn advance(&mut self, work: &mut Work, input: ServerInput<MapReduce>, cx: &mut Context<'_>) {
-        let own = work.assignment.attempt;
+        let (own, stage) = (work.assignment.attempt, work.stage);
+        if matches!(input, ServerInput::Timer(_)) {
+            work.waited = work.waited + self.retry;
+        }
         match (work.stage, input) {
             (
                 Stage::Fetching,
@@ -245,6 +275,9 @@ impl Worker {
                 (_, false) => self.write(work, 0, cx),
             },
             _ => {}
+        }
+        if work.stage != stage {
+            work.waited = Duration::ZERO;
         }
     }
 

@@ -134,8 +134,8 @@ impl Judge for Invariants {
             let before = self.copies.insert((id, key.clone()), now.clone())?;
             let lost = now.lacks(&before, by)?;
             let facts = [
-                (id, format!("had {key} = {before}")),
-                (id, format!("has {key} = {now}")),
+                (id, format!("had {}", before.of(key))),
+                (id, format!("has {}", now.of(key))),
             ];
             Some(Finding::new(
                 VERSIONS_RISE,
@@ -168,7 +168,7 @@ impl Judge for Invariants {
         let read = || {
             (
                 finished.server,
-                format!("told {} that {key} is {found}", ticket.client),
+                format!("gave {} {}", ticket.client, found.of(&key)),
             )
         };
         if let Some(version) = found.0.iter().find(|it| !is_written(world, &key, it)) {
@@ -199,8 +199,9 @@ impl Judge for Invariants {
                 let (earlier, server) = answers.at(&key, ticket.began)?;
                 let missed = found.lacks(earlier, by)?;
                 let what = format!(
-                    "{} read {key} = {found}, although {missed} {verb} before the read began",
-                    ticket.client
+                    "{} read {}, although {missed} {verb} before the read began",
+                    ticket.client,
+                    found.of(&key)
                 );
                 Some(Finding::new(
                     property,

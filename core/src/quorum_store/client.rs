@@ -31,10 +31,10 @@ pub(crate) struct Answer {
 
 impl fmt::Display for Answer {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        if self.is_read {
-            self.versions.fmt(f)
-        } else {
-            f.write_str("ok")
+        match (self.is_read, self.versions.values().next()) {
+            (false, _) => f.write_str("ok"),
+            (true, None) if !self.versions.0.is_empty() => f.write_str("nothing (deleted)"),
+            (true, _) => self.versions.fmt(f),
         }
     }
 }
@@ -70,6 +70,7 @@ impl Stub for Session {
             value: operation.call.text("VALUE").map(Text::from),
             clock: clock.clone(),
             timestamp: 0,
+            coordinator: self.coordinator,
         };
         (self.coordinator, Message::Put(key, version))
     }
@@ -103,6 +104,13 @@ impl Stub for Session {
     /// A repeated write would get a later timestamp, and could undo a newer write.
     fn give_up(&mut self, _: &Operation, _: u32, _: Time) -> Option<&'static str> {
         Some("TIMEOUT")
+    }
+
+    fn limit(&self, _: &Operation) -> Option<String> {
+        Some(format!(
+            "{} (quorum-timeout and two round trips)",
+            self.timeout
+        ))
     }
 
     fn prefer(&mut self, server: ServerId) {

@@ -217,7 +217,8 @@ impl Coordinator {
             }
             if request.attempts == ATTEMPTS {
                 let why = format!(
-                    "it has {} of the {} replies that it needs",
+                    "after {} (quorum-timeout), it has {} of the {} replies that it needs",
+                    config.timeout,
                     request.replies.len(),
                     request.needed
                 );

@@ -6,7 +6,7 @@ use super::client::{Answer, Session};
 use super::config::Config;
 use super::language::key;
 use super::picture::holdings;
-use super::version::Version;
+use super::version::{Resolution, Version, Versions};
 use crate::kit::{self, Finished, Operation};
 use crate::sim::World;
 use crate::time::Time;
@@ -83,7 +83,7 @@ pub(crate) fn observe(world: &World) -> (Vec<Observed>, bool) {
 }
 
 /// The verdict on a read that misses an earlier operation, and its reason.
-fn verdict(config: &Config, missed: &Entry<'_>) -> (Judgement, &'static str) {
+fn verdict(config: &Config, found: &Versions, missed: &Entry<'_>) -> (Judgement, &'static str) {
     let (is_promised, property, exception) = if missed.is_read() {
         (
             config.reads_meet_reads(),
@@ -97,16 +97,23 @@ fn verdict(config: &Config, missed: &Entry<'_>) -> (Judgement, &'static str) {
             "R + W is not above N, so a read can reach only servers that lack the write",
         )
     };
-    match (is_promised, config.sloppy, config.last_writer_wins) {
+    // No quorum would help against a version that has replaced the missed one.
+    let is_outdone = |answer: &Answer| {
+        found
+            .lacks(&answer.versions, Resolution::LastWriter)
+            .is_none()
+    };
+    let is_by_clock = config.last_writer_wins && missed.answer().is_some_and(is_outdone);
+    match (is_promised, config.sloppy, is_by_clock) {
+        (.., true) => (
+            Judgement::Stale,
+            "the version with the highest time wins, and the servers' clocks differ",
+        ),
         (_, true, _) => (
             Judgement::Stale,
             "with sloppy quorums, a read and a write may reach different servers",
         ),
         (false, ..) => (Judgement::Stale, exception),
-        (.., true) => (
-            Judgement::Stale,
-            "the version with the highest time wins, and the servers' clocks differ",
-        ),
         _ => (Judgement::Violation, property.rule.text),
     }
 }
@@ -123,7 +130,9 @@ fn observed(world: &World, entry: &Entry<'_>, all: &[&Entry<'_>]) -> Observed {
         .rposition(|it| !it.is_read() && is_missed(it))
         .or(all.iter().rposition(is_missed));
     let (judgement, rule) = match (answer, misses) {
-        (_, Some(missed)) => verdict(&Config::of(world.settings()), all[missed]),
+        (Some(answer), Some(missed)) => {
+            verdict(&Config::of(world.settings()), &answer.versions, all[missed])
+        }
         (Some(answer), _) if answer.versions.0.len() > 1 => (Judgement::Answered, ""),
         (Some(_), _) => (Judgement::Linearizable, ""),
         _ if entry.finished.is_some() || world.is_client_killed(ticket.client) => {

@@ -12,6 +12,7 @@ mod language;
 mod picture;
 mod rules;
 mod server;
+mod state_line;
 #[cfg(test)]
 mod tests;
 mod version;
@@ -19,7 +20,7 @@ mod wire;
 
 use std::sync::Arc;
 
-use crate::ids::{ClientId, Endpoint};
+use crate::ids::{ClientId, Endpoint, ServerId};
 use crate::kit::{self, Note, Requester, table};
 use crate::scene::{Scene, Table};
 use crate::sentence::Sentence;
@@ -75,7 +76,7 @@ impl Service for QuorumStore {
     }
 
     fn state_line(world: &World) -> Vec<Sentence> {
-        picture::state_line(world)
+        state_line::tell(world)
     }
 
     fn ideas(world: &World) -> Vec<Idea> {
@@ -99,9 +100,21 @@ impl Service for QuorumStore {
     }
 
     fn observable(server: &server::Server) -> String {
+        // Stored digests hold this text, so it does not follow the wording of sentences.
+        let text = |versions: &version::Versions| {
+            let values = versions.0.iter().map(|version| version.value.as_ref());
+            let texts: Vec<_> = values
+                .map(|value| value.map_or("deleted".into(), |value| format!("{value:?}")))
+                .collect();
+            if texts.is_empty() {
+                "nothing".into()
+            } else {
+                texts.join(" and ")
+            }
+        };
         let copies = server.disk.stored.copies.iter();
         let lines: Vec<_> = copies
-            .map(|((key, replica), it)| format!("{key:?} {replica} {it}"))
+            .map(|((key, replica), versions)| format!("{key:?} {replica} {}", text(versions)))
             .collect();
         lines.join("\n")
     }
@@ -142,7 +155,7 @@ impl Service for QuorumStore {
         ]
     }
 
-    /// Two clients write at the same instant, clocks show different times of day, and slow disks leave a write half done.
+    /// Two clients write at the same instant, clocks show different times of day, slow disks leave a write half done, and links are slow.
     fn random_run(dice: &mut Dice, settings: &Settings, length: Duration) -> RandomRun {
         let mut lines = Vec::new();
         for at in (0..length.as_millis()).step_by(900) {
@@ -171,32 +184,66 @@ impl Service for QuorumStore {
                 ));
             }
         }
+        lines.extend(kit::slow_links(dice, settings, length, &kit::SLOW_LINKS));
         RandomRun {
             lines,
             ..RandomRun::USUAL
         }
     }
 
-    /// The copies agree without any read, and a new client's write is read again.
+    /// The copies agree without any read, and a new client's write is read again, also while a server is silent.
     fn recovery_check(world: &World) -> Vec<String> {
+        let config = config::Config::of(world.settings());
+        let servers: Vec<ServerId> = config.preference_list("recovered").collect();
         // A sloppy read may be answered by stand-ins alone, unless a replica coordinates it.
-        let replicas = config::Config::of(world.settings()).replicas("recovered");
-        let open = replicas
-            .take(1)
-            .map(|it| format!("client Z open {it}"))
-            .collect();
-        let check = [
-            "until converged",
-            "client Z put recovered yes",
-            "until client Z answered ok and converged",
-            "client Z get recovered",
-            "until client Z got yes",
-        ];
-        [
-            kit::kill_clients(world),
-            open,
-            check.map(str::to_owned).into(),
-        ]
-        .concat()
+        let coordinators = if config.sloppy {
+            &servers[..config.n]
+        } else {
+            &servers
+        };
+        let coordinator = Dice::new(world.settings().seed).one(coordinators);
+        let mut lines = kit::kill_clients(world);
+        lines.extend(
+            [
+                // By then the slow links of the run have delivered their messages.
+                "wait 2s",
+                &format!("client Z open {coordinator}"),
+                "until converged",
+                "client Z put recovered yes",
+                "until client Z answered ok and converged",
+                "client Z get recovered",
+                "until client Z got yes",
+            ]
+            .map(String::from),
+        );
+        // A quorum of all N needs every replica, unless there is a server to stand in.
+        let has_spare =
+            config.r.max(config.w) < config.n || (config.sloppy && servers.len() > config.n);
+        let others = servers
+            .iter()
+            .enumerate()
+            .filter(|(place, server)| **server != coordinator && (has_spare || *place >= config.n));
+        let others: Vec<_> = others.map(|(_, server)| server.to_string()).collect();
+        if !others.is_empty() {
+            lines.extend(
+                [
+                    format!("silence {}", others.join(" ")).as_str(),
+                    "client Z put recovered again",
+                    "until client Z idle",
+                    "expect client Z answered ok",
+                    // With R + W ≤ N, only a write that has spread is sure to be read.
+                    if config.reads_meet_writes() {
+                        "wait 1ms"
+                    } else {
+                        "wait 500ms"
+                    },
+                    "client Z get recovered",
+                    "until client Z idle",
+                    "expect client Z got again",
+                ]
+                .map(String::from),
+            );
+        }
+        lines
     }
 }

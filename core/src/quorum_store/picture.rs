@@ -1,17 +1,15 @@
-//! What a reader sees and can try: the state line, ideas, the stage and the board.
+//! What a reader sees and can try: ideas, the stage and the board.
 
 use std::collections::BTreeSet;
 
 use super::QuorumStore;
 use super::client::Session;
 use super::config::Config;
-use super::coordinator::Phase;
 use super::language::{disks, key};
 use super::version::{Resolution, Text, Versions};
 use crate::ids::{ClientId, Endpoint, ServerId};
 use crate::kit::{self, ask};
 use crate::scene::{Cell, Look, Place, Scene, Table, Tone};
-use crate::sentence::{Sentence, Urgency, verb, words};
 use crate::sim::World;
 use crate::systems::Idea;
 
@@ -19,7 +17,7 @@ use crate::systems::Idea;
 const SHOWN_KEYS: usize = 8;
 
 /// The key that the stage and the state line are about: the one that a client has used last.
-fn focus(world: &World) -> Text {
+pub(super) fn focus(world: &World) -> Text {
     let clients = world.clients_of::<QuorumStore>();
     let latest =
         clients.filter_map(|(_, it)| it.open().or(it.history.last().map(|it| &it.operation)));
@@ -35,7 +33,7 @@ pub(super) struct Holding {
     pub(super) versions: Versions,
     pub(super) is_replica: bool,
     /// The replica for which the server keeps a hint.
-    hint_for: Option<ServerId>,
+    pub(super) hint_for: Option<ServerId>,
     /// Whether it is a replica, and another server has a version that it lacks.
     pub(super) is_behind: bool,
 }
@@ -87,105 +85,6 @@ impl Holding {
             None => versions,
         }
     }
-}
-
-/// A sentence for each request that a coordinator works on.
-fn waiting(world: &World) -> impl Iterator<Item = Sentence> {
-    let servers = world
-        .nodes()
-        .iter()
-        .filter_map(|it| Some((it.id(), it.server_of::<QuorumStore>()?)));
-    let requests = servers.flat_map(|(id, it)| {
-        it.coordinator
-            .open
-            .values()
-            .map(move |request| (id, request))
-    });
-    requests.map(|(id, request)| {
-        let work = match request.phase {
-            Phase::Read => "read of",
-            Phase::Repair => "read, which repairs",
-            Phase::Write => "write of",
-        };
-        let (count, needed, client) =
-            (request.replies.len(), request.needed, request.ticket.client);
-        let has = words![
-            id,
-            format!(" has {count} of {needed} replies for "),
-            client,
-            format!("'s {work} {}.", request.key)
-        ];
-        let (blocked, free): (Vec<_>, Vec<_>) = request
-            .silent()
-            .partition(|it| kit::obstacle(world, id.into(), *it).is_some());
-        if count + free.len() < needed {
-            Sentence::of_system(
-                Urgency::Stuck,
-                words![has, " It gets no reply from ", &blocked[..], "."],
-            )
-        } else {
-            Sentence::of_system(Urgency::Deciding, has)
-        }
-    })
-}
-
-pub(super) fn state_line(world: &World) -> Vec<Sentence> {
-    let (config, key) = (Config::of(world.settings()), focus(world));
-    let mut sentences: Vec<_> = waiting(world).collect();
-    let all = holdings(world, &key);
-    let those = |is_so: fn(&Holding) -> bool| {
-        all.iter()
-            .filter(|it| is_so(it))
-            .map(|it| it.server)
-            .collect::<Vec<_>>()
-    };
-    let (replicas, behind) = (those(|it| it.is_replica), those(|it| it.is_behind));
-    // If every replica is behind, the newest version may also be a hint that conflicts with nothing.
-    let mut merged = Versions::default();
-    for it in &all {
-        merged.merge(&it.versions, config.resolution());
-    }
-    if behind == replicas && merged.0.len() > 1 {
-        let text = format!("The versions of {key} conflict, and no replica has them all.");
-        sentences.push(Sentence::of_system(Urgency::Notable, words![text]));
-    } else if !behind.is_empty() {
-        let lack = verb(behind.len(), " lacks", " lack");
-        sentences.push(Sentence::of_system(
-            Urgency::Notable,
-            words![
-                &behind[..],
-                lack,
-                format!(" a version of {key} that another server has.")
-            ],
-        ));
-    }
-    for (server, replica) in all.iter().filter_map(|it| Some((it.server, it.hint_for?))) {
-        sentences.push(Sentence::of_system(
-            Urgency::Notable,
-            words![server, format!(" keeps {key} as a hint for "), replica, "."],
-        ));
-    }
-    sentences.extend(kit::tell_clients::<Session>(world, |_, _| None));
-    let (n, r, w) = (config.n, config.r, config.w);
-    let held = all
-        .iter()
-        .find(|it| it.is_replica && !it.versions.0.is_empty() && behind.is_empty());
-    sentences.push(Sentence::of_system(
-        Urgency::Calm,
-        match held {
-            Some(it) => words![
-                &replicas[..],
-                verb(n, " has ", " have "),
-                format!("{key} = {}.", it.versions)
-            ],
-            None => words![
-                &replicas[..],
-                verb(n, " is the replica", " are the replicas"),
-                format!(" of {key}. A write waits for {w} of {n}, a read for {r}.")
-            ],
-        },
-    ));
-    kit::tell_servers(world, sentences)
 }
 
 fn write(world: &World, client: ClientId) -> Idea {
@@ -267,13 +166,14 @@ pub(super) fn scene(world: &World) -> Scene {
         };
         let badge = match &it.versions.0[..] {
             [] => "–".to_owned(),
-            [one] => one
-                .value
-                .as_deref()
-                .unwrap_or("del")
-                .chars()
-                .take(5)
-                .collect(),
+            [one] => match one.value.as_deref() {
+                None => "del".to_owned(),
+                // Quotes tell these values from the store's own badges.
+                Some(value) if ["del", "–"].contains(&value) || value.ends_with('×') => {
+                    format!("{value:?}").chars().take(5).collect()
+                }
+                Some(value) => value.chars().take(5).collect(),
+            },
             several => format!("{}×", several.len()),
         };
         Look::new(Place::Even, role, meaning).badge(badge, it.tone())
@@ -328,7 +228,8 @@ pub(super) fn inspect(world: &World, of: Endpoint) -> Vec<(&'static str, String)
         (
             "version",
             format!(
-                "{key} = {it}, vector clock [{}], time {} ms",
+                "{}, vector clock [{}], time {} ms",
+                Versions([it.clone()].into()).of(&key),
                 clock.join(", "),
                 it.timestamp
             ),

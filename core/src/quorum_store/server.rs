@@ -108,8 +108,10 @@ impl Server {
                 for (key, versions) in copies {
                     let own = self.disk.stored.copy(&key, self.id);
                     if let Some(missing) = own.lacks(&versions, self.config.resolution()) {
-                        let note =
-                            Note::turn(format!("gets the version {missing} of {key} from {from}"));
+                        let note = Note::turn(match missing.value {
+                            Some(_) => format!("gets the version {missing} of {key} from {from}"),
+                            None => format!("gets a deletion of {key} from {from}"),
+                        });
                         cx.tell(
                             note.because("replicas compare their copies in the background")
                                 .by(COMPARE_IN_BACKGROUND),
@@ -151,8 +153,8 @@ impl Server {
             && own.covers(new, config.resolution())
         {
             let why = format!(
-                "the last writer wins, and {kept} has the time {} ms against {} ms",
-                kept.timestamp, new.timestamp
+                "the last writer wins, and {kept} has {} ms by the clock of {}, against {} ms by the clock of {}",
+                kept.timestamp, kept.coordinator, new.timestamp, new.coordinator
             );
             cx.tell(Note::turn(format!("discards {new}")).because(why));
         }
@@ -170,13 +172,13 @@ impl Server {
     fn describe(&self, (key, replica): &CopyId) -> Note {
         let copy = self.disk.stored.copy(key, *replica);
         if *replica != self.id {
-            Note::turn(format!("keeps {key} = {copy} as a hint for {replica}"))
-        } else if copy.0.len() > 1 {
+            Note::turn(format!("keeps {} as a hint for {replica}", copy.of(key)))
+        } else if copy.0.len() > 1 && copy.values().next().is_some() {
             let note = Note::turn(format!("keeps {copy} for {key}"));
             note.because("no writer had seen the others' versions")
                 .by(KEEP_CONFLICTING_VERSIONS)
         } else {
-            Note::step(format!("has {key} = {copy} on its disk"))
+            Note::step(format!("has {} on its disk", copy.of(key)))
         }
     }
 

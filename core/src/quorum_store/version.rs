@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::Arc;
 
-use crate::ids::ClientId;
+use crate::ids::{ClientId, ServerId};
 use crate::kit::Ticket;
 
 pub(super) type Text = Arc<str>;
@@ -24,6 +24,7 @@ pub(crate) struct Version {
     pub(super) clock: Arc<VectorClock>,
     /// The coordinator's time of day, in milliseconds.
     pub(super) timestamp: u64,
+    pub(super) coordinator: ServerId,
 }
 
 /// Decides which of two versions replaces the other.
@@ -89,24 +90,35 @@ impl Versions {
     pub(super) fn values(&self) -> impl Iterator<Item = &str> {
         self.0.iter().filter_map(|it| it.value.as_deref())
     }
+
+    /// A noun phrase: `cart = "milk"`, or `the deletion of cart`.
+    pub(super) fn of(&self, key: &str) -> String {
+        match self.values().next() {
+            Some(_) => format!("{key} = {self}"),
+            None if self.0.is_empty() => format!("no version of {key}"),
+            None => format!("the deletion of {key}"),
+        }
+    }
 }
 
 impl fmt::Display for Version {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match &self.value {
             Some(value) => write!(f, "{value:?}"),
-            None => f.write_str("deleted"),
+            None => f.write_str("a deletion"),
         }
     }
 }
 
-/// `"milk" and "eggs"`
+/// `"milk" and "eggs"`. A deletion is no value, so it stands apart from the values.
 impl fmt::Display for Versions {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let texts: Vec<_> = self.0.iter().map(Version::to_string).collect();
-        match texts[..] {
-            [] => f.write_str("nothing"),
-            _ => f.write_str(&texts.join(" and ")),
+        let values: Vec<_> = self.values().map(|value| format!("{value:?}")).collect();
+        match (values.join(" and "), values.len() < self.0.len()) {
+            (text, false) if text.is_empty() => f.write_str("nothing"),
+            (text, true) if text.is_empty() => f.write_str("a deletion"),
+            (text, false) => f.write_str(&text),
+            (text, true) => write!(f, "{text} (in conflict with a deletion)"),
         }
     }
 }

@@ -127,4 +127,17 @@ impl Stub for Caller {
             _ => "UNBOUND",
         })
     }
+
+    fn limit(&self, operation: &Operation) -> Option<String> {
+        let (attempts, timeout) = (self.attempts, self.timeout);
+        (!may_repeat(&operation.call)).then(|| {
+            if self.rules.send_call_again && attempts > 1 {
+                format!(
+                    "{attempts} unanswered attempts of {timeout} each (call-attempts, call-timeout)"
+                )
+            } else {
+                format!("one attempt of {timeout} (call-timeout)")
+            }
+        })
+    }
 }

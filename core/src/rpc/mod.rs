@@ -158,8 +158,8 @@ impl Service for Rpc {
         )]
     }
 
-    /// D lives for one call at a time, and its messages are sometimes very late.
-    fn random_run(dice: &mut Dice, _: &Settings, length: Duration) -> RandomRun {
+    /// D lives for one call at a time, and its messages are sometimes very late. Links between servers are slow, too.
+    fn random_run(dice: &mut Dice, settings: &Settings, length: Duration) -> RandomRun {
         let mut lines = Vec::new();
         for at in (0..length.as_millis()).step_by(1_000) {
             let latency = dice.one(&["normal", "latency 5ms..700ms"]);
@@ -169,6 +169,7 @@ impl Service for Rpc {
             lines.push((at + 999, "link D normal".into()));
             lines.push((at + 999, "client D kill".into()));
         }
+        lines.extend(kit::slow_links(dice, settings, length, &kit::SLOW_LINKS));
         RandomRun {
             lines,
             ..RandomRun::USUAL
@@ -176,6 +177,7 @@ impl Service for Rpc {
     }
 
     /// A new client binds, and its call succeeds although the network loses it once.
+    /// The bound client needs no registry, and it waits for a slow link and a slow disk.
     fn recovery_check(world: &World) -> Vec<String> {
         let check = [
             "client Z balance alice --at-least-once",
@@ -183,6 +185,12 @@ impl Service for Rpc {
             "client Z set alice 7",
             "drop Call",
             "until client Z idle and client Z got = 7",
+            "silence S1",
+            "link Z latency 120ms",
+            "disk S2 2s",
+            "client Z deposit alice 1",
+            "until client Z idle",
+            "expect client Z answered ok",
         ];
         [kit::kill_clients(world), check.map(str::to_owned).into()].concat()
     }

@@ -3,7 +3,7 @@
 use super::client::Caller;
 use super::language::{account, ledger};
 use super::server::{Exporter, Server};
-use super::{REGISTRY, Rpc, exporters};
+use super::{CALL_TIMEOUT, REGISTRY, Rpc, exporters};
 use crate::ids::{Endpoint, ServerId};
 use crate::kit::{self, ask};
 use crate::scene::{Cell, Look, Place, Scene, Table, Tone};
@@ -20,6 +20,26 @@ fn exporter(world: &World, id: ServerId) -> Option<&Exporter> {
 
 fn balance(world: &World, id: ServerId) -> u64 {
     ledger(world, id).map_or(0, super::server::Ledger::balance)
+}
+
+/// What holds up a caller although its own link is in order.
+fn hindrances(world: &World) -> impl Iterator<Item = Sentence> {
+    let timeout = world.settings().service.duration(&CALL_TIMEOUT);
+    exporters(world).filter_map(move |(id, name)| {
+        let mut calls = kit::open_operations::<Caller>(world);
+        let (caller, _) = calls.find(|(_, operation)| account(&operation.call) == name)?;
+        if caller.server == id {
+            exporter(world, id).filter(|server| server.disk.pending() > 0)?;
+            let limit = words!["No limit ends a call while its server runs and can be reached."];
+            let waits = words![id, " has a call to finish"];
+            return Some(kit::slow_disk(world, id, timeout)?.tell(waits, limit));
+        }
+        let registry = kit::server_of::<Rpc>(world, REGISTRY)?;
+        matches!(registry, Server::Registry(known) if !known.contains_key(name)).then_some(())?;
+        let obstacle = kit::obstacle(world, REGISTRY.into(), id, timeout)?;
+        let waits = words![REGISTRY, " waits for ", id, format!(" to register {name}")];
+        Some(obstacle.tell(waits, words!["Until then, no caller can bind."]))
+    })
 }
 
 pub(super) fn state_line(world: &World) -> Vec<Sentence> {
@@ -45,6 +65,7 @@ pub(super) fn state_line(world: &World) -> Vec<Sentence> {
             words![last.operation.ticket.client, knows],
         ));
     }
+    sentences.extend(hindrances(world));
     let balances = exporters(world)
         .map(|(id, account)| words![format!("{account} has {} on ", balance(world, id)), id]);
     sentences.push(Sentence::of_system(
