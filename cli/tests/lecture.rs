@@ -34,10 +34,10 @@ const SEEDS: &[(&str, u64)] = &[
     ("keep_tombstones", 0),
     ("send_call_again", 0),
     ("recognise_duplicates", 0),
-    ("restart_breaks_bindings", 1),
+    ("restart_breaks_bindings", 0),
     ("new_life_new_identity", 0),
     ("match_results", 0),
-    ("refuse_forgotten_calls", 5),
+    ("refuse_forgotten_calls", 3),
     ("expire_copies", 0),
     ("pass_age_on", 0),
     ("collapse_misses", 0),
@@ -45,10 +45,10 @@ const SEEDS: &[(&str, u64)] = &[
     ("map_to_live_edges", 0),
     ("mappings_expire", 0),
     ("redo_lost_maps", 0),
-    ("ignore_second_completion", 0),
+    ("ignore_second_completion", 2),
     ("write_then_rename", 0),
     ("reduce_needs_all_maps", 0),
-    ("deterministic_maps", 3),
+    ("deterministic_maps", 0),
 ];
 const MEASURED: [&str; 2] = ["ask_parent", "backup_tasks"];
 
@@ -265,6 +265,9 @@ fn pictures_stay_true_in_random_runs() {
                             }
                             (Part::Server(id), text) if text.contains(" paused") => {
                                 world.node(*id).unwrap().is_paused()
+                            }
+                            (Part::Link(from, to), text) if text.contains(" slow") => {
+                                !world.network().is_cut(*from, *to)
                             }
                             (Part::Link(from, to), _) => world.network().is_cut(*from, *to),
                             _ => continue,

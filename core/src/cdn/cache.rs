@@ -29,7 +29,7 @@ pub(crate) struct Cache {
     pub(super) copies: BTreeMap<Page, Cached>,
     pub(super) fetches: Vec<Fetch>,
     /// The cache repeats these fetches no more, and a new request starts another. It still takes their answers.
-    overdue: Vec<Fetch>,
+    pub(super) overdue: Vec<Fetch>,
     pub(super) hits: u64,
     pub(super) misses: u64,
     started: u64,

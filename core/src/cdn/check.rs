@@ -39,6 +39,7 @@ pub(crate) const CHECKS: Service = Service {
         ("expire_copies", &["fresh_content"]),
         ("pass_age_on", &["fresh_content"]),
         ("collapse_misses", &["one_fetch"]),
+        ("ask_parent", &["liveness"]),
         ("share_nothing_private", &["private_pages"]),
         ("map_to_live_edges", &["liveness"]),
         ("mappings_expire", &["liveness"]),

@@ -52,8 +52,14 @@ fn holders(world: &World, page: &str, tone: Tone) -> Vec<ServerId> {
 
 pub(super) fn state_line(world: &World) -> Vec<Sentence> {
     let mut sentences = Vec::new();
-    for (id, cache, _) in caches(world) {
-        let Some(fetch) = cache.fetches.first() else {
+    for (id, cache, now) in caches(world) {
+        // An overdue fetch is news only while it explains why the cache lacks the page.
+        let overdue = cache.overdue.last().filter(|fetch| {
+            let copy = cache.copies.get(&fetch.request.page);
+            copy.is_none_or(|copy| !cache.is_fresh(copy, now))
+                && kit::obstacle(world, id.into(), fetch.from, PARENT_TIMEOUT).is_some()
+        });
+        let Some(fetch) = cache.fetches.first().or(overdue) else {
             continue;
         };
         let (from, waiters) = (fetch.from, fetch.waiters.len());

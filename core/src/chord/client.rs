@@ -196,11 +196,8 @@ impl Client {
 
     fn fail(&mut self, failure: Failure, cx: &mut Context<'_>) {
         let was_sent = std::mem::take(&mut self.is_sent);
-        // The ring has had time to repair itself, so the fault may lie in a link of this server. The last attempt avoids it.
-        let is_last_chance =
-            was_sent && failure == Failure::Unreachable && self.failures + 2 == ATTEMPTS;
         // A new connection also keeps a late answer from being taken for that of the next attempt.
-        if is_last_chance || matches!(failure, Failure::Silent | Failure::NotInRing) {
+        if matches!(failure, Failure::Silent | Failure::NotInRing) {
             self.hang_up(cx);
             let mut later = self.servers.iter().skip_while(|it| **it != self.server);
             self.server = *later

@@ -70,8 +70,8 @@ pub(super) fn faults(dice: &mut Dice, settings: &Settings, length: Duration) -> 
             (format!("cut S{one} S{other}"), "heal all".into())
         };
         lines.extend([(at, start), (at + timeout / 8, end)]);
-        // Then one link is so slow that calls are repeated, but not so slow that they fail.
-        let (slow, fast) = (at + timeout / 2, at + timeout);
+        // Once the repeated calls are answered, the link gets so slow that calls are repeated, but do not fail.
+        let (slow, fast) = (at + timeout, at + 2 * timeout);
         if one != other && fast < length.as_millis() {
             let link = |latency| format!("link S{one} S{other} latency {latency}");
             lines.extend([(slow, link("45ms")), (fast, link("2ms..20ms"))]);

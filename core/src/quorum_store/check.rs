@@ -66,7 +66,7 @@ pub(crate) const CHECKS: Service = Service {
         ("hand_back_hints", &["liveness"]),
         (
             "keep_tombstones",
-            &["writes_are_read", "reads_never_go_back"],
+            &["writes_are_read", "reads_never_go_back", "versions_rise"],
         ),
     ],
     checker: || Box::<Checker<Invariants>>::default(),

@@ -225,6 +225,10 @@ impl Service for QuorumStore {
             .filter(|(place, server)| **server != coordinator && (has_spare || *place >= config.n));
         let others: Vec<_> = others.map(|(_, server)| server.to_string()).collect();
         if !others.is_empty() {
+            // A read that waits for a stand-in and repairs it takes two round trips, which must fit into `quorum-timeout`.
+            if world.settings().link.latency.1 * 8 > config.timeout {
+                lines.push(format!("network latency {}", config.timeout.fraction(1, 8)));
+            }
             lines.extend(
                 [
                     format!("silence {}", others.join(" ")).as_str(),

@@ -6,10 +6,9 @@ use super::config::Config;
 use super::coordinator::Phase;
 use super::picture::{Holding, focus, holdings};
 use super::version::{Resolution, Versions};
-use crate::ids::ServerId;
 use crate::kit;
-use crate::sentence::{Sentence, Urgency, join, verb, words};
-use crate::sim::World;
+use crate::sentence::{Part, Sentence, Urgency, join, verb, words};
+use crate::sim::{Node, World};
 use crate::time::Duration;
 
 /// Why the last operation has failed.
@@ -34,28 +33,34 @@ fn failure(world: &World, config: &Config) -> Option<Sentence> {
     Some(Sentence::of_system(Urgency::Notable, parts))
 }
 
-/// The two clocks that differ most, if clocks decide which write stays.
+/// The clock that differs most from those of the other servers, if clocks decide which write stays.
 fn skew(world: &World, config: &Config) -> Option<Sentence> {
-    let offset = |id: &ServerId| {
-        world
-            .node(*id)
-            .map_or(0, |node| node.clock().offset_us(world.now()))
+    let offset = |node: &Node| node.clock().offset_us(world.now()) / 1_000;
+    let mut offsets: Vec<_> = world.nodes().iter().map(offset).collect();
+    offsets.sort_unstable();
+    let leads = world
+        .nodes()
+        .iter()
+        .map(|node| (node.id(), offset(node) - offsets[offsets.len() / 2]));
+    let (server, lead) = leads.max_by_key(|(_, lead)| lead.abs())?;
+    let (side, effect) = match lead {
+        _ if config.resolution() == Resolution::VectorClocks => return None,
+        0 => return None,
+        1.. => (" ahead", " can win against a later write."),
+        _ => (" behind", " can lose against an earlier write."),
     };
-    let servers = || kit::servers_from(ServerId::new(1), world.servers());
-    let (fast, slow) = (servers().max_by_key(offset)?, servers().min_by_key(offset)?);
-    let lead = Duration::from_millis(offset(&fast).abs_diff(offset(&slow)) / 1_000);
-    (config.resolution() != Resolution::VectorClocks && lead > Duration::ZERO).then(|| {
-        let parts = words![
-            "The clock of ",
-            fast,
-            " is up to ",
-            lead,
-            " ahead of the others. A write through ",
-            fast,
-            " can win against a later write."
-        ];
-        Sentence::of_system(Urgency::Notable, parts)
-    })
+    let span = Part::Span(Duration::from_millis(lead.unsigned_abs()));
+    let parts = words![
+        "The clock of ",
+        server,
+        " is about ",
+        span,
+        side,
+        ". A write through ",
+        server,
+        effect
+    ];
+    Some(Sentence::of_system(Urgency::Notable, parts))
 }
 
 /// A sentence for each request that a coordinator works on.

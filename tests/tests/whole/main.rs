@@ -14,6 +14,7 @@ mod paxos_fuzz;
 mod protocol_pages;
 mod released;
 mod scenarios;
+mod small_edges;
 mod three_locks;
 mod view_page;
 mod web_layers;
