@@ -191,9 +191,12 @@ impl Cache {
         // A drifting clock may show a little less than the deadline when the timer rings.
         let now = self.next_due().map_or(cx.now, |due| due.max(cx.now));
         for fetch in self.overdue.extract_if(.., |fetch| fetch.due <= now) {
-            let note = Note::step(format!("gives up a fetch of {}", fetch.request.page));
+            let note = Note::step(format!(
+                "gives up a fetch of {} after {REQUEST_TIMEOUT}",
+                fetch.request.page
+            ));
             cx.tell(note.because(format!(
-                "{} has not answered within {REQUEST_TIMEOUT}, and no client waits longer",
+                "{} has not answered, and no client waits longer",
                 fetch.from
             )));
         }

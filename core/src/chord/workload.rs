@@ -98,6 +98,8 @@ pub(super) fn recovery_check(settings: &Settings) -> Vec<String> {
         "client Z put recovered yes",
         "client Z get recovered",
         "until client Z read yes",
+        // A call that the last cut has lost must be over, or its one repetition would come too late.
+        "wait 200ms",
         "network latency 70ms",
         "client Y open S2",
         "cut Y S2",

@@ -18,6 +18,8 @@ use crate::time::{Duration, Time};
 
 /// An attempt is slow once it has taken so many times `task-time`.
 const SLOW: u64 = 3;
+/// A reduce takes so many round trips: its assignment and report, its fetches, and three steps of writing.
+const ROUND_TRIPS: u64 = 5;
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(crate) struct Master {
@@ -39,6 +41,7 @@ pub(crate) struct Master {
 pub(super) struct Known {
     boot: Option<Time>,
     heard: Time,
+    round_trip: Duration,
     pub(super) is_dead: bool,
     pub(super) run: Option<Run>,
 }
@@ -57,6 +60,7 @@ impl Master {
         let known = Known {
             boot: None,
             heard: cx.now,
+            round_trip: Duration::ZERO,
             is_dead: false,
             run: None,
         };
@@ -113,13 +117,25 @@ impl Master {
             }
             ServerInput::Message {
                 from,
-                message: Message::Pong { boot, lacks, stall },
+                message:
+                    Message::Pong {
+                        boot,
+                        lacks,
+                        pinged,
+                        stall,
+                    },
             } => {
+                let round_trip = cx.now.since(pinged);
+                self.known(from).round_trip = round_trip;
                 if let Some(run) = self.hear(from, boot, cx) {
                     if let Some(job) = self.running().filter(|_| lacks == Some(run.attempt)) {
                         cx.send(from, job.assignment(from, run.attempt, run.task));
                     }
-                    if let Some((_, stall)) = stall.filter(|(attempt, _)| *attempt == run.attempt) {
+                    // If the whole network is slow, a late answer is no sign of a broken link.
+                    if let Some((attempt, stall, waited)) = stall
+                        && attempt == run.attempt
+                        && waited >= round_trip * 2
+                    {
                         self.on_stall(from, run, stall, cx);
                     }
                 }
@@ -303,6 +319,7 @@ impl Master {
             cx.send(
                 id,
                 Message::Ping {
+                    sent: cx.now,
                     issued: self.issued,
                     expects,
                     sources,
@@ -356,7 +373,8 @@ impl Master {
             return;
         };
         let is_older = |age| self.rules.backup_tasks && cx.now >= newest.since + age;
-        let is_stuck = is_older(self.slow + self.stall_timeout);
+        let travel = self.workers[&straggler].round_trip * ROUND_TRIPS;
+        let is_stuck = is_older(self.slow + self.stall_timeout + travel);
         let is_slow = is_stuck || (runs().count() == 1 && is_older(self.slow));
         let cannot_write = runs().all(|(_, run)| run.cannot_write);
         if (is_slow || cannot_write)

@@ -8,7 +8,7 @@ use crate::ids::ServerId;
 use crate::kit::{Ticket, brief};
 use crate::message_kinds::message_kinds;
 use crate::sim::host::{self, Kind};
-use crate::time::Time;
+use crate::time::{Duration, Time};
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub(crate) enum Task {
@@ -91,6 +91,7 @@ pub(crate) enum Message {
     Status(Ticket, JobState),
     Assign(Assignment),
     Ping {
+        sent: Time,
         /// The master's latest attempt on any worker. The ping says nothing about later ones.
         issued: Attempt,
         /// The attempt that the master expects this worker to run.
@@ -101,7 +102,10 @@ pub(crate) enum Message {
     Pong {
         boot: Time,
         lacks: Option<Attempt>,
-        stall: Option<(Attempt, Stall)>,
+        /// When the ping was sent, by the master's clock.
+        pinged: Time,
+        /// With how long it has lasted.
+        stall: Option<(Attempt, Stall, Duration)>,
     },
     Done {
         boot: Time,

@@ -69,7 +69,7 @@ impl Work {
             .map(|(place, (map, at))| (place, *map, *at))
     }
 
-    fn stall(&self, timeout: Duration) -> Option<(Attempt, Stall)> {
+    fn stall(&self, timeout: Duration) -> Option<(Attempt, Stall, Duration)> {
         let stall = match self.stage {
             _ if self.waited < timeout => return None,
             Stage::Fetching => {
@@ -81,7 +81,7 @@ impl Work {
             Stage::Writing(_) => Stall::Writing,
             _ => return None,
         };
-        Some((self.assignment.attempt, stall))
+        Some((self.assignment.attempt, stall, self.waited))
     }
 }
 
@@ -109,13 +109,14 @@ impl Worker {
             ServerInput::Message {
                 message:
                     Message::Ping {
+                        sent,
                         issued,
                         expects,
                         sources,
                     },
                 ..
             } => {
-                self.on_ping(issued, expects, sources, cx);
+                self.on_ping(sent, issued, expects, sources, cx);
             }
             ServerInput::Message {
                 from,
@@ -172,6 +173,7 @@ impl Worker {
 
     fn on_ping(
         &mut self,
+        pinged: Time,
         issued: Attempt,
         expects: Option<Attempt>,
         sources: Sources,
@@ -188,6 +190,7 @@ impl Worker {
             Message::Pong {
                 boot: self.boot,
                 lacks,
+                pinged,
                 stall,
             },
         );

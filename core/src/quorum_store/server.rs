@@ -8,7 +8,7 @@ use super::config::Config;
 use super::coordinator::Coordinator;
 use super::disk::{Change, Disk};
 use super::rules::{COMPARE_IN_BACKGROUND, HAND_BACK_HINTS, KEEP_CONFLICTING_VERSIONS};
-use super::version::{Resolution, Text, Versions};
+use super::version::{Resolution, Text, Version, Versions};
 use super::wire::{CopyId, Message};
 use crate::ids::ServerId;
 use crate::kit::{self, Mirror, Note, Record, TICK};
@@ -152,11 +152,18 @@ impl Server {
         ) && kept.ticket != new.ticket
             && own.covers(new, config.resolution())
         {
-            let why = format!(
-                "the last writer wins, and {kept} has {} ms by the clock of {}, against {} ms by the clock of {}",
-                kept.timestamp, kept.coordinator, new.timestamp, new.coordinator
-            );
-            cx.tell(Note::turn(format!("discards {new}")).because(why));
+            let stamped = |version: &Version| {
+                format!(
+                    "{version} ({} ms by the clock of {})",
+                    version.timestamp, version.coordinator
+                )
+            };
+            let note = Note::turn(format!(
+                "discards {}, and keeps {}",
+                stamped(new),
+                stamped(kept)
+            ));
+            cx.tell(note.because("the version with the highest time wins"));
         }
         self.disk.write(
             Record(Change::Merge {

@@ -100,9 +100,9 @@ fn the_story_names_limits_clocks_and_wipes() {
     let wipe = "quorum-store; cut S1 S4; client A delete cart; until client A idle; crash S2; crash S3; wipe S2; restart S2; \
         client B get cart; until violated writes_are_read";
     assert_told(&[
-        (SLOW_ORIGIN, "S1 has not answered within 3s, and no client waits longer"),
+        (SLOW_ORIGIN, "up a fetch of news after 3s"),
         (SLOW_ORIGIN, "it gives up after 3s"),
-        (SKEW, "ms by the clock of S1, against"),
+        (SKEW, "ms by the clock of S1)"),
         (wipe, "although a deletion was confirmed before the read began. Before that, the disk of S2 was wiped"),
     ], |player| format!("{:?} {:?}", player.story(Weight::Step, 1_000), player.view(&Scope::default()).violations));
 }
