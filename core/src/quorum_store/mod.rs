@@ -227,7 +227,10 @@ impl Service for QuorumStore {
         if !others.is_empty() {
             // A read that waits for a stand-in and repairs it takes two round trips, which must fit into `quorum-timeout`.
             if world.settings().link.latency.1 * 8 > config.timeout {
-                lines.push(format!("network latency {}", config.timeout.fraction(1, 8)));
+                let latency = config.timeout.fraction(1, 8);
+                lines.push(format!(
+                    "network latency {latency} loss 0% duplicate 0% reorder 0%"
+                ));
             }
             lines.extend(
                 [
