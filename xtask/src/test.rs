@@ -28,7 +28,7 @@ enum Tier {
     OnRequest,
 }
 
-const STEPS: [Step; 14] = [
+const STEPS: [Step; 15] = [
     Step {
         name: "format",
         holds: "rustfmt has nothing to change",

@@ -170,7 +170,7 @@ fn the_origin_is_never_said_to_be_behind_a_client() {
         });
         about_page
             .inspect(|(_, answer)| {
-                assert!(number_after(answer, "version ").unwrap() <= said, "{line}")
+                assert!(number_after(answer, "version ").unwrap() <= said, "{line}");
             })
             .count()
     });
