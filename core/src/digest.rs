@@ -42,6 +42,18 @@ impl<T> Hash for Unhashed<T> {
     fn hash<H: Hasher>(&self, _: &mut H) {}
 }
 
+/// State that only some faults need. Digests leave out its default value, so runs without those faults keep theirs.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub(crate) struct HashedIfSet<T>(pub(crate) T);
+
+impl<T: Hash + Default + PartialEq> Hash for HashedIfSet<T> {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        if self.0 != T::default() {
+            self.0.hash(state);
+        }
+    }
+}
+
 /// Multiplies and folds each word into the state: not for secrets, only for telling states apart.
 #[derive(Clone, Debug, Default)]
 pub struct PortableHasher {

@@ -3,7 +3,7 @@
 use super::api::Path;
 use super::client::{Client, Phase};
 use super::database::Database;
-use super::{live_clients, master};
+use super::{chosen_database, live_clients, master};
 use crate::ids::ClientId;
 use crate::sim::World;
 use crate::systems::Idea;
@@ -30,12 +30,12 @@ fn free_client(world: &World, is_excluded: impl Fn(&Client) -> bool) -> Option<C
 }
 
 pub(super) fn of(world: &World) -> Vec<Idea> {
-    let (Some((id, server, _)), Ok(file), Ok(lock)) =
+    let (Some((id, ..)), Ok(file), Ok(lock)) =
         (master(world), Path::parse(FILE), Path::parse(LOCK))
     else {
         return Vec::new();
     };
-    let database = server.database();
+    let database = &*chosen_database(world);
     let paused = live_clients(world).filter(|(id, _)| world.is_client_paused(*id));
     let mut resume: Vec<_> = paused
         .map(|(id, _)| Idea::new(format!("resume {id}"), format!("resume {id}")))

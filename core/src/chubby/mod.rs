@@ -15,7 +15,7 @@
 //! | `check`, `journal` | the invariants, and what they read |
 //! | `page` | menu entries, and the rows of the inspector |
 //! | `tokens` | sequencers for the file server |
-//! | `workload` | random runs |
+//! | `workload`, `recovery` | random runs, and what they demand once their faults have ended |
 
 pub(crate) mod api;
 pub(crate) mod check;
@@ -29,6 +29,7 @@ pub(crate) mod language;
 pub(crate) mod master;
 mod page;
 mod path;
+mod recovery;
 mod rules;
 mod server;
 pub(crate) mod settings;
@@ -39,18 +40,21 @@ mod tokens;
 mod wire;
 mod workload;
 
+use std::borrow::Cow;
+
 use crate::file_server::Token;
 use crate::ids::{ClientId, Endpoint, ServerId};
 use crate::paxos;
+use crate::rules::Switches;
 use crate::sentence::Sentence;
 use crate::sim::host::{AnyPaxosCluster, Dice, PaxosCluster, RandomRun, Service};
 use crate::sim::{Node, Settings, World};
 use crate::spec::{Call, Manual, Spec};
-use crate::systems::{Idea, System};
+use crate::systems::{Idea, ServiceFact, System};
 use crate::time::{Duration, Time};
 
 use client::Client;
-use database::Command;
+use database::{Command, Database};
 use master::Master;
 pub use rules::Rules;
 pub(crate) use server::Server;
@@ -173,7 +177,7 @@ impl Service for Chubby {
     }
 
     fn recovery_check(world: &World) -> Vec<String> {
-        workload::recovery_check(world)
+        recovery::check(world)
     }
 }
 
@@ -186,6 +190,13 @@ impl PaxosCluster for Chubby {
 
     fn disk(node: &Node) -> Option<&paxos::Durable<Command>> {
         node.disk_of::<Self>()
+    }
+
+    fn fact(fact: &ServiceFact) -> Option<&paxos::Fact> {
+        match fact.downcast()? {
+            fact::Fact::Paxos(fact) => Some(fact),
+            _ => None,
+        }
     }
 }
 
@@ -207,6 +218,31 @@ pub(crate) fn newest(world: &World) -> Option<&Server> {
 pub(crate) fn master(world: &World) -> Option<(ServerId, &Server, &Master)> {
     let masters = servers(world).filter_map(|(id, server)| Some((id, server, server.master()?)));
     masters.max_by_key(|(_, _, master)| master.epoch())
+}
+
+/// The master whose lease runs at this instant. No client has seen a later state than its database.
+pub(crate) fn leased_master(world: &World) -> Option<(ServerId, &Server, &Master)> {
+    master(world).filter(|(id, server, master)| {
+        let now = world.nodes()[id.position()].clock().local(world.now());
+        master.has_lease() && server.replica().holds_lease(now)
+    })
+}
+
+/// The database as the master has it, or else as the next master will. Every running server may be behind it.
+pub(crate) fn chosen_database(world: &World) -> Cow<'_, Database> {
+    if let Some((_, server, _)) = leased_master(world) {
+        return Cow::Borrowed(server.database());
+    }
+    let chosen = Chubby::chosen(world);
+    let running = servers(world).find(|(id, _)| Some(*id) == chosen.replica);
+    let snapshot = chosen.snapshot.map(|snapshot| &snapshot.image);
+    let known = snapshot.or(running.map(|(_, server)| server.database()));
+    let mut database = known.map_or_else(Cow::default, Cow::Borrowed);
+    let rules = Rules::without(&world.settings().system_rules_off);
+    for command in chosen.commands {
+        let _ = database.to_mut().apply(command, rules);
+    }
+    database
 }
 
 /// A client that has been started. A killed client keeps its last state.

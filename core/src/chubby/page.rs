@@ -31,7 +31,7 @@ pub(super) fn acts(world: &World, on: Endpoint) -> Vec<Idea> {
     for path in &locks {
         acts.push(act(
             format!("Release {path}"),
-            format!("release {:?}", path.as_str()),
+            format!("release {}", path.quoted()),
         ));
     }
     if locks.is_empty() {
@@ -43,7 +43,7 @@ pub(super) fn acts(world: &World, on: Endpoint) -> Vec<Idea> {
     acts.extend(with_sequencer.take(1).map(|(path, _)| {
         act(
             format!("Check its sequencer of {path}"),
-            format!("check-sequencer {:?}", path.as_str()),
+            format!("check-sequencer {}", path.quoted()),
         )
     }));
     acts

@@ -9,6 +9,7 @@ pub(crate) struct Path(Arc<str>);
 
 impl Path {
     const MAX_BYTES: usize = 1024;
+    const CELL: &str = "/ls/local";
 
     pub(crate) fn root() -> Self {
         Self("/".into())
@@ -16,11 +17,15 @@ impl Path {
 
     /// Reads a name, with or without the paper's prefix `/ls/local`. The error says what was expected.
     pub(crate) fn parse(text: &str) -> Result<Self, &'static str> {
-        let name = match text.strip_prefix("/ls/local") {
+        Self::within_cell(match text.strip_prefix(Self::CELL) {
             Some("") => "/",
             Some(rest) if rest.starts_with('/') => rest,
             _ => text,
-        };
+        })
+    }
+
+    /// Reads a name as `Display` writes it. A user's own directory `/ls/local` is no prefix there.
+    pub(crate) fn within_cell(name: &str) -> Result<Self, &'static str> {
         match name.strip_prefix('/') {
             None => Err("a path that begins with /"),
             Some(_) if name.len() > Self::MAX_BYTES => Err("a path of at most 1024 bytes"),
@@ -35,6 +40,13 @@ impl Path {
 
     pub(crate) fn as_str(&self) -> &str {
         &self.0
+    }
+
+    /// The name as a script must write it, in quotes.
+    pub(super) fn quoted(&self) -> String {
+        let is_ambiguous = Self::parse(&self.0).as_ref() != Ok(self);
+        let prefix = if is_ambiguous { Self::CELL } else { "" };
+        format!("{:?}", format!("{prefix}{self}"))
     }
 
     /// The last part of the name.

@@ -8,7 +8,7 @@ use super::wire::{ToClient, ToServer};
 use super::{Chubby, Rules};
 use crate::ids::{ConnectionId, ServerId};
 use crate::machine::Timer;
-use crate::paxos::{self, Durable, Input, Output, Replica};
+use crate::paxos::{self, Configuration, Durable, Input, Output, Replica};
 use crate::raft::CompactError;
 use crate::rules::Switches;
 use crate::server::ServerOutline;
@@ -141,8 +141,18 @@ impl Server {
             master.on_request(connection, request, &self.database, cx);
         } else {
             let other = self.replica.master().filter(|it| *it != self.id);
-            cx.respond(connection, ToClient::NotMaster(other));
+            cx.respond(
+                connection,
+                ToClient::not_master(other, self.changed_members()),
+            );
         }
+    }
+
+    /// The members that clients must hear of: none, as long as the founders are the members.
+    fn changed_members(&self) -> &[ServerId] {
+        self.replica
+            .changed_members()
+            .map_or(&[], Configuration::members)
     }
 
     fn follow_lease(&mut self, cx: &mut Context<'_>) {
@@ -160,7 +170,9 @@ impl Server {
     fn settle(&mut self, cx: &mut Context<'_>) {
         loop {
             let reign = self.replica.reign();
-            if let Some(master) = self.master.take_if(|it| Some(it.epoch()) != reign) {
+            let members = self.changed_members().to_vec();
+            if let Some(mut master) = self.master.take_if(|it| Some(it.epoch()) != reign) {
+                master.members.0.clone_from(&members);
                 master.step_down(cx);
             }
             self.carry_out(cx);
@@ -177,6 +189,7 @@ impl Server {
             let Some(master) = self.master.as_mut().filter(|it| it.has_lease()) else {
                 return;
             };
+            master.members.0 = members;
             for command in master.tend(&self.database, cx) {
                 // A refusal means that the reign has ended, and the clients repeat their calls at the next master.
                 let _ = self.replica.propose(cx.now, command, &mut self.outputs);

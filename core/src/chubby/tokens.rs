@@ -23,7 +23,7 @@ pub(super) fn held(world: &World, client: ClientId) -> Vec<Token> {
 
 pub(super) fn check(token: &Token) -> Option<Operation> {
     Some(Operation::check(Sequencer {
-        path: Path::parse(&token.lock).ok()?,
+        path: Path::within_cell(&token.lock).ok()?,
         mode: Mode::Exclusive,
         generation: token.order,
     }))

@@ -2,6 +2,7 @@
 
 use super::api::{Call, Event, Handle, Outcome, Path, Response, SessionId, describe};
 use super::fact::list;
+use crate::digest::HashedIfSet;
 use crate::ids::ServerId;
 use crate::message_kinds::message_kinds;
 use crate::sim::host::{Kind, Message};
@@ -89,6 +90,8 @@ pub(crate) struct Lease {
     pub(super) notices: Vec<Notice>,
     /// What the next `KeepAlive` acknowledges.
     pub(super) through: u64,
+    /// The members of the cell, if they have ever changed.
+    pub(super) members: HashedIfSet<Vec<ServerId>>,
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -108,7 +111,21 @@ pub(crate) enum ToClient {
     Expired(SessionId),
     WrongEpoch(u64),
     Return(Return),
-    Queued { number: u64 },
+    Queued {
+        number: u64,
+    },
+    /// `NotMaster` in a cell whose members have changed. A real client finds them in the DNS (§2.2).
+    NewMembers(Option<ServerId>, Vec<ServerId>),
+}
+
+impl ToClient {
+    /// Sends a client on. `members` is empty if they have never changed.
+    pub(super) fn not_master(master: Option<ServerId>, members: &[ServerId]) -> Self {
+        match members {
+            [] => Self::NotMaster(master),
+            _ => Self::NewMembers(master, members.to_vec()),
+        }
+    }
 }
 
 type Fields = Vec<(&'static str, String)>;
@@ -178,7 +195,9 @@ impl Lease {
 impl Message for ToClient {
     fn kind(&self) -> Kind {
         Kind::from(match self {
-            Self::IsMaster | Self::NotMaster(_) => MessageKind::MasterLocation,
+            Self::IsMaster | Self::NotMaster(_) | Self::NewMembers(..) => {
+                MessageKind::MasterLocation
+            }
             Self::Lease(lease) if !lease.notices.is_empty() => MessageKind::EarlyReply,
             Self::Lease(_) | Self::Expired(_) => MessageKind::KeepAliveReply,
             Self::WrongEpoch(_) => MessageKind::WrongEpoch,
@@ -193,6 +212,12 @@ impl Message for ToClient {
                 "master",
                 master.map_or("unknown".into(), |it| it.to_string()),
             )],
+            Self::NewMembers(master, members) => {
+                let mut fields = Self::NotMaster(*master).fields();
+                let names: Vec<_> = members.iter().map(ToString::to_string).collect();
+                fields.push(("members", names.join(", ")));
+                fields
+            }
             Self::Lease(lease) => {
                 let mut fields = vec![
                     (
@@ -222,7 +247,9 @@ impl Message for ToClient {
         match self {
             Self::Lease(lease) => lease.notices.is_empty().then_some(true),
             Self::IsMaster | Self::Queued { .. } => Some(true),
-            Self::NotMaster(_) | Self::Expired(_) | Self::WrongEpoch(_) => Some(false),
+            Self::NotMaster(_) | Self::NewMembers(..) | Self::Expired(_) | Self::WrongEpoch(_) => {
+                Some(false)
+            }
             Self::Return(it) => Some(it.outcome.is_ok()),
         }
     }

@@ -1,8 +1,7 @@
 //! Random runs. Few files and locks, so that clients get in each other's way.
 
-use super::live_clients;
+use crate::sim::Settings;
 use crate::sim::host::{Dice, RandomRun};
-use crate::sim::{Settings, World};
 use crate::time::Duration;
 
 const FILES: [&str; 4] = ["/a", "/a", "/b", "/d/c"];
@@ -101,10 +100,29 @@ pub(super) fn random_run(dice: &mut Dice, settings: &Settings, length: Duration)
         let at = 300 + dice.below(length.as_millis());
         lines.extend(strand_a_reader(at, dice.percent(50)));
     }
+    if dice.percent(40) {
+        lines.extend(slow_links(dice, settings.servers, length.as_millis()));
+    }
     RandomRun {
         lines,
         ..RandomRun::USUAL
     }
+}
+
+/// Slows all links, or those of one server, to around or beyond the master lease. They are fast again when the run ends.
+fn slow_links(dice: &mut Dice, servers: u16, length: u64) -> Vec<(u64, String)> {
+    let latency = dice.one(&["2ms..40ms", "40ms..90ms", "80ms", "20ms..300ms", "400ms"]);
+    let at = dice.below(length);
+    let end = (at + dice.one(&[500, 2_000, length])).min(length.saturating_sub(1));
+    let mut lines = Vec::new();
+    if dice.percent(50) {
+        lines.push((at, format!("network latency {latency}")));
+    } else {
+        let slow = |number| (at, format!("link leader S{number} latency {latency}"));
+        lines.extend((1..=servers).map(slow));
+    }
+    lines.push((end, "network normal".into()));
+    lines
 }
 
 /// E caches a file, is cut off and goes on reading it, while F writes the file, perhaps at a new master.
@@ -126,37 +144,5 @@ fn strand_a_reader(at: u64, crashes_master: bool) -> Vec<(u64, String)> {
     lines
         .into_iter()
         .map(|(after, line)| (at + after, line.to_owned()))
-        .collect()
-}
-
-/// The old clients must get their answers. Once they are gone, their locks must pass on and their ephemeral nodes vanish.
-pub(super) fn recovery_check(world: &World) -> Vec<String> {
-    let each =
-        |line: fn(crate::ids::ClientId) -> String| live_clients(world).map(move |(id, _)| line(id));
-    let check = [
-        "client Z acquire /l",
-        "until client Z holds /l",
-        "client Y watch /l",
-        "client Y read /recovered",
-        "until client Y caches /recovered",
-        "client Z write /recovered yes --sequencer /l",
-        "client Z write /l yes",
-        "until client Y events = 1",
-        "client Y read /recovered",
-        "until client Y read yes",
-        "until not file /e and not file /d/e and not session A and not session B and not session C",
-    ];
-    let reads = each(|id| format!("client {id} read /probe"));
-    let answers = each(|id| {
-        format!(
-            "until client {id} caches /probe or client {id} expired or client {id} answered UNAVAILABLE or client {id} closed"
-        )
-    });
-    each(|id| format!("resume {id}"))
-        .chain(["until serving".to_owned()])
-        // One client after the other, because jeopardy may empty a cache while the check waits for another client.
-        .chain(reads.zip(answers).flat_map(<[String; 2]>::from))
-        .chain(each(|id| format!("client {id} kill")))
-        .chain(check.map(str::to_owned))
         .collect()
 }

@@ -8,12 +8,17 @@ use crate::time::Time;
 
 /// The largest factor by which contested ballots lengthen the election timeout.
 const MAX_BACKOFF: u64 = 4;
+const MAX_CONTESTS: u64 = 2 * (MAX_BACKOFF - 1);
 
 impl<P: Payload> Replica<P> {
     /// Two proposers can overtake each other for ever (Paxos Made Simple §2.4), and so can one proposer whose answers
     /// take longer than its timeout. A server that hears nobody does not back off.
     pub(super) fn count_contest(&mut self) {
-        self.contests = (self.contests + 1).min(2 * (MAX_BACKOFF - 1));
+        self.contests = (self.contests + 1).min(MAX_CONTESTS);
+    }
+
+    pub(super) const fn let_others_go_first(&mut self) {
+        self.contests = MAX_CONTESTS;
     }
 
     pub(super) fn reset_election_timer(&mut self, turn: &mut Turn<'_, P>) {
@@ -163,7 +168,7 @@ impl<P: Payload> Replica<P> {
             return;
         };
         (proposer.is_prepared, proposer.since) = (true, turn.now);
-        self.contests = 0;
+        (self.contests, self.unheard_by.0) = (0, None);
         if proposer.office == Office::Candidate {
             proposer.office = Office::Elected;
             let by = proposer.promises.keys().copied().collect();

@@ -83,6 +83,12 @@ impl<P: Payload> Replica<P> {
         self.state.changes.last()
     }
 
+    /// The latest members that it knows to be chosen, unless they have never changed.
+    pub(crate) fn changed_members(&self) -> Option<&Configuration> {
+        let has_changed = !self.state.former.is_empty() || !self.state.changes.is_empty();
+        has_changed.then(|| self.state.latest_members())
+    }
+
     /// Whether its promises and acceptances count. After a lost disk they do not, until it has rejoined.
     pub fn votes(&self) -> bool {
         self.state.disk_of(self.id) >= self.lost_disks || !self.rules.lost_disk_abstains

@@ -10,8 +10,6 @@ use crate::ids::ServerId;
 use crate::quorum::Quorum;
 use crate::time::{Duration, Time};
 
-const MILLION: u64 = 1_000_000;
-
 impl<P: Payload> Replica<P> {
     /// Does all that the inputs of a step have made possible for a proposer.
     pub(super) fn lead(&mut self, turn: &mut Turn<'_, P>) {
@@ -188,14 +186,23 @@ impl<P: Payload> Replica<P> {
         }
     }
 
-    pub(super) fn handle_grant(&mut self, from: ServerId, ballot: Ballot, sent: Time) {
+    pub(super) fn handle_grant(&mut self, from: ServerId, ballot: Ballot, sent: Time, now: Time) {
+        let limit = self.settings.round_trip_limit(self.rules);
+        let is_late = from != self.id && limit.is_some_and(|limit| sent + limit < now);
         // During a boost, only the old lease proves that no other master has reigned.
-        if let Some(proposer) = self.proposer_of(ballot).filter(|it| it.is_prepared) {
-            if proposer.grants.len() <= from.position() {
-                proposer.grants.resize(from.position() + 1, None);
+        let Some(proposer) = self.proposer_of(ballot).filter(|it| it.is_prepared) else {
+            return;
+        };
+        if proposer.grants.len() <= from.position() {
+            proposer.grants.resize(from.position() + 1, None);
+        }
+        let grant = &mut proposer.grants[from.position()];
+        *grant = Some(sent).max(*grant);
+        if let Some(since) = proposer.late_since.0.or(is_late.then_some(now)) {
+            let has_none = self.lease_end().is_none_or(|end| end <= now);
+            if let Some(proposer) = &mut self.proposer {
+                proposer.late_since.0 = has_none.then_some(since);
             }
-            let grant = &mut proposer.grants[from.position()];
-            *grant = Some(sent).max(*grant);
         }
     }
 
@@ -203,12 +210,7 @@ impl<P: Payload> Replica<P> {
     /// because it steps down before it promises anything to another proposer.
     pub fn lease_end(&self) -> Option<Time> {
         let proposer = self.proposer.as_ref()?;
-        let mut length = self.settings.lease;
-        if self.rules.master_lease_margin {
-            // Its own clock may be slow while that of a replica is fast.
-            let drift = u64::from(self.settings.max_drift_ppm).min(MILLION);
-            length = length.fraction(MILLION - drift, MILLION + drift);
-        }
+        let length = self.settings.trusted_lease(self.rules);
         let end = |voter: ServerId| match proposer.grants.get(voter.position()) {
             _ if voter == self.id => Some(Time::MAX),
             grant => Some((*grant?)? + length),
@@ -233,6 +235,13 @@ impl<P: Payload> Replica<P> {
         let heard = self.lease_end().map_or(since, |end| end.max(since));
         let is_alone = turn.now.since(heard) > self.settings.election_timeout.1 * 2;
         if is_alone && proposer.office != Office::Candidate {
+            return self.step_down(StepDown::NoMajority, turn);
+        }
+        // The heartbeats of a master on slow links still arrive, so no replica would replace it.
+        let late_since = proposer.late_since.0;
+        if late_since.is_some_and(|since| turn.now.since(since) > self.settings.election_timeout.1)
+        {
+            self.let_others_go_first();
             return self.step_down(StepDown::NoMajority, turn);
         }
         let every = self.settings.boost_every;

@@ -14,17 +14,20 @@
 //! | `election` | phase 1, boosts, and the end of a reign |
 //! | `master` | phase 2, and the lease that it holds |
 //! | `learner` | execution, catching up, and snapshots |
+//! | `chosen` | what an onlooker knows to be chosen |
 //! | `invariants` | what must hold |
 //! | `fact`, `inspect`, `erased`, `rules`, `settings` | what can be told, read, switched and set |
 
 use std::sync::Arc;
 
+use crate::digest::HashedIfSet;
 use crate::ids::ServerId;
 use crate::random::Bits;
 use crate::time::{Duration, Time};
 
 mod acceptor;
 mod ballot;
+mod chosen;
 mod durable;
 mod election;
 mod erased;
@@ -46,6 +49,7 @@ pub(crate) mod traits;
 
 pub use crate::raft::{Configuration, Index as Slot, Payload, Timer, Token};
 pub use ballot::Ballot;
+pub(crate) use chosen::Chosen;
 pub use durable::{Durable, Write};
 pub(crate) use erased::{AnyLog, AnyReplica};
 pub use fact::{Fact, Refusal, Slots, StepDown};
@@ -90,6 +94,8 @@ pub struct Replica<P: Payload> {
     retired: bool,
     /// How many ballots it has seen overtaken since it last knew a master. It backs off by that.
     contests: u64,
+    /// The last candidate that has repeated a `Prepare` since the replica knew a master, and when it first did.
+    unheard_by: HashedIfSet<Option<(ServerId, Time)>>,
     election_deadline: Option<Time>,
     election_timeout: Duration,
     written: Token,
@@ -130,6 +136,7 @@ impl<P: Payload> Replica<P> {
             proposer: None,
             retired: false,
             contests: 0,
+            unheard_by: HashedIfSet(None),
             election_deadline: None,
             election_timeout: Duration::ZERO,
             written: Token::default(),
@@ -220,7 +227,7 @@ impl<P: Payload> Replica<P> {
                 last,
                 sent,
             } => {
-                self.handle_grant(from, ballot, sent);
+                self.handle_grant(from, ballot, sent, turn.now);
                 self.handle_accepted(from, ballot, first, last);
             }
             Message::Chosen(header) => self.handle_chosen(header, turn),
@@ -230,7 +237,7 @@ impl<P: Payload> Replica<P> {
                 sent,
                 executed,
             } => {
-                self.handle_grant(from, ballot, sent);
+                self.handle_grant(from, ballot, sent, turn.now);
                 self.hand_over(from, ballot, executed, turn);
             }
             Message::Nack {
@@ -285,6 +292,6 @@ impl<P: Payload> Replica<P> {
             Value::Members(members) => Some(members),
             _ => None,
         });
-        accepted.unwrap_or_else(|| self.state.members_at(Slot::new(u64::MAX)))
+        accepted.unwrap_or_else(|| self.state.latest_members())
     }
 }

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
 use super::{Ballot, Entry, Slot, Value};
+use crate::digest::HashedIfSet;
 use crate::ids::ServerId;
 use crate::time::Time;
 
@@ -65,6 +66,8 @@ pub(super) struct Proposer<P> {
     pub(super) informed: Servers,
     /// The other members of the open slots.
     pub(super) peers: Vec<ServerId>,
+    /// Since when it has had no lease although grants arrive, because they arrive too late.
+    pub(super) late_since: HashedIfSet<Option<Time>>,
 }
 
 impl<P> Proposer<P> {
@@ -81,6 +84,7 @@ impl<P> Proposer<P> {
             announced: Slot::ZERO,
             informed: Servers(0),
             peers: Vec::new(),
+            late_since: HashedIfSet(None),
         }
     }
 

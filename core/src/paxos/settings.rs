@@ -1,7 +1,10 @@
 //! What an operator may choose.
 
+use super::Rules;
 use crate::defaults::defaults;
 use crate::time::Duration;
+
+const MILLION: u64 = 1_000_000;
 
 defaults! {
     /// The dials of a replica. The defaults are those of a cluster that a person watches.
@@ -24,5 +27,21 @@ defaults! {
         pub snapshot_every: u64 = 0,
         /// Slots that stay in the log though the snapshot stands for them.
         pub snapshot_keep: u64 = 4,
+    }
+}
+
+impl Settings {
+    /// The part of the lease that a master counts on. Its own clock may be slow while that of a replica is fast.
+    pub(super) fn trusted_lease(&self, rules: Rules) -> Duration {
+        if !rules.master_lease_margin {
+            return self.lease;
+        }
+        let drift = u64::from(self.max_drift_ppm).min(MILLION);
+        self.lease.fraction(MILLION - drift, MILLION + drift)
+    }
+
+    /// The round trip from which on a master cannot answer, because each grant of its lease has ended when it arrives.
+    pub(crate) fn round_trip_limit(&self, rules: Rules) -> Option<Duration> {
+        rules.read_within_lease.then(|| self.trusted_lease(rules))
     }
 }

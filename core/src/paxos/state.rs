@@ -37,6 +37,11 @@ impl State {
         change.map_or(&self.members, |(_, members)| members)
     }
 
+    /// The members once all chosen changes are in effect.
+    pub(super) fn latest_members(&self) -> &Configuration {
+        self.members_at(Slot::new(u64::MAX))
+    }
+
     /// The latest disk of a server that may vote.
     pub(super) fn disk_of(&self, server: ServerId) -> u32 {
         let found = self.rejoined.iter().find(|(id, _)| *id == server);

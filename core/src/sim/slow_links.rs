@@ -7,6 +7,7 @@ use super::diagnosis::Finding;
 use super::{Fact, Node, Settings, World};
 use crate::bandwidth::Bandwidth;
 use crate::ids::ServerId;
+use crate::paxos;
 use crate::quorum::is_majority;
 use crate::raft::{CampaignFact, ElectionReason, RaftFact, StepDownReason};
 use crate::systems::{self, paxos_one, primary_backup, two_phase_commit};
@@ -52,6 +53,15 @@ fn timeout_of(fact: &Fact, settings: &Settings) -> Option<(Awaited, Duration)> {
             reason: StepDownReason::NoQuorum { .. },
             ..
         }) => (Awaited::Majority, slack(election, settings.raft.heartbeat)),
+        Fact::System(systems::Fact::Service(fact)) => {
+            match settings.protocol.paxos()?.any_fact(fact)? {
+                paxos::Fact::SteppedDown {
+                    reason: paxos::StepDown::NoMajority,
+                    ..
+                } => (Awaited::Majority, settings.master_round_trip_limit()?),
+                _ => return None,
+            }
+        }
         Fact::Zab(fact) => return zab_timeout_of(fact, settings),
         Fact::System(systems::Fact::TwoPhaseCommit(two_phase_commit::Fact::Decided {
             why: two_phase_commit::Reason::Late(_),

@@ -2,6 +2,8 @@
 
 mod architecture;
 mod chord;
+mod chubby_sentences;
+mod chubby_silence;
 mod conform;
 mod digests;
 mod etcd_edges;

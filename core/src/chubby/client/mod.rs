@@ -4,7 +4,7 @@
 //!
 //! | file | concern |
 //! |---|---|
-//! | `link` | the search for the master |
+//! | `link`, `search` | the connections, and the search for the master |
 //! | `session` | `KeepAlive`s, the local lease, jeopardy and notices |
 //! | `operations` | handles, the cache, and calls |
 //! | `record` | answers, and what the invariants read |
@@ -12,6 +12,7 @@
 mod link;
 mod operations;
 mod record;
+mod search;
 mod session;
 
 use std::collections::BTreeMap;
@@ -25,7 +26,6 @@ use super::journal::Journal;
 use super::settings::Timing;
 use super::wire::ToClient;
 use super::{Chubby, Rules};
-use crate::ids::ServerId;
 use crate::rules::Switches;
 use crate::sim::host::{
     self, ClientEvent, ClientInput, ClientOutline, ClientStart, ClientState, OperationOutline,
@@ -197,7 +197,11 @@ impl host::Client<Chubby> for Client {
             ClientEvent::Disconnected(connection) if self.link.connection() == Some(connection) => {
                 self.leave(None, cx);
             }
-            ClientEvent::Response { .. } | ClientEvent::Disconnected(_) => {}
+            ClientEvent::Response {
+                connection,
+                response,
+            } => self.on_other_frame(connection, response, cx),
+            ClientEvent::Disconnected(connection) => self.link.rule_out(connection, cx),
             ClientEvent::Timer(_) => self.alarm = None,
             ClientEvent::Connect(server) => {
                 self.forget_connection();
@@ -315,6 +319,10 @@ impl Client {
                 self.link.got_answer();
                 self.leave(hint, cx);
             }
+            ToClient::NewMembers(hint, members) => {
+                self.link.add_members(&members);
+                self.on_frame(ToClient::NotMaster(hint), cx);
+            }
             ToClient::Lease(lease) if lease.session == self.session => self.on_lease(lease, cx),
             ToClient::Expired(session) if session == self.session => self.on_expired(cx),
             ToClient::WrongEpoch(epoch) if epoch > self.epoch => {
@@ -330,28 +338,10 @@ impl Client {
         }
     }
 
-    fn leave(&mut self, hint: Option<ServerId>, cx: &mut Context<'_>) {
-        if self.link.state() == ClientState::Connected {
-            tell(cx, ClientFact::LostMaster(self.link.server));
-        }
-        self.forget_connection();
-        self.link.leave(hint, self.session().is_some(), cx);
-    }
-
-    /// Everything that has no answer yet must be sent again.
-    fn forget_connection(&mut self) {
-        self.renewal = Renewal::default();
-        for pending in self.calls.values_mut() {
-            pending.is_sent = false;
-        }
-    }
-
     /// Does all work that is due, and sets the timer for the next. The lease comes first: the process may have slept.
     fn settle(&mut self, cx: &mut Context<'_>) {
         self.tend_session(cx);
-        if self.link.times_out(cx.now) {
-            self.leave(None, cx);
-        }
+        self.leave_if_silent(cx);
         self.begin_operations(cx);
         if self.closing && self.current().is_none() {
             self.fail_operations(Error::Canceled, cx);
@@ -359,7 +349,7 @@ impl Client {
             self.link.close(cx);
             return cx.cancel_timer(0);
         }
-        self.link.connect_if_due(cx);
+        self.search(cx);
         if self.link.state() == ClientState::Connected {
             self.send_keep_alive(cx);
             self.send_calls(cx);

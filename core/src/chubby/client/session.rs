@@ -71,10 +71,15 @@ impl Client {
         if self.rules.jeopardy_empties_cache {
             self.cache.clear();
         }
-        // The master should have answered by now, so the connection may be dead.
-        if self.link.state() == ClientState::Connected && self.renewal.is_confirmed {
+        if self.link.state() != ClientState::Connected || !self.renewal.is_confirmed {
+            return;
+        }
+        if cx.now > self.lease_end {
+            // The process has slept, so it has no reason to blame the master. Only the connection may be dead.
             self.forget_connection();
             self.link.move_to(self.link.server, cx);
+        } else {
+            self.ask_all(cx);
         }
     }
 
@@ -129,23 +134,27 @@ impl Client {
         let is_urgent = !self.renewal.is_confirmed || self.phase != Phase::Safe;
         let frame = match self.phase {
             Phase::Opening => ToServer::CreateSession(self.session),
-            _ => ToServer::KeepAlive(KeepAlive {
-                session: self.session,
-                epoch: self.epoch,
-                acknowledged: self.notices,
-                is_urgent,
-                refresh: if self.must_refresh {
-                    self.handles_to_refresh()
-                } else {
-                    Vec::new()
-                },
-            }),
+            _ => self.keep_alive(is_urgent),
         };
         self.link.send(frame, cx);
         self.renewal.sent = Some(cx.now);
         if is_urgent {
             self.link.expect_answer(cx.now);
         }
+    }
+
+    pub(super) fn keep_alive(&self, is_urgent: bool) -> ToServer {
+        ToServer::KeepAlive(KeepAlive {
+            session: self.session,
+            epoch: self.epoch,
+            acknowledged: self.notices,
+            is_urgent,
+            refresh: if self.must_refresh {
+                self.handles_to_refresh()
+            } else {
+                Vec::new()
+            },
+        })
     }
 
     fn handles_to_refresh(&self) -> Vec<(Path, Handle)> {
@@ -158,6 +167,7 @@ impl Client {
             return;
         };
         self.link.got_answer();
+        self.link.add_members(&lease.members.0);
         if matches!(self.phase, Phase::None | Phase::Expired) {
             return;
         }

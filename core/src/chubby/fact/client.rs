@@ -37,6 +37,8 @@ pub(crate) enum ClientFact {
     Invalidated(Path),
     Event(Path, Event),
     Answered(Record),
+    /// The client gives up on this server.
+    AsksAll(ServerId),
 }
 
 fn answered(record: &Record) -> String {
@@ -71,6 +73,9 @@ impl Explain for ClientFact {
             Self::FoundMaster(server) => format!("finds the master, {server}"),
             Self::LostMaster(server) => {
                 format!("loses contact with {server} and looks for the master")
+            }
+            Self::AsksAll(server) => {
+                format!("gives up on {server} and sends its KeepAlive to all servers")
             }
             Self::SessionOpened => "has a session".into(),
             Self::LeaseRenewed { lasts } => {
@@ -127,6 +132,7 @@ impl Explain for ClientFact {
         Some(
             match self {
                 Self::Jeopardy { .. } => "its own lease has ended, so it cannot know whether the master has ended the session",
+                Self::AsksAll(_) => "a new master could end its session while it asks one server after the other",
                 Self::Safe => "a master has extended its lease within the grace period",
                 Self::Expired { is_confirmed: false, .. } => "no master has extended its lease within the grace period",
                 Self::SessionEnded { is_idle: true } => "it has had no handle, no cached node and no call for a while",
@@ -161,7 +167,9 @@ impl Explain for ClientFact {
     fn weight(&self) -> Weight {
         match self {
             Self::LeaseRenewed { .. } => Weight::Quiet,
-            Self::FoundMaster(_) | Self::LostMaster(_) | Self::SessionOpened => Weight::Step,
+            Self::FoundMaster(_) | Self::LostMaster(_) | Self::AsksAll(_) | Self::SessionOpened => {
+                Weight::Step
+            }
             _ => Weight::Turn,
         }
     }

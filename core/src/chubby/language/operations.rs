@@ -217,6 +217,12 @@ fn sequencer(text: &str) -> Read<SequencerName> {
     else {
         return path(text).map(SequencerName::Own);
     };
+    // A lock's own name may have colons, such as `/jobs/12:30:00` or `/host:80:main`.
+    if !mode.starts_with(char::is_alphabetic)
+        || !generation.starts_with(char::is_numeric) && !matches!(mode, "exclusive" | "shared")
+    {
+        return path(text).map(SequencerName::Own);
+    }
     Ok(SequencerName::Given(Sequencer {
         path: path(name)?,
         mode: match mode {

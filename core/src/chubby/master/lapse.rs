@@ -80,7 +80,11 @@ impl Master {
         connections.sort();
         connections.dedup();
         for connection in connections {
-            cx.respond(connection, ToClient::NotMaster(None));
+            self.send_away(connection, cx);
         }
+    }
+
+    pub(super) fn send_away(&self, connection: ConnectionId, cx: &mut Context<'_>) {
+        cx.respond(connection, ToClient::not_master(None, &self.members.0));
     }
 }

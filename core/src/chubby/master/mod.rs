@@ -21,7 +21,8 @@ use super::fact::{Fact, MasterFact};
 use super::server::Context;
 use super::settings::Timing;
 use super::wire::{Notice, ToClient, ToServer};
-use crate::ids::ConnectionId;
+use crate::digest::HashedIfSet;
+use crate::ids::{ConnectionId, ServerId};
 use crate::time::{Duration, Time};
 
 use calls::Job;
@@ -51,6 +52,8 @@ pub(crate) struct Master {
     /// The lease in an [`Command::AllowLease`] that is not yet executed.
     proposed_lease: Option<Duration>,
     proposals: Vec<Command>,
+    /// The members of the cell, if they have ever changed. The master names them to its clients.
+    pub(super) members: HashedIfSet<Vec<ServerId>>,
 }
 
 impl Master {
@@ -105,6 +108,7 @@ impl Master {
             sweep: Some((cx.now + wait, database.last_instance())),
             proposed_lease: None,
             proposals: Vec::new(),
+            members: HashedIfSet::default(),
         }
     }
 
@@ -154,7 +158,7 @@ impl Master {
         cx: &mut Context<'_>,
     ) {
         match &mut self.authority {
-            Authority::Deserted => return cx.respond(connection, ToClient::NotMaster(None)),
+            Authority::Deserted => return self.send_away(connection, cx),
             Authority::Lapsed { requests, .. } if request != ToServer::FindMaster => {
                 return requests.push((connection, request));
             }
@@ -167,7 +171,7 @@ impl Master {
             ToServer::Call { epoch, call } => (call.session, *epoch),
         };
         if epoch > self.epoch {
-            return cx.respond(connection, ToClient::NotMaster(None));
+            return self.send_away(connection, cx);
         }
         if epoch < self.epoch && self.rules.reject_old_epochs {
             tell(

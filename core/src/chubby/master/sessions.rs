@@ -207,6 +207,7 @@ impl Master {
                 lasts: session.lease_end.since(held.since),
                 notices: session.notices.iter().cloned().collect(),
                 through: session.sent,
+                members: self.members.clone(),
             };
             cx.respond(session.connection, ToClient::Lease(reply));
         }

@@ -7,10 +7,11 @@ use crate::ids::ServerId;
 use crate::machine::{Durable, Operator, Protocol, Timer, Token};
 use crate::paxos::{self, AnyLog, AnyReplica, Ballot, Configuration, Payload, Role, Slot};
 use crate::raft::{Reconfiguration, ReconfigureError};
+use crate::rules::Switches;
 use crate::server::{ServerOutline, ServerRole};
 use crate::sim::{Node, Settings, World};
 use crate::spec::SettingSpec;
-use crate::systems::{Log, ServiceDisk};
+use crate::systems::{Log, ServiceDisk, ServiceFact};
 use crate::time::Duration;
 
 pub(crate) const ALPHA: SettingSpec = SettingSpec::count(
@@ -45,6 +46,26 @@ impl Settings {
             snapshot_keep: self.raft.snapshot_keep,
         }
     }
+
+    /// Under Multi-Paxos: the round trip that is too slow for the master lease.
+    pub(crate) fn master_round_trip_limit(&self) -> Option<Duration> {
+        self.protocol.paxos()?;
+        let rules = paxos::Rules::without(&self.system_rules_off);
+        self.paxos().round_trip_limit(rules)
+    }
+
+    /// Why no master could ever hold its lease, if that is so. The public `SettingsError` cannot gain a variant for it.
+    pub(crate) fn master_lease_fault(&self) -> Option<String> {
+        let (limit, round_trip) = (self.master_round_trip_limit()?, self.link.latency.0 * 2);
+        (self.servers > 1 && round_trip >= limit).then(|| {
+            format!(
+                "a round trip takes {round_trip} or more, and the master lease is {}, of which a master counts on \
+                 {}ms: no master could answer. Use a longer `master-lease`",
+                self.paxos().lease,
+                limit.as_millis()
+            )
+        })
+    }
 }
 
 /// Says where a service on Multi-Paxos keeps its replicas and disks. A unit struct implements it.
@@ -55,6 +76,17 @@ pub(crate) trait PaxosCluster: Copy + Default + Debug + Sync + 'static {
     /// The replica on a machine, while it runs.
     fn replica(node: &Node) -> Option<&paxos::Replica<Self::Command>>;
     fn disk(node: &Node) -> Option<&paxos::Durable<Self::Command>>;
+    fn fact(fact: &ServiceFact) -> Option<&paxos::Fact>;
+
+    fn chosen(world: &World) -> paxos::Chosen<'_, Self::Command> {
+        let disks: Vec<_> = world.nodes().iter().filter_map(Self::disk).collect();
+        paxos::Chosen::find(
+            world.nodes().iter().filter_map(Self::replica),
+            &disks,
+            world.configuration_at_birth(ServerId::new(1)),
+            world.settings().paxos().alpha,
+        )
+    }
 }
 
 /// What a disk holds, without the commands.
@@ -71,6 +103,9 @@ pub(crate) trait AnyPaxosCluster: Sync {
     fn any_replica<'a>(&self, node: &'a Node) -> Option<&'a dyn AnyReplica>;
     fn any_disk<'a>(&self, node: &'a Node) -> Option<PaxosDisk<'a>>;
     fn members(&self, world: &World, node: &Node) -> Option<Configuration>;
+    fn any_fact<'a>(&self, fact: &'a ServiceFact) -> Option<&'a paxos::Fact>;
+    /// The latest members that are chosen, whether or not a running server knows of them.
+    fn chosen_members(&self, world: &World) -> Configuration;
     /// The empty disk that replaces a lost one.
     fn replacement(&self, node: &Node) -> Option<Durable>;
 }
@@ -97,6 +132,14 @@ impl<C: PaxosCluster> AnyPaxosCluster for C {
         }
         let founders = world.configuration_at_birth(node.id());
         Some(C::disk(node)?.members(founders, world.settings().paxos().alpha))
+    }
+
+    fn any_fact<'a>(&self, fact: &'a ServiceFact) -> Option<&'a paxos::Fact> {
+        C::fact(fact)
+    }
+
+    fn chosen_members(&self, world: &World) -> Configuration {
+        C::chosen(world).members
     }
 
     fn replacement(&self, node: &Node) -> Option<Durable> {

@@ -10,7 +10,7 @@ use crate::chubby::client::{Client, Phase, Source};
 use crate::chubby::database::Database;
 use crate::chubby::master::Master;
 use crate::chubby::settings::Timing;
-use crate::chubby::{Chubby, has_given_up, master, newest};
+use crate::chubby::{Chubby, chosen_database, has_given_up, master};
 use crate::ids::{ClientId, ServerId};
 use crate::scene::Tone;
 use crate::sentence::{Topic, Urgency, join, words};
@@ -26,15 +26,16 @@ const MAX_NAMED: usize = 3;
 /// The cell as an onlooker sees it.
 struct Cell<'a> {
     world: &'a World,
-    database: Option<&'a Database>,
+    database: &'a Database,
     master: Option<(ServerId, &'a Master)>,
     timers: Vec<(ClientId, LeaseKind, Time)>,
 }
 
 pub(super) fn fill(world: &World, mut view: CoordinationView) -> CoordinationView {
+    let database = chosen_database(world);
     let cell = Cell {
         world,
-        database: newest(world).map(crate::chubby::Server::database),
+        database: &database,
         master: master(world).map(|(id, _, master)| (id, master)),
         timers: lease_timers(world),
     };
@@ -96,11 +97,9 @@ fn names<'a>(sessions: impl IntoIterator<Item = &'a SessionId>) -> String {
 impl Cell<'_> {
     /// The nodes to show, and the number of the others. Nodes that clients have to do with are left out last.
     fn files(&self, cards: &[CardView]) -> (Vec<NodeView>, usize) {
-        let Some(database) = self.database else {
-            return (Vec::new(), 0);
-        };
+        let database = self.database;
         let ties = cards.iter().flat_map(|card| &card.ties);
-        let tied = ties.filter_map(|tie| Path::parse(&tie.path).ok());
+        let tied = ties.filter_map(|tie| Path::within_cell(&tie.path).ok());
         let stored = database.nodes().map(|(path, _)| path.clone());
         let mut paths: Vec<Path> = Vec::new();
         for wanted in tied.chain(stored.take(MAX_NODES + 1)) {
@@ -282,9 +281,7 @@ impl Cell<'_> {
     }
 
     fn lease_at_master(&self, id: ClientId) -> StatementView {
-        let is_stored = self
-            .database
-            .is_none_or(|it| it.sessions().any(|it| it.client == id));
+        let is_stored = self.database.sessions().any(|it| it.client == id);
         match self.timer(id, true) {
             Some((_, timer)) => StatementView {
                 timer: Some(timer),
@@ -330,7 +327,7 @@ impl Cell<'_> {
             }
         };
         let is_own = |session: &SessionId| session.client == id;
-        for (path, lock) in self.database.into_iter().flat_map(Database::locks) {
+        for (path, lock) in self.database.locks() {
             if let Some(session) = lock.holders.keys().filter(|it| is_own(it)).max() {
                 let is_lost = has_given_up(self.world, *session);
                 tie(path, if is_lost { "has lost" } else { "holds" });
@@ -369,10 +366,9 @@ impl Cell<'_> {
         };
         let beliefs = client.held().take(MAX_NAMED).map(|lock| BeliefView {
             text: format!("it {verb} the lock {}", lock.path),
-            stale: self
-                .database
-                .zip(client.session())
-                .is_some_and(|(it, own)| !it.holds(own, &lock.path)),
+            stale: client
+                .session()
+                .is_some_and(|own| !self.database.holds(own, &lock.path)),
         });
         beliefs.collect()
     }
@@ -381,7 +377,7 @@ impl Cell<'_> {
     fn waits_for(&self, client: &Client) -> Option<String> {
         let Some(current) = client.current() else {
             let path = client.awaited().next()?;
-            return Some(match self.database.and_then(|it| it.lock(path)) {
+            return Some(match self.database.lock(path) {
                 Some(lock) => format!("{} to release {path}", names(lock.holders.keys())),
                 None if self.delay_left(path) > Some(Duration::ZERO) => {
                     format!("the lock-delay of {path} to end")
@@ -419,12 +415,8 @@ impl Cell<'_> {
                 Some(node) => format!("{path} = {node}"),
                 None => format!("{path} does not exist"),
             };
-            // A paused client may keep an old copy, because it checks its lease before it reads. A lagging server may not
-            // have the copy's state yet, so only a serving master can tell.
-            let is_old = self.master.is_some_and(|(_, it)| it.is_serving())
-                && self
-                    .database
-                    .is_some_and(|it| it.node(path) != cached.node.as_deref());
+            // A paused client may keep an old copy, because it checks its lease before it reads.
+            let is_old = self.database.node(path) != cached.node.as_deref();
             rows.push(if is_old {
                 statement("cache", Tone::Bad, text + " ✗\u{a0}old")
             } else {

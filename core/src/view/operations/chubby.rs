@@ -3,8 +3,9 @@
 use super::{Access, BarView, CopyView, Judgement, MAX_OPERATIONS, Observed};
 use crate::chubby::api::{Action, Error, Path, Response};
 use crate::chubby::client::{Record, Source};
+use crate::chubby::database::Database;
 use crate::chubby::language::Verb;
-use crate::chubby::{Chubby, Server, newest};
+use crate::chubby::{Chubby, Server, chosen_database};
 use crate::ids::ClientId;
 use crate::sim::{Node, World};
 
@@ -121,11 +122,14 @@ fn observed(world: &World, call: &Call<'_>, all: &[&Call<'_>]) -> Observed {
 
 /// What each server holds of a node.
 pub(super) fn copies(world: &World, key: Option<&str>) -> Vec<CopyView> {
-    let path = key.and_then(|it| Path::parse(it).ok());
-    let read = |server: &Server| Some(server.database().node(path.as_ref()?).cloned());
-    let latest = newest(world).and_then(read);
+    let path = key.and_then(|it| Path::within_cell(it).ok());
+    let read = |database: &Database| Some(database.node(path.as_ref()?).cloned());
+    let latest = read(&chosen_database(world));
     let copy = |node: &Node| {
-        let own = node.server_of::<Chubby>().and_then(read);
+        let own = node
+            .server_of::<Chubby>()
+            .map(Server::database)
+            .and_then(read);
         CopyView {
             server: node.id(),
             outdated: own.is_some() && own != latest,

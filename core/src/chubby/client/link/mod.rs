@@ -1,11 +1,15 @@
 //! The search for the master, and the one connection to it (§2.2).
 
+mod broadcast;
+
 use crate::chubby::wire::ToServer;
+use crate::digest::HashedIfSet;
 use crate::ids::{ClientId, ConnectionId, ServerId};
 use crate::sim::host::{ClientStart, ClientState};
 use crate::time::{Duration, Time};
 
 use super::Context;
+use broadcast::Question;
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Link {
@@ -27,6 +31,10 @@ pub(super) struct Link {
     lease: Duration,
     /// When the client gives up on a server that owes it a prompt answer.
     deadline: Option<Time>,
+    /// While the client asks all servers: the questions without an answer, oldest first.
+    questions: HashedIfSet<Vec<Question>>,
+    /// Whether the members have changed, so that any number of `servers` may be gone for good.
+    has_new_members: HashedIfSet<bool>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -40,6 +48,9 @@ enum Stage {
     },
     AtMaster(ConnectionId),
     Closed,
+    AskingAll {
+        next_round: Time,
+    },
 }
 
 impl Link {
@@ -57,6 +68,8 @@ impl Link {
             round_trip: start.settings.client_latency.1 * 2,
             lease,
             deadline: None,
+            questions: HashedIfSet::default(),
+            has_new_members: HashedIfSet(false),
             servers: start.servers,
         }
     }
@@ -64,7 +77,7 @@ impl Link {
     pub(super) const fn state(&self) -> ClientState {
         match self.stage {
             Stage::Waiting { .. } => ClientState::Disconnected,
-            Stage::Asking { .. } => ClientState::Connecting,
+            Stage::Asking { .. } | Stage::AskingAll { .. } => ClientState::Connecting,
             Stage::AtMaster(_) => ClientState::Connected,
             Stage::Closed => ClientState::Closed,
         }
@@ -73,13 +86,23 @@ impl Link {
     pub(super) const fn connection(&self) -> Option<ConnectionId> {
         match self.stage {
             Stage::Asking { connection, .. } | Stage::AtMaster(connection) => Some(connection),
-            Stage::Waiting { .. } | Stage::Closed => None,
+            Stage::Waiting { .. } | Stage::AskingAll { .. } | Stage::Closed => None,
         }
     }
 
     pub(super) fn set_servers(&mut self, servers: Vec<ServerId>) {
         if !servers.is_empty() {
             self.servers = servers;
+        }
+    }
+
+    /// Adds members that the client has heard of. It forgets no server, because the news may be out of date.
+    pub(super) fn add_members(&mut self, members: &[ServerId]) {
+        for member in members {
+            self.has_new_members.0 = true;
+            if !self.servers.contains(member) {
+                self.servers.push(*member);
+            }
         }
     }
 
@@ -115,7 +138,7 @@ impl Link {
 
     pub(super) const fn next_due(&self) -> Option<Time> {
         match self.stage {
-            Stage::Waiting { until } => Some(until),
+            Stage::Waiting { until } | Stage::AskingAll { next_round: until } => Some(until),
             _ => self.deadline,
         }
     }
@@ -129,19 +152,39 @@ impl Link {
 
     pub(super) fn connect_if_due(&mut self, cx: &mut Context<'_>) {
         if matches!(self.stage, Stage::Waiting { until } if until <= cx.now) {
-            let connection = ConnectionId::of_client(self.client, self.opened);
-            self.opened += 1;
+            let connection = self.open(self.server, cx);
             self.stage = Stage::Asking {
                 connection,
                 since: cx.now,
             };
-            cx.open(connection, self.server);
             cx.send(connection, ToServer::FindMaster);
             self.expect_answer(cx.now);
         }
     }
 
-    /// Goes on to the server of the hint, or to the next one. A client with a session to lose backs off less.
+    fn open(&mut self, server: ServerId, cx: &mut Context<'_>) -> ConnectionId {
+        let connection = ConnectionId::of_client(self.client, self.opened);
+        self.opened += 1;
+        cx.open(connection, server);
+        connection
+    }
+
+    /// How long the client waits before it asks the next server. A client with a session to lose backs off less.
+    fn pause(&self, has_session: bool) -> Duration {
+        let max_doublings = if has_session { 2 } else { 5 };
+        self.lease
+            .fraction(self.backoff(self.failures, max_doublings), 24)
+    }
+
+    /// Whether asking one server after the other could outlast the lease that a new master assumes for the session.
+    pub(super) fn is_too_slow_in_turn(&self, lease: Duration) -> bool {
+        // A minority may be down. Then come the hint, the new epoch and the `KeepAlive`.
+        let steps = self.servers.len() as u64 / 2 + 1;
+        let longest = (self.pause(true) + self.round_trip) * steps + self.round_trip * 3;
+        self.has_new_members.0 || longest >= lease
+    }
+
+    /// Goes on to the server of the hint, or to the next one.
     pub(super) fn leave(
         &mut self,
         hint: Option<ServerId>,
@@ -159,10 +202,7 @@ impl Link {
         } else {
             self.turn = (self.turn + 1) % self.servers.len();
             self.server = self.servers[self.turn];
-            until += self.lease.fraction(
-                self.backoff(self.failures, if has_session { 2 } else { 5 }),
-                24,
-            );
+            until += self.pause(has_session);
         }
         self.stage = Stage::Waiting { until };
     }
@@ -178,6 +218,7 @@ impl Link {
         if let Some(connection) = self.connection() {
             cx.close(connection);
         }
+        self.drop_questions(|_| true, cx);
         (self.stage, self.deadline) = (Stage::Closed, None);
     }
 }

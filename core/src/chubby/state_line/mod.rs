@@ -2,56 +2,49 @@
 //!
 //! A sentence rounds a time up further than a card does, so it gives every time as a bound.
 
-use std::collections::BTreeSet;
+mod locks;
 
-use super::api::{Action, Mode, Path, SessionId};
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::api::{Action, Path, SessionId};
 use super::client::{Client, Phase, Source};
 use super::database::Database;
 use super::master::Master;
-use super::{has_given_up, live_clients, master, newest};
+use super::settings::Timing;
+use super::{chosen_database, leased_master, live_clients};
 use crate::ids::{ClientId, ServerId};
-use crate::sentence::{Part, Sentence, Urgency, verb, words};
+use crate::sentence::{Part, Sentence, Urgency, join, verb, words};
 use crate::sim::World;
 use crate::sim::host::ClientState;
 use crate::time::{Duration, Time};
 
 /// How long the state line mentions an answer.
 const RECENT: Duration = Duration::from_millis(300);
-/// The most locks that get a sentence.
-const MAX_LOCKS: usize = 4;
 
 type Said = (Urgency, Vec<Part>);
 
-/// The master, and the world whose clock the reader sees.
+/// The master that has the lease, and the world whose clock the reader sees.
 #[derive(Clone, Copy)]
 struct Office<'a> {
     world: &'a World,
     id: ServerId,
     master: &'a Master,
-    database: &'a Database,
 }
 
 pub(super) fn tell(world: &World) -> Vec<Sentence> {
-    let office = master(world).map(|(id, server, master)| Office {
-        world,
-        id,
-        master,
-        database: server.database(),
-    });
+    let office = leased_master(world).map(|(id, _, master)| Office { world, id, master });
+    let database = &*chosen_database(world);
     let mut said = Vec::new();
-    if let Some(office) = office.filter(|it| it.master.has_lease()) {
+    if let Some(office) = office {
         said.extend(office.fail_over());
         said.extend(office.waiting_writes());
     }
-    let database = office
-        .map(|it| it.database)
-        .or(newest(world).map(super::Server::database));
-    if let Some(database) = database {
-        said.extend(locks(world, database, office));
-    }
-    said.extend(live_clients(world).filter_map(|(id, client)| session(world, id, client, office)));
+    said.extend(locks::tell(world, database, office));
+    said.extend(
+        live_clients(world).filter_map(|(id, client)| session(world, id, client, database, office)),
+    );
     said.extend(last_answer(world));
-    said.extend(database.map(|it| (Urgency::Calm, summary(world, it))));
+    said.push((Urgency::Calm, summary(world, database)));
     said.sort_by_key(|(urgency, _)| *urgency);
     said.into_iter()
         .map(|(urgency, parts)| Sentence::of_system(urgency, parts))
@@ -137,132 +130,19 @@ impl Office<'_> {
     }
 }
 
-/// Each lock as the database has it, and then as a client believes it, if that differs.
-fn locks(world: &World, database: &Database, office: Option<Office<'_>>) -> Vec<Said> {
-    let believed =
-        live_clients(world).flat_map(|(_, it)| it.held().map(|it| &it.path).take(MAX_LOCKS));
-    let held = database.locks().map(|(path, _)| path).take(MAX_LOCKS);
-    let delayed = database.delays().map(|(path, _)| path).take(MAX_LOCKS);
-    let paths: BTreeSet<_> = held.chain(delayed).chain(believed).collect();
-    paths
-        .into_iter()
-        .take(MAX_LOCKS)
-        .map(|path| lock(world, database, office, path))
-        .collect()
-}
-
-fn lock(world: &World, database: &Database, office: Option<Office<'_>>, path: &Path) -> Said {
-    let lock = database.lock(path);
-    let holders: Vec<_> = lock
-        .iter()
-        .flat_map(|it| it.holders.keys().copied())
-        .collect();
-    let (former, current): (Vec<_>, Vec<_>) = holders
-        .iter()
-        .copied()
-        .partition(|it| has_given_up(world, *it));
-    let (names, former) = (clients(&current), clients(&former));
-    let mut urgency = Urgency::Notable;
-    let mut parts = match lock {
-        Some(_) if names.is_empty() => Vec::new(),
-        Some(lock) if lock.mode == Mode::Shared => words![
-            &names[..],
-            verb(names.len(), " holds", " hold"),
-            format!(" the lock {path} in shared mode.")
-        ],
-        Some(_) => words![&names[..], format!(" holds the lock {path}.")],
-        None => words![format!("The lock {path} is free.")],
-    };
-    if !former.is_empty() {
-        let gap = if parts.is_empty() { "" } else { " " };
-        parts = words![
-            parts,
-            gap,
-            &former[..],
-            verb(
-                former.len(),
-                " has given up its session",
-                " have given up their sessions"
-            ),
-            format!(
-                " and lost the lock {path}. The cell still lists the lock until a master ends the "
-            ),
-            verb(former.len(), "session.", "sessions.")
-        ];
-    }
-    for (id, client) in live_clients(world).filter(|(_, it)| it.held().any(|it| it.path == *path)) {
-        let is_holder = client.session().is_some_and(|it| holders.contains(&it));
-        let belief = match (is_holder, client.phase()) {
-            (true, Phase::Safe) => continue,
-            (true, _) => words![id, " is in jeopardy and cannot rely on it."],
-            (false, Phase::Safe) => {
-                words![id, " has lost it, but still believes that it holds it."]
-            }
-            (false, _) => words![id, " has lost it, and is in jeopardy."],
-        };
-        (urgency, parts) = (Urgency::Deciding, words![parts, " ", belief]);
-    }
-    let Some(office) = office.filter(|it| it.master.has_lease()) else {
-        return (urgency, parts);
-    };
-    for holder in holders {
-        let is_away = super::client_of(world, holder.client)
-            .is_none_or(|it| it.session() != Some(holder) || it.phase() != Phase::Safe)
-            || world.is_client_killed(holder.client)
-            || world.is_client_paused(holder.client);
-        if let Some(session) = office
-            .master
-            .session(holder)
-            .filter(|it| is_away && !it.has_keep_alive())
-        {
-            parts = words![
-                parts,
-                " Without a KeepAlive, the session of ",
-                holder.client,
-                " expires within ",
-                office.until(session.lease_end),
-                "."
-            ];
-        }
-    }
-    if let Some(end) = office.master.delay_end(path) {
-        parts = words![
-            parts,
-            " A lock-delay keeps other clients from it for at most ",
-            office.until(end),
-            "."
-        ];
-    }
-    let waiters: Vec<_> = office
-        .master
-        .waiters(path)
-        .iter()
-        .map(|it| it.client)
-        .collect();
-    if !waiters.is_empty() {
-        parts = words![
-            parts,
-            " ",
-            &waiters[..],
-            verb(waiters.len(), " waits", " wait"),
-            " for it."
-        ];
-    }
-    (urgency, parts)
-}
-
 /// A session that is in trouble, or an operation that waits for a master.
 fn session(
     world: &World,
     id: ClientId,
     client: &Client,
+    database: &Database,
     office: Option<Office<'_>>,
 ) -> Option<Said> {
     let is_paused = world.is_client_paused(id);
-    let is_over = client
-        .session()
-        .zip(office)
-        .is_some_and(|(id, it)| it.master.session(id).is_none());
+    let is_over = client.session().is_some_and(|session| match office {
+        Some(office) => office.master.session(session).is_none(),
+        None => !database.is_new(session) && database.sessions().all(|stored| stored != session),
+    });
     let is_searching = world
         .client_outline(id)
         .is_some_and(|it| it.state != ClientState::Connected);
@@ -300,6 +180,7 @@ fn session(
                 " is in jeopardy: its own lease has ended. It gives up its session within ",
                 left(until),
                 " unless a master answers.",
+                slow_link(world, id),
                 blocked
             ],
         ),
@@ -331,6 +212,24 @@ fn session(
     })
 }
 
+/// A sentence, if a client's links are so slow that every reply to a `KeepAlive` arrives after its own lease has ended.
+fn slow_link(world: &World, id: ClientId) -> String {
+    let timing = Timing::of(world.settings());
+    let round_trip = world
+        .network()
+        .latency_between(id.into(), ServerId::new(1).into())
+        .0
+        * 2;
+    if timing.hold(timing.lease) + round_trip < timing.lease {
+        return String::new();
+    }
+    format!(
+        " Its round trip of {} ms is too slow for the session lease of {} ms.",
+        round_trip.as_millis(),
+        timing.lease.as_millis()
+    )
+}
+
 /// The latest answer to any client, if it is a failure or comes from the cache.
 fn last_answer(world: &World) -> Option<Said> {
     let records =
@@ -351,38 +250,75 @@ fn last_answer(world: &World) -> Option<Said> {
     Some((Urgency::Notable, words![id, told]))
 }
 
-fn summary(world: &World, database: &Database) -> Vec<Part> {
-    let count = |count: usize, one, many| match count {
+fn count(count: usize, one: &'static str, many: &'static str) -> String {
+    match count {
         0 => format!("no {many}"),
         _ => format!("{count} {}", verb(count, one, many)),
-    };
-    let directories = database.nodes().filter(|(_, it)| it.stat.is_directory);
-    let files = count(
-        database.nodes().len() - directories.count(),
-        "file",
-        "files",
-    );
+    }
+}
+
+fn summary(world: &World, database: &Database) -> Vec<Part> {
+    let files = database.nodes().filter(|(_, node)| !node.stat.is_directory);
+    let files = count(files.count(), "file", "files");
     let sessions = count(database.sessions().count(), "session", "sessions");
-    let cell = format!("The cell has {files} and {sessions}.");
-    let cachers: Vec<_> = live_clients(world)
-        .filter(|(_, it)| it.cache().len() > 0)
-        .collect();
-    let paths: BTreeSet<_> = cachers
-        .iter()
-        .flat_map(|(_, it)| it.cache().map(|(path, _)| path))
-        .collect();
-    let names: Vec<_> = cachers.iter().map(|(id, _)| *id).collect();
-    let cached = match paths.first() {
-        None => return words![cell],
-        Some(path) if paths.len() == 1 => path.to_string(),
-        Some(_) => format!("{} files", paths.len()),
-    };
     words![
-        cell,
+        format!("The cell has {files} and {sessions}."),
+        caches(world)
+    ]
+}
+
+/// What an entry of a cache is about.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Entry {
+    Absence,
+    File,
+    Directory,
+}
+
+/// A sentence about all caches. It names one entry, or two of different kinds, and counts more.
+fn caches(world: &World) -> Vec<Part> {
+    let mut entries: BTreeMap<(Entry, &Path), Vec<ClientId>> = BTreeMap::new();
+    for (id, client) in live_clients(world) {
+        for (path, cached) in client.cache() {
+            let kind = match &cached.node {
+                None => Entry::Absence,
+                Some(node) if node.stat.is_directory => Entry::Directory,
+                Some(_) => Entry::File,
+            };
+            entries.entry((kind, path)).or_default().push(id);
+        }
+    }
+    let cache = |names: &[ClientId]| words![names, verb(names.len(), " caches ", " cache ")];
+    let named = |((kind, path), names): (&(Entry, &Path), &Vec<ClientId>)| {
+        let entry = match kind {
+            Entry::Absence => format!("that {path} is missing"),
+            Entry::File => path.to_string(),
+            Entry::Directory => format!("the directory {path}"),
+        };
+        words![cache(names), entry]
+    };
+    match entries.iter().take(3).collect::<Vec<_>>()[..] {
+        [] => return Vec::new(),
+        [only] => return words![" ", named(only), "."],
+        [first, second] if first.0.0 != second.0.0 => {
+            return words![" ", named(first), ", and ", named(second), "."];
+        }
+        _ => {}
+    }
+    let kinds = [
+        (Entry::File, "", "file", "files"),
+        (Entry::Directory, "", "directory", "directories"),
+        (Entry::Absence, "the absence of ", "file", "files"),
+    ];
+    let counts = kinds.into_iter().filter_map(|(kind, start, one, many)| {
+        let number = entries.keys().filter(|(of, _)| *of == kind).count();
+        (number > 0).then(|| words![start, count(number, one, many)])
+    });
+    let names: BTreeSet<_> = entries.values().flatten().copied().collect();
+    words![
         " ",
-        &names[..],
-        verb(names.len(), " caches ", " cache "),
-        cached,
+        cache(&Vec::from_iter(names)),
+        join(counts.collect()),
         "."
     ]
 }

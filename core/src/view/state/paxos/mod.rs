@@ -1,5 +1,7 @@
 //! The state line of Multi-Paxos: who is master, which slot is open, and which log has a hole.
 
+mod lease;
+
 use super::ground::{Ground, Obstacle, hindrances};
 use crate::ids::ServerId;
 use crate::paxos::{AnyReplica, Role, Slot, slots};
@@ -24,8 +26,13 @@ pub(super) fn tell(world: &World, own: Vec<Sentence>) -> Vec<Sentence> {
         .collect();
     masters.sort_by_key(|it| it.promised());
     let mut said = Vec::new();
-    match masters.pop().filter(|it| is_heeded(ground, *it)) {
-        Some(master) => {
+    let master = masters.pop().filter(|it| is_heeded(ground, *it));
+    let has_lease = master.is_some_and(|master| lease_left(ground, master).is_some());
+    match (master, lease::nobody_in_time(ground, &replicas)) {
+        (_, Some(reason)) if !has_lease => {
+            said.push((Urgency::Stuck, words!["No master can answer: ", reason]));
+        }
+        (Some(master), _) => {
             said.push(office(ground, master));
             said.extend(open_slot(master));
             said.extend(replicas.iter().filter_map(|it| hole(*it, master)).take(1));
@@ -49,8 +56,9 @@ pub(super) fn tell(world: &World, own: Vec<Sentence>) -> Vec<Sentence> {
                 )
             }));
         }
-        None => said.push(election(ground, &replicas)),
+        (None, _) => said.push(election(ground, &replicas)),
     }
+    said.extend(lease::wrong_clock(world).map(|parts| (Urgency::Notable, parts)));
     for replica in replicas.iter().filter(|it| !it.votes()) {
         let parts = words![
             replica.id(),
@@ -159,9 +167,14 @@ fn office(ground: Ground<'_>, master: &dyn AnyReplica) -> Said {
             (Urgency::Deciding, parts)
         }
         (Some(_), None) => {
+            let reason = lease::too_slow(ground, master).map_or_else(
+                || words![" until a majority renews the lease in time."],
+                |reason| words![": ", reason],
+            );
             let parts = words![
                 id,
-                " is master but has no lease. It answers no read until a majority renews the lease in time."
+                " is master but has no lease. It answers nothing",
+                reason
             ];
             (Urgency::Deciding, parts)
         }
@@ -309,7 +322,9 @@ fn election(ground: Ground<'_>, replicas: &[&dyn AnyReplica]) -> Said {
     }
     let reason = match eligible().min_by_key(|it| hindered(ground, *it).len()) {
         Some(nearest) => absent(ground, nearest),
-        None => words!["no running server may vote"],
+        None => {
+            uninformed(ground, replicas).unwrap_or_else(|| words!["no running server may vote"])
+        }
     };
     (
         Urgency::Stuck,
@@ -319,4 +334,26 @@ fn election(ground: Ground<'_>, replicas: &[&dyn AnyReplica]) -> Said {
             "."
         ],
     )
+}
+
+/// The running servers that a chosen change has made voters, but that have not learned of it, as a clause.
+fn uninformed(ground: Ground<'_>, replicas: &[&dyn AnyReplica]) -> Option<Vec<Part>> {
+    let members = ground.protocol().paxos()?.chosen_members(ground.world);
+    let unaware = replicas
+        .iter()
+        .filter(|replica| !replica.members().is_voter(replica.id()));
+    let mut servers: Vec<_> = unaware.map(|replica| replica.id()).collect();
+    servers.retain(|server| members.is_voter(*server));
+    let lack = verb(
+        servers.len(),
+        " lacks the chosen slots that make it a voter",
+        " lack the chosen slots that make them voters",
+    );
+    (!servers.is_empty()).then(|| {
+        words![
+            &servers[..],
+            lack,
+            ", and no earlier voter can pass them on"
+        ]
+    })
 }
