@@ -28,11 +28,11 @@ pub(super) fn check(world: &World) -> Vec<String> {
     let clients: Vec<_> = live_clients(world).collect();
     lines.extend(clients.iter().map(|(id, _)| format!("resume {id}")));
     // By then, every lease from the time of the faults has been renewed or has ended.
-    let settled = timing.lease_for(usize::MAX >> 1) + timing.lease;
+    let settled = timing.max_lease + timing.lease;
     lines.extend(["until serving".to_owned(), format!("wait {settled}")]);
     let survivors = clients
         .iter()
-        .filter(|(_, client)| must_survive(world, client));
+        .filter(|(_, client)| must_survive(world, client, timing));
     lines.extend(survivors.map(|(id, _)| format!("expect not client {id} expired")));
     for (id, _) in &clients {
         lines.extend(served(*id));
@@ -45,10 +45,18 @@ pub(super) fn check(world: &World) -> Vec<String> {
     lines
 }
 
-/// Whether the faults have left a client its session: the client and the master both count on it.
-fn must_survive(world: &World, client: &Client) -> bool {
-    let kept = leased_master(world).and_then(|(_, _, master)| master.session(client.session()?));
-    kept.is_some() && client.phase() == Phase::Safe && client.lease_end() > world.now()
+/// Whether the faults have left a client its session. They may have kept it from the master until its lease there, or
+/// its grace period, is over or too short for a search. Then a real session ends, too (§2.8), as in
+/// `tests/cases/chubby-client-cut-off-for-a-lease.scope`.
+fn must_survive(world: &World, client: &Client, timing: Timing) -> bool {
+    let end_at_master = leased_master(world).and_then(|(id, _, master)| {
+        let end = master.session(client.session()?)?.lease_end;
+        Some(world.node(id)?.clock().true_time(end))
+    });
+    end_at_master.is_some_and(|end| match client.phase() {
+        Phase::Jeopardy { until } => world.now() + timing.lease.fraction(1, 2) < end.min(until),
+        _ => world.now() < client.lease_end(),
+    })
 }
 
 /// An old client must get an answer, in a new session if the faults have ended its last.

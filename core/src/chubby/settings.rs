@@ -72,7 +72,7 @@ pub(super) const ALL: &[&SettingSpec] = &[
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub(crate) struct Timing {
     pub(crate) lease: Duration,
-    max_lease: Duration,
+    pub(super) max_lease: Duration,
     busy_sessions: u64,
     pub(crate) grace: Duration,
     pub(super) max_lock_delay: Duration,

@@ -8,7 +8,6 @@ use super::{
     Ballot, Entry, Fact, Header, Message, Payload, Refusal, Replica, Report, Slot, Slots, StepDown,
     Value, Write,
 };
-use crate::time::Time;
 
 impl<P: Payload> Replica<P> {
     /// Phase 1b. A repeated `Prepare` is answered again, because the first answer may have been lost.
@@ -20,8 +19,12 @@ impl<P: Payload> Replica<P> {
         if self.refuses(ballot, turn) {
             return;
         }
-        let report = self.report(first, self.log.last());
         let is_deaf = self.seems_deaf(ballot, turn.now);
+        if is_deaf && self.promised.by != ballot.by && self.may_campaign() {
+            // A promise would only overtake the ballot of a candidate that can win.
+            return;
+        }
+        let report = self.report(first, self.log.last());
         if ballot > self.promised {
             self.step_down(StepDown::HigherBallot(ballot), turn);
             self.promise(ballot, turn);
@@ -36,20 +39,6 @@ impl<P: Payload> Replica<P> {
             self.reset_election_timer(turn);
         }
         self.send_promise(ballot, report, turn);
-    }
-
-    /// Whether a candidate has been asking for promises that it already has for longer than a lease and an election
-    /// timeout. Waiting for such a candidate would keep the replicas that do hear each other from electing a master.
-    fn seems_deaf(&mut self, ballot: Ballot, now: Time) -> bool {
-        let patience = self.settings.lease.max(self.settings.election_timeout.1);
-        match self.unheard_by.0 {
-            Some((candidate, since)) if candidate == ballot.by => {
-                return now.since(since) > patience;
-            }
-            _ if ballot == self.promised => self.unheard_by.0 = Some((ballot.by, now)),
-            _ => {}
-        }
-        false
     }
 
     pub(super) fn send_promise(
@@ -128,7 +117,8 @@ impl<P: Payload> Replica<P> {
         let known = self.announced.filter(|(it, _)| *it == ballot);
         self.announced = Some((ballot, known.map_or(chosen, |(_, it)| it.max(chosen))));
         self.granted = Some((ballot.by, turn.now + self.settings.lease));
-        (self.contests, self.unheard_by.0) = (0, None);
+        self.contests = 0;
+        self.acquit_for_master(ballot.by);
         self.reset_election_timer(turn);
         true
     }

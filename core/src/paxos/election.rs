@@ -163,12 +163,13 @@ impl<P: Payload> Replica<P> {
         if !self.is_covered(self.state.executed.next()) {
             return;
         }
+        self.acquit_for_master(self.id);
         let (ballot, has_lease) = (self.promised, self.has_lease(turn.now));
         let Some(proposer) = &mut self.proposer else {
             return;
         };
         (proposer.is_prepared, proposer.since) = (true, turn.now);
-        (self.contests, self.unheard_by.0) = (0, None);
+        self.contests = 0;
         if proposer.office == Office::Candidate {
             proposer.office = Office::Elected;
             let by = proposer.promises.keys().copied().collect();

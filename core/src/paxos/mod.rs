@@ -12,6 +12,7 @@
 //! | `log`, `state`, `durable` | values, what follows from them, and the disk |
 //! | `acceptor` | promises, acceptances, and the leases that it grants |
 //! | `election` | phase 1, boosts, and the end of a reign |
+//! | `deaf` | candidates that hear no promise in time |
 //! | `master` | phase 2, and the lease that it holds |
 //! | `learner` | execution, catching up, and snapshots |
 //! | `chosen` | what an onlooker knows to be chosen |
@@ -28,6 +29,7 @@ use crate::time::{Duration, Time};
 mod acceptor;
 mod ballot;
 mod chosen;
+mod deaf;
 mod durable;
 mod election;
 mod erased;
@@ -62,6 +64,7 @@ pub use rules::Rules;
 pub use settings::Settings;
 pub use state::Snapshot;
 
+use deaf::Suspect;
 use io::Turn;
 use proposer::Proposer;
 use state::State;
@@ -94,8 +97,7 @@ pub struct Replica<P: Payload> {
     retired: bool,
     /// How many ballots it has seen overtaken since it last knew a master. It backs off by that.
     contests: u64,
-    /// The last candidate that has repeated a `Prepare` since the replica knew a master, and when it first did.
-    unheard_by: HashedIfSet<Option<(ServerId, Time)>>,
+    suspect: HashedIfSet<Option<Suspect>>,
     election_deadline: Option<Time>,
     election_timeout: Duration,
     written: Token,
@@ -136,7 +138,7 @@ impl<P: Payload> Replica<P> {
             proposer: None,
             retired: false,
             contests: 0,
-            unheard_by: HashedIfSet(None),
+            suspect: HashedIfSet(None),
             election_deadline: None,
             election_timeout: Duration::ZERO,
             written: Token::default(),
@@ -209,6 +211,7 @@ impl<P: Payload> Replica<P> {
     }
 
     fn receive(&mut self, from: ServerId, message: Message<P>, turn: &mut Turn<'_, P>) {
+        self.acquit_if_answered(from, &message);
         match message {
             Message::Prepare { ballot, first } => self.handle_prepare(ballot, first, turn),
             Message::Promise {

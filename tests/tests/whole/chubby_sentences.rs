@@ -147,7 +147,8 @@ fn new_members_that_lack_the_chosen_slots_are_named() {
     assert!(state(&player).contains("The cell has 1 file"));
 }
 
-/// Adds K to a random run. K acquires /0 once, and nobody else touches that file. Returns whether K keeps the lock.
+/// Adds K to a random run. K acquires /0 once, and nobody else touches that file. No fault is aimed at K, and its grace
+/// period outlasts them all, so it must keep the lock. Returns whether it got the lock during the faults.
 fn watch_a_storm(seed: u64) -> bool {
     let length = Duration::from_secs(4);
     let text = format!(
@@ -166,7 +167,7 @@ fn watch_a_storm(seed: u64) -> bool {
         .peekable();
     let mut player = Player::open(&script.to_string()).unwrap();
     go_on(&mut player, "client K acquire /0");
-    let (mut is_granted, mut denial) = (false, None);
+    let mut is_granted = false;
     while player.now() < Time::ZERO + length {
         while let Some((_, command)) = commands.next_if(|(at, _)| *at <= player.now()) {
             // The cell refuses some commands of a storm, such as the crash of a leader that it does not have.
@@ -179,27 +180,27 @@ fn watch_a_storm(seed: u64) -> bool {
         }
         if is_granted {
             let state = state(&player);
-            assert!(
-                !state.contains("has no files"),
-                "seed {seed} at {}: {state}",
-                player.now()
-            );
-            if state.contains("K has lost it") || state.contains("lock /0 is free") {
-                denial.get_or_insert((player.now(), state));
+            for denial in ["has no files", "K has lost it", "lock /0 is free"] {
+                assert!(
+                    !state.contains(denial),
+                    "seed {seed} at {}: {state}",
+                    player.now()
+                );
             }
         }
     }
-    go_on(
-        &mut player,
-        "heal all; network normal; restart all; wait 4s",
-    );
-    let keeps = is_granted && player.run("expect client K holds /0").is_ok();
-    assert!(!keeps || denial.is_none(), "seed {seed}: {denial:?}");
-    keeps
+    let disks = (1..=player.world().servers()).map(|number| format!("disk S{number} ok"));
+    for line in disks.chain(["heal all", "network normal", "restart all"].map(String::from)) {
+        let _ = player.run(&line);
+    }
+    go_on(&mut player, "wait 4s");
+    let keeps = player.run("expect client K holds /0 and locked /0 by K");
+    assert!(keeps.is_ok(), "seed {seed}");
+    is_granted
 }
 
 #[test]
 fn in_random_runs_the_state_line_denies_no_lock_and_no_file_that_a_client_has() {
-    let kept = (0..40).filter(|seed| watch_a_storm(*seed)).count();
-    assert!(kept >= 20, "{kept}");
+    let watched = (0..60).filter(|seed| watch_a_storm(*seed)).count();
+    assert!(watched >= 50, "{watched}");
 }

@@ -315,10 +315,6 @@ fn caches(world: &World) -> Vec<Part> {
         (number > 0).then(|| words![start, count(number, one, many)])
     });
     let names: BTreeSet<_> = entries.values().flatten().copied().collect();
-    words![
-        " ",
-        cache(&Vec::from_iter(names)),
-        join(counts.collect()),
-        "."
-    ]
+    let names: Vec<_> = names.into_iter().collect();
+    words![" ", cache(&names), join(counts.collect()), "."]
 }

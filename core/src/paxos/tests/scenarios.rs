@@ -384,7 +384,12 @@ fn candidates_back_off_until_a_round_trip_fits_into_their_timeout() {
             election_timeout,
             ..Settings::default()
         };
-        let mut it = Cluster::new(5, 0, settings, Rules::default(), seed);
+        // A master that needs its lease would step down on these links.
+        let rules = Rules {
+            read_within_lease: false,
+            ..Rules::default()
+        };
+        let mut it = Cluster::new(5, 0, settings, rules, seed);
         it.latency = 100;
         it.wait(5_000);
         let master = it.master().unwrap_or_else(|| panic!("seed {seed}"));
