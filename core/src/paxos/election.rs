@@ -165,9 +165,11 @@ impl<P: Payload> Replica<P> {
         }
         self.acquit_for_master(self.id);
         let (ballot, has_lease) = (self.promised, self.has_lease(turn.now));
+        let limit = self.settings.round_trip_limit(self.rules);
         let Some(proposer) = &mut self.proposer else {
             return;
         };
+        let is_late = limit.is_some_and(|limit| proposer.since + limit < turn.now);
         (proposer.is_prepared, proposer.since) = (true, turn.now);
         self.contests = 0;
         if proposer.office == Office::Candidate {
@@ -181,6 +183,8 @@ impl<P: Payload> Replica<P> {
         } else if has_lease {
             self.send_heartbeats(turn);
         } else {
+            // A boost hides late grants, but its promises come just as late.
+            proposer.late_since.0 = proposer.late_since.0.or(is_late.then_some(turn.now));
             // Another master may have reigned during the boost.
             self.end_reign();
         }
