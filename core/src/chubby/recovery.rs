@@ -40,6 +40,7 @@ pub(super) fn check(world: &World) -> Vec<String> {
     lines.extend(clients.iter().map(|(id, _)| format!("client {id} kill")));
     lines.extend(NEW_CLIENTS.map(str::to_owned));
     if world.servers() >= 3 {
+        lines.extend(all_vote(world));
         lines.extend(silent_server(world, timing));
     }
     lines
@@ -65,6 +66,23 @@ fn served(id: ClientId) -> [String; 3] {
         format!("until client {id} connected and not client {id} jeopardy or client {id} closed"),
         format!("client {id} read /probe"),
         format!("until client {id} caches /probe or client {id} closed"),
+    ]
+}
+
+/// A change of members that was still under way when the faults ended may have left too few voters to spare one.
+fn all_vote(world: &World) -> [String; 3] {
+    let names: Vec<_> = world
+        .nodes()
+        .iter()
+        .map(|node| node.id().to_string())
+        .collect();
+    [
+        "until serving".into(),
+        format!("reconfigure {}", names.join(" ")),
+        format!(
+            "until {} voter and serving and caught up",
+            names.join(" voter and ")
+        ),
     ]
 }
 
