@@ -234,14 +234,13 @@ impl<P: Payload> Replica<P> {
         let (since, is_prepared) = (proposer.since, proposer.is_prepared);
         let heard = self.lease_end().map_or(since, |end| end.max(since));
         let is_alone = turn.now.since(heard) > self.settings.election_timeout.1 * 2;
-        if is_alone && proposer.office != Office::Candidate {
-            return self.step_down(StepDown::NoMajority, turn);
-        }
         // The heartbeats of a master on slow links still arrive, so no replica would replace it.
-        let late_since = proposer.late_since.0;
-        if late_since.is_some_and(|since| turn.now.since(since) > self.settings.election_timeout.1)
-        {
-            self.let_others_go_first();
+        let late_for = proposer.late_since.0.map(|since| turn.now.since(since));
+        let is_too_slow = late_for > Some(self.settings.election_timeout.1);
+        if (is_alone || is_too_slow) && proposer.office != Office::Candidate {
+            if late_for.is_some() {
+                self.let_others_go_first();
+            }
             return self.step_down(StepDown::NoMajority, turn);
         }
         let every = self.settings.boost_every;
