@@ -28,16 +28,14 @@ pub(super) fn demand(trial: &mut Trial, lines: &[String]) -> Result<(), Failed> 
             Step::Command { command, .. } => {
                 trial.command(&command);
             }
-            Step::Wait(duration) => trial.pass(duration),
+            Step::Wait(duration) => pass_on_record(trial, duration),
             Step::Until { condition, within } => {
                 let timeout = within.unwrap_or(RECOVERY_TIMEOUT);
                 wait_until(trial, &condition.to_string(), timeout)?;
             }
             Step::Expect(condition) => {
-                trial.pass(Duration::ZERO);
+                pass_on_record(trial, Duration::ZERO);
                 if !holds(&condition, &trial.world) {
-                    // A recording has times only on its commands. This one changes nothing, and dates the expectation.
-                    trial.order("drop none");
                     return Err(Failed {
                         what: format!("faults have ended, and \"{condition}\" does not hold"),
                         demand: Box::new(Step::Expect(condition)),
@@ -48,4 +46,13 @@ pub(super) fn demand(trial: &mut Trial, lines: &[String]) -> Result<(), Failed> 
         }
     }
     Ok(())
+}
+
+/// Lets time pass, and makes the recording pass it, too. A recording has times only on its commands, so without one that
+/// changes nothing, the script of a finding would make its demand too early.
+fn pass_on_record(trial: &mut Trial, duration: Duration) {
+    trial.pass(duration);
+    if trial.is_safe() {
+        trial.order("drop none");
+    }
 }

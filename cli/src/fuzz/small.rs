@@ -145,7 +145,7 @@ mod tests {
         ("uncachable_during_write", 0),
         ("invalidate_absence", 0),
         ("jeopardy_empties_cache", 19),
-        ("lease_counts_from_request", 327),
+        ("lease_counts_from_request", 4),
         ("reject_old_epochs", 7),
         ("failover_extends_leases", 10),
         ("failover_empties_caches", 10),
