@@ -39,7 +39,7 @@ impl<'a, P: Payload> Chosen<'a, P> {
         while let Some(value) = next_value(&state, disks) {
             match value {
                 Value::Command { epoch, command } if *epoch == state.epoch => {
-                    commands.push(command)
+                    commands.push(command);
                 }
                 _ => {}
             }
