@@ -73,7 +73,7 @@ pub(crate) fn under(protocol: Protocol, content: Html) -> Html {
 fn is_meant(protocol: Protocol, meaning: &str) -> bool {
     let is_among = |words: &[&str]| words.iter().any(|word| meaning_of(word) == Some(meaning));
     if is_among(&["proposal"]) {
-        protocol == Protocol::Zab
+        protocol.has(Ability::Epochs)
     } else if is_among(&["container", "ephemeral", "sequential", "sync", "version"]) {
         protocol.has(Ability::Znodes)
     } else if is_among(&[
