@@ -64,7 +64,7 @@ errors! {
     Learner, "LEARNER", "Unavailable", "etcdserver: rpc not supported for learner",
         "a learner serves only serializable reads and its status";
     Unhealthy, "UNHEALTHY", "Unavailable", "etcdserver: unhealthy cluster",
-        "the leader reaches too few voters to risk this change";
+        "too few voters would be left within the leader's reach to risk this change";
     MemberExists, "MEMBER_EXISTS", "FailedPrecondition", "etcdserver: member ID already exist",
         "that server is a member already";
     MemberNotFound, "MEMBER_NOT_FOUND", "NotFound", "etcdserver: member not found",

@@ -91,6 +91,7 @@ pub(crate) const SPEC: Spec = Spec {
     ],
     usual_servers: 3,
     rules: Rules::list(),
+    timers: 2,
     client_timers: 1,
     ..Spec::SERVICE_ON_RAFT
 };

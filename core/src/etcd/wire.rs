@@ -45,9 +45,12 @@ message_kinds! {
         /// The leader refuses a change of the members that another server has forwarded.
         Refusal = answers("Refusal", Family::Forward, Purpose::Forwarding),
             "F tells T that it refuses to change the members." as "refusal";
-        /// A member answers a removed server that still campaigns.
+        /// A member answers a removed server that still campaigns or dials.
         Removed = answers("Removed", Family::Forward, Purpose::Forwarding),
             "F tells T that T was removed from the cluster." as "removed";
+        /// A learner that hears no leader tries to reach the voters.
+        Redial = asks("Redial", "d", Family::Forward, Purpose::Forwarding),
+            "F has heard no leader for long, and asks T whether it is still a member." as "still a member?";
     }
 }
 
@@ -75,6 +78,7 @@ pub(crate) enum Peer {
     Removed {
         applied: Index,
     },
+    Redial,
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -112,6 +116,7 @@ impl Message for Peer {
             Self::LeaseAnswer { .. } => MessageKind::LeaseAnswer.into(),
             Self::Refusal { .. } => MessageKind::Refusal.into(),
             Self::Removed { .. } => MessageKind::Removed.into(),
+            Self::Redial => MessageKind::Redial.into(),
         }
     }
 
@@ -138,6 +143,7 @@ impl Message for Peer {
             }
             Self::Refusal { error, .. } => vec![("error", error.to_string())],
             Self::Removed { applied } => vec![("applied", applied.to_string())],
+            Self::Redial => Vec::new(),
         }
     }
 
@@ -162,7 +168,10 @@ impl Message for Peer {
             Self::Raft(message) => message.summary(),
             Self::Propose { command, .. } => Some(format!("with `{command}`")),
             Self::LeaseQuery { request, .. } => Some(format!("with `{}`", brief(request))),
-            Self::LeaseAnswer { .. } | Self::Refusal { .. } | Self::Removed { .. } => None,
+            Self::LeaseAnswer { .. }
+            | Self::Refusal { .. }
+            | Self::Removed { .. }
+            | Self::Redial => None,
         }
     }
 
@@ -172,7 +181,7 @@ impl Message for Peer {
             Self::Propose { command, .. } => command.size() as u64,
             Self::LeaseQuery { request, .. } => request.size(),
             Self::LeaseAnswer { reply, .. } => reply.size(),
-            Self::Refusal { .. } | Self::Removed { .. } => 0,
+            Self::Refusal { .. } | Self::Removed { .. } | Self::Redial => 0,
         }
     }
 }

@@ -75,10 +75,11 @@ fn the_history_allows_only_a_serializable_read_to_be_stale() {
     let page = laboratory("History");
     for line in [
         "client A open leader",
+        "client B open S1",
+        "until client A idle and client B idle",
+        "partition S1 | S2 S3 S4 S5",
         "client A put color red",
-        "until client A idle and caught up",
-        "add S4",
-        "client B open S4",
+        "until client A idle",
         "client B get color --consistency s",
         "until client B idle",
     ] {

@@ -112,6 +112,10 @@ fn the_state_line_names_the_cause_of_each_trouble() {
             "A is cut off and cannot renew lease 1. Unless it is renewed, it expires in",
         ),
         (
+            format!("{locked}; link A latency 600ms"),
+            "A's link is too slow for a lease of 1s: a renewal takes 1.2s or more.",
+        ),
+        (
             format!("{locked}; client B lock db; wait 500ms"),
             "the oldest is db/users/1, which belongs to the lock db/users.",
         ),

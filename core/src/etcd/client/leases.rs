@@ -34,6 +34,11 @@ impl Client {
         self.leases.keys().copied()
     }
 
+    /// The shortest time to live among those leases.
+    pub(crate) fn shortest_ttl(&self) -> Option<Duration> {
+        self.leases.values().map(|kept| kept.ttl).min()
+    }
+
     pub(super) fn keep_alive(&mut self, lease: LeaseId, ttl: i64, now: Time) {
         let ttl = seconds(ttl);
         let kept = KeptLease {

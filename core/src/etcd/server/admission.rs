@@ -7,7 +7,13 @@ use crate::etcd::api::Request;
 use crate::etcd::fact::{Fact, ServerFact};
 use crate::etcd::wire::{Peer, ToClient, ToServer};
 use crate::ids::{ConnectionId, ServerId};
+use crate::machine::Timer;
 use crate::raft::{Index, Message};
+
+/// Rings at a learner that has heard no leader for [`REDIAL_AFTER`] election timeouts. Views draw the timer before it.
+pub(super) const REDIAL: Timer = Timer::System(1);
+/// Longer than an election takes, so that a change of leader causes no redial.
+const REDIAL_AFTER: u64 = 10;
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub(super) struct Admission {
@@ -17,6 +23,8 @@ pub(super) struct Admission {
     removed_at: Option<Index>,
     /// Whether the server was a member after its last step.
     was_member: bool,
+    /// Whether the timer [`REDIAL`] is set.
+    will_redial: bool,
 }
 
 /// A server that has started late, and whose store may still lack what clients have seen.
@@ -118,15 +126,42 @@ impl Server {
             (Message::AppendEntries { commit, .. }, Some(start)) => {
                 start.committed = start.committed.max(*commit);
             }
-            (Message::PreVote { .. } | Message::RequestVote { .. }, None)
-                if !self.replica.configuration().contains(from)
-                    && !self.replica.configuration_at(self.applied).contains(from) =>
-            {
-                let applied = self.applied;
-                cx.send(from, Peer::Removed { applied });
+            (Message::PreVote { .. } | Message::RequestVote { .. }, _) => {
+                self.tell_if_removed(from, cx);
             }
             _ => {}
         }
+    }
+
+    pub(super) fn tell_if_removed(&self, peer: ServerId, cx: &mut Context<'_>) {
+        let (replica, applied) = (&self.replica, self.applied);
+        let is_member = replica.configuration().contains(peer)
+            || replica.configuration_at(applied).contains(peer);
+        if !is_member && !self.is_starting() {
+            cx.send(peer, Peer::Removed { applied });
+        }
+    }
+
+    /// Sets the timer [`REDIAL`] anew at a learner, and cancels it at a server that no longer is one.
+    pub(super) fn postpone_redial(&mut self, cx: &mut Context<'_>) {
+        let is_learner = self.is_learner() && !self.is_outside();
+        let was_set = std::mem::replace(&mut self.admission.will_redial, is_learner);
+        if is_learner {
+            cx.set_timer(REDIAL, cx.now + self.timing.election * REDIAL_AFTER);
+        } else if was_set {
+            cx.cancel_timer(REDIAL);
+        }
+    }
+
+    /// A learner never campaigns, so it must ask to hear of a removal that it has missed. etcd's peers tell it when its
+    /// transport dials them again.
+    pub(super) fn redial(&mut self, cx: &mut Context<'_>) {
+        if !self.is_outside() {
+            for voter in self.replica.configuration().voters() {
+                cx.send(*voter, Peer::Redial);
+            }
+        }
+        self.postpone_redial(cx);
     }
 
     /// The peer may be behind, and then it knows nothing of the entry that has added this server.

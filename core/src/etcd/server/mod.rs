@@ -120,6 +120,7 @@ impl host::Server<Etcd> for Server {
                 Peer::Raft(message) => {
                     self.overhear(from, &message, cx);
                     self.step_replica(raft::Input::Message { from, message }, cx);
+                    self.postpone_redial(cx);
                 }
                 Peer::Propose { term, command } if term == self.replica.term() => {
                     self.propose(from, command, cx);
@@ -129,6 +130,7 @@ impl host::Server<Etcd> for Server {
                 Peer::LeaseAnswer { call, reply } => self.on_lease_answer(call, *reply, cx),
                 Peer::Refusal { call, error } => self.answer(call, Err(error), cx),
                 Peer::Removed { applied } => self.on_removed(applied),
+                Peer::Redial => self.tell_if_removed(from, cx),
             },
             ServerInput::Request {
                 connection,
@@ -138,6 +140,7 @@ impl host::Server<Etcd> for Server {
             ServerInput::Timer(Timer::Raft(timer)) => {
                 self.step_replica(raft::Input::Timer(timer), cx);
             }
+            ServerInput::Timer(admission::REDIAL) => self.redial(cx),
             // A drifting clock may read a microsecond less than the time that was asked for.
             ServerInput::Timer(_) => cx.now = self.alarm.take().map_or(cx.now, |at| at.max(cx.now)),
             ServerInput::Stored(token) => {

@@ -33,6 +33,23 @@ pub(super) fn tell(world: &World, store: &Store) -> Vec<Said> {
         .collect()
 }
 
+/// The clients whose link is too slow to renew a lease before they give it up.
+pub(super) fn slow_clients(world: &World) -> Vec<Said> {
+    let slow = live_clients(world).filter_map(|(id, client)| {
+        let server = world.client_outline(id)?.server?;
+        let round_trip = world.network().latency_between(id.into(), server.into()).0 * 2;
+        // The client renews after a third of the time to live, so the answer has the other two thirds.
+        let ttl = client
+            .shortest_ttl()
+            .filter(|ttl| round_trip >= ttl.fraction(2, 3))?;
+        let limit = format!(
+            "'s link is too slow for a lease of {ttl}: a renewal takes {round_trip} or more."
+        );
+        Some((Urgency::Notable, words![id, limit]))
+    });
+    slow.collect()
+}
+
 /// Whether cuts keep the client's renewals from every running server that can pass them to the leader.
 fn is_cut_off(world: &World, client: ClientId, leader: ServerId) -> bool {
     let is_cut = |from, to| world.network().is_cut(from, to);

@@ -29,6 +29,7 @@ pub(super) fn tell(world: &World) -> Vec<Sentence> {
         let store = newest.store();
         said.extend(locks::tell(world, store));
         said.extend(leases::tell(world, store));
+        said.extend(leases::slow_clients(world));
         for (id, client) in live_clients(world) {
             said.extend(waits(world, id, client));
             said.extend(lags(world, id, client, newest));
