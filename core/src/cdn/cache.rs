@@ -253,6 +253,14 @@ impl Cache {
                 late.push((request, arrived));
             }
         }
+        // This edge has asked the origin, too. That answer has no age, so it may be fresh enough for the later requests.
+        if !late.is_empty() && fetch.from == ORIGIN && age > Duration::ZERO {
+            self.overdue.push(Fetch {
+                due: cx.now + REQUEST_TIMEOUT,
+                waiters: late.clone(),
+                ..fetch
+            });
+        }
         let page = &copy.content.page;
         if let Some(next) = self
             .fetches

@@ -72,7 +72,7 @@ pub(super) fn state_line(world: &World) -> Vec<Sentence> {
         let limit = if from == PARENT {
             format!(" also asks the origin after {PARENT_TIMEOUT}.")
         } else {
-            format!(" waits up to {REQUEST_TIMEOUT}, as long as a client does.")
+            format!(" waits up to {REQUEST_TIMEOUT}, which is also a client's timeout.")
         };
         sentences.push(
             match kit::obstacle(world, id.into(), from, PARENT_TIMEOUT) {
