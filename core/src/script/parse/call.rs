@@ -109,34 +109,14 @@ fn options(
 }
 
 fn argument(c: &mut Cursor<'_>, param: &Param, depth: usize) -> Parsed<Option<Argument>> {
-    match quoted_argument(c, param)? {
-        Some(argument) => Ok(Some(argument)),
-        None => bare_argument(c, param, depth),
-    }
-}
-
-/// A number, duration, server or choice in quotes. A shell removes the quotes, so the real tools accept them.
-fn quoted_argument(c: &mut Cursor<'_>, param: &Param) -> Parsed<Option<Argument>> {
     let takes_word = !matches!(param.kind, Type::Flag | Type::Text | Type::Calls(_));
     // In place of an optional argument, a quoted text may be meant for the next one.
-    if !takes_word || param.position == Position::Optional {
-        return Ok(None);
+    if takes_word && param.position != Position::Optional {
+        c.unquoted(|c| needed(bare_argument(c, param, depth)?))
+            .map(Some)
+    } else {
+        bare_argument(c, param, depth)
     }
-    let names = c.names();
-    c.unlisted(|c| {
-        c.read(Expected::Count(param.name), |kind| {
-            let inner = match kind {
-                Kind::Text(text) => Some(text.as_str()),
-                Kind::Word(word) => word
-                    .strip_prefix('\'')
-                    .and_then(|rest| rest.strip_suffix('\'')),
-                Kind::Symbol(_) => None,
-            };
-            let read =
-                |text| Cursor::read_line(text, 1, names, |c| needed(bare_argument(c, param, 0)?));
-            inner.map(read).transpose().map_err(|error| error.problem)
-        })
-    })
 }
 
 fn bare_argument(c: &mut Cursor<'_>, param: &Param, depth: usize) -> Parsed<Option<Argument>> {

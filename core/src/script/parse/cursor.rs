@@ -272,6 +272,28 @@ impl<'a> Cursor<'a> {
         }
     }
 
+    /// Reads with `parse`, inside the quotes if the next token has some. A shell removes the quotes round a number or a
+    /// name, so the real tools accept them.
+    pub(in crate::script) fn unquoted<T>(
+        &mut self,
+        parse: impl Fn(&mut Cursor<'_>) -> Parsed<T>,
+    ) -> Parsed<T> {
+        let inner = match self.tokens.get(self.at).map(|token| &token.kind) {
+            Some(Kind::Text(text)) => Some(text.as_str()),
+            Some(Kind::Word(word)) => word
+                .strip_prefix('\'')
+                .and_then(|rest| rest.strip_suffix('\'')),
+            _ => None,
+        };
+        let Some(inner) = inner else {
+            return parse(self);
+        };
+        let value = Self::read_line(inner, 1, self.names, parse);
+        let value = value.map_err(|error| Stop::Refused(self.at, error.problem))?;
+        self.advance();
+        Ok(value)
+    }
+
     /// Reads a bare word if `read` makes something of it.
     pub(in crate::script) fn read_word<T>(
         &mut self,

@@ -80,10 +80,15 @@ impl Options {
             self.given.push(option);
             match option {
                 "-v" if c.unlisted(|c| c.word("-1")) => {}
-                "-v" => self.version = Some(c.count("a version", 0, i32::MAX as u64)? as i32),
+                "-v" => {
+                    self.version =
+                        Some(c.unquoted(|c| c.count("a version", 0, i32::MAX as u64))? as i32);
+                }
                 "-t" => {
                     let most = MAX_TIME.as_micros() / 1_000;
-                    self.ttl = Some(c.count("a time to live in milliseconds", 1, most)? as i64);
+                    self.ttl = Some(
+                        c.unquoted(|c| c.count("a time to live in milliseconds", 1, most))? as i64,
+                    );
                 }
                 "-m" => {
                     self.is_persistent =
