@@ -283,6 +283,13 @@ fn lines_that_would_never_run_get_a_warning_at_their_place() {
     page("never-run", "run.scope", "servers 3");
     for (text, warning) in [
         (
+            format!(
+                "{}{ask}run crash S3\n```",
+                figure.replace("client A create /app", "wait 1s\nsay \"Look.\"")
+            ),
+            "warning: `crash S3` cancels `say \"Look.\"`,",
+        ),
+        (
             format!("{figure}{ask}run crash S3\n```"),
             ":14:5: warning: `crash S3` cancels `client A create /app`,",
         ),

@@ -98,7 +98,7 @@ fn command_warnings(document: &Document, runs: &[Option<Runs>]) -> Vec<Mistake> 
         let mut run = runs.start.clone();
         for line in lines {
             let known = run.located_warnings().to_vec();
-            let had_left = !run.skipped_commands().is_empty();
+            let had_left = !run.skipped_steps().is_empty();
             // A line that cannot run is reported where links and questions are judged.
             let _ = run.run(line.text());
             if !had_left {
@@ -129,18 +129,18 @@ fn cancelling_tasks(document: &Document, runs: &[Option<Runs>]) -> Vec<Mistake> 
     warnings.collect()
 }
 
-/// The warning that `act` has cancelled commands of the figure's script, if it has.
+/// The warning that `act` has cancelled lines of the figure's script, if it has.
 fn cancelled(run: &Player, at: usize, act: &str) -> Option<Mistake> {
-    let skipped = run.skipped_commands();
+    let skipped = run.skipped_steps();
     let more = match skipped.len() {
         0 => return None,
         1 => String::new(),
-        2 => " and the command after it".to_owned(),
-        count => format!(" and the {} commands after it", count - 1),
+        2 => " and the line after it".to_owned(),
+        count => format!(" and the {} lines after it", count - 1),
     };
     let what = format!(
         "warning: {act} cancels `{}`{more}, because the figure starts before its script has finished. \
-         Choose a later `start`, or give these commands in `run` lines.",
+         Choose a later `start`, or give the commands in `run` lines.",
         skipped[0]
     );
     Some(Mistake::new(at, what))

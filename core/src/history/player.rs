@@ -507,15 +507,15 @@ impl Player {
         self.branch().program.rest(self.end())
     }
 
-    /// The commands that the opened script had yet to give when the reader left it for this branch.
-    pub fn skipped_commands(&self) -> Vec<Command> {
+    /// The commands, sentences and questions that the opened script had before it when the reader left for this branch.
+    pub fn skipped_steps(&self) -> Vec<Step> {
         let script = &self.branches[0];
-        let rest = script.program.rest(script.frontier.now()).into_iter();
-        let commands = rest.filter_map(|step| match step {
-            Step::Command { command, .. } if self.current != 0 => Some(command),
-            _ => None,
+        let mut rest = script.program.rest(script.frontier.now());
+        rest.retain(|step| {
+            self.current != 0
+                && matches!(step, Step::Command { .. } | Step::Say(_) | Step::Ask { .. })
         });
-        commands.collect()
+        rest
     }
 
     /// What a lesson has said up to now, oldest first.

@@ -27,7 +27,7 @@ impl Model {
 
     /// Says that the reader's act has cancelled the rest of the script. A lesson's own panel says that, too.
     pub(super) fn skipped_script(&self) -> Option<String> {
-        let skipped = self.player.skipped_commands();
+        let skipped = self.player.skipped_steps();
         let first = skipped.first().filter(|_| self.player.lesson().is_none())?;
         Some(format!(
             "You acted before the script had finished, so it stops before “{first}”. Start again to see the rest."
