@@ -89,14 +89,16 @@ export class QuorumScope extends HTMLElement {
     waitForHands(shadow);
     containKeys(shadow);
     aliasEvents(this);
-    // The alias's own listener does not count.
-    this.#isAwaited = false;
     // Some browsers forget where the page was scrolled to.
     this.addEventListener("fullscreenchange", () => document.fullscreenElement || this.scrollIntoView({ block: "nearest" }));
   }
 
   addEventListener(type, ...rest) {
-    this.#isAwaited ||= type === "quorum-ready" || type === "ready";
+    if (type === "quorum-ready" || type === "ready") {
+      this.#isAwaited = true;
+      // A download that begins now keeps the page from choosing the plain module as well. The figure reports a failure.
+      load(true).catch(() => {});
+    }
     super.addEventListener(type, ...rest);
   }
 

@@ -7,7 +7,8 @@
  */
 export function aliasEvents(element) {
   for (const type of ["ready", "change", "violation", "error"]) {
-    element.addEventListener(`quorum-${type}`, (event) => {
+    // The element's own method would take this listener for one of the page, and fetch the full module.
+    EventTarget.prototype.addEventListener.call(element, `quorum-${type}`, (/** @type {Event} */ event) => {
       const detail = /** @type {CustomEvent} */ (event).detail ?? {};
       element.dispatchEvent(new CustomEvent(type, { detail }));
     });

@@ -11,7 +11,8 @@ use serde_json::{Value, json};
 const HOST: &str = "https://course.example/quorumscope";
 
 fn assert_opens(browser: &Browser, link: &str) {
-    browser.see("quorum-scope[data-ready] >>> [data-server]");
+    // Not every system opens on the ring.
+    browser.see("quorum-scope[data-ready] >>> svg");
     assert_state(link, &view(browser));
     assert_eq!(browser.eval("$$('.notice').length"), 0, "{link}");
 }
