@@ -150,7 +150,7 @@ fn of_job(world: &World, survey: &Survey<'_>, id: ClientId, client: &Client, job
             let mut holders = survey.members.iter().filter(|node| node.store.contains_key(&operation.key));
             let found = match holders.next() {
                 _ if !is_missing => Vec::new(),
-                Some(holder) => words![" ", id, " found no value there, but ", holder.server(), " has one now."],
+                Some(holder) => words![" ", id, " found no value there, but ", holder.server(), " has one."],
                 None => words![" ", id, " found no value there."],
             };
             (Urgency::Calm, words![id, "'s lookup of ", key, way, owner, ".", found])

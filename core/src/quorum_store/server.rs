@@ -159,7 +159,7 @@ impl Server {
                 )
             };
             let note = Note::turn(format!(
-                "discards {}, and keeps {}",
+                "discards {} in favour of {}",
                 stamped(new),
                 stamped(kept)
             ));

@@ -79,6 +79,7 @@ fn is_meant(protocol: Protocol, meaning: &str) -> bool {
     } else if is_among(&[
         "acknowledgement",
         "commit",
+        "election",
         "learner",
         "term",
         "vote",
