@@ -77,7 +77,7 @@ fn the_history_allows_only_a_serializable_read_to_be_stale() {
         "client A open leader",
         "client B open S1",
         "until client A idle and client B idle",
-        "partition S1 | S2 S3 S4 S5",
+        "partition S1 | S2 S3",
         "client A put color red",
         "until client A idle",
         "client B get color --consistency s",

@@ -106,6 +106,7 @@ impl host::Server<Etcd> for Server {
             health_check: None,
             alarm: None,
         };
+        server.postpone_redial(cx);
         server.settle(cx);
         server
     }
