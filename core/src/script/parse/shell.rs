@@ -79,10 +79,13 @@ impl Options {
         {
             self.given.push(option);
             match option {
-                "-v" if c.unlisted(|c| c.word("-1")) => {}
                 "-v" => {
-                    self.version =
-                        Some(c.unquoted(|c| c.count("a version", 0, i32::MAX as u64))? as i32);
+                    self.version = c.unquoted(|c| {
+                        if c.unlisted(|c| c.word("-1")) {
+                            return Ok(None);
+                        }
+                        Ok(Some(c.count("a version", 0, i32::MAX as u64)? as i32))
+                    })?;
                 }
                 "-t" => {
                     let most = MAX_TIME.as_micros() / 1_000;
@@ -91,8 +94,8 @@ impl Options {
                     );
                 }
                 "-m" => {
-                    self.is_persistent =
-                        needed(c.one_of(&[("PERSISTENT", true), ("PERSISTENT_RECURSIVE", false)]))?;
+                    let modes = [("PERSISTENT", true), ("PERSISTENT_RECURSIVE", false)];
+                    self.is_persistent = c.unquoted(|c| needed(c.one_of(&modes)))?;
                 }
                 _ => {}
             }
