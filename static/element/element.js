@@ -7,6 +7,7 @@ import { fetchText } from "./decode.js";
 import { aliasEvents } from "./events.js";
 import { here, text } from "./files.js";
 import { containKeys } from "./keys.js";
+import { pageAwaitsReady } from "./listeners.js";
 import { fragmentNeedsFull, load, loaded, scriptNeedsFull, settingsNeedFull } from "./modules.js";
 import { waitForHands } from "./rest.js";
 import { HEADER, SHOWN } from "./settings.js";
@@ -364,7 +365,7 @@ export class QuorumScope extends HTMLElement {
 
   // A listener that came after the choice of the module still gets the full one first.
   async #announce(mounting) {
-    if (this.#isAwaited && !this.#isFull) await this.#upgrade();
+    if (!this.#isFull && (this.#isAwaited || (await pageAwaitsReady())) && this.#mounting === mounting) await this.#upgrade();
     if (this.#mounting === mounting) this.dispatchEvent(new CustomEvent("quorum-ready", { bubbles: true }));
   }
 

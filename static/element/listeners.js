@@ -38,7 +38,8 @@ async function namesEvent(address) {
  */
 export async function pageAwaitsReady() {
   const scripts = [...document.scripts].filter((script) => script.type !== "text/plain");
-  if (scripts.some((script) => EVENT.test(script.text))) return true;
+  const inline = [document.body?.getAttribute("onload") ?? "", ...scripts.map((script) => script.text)];
+  if (inline.some((text) => EVENT.test(text))) return true;
   // Imported modules have no tag of their own.
   const fetched = /** @type {PerformanceResourceTiming[]} */ (performance.getEntriesByType("resource"));
   const imported = fetched.filter((entry) => entry.initiatorType === "script").map((entry) => entry.name);

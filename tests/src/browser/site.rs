@@ -181,7 +181,13 @@ impl Content {
             return None;
         }
         if let Some(html) = self.pages.get(path) {
-            return Some((html.clone().into_bytes(), media_type("html")));
+            // Browsers run a module only if it is served as a script.
+            let kind = if path.rsplit('.').next() == Some("js") {
+                "js"
+            } else {
+                "html"
+            };
+            return Some((html.clone().into_bytes(), media_type(kind)));
         }
         let (folder, below) = self.folders.iter().find_map(|(prefix, folder)| {
             let below = path.strip_prefix(prefix.as_str())?.strip_prefix('/')?;
