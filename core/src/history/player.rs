@@ -513,7 +513,10 @@ impl Player {
         let mut rest = script.program.rest(script.frontier.now());
         rest.retain(|step| {
             self.current != 0
-                && matches!(step, Step::Command { .. } | Step::Say(_) | Step::Ask { .. })
+                && matches!(
+                    step,
+                    Step::Command { .. } | Step::Say(_) | Step::Pause(Some(_)) | Step::Ask { .. }
+                )
         });
         rest
     }
