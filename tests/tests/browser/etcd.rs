@@ -80,6 +80,7 @@ fn the_history_allows_only_a_serializable_read_to_be_stale() {
         "partition S1 | S2 S3",
         "client A put color red",
         "until client A idle",
+        "wait 1ms",
         "client B get color --consistency s",
         "until client B idle",
     ] {
