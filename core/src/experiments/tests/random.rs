@@ -42,14 +42,20 @@ fn header(seed: u64) -> String {
     text
 }
 
-/// Whether chapter 27 admits that a retry storm can last in this cluster. Either it has no remedy
-/// (`scenarios/retry-storm.scope`), or it has no retry budget and its leader is the bottleneck
-/// (`tests/cases/load-*-fails-with-a-backlog-at-the-leader.scope`).
+/// Whether chapter 27 admits that a retry storm can last in this cluster. Each reason has a script in `tests/cases` whose
+/// name begins with `load-`, and a cluster without any remedy has `scenarios/retry-storm.scope`.
 fn may_stay_down(header: &str) -> bool {
-    let has = |line: &&str| header.lines().any(|own| own.ends_with(line));
-    let remedies = ["retry-backoff 2s", "queue-limit 10", "drop-abandoned on"];
-    let slow_leader = ["servers 13", "message-cost 300us", "load-writes 100%"];
-    !has(&"retry-budget 10%") && (!remedies.iter().any(has) || slow_leader.iter().all(has))
+    let has = |setting: &str| header.lines().any(|line| line.ends_with(setting));
+    let is_slow = has("request-cost 8ms");
+    let has_costly_writes = has("message-cost 300us") && !has("load-writes 0%");
+    // One slow server answers 125 requests a second, and the clients retry more often than that.
+    let backoff_suffices = has("retry-backoff 2s") && !(is_slow && has("servers 1"));
+    // A server that shares its processor with replication takes longer than the timeout for ten slow writes.
+    let queue_is_short =
+        has("queue-limit 10") && !(is_slow && has_costly_writes && has("load-writes 100%"));
+    let has_remedy = backoff_suffices || queue_is_short || has("drop-abandoned on");
+    let leader_is_bottleneck = has_costly_writes && has("servers 13");
+    !has("retry-budget 10%") && (!has_remedy || leader_is_bottleneck)
 }
 
 /// A storm, then the end of all faults, then what the `operator` does, then the recovery.
