@@ -102,7 +102,11 @@ fn survive_silence(world: &World) -> Vec<String> {
     let Settings { raft, seed, .. } = world.settings();
     // etcd draws its timers between one and two election timeouts. Closer timers split the vote for seconds.
     let (least, most) = raft.election_timeout;
-    let ttl = if most >= least * 2 { 3 } else { 10 };
+    let (ttl, excuse) = if most >= least * 2 {
+        (3, String::new())
+    } else {
+        (10, format!(" or {}", long_split_vote(world)))
+    };
     // Without pre-votes, a slow server deposes every leader: `etcd-slow-member-without-pre-vote.scope`.
     let fault = match raft.pre_vote {
         PreVote::Off => {
@@ -113,9 +117,22 @@ fn survive_silence(world: &World) -> Vec<String> {
     let script = format!(
         "client X open leader; client X lock x --ttl {ttl}; client Y open S1; client Y lock y --ttl {ttl}; \
          until client X holds x and client Y holds y; {fault}; wait {ttl}s; wait {ttl}s; \
-         expect client X holds x and client Y holds y and keys x/ = 1 and keys y/ = 1"
+         expect client X holds x and client Y holds y and keys x/ = 1 and keys y/ = 1{excuse}"
     );
     script.split("; ").map(str::to_owned).collect()
+}
+
+/// The condition that two servers have gone through 50 more terms, which takes most of a lease of 10 s. No leader can then
+/// have renewed it: `etcd-close-timers-split-the-vote-for-seconds.scope`. One isolated server raises its term by itself.
+fn long_split_vote(world: &World) -> String {
+    let terms = world
+        .nodes()
+        .iter()
+        .filter_map(|node| world.outline(node.id()));
+    let term = terms.map(|outline| outline.term).max().unwrap_or(0) + 50;
+    let pairs = [(1, 2), (1, 3), (2, 3)];
+    let both = pairs.map(|(one, other)| format!("S{one} term {term} and S{other} term {term}"));
+    both.join(" or ")
 }
 
 /// Once the old clients are gone, their locks must pass to a new client, whose watch must see its write.
