@@ -87,7 +87,7 @@ fn all_vote(world: &World) -> [String; 3] {
 }
 
 /// One server falls silent. The holder Z, the waiter X and the reader Y must keep their sessions.
-fn silent_server(world: &World, timing: Timing) -> [String; 9] {
+fn silent_server(world: &World, timing: Timing) -> [String; 10] {
     // The moment within the rhythm of the `KeepAlive`s differs from seed to seed.
     let moment = Duration::from_millis(world.settings().seed % timing.lease.as_millis());
     [
@@ -98,6 +98,8 @@ fn silent_server(world: &World, timing: Timing) -> [String; 9] {
         "client Y write /silence yes".into(),
         format!("wait {}", timing.lease * 2 + timing.grace),
         "expect not client X expired and not client Y expired and not client Z expired".into(),
+        // A fail-over waits for the sessions of the killed clients, whose leases may be long (§2.9).
+        "until not session D and not session E and not session F".into(),
         "until client Z holds /l and locked /l by Z and client X waits /l and file /silence = yes within 1s".into(),
         "expect client Y answered ok".into(),
     ]
