@@ -1,4 +1,4 @@
-//! Who holds each lock or leads each election, and who waits for it.
+//! The clients that hold each lock or lead each election, and the clients that wait for it.
 
 use std::collections::BTreeMap;
 
