@@ -4,7 +4,7 @@
 //! servers neither log nor wait for their disks, and the simulated ones run with `--fast`.
 //! The variable `QUORUMSCOPE` names another binary to measure.
 
-#[path = "../../gateway/tests/programs/wire.rs"]
+#[path = "../gateway/tests/programs/wire.rs"]
 mod wire;
 
 use std::fmt::Write as _;

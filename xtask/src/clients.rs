@@ -40,7 +40,7 @@ fn install_missing(files: &[(&str, &str)]) -> Result<()> {
     apt::install(&packages).with_context(|| format!("install Debian's {}", packages.join(" ")))
 }
 
-/// Runs each script in `gateway/tests/clients` whose name starts with `prefix`, and passes on the lines that it prints.
+/// Runs each script in `cli/gateway/tests/clients` whose name starts with `prefix`, and passes on the lines that it prints.
 pub(crate) fn run_scripts(prefix: &str, mut line: impl FnMut(&str)) -> Result<()> {
     let python = install_python()?.to_string_lossy().into_owned();
     // Naming a test keeps the features of the other steps, so that nothing is compiled again.
@@ -91,5 +91,5 @@ fn install_python() -> Result<PathBuf> {
 }
 
 fn folder() -> PathBuf {
-    root().join("gateway/tests/clients")
+    root().join("cli/gateway/tests/clients")
 }

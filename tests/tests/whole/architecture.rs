@@ -198,7 +198,7 @@ fn shared_lines_naming(name: &str) -> Vec<String> {
     let patterns =
         ["::Raft", "::Zab", "::Of", "::Own", "::*", "::{", " as "].map(|it| format!("{name}{it}"));
     let mut found = Vec::new();
-    for (path, code) in ["core/src", "cli/src", "web/src", "picture/src"]
+    for (path, code) in ["core/src", "cli/src", "web/src", "cli/picture/src"]
         .into_iter()
         .flat_map(code_in)
     {

@@ -6,7 +6,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 SOLUTIONS = Path(__file__).resolve().with_name("solutions")
-EXERCISE = SOLUTIONS.parents[3] / "course/election"
+EXERCISE = SOLUTIONS.parents[4] / "course/election"
 
 # Each script, and what it reports of a program that has only this mistake.
 NEVER_LEADS = 'not znode /work = "idle" did not come about'

@@ -8,15 +8,15 @@ use crate::selector::{Selector, parts};
 
 /// The sheets that say how drawings look.
 const SHEETS: &[&str] = &[
-    include_str!("../../static/css/tokens.css"),
-    include_str!("../../static/css/stage.css"),
-    include_str!("../../static/css/log.css"),
-    include_str!("../../static/css/time.css"),
-    include_str!("../../static/css/coordination.css"),
-    include_str!("../../static/css/pictures.css"),
-    include_str!("../../static/css/experiments.css"),
-    include_str!("../../static/css/revisions.css"),
-    include_str!("../../static/css/scene.css"),
+    include_str!("../../../static/css/tokens.css"),
+    include_str!("../../../static/css/stage.css"),
+    include_str!("../../../static/css/log.css"),
+    include_str!("../../../static/css/time.css"),
+    include_str!("../../../static/css/coordination.css"),
+    include_str!("../../../static/css/pictures.css"),
+    include_str!("../../../static/css/experiments.css"),
+    include_str!("../../../static/css/revisions.css"),
+    include_str!("../../../static/css/scene.css"),
 ];
 
 /// A property and its value.

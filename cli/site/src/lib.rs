@@ -2,13 +2,13 @@
 //! `quorumscope course` builds a lecturer's.
 
 // These three files are compiled a second time here, because their packages take minutes to compile.
-#[path = "../../cli/src/document/chapter.rs"]
+#[path = "../../src/document/chapter.rs"]
 #[expect(unreachable_pub, reason = "it is public in the command-line tool")]
 mod chapter;
-#[path = "../../cli/src/examination/edition.rs"]
+#[path = "../../src/examination/edition.rs"]
 #[expect(unreachable_pub, reason = "it is public in the command-line tool")]
 mod edition;
-#[path = "../../core/src/view/glossary.rs"]
+#[path = "../../../core/src/view/glossary.rs"]
 #[expect(unreachable_pub, reason = "it is public in the core")]
 mod glossary;
 
