@@ -47,7 +47,7 @@ pub(crate) fn run_scripts(prefix: &str, mut line: impl FnMut(&str)) -> Result<()
     let mut cargo = command("cargo", &["build", "--locked", "--quiet"]);
     run(cargo
         .args(EVERYTHING)
-        .args(["--bin", "quorumscope", "--test", "serve"]))?;
+        .args(["--bin", "quorumscope", "--test", "tool"]))?;
     let tool = target().join(format!("debug/quorumscope{EXE_SUFFIX}"));
     let mut result = Ok(());
     for entry in fs::read_dir(folder())? {

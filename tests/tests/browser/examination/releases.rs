@@ -90,7 +90,7 @@ fn the_storage_of_0_1_1_keeps_its_answers_and_its_progress() {
     assert!(progress.contains("1 of 4 questions answered"), "{progress}");
 }
 
-/// `cli/tests/grade.rs` gives the same recordings to the tool.
+/// `cli/tests/tool/grade.rs` gives the same recordings to the tool.
 #[test]
 fn recordings_count_as_they_do_in_the_tool() {
     let site = Site::dist();

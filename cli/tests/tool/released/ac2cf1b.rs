@@ -3,7 +3,7 @@
 use std::fs;
 use std::path::Path;
 
-use crate::{AC2CF1B, assert_extends, json};
+use super::{AC2CF1B, assert_extends, json};
 
 /// The scenarios that meet a corrected fault. In both, a ping overtook a write that was stuck.
 const CORRECTED: [&str; 2] = [

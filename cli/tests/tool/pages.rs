@@ -80,7 +80,7 @@ fn every_page_of_the_documentation_and_the_example_hold() {
 /// The chapter that the page for authors shows, and what the check says of it there.
 #[test]
 fn the_chapter_in_the_page_for_authors_holds() {
-    let guide = include_str!("../../docs/authors.md");
+    let guide = include_str!("../../../docs/authors.md");
     let (_, rest) = guide.split_once("````markdown\n").unwrap();
     let (chapter, rest) = rest.split_once("````\n").unwrap();
     let file = page("authors", "99-far-server.md", chapter);

@@ -6,7 +6,7 @@ use std::process::{Command, Stdio};
 use quorumscope_cli::examination::{Answer, HandIn};
 use quorumscope_core::script::link::encode;
 
-const CLASS: &str = include_str!("../../tests/released/ac2cf1b/examination/class.txt");
+const CLASS: &str = include_str!("../../../tests/released/ac2cf1b/examination/class.txt");
 
 /// The results of the three links of [`CLASS`].
 const ONE: &str = "\"Student One\",4711,10,";
@@ -197,7 +197,7 @@ fn a_class_of_more_than_8_mib_is_graded_to_its_last_row() {
 /// The browser tests give the same recordings to the page.
 #[test]
 fn recordings_count_by_what_the_student_did_in_any_release() {
-    let cases = include_str!("../../tests/files/task-recordings.json");
+    let cases = include_str!("../../../tests/files/task-recordings.json");
     let cases: Vec<(String, usize, String, String)> = serde_json::from_str(cases).unwrap();
     let (mut hand_in, _) = HandIn::find(link(0)).unwrap().unwrap();
     hand_in.behaviour = 999;

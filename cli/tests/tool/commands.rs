@@ -171,7 +171,7 @@ fn a_class_is_graded_and_a_bad_link_is_named_with_its_line() {
     use quorumscope_cli::examination::{Answer, HandIn, Situation, draw, edition};
     use quorumscope_core::history::BEHAVIOUR;
     use quorumscope_core::script::link::encode;
-    let text = include_str!("../../course/examination.md");
+    let text = include_str!("../../../course/examination.md");
     let answers = draw(7).into_iter().enumerate().map(|(place, drawn)| {
         let situation = Situation::new(drawn);
         let right = situation.right().iter().position(|right| *right);

@@ -16,11 +16,14 @@ use quorumscope_core::view::{acts_of, board_of, details_of, state_of, suggestion
 const SYSTEMS: [(System, &str); 4] = [
     (
         System::QuorumStore,
-        include_str!("../../docs/quorum-store.md"),
+        include_str!("../../../docs/quorum-store.md"),
     ),
-    (System::Rpc, include_str!("../../docs/rpc.md")),
-    (System::Cdn, include_str!("../../docs/cdn.md")),
-    (System::MapReduce, include_str!("../../docs/mapreduce.md")),
+    (System::Rpc, include_str!("../../../docs/rpc.md")),
+    (System::Cdn, include_str!("../../../docs/cdn.md")),
+    (
+        System::MapReduce,
+        include_str!("../../../docs/mapreduce.md"),
+    ),
 ];
 
 /// A seed that shows each rule. The rules that only save time or load have measuring tests instead.

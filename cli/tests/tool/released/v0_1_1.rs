@@ -8,7 +8,7 @@ use std::process::{Child, Stdio};
 
 use serde_json::{Value, json};
 
-use crate::{V0_1_1, assert_extends, json};
+use super::{V0_1_1, assert_extends, json};
 
 /// The scenarios that meet a corrected fault.
 const CORRECTED: [&str; 0] = [];
