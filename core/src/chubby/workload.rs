@@ -1,5 +1,7 @@
 //! Random runs. Few files and locks, so that clients get in each other's way.
 
+mod paxos;
+
 use crate::sim::Settings;
 use crate::sim::host::{Dice, RandomRun};
 use crate::time::Duration;
@@ -47,7 +49,7 @@ pub(super) fn operations(dice: &mut Dice) -> Vec<String> {
 }
 
 pub(super) fn random_settings(dice: &mut Dice) -> Vec<String> {
-    let mut settings = crate::search::paxos::random_settings(dice);
+    let mut settings = paxos::random_settings(dice);
     settings.push(format!(
         "session-lease {}",
         dice.one(&["300ms", "600ms", "600ms"])
@@ -70,7 +72,7 @@ pub(super) fn random_settings(dice: &mut Dice) -> Vec<String> {
 
 /// The faults of Paxos, the reader, and clients that sleep or are cut off for about as long as a lease or a grace period.
 pub(super) fn random_run(dice: &mut Dice, settings: &Settings, length: Duration) -> RandomRun {
-    let mut lines = crate::search::paxos::faults(dice, settings, length);
+    let mut lines = paxos::faults(dice, settings, length);
     let (mut at, gap) = (200, dice.one(&[60, 200]));
     while at < length.as_millis() {
         at += 1 + dice.below(gap);

@@ -19,14 +19,12 @@ mod run;
 mod sweep;
 #[cfg(test)]
 mod tests;
-mod view;
 
+pub use crate::view::load::{LoadView, QueueView, RatesView, has_load, load_of};
 pub use measure::{Amount, Measure};
 pub use parse::{Axis, MAX_LINES, MAX_RUNS, MAX_VALUES, SweepError};
 pub use run::{MAX_EVENTS, Outcome, Run, Sample};
 pub use sweep::{MAX_SCRIPT_TIME, Point, Summary, Sweep};
-pub use view::{LoadView, QueueView, RatesView, has_load, load_of};
-pub(crate) use view::{state_line, suggestions};
 
 /// An experiment that comes with the laboratory.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -34,7 +34,10 @@ fn played(script: &str) -> Player {
 }
 
 fn said(world: &World) -> Vec<String> {
-    state_line(world).iter().map(ToString::to_string).collect()
+    crate::view::load::state_line(world)
+        .iter()
+        .map(ToString::to_string)
+        .collect()
 }
 
 #[test]

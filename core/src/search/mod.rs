@@ -10,7 +10,6 @@
 //! | `storm` | a random run as a script: faults, and clients at work |
 //! | `shrink` | a shorter script that violates the same |
 
-pub(crate) mod paxos;
 mod shrink;
 mod storm;
 

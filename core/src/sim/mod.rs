@@ -11,6 +11,7 @@ mod fact;
 mod faults;
 mod file_server;
 pub(crate) mod given;
+pub(crate) mod ground;
 pub(crate) mod host;
 pub(crate) mod load;
 mod membership;

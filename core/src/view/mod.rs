@@ -18,6 +18,7 @@ mod fields;
 mod file_server;
 mod glossary;
 mod lines;
+pub(crate) mod load;
 mod message;
 pub(crate) mod operations;
 mod paxos;
@@ -48,6 +49,7 @@ use crate::time::{Duration, Time};
 
 pub use crate::message_kinds::Family;
 pub use crate::sentence::{About, Part, Sentence, Topic, Urgency};
+pub use crate::sim::ground::leader_of;
 pub use build::Scope;
 pub use client::{ClientView, OperationView, RecipeView, VerdictView};
 pub use coordination::{
@@ -72,14 +74,13 @@ pub use server::{
     SnapshotView, TimerView, TransferView, Vote,
 };
 pub use service::{MAX_MESH, acts_of, board_of, details_of};
-pub(crate) use state::has_quorum;
 pub use state::{clients_first, state_of};
 pub use storage::{CompartmentView, MachineView, RecordView, StorageView, storage_of};
 pub use story::{RowView, story_of};
 pub(crate) use story::{annotated_story_of, is_heard};
 pub use suggest::{Suggestion, suggestions_of};
 pub use system::SystemView;
-pub use tree::{leader_of, tree_of};
+pub use tree::tree_of;
 pub use trip::{sessions_of, told_since, watches_of};
 pub use zab_server::{LearnerView, ProposalView, ZabView, ZabVoteView};
 pub use znode::{Difference, SessionView, ToldView, WatchView, ZnodeView};

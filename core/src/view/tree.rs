@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use super::{Difference, ZnodeView};
+use super::{Difference, ZnodeView, leader_of};
 use crate::ids::{ClientId, ServerId};
 use crate::server::Server;
 use crate::sim::World;
@@ -40,17 +40,6 @@ pub(super) fn znodes(world: &World) -> Vec<ZnodeView> {
         znode.on.sort_unstable();
     }
     znodes
-}
-
-/// The server that leads, as an onlooker would say: of those that run and lead, the one of the
-/// highest term or epoch.
-pub fn leader_of(world: &World) -> Option<ServerId> {
-    world
-        .nodes()
-        .iter()
-        .map(crate::sim::Node::id)
-        .filter(|id| world.leads(*id))
-        .max_by_key(|id| world.outline(*id).map_or(0, |it| it.term))
 }
 
 /// The znodes that one server holds, and those that the leader holds and it does not, in path

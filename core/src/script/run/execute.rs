@@ -10,11 +10,11 @@ use crate::script::ast::command::{
     ClientAction, Command, Disk, EndpointRef, Quality, ServerRef, Timers,
 };
 use crate::script::parse::error::Impossible as NoCluster;
+use crate::sim::ground::leader_of;
 use crate::sim::host::ClientEvent;
 use crate::sim::{self, Filter, LinkSettings, Opening, World};
 use crate::spec::Ability;
 use crate::systems::gated;
-use crate::view::leader_of;
 use crate::zookeeper::{FrameTooLarge, PathError, Request};
 
 /// Why a command was not carried out. The world is as it was before.

@@ -10,9 +10,9 @@ use crate::raft::Configuration;
 use crate::script::ast::command::ServerRef;
 use crate::script::ast::condition::{ClientState, Condition, Counter, Fact, ServerState};
 use crate::server::{ServerOutline, ServerRole};
+use crate::sim::ground::leader_of;
 use crate::sim::{Node, World};
 use crate::time::{Duration, Time};
-use crate::view::leader_of;
 use crate::zookeeper::{Data, ErrorCode, Response, Zxid};
 
 /// What conditions are judged by: a world, and what has been violated in its run where somebody watches that.
@@ -132,7 +132,7 @@ fn is_so(fact: &Fact, seen: Seen<'_>) -> bool {
         Fact::Leader => leads_a_majority(world),
         Fact::NoLeader => leader_of(world).is_none(),
         Fact::CaughtUp => caught_up(world),
-        Fact::Quorum => crate::view::has_quorum(world),
+        Fact::Quorum => crate::sim::ground::has_quorum(world),
         Fact::AllUp => world.nodes().iter().all(Node::is_up),
         Fact::Server { server, state } => {
             resolve(*server, world).is_some_and(|id| server_is(world, id, *state))

@@ -3,9 +3,9 @@
 use crate::client::{Input, Timer};
 use crate::ids::ClientId;
 use crate::script::ProgramAction;
+use crate::sim::ground::leader_of;
 use crate::sim::{Impossible, World};
 use crate::spec::Ability;
-use crate::view::leader_of;
 
 pub(super) fn execute(
     world: &mut World,

@@ -1,44 +1,17 @@
-//! The facts behind every sentence about one instant: which servers can reach each other, and which servers vote. The
-//! interface is the same for both protocols.
+//! The facts behind every sentence about one instant, beyond those that `sim` knows. The interface is the same for Raft
+//! and Zab.
 
 use std::collections::BTreeSet;
 
 use crate::ids::{Endpoint, ServerId};
 use crate::quorum::Quorum;
-use crate::raft::{AnyMessage, AnyReplica};
+use crate::raft::AnyMessage;
 use crate::sentence::{Part, Say, join, verb, words};
-use crate::server::{PeerMessage, Protocol, Server, ServerRole, ZabTxn};
-use crate::sim::{Body, InFlight, Node, Packet, World};
+use crate::server::{PeerMessage, ServerRole};
+use crate::sim::{Body, InFlight, Node, Packet};
 use crate::sorting::SharedSort;
-use crate::zab;
 
-/// A link that loses this many messages of a million carries nothing.
-const ALL: u32 = 1_000_000;
-
-/// The world, as it is asked for the state line.
-#[derive(Clone, Copy)]
-pub(super) struct Ground<'a> {
-    pub(super) world: &'a World,
-}
-
-/// Why a server cannot take part in what another one decides.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub(super) enum Obstacle {
-    /// It has crashed.
-    Down,
-    /// It stands still.
-    Paused,
-    /// Its disk confirms nothing.
-    DiskFull,
-    /// Nothing gets through, either way.
-    Cut,
-    /// It does not hear the other.
-    Deaf,
-    /// The other does not hear it.
-    Mute,
-    /// It is in a later term or epoch, and follows nobody of an earlier one.
-    Later,
-}
+pub(super) use crate::sim::ground::{Ground, Obstacle};
 
 /// How many servers agree, how many must, and how many voters there are.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -60,24 +33,6 @@ impl Count {
 }
 
 impl<'a> Ground<'a> {
-    pub(super) fn protocol(self) -> Protocol {
-        self.world.settings().protocol
-    }
-
-    /// Whether servers talk over connections.
-    pub(super) fn has_connections(self) -> bool {
-        self.protocol().traits().connections
-    }
-
-    /// How many voters decide.
-    pub(super) fn quorum(self) -> Quorum {
-        if self.protocol().runs_raft() {
-            self.world.settings().rules.quorum()
-        } else {
-            Quorum::Majority
-        }
-    }
-
     /// What a leader needs, in two words.
     pub(super) fn quorum_word(self) -> &'static str {
         match self.quorum() {
@@ -89,22 +44,6 @@ impl<'a> Ground<'a> {
     /// What the time of one leader is called.
     pub(super) fn term_word(self) -> &'static str {
         self.protocol().traits().term
-    }
-
-    pub(super) fn server(self, id: ServerId) -> Option<&'a Server> {
-        self.world.server(id)
-    }
-
-    pub(super) fn raft(self, id: ServerId) -> Option<&'a dyn AnyReplica> {
-        self.world.replica(id)
-    }
-
-    pub(super) fn zab(self, id: ServerId) -> Option<&'a zab::Replica<ZabTxn>> {
-        self.server(id)?.zab()
-    }
-
-    pub(super) fn nodes(self) -> impl Iterator<Item = &'a Node> {
-        self.world.nodes().iter()
     }
 
     /// Whether it runs and does not stand still.
@@ -124,80 +63,10 @@ impl<'a> Ground<'a> {
         leaders.into_iter().map(|(_, leader)| leader).collect()
     }
 
-    /// Whether messages get from one end to the other.
-    pub(super) fn carries(self, from: impl Into<Endpoint>, to: impl Into<Endpoint>) -> bool {
-        let (from, to) = (from.into(), to.into());
-        let network = self.world.network();
-        // A connection resends the packets that a link loses.
-        let loses_all = match (from, to) {
-            (Endpoint::Server(_), Endpoint::Server(_)) => {
-                !self.has_connections() && network.link(from, to).loss_ppm >= ALL
-            }
-            _ => false,
-        };
-        !network.is_cut(from, to) && !loses_all
-    }
-
     /// Whether both get messages to each other.
     pub(super) fn talk(self, one: impl Into<Endpoint>, other: impl Into<Endpoint>) -> bool {
         let (one, other) = (one.into(), other.into());
         self.carries(one, other) && self.carries(other, one)
-    }
-
-    /// What keeps `to` from taking part in what `from` decides; of `from` itself, from deciding.
-    pub(super) fn obstacle(self, from: ServerId, to: ServerId) -> Option<Obstacle> {
-        let Some(node) = self.world.node(to) else {
-            return Some(Obstacle::Down);
-        };
-        let link = || match (self.carries(from, to), self.carries(to, from)) {
-            (true, true) => None,
-            // A connection needs both ways.
-            _ if self.has_connections() => Some(Obstacle::Cut),
-            (false, false) => Some(Obstacle::Cut),
-            (false, true) => Some(Obstacle::Deaf),
-            (true, false) => Some(Obstacle::Mute),
-        };
-        if !node.is_up() {
-            Some(Obstacle::Down)
-        } else if node.is_paused() {
-            Some(Obstacle::Paused)
-        } else if from != to
-            && let Some(obstacle) = link()
-        {
-            Some(obstacle)
-        } else if node.disk().is_full() {
-            Some(Obstacle::DiskFull)
-        } else {
-            (self.term(to) > self.term(from)).then_some(Obstacle::Later)
-        }
-    }
-
-    /// The term that a server is in, or the last epoch that it has accepted.
-    pub(super) fn term(self, id: ServerId) -> u64 {
-        let server = self.world.outline(id);
-        server.map_or(0, |server| server.accepted)
-    }
-
-    /// The voters, as this server knows them.
-    pub(super) fn voters(self, of: ServerId) -> Vec<ServerId> {
-        match (self.raft(of), self.zab(of)) {
-            (Some(replica), _) => replica.configuration().electorate().collect(),
-            (_, Some(replica)) => replica.membership().voters().into_iter().collect(),
-            _ => Vec::new(),
-        }
-    }
-
-    /// Whether those who agree decide, by the configuration that this server goes by.
-    pub(super) fn decide(self, of: ServerId, agrees: impl Fn(ServerId) -> bool) -> bool {
-        match (self.raft(of), self.zab(of)) {
-            (Some(replica), _) => replica.configuration().is_quorum(self.quorum(), agrees),
-            (_, Some(replica)) => {
-                let mut agreeing = BTreeSet::new();
-                agreeing.extend(self.voters(of).into_iter().filter(|id| agrees(*id)));
-                replica.membership().has_all_quorums(&agreeing)
-            }
-            _ => false,
-        }
     }
 
     /// How many agree, of how many that must; none while two sets of voters decide, the old and the

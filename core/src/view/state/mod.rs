@@ -93,7 +93,7 @@ fn of_processes(world: &World) -> Vec<Sentence> {
     }
     sentences.extend(own);
     if world.load().is_some() {
-        sentences.extend(crate::experiments::state_line(world));
+        sentences.extend(super::load::state_line(world));
     }
     sentences.shared_sort_by_key(|sentence| sentence.urgency);
     sentences
@@ -109,17 +109,4 @@ pub fn clients_first(state: &mut [Sentence]) {
         );
         !is_of_client && sentence.urgency >= Urgency::Notable
     });
-}
-
-/// Whether some server could be elected and commit, as far as crashes, pauses, cut links and full disks go.
-pub(crate) fn has_quorum(world: &World) -> bool {
-    let ground = Ground { world };
-    let helps = |id, voter| {
-        matches!(
-            ground.obstacle(id, voter),
-            None | Some(ground::Obstacle::Later)
-        )
-    };
-    let mut servers = ground.nodes().map(crate::sim::Node::id);
-    servers.any(|id| helps(id, id) && ground.decide(id, |voter| helps(id, voter)))
 }

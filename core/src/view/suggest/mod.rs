@@ -40,7 +40,7 @@ pub struct Suggestion {
 /// ask when something has changed, not for every picture.
 pub fn suggestions_of(world: &World) -> Vec<Suggestion> {
     if let Some(load) = world.load() {
-        return crate::experiments::suggestions(world, load);
+        return super::load::suggestions(world, load);
     }
     let mut world = world.clone();
     world.observe(false);

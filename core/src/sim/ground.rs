@@ -1,0 +1,163 @@
+//! Which servers reach each other, which one leads, and whether a quorum is possible. Scripts and views both ask.
+
+use std::collections::BTreeSet;
+
+use super::{Node, World};
+use crate::ids::{Endpoint, ServerId};
+use crate::quorum::Quorum;
+use crate::raft::AnyReplica;
+use crate::server::{Protocol, Server, ZabTxn};
+use crate::zab;
+
+/// A link that loses this many messages of a million carries nothing.
+const ALL: u32 = 1_000_000;
+
+/// The world, as it is asked for the state line.
+#[derive(Clone, Copy)]
+pub(crate) struct Ground<'a> {
+    pub(crate) world: &'a World,
+}
+
+/// Why a server cannot take part in what another one decides.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub(crate) enum Obstacle {
+    /// It has crashed.
+    Down,
+    /// It stands still.
+    Paused,
+    /// Its disk confirms nothing.
+    DiskFull,
+    /// Nothing gets through, either way.
+    Cut,
+    /// It does not hear the other.
+    Deaf,
+    /// The other does not hear it.
+    Mute,
+    /// It is in a later term or epoch, and follows nobody of an earlier one.
+    Later,
+}
+
+impl<'a> Ground<'a> {
+    pub(crate) fn protocol(self) -> Protocol {
+        self.world.settings().protocol
+    }
+
+    /// Whether servers talk over connections.
+    pub(crate) fn has_connections(self) -> bool {
+        self.protocol().traits().connections
+    }
+
+    /// How many voters decide.
+    pub(crate) fn quorum(self) -> Quorum {
+        if self.protocol().runs_raft() {
+            self.world.settings().rules.quorum()
+        } else {
+            Quorum::Majority
+        }
+    }
+
+    pub(crate) fn server(self, id: ServerId) -> Option<&'a Server> {
+        self.world.server(id)
+    }
+
+    pub(crate) fn raft(self, id: ServerId) -> Option<&'a dyn AnyReplica> {
+        self.world.replica(id)
+    }
+
+    pub(crate) fn zab(self, id: ServerId) -> Option<&'a zab::Replica<ZabTxn>> {
+        self.server(id)?.zab()
+    }
+
+    pub(crate) fn nodes(self) -> impl Iterator<Item = &'a Node> {
+        self.world.nodes().iter()
+    }
+
+    /// Whether messages get from one end to the other.
+    pub(crate) fn carries(self, from: impl Into<Endpoint>, to: impl Into<Endpoint>) -> bool {
+        let (from, to) = (from.into(), to.into());
+        let network = self.world.network();
+        // A connection resends the packets that a link loses.
+        let loses_all = match (from, to) {
+            (Endpoint::Server(_), Endpoint::Server(_)) => {
+                !self.has_connections() && network.link(from, to).loss_ppm >= ALL
+            }
+            _ => false,
+        };
+        !network.is_cut(from, to) && !loses_all
+    }
+
+    /// What keeps `to` from taking part in what `from` decides; of `from` itself, from deciding.
+    pub(crate) fn obstacle(self, from: ServerId, to: ServerId) -> Option<Obstacle> {
+        let Some(node) = self.world.node(to) else {
+            return Some(Obstacle::Down);
+        };
+        let link = || match (self.carries(from, to), self.carries(to, from)) {
+            (true, true) => None,
+            // A connection needs both ways.
+            _ if self.has_connections() => Some(Obstacle::Cut),
+            (false, false) => Some(Obstacle::Cut),
+            (false, true) => Some(Obstacle::Deaf),
+            (true, false) => Some(Obstacle::Mute),
+        };
+        if !node.is_up() {
+            Some(Obstacle::Down)
+        } else if node.is_paused() {
+            Some(Obstacle::Paused)
+        } else if from != to
+            && let Some(obstacle) = link()
+        {
+            Some(obstacle)
+        } else if node.disk().is_full() {
+            Some(Obstacle::DiskFull)
+        } else {
+            (self.term(to) > self.term(from)).then_some(Obstacle::Later)
+        }
+    }
+
+    /// The term that a server is in, or the last epoch that it has accepted.
+    pub(crate) fn term(self, id: ServerId) -> u64 {
+        let server = self.world.outline(id);
+        server.map_or(0, |server| server.accepted)
+    }
+
+    /// The voters, as this server knows them.
+    pub(crate) fn voters(self, of: ServerId) -> Vec<ServerId> {
+        match (self.raft(of), self.zab(of)) {
+            (Some(replica), _) => replica.configuration().electorate().collect(),
+            (_, Some(replica)) => replica.membership().voters().into_iter().collect(),
+            _ => Vec::new(),
+        }
+    }
+
+    /// Whether those who agree decide, by the configuration that this server goes by.
+    pub(crate) fn decide(self, of: ServerId, agrees: impl Fn(ServerId) -> bool) -> bool {
+        match (self.raft(of), self.zab(of)) {
+            (Some(replica), _) => replica.configuration().is_quorum(self.quorum(), agrees),
+            (_, Some(replica)) => {
+                let mut agreeing = BTreeSet::new();
+                agreeing.extend(self.voters(of).into_iter().filter(|id| agrees(*id)));
+                replica.membership().has_all_quorums(&agreeing)
+            }
+            _ => false,
+        }
+    }
+}
+
+/// The server that leads, as an onlooker would say: of those that run and lead, the one of the
+/// highest term or epoch.
+pub fn leader_of(world: &World) -> Option<ServerId> {
+    world
+        .nodes()
+        .iter()
+        .map(Node::id)
+        .filter(|id| world.leads(*id))
+        .max_by_key(|id| world.outline(*id).map_or(0, |it| it.term))
+}
+
+/// Whether some server could be elected and commit, as far as crashes, pauses, cut links and full disks go.
+pub(crate) fn has_quorum(world: &World) -> bool {
+    let ground = Ground { world };
+    let helps = |id, voter| matches!(ground.obstacle(id, voter), None | Some(Obstacle::Later));
+    let mut servers = ground.nodes().map(Node::id);
+    servers.any(|id| helps(id, id) && ground.decide(id, |voter| helps(id, voter)))
+}
