@@ -38,7 +38,7 @@
 //! | [`compare`] | the same work under Raft and under Zab, and what comes of it |
 #![forbid(unsafe_code)]
 
-pub mod bandwidth;
+mod base;
 pub mod cdn;
 pub mod check;
 pub mod chord;
@@ -46,39 +46,31 @@ pub mod chubby;
 pub mod client;
 pub mod compare;
 mod compat;
-mod defaults;
-mod dice;
-pub mod digest;
-mod erased;
 pub mod etcd;
 pub mod experiments;
-pub mod explain;
 pub mod figure;
 pub mod file_server;
 pub mod history;
-pub mod ids;
 mod kit;
 pub mod machine;
 pub mod mapreduce;
-pub mod message_kinds;
 pub mod paxos;
-pub mod quorum;
 pub mod quorum_store;
 pub mod raft;
-pub mod random;
 pub mod rpc;
-pub mod rules;
-pub mod scene;
 pub mod script;
 pub mod search;
-pub mod sentence;
 pub mod server;
 pub mod sim;
-mod sorting;
 pub mod spec;
 pub mod systems;
-pub mod time;
-pub mod traits;
 pub mod view;
 pub mod zab;
 pub mod zookeeper;
+
+// Programs and the core itself name these modules without their folder.
+pub use base::{
+    bandwidth, digest, explain, ids, message_kinds, quorum, random, rules, scene, sentence, time,
+    traits,
+};
+use base::{defaults, dice, erased, sorting};

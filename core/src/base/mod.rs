@@ -1,0 +1,18 @@
+//! The vocabulary that all other folders share: time, ids, chance, digests, rules, sentences and scenes.
+
+pub mod bandwidth;
+pub(crate) mod defaults;
+pub(crate) mod dice;
+pub mod digest;
+pub(crate) mod erased;
+pub mod explain;
+pub mod ids;
+pub mod message_kinds;
+pub mod quorum;
+pub mod random;
+pub mod rules;
+pub mod scene;
+pub mod sentence;
+pub(crate) mod sorting;
+pub mod time;
+pub mod traits;
