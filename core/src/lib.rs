@@ -39,25 +39,17 @@
 #![forbid(unsafe_code)]
 
 mod base;
-pub mod cdn;
 pub mod check;
-pub mod chord;
-pub mod chubby;
 pub mod client;
 pub mod compare;
 mod compat;
-pub mod etcd;
 pub mod experiments;
 pub mod figure;
 pub mod file_server;
 pub mod history;
-mod kit;
 pub mod machine;
-pub mod mapreduce;
 pub mod paxos;
-pub mod quorum_store;
 pub mod raft;
-pub mod rpc;
 pub mod script;
 pub mod search;
 pub mod server;
@@ -74,3 +66,5 @@ pub use base::{
     traits,
 };
 use base::{defaults, dice, erased, sorting};
+use systems::kit;
+pub use systems::{cdn, chord, chubby, etcd, mapreduce, quorum_store, rpc};

@@ -14,14 +14,22 @@
 //! | `service`, `on_raft` | the messages, disks and facts of other services, such as etcd |
 //! | `explore` | visits every state that a small cluster can get into |
 
+pub mod cdn;
+pub mod chord;
+pub mod chubby;
+pub mod etcd;
 mod explore;
 mod hosted;
+pub(crate) mod kit;
 mod list;
 mod log_cursor;
+pub mod mapreduce;
 mod named;
 mod on_paxos;
 mod on_raft;
 mod program;
+pub mod quorum_store;
+pub mod rpc;
 #[cfg(test)]
 mod sentence_tests;
 pub(crate) mod service;

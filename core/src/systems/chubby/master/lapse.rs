@@ -29,7 +29,7 @@ impl Master {
     }
 
     /// Follows the replica's master lease, which runs until this time or has ended.
-    pub(in crate::chubby) fn set_lease(
+    pub(in crate::systems::chubby) fn set_lease(
         &mut self,
         until: Option<Time>,
         database: &Database,

@@ -26,13 +26,17 @@ enum Goal {
 
 /// A client's request, and where its answer goes.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub(in crate::chord) struct Errand {
-    pub(in crate::chord) connection: ConnectionId,
-    pub(in crate::chord) request: Request,
+pub(in crate::systems::chord) struct Errand {
+    pub(in crate::systems::chord) connection: ConnectionId,
+    pub(in crate::systems::chord) request: Request,
 }
 
 impl Errand {
-    pub(in crate::chord) fn respond(&self, result: Result<Answer, Failure>, io: &mut Io<'_>) {
+    pub(in crate::systems::chord) fn respond(
+        &self,
+        result: Result<Answer, Failure>,
+        io: &mut Io<'_>,
+    ) {
         let number = self.request.number;
         let response = Response { number, result };
         io.out.push(Effect::Respond(self.connection, response));
@@ -69,13 +73,13 @@ impl Node {
         Route::Closer([rest, closer].concat())
     }
 
-    pub(in crate::chord) fn serve(&mut self, errand: Errand, io: &mut Io<'_>) {
+    pub(in crate::systems::chord) fn serve(&mut self, errand: Errand, io: &mut Io<'_>) {
         let target = errand.request.operation.key.position;
         self.look_up(target, Goal::Serve(errand), io);
     }
 
     /// The lookups that run for clients: each request, the path so far, and the node that is asked now.
-    pub(in crate::chord) fn errands(
+    pub(in crate::systems::chord) fn errands(
         &self,
     ) -> impl Iterator<Item = (&Errand, &[ServerId], ServerId)> {
         self.calls.values().filter_map(|call| match &call.task {

@@ -69,7 +69,7 @@ pub(crate) enum MasterFact {
 }
 
 impl MasterFact {
-    pub(in crate::chubby) fn of_executed(
+    pub(in crate::systems::chubby) fn of_executed(
         command: &Command,
         outcome: &Outcome,
         changes: &[Change],

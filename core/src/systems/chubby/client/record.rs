@@ -74,7 +74,7 @@ impl Record {
 
 /// Something that a client did or saw.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(in crate::chubby) enum Observation {
+pub(in crate::systems::chubby) enum Observation {
     Called(Call),
     /// The answer to the call of this number.
     Returned(u64, Outcome, Source),

@@ -16,17 +16,17 @@ pub(super) struct Question {
 }
 
 impl Link {
-    pub(in crate::chubby::client) fn ask_all(&mut self, cx: &mut Context<'_>) {
+    pub(in crate::systems::chubby::client) fn ask_all(&mut self, cx: &mut Context<'_>) {
         self.close(cx);
         self.stage = Stage::AskingAll { next_round: cx.now };
     }
 
-    pub(in crate::chubby::client) const fn is_asking_all(&self) -> bool {
+    pub(in crate::systems::chubby::client) const fn is_asking_all(&self) -> bool {
         matches!(self.stage, Stage::AskingAll { .. })
     }
 
     /// Sends the frame to every server, four times a lease. Earlier questions stay open, in case the links are slow.
-    pub(in crate::chubby::client) fn ask_all_if_due(
+    pub(in crate::systems::chubby::client) fn ask_all_if_due(
         &mut self,
         frame: &ToServer,
         cx: &mut Context<'_>,
@@ -51,7 +51,7 @@ impl Link {
     }
 
     /// The server of this connection is not the master, or is down.
-    pub(in crate::chubby::client) fn rule_out(
+    pub(in crate::systems::chubby::client) fn rule_out(
         &mut self,
         connection: ConnectionId,
         cx: &mut Context<'_>,
@@ -61,7 +61,7 @@ impl Link {
 
     /// Stays with the server that has answered as master on this connection, and returns when the `KeepAlive` of the
     /// remaining connection was sent. That is the latest connection to the server, because a master ignores earlier ones.
-    pub(in crate::chubby::client) fn stay(
+    pub(in crate::systems::chubby::client) fn stay(
         &mut self,
         connection: ConnectionId,
         cx: &mut Context<'_>,

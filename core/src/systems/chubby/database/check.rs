@@ -17,7 +17,7 @@ fn require(holds: bool, otherwise: Error) -> Result<(), Error> {
 
 impl Database {
     /// The outcome of a call, or `None` if the call would change the database.
-    pub(in crate::chubby) fn answer(&self, call: &Call, rules: Rules) -> Option<Outcome> {
+    pub(in crate::systems::chubby) fn answer(&self, call: &Call, rules: Rules) -> Option<Outcome> {
         self.check(call, rules).transpose()
     }
 

@@ -154,7 +154,7 @@ impl Master {
         }
     }
 
-    pub(in crate::chubby) fn on_disconnected(&mut self, connection: ConnectionId) {
+    pub(in crate::systems::chubby) fn on_disconnected(&mut self, connection: ConnectionId) {
         for session in self
             .sessions
             .values_mut()
