@@ -43,18 +43,16 @@ pub mod check;
 pub mod client;
 pub mod compare;
 mod compat;
+mod contract;
 pub mod experiments;
 pub mod figure;
-pub mod file_server;
 pub mod history;
-pub mod machine;
 pub mod paxos;
 pub mod raft;
 pub mod script;
 pub mod search;
 pub mod server;
 pub mod sim;
-pub mod spec;
 pub mod systems;
 pub mod view;
 pub mod zab;
@@ -66,5 +64,6 @@ pub use base::{
     traits,
 };
 use base::{defaults, dice, erased, sorting};
+pub use contract::{file_server, machine, spec};
 use systems::kit;
 pub use systems::{cdn, chord, chubby, etcd, mapreduce, quorum_store, rpc};

@@ -3,9 +3,9 @@
 use crate::{browser, build, clients, hosts, scripts, semver};
 use anyhow::{Result, bail};
 use std::env::consts::EXE_SUFFIX;
+use std::fmt;
 use std::thread;
 use std::time::{Duration, Instant};
-use std::{fmt, fs};
 use xtask::shell::{EVERYTHING, FEATURES, command, run, run_and_read, target};
 use xtask::tools::{self, WASM_TARGET};
 
@@ -281,19 +281,7 @@ const NATIVE: [&str; 3] = ["--workspace", "--exclude", "quorumscope-web"];
 const PAGE: [&str; 4] = ["--package", "quorumscope-web", "--target", WASM_TARGET];
 
 fn format(_: &mut Tests) -> Result<()> {
-    run(&mut command("cargo", &["fmt", "--all", "--check"]))?;
-    // A macro declares the folders of the small systems, and `cargo fmt` does not see them.
-    let mut rustfmt = command("rustfmt", &["--edition", "2024", "--check"]);
-    for entry in fs::read_dir("core/src/systems")? {
-        let path = entry?.path();
-        let file = if path.is_dir() {
-            path.join("mod.rs")
-        } else {
-            path
-        };
-        rustfmt.arg(file);
-    }
-    run(&mut rustfmt)
+    run(&mut command("cargo", &["fmt", "--all", "--check"]))
 }
 
 /// The features of benchmarks and of the second model checker, which only the linter and the long searches need.

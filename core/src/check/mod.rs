@@ -30,14 +30,14 @@ mod systems;
 mod tests;
 mod zab;
 
+use crate::contract::gated;
+use crate::contract::{Memory, System};
 use crate::explain::Clash;
 pub use crate::explain::Property;
 use crate::ids::{EventId, ServerId};
 use crate::raft::Index;
 use crate::server::Protocol;
 use crate::sim::{World, ZooKeeperOnRaft};
-use crate::systems::gated;
-use crate::systems::{Memory, System};
 use crate::time::Time;
 
 use clients::linearizability::Linearizability;

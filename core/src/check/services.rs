@@ -4,10 +4,10 @@ use std::fmt::Debug;
 use std::panic::{RefUnwindSafe, UnwindSafe};
 
 use super::{Property, Violations, etcd};
+use crate::contract::{Protocol, System, enabled};
 use crate::ids::ServerId;
 use crate::raft::Index;
 use crate::sim::World;
-use crate::systems::{Protocol, System, enabled};
 
 /// What watches the run of one service.
 pub(crate) trait ServiceChecker: Debug + Send + Sync + UnwindSafe + RefUnwindSafe {

@@ -1,8 +1,8 @@
 //! The invariants of a small system, which stand in its own folder.
 
 use super::{Monitor, Violation};
+use crate::contract::{Listed, Memory, System, Visitor};
 use crate::sim::World;
-use crate::systems::{Listed, Memory, System, Visitor};
 
 impl Monitor {
     /// Looks at every server after an event.

@@ -1,10 +1,10 @@
 //! What names mean something in a place where a line is read.
 
+use crate::contract::System;
 use crate::ids::{ClientId, MessageId};
 use crate::server::{Known, Protocol};
 use crate::sim;
 use crate::spec::{Ability, Spec};
-use crate::systems::System;
 
 /// The names that are known; the default knows none, and then any well-formed name is accepted.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]

@@ -11,8 +11,8 @@ use super::ast::condition::{Comparison, Condition, EVENTS, Fact, name_of};
 use super::ast::{Header, Script, Step};
 use super::parse::lexer::{Path, Quoted};
 use super::{ClientState, Counter, ServerState};
+use crate::contract::gated;
 use crate::raft::Transition;
-use crate::systems::gated;
 use crate::zookeeper::ErrorCode;
 
 impl Header {

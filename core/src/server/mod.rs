@@ -24,10 +24,10 @@ mod watches;
 
 use std::collections::BTreeMap;
 
+use crate::contract::gated;
 use crate::ids::{ConnectionId, ServerId};
 use crate::raft::{self, CompactError, Index, Replica};
 use crate::random::Bits;
-use crate::systems::gated;
 use crate::time::{Duration, Time};
 use crate::zab::{self, RestartError};
 use crate::zookeeper::{self, Command, Service, SessionId, WatchTable};

@@ -4,12 +4,12 @@ use super::network::in_flight::Death;
 use super::network::messages::BodyKind;
 use crate::bandwidth::Bandwidth;
 use crate::client::ClientFact;
+use crate::contract;
+use crate::contract::gated;
 use crate::explain::{Explain, Rule, Weight};
 use crate::ids::{ClientId, Endpoint, EventId, MessageId, ServerId};
 use crate::raft::{Configuration, RaftFact};
 use crate::server::ServerFact;
-use crate::systems;
-use crate::systems::gated;
 use crate::time::{Duration, Time};
 use crate::zab::{RestartError, ZabFact};
 
@@ -36,7 +36,7 @@ pub enum Fact {
     /// In a replica, under Zab.
     Zab(ZabFact),
     /// In a server of a small system.
-    System(systems::Fact),
+    System(contract::Fact),
     /// Between a server and its clients.
     Server(ServerFact),
     /// In a client.

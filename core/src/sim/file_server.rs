@@ -6,18 +6,18 @@ use super::fact::{Fact, WorldFact};
 use super::host::{ClientEvent, ClientState};
 use super::network::in_flight::{Body, InFlight};
 use super::{Impossible, Opening, World};
+use crate::contract::{self, ServiceFact};
 use crate::file_server::{self, Content, FileServer, ID, Message, Token, Transit, Upload};
 use crate::ids::{ClientId, Endpoint};
 use crate::machine::{ClientInput, PeerMessage};
 use crate::sorting::SharedSort;
 use crate::spec::Call;
-use crate::systems::{self, ServiceFact};
 
 /// What a message to or from the file server carries.
 fn content(message: &InFlight) -> Option<&Content> {
     match &message.body {
         Body::Peer(PeerMessage::System(message)) => match &**message {
-            systems::Message::FileServer(message) => Some(&message.0),
+            contract::Message::FileServer(message) => Some(&message.0),
             _ => None,
         },
         _ => None,
@@ -224,7 +224,7 @@ impl World {
     }
 
     fn send_of_files(&mut self, from: ClientId, to: ClientId, content: Content) {
-        let message = systems::Message::FileServer(Message(content));
+        let message = contract::Message::FileServer(Message(content));
         self.send_beside(
             from.into(),
             to.into(),
@@ -233,7 +233,7 @@ impl World {
     }
 
     fn tell_of_files(&mut self, who: ClientId, fact: file_server::Fact) {
-        let fact = systems::Fact::Service(ServiceFact::new(fact));
+        let fact = contract::Fact::Service(ServiceFact::new(fact));
         self.record(Some(Endpoint::Client(who)), Fact::System(fact));
     }
 

@@ -12,11 +12,11 @@ use super::node::disk::Disk;
 use super::process::{AnyProcess, Process};
 use super::queue::Alarm;
 use super::settings::Settings;
+use crate::contract::Running;
 use crate::ids::{EventId, ServerId};
 use crate::random::{Random, Stream};
 use crate::server::{Durable, Input, Protocol, Server, Timer};
 use crate::spec::Ability;
-use crate::systems::Running;
 use crate::time::Time;
 use crate::{raft, zab};
 
@@ -222,7 +222,7 @@ pub(super) const fn timer_at(place: u8) -> Timer {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::systems::System;
+    use crate::contract::System;
 
     #[test]
     fn every_timer_has_a_place_of_its_own() {

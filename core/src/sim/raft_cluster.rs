@@ -4,13 +4,13 @@ use std::fmt::{Debug, Display};
 use std::sync::Arc;
 
 use super::{Node, World, ZooKeeperOnRaft};
+use crate::contract::{Record, ServiceWrite};
 use crate::erased::Value;
 use crate::ids::ServerId;
 use crate::machine::{PeerMessage, Protocol, Write};
 use crate::raft::{self, AnyMessage, AnyReplica, HardState, Payload, Persistent, RaftServer};
 use crate::server::ServerOutline;
 use crate::spec::Replication;
-use crate::systems::{Record, ServiceWrite};
 
 /// Says where a service on Raft keeps its replicas, disks and messages. A unit struct implements it.
 pub(crate) trait RaftCluster: Copy + Default + Debug + Sync + 'static {

@@ -6,11 +6,11 @@ use thiserror::Error;
 
 use super::GivenState;
 use crate::bandwidth::Bandwidth;
+use crate::contract::{Log, Manual, System, Timeouts};
 use crate::defaults::defaults;
 use crate::ids::ServerId;
 use crate::server::{self, ByProtocol, Durable, Protocol};
 use crate::spec::{Ability, Replication, ServiceSettings};
-use crate::systems::{Log, Manual, System, Timeouts};
 use crate::time::{Duration, Time};
 use crate::zookeeper::{self, Ensemble, Members, Service};
 use crate::{raft, zab};

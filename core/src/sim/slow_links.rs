@@ -6,11 +6,12 @@
 use super::diagnosis::Finding;
 use super::{Fact, Node, Settings, World};
 use crate::bandwidth::Bandwidth;
+use crate::contract;
 use crate::ids::ServerId;
 use crate::paxos;
 use crate::quorum::is_majority;
 use crate::raft::{CampaignFact, ElectionReason, RaftFact, StepDownReason};
-use crate::systems::{self, paxos_one, primary_backup, two_phase_commit};
+use crate::systems::{paxos_one, primary_backup, two_phase_commit};
 use crate::time::Duration;
 use crate::zab::{DropReason, LookingReason, ZabFact};
 
@@ -53,7 +54,7 @@ fn timeout_of(fact: &Fact, settings: &Settings) -> Option<(Awaited, Duration)> {
             reason: StepDownReason::NoQuorum { .. },
             ..
         }) => (Awaited::Majority, slack(election, settings.raft.heartbeat)),
-        Fact::System(systems::Fact::Service(fact)) => {
+        Fact::System(contract::Fact::Service(fact)) => {
             match settings.protocol.paxos()?.any_fact(fact)? {
                 paxos::Fact::SteppedDown {
                     reason: paxos::StepDown::NoMajority,
@@ -63,14 +64,14 @@ fn timeout_of(fact: &Fact, settings: &Settings) -> Option<(Awaited, Duration)> {
             }
         }
         Fact::Zab(fact) => return zab_timeout_of(fact, settings),
-        Fact::System(systems::Fact::TwoPhaseCommit(two_phase_commit::Fact::Decided {
+        Fact::System(contract::Fact::TwoPhaseCommit(two_phase_commit::Fact::Decided {
             why: two_phase_commit::Reason::Late(_),
             ..
         })) => (Awaited::All, timeouts.vote),
-        Fact::System(systems::Fact::PaxosOne(paxos_one::Fact::Tries { again: true, .. })) => {
+        Fact::System(contract::Fact::PaxosOne(paxos_one::Fact::Tries { again: true, .. })) => {
             (Awaited::Majority, timeouts.ballot.0)
         }
-        Fact::System(systems::Fact::PrimaryBackup(primary_backup::Fact::Misses { other })) => (
+        Fact::System(contract::Fact::PrimaryBackup(primary_backup::Fact::Misses { other })) => (
             Awaited::Reply(*other),
             slack(timeouts.failover, timeouts.heartbeat),
         ),

@@ -7,13 +7,13 @@ use super::network::in_flight::{Body, Death, InFlight, Parcel};
 use super::node::{Node, Occupant};
 use super::process::Process;
 use super::world::World;
+use crate::contract::{Boot, Cluster, Hosted, Listed, Running, Seat, System, Visitor};
 use crate::ids::{ClientId, Endpoint, ServerId};
 use crate::machine::{
     ClientInput, ClientProgram, Clocks, Durable, Input, Operator, Output, PeerMessage,
 };
 use crate::random::Bits;
 use crate::rules::Switches;
-use crate::systems::{Boot, Cluster, Hosted, Listed, Running, Seat, System, Visitor};
 use crate::time::{Duration, Time};
 
 /// A client of a small system on its machine, as an onlooker sees it.

@@ -8,6 +8,7 @@ use super::{
     TransferView, VIEW_VERSION, View, Vote,
 };
 use crate::bandwidth::Bandwidth;
+use crate::contract::{self, gated};
 use crate::ids::{ClientId, Endpoint, ServerId};
 use crate::quorum::Quorum;
 use crate::raft::{
@@ -16,7 +17,6 @@ use crate::raft::{
 use crate::server::{Durable, PeerMessage, ServerRole};
 use crate::sim::{Body, Commit, DeadMessage, InFlight, Node, Packet, World};
 use crate::sorting::SharedSort;
-use crate::systems::{self, gated};
 use crate::time::Duration;
 
 use super::client::client;
@@ -454,8 +454,8 @@ pub(super) fn kind(body: &Body) -> Kind {
             reply: body.kind().row().is_reply,
             positive: message.says_yes(),
             term: match &**message {
-                systems::Message::Service(message) => message.content.get().term(),
-                systems::Message::FileServer(_) => None,
+                contract::Message::Service(message) => message.content.get().term(),
+                contract::Message::FileServer(_) => None,
                 message => Some(message.number()),
             },
             family,

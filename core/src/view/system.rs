@@ -6,11 +6,11 @@ use super::{
     ClientView, ClockView, ConfigurationView, DiskView, EntryView, OperationView, Scope,
     ServerView, SnapshotView, TimerView,
 };
+use crate::contract::{Hosted, Listed, Named, Operation, Program, System, Visitor};
 use crate::ids::{ClientId, Endpoint, ServerId};
 use crate::quorum::Quorum;
 use crate::server::Timer;
 use crate::sim::{Node, SystemClient, World};
-use crate::systems::{Hosted, Listed, Named, Operation, Program, System, Visitor};
 use crate::time::Duration;
 
 /// What a server or client of a small system has beside what all of them have. A server's `role` is the name of its first

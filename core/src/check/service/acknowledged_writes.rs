@@ -4,12 +4,12 @@ use crate::check::glance::{Answer, Committed, Past};
 use crate::check::raft::{describe, leaders, log_of};
 use crate::check::zab::{ZabGlance, holds, log_of as zab_log_of};
 use crate::check::{Clash, Glance, Invariant, Property};
+use crate::contract::gated;
 use crate::explain::Rule;
 use crate::ids::{ClientId, ServerId};
 use crate::raft::{Content, Entry, Index};
 use crate::server::{Protocol, ZabTxn};
 use crate::sim::{World, ZooKeeperOnRaft};
-use crate::systems::gated;
 use crate::zab::{self, Epoch, Pair};
 use crate::zookeeper::{Command, Request, Txn, Update, Zxid};
 

@@ -4,12 +4,12 @@
 //! decides whether the fact holds.
 
 use super::command::{EndpointRef, ServerRef};
+use crate::contract;
 use crate::ids::ClientId;
 use crate::raft;
 use crate::server::Known;
 use crate::sim::BodyKind;
 use crate::spec::{Ability, Call};
-use crate::systems;
 use crate::time::Duration;
 use crate::zab;
 use crate::zookeeper::{ErrorCode, EventKind};
@@ -402,7 +402,7 @@ impl ClientState {
 pub(in crate::script) fn message_kinds() -> Vec<(&'static str, BodyKind)> {
     let raft = raft::MessageKind::ALL.iter().copied().map(BodyKind::Raft);
     let zab = zab::MessageKind::ALL.iter().copied().map(BodyKind::Zab);
-    let systems = systems::MessageKind::all().map(BodyKind::System);
+    let systems = contract::MessageKind::all().map(BodyKind::System);
     let all = raft.chain(zab).chain(systems);
     let named = all.map(|kind| (kind.name(), kind));
     named.filter(|(name, _)| !name.contains(' ')).collect()

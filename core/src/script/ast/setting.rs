@@ -9,6 +9,7 @@ use super::Header;
 use super::setting_value::{Count, Field, Kind, Switch, Value};
 use super::value::{Percent, Span};
 use crate::bandwidth::Bandwidth;
+use crate::contract::System;
 use crate::raft::{Membership, PreVote};
 use crate::script::names::Names;
 use crate::script::parse::cursor::{Cursor, Parsed};
@@ -16,7 +17,6 @@ use crate::script::parse::error::Error;
 use crate::server::{Known, Protocol};
 use crate::sim::{self, Given, given};
 use crate::spec::{Ability, ServiceSetting};
-use crate::systems::System;
 use crate::time::Duration;
 
 const INSTANT: Duration = Duration::ZERO;

@@ -4,13 +4,13 @@ use super::client::{client, read, tool_line};
 use super::condition::{message_ends, message_kind};
 use super::cursor::{Cursor, Parsed};
 use super::error::Impossible;
+use crate::contract::System;
 use crate::raft::Transition;
 use crate::script::ast::command::{Command, Disk, EndpointRef, Quality, ServerRef, Timers};
 use crate::script::ast::value::{self, Span};
 use crate::script::limits::MAX_TIME;
 use crate::server::Protocol;
 use crate::spec::Ability;
-use crate::systems::System;
 use crate::time::Duration;
 
 type Parse = fn(&mut Cursor<'_>) -> Parsed<Command>;

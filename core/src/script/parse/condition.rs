@@ -4,6 +4,7 @@ use super::call::call;
 use super::cursor::{Cursor, Parsed, needed};
 use super::error::Problem;
 use super::given::paxos_value;
+use crate::contract::System;
 use crate::file_server::language as files;
 use crate::ids::ClientId;
 use crate::script::ast::condition::{
@@ -13,7 +14,6 @@ use crate::script::limits::{MAX_BRACKETS, MAX_TIME};
 use crate::script::{EndpointRef, Protocol, ServerRef};
 use crate::sim::BodyKind;
 use crate::spec::Ability;
-use crate::systems::System;
 use crate::systems::paxos_one::Value;
 use crate::time::Duration;
 

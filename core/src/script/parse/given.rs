@@ -3,13 +3,13 @@
 use super::cursor::{Cursor, Parsed, needed};
 use super::error::{Error, Problem};
 use super::expected::Expected;
+use crate::contract::Named;
 use crate::ids::ServerId;
 use crate::script::ast::value;
 use crate::script::names::Names;
 use crate::sim::Given;
 use crate::sim::given::{Flaw, Kind, Part};
 use crate::spec::Ability;
-use crate::systems::Named;
 use crate::systems::paxos_one::{Ballot, Value};
 
 /// The token at which each part of a line stands.

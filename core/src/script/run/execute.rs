@@ -4,6 +4,7 @@ use thiserror::Error;
 
 use crate::client::recipes::Call;
 use crate::client::{Input, Purpose};
+use crate::contract::gated;
 use crate::ids::{ClientId, Endpoint, ServerId};
 use crate::raft::Reconfiguration;
 use crate::script::ast::command::{
@@ -14,7 +15,6 @@ use crate::sim::ground::leader_of;
 use crate::sim::host::ClientEvent;
 use crate::sim::{self, Filter, LinkSettings, Opening, World};
 use crate::spec::Ability;
-use crate::systems::gated;
 use crate::zookeeper::{FrameTooLarge, PathError, Request};
 
 /// Why a command was not carried out. The world is as it was before.

@@ -1,11 +1,11 @@
 //! What servers have stored, for conditions: entries, votes and accepted values.
 
+use crate::contract::Log;
 use crate::ids::ServerId;
 use crate::machine::Durable;
 use crate::raft::{AnyReplica, Index, Persistent};
 use crate::server::Server;
 use crate::sim::World;
-use crate::systems::Log;
 use crate::systems::paxos_one::Record;
 
 /// The state of a Raft server: in memory while it runs, and on its disk otherwise.

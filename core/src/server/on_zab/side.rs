@@ -2,12 +2,12 @@
 //! travel.
 
 use super::revalidation::Arrivals;
+use crate::contract::gated;
 use crate::ids::ServerId;
 use crate::machine::payload::{Asked, Effect, Ticket, ZabTxn};
 use crate::random::Bits;
 use crate::server::scratch::Scratch;
 use crate::server::{Fact, Input, Output, PeerMessage, Timer, Token, Write};
-use crate::systems::gated;
 use crate::time::{Duration, Time};
 use crate::zab::{
     self, Configuration, Durable, Message, Phase, Replica, RestartError, ServerState, ToLeader,

@@ -1,12 +1,12 @@
 //! Writes a given state to the disks of a new world.
 
 use super::{Given, Kind};
+use crate::contract::{self, gated};
 use crate::machine::Write;
 use crate::raft::{HardState, Term};
 use crate::sim::World;
 use crate::sim::service::given::zab_writes;
 use crate::systems::paxos_one::Record;
-use crate::systems::{self, gated};
 
 impl World {
     /// Fills the disks, before any server boots, and says so in the story.
@@ -50,6 +50,6 @@ fn paxos_writes(given: &Given, servers: &[Given]) -> Vec<Write> {
             .map(|(ballot, value)| Record::Accepted(ballot, value)),
         given.promised.filter(is_news).map(Record::Promised),
     ];
-    let write = |record| Write::System(systems::Record::PaxosOne(record));
+    let write = |record| Write::System(contract::Record::PaxosOne(record));
     records.into_iter().flatten().map(write).collect()
 }

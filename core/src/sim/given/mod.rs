@@ -13,11 +13,11 @@ use std::fmt;
 use std::hash::{Hash, Hasher};
 
 use super::Settings;
+use crate::contract::{System, gated};
 use crate::ids::ServerId;
 use crate::machine::Protocol;
 use crate::spec::Ability;
 use crate::systems::paxos_one::{Ballot, Value};
-use crate::systems::{System, gated};
 
 /// What one server starts with. `Display` writes the `given` line that says so.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]

@@ -3,12 +3,12 @@
 use std::marker::PhantomData;
 
 use super::{ClientEvent, ClientOutline, OperationOutline, Service, Value, envelope};
+use crate::contract::{Fact, ServiceFact};
 use crate::ids::{ClientId, ConnectionId, ServerId};
 use crate::machine::ClientOutput;
 use crate::machine::service_client::ClientProcess;
 use crate::random::Bits;
 use crate::sim::Settings;
-use crate::systems::{Fact, ServiceFact};
 use crate::time::{Duration, Time};
 
 /// A client library without I/O. A cut link drops frames silently, so the client needs a timeout of its own.

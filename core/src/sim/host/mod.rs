@@ -10,6 +10,8 @@ mod server;
 mod world;
 
 use super::{AnyRaftCluster, Impossible, Settings, World};
+use crate::contract::service::AnyMessage;
+use crate::contract::{self, Idea, ServiceMessage, System};
 use crate::explain::Explain;
 use crate::file_server::Token;
 use crate::ids::{ClientId, ConnectionId, Endpoint, ServerId};
@@ -18,16 +20,14 @@ use crate::raft::Configuration;
 use crate::scene::{Scene, Table};
 use crate::sentence::Sentence;
 use crate::spec::Call;
-use crate::systems::service::AnyMessage;
-use crate::systems::{self, Idea, ServiceMessage, System};
 use crate::time::{Duration, Time};
 
+pub(crate) use crate::contract::service::{Kind, Message, Storage};
 pub(crate) use crate::dice::Dice;
 pub(crate) use crate::erased::Value;
 pub(crate) use crate::machine::service_client::{
     ClientEvent, ClientOutline, ClientState, OperationOutline,
 };
-pub(crate) use crate::systems::service::{Kind, Message, Storage};
 pub(crate) use client::{Client, ClientContext, ClientInput, ClientStart};
 pub(crate) use paxos::{AnyPaxosCluster, PaxosCluster};
 pub(crate) use registry::AnyService;
@@ -135,7 +135,7 @@ pub(crate) trait Service: Value + Copy {
         RandomRun::USUAL
     }
 
-    /// See [`systems::Program::recovery_check`].
+    /// See [`crate::systems::Program::recovery_check`].
     fn recovery_check(_world: &World) -> Vec<String> {
         Vec::new()
     }
@@ -163,7 +163,7 @@ fn envelope<S: Service>(
     connection: Option<ConnectionId>,
     content: impl Message + Value,
 ) -> PeerMessage {
-    PeerMessage::System(Box::new(systems::Message::Service(ServiceMessage {
+    PeerMessage::System(Box::new(contract::Message::Service(ServiceMessage {
         system: S::SYSTEM,
         connection,
         content: AnyMessage::new(content),

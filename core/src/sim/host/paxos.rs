@@ -3,6 +3,7 @@
 use std::fmt::{Debug, Display};
 
 use super::{Context, Service, Storage, Value};
+use crate::contract::{Log, ServiceDisk, ServiceFact};
 use crate::ids::ServerId;
 use crate::machine::{Durable, Operator, Protocol, Timer, Token};
 use crate::paxos::{self, AnyLog, AnyReplica, Ballot, Configuration, Payload, Role, Slot};
@@ -11,7 +12,6 @@ use crate::rules::Switches;
 use crate::server::{ServerOutline, ServerRole};
 use crate::sim::{Node, Settings, World};
 use crate::spec::SettingSpec;
-use crate::systems::{Log, ServiceDisk, ServiceFact};
 use crate::time::Duration;
 
 pub(crate) const ALPHA: SettingSpec = SettingSpec::count(

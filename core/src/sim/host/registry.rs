@@ -3,6 +3,7 @@
 use super::client::HostedClient;
 use super::server::HostedServer;
 use super::{Boot, Client, ClientContext, ClientStart, Context, Dice, RandomRun, Server, Service};
+use crate::contract::{Idea, Log, Protocol, ServiceDisk, System, enabled};
 use crate::file_server::Token;
 use crate::ids::{ClientId, Endpoint, ServerId};
 use crate::machine::service_client::{AnyClient, AnyOperation};
@@ -14,7 +15,6 @@ use crate::sentence::Sentence;
 use crate::sim::process::AnyProcess;
 use crate::sim::{AnyRaftCluster, Impossible, Node, Settings, World};
 use crate::spec::Call;
-use crate::systems::{Idea, Log, Protocol, ServiceDisk, System, enabled};
 use crate::time::{Duration, Time};
 
 /// Every service, or `None` if its Cargo feature is off.

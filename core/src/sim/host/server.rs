@@ -3,6 +3,7 @@
 use std::marker::PhantomData;
 
 use super::{Service, Storage, Value, envelope};
+use crate::contract::{self, Record, ServiceFact, ServiceWrite};
 use crate::ids::{ClientId, ConnectionId, ServerId};
 use crate::machine::{Clocks, Fact, Input, Operator, Output, PeerMessage, Timer, Token, Write};
 use crate::raft::{self, CompactError};
@@ -10,7 +11,6 @@ use crate::random::{Bits, Random};
 use crate::server::ServerOutline;
 use crate::sim::Settings;
 use crate::sim::process::Process;
-use crate::systems::{self, Record, ServiceFact, ServiceWrite};
 use crate::time::Time;
 
 /// A server without I/O: it acts only through its [`Context`].
@@ -118,7 +118,7 @@ impl<'a, S: Service> Context<'a, S> {
     }
 
     pub(crate) fn tell(&mut self, fact: S::Fact) {
-        let fact = systems::Fact::Service(ServiceFact::new(fact));
+        let fact = contract::Fact::Service(ServiceFact::new(fact));
         self.out.push(Output::Fact(Fact::System(fact)));
     }
 
@@ -151,7 +151,7 @@ pub(super) struct HostedServer<S: Service>(pub(super) S::Server);
 impl<S: Service> ServerInput<S> {
     fn of(input: Input) -> Option<Self> {
         let open = |message| match message {
-            systems::Message::Service(message) => Some(message),
+            contract::Message::Service(message) => Some(message),
             _ => None,
         };
         Some(match input {

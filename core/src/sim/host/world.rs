@@ -3,6 +3,7 @@
 use super::client::HostedClient;
 use super::server::HostedServer;
 use super::{AnyService, Boot, ClientEvent, ClientOutline, ClientStart, ClientState, Service};
+use crate::contract::Log;
 use crate::ids::{ClientId, ServerId};
 use crate::machine::service_client::{AnyOperation, ServiceClient};
 use crate::machine::{ClientInput, ClientProgram, Durable};
@@ -10,7 +11,6 @@ use crate::random::Bits;
 use crate::sim::clients::ClientMachine;
 use crate::sim::node::Occupant;
 use crate::sim::{Impossible, Node, Opening, World, WorldFact};
-use crate::systems::Log;
 
 impl Node {
     /// The server of a service, while it runs.

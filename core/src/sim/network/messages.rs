@@ -2,6 +2,7 @@
 
 use super::in_flight::{Body, Death, InFlight};
 use super::peer_wires::Packet;
+use crate::contract;
 use crate::ids::MessageId;
 use crate::machine::{self, FrameKind, PeerMessage, Protocol};
 use crate::message_kinds::{Row, goes_by_its_name, message_kinds};
@@ -9,7 +10,6 @@ use crate::raft::{self, RaftFact};
 use crate::sim::fact::WorldFact;
 use crate::sim::faults::Impossible;
 use crate::sim::world::World;
-use crate::systems;
 use crate::time::Duration;
 use crate::zab;
 
@@ -42,7 +42,7 @@ pub enum BodyKind {
     /// Between replicas of Zab.
     Zab(zab::MessageKind),
     /// Between servers of a small system.
-    System(systems::MessageKind),
+    System(contract::MessageKind),
     /// Between servers, beside that.
     Server(ServerKind),
     /// Between a client and its server.
@@ -69,7 +69,7 @@ impl BodyKind {
     /// The protocol that alone knows it, if one does.
     pub const fn protocol(self) -> Option<Protocol> {
         match self {
-            Self::System(systems::MessageKind::FileServer(_))
+            Self::System(contract::MessageKind::FileServer(_))
             | Self::Server(_)
             | Self::Frame(_) => None,
             Self::System(kind) => Some(Protocol::Of(kind.system())),
@@ -140,7 +140,7 @@ impl Body {
                 PeerMessage::Zab(message) => BodyKind::Zab(message.kind()),
                 PeerMessage::Forward(_) => BodyKind::Server(ServerKind::Forward),
                 PeerMessage::System(message) => match message.kind() {
-                    systems::MessageKind::Raft(_, kind) => BodyKind::Raft(kind),
+                    contract::MessageKind::Raft(_, kind) => BodyKind::Raft(kind),
                     kind => BodyKind::System(kind),
                 },
                 PeerMessage::Touch(_) => BodyKind::Server(ServerKind::Touch),

@@ -8,6 +8,7 @@ use super::{
     count_while, fold,
 };
 use crate::client::ClientFact;
+use crate::contract::{Running, Stance};
 use crate::explain::{Explain, Weight};
 use crate::file_server;
 use crate::ids::{Endpoint, ServerId};
@@ -17,7 +18,6 @@ use crate::sim::host::ClientState;
 use crate::sim::{ClientNode, DeadMessage, Fact, InFlight, Node, Record, World, WorldFact};
 use crate::spec::Ability;
 use crate::spec::Replication;
-use crate::systems::{Running, Stance};
 use crate::time::Time;
 use crate::view::{Family, chubby};
 use crate::zab::{self, Phase, ZabFact};

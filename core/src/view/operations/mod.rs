@@ -15,11 +15,11 @@ use serde::Serialize;
 
 use super::{ClientView, Sentence, state_of};
 use crate::check::History;
+use crate::contract::System;
 use crate::ids::{ClientId, ServerId};
 use crate::quorum_store::history as quorum_store;
 use crate::sim::World;
 use crate::spec::Ability;
-use crate::systems::System;
 use crate::time::Time;
 
 /// How many of the latest operations a view lists. The operations that its subject needs are added.

@@ -3,13 +3,13 @@
 use super::ground::{Count, Ground, Obstacle, hindrances};
 use super::leadership::stands;
 use super::zab_election;
+use crate::contract::gated;
 use crate::ids::ServerId;
 use crate::raft::{AnyMessage, AnyReplica, Ballot, MessageKind, Role};
 use crate::sentence::{Part, Sentence, Topic, Urgency, join, verb, words};
 use crate::sim::Node;
 use crate::sorting::SharedSort;
 use crate::spec::Replication;
-use crate::systems::gated;
 use crate::time::{Duration, Time};
 
 pub(super) fn tell(ground: Ground<'_>, out: &mut Vec<Sentence>) {

@@ -26,10 +26,10 @@ mod tests;
 pub(super) mod wander;
 mod zab_election;
 
+use crate::contract::{Listed, Visitor};
 use crate::sentence::{Part, Sentence, Topic, Urgency, join, words};
 use crate::sim::World;
 use crate::sorting::SharedSort;
-use crate::systems::{Listed, Visitor};
 
 pub(super) use client::has_session_ended;
 use ground::Ground;

@@ -5,13 +5,13 @@
 use std::fmt::Display;
 
 use super::{CompartmentView, MAX_RECORDS, RecordView};
+use crate::contract::{Hosted, Listed, Visitor, gated};
 use crate::ids::Zxid;
 use crate::paxos::{self, Ballot, Slot};
 use crate::raft::{AnyLog, HardState, Index, Persistent};
 use crate::server::{Server, ZabTxn};
 use crate::sim::host::paxos::PaxosDisk;
 use crate::sim::{Node, World};
-use crate::systems::{Hosted, Listed, Visitor, gated};
 use crate::view::build::of_client;
 use crate::view::tree::shown;
 use crate::zab::{self, Pair};

@@ -3,12 +3,12 @@
 use std::fmt;
 
 use crate::client::ClientFact;
+use crate::contract::{self, gated};
 use crate::explain::Explain;
 use crate::ids::{Endpoint, ServerId};
 use crate::raft::{CampaignFact, RaftFact};
 use crate::server::ServerFact;
 use crate::sim::{Death, Fact, Record, WorldFact};
-use crate::systems::{self, gated};
 use crate::zab::{Pair, ServerState, SyncPlan, ZabFact};
 use crate::zookeeper::Zxid;
 
@@ -176,7 +176,9 @@ pub(super) fn alike(record: &Record) -> Option<Alike> {
             })
         }
         // A client that does the same again has something new to tell.
-        Fact::System(systems::Fact::Service(_)) if matches!(who, Some(Endpoint::Client(_))) => None,
+        Fact::System(contract::Fact::Service(_)) if matches!(who, Some(Endpoint::Client(_))) => {
+            None
+        }
         Fact::System(fact) => Some(together(fact.explain())),
         // A slow link causes one timeout after the other.
         Fact::Diagnosis(fact) => {

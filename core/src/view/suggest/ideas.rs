@@ -3,11 +3,11 @@
 use super::Suggestion;
 use crate::client::State;
 use crate::client::recipes::{Progress, Running};
+use crate::contract::{Idea, Listed, Visitor};
 use crate::ids::{ClientId, ServerId};
 use crate::server::{Server, ServerRole};
 use crate::sim::{Node, World};
 use crate::spec::Replication;
-use crate::systems::{Idea, Listed, Visitor};
 use crate::view::leader_of;
 use crate::view::tree::shown;
 use crate::zab;

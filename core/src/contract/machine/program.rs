@@ -1,9 +1,9 @@
 //! Translates between a machine and the program of a small system.
 
 use super::{Fact, Input, Operator, Output, PeerMessage, Timer, Token, Write};
+use crate::contract::{Effect, Event, Running};
 use crate::ids::Endpoint;
 use crate::random::Bits;
-use crate::systems::{Effect, Event, Running};
 use crate::time::Time;
 
 impl Running {

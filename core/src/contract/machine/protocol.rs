@@ -6,9 +6,9 @@ use std::hash::{Hash, Hasher};
 use serde::{Serialize, Serializer};
 
 use super::ZabTxn;
+use crate::contract::service::DiskWrite;
+use crate::contract::{self, Protocol, Record, gated};
 use crate::spec::Ability;
-use crate::systems::service::DiskWrite;
-use crate::systems::{self, Protocol, Record, gated};
 use crate::zookeeper::Command;
 use crate::{raft, zab};
 
@@ -99,7 +99,7 @@ pub enum Durable {
     /// Under Zab.
     Zab(zab::Durable<ZabTxn>),
     /// In a small system.
-    System(systems::Log),
+    System(contract::Log),
 }
 
 /// A record for a disk.
@@ -110,7 +110,7 @@ pub enum Write {
     /// Under Zab.
     Zab(Box<zab::Write<ZabTxn>>),
     /// In a small system.
-    System(systems::Record),
+    System(contract::Record),
 }
 
 /// Everything of a run is of one protocol: which one tells no two states apart.

@@ -5,14 +5,12 @@
 ///
 /// A line may end with `if "feature"`. Without that Cargo feature, the system keeps its types and names, so digests and
 /// error messages stay the same. Only the calls into its code are left out, and the linker drops that code.
-macro_rules! systems {
+macro_rules! list {
     (
         zookeeper { $($(#[$how:meta])* $Service:ident $service:literal $protocol:ident $(if $service_feature:literal)?;)* }
         services { $($(#[$what:meta])* $Hosted:ident $hosted:literal $folder:ident $(if $hosted_feature:literal)?;)* }
         $($(#[$about:meta])* $Name:ident $name:literal $room:ident $(if $feature:literal)?;)*
     ) => {
-        $(pub mod $room;)*
-
         /// What the servers of a run run.
         #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
         pub enum Protocol {
@@ -58,13 +56,13 @@ macro_rules! systems {
                     $(Self::$Service => &Spec::$protocol,)*
                     $(Self::Of(System::$Name) => const {
                         &Spec::small_system(
-                            <$room::Server as Program>::MANUAL,
-                            <<$room::Server as Program>::Rules as $crate::rules::Switches>::LIST,
-                            <$room::Server as Program>::TIMERS,
-                            <$room::Server as Program>::CLIENTS.is_some(),
+                            <systems::$room::Server as Program>::MANUAL,
+                            <<systems::$room::Server as Program>::Rules as $crate::rules::Switches>::LIST,
+                            <systems::$room::Server as Program>::TIMERS,
+                            <systems::$room::Server as Program>::CLIENTS.is_some(),
                         )
                     },)*
-                    $(Self::Of(System::$Hosted) => &$crate::$folder::SPEC,)*
+                    $(Self::Of(System::$Hosted) => &systems::$folder::SPEC,)*
                 }
             }
 
@@ -151,7 +149,7 @@ macro_rules! systems {
                     // The table would keep the code of the checks in a build that cannot run them.
                     $(Self::$Name if !cfg!(all($(feature = $feature)?)) => Vec::new(),)*
                     $(Self::$Name => {
-                        let invariants = <$room::Server as Program>::INVARIANTS.iter();
+                        let invariants = <systems::$room::Server as Program>::INVARIANTS.iter();
                         invariants.map(|invariant| &invariant.property).collect()
                     })*
                     $(Self::$Hosted => Vec::new(),)*
@@ -161,7 +159,7 @@ macro_rules! systems {
             /// What a reader can ask a server to do, by name.
             pub fn requests(self) -> Vec<(&'static str, &'static str)> {
                 match self {
-                    $(Self::$Name => names::<<$room::Server as Program>::Request>(),)*
+                    $(Self::$Name => names::<<systems::$room::Server as Program>::Request>(),)*
                     $(Self::$Hosted => Vec::new(),)*
                 }
             }
@@ -169,7 +167,7 @@ macro_rules! systems {
             /// What can be said of a server, by name.
             pub fn states(self) -> Vec<(&'static str, &'static str)> {
                 match self {
-                    $(Self::$Name => names::<<$room::Server as Program>::State>(),)*
+                    $(Self::$Name => names::<<systems::$room::Server as Program>::State>(),)*
                     $(Self::$Hosted => Vec::new(),)*
                 }
             }
@@ -180,7 +178,7 @@ macro_rules! systems {
             /// If it is not one of [`Self::ALL`].
             pub fn visit<V: Visitor>(self, visitor: V) -> V::Seen {
                 match self {
-                    $(Self::$Name => gated!($($feature)?, visitor.visit::<$room::Server>()),)*
+                    $(Self::$Name => gated!($($feature)?, visitor.visit::<systems::$room::Server>()),)*
                     $(Self::$Hosted => panic!("a service has no program"),)*
                 }
             }
@@ -216,7 +214,7 @@ macro_rules! systems {
             fn memory(memory: &mut Memory) -> Option<&mut Self::Memory>;
         }
 
-        $(impl Listed for $room::Server {
+        $(impl Listed for systems::$room::Server {
             const SYSTEM: System = System::$Name;
 
             fn wrap(message: Self::Message) -> Message {
@@ -267,7 +265,7 @@ macro_rules! systems {
         /// A message of any system.
         #[derive(Clone, PartialEq, Eq, Hash, Debug)]
         pub enum Message {
-            $(#[doc = concat!("Of `", $name, "`.")] $Name($room::Message),)*
+            $(#[doc = concat!("Of `", $name, "`.")] $Name(systems::$room::Message),)*
             /// Of a service.
             Service(ServiceMessage),
             /// To or from the file server.
@@ -315,10 +313,10 @@ macro_rules! systems {
         /// The kind of a message of any system.
         #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
         pub enum MessageKind {
-            $(#[doc = concat!("Of `", $name, "`.")] $Name($room::MessageKind),)*
+            $(#[doc = concat!("Of `", $name, "`.")] $Name(systems::$room::MessageKind),)*
             /// Of the Raft replica in a service.
             Raft(System, $crate::raft::MessageKind),
-            $(#[doc = concat!("Of `", $hosted, "`.")] $Hosted($crate::$folder::MessageKind),)*
+            $(#[doc = concat!("Of `", $hosted, "`.")] $Hosted(systems::$folder::MessageKind),)*
             /// Of the file server, which belongs to no system. [`Self::all`] leaves these out.
             FileServer($crate::file_server::MessageKind),
             /// Of the Multi-Paxos replica in a service.
@@ -329,9 +327,9 @@ macro_rules! systems {
             /// All of them.
             pub fn all() -> impl Iterator<Item = Self> {
                 let mut all = Vec::new();
-                $(all.extend($room::MessageKind::ALL.iter().copied().map(Self::$Name));)*
+                $(all.extend(systems::$room::MessageKind::ALL.iter().copied().map(Self::$Name));)*
                 $(if const { Protocol::Of(System::$Hosted).is_enabled() } {
-                    all.extend($crate::$folder::MessageKind::ALL.iter().copied().map(Self::$Hosted));
+                    all.extend(systems::$folder::MessageKind::ALL.iter().copied().map(Self::$Hosted));
                     if Protocol::Of(System::$Hosted).has($crate::spec::Ability::Slots) {
                         all.extend($crate::paxos::MessageKind::ALL.iter().map(|it| Self::Paxos(System::$Hosted, *it)));
                     }
@@ -382,8 +380,8 @@ macro_rules! systems {
 
         goes_by_its_name!(MessageKind);
 
-        $(impl From<$crate::$folder::MessageKind> for service::Kind {
-            fn from(kind: $crate::$folder::MessageKind) -> Self {
+        $(impl From<systems::$folder::MessageKind> for service::Kind {
+            fn from(kind: systems::$folder::MessageKind) -> Self {
                 Self::Own(MessageKind::$Hosted(kind))
             }
         })*
@@ -391,7 +389,7 @@ macro_rules! systems {
         /// A record of any system, on its way to a disk.
         #[derive(Clone, PartialEq, Eq, Hash, Debug)]
         pub enum Record {
-            $(#[doc = concat!("Of `", $name, "`.")] $Name(<$room::Server as Program>::Record),)*
+            $(#[doc = concat!("Of `", $name, "`.")] $Name(<systems::$room::Server as Program>::Record),)*
             /// Of a service.
             Service(ServiceWrite),
         }
@@ -399,7 +397,7 @@ macro_rules! systems {
         /// What a disk holds: the records of a server, the oldest first.
         #[derive(Clone, PartialEq, Eq, Hash, Debug)]
         pub enum Log {
-            $(#[doc = concat!("Of `", $name, "`.")] $Name(Vec<<$room::Server as Program>::Record>),)*
+            $(#[doc = concat!("Of `", $name, "`.")] $Name(Vec<<systems::$room::Server as Program>::Record>),)*
             /// Of a service.
             Service(ServiceDisk),
         }
@@ -427,7 +425,7 @@ macro_rules! systems {
         /// What the invariants of any system remember.
         #[derive(Clone, PartialEq, Eq, Hash, Debug)]
         pub enum Memory {
-            $(#[doc = concat!("Of `", $name, "`.")] $Name(<$room::Server as Program>::Memory),)*
+            $(#[doc = concat!("Of `", $name, "`.")] $Name(<systems::$room::Server as Program>::Memory),)*
         }
 
         impl Memory {
@@ -443,7 +441,7 @@ macro_rules! systems {
         /// Something that happened in a server of any system.
         #[derive(Clone, PartialEq, Eq, Hash, Debug)]
         pub enum Fact {
-            $(#[doc = concat!("Of `", $name, "`.")] $Name(<$room::Server as Program>::Fact),)*
+            $(#[doc = concat!("Of `", $name, "`.")] $Name(<systems::$room::Server as Program>::Fact),)*
             /// Of a service.
             Service(ServiceFact),
         }
@@ -461,14 +459,14 @@ macro_rules! systems {
         /// A server of any system, on its machine.
         #[derive(Clone, PartialEq, Eq, Hash, Debug)]
         pub enum Running {
-            $(#[doc = concat!("Of `", $name, "`.")] $Name(Hosted<$room::Server>),)*
+            $(#[doc = concat!("Of `", $name, "`.")] $Name(Hosted<systems::$room::Server>),)*
         }
 
         impl System {
             /// How many clients there are beside the servers.
             pub fn clients(self) -> usize {
                 let clients = match self {
-                    $(Self::$Name => <$room::Server as Program>::CLIENTS.map(|clients| clients.count),)*
+                    $(Self::$Name => <systems::$room::Server as Program>::CLIENTS.map(|clients| clients.count),)*
                     $(Self::$Hosted => None,)*
                 };
                 clients.unwrap_or(0)
@@ -576,7 +574,7 @@ macro_rules! systems {
     };
 }
 
-pub(super) use systems;
+pub(super) use list;
 
 /// Evaluates an expression that only runs under a protocol behind a Cargo feature. Without the feature, no world of
 /// that protocol can be made, so the expression is dead code.

@@ -3,10 +3,10 @@
 use std::fmt::Debug;
 
 use super::ClientOutput;
+use crate::contract::service::AnyMessage;
 use crate::erased::erased;
 use crate::ids::{ConnectionId, ServerId};
 use crate::random::Bits;
-use crate::systems::service::AnyMessage;
 use crate::time::Time;
 
 /// What can happen to a client whose operations are `O` and whose responses are `R`.

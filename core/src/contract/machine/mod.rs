@@ -13,14 +13,14 @@ pub(crate) mod service_client;
 
 use self::payload::{Forward, ZabTxn};
 use self::server_fact::ServerFact;
+use crate::contract;
 use crate::ids::{ClientId, ConnectionId, ServerId};
 use crate::raft::{self, Reconfiguration};
-use crate::systems;
 use crate::time::Time;
 use crate::zab::{self, Channel};
 use crate::zookeeper::{Command, SessionId};
 
-pub use crate::systems::Protocol;
+pub use crate::contract::Protocol;
 pub use crate::zookeeper::FrameKind;
 pub use crate::zookeeper::frame::{ToClient, ToServer};
 pub(crate) use client::{ClientInput, ClientOutput, ClientProgram};
@@ -39,7 +39,7 @@ pub enum PeerMessage {
     /// Zab says at length does not make every message of Raft's as large.
     Zab(Box<zab::Message<ZabTxn>>),
     /// In a small system.
-    System(Box<systems::Message>),
+    System(Box<contract::Message>),
 }
 
 /// A server's timers.
@@ -99,7 +99,7 @@ pub enum Input {
         /// The sender.
         client: ClientId,
         /// The message.
-        message: Box<systems::Message>,
+        message: Box<contract::Message>,
     },
 }
 
@@ -202,7 +202,7 @@ pub enum Fact {
     /// In the replica, under Zab.
     Zab(zab::ZabFact),
     /// In a small system.
-    System(systems::Fact),
+    System(contract::Fact),
 }
 
 /// What the two clocks of a server show. Waits, ages and leases go by the one that runs evenly since

@@ -1,15 +1,15 @@
 //! What the network may know of a message between servers: its size, and a few words about its content.
 
 use super::{PeerMessage, ZabTxn};
-use crate::systems::service::Message;
-use crate::systems::{self, ServiceMessage};
+use crate::contract::service::Message;
+use crate::contract::{self, ServiceMessage};
 use crate::zab::{self, Pair, Payload, ToLeader, ToLearner};
 use crate::zookeeper::{Command, Update};
 
 impl PeerMessage {
     pub(crate) fn of_service(&self) -> Option<&ServiceMessage> {
         match self {
-            Self::System(message) if let systems::Message::Service(message) = &**message => {
+            Self::System(message) if let contract::Message::Service(message) = &**message => {
                 Some(message)
             }
             _ => None,

@@ -7,9 +7,9 @@ use std::hash::{Hash, Hasher};
 use super::service_client::{ClientEvent, ServiceClient};
 use super::{Fact, Input, Output, PeerMessage, Timer, ToClient, ToServer};
 use crate::client::{self, Client, ClientFact};
+use crate::contract::{self, Running};
 use crate::ids::{ConnectionId, ServerId};
 use crate::random::Bits;
-use crate::systems::{self, Running};
 use crate::time::Time;
 
 /// The program on a client's machine.
@@ -52,7 +52,7 @@ pub(crate) enum ClientOutput {
     SetTimer(u8, Time),
     CancelTimer(u8),
     ServiceFact(ClientFact),
-    SystemFact(systems::Fact),
+    SystemFact(contract::Fact),
 }
 
 impl ClientProgram {
@@ -152,8 +152,8 @@ impl ClientProgram {
 
 impl ClientInput {
     /// A frame of a service other than ZooKeeper has arrived.
-    pub(crate) fn response(message: systems::Message) -> Option<Self> {
-        let systems::Message::Service(message) = message else {
+    pub(crate) fn response(message: contract::Message) -> Option<Self> {
+        let contract::Message::Service(message) = message else {
             return None;
         };
         Some(Self::Hosted(ClientEvent::Response {
