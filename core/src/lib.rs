@@ -40,7 +40,6 @@
 
 mod base;
 pub mod check;
-pub mod client;
 pub mod compare;
 mod compat;
 mod contract;
@@ -51,7 +50,6 @@ pub mod paxos;
 pub mod raft;
 pub mod script;
 pub mod search;
-pub mod server;
 pub mod sim;
 pub mod systems;
 pub mod view;
@@ -67,3 +65,4 @@ use base::{defaults, dice, erased, sorting};
 pub use contract::{file_server, machine, spec};
 use systems::kit;
 pub use systems::{cdn, chord, chubby, etcd, mapreduce, quorum_store, rpc};
+pub use zookeeper::{client, server};

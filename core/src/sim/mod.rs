@@ -23,7 +23,6 @@ mod queue;
 mod raft_cluster;
 mod rules;
 mod servers;
-mod service;
 mod settings;
 mod slow_links;
 mod standstill;
@@ -31,6 +30,7 @@ mod systems;
 #[cfg(test)]
 mod tests;
 mod world;
+mod zookeeper;
 
 pub use commit::Commit;
 pub use diagnosis::Diagnosis;
@@ -48,8 +48,8 @@ pub use node::clock::Clock;
 pub use node::disk::Disk;
 pub(crate) use raft_cluster::{AnyRaftCluster, RaftCluster};
 pub use rules::{UnknownRule, rules};
-pub use service::clients::{ClientNode, Opening, Reach};
-pub(crate) use service::on_raft::ZooKeeperOnRaft;
 pub use settings::{LinkSettings, MAX_SERVERS, Settings, SettingsError};
 pub(crate) use systems::SystemClient;
 pub use world::{Touched, World};
+pub use zookeeper::clients::{ClientNode, Opening, Reach};
+pub(crate) use zookeeper::on_raft::ZooKeeperOnRaft;

@@ -18,6 +18,7 @@
 //! - A write that fails changes no znode, yet it is a transaction like any other and takes a zxid.
 
 mod acl;
+pub mod client;
 mod command;
 mod data;
 mod digested;
@@ -39,6 +40,7 @@ mod replay;
 mod request;
 mod response;
 pub mod rules;
+pub mod server;
 mod service;
 mod session;
 mod stat;

@@ -5,7 +5,7 @@ use crate::contract::{self, gated};
 use crate::machine::Write;
 use crate::raft::{HardState, Term};
 use crate::sim::World;
-use crate::sim::service::given::zab_writes;
+use crate::sim::zookeeper::given::zab_writes;
 use crate::systems::paxos_one::Record;
 
 impl World {

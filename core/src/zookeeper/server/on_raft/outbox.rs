@@ -34,7 +34,7 @@ struct Outstanding {
 
 /// The outstanding commands, oldest first; the first has number `first`, the others follow it.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub(in crate::server) struct Outbox {
+pub(in crate::zookeeper::server) struct Outbox {
     boot: Boot,
     first: u64,
     commands: VecDeque<Outstanding>,
@@ -43,7 +43,7 @@ pub(in crate::server) struct Outbox {
 }
 
 impl Outbox {
-    pub(in crate::server) fn new(boot: Boot) -> Self {
+    pub(in crate::zookeeper::server) fn new(boot: Boot) -> Self {
         Self {
             boot,
             first: 0,
@@ -52,7 +52,7 @@ impl Outbox {
         }
     }
 
-    pub(in crate::server) fn is_empty(&self) -> bool {
+    pub(in crate::zookeeper::server) fn is_empty(&self) -> bool {
         self.commands.is_empty()
     }
 
@@ -68,13 +68,13 @@ impl Outbox {
     }
 
     /// Gives up what is outstanding: whether it was applied is no longer to be seen here.
-    pub(in crate::server) fn give_up(&mut self) {
+    pub(in crate::zookeeper::server) fn give_up(&mut self) {
         self.first += self.commands.len() as u64;
         self.commands.clear();
     }
 
     /// Whether the oldest command has waited for longer than `patience`: a message was lost.
-    pub(in crate::server) fn is_overdue(&self, now: Time, patience: Duration) -> bool {
+    pub(in crate::zookeeper::server) fn is_overdue(&self, now: Time, patience: Duration) -> bool {
         self.commands
             .front()
             .is_some_and(|oldest| now.since(oldest.since) > patience)
@@ -97,20 +97,23 @@ impl Outbox {
     }
 
     /// How many commands have been taken out.
-    pub(in crate::server) const fn taken_out(&self) -> u64 {
+    pub(in crate::zookeeper::server) const fn taken_out(&self) -> u64 {
         self.first
     }
 
     /// Whether what is held back may go, now that more than `before` have been taken out: about half
     /// of what the leader was passed last is still on its way.
-    pub(in crate::server) fn lets_go(&self, before: u64) -> bool {
+    pub(in crate::zookeeper::server) fn lets_go(&self, before: u64) -> bool {
         let few = FEW as u64;
         self.holds_back && (self.commands.len() <= FEW || before / few < self.first / few)
     }
 
     /// Strikes out a command that was applied, and all before it: they were proposed in order, so
     /// they were applied before it or never will be. The connection of the applied one.
-    pub(in crate::server) fn settle(&mut self, applied: &Command) -> Option<ConnectionId> {
+    pub(in crate::zookeeper::server) fn settle(
+        &mut self,
+        applied: &Command,
+    ) -> Option<ConnectionId> {
         let position = self
             .commands
             .iter()
@@ -122,7 +125,7 @@ impl Outbox {
 
 impl Outbox {
     /// The same for a command that went to the leader once, under a ticket.
-    pub(in crate::server) fn redeem(
+    pub(in crate::zookeeper::server) fn redeem(
         &mut self,
         ticket: Ticket,
     ) -> Option<(Update, Option<ConnectionId>)> {
@@ -140,7 +143,7 @@ impl Server {
     /// Takes a command in: it is outstanding from now on, and on its way if a leader is known.
     /// Under Zab it goes to the leader once: it arrives, or the connection breaks and with it
     /// whatever its client waits for.
-    pub(in crate::server) fn submit(
+    pub(in crate::zookeeper::server) fn submit(
         &mut self,
         now: Time,
         command: Command,
@@ -164,7 +167,11 @@ impl Server {
     }
 
     /// Under Raft: passes the outstanding commands to the leader, which may be this server.
-    pub(in crate::server) fn pass_on_outstanding(&mut self, now: Time, out: &mut Vec<Output>) {
+    pub(in crate::zookeeper::server) fn pass_on_outstanding(
+        &mut self,
+        now: Time,
+        out: &mut Vec<Output>,
+    ) {
         let ByProtocol::Raft(side) = &self.protocol else {
             return;
         };
@@ -188,7 +195,7 @@ impl Server {
 
     /// As leader: proposes those of the forwarded commands that it has not proposed yet. Any other
     /// server ignores them; their origin will find the leader.
-    pub(in crate::server) fn propose_forwarded(
+    pub(in crate::zookeeper::server) fn propose_forwarded(
         &mut self,
         now: Time,
         origin: ServerId,

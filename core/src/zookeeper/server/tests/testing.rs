@@ -10,25 +10,25 @@ use crate::zookeeper::frame::Credentials;
 use crate::zookeeper::frame::{ToClient, ToServer};
 use crate::zookeeper::{Ensemble, Identities, Password, Request, Update, Xid, Zxid};
 
-pub(in crate::server) const SESSION: SessionId = SessionId::new(0x0300_0000_0000_0001);
-pub(in crate::server) const PASSWORD: Password = Password::new([7; 16]);
+pub(in crate::zookeeper::server) const SESSION: SessionId = SessionId::new(0x0300_0000_0000_0001);
+pub(in crate::zookeeper::server) const PASSWORD: Password = Password::new([7; 16]);
 const TICK: Duration = Duration::from_millis(100);
 
-pub(in crate::server) fn s(number: u16) -> ServerId {
+pub(in crate::zookeeper::server) fn s(number: u16) -> ServerId {
     ServerId::new(number)
 }
 
-pub(in crate::server) const fn ms(millis: u64) -> Duration {
+pub(in crate::zookeeper::server) const fn ms(millis: u64) -> Duration {
     Duration::from_millis(millis)
 }
 
 /// The connection that client A opens as its `count`th.
-pub(in crate::server) fn a(count: u64) -> ConnectionId {
+pub(in crate::zookeeper::server) fn a(count: u64) -> ConnectionId {
     ConnectionId::of_client(ClientId::from_letter('A').unwrap(), count)
 }
 
 /// What [`SESSION`] asks by way of `origin`.
-pub(in crate::server) fn command(
+pub(in crate::zookeeper::server) fn command(
     origin: u16,
     connection: ConnectionId,
     xid: i32,
@@ -46,7 +46,7 @@ pub(in crate::server) fn command(
     }
 }
 
-pub(in crate::server) fn open() -> Update {
+pub(in crate::zookeeper::server) fn open() -> Update {
     Update::CreateSession {
         timeout: ms(600),
         password: PASSWORD,
@@ -54,7 +54,7 @@ pub(in crate::server) fn open() -> Update {
 }
 
 /// The session goes on, as it has done `moves` times before.
-pub(in crate::server) fn go_on(moves: u32) -> Update {
+pub(in crate::zookeeper::server) fn go_on(moves: u32) -> Update {
     Update::AttachSession {
         timeout: ms(600),
         password: PASSWORD,
@@ -62,7 +62,7 @@ pub(in crate::server) fn go_on(moves: u32) -> Update {
     }
 }
 
-pub(in crate::server) fn credentials() -> Credentials {
+pub(in crate::zookeeper::server) fn credentials() -> Credentials {
     Credentials {
         session: SESSION,
         password: PASSWORD,
@@ -70,22 +70,22 @@ pub(in crate::server) fn credentials() -> Credentials {
 }
 
 /// S1, and everything that it wants done.
-pub(in crate::server) struct Bench {
-    pub(in crate::server) server: Server,
+pub(in crate::zookeeper::server) struct Bench {
+    pub(in crate::zookeeper::server) server: Server,
     /// The voters. A bench of S1 alone has S1 as its leader.
     voters: u16,
     settings: Settings,
     disk: Durable,
     unwritten: VecDeque<(Token, Write)>,
     /// Whether the disk writes at once; otherwise when told to.
-    pub(in crate::server) instant_disk: bool,
-    pub(in crate::server) clocks: Clocks,
+    pub(in crate::zookeeper::server) instant_disk: bool,
+    pub(in crate::zookeeper::server) clocks: Clocks,
     timers: Vec<(Timer, Time)>,
     /// What clients were sent and nobody has looked at.
     frames: Vec<(ConnectionId, ToClient)>,
-    pub(in crate::server) closed: Vec<(ConnectionId, CloseReason)>,
-    pub(in crate::server) sent: Vec<(ServerId, PeerMessage)>,
-    pub(in crate::server) facts: Vec<ServerFact>,
+    pub(in crate::zookeeper::server) closed: Vec<(ConnectionId, CloseReason)>,
+    pub(in crate::zookeeper::server) sent: Vec<(ServerId, PeerMessage)>,
+    pub(in crate::zookeeper::server) facts: Vec<ServerFact>,
     /// The last entry that S1 has got from a leader.
     last: Index,
     draws: u64,
@@ -93,7 +93,7 @@ pub(in crate::server) struct Bench {
 
 impl Bench {
     /// A server that leads itself.
-    pub(in crate::server) fn leader(protocol: Protocol) -> Self {
+    pub(in crate::zookeeper::server) fn leader(protocol: Protocol) -> Self {
         let mut bench = Self::new(protocol, 1);
         bench.pass(ms(1_000));
         assert!(bench.server.leads(), "{protocol}");
@@ -101,12 +101,12 @@ impl Bench {
     }
 
     /// One of three servers that run Raft, which has heard of no leader yet.
-    pub(in crate::server) fn newcomer() -> Self {
+    pub(in crate::zookeeper::server) fn newcomer() -> Self {
         Self::new(Protocol::Raft, 3)
     }
 
     /// The same, as a follower of S2.
-    pub(in crate::server) fn follower() -> Self {
+    pub(in crate::zookeeper::server) fn follower() -> Self {
         let mut bench = Self::newcomer();
         bench.commit(Vec::new());
         assert_eq!(bench.server.leader(), Some(s(2)));
@@ -156,7 +156,7 @@ impl Bench {
     }
 
     /// The server stops, and boots from what its disk holds.
-    pub(in crate::server) fn restart(&mut self) {
+    pub(in crate::zookeeper::server) fn restart(&mut self) {
         (self.unwritten, self.timers) = (VecDeque::new(), Vec::new());
         let (disk, bits) = (self.disk.clone(), self.draw());
         let mut out = Vec::new();
@@ -176,7 +176,7 @@ impl Bench {
         Bits(self.draws.wrapping_mul(0x9e37_79b9_7f4a_7c15))
     }
 
-    pub(in crate::server) fn step(&mut self, input: Input) {
+    pub(in crate::zookeeper::server) fn step(&mut self, input: Input) {
         let (bits, mut out) = (self.draw(), Vec::new());
         self.server.step(self.clocks, bits, input, &mut out);
         self.carry_out(out);
@@ -212,14 +212,14 @@ impl Bench {
     }
 
     /// The disk confirms its oldest write.
-    pub(in crate::server) fn write(&mut self) {
+    pub(in crate::zookeeper::server) fn write(&mut self) {
         let (token, write) = self.unwritten.pop_front().expect("something to write");
         self.disk.apply(&write);
         self.step(Input::Stored(token));
     }
 
     /// Time goes by, and timers run down. A follower hears from its leader often enough.
-    pub(in crate::server) fn pass(&mut self, span: Duration) {
+    pub(in crate::zookeeper::server) fn pass(&mut self, span: Duration) {
         let until = self.clocks.elapsed + span;
         let follows = self.last > Index::ZERO;
         let is_idle = |timer| follows && timer == Timer::Raft(raft::Timer::Election);
@@ -243,7 +243,7 @@ impl Bench {
     }
 
     /// S2 leads term 1: it has committed everything so far, and these after it.
-    pub(in crate::server) fn commit(&mut self, commands: Vec<Command>) {
+    pub(in crate::zookeeper::server) fn commit(&mut self, commands: Vec<Command>) {
         let (term, prev_index) = (Term::new(1), self.last);
         let mut contents: Vec<_> = commands.into_iter().map(Content::Command).collect();
         if prev_index == Index::ZERO {
@@ -277,7 +277,7 @@ impl Bench {
     }
 
     /// A message of another server's replica arrives.
-    pub(in crate::server) fn hear(&mut self, from: u16, message: Message<Command>) {
+    pub(in crate::zookeeper::server) fn hear(&mut self, from: u16, message: Message<Command>) {
         let message = PeerMessage::Raft(message);
         self.step(Input::Peer {
             from: s(from),
@@ -286,7 +286,7 @@ impl Bench {
     }
 
     /// The last commands that S1 has passed on, to whom.
-    pub(in crate::server) fn forwarded(&self) -> Option<(ServerId, &Forward)> {
+    pub(in crate::zookeeper::server) fn forwarded(&self) -> Option<(ServerId, &Forward)> {
         self.sent
             .iter()
             .rev()
@@ -297,7 +297,7 @@ impl Bench {
     }
 
     /// Takes out every message of that kind.
-    pub(in crate::server) fn take_forwarded(&mut self) -> Vec<(ServerId, Forward)> {
+    pub(in crate::zookeeper::server) fn take_forwarded(&mut self) -> Vec<(ServerId, Forward)> {
         let sent = std::mem::take(&mut self.sent).into_iter();
         sent.filter_map(|(to, message)| match message {
             PeerMessage::Forward(forward) => Some((to, forward)),
@@ -307,7 +307,7 @@ impl Bench {
     }
 
     /// The commands in its log, as labels.
-    pub(in crate::server) fn log(&self) -> Vec<String> {
+    pub(in crate::zookeeper::server) fn log(&self) -> Vec<String> {
         let log = self.server.raft().unwrap().log();
         let entries = log.range(log.first_index(), log.last_index());
         let commands = entries.filter_map(|entry| match &entry.content {
@@ -318,7 +318,7 @@ impl Bench {
     }
 
     /// A client says hello over a connection.
-    pub(in crate::server) fn hello(
+    pub(in crate::zookeeper::server) fn hello(
         &mut self,
         connection: ConnectionId,
         session: Option<Credentials>,
@@ -334,17 +334,22 @@ impl Bench {
         );
     }
 
-    pub(in crate::server) fn ask(&mut self, connection: ConnectionId, xid: i32, request: Request) {
+    pub(in crate::zookeeper::server) fn ask(
+        &mut self,
+        connection: ConnectionId,
+        xid: i32,
+        request: Request,
+    ) {
         let xid = Xid::new(xid);
         self.say(connection, ToServer::Request { xid, request });
     }
 
-    pub(in crate::server) fn say(&mut self, connection: ConnectionId, frame: ToServer) {
+    pub(in crate::zookeeper::server) fn say(&mut self, connection: ConnectionId, frame: ToServer) {
         self.step(Input::Frame { connection, frame });
     }
 
     /// What was sent over a connection since the last time, in a few words.
-    pub(in crate::server) fn told(&mut self, connection: ConnectionId) -> Vec<String> {
+    pub(in crate::zookeeper::server) fn told(&mut self, connection: ConnectionId) -> Vec<String> {
         let (own, others) = std::mem::take(&mut self.frames)
             .into_iter()
             .partition(|(to, _)| *to == connection);
@@ -354,7 +359,10 @@ impl Bench {
     }
 
     /// The session that a connection was welcomed with, the last time that one was.
-    pub(in crate::server) fn welcomed(&self, connection: ConnectionId) -> Option<Credentials> {
+    pub(in crate::zookeeper::server) fn welcomed(
+        &self,
+        connection: ConnectionId,
+    ) -> Option<Credentials> {
         let own = self.frames.iter().rev().filter(|(to, _)| *to == connection);
         own.map(|(_, frame)| frame).find_map(|frame| match frame {
             ToClient::Connected { session, .. } => Some(*session),
@@ -362,7 +370,7 @@ impl Bench {
         })
     }
 
-    pub(in crate::server) fn is_serving(&self, connection: ConnectionId) -> bool {
+    pub(in crate::zookeeper::server) fn is_serving(&self, connection: ConnectionId) -> bool {
         let mut connections = self.server.connections();
         connections.any(|(id, session)| id == connection && session.is_some())
     }

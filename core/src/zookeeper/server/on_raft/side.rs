@@ -17,13 +17,13 @@ use crate::zookeeper::{self, Command, Ending, Ensemble, Service, SessionId, Upda
 /// `applied` never passes the replica's commit index, and the service holds exactly the effect of
 /// the entries up to it.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub(in crate::server) struct RaftSide {
+pub(in crate::zookeeper::server) struct RaftSide {
     replica: Replica<Command>,
-    pub(in crate::server) service: Service,
+    pub(in crate::zookeeper::server) service: Service,
     applied: Index,
     /// The connection of this server whose client waits for the change of the ensemble that is
     /// under way.
-    pub(in crate::server) awaits_ensemble: Option<(SessionId, Xid, ConnectionId)>,
+    pub(in crate::zookeeper::server) awaits_ensemble: Option<(SessionId, Xid, ConnectionId)>,
     scratch: Scratch<raft::Output<Command>>,
 }
 
@@ -42,19 +42,19 @@ pub struct RaftStart {
 
 /// What the replica says to the server that it belongs to.
 #[derive(Debug, Default)]
-pub(in crate::server) struct Told {
+pub(in crate::zookeeper::server) struct Told {
     /// The leader's snapshot took the place of the state.
-    pub(in crate::server) installed: bool,
+    pub(in crate::zookeeper::server) installed: bool,
     /// The highest index that may be applied, if it rose.
-    pub(in crate::server) committed: Option<Index>,
+    pub(in crate::zookeeper::server) committed: Option<Index>,
     /// The reads that may be served after that.
-    pub(in crate::server) ready: Vec<u64>,
+    pub(in crate::zookeeper::server) ready: Vec<u64>,
 }
 
 impl RaftSide {
     /// The tree is that of the snapshot, or empty, until more of the log is known to be committed
     /// again.
-    pub(in crate::server) fn boot(
+    pub(in crate::zookeeper::server) fn boot(
         id: ServerId,
         (settings, service_rules): (raft::Settings, zookeeper::Rules),
         start: RaftStart,
@@ -93,7 +93,7 @@ impl RaftSide {
 
     /// Takes what is meant for the replica. Raft's servers send each other datagrams, so it never
     /// hears of connections.
-    pub(in crate::server) fn take(&mut self, now: Time, random: Bits, input: Input) {
+    pub(in crate::zookeeper::server) fn take(&mut self, now: Time, random: Bits, input: Input) {
         let input = match input {
             Input::Peer {
                 from,
@@ -107,21 +107,26 @@ impl RaftSide {
         self.step(now, random, input);
     }
 
-    pub(in crate::server) fn step(&mut self, now: Time, random: Bits, input: raft::Input<Command>) {
+    pub(in crate::zookeeper::server) fn step(
+        &mut self,
+        now: Time,
+        random: Bits,
+        input: raft::Input<Command>,
+    ) {
         self.replica.step(now, random, input, &mut self.scratch.0);
     }
 
-    pub(in crate::server) fn recall_commit(&mut self, through: Index) {
+    pub(in crate::zookeeper::server) fn recall_commit(&mut self, through: Index) {
         self.replica.recall_commit(through, &mut self.scratch.0);
     }
 
     /// Proposes a command; whether the replica takes it on.
-    pub(in crate::server) fn propose(&mut self, now: Time, command: Command) -> bool {
+    pub(in crate::zookeeper::server) fn propose(&mut self, now: Time, command: Command) -> bool {
         let proposed = self.replica.propose(now, command, &mut self.scratch.0);
         proposed.is_ok()
     }
 
-    pub(in crate::server) fn ask_for_read(&mut self, now: Time, read: u64) {
+    pub(in crate::zookeeper::server) fn ask_for_read(&mut self, now: Time, read: u64) {
         // A read draws nothing: it starts no election timer.
         let unused = Bits(0);
         self.step(now, unused, raft::Input::Read { read });
@@ -129,18 +134,18 @@ impl RaftSide {
 
     /// Between two inputs a server takes the snapshot that is due: what an input lets it apply
     /// stays in its log until the next one.
-    pub(in crate::server) fn snapshot_if_due(&mut self) {
+    pub(in crate::zookeeper::server) fn snapshot_if_due(&mut self) {
         if self.replica.is_snapshot_due(self.applied) {
             // One that is due has something new to hold.
             let _ = self.compact();
         }
     }
 
-    pub(in crate::server) fn would_compact(&self) -> Result<(), CompactError> {
+    pub(in crate::zookeeper::server) fn would_compact(&self) -> Result<(), CompactError> {
         self.replica.would_compact(self.applied).map(drop)
     }
 
-    pub(in crate::server) fn compact(&mut self) -> Result<(), CompactError> {
+    pub(in crate::zookeeper::server) fn compact(&mut self) -> Result<(), CompactError> {
         let image = self.service.clone();
         self.replica
             .compact(self.applied, image, &mut self.scratch.0)?;
@@ -150,7 +155,7 @@ impl RaftSide {
     }
 
     /// Hands on what the replica wants done, and takes over the leader's snapshot if one came.
-    pub(in crate::server) fn pass_on_outputs(&mut self, out: &mut Vec<Output>) -> Told {
+    pub(in crate::zookeeper::server) fn pass_on_outputs(&mut self, out: &mut Vec<Output>) -> Told {
         let mut told = Told::default();
         let mut installed = None;
         for output in self.scratch.0.drain(..) {
@@ -197,12 +202,15 @@ impl RaftSide {
     }
 
     /// Whether the replica wants nothing more done for now.
-    pub(in crate::server) fn is_settled(&self) -> bool {
+    pub(in crate::zookeeper::server) fn is_settled(&self) -> bool {
         self.scratch.0.is_empty()
     }
 
     /// The next entry up to `through` that says something; those that say nothing count as applied.
-    pub(in crate::server) fn next_to_apply(&mut self, through: Index) -> Option<Content<Command>> {
+    pub(in crate::zookeeper::server) fn next_to_apply(
+        &mut self,
+        through: Index,
+    ) -> Option<Content<Command>> {
         while self.applied < through {
             let index = self.applied.next();
             let entry = self
@@ -220,7 +228,7 @@ impl RaftSide {
 
     /// Carries out what the entry says that was applied last; nothing to tell anybody while a
     /// change of the ensemble is under way.
-    pub(in crate::server) fn apply(
+    pub(in crate::zookeeper::server) fn apply(
         &mut self,
         content: &Content<Command>,
         outbox: &mut Outbox,
@@ -261,52 +269,52 @@ impl RaftSide {
     }
 
     /// The zxid of the entry that was applied last: its place in the log.
-    pub(in crate::server) fn zxid(&self) -> Zxid {
+    pub(in crate::zookeeper::server) fn zxid(&self) -> Zxid {
         Zxid::new(0, self.applied.number() as u32)
     }
 
-    pub(in crate::server) const fn replica(&self) -> &Replica<Command> {
+    pub(in crate::zookeeper::server) const fn replica(&self) -> &Replica<Command> {
         &self.replica
     }
 
-    pub(in crate::server) fn enable_pacing(&mut self) {
+    pub(in crate::zookeeper::server) fn enable_pacing(&mut self) {
         self.replica.enable_pacing();
     }
 
-    pub(in crate::server) const fn id(&self) -> ServerId {
+    pub(in crate::zookeeper::server) const fn id(&self) -> ServerId {
         self.replica.id()
     }
 
-    pub(in crate::server) const fn service(&self) -> &Service {
+    pub(in crate::zookeeper::server) const fn service(&self) -> &Service {
         &self.service
     }
 
-    pub(in crate::server) const fn applied(&self) -> Index {
+    pub(in crate::zookeeper::server) const fn applied(&self) -> Index {
         self.applied
     }
 
-    pub(in crate::server) fn leader(&self) -> Option<ServerId> {
+    pub(in crate::zookeeper::server) fn leader(&self) -> Option<ServerId> {
         self.replica.leader()
     }
 
-    pub(in crate::server) fn leads(&self) -> bool {
+    pub(in crate::zookeeper::server) fn leads(&self) -> bool {
         self.replica.role() == Role::Leader
     }
 
     /// How often its leader sends heartbeats.
-    pub(in crate::server) const fn heartbeat(&self) -> Duration {
+    pub(in crate::zookeeper::server) const fn heartbeat(&self) -> Duration {
         self.replica.settings().heartbeat
     }
 
     /// Whether it leads and is handing over: nothing can be proposed meanwhile.
-    pub(in crate::server) fn hands_over(&self) -> bool {
+    pub(in crate::zookeeper::server) fn hands_over(&self) -> bool {
         self.replica.transfer_target().is_some()
     }
 }
 
 impl Kind {
     /// What a command does to its session.
-    pub(in crate::server) fn of(update: &Update) -> Self {
+    pub(in crate::zookeeper::server) fn of(update: &Update) -> Self {
         match update {
             Update::Write(_) | Update::Sweep { .. } => Self::Writes,
             Update::CloseSession(ending) => Self::Closes {

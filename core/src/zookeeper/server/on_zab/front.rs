@@ -12,7 +12,7 @@ use crate::zab::Configuration;
 use crate::zookeeper::{Command, Members, SessionId, Txn, Xid, Zxid};
 
 impl Server {
-    pub(in crate::server) fn hear_zab(
+    pub(in crate::zookeeper::server) fn hear_zab(
         &mut self,
         now: Time,
         random: Bits,
@@ -108,7 +108,7 @@ impl Server {
     }
 
     /// As leader: proposes another configuration. Whether it may was asked before.
-    pub(in crate::server) fn reconfigure(
+    pub(in crate::zookeeper::server) fn reconfigure(
         &mut self,
         now: Time,
         random: Bits,

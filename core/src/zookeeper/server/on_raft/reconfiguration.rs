@@ -15,7 +15,7 @@ use crate::zookeeper::{Members, Response, SessionId, Xid};
 impl RaftSide {
     /// Records a configuration from the log in the replicated state, as every server does. If a
     /// client is waiting for exactly this configuration, that client is answered.
-    pub(in crate::server) fn apply_configuration(
+    pub(in crate::zookeeper::server) fn apply_configuration(
         &mut self,
         configuration: &Configuration,
     ) -> Option<Applied> {
@@ -45,13 +45,13 @@ impl RaftSide {
     }
 
     /// On a leader: the servers that are keeping up with its log.
-    pub(in crate::server) fn in_step(&self) -> Vec<ServerId> {
+    pub(in crate::zookeeper::server) fn in_step(&self) -> Vec<ServerId> {
         self.replica().in_step().collect()
     }
 
     /// On a leader: moves the ensemble towards the membership that a client requested, even if an
     /// earlier leader accepted the request. Work that cannot be done now is retried at the next step.
-    pub(in crate::server) fn pursue_wish(&mut self, now: Time, random: Bits) {
+    pub(in crate::zookeeper::server) fn pursue_wish(&mut self, now: Time, random: Bits) {
         let Some(wish) = self.service.ensemble().wish().filter(|_| self.leads()) else {
             return;
         };

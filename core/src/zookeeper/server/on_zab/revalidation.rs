@@ -17,7 +17,7 @@ use crate::zookeeper::{Session, SessionId};
 /// Sessions that came here from another connection. One that the leader is asked about has one
 /// connection that waits for the answer: the last that came with it.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
-pub(in crate::server) struct Arrivals {
+pub(in crate::zookeeper::server) struct Arrivals {
     asked: BTreeMap<SessionId, Arrival>,
     /// The timeout that each was granted with its connection, which need not be the one that the
     /// session was opened with.
@@ -26,17 +26,17 @@ pub(in crate::server) struct Arrivals {
 
 impl Arrivals {
     /// Nothing is served here any more, and nothing will be answered.
-    pub(in crate::server) fn clear(&mut self) {
+    pub(in crate::zookeeper::server) fn clear(&mut self) {
         self.asked.clear();
         self.timeouts.clear();
     }
 
     /// No connection serves the session any more.
-    pub(in crate::server) fn leave(&mut self, session: SessionId) {
+    pub(in crate::zookeeper::server) fn leave(&mut self, session: SessionId) {
         self.timeouts.remove(&session);
     }
 
-    pub(in crate::server) fn timeout(&self, session: SessionId) -> Option<Duration> {
+    pub(in crate::zookeeper::server) fn timeout(&self, session: SessionId) -> Option<Duration> {
         self.timeouts.get(&session).copied()
     }
 }
@@ -45,7 +45,7 @@ impl Server {
     /// A client came with a session. A wrong password is answered at once, if this server is not so
     /// far behind that it does not know the session; else when the leader has answered, behind
     /// everything that it had committed before.
-    pub(in crate::server) fn ask_for_session(
+    pub(in crate::zookeeper::server) fn ask_for_session(
         &mut self,
         session: Credentials,
         timeout: Duration,
@@ -79,7 +79,7 @@ impl Server {
 
     /// As leader: whether a session may go on at `server`. If it may, it has its full timeout from
     /// here on, and nothing that comes by way of another server counts any more.
-    pub(in crate::server) fn validate_session(
+    pub(in crate::zookeeper::server) fn validate_session(
         &mut self,
         now: Time,
         server: ServerId,
@@ -99,7 +99,7 @@ impl Server {
     }
 
     /// The leader has answered: the client that waits for it is welcome, or has come too late.
-    pub(in crate::server) fn session_validated(
+    pub(in crate::zookeeper::server) fn session_validated(
         &mut self,
         session: SessionId,
         is_alive: bool,

@@ -25,15 +25,15 @@ pub struct ZabStart {
 
 /// A replica of the state, and the sessions that came here from elsewhere.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub(in crate::server) struct ZabSide {
+pub(in crate::zookeeper::server) struct ZabSide {
     replica: Replica<ZabTxn>,
-    pub(in crate::server) arrivals: Arrivals,
+    pub(in crate::zookeeper::server) arrivals: Arrivals,
     scratch: Scratch<zab::Output<ZabTxn>>,
 }
 
 /// Whether a leader applies what it has committed on this input: its timer says so, or a learner
 /// comes that is to be brought up to date.
-pub(in crate::server) fn lets_apply(rules: &zab::Rules, input: &Input) -> bool {
+pub(in crate::zookeeper::server) fn lets_apply(rules: &zab::Rules, input: &Input) -> bool {
     match input {
         Input::Timer(Timer::Zab(zab::Timer::Apply)) => true,
         Input::Peer {
@@ -49,7 +49,7 @@ pub(in crate::server) fn lets_apply(rules: &zab::Rules, input: &Input) -> bool {
 
 /// What the replica says to the server that it belongs to, in order.
 #[derive(Debug)]
-pub(in crate::server) enum Told {
+pub(in crate::zookeeper::server) enum Told {
     /// A transaction was applied to the state.
     Delivered {
         zxid: Zxid,
@@ -73,7 +73,7 @@ pub(in crate::server) enum Told {
 }
 
 impl ZabSide {
-    pub(in crate::server) fn boot(
+    pub(in crate::zookeeper::server) fn boot(
         id: ServerId,
         settings: zab::Settings,
         start: ZabStart,
@@ -91,7 +91,7 @@ impl ZabSide {
     }
 
     /// Takes what is meant for the replica. There is nothing here that a hand could set.
-    pub(in crate::server) fn take(&mut self, now: Time, random: Bits, input: Input) {
+    pub(in crate::zookeeper::server) fn take(&mut self, now: Time, random: Bits, input: Input) {
         let input = match input {
             Input::Peer {
                 from,
@@ -110,17 +110,21 @@ impl ZabSide {
     }
 
     /// As leader: applies the next of what is committed, if there is anything.
-    pub(in crate::server) fn apply_one(&mut self, now: Time, random: Bits) -> bool {
+    pub(in crate::zookeeper::server) fn apply_one(&mut self, now: Time, random: Bits) -> bool {
         self.replica.apply_one(now, random, &mut self.scratch.0)
     }
 
     /// Writes a snapshot of its state.
-    pub(in crate::server) fn take_snapshot(&mut self, now: Time, random: Bits) {
+    pub(in crate::zookeeper::server) fn take_snapshot(&mut self, now: Time, random: Bits) {
         self.replica.snapshot_now(now, random, &mut self.scratch.0);
     }
 
     /// Sends a wish on its way to the leader, which may be this server; whether it is on its way.
-    pub(in crate::server) fn request(&mut self, ticket: Option<Ticket>, command: Command) -> bool {
+    pub(in crate::zookeeper::server) fn request(
+        &mut self,
+        ticket: Option<Ticket>,
+        command: Command,
+    ) -> bool {
         let asked = Asked { ticket, command };
         gated!(
             "zab",
@@ -129,7 +133,7 @@ impl ZabSide {
     }
 
     /// As leader: broadcasts a transaction; the place that it gets, if it gets one.
-    pub(in crate::server) fn propose(
+    pub(in crate::zookeeper::server) fn propose(
         &mut self,
         now: Time,
         random: Bits,
@@ -142,18 +146,22 @@ impl ZabSide {
     }
 
     /// Asks the leader when everything that is outstanding now has been delivered here.
-    pub(in crate::server) fn sync(&mut self, tag: u64) -> bool {
+    pub(in crate::zookeeper::server) fn sync(&mut self, tag: u64) -> bool {
         gated!("zab", self.replica.sync(tag, &mut self.scratch.0).is_ok())
     }
 
     /// A session's client was heard from: the leader will be told with the next answer to a ping.
-    pub(in crate::server) fn touch(&mut self, session: SessionId, timeout: Duration) {
+    pub(in crate::zookeeper::server) fn touch(&mut self, session: SessionId, timeout: Duration) {
         self.replica.touch(session, timeout);
     }
 
     /// Asks the leader, which may be this server, whether a session may go on here; whether the
     /// question is on its way.
-    pub(in crate::server) fn revalidate(&mut self, session: SessionId, timeout: Duration) -> bool {
+    pub(in crate::zookeeper::server) fn revalidate(
+        &mut self,
+        session: SessionId,
+        timeout: Duration,
+    ) -> bool {
         let out = &mut self.scratch.0;
         gated!(
             "zab",
@@ -162,7 +170,7 @@ impl ZabSide {
     }
 
     /// As leader: answers that question.
-    pub(in crate::server) fn answer_revalidation(
+    pub(in crate::zookeeper::server) fn answer_revalidation(
         &mut self,
         server: ServerId,
         session: SessionId,
@@ -173,7 +181,10 @@ impl ZabSide {
     }
 
     /// Hands on what the replica wants done; what it says besides.
-    pub(in crate::server) fn pass_on_outputs(&mut self, out: &mut Vec<Output>) -> Vec<Told> {
+    pub(in crate::zookeeper::server) fn pass_on_outputs(
+        &mut self,
+        out: &mut Vec<Output>,
+    ) -> Vec<Told> {
         let mut told = Vec::new();
         for output in self.scratch.0.drain(..) {
             use zab::Output as From;
@@ -226,34 +237,34 @@ impl ZabSide {
         told
     }
 
-    pub(in crate::server) fn is_settled(&self) -> bool {
+    pub(in crate::zookeeper::server) fn is_settled(&self) -> bool {
         self.scratch.0.is_empty()
     }
 
-    pub(in crate::server) const fn replica(&self) -> &Replica<ZabTxn> {
+    pub(in crate::zookeeper::server) const fn replica(&self) -> &Replica<ZabTxn> {
         &self.replica
     }
 
-    pub(in crate::server) const fn id(&self) -> ServerId {
+    pub(in crate::zookeeper::server) const fn id(&self) -> ServerId {
         self.replica.id()
     }
 
-    pub(in crate::server) const fn service(&self) -> &Service {
+    pub(in crate::zookeeper::server) const fn service(&self) -> &Service {
         self.replica.database()
     }
 
     /// The leader, once this server is up to date with it.
-    pub(in crate::server) fn leader(&self) -> Option<ServerId> {
+    pub(in crate::zookeeper::server) fn leader(&self) -> Option<ServerId> {
         self.replica
             .leader()
             .filter(|_| self.replica.phase() == Phase::Broadcast)
     }
 
-    pub(in crate::server) fn leads(&self) -> bool {
+    pub(in crate::zookeeper::server) fn leads(&self) -> bool {
         self.leader() == Some(self.id())
     }
 
-    pub(in crate::server) fn is_looking(&self) -> bool {
+    pub(in crate::zookeeper::server) fn is_looking(&self) -> bool {
         self.replica.state() == ServerState::Looking
     }
 }

@@ -9,7 +9,7 @@ use crate::zookeeper::{
 impl ZabSide {
     /// What comes of a command that asks for another ensemble. Not where clients may not ask for
     /// one: then the service refuses it.
-    pub(in crate::server) fn decide_ensemble(
+    pub(in crate::zookeeper::server) fn decide_ensemble(
         &self,
         pending: &Pending,
         command: &Command,
