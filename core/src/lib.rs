@@ -40,17 +40,14 @@
 
 mod base;
 pub mod check;
-pub mod compare;
 mod compat;
 mod contract;
-pub mod experiments;
-pub mod figure;
 pub mod history;
 pub mod paxos;
 pub mod raft;
 pub mod script;
-pub mod search;
 pub mod sim;
+mod studies;
 pub mod systems;
 pub mod view;
 pub mod zab;
@@ -63,6 +60,8 @@ pub use base::{
 };
 use base::{defaults, dice, erased, sorting};
 pub use contract::{file_server, machine, spec};
+pub use history::figure;
+pub use studies::{compare, experiments, search};
 use systems::kit;
 pub use systems::{cdn, chord, chubby, etcd, mapreduce, quorum_store, rpc};
 pub use zookeeper::{client, server};

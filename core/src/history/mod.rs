@@ -7,6 +7,7 @@
 mod attempt;
 mod branch;
 mod cursor;
+pub mod figure;
 mod journal;
 mod keyframes;
 mod player;

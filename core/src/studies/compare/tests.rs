@@ -317,7 +317,7 @@ fn a_write_that_only_a_leader_that_was_cut_off_has_is_overwritten_under_raft() {
 
 #[test]
 fn a_write_that_only_a_leader_that_was_cut_off_has_is_cut_off_by_trunc_under_zab() {
-    let script = include_str!("../../../scenarios/zab-truncated.scope");
+    let script = include_str!("../../../../scenarios/zab-truncated.scope");
     let mut player = Player::open(script).unwrap();
     while player.now() < Time::from_millis(10_000) {
         if player.advance(MS(100)).stop.is_some() && !player.go_on() {
