@@ -10,19 +10,18 @@
 //! | `raft`, `zab` | what must hold where servers run one of these protocols, one property a file |
 //! | `service` | what the service promises, whichever protocol carries it |
 //! | `clients` | the history of ZooKeeper's clients, and what they may expect of answers, of events and of each other |
-//! | `services`, `etcd` | the list of other services, and what etcd promises |
+//! | `services` | lets the invariants of other services look; they stand in the folder of their service |
 //! | `systems` | lets the invariants of small systems look; they stand in the folder of their system |
 //! | `glance` | what an invariant of ZooKeeper's service may look at |
 //! | `linearizability` | the search for an order of operations; each service supplies a model |
 //! | `lost` | which properties are violated without each rule that can be switched off |
 
 mod clients;
-mod etcd;
 mod glance;
 pub(crate) mod linearizability;
 mod lost;
 pub(crate) mod paxos;
-mod raft;
+pub(crate) mod raft;
 mod service;
 pub(crate) mod services;
 mod systems;

@@ -3,8 +3,9 @@
 use std::fmt::Debug;
 use std::panic::{RefUnwindSafe, UnwindSafe};
 
-use super::{Property, Violations, etcd};
+use super::{Property, Violations};
 use crate::contract::{Protocol, System, enabled};
+use crate::etcd::check as etcd;
 use crate::ids::ServerId;
 use crate::raft::Index;
 use crate::sim::World;

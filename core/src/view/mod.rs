@@ -9,9 +9,8 @@
 //! `"A"`, `"m42"`), and a field that does not apply is `null`.
 
 mod build;
-mod chubby;
 mod client;
-mod coordination;
+pub(crate) mod coordination;
 mod diagram;
 mod digest;
 mod fields;

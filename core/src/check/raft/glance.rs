@@ -7,7 +7,7 @@ use crate::sim::{RaftCluster, World};
 
 /// The world, and what an event changed at the one server it happened at.
 #[derive(Clone, Copy, Debug)]
-pub(in crate::check) struct Glance<'a, C: RaftCluster> {
+pub(crate) struct Glance<'a, C: RaftCluster> {
     /// The world after the event.
     pub(in crate::check) world: &'a World,
     /// What was seen so far, this event included.

@@ -71,10 +71,10 @@ invariants! {
 
 /// Checks Raft's invariants in a cluster of service `C`.
 #[derive(Clone, Debug)]
-pub(super) struct Checker<C: RaftCluster> {
+pub(crate) struct Checker<C: RaftCluster> {
     /// Each server as it was at its last check.
     outlines: Vec<Outline>,
-    pub(super) past: Past<C::Command>,
+    pub(crate) past: Past<C::Command>,
     invariants: Invariants,
 }
 
@@ -90,7 +90,7 @@ impl<C: RaftCluster> Default for Checker<C> {
 
 impl<C: RaftCluster> Checker<C> {
     /// Checks a server after an event. Returns the change, if there was one, for the invariants of the service.
-    pub(super) fn check<'a>(
+    pub(crate) fn check<'a>(
         &'a mut self,
         world: &'a World,
         server: ServerId,

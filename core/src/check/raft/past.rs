@@ -14,7 +14,7 @@ use crate::raft::{Content, Entry, Index, Log, Term};
 /// from the logs when it could first have been looked at. `through` says how far they were known to reach in
 /// each term in which they grew; both terms and indexes rise along it.
 #[derive(Clone, Debug)]
-pub(in crate::check) struct Past<P: Clone> {
+pub(crate) struct Past<P: Clone> {
     unseen: Index,
     committed: Vector<Committed<P>>,
     through: OrdMap<Term, Index>,
@@ -23,11 +23,11 @@ pub(in crate::check) struct Past<P: Clone> {
 
 /// An entry that a server has applied before any other.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(in crate::check) struct Committed<P> {
+pub(crate) struct Committed<P> {
     /// The entry.
-    pub(in crate::check) entry: Arc<Entry<P>>,
+    pub(crate) entry: Arc<Entry<P>>,
     /// The server.
-    pub(in crate::check) by: ServerId,
+    pub(crate) by: ServerId,
 }
 
 impl<P: Clone> Default for Past<P> {
@@ -93,12 +93,12 @@ impl<P: Clone> Past<P> {
     }
 
     /// The last committed index.
-    pub(in crate::check) fn last(&self) -> Index {
+    pub(crate) fn last(&self) -> Index {
         Index::new(self.unseen.number() + self.committed.len() as u64)
     }
 
     /// The committed entry at `index`.
-    pub(in crate::check) fn committed(&self, index: Index) -> Option<&Committed<P>> {
+    pub(crate) fn committed(&self, index: Index) -> Option<&Committed<P>> {
         let offset = index.number().checked_sub(self.unseen.next().number())?;
         self.committed.get(usize::try_from(offset).ok()?)
     }

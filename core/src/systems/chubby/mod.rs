@@ -14,18 +14,22 @@
 //! | `fact`, `state_line`, `ideas` | the story, the state line, and what to try next |
 //! | `check`, `journal` | the invariants, and what they read |
 //! | `page` | menu entries, and the rows of the inspector |
+//! | `cards`, `history`, `leases` | its data for the pictures of clients, of operations and of time |
 //! | `tokens` | sequencers for the file server |
 //! | `workload`, `recovery` | random runs, and what they demand once their faults have ended |
 
 pub(crate) mod api;
+pub(crate) mod cards;
 pub(crate) mod check;
 pub(crate) mod client;
 pub(crate) mod database;
 mod error;
 pub(crate) mod fact;
+pub(crate) mod history;
 mod ideas;
 mod journal;
 pub(crate) mod language;
+pub(crate) mod leases;
 pub(crate) mod master;
 mod page;
 mod path;

@@ -1,6 +1,6 @@
 //! etcd v3 on this crate's Raft replica: a key-value store with revisions, transactions, leases and watches.
 //!
-//! `docs/etcd.md` describes it for users. Its invariants are in `check/etcd`.
+//! `docs/etcd.md` describes it for users.
 //!
 //! | file | concern |
 //! |---|---|
@@ -11,17 +11,22 @@
 //! | `rules`, `timing` | what can be switched off, and how long things take |
 //! | `language` | operations and conditions in scripts |
 //! | `fact`, `state_line`, `ideas` | the story, the state line, and what to try next |
+//! | `history`, `revisions` | its data for the pictures of the same names |
+//! | `check` | the invariants |
 //! | `trace` | the replay of traces from a real etcd |
 //! | `workload` | the operations of random runs |
 
 pub(crate) mod api;
 mod bytes;
+pub(crate) mod check;
 pub(crate) mod client;
 mod error;
 mod fact;
+pub(crate) mod history;
 mod ideas;
 pub(crate) mod language;
 mod members;
+pub(crate) mod revisions;
 mod rules;
 pub(crate) mod server;
 pub(crate) mod state;

@@ -4,7 +4,6 @@
 
 mod beliefs;
 mod cards;
-mod chubby;
 mod nodes;
 mod requests;
 mod state;
@@ -13,6 +12,7 @@ mod tests;
 
 use serde::Serialize;
 
+pub(crate) use self::nodes::MAX_NODES;
 pub(super) use self::nodes::quoted;
 use super::{Sentence, TimerView};
 use crate::ids::{ClientId, ServerId};
@@ -23,7 +23,7 @@ use crate::spec::Ability;
 use crate::time::Time;
 
 /// The most clients that a view lists.
-const MAX_CLIENTS: usize = 8;
+pub(crate) const MAX_CLIENTS: usize = 8;
 
 /// A service and its clients. Long lists are shortened, and what is left out is counted.
 #[derive(Clone, PartialEq, Debug, Serialize)]
@@ -204,8 +204,8 @@ pub fn coordination_of(world: &World) -> CoordinationView {
         omitted_clients: 0,
         state: super::state_of(world),
     };
-    if super::chubby::runs(world) {
-        return chubby::fill(world, view);
+    if crate::chubby::leases::runs(world) {
+        return crate::chubby::cards::fill(world, view);
     }
     if !world.settings().protocol.has(Ability::Znodes) {
         return view;

@@ -10,7 +10,7 @@ use crate::view::tree::shown;
 use crate::zookeeper::{Data, DataTree, Znode, path};
 
 /// The most nodes that a view lists.
-pub(super) const MAX_NODES: usize = 12;
+pub(crate) const MAX_NODES: usize = 12;
 /// The most characters of a value that a view quotes.
 const MAX_VALUE: usize = 32;
 /// The digits at the end of a sequential znode's name.

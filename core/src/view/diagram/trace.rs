@@ -7,6 +7,7 @@ use super::{
     Act, Arrow, Commit, Diagram, Fate, Lane, LeaseBar, MOST_ARROWS, Span, State, Wedge,
     count_while, fold,
 };
+use crate::chubby::leases as chubby;
 use crate::client::ClientFact;
 use crate::contract::{Running, Stance};
 use crate::explain::{Explain, Weight};
@@ -19,7 +20,7 @@ use crate::sim::{ClientNode, DeadMessage, Fact, InFlight, Node, Record, World, W
 use crate::spec::Ability;
 use crate::spec::Replication;
 use crate::time::Time;
-use crate::view::{Family, chubby};
+use crate::view::Family;
 use crate::zab::{self, Phase, ZabFact};
 use crate::zookeeper::Zxid;
 

@@ -3,8 +3,6 @@
 //! The types name no service. A service describes each operation as an [`Observed`], and [`HistoryView::new`] finds the
 //! order and the words.
 
-mod chubby;
-mod etcd;
 mod order;
 mod state;
 #[cfg(test)]
@@ -15,7 +13,9 @@ use serde::Serialize;
 
 use super::{ClientView, Sentence, state_of};
 use crate::check::History;
+use crate::chubby::history as chubby;
 use crate::contract::System;
+use crate::etcd::history as etcd;
 use crate::ids::{ClientId, ServerId};
 use crate::quorum_store::history as quorum_store;
 use crate::sim::World;

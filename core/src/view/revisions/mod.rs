@@ -1,6 +1,5 @@
 //! A store with revisions at one instant: the versions of its keys, its watches as cursors, and its leases.
 
-mod etcd;
 #[cfg(test)]
 mod tests;
 
@@ -110,7 +109,7 @@ pub struct LeaseView {
 pub fn revisions_of(world: &World) -> RevisionsView {
     let state = super::state_of(world);
     match crate::etcd::committed(world) {
-        Some(server) => etcd::view(world, server.store(), state),
+        Some(server) => crate::etcd::revisions::view(world, server.store(), state),
         None => RevisionsView {
             state,
             ..RevisionsView::default()

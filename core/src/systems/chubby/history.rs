@@ -1,6 +1,5 @@
 //! Chubby's operations. Each answer carries the revision of the database that gave it, also an answer from a cache.
 
-use super::{Access, BarView, CopyView, Judgement, MAX_OPERATIONS, Observed};
 use crate::chubby::api::{Action, Error, Path, Response};
 use crate::chubby::client::{Record, Source};
 use crate::chubby::database::Database;
@@ -8,6 +7,7 @@ use crate::chubby::language::Verb;
 use crate::chubby::{Chubby, Server, chosen_database};
 use crate::ids::ClientId;
 use crate::sim::{Node, World};
+use crate::view::operations::{Access, BarView, CopyView, Judgement, MAX_OPERATIONS, Observed};
 
 struct Call<'a> {
     client: ClientId,
@@ -57,7 +57,7 @@ impl<'a> Call<'a> {
 }
 
 /// The latest operations, and whether there are earlier ones.
-pub(super) fn observe(world: &World) -> (Vec<Observed>, bool) {
+pub(crate) fn observe(world: &World) -> (Vec<Observed>, bool) {
     let clients = world.clients_of::<Chubby>();
     let mut all: Vec<_> = clients
         .flat_map(|(id, it)| it.records().map(move |record| Call::new(id, record)))
@@ -121,7 +121,7 @@ fn observed(world: &World, call: &Call<'_>, all: &[&Call<'_>]) -> Observed {
 }
 
 /// What each server holds of a node.
-pub(super) fn copies(world: &World, key: Option<&str>) -> Vec<CopyView> {
+pub(crate) fn copies(world: &World, key: Option<&str>) -> Vec<CopyView> {
     let path = key.and_then(|it| Path::within_cell(it).ok());
     let read = |database: &Database| Some(database.node(path.as_ref()?).cloned());
     let latest = read(&chosen_database(world));

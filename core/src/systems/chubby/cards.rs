@@ -1,10 +1,6 @@
 //! Chubby's files and the cards of its clients. A file shows what the cell knows, and a card what its client believes.
 
-use super::nodes::MAX_NODES;
-use super::{
-    BeliefView, CardView, CoordinationView, MAX_CLIENTS, NodeView, SessionStatus, StatementView,
-    TieView,
-};
+use super::leases::{lease_timers, true_time};
 use crate::chubby::api::{Action, Mode, Node, Path, SessionId};
 use crate::chubby::client::{Client, Phase, Source};
 use crate::chubby::database::Database;
@@ -17,7 +13,10 @@ use crate::sentence::{Topic, Urgency, join, words};
 use crate::sim::World;
 use crate::sim::host::{ClientState, Service};
 use crate::time::{Duration, Time};
-use crate::view::chubby::{lease_timers, true_time};
+use crate::view::coordination::{
+    BeliefView, CardView, CoordinationView, MAX_CLIENTS, MAX_NODES, NodeView, SessionStatus,
+    StatementView, TieView,
+};
 use crate::view::{LeaseKind, TimerView};
 
 /// The most cached nodes, and the most handles, that a card names.
@@ -31,7 +30,7 @@ struct Cell<'a> {
     timers: Vec<(ClientId, LeaseKind, Time)>,
 }
 
-pub(super) fn fill(world: &World, mut view: CoordinationView) -> CoordinationView {
+pub(crate) fn fill(world: &World, mut view: CoordinationView) -> CoordinationView {
     let database = chosen_database(world);
     let cell = Cell {
         world,

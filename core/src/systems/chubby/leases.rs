@@ -1,6 +1,5 @@
 //! The timers of Chubby's sessions, for the space-time diagram and the cards of the clients.
 
-use super::LeaseKind;
 use crate::chubby::client::Phase;
 use crate::chubby::settings::Timing;
 use crate::chubby::{Chubby, master};
@@ -8,24 +7,25 @@ use crate::ids::{ClientId, ServerId};
 use crate::sim::World;
 use crate::spec::Ability;
 use crate::time::{Duration, Time};
+use crate::view::LeaseKind;
 
-pub(super) fn runs(world: &World) -> bool {
+pub(crate) fn runs(world: &World) -> bool {
     cfg!(feature = "chubby") && world.settings().protocol.has(Ability::SessionLeases)
 }
 
-pub(super) fn lease_length(world: &World) -> Option<Duration> {
+pub(crate) fn lease_length(world: &World) -> Option<Duration> {
     runs(world).then(|| Timing::of(world.settings()).lease)
 }
 
 /// A time on the clock of a server, in true time.
-pub(super) fn true_time(world: &World, server: ServerId, time: Time) -> Time {
+pub(crate) fn true_time(world: &World, server: ServerId, time: Time) -> Time {
     world
         .node(server)
         .map_or(time, |node| node.clock().true_time(time))
 }
 
 /// The running timers of all sessions, with their ends. A paused client keeps a timer that has run out.
-pub(super) fn lease_timers(world: &World) -> Vec<(ClientId, LeaseKind, Time)> {
+pub(crate) fn lease_timers(world: &World) -> Vec<(ClientId, LeaseKind, Time)> {
     if !runs(world) {
         return Vec::new();
     }

@@ -9,8 +9,8 @@ mod watches;
 
 use imbl::{OrdMap, Vector};
 
-use super::services::ServiceChecker;
-use super::{Violations, raft};
+use crate::check::services::ServiceChecker;
+use crate::check::{Violations, raft};
 use crate::etcd::Etcd;
 use crate::etcd::api::{KeyValue, LeaseId, Notice, Revision, WatchResponse};
 use crate::etcd::client::Observation;
@@ -30,7 +30,7 @@ macro_rules! properties {
         $(const $constant: Property =
             Property { name: $name, title: $title, rule: Rule { text: $text, source: $source } };)*
 
-        pub(super) const PROPERTIES: &[Property] = &[$($constant),*];
+        pub(crate) const PROPERTIES: &[Property] = &[$($constant),*];
     };
 }
 
@@ -61,7 +61,7 @@ properties! {
         "Jepsen, etcd 3.4.3";
 }
 
-pub(super) const LOST: &[(&str, &[&str])] = &[
+pub(crate) const LOST: &[(&str, &[&str])] = &[
     ("reads_ask_majority", &[LINEARIZABLE.name]),
     (
         "apply_reads_everywhere",
@@ -83,7 +83,7 @@ pub(super) const LOST: &[(&str, &[&str])] = &[
 ];
 
 #[derive(Clone, Debug, Default)]
-pub(super) struct Checker {
+pub(crate) struct Checker {
     raft: raft::Checker<Etcd>,
     /// The state after the committed entries up to `applied`, with every rule in force.
     model: State,

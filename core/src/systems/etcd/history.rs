@@ -1,6 +1,5 @@
 //! etcd's operations. Each answer carries a revision, which says where the operation stands among the writes.
 
-use super::{Access, BarView, CopyView, Judgement, MAX_OPERATIONS, Observed};
 use crate::etcd::api::{Bytes, KeyRange, Op, Range, Reply, Request, Response};
 use crate::etcd::client::{Answer, Failure, Record};
 use crate::etcd::language::Operation;
@@ -8,6 +7,7 @@ use crate::etcd::server::Server;
 use crate::etcd::{Etcd, committed};
 use crate::ids::ClientId;
 use crate::sim::{Node, World};
+use crate::view::operations::{Access, BarView, CopyView, Judgement, MAX_OPERATIONS, Observed};
 
 /// The most keys of a range that are compared between servers.
 const MAX_COUNTED: usize = 100;
@@ -95,7 +95,7 @@ fn add_writes(op: &Op, response: &Response, written: &mut Vec<KeyRange>) {
 }
 
 /// The latest operations, and whether there are earlier ones.
-pub(super) fn observe(world: &World) -> (Vec<Observed>, bool) {
+pub(crate) fn observe(world: &World) -> (Vec<Observed>, bool) {
     let clients = world.clients_of::<Etcd>();
     let calls = clients.flat_map(|(id, it)| it.records().map(move |record| Call::new(id, record)));
     let mut all: Vec<_> = calls.collect();
@@ -183,7 +183,7 @@ fn quoted(value: &Bytes) -> String {
 }
 
 /// What each server holds of the keys with this label.
-pub(super) fn copies(world: &World, label: Option<&str>) -> Vec<CopyView> {
+pub(crate) fn copies(world: &World, label: Option<&str>) -> Vec<CopyView> {
     let clients = world.clients_of::<Etcd>();
     let calls = clients.flat_map(|(id, it)| it.records().map(move |record| Call::new(id, record)));
     let mut ranges = calls.flat_map(|it| {

@@ -137,8 +137,8 @@ fn count(events: usize) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::check::etcd::Change;
     use crate::etcd::api::KeyRange;
+    use crate::etcd::check::Change;
     use crate::ids::{ClientId, ServerId};
 
     /// The first invariant that these responses violate. Revision 2 has put `a` and `b`, and revision 3 `a`.

@@ -2,7 +2,6 @@
 
 use std::cmp::Reverse;
 
-use super::{CursorView, KeyView, LeaseView, NoteView, ReaderView, RevisionsView, VersionView};
 use crate::etcd::api::{Bytes, KeyValue, Revision};
 use crate::etcd::client::Client;
 use crate::etcd::store::Store;
@@ -10,7 +9,10 @@ use crate::etcd::{Etcd, seconds};
 use crate::ids::ClientId;
 use crate::sentence::{Sentence, Topic, Urgency, words};
 use crate::sim::World;
-use crate::view::{TimerView, leader_of};
+use crate::view::{
+    CursorView, KeyView, LeaseView, NoteView, ReaderView, RevisionsView, TimerView, VersionView,
+    leader_of,
+};
 
 const MAX_REVISIONS: Revision = 12;
 const MAX_KEYS: usize = 7;
@@ -20,7 +22,7 @@ const MAX_LEASES: usize = 3;
 /// The most characters of a key, a value or an answer.
 const MAX_TEXT: usize = 96;
 
-pub(super) fn view(world: &World, store: &Store, state: Vec<Sentence>) -> RevisionsView {
+pub(crate) fn view(world: &World, store: &Store, state: Vec<Sentence>) -> RevisionsView {
     let first = (store.revision() - MAX_REVISIONS + 1).max(1);
     let mut keys: Vec<_> = store.timeline(first..=store.revision()).collect();
     let omitted_keys = keys.len().saturating_sub(MAX_KEYS);
