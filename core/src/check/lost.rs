@@ -73,7 +73,7 @@ const LOST: [(&str, &[&str]); 46] = [
 /// The invariants that are violated without the rule of this name; none for a name that is no
 /// rule's.
 pub fn lost_without(rule: &str) -> &'static [&'static str] {
-    let of_services = super::services::all().flat_map(|it| it.lost);
+    let of_services = super::services::all().flat_map(|(_, service)| service.lost);
     let row = LOST
         .iter()
         .chain(of_services)

@@ -359,9 +359,9 @@ impl Monitor {
             (property, own)
         });
         let of_raft = raft::PROPERTIES.iter().map(|it| (it, Some(Protocol::Raft)));
-        let of_others = services::all().flat_map(|service| {
+        let of_others = services::all().flat_map(|(protocol, service)| {
             let properties = service.properties.iter();
-            properties.map(|it| (it, Some(service.protocol)))
+            properties.map(move |it| (it, Some(protocol)))
         });
         of_raft.chain(of_service).chain(of_systems).chain(of_others)
     }

@@ -4,8 +4,7 @@ use std::fmt::Debug;
 use std::panic::{RefUnwindSafe, UnwindSafe};
 
 use super::{Property, Violations};
-use crate::contract::{Protocol, System, enabled};
-use crate::etcd::check as etcd;
+use crate::contract::{Protocol, of_service};
 use crate::ids::ServerId;
 use crate::raft::Index;
 use crate::sim::World;
@@ -33,38 +32,19 @@ impl Clone for Box<dyn ServiceChecker> {
     }
 }
 
-/// The invariants of one service.
+/// The invariants of one service: its constant `CHECKS`.
 pub(crate) struct Service {
-    pub(crate) protocol: Protocol,
     pub(crate) properties: &'static [Property],
     /// For each rule of the service, the invariants that are violated without it.
     pub(crate) lost: &'static [(&'static str, &'static [&'static str])],
     pub(crate) checker: fn() -> Box<dyn ServiceChecker>,
 }
 
-const ETCD: Service = Service {
-    protocol: Protocol::Of(System::Etcd),
-    properties: etcd::PROPERTIES,
-    lost: etcd::LOST,
-    checker: || Box::<etcd::Checker>::default(),
-};
-
-/// Every service, or `None` if its Cargo feature is off.
-const SERVICES: &[Option<&Service>] = &[
-    // The comment keeps one service on each line.
-    enabled(cfg!(feature = "etcd"), &ETCD),
-    enabled(cfg!(feature = "chubby"), &crate::chubby::check::SERVICE),
-    enabled(cfg!(feature = "quorum-store"), &crate::quorum_store::CHECKS),
-    enabled(cfg!(feature = "rpc"), &crate::rpc::CHECKS),
-    enabled(cfg!(feature = "cdn"), &crate::cdn::CHECKS),
-    enabled(cfg!(feature = "mapreduce"), &crate::mapreduce::CHECKS),
-    enabled(cfg!(feature = "chord"), &crate::chord::check::SERVICE),
-];
-
-pub(super) fn all() -> impl Iterator<Item = &'static Service> {
-    SERVICES.iter().flatten().copied()
+pub(super) fn all() -> impl Iterator<Item = (Protocol, &'static Service)> {
+    let protocols = Protocol::NAMES.into_iter();
+    protocols.filter_map(|(_, protocol)| Some((protocol, of(protocol)?)))
 }
 
 pub(super) fn of(protocol: Protocol) -> Option<&'static Service> {
-    all().find(|it| it.protocol == protocol)
+    of_service!(protocol, CHECKS)
 }

@@ -9,11 +9,11 @@ use super::{
     Boot, Effect, Event, Hosted, Manual, Named, Program, ServiceDisk, ServiceFact, ServiceMessage,
     ServiceWrite, Speech, Stance, Timeouts, service,
 };
-use crate::systems;
 
 pub(crate) use expand::gated;
 
 expand::list! {
+    in crate::systems;
     zookeeper {
         /// Its servers replicate commands by Raft.
         #[default]

@@ -28,10 +28,10 @@ mod timeouts;
 
 pub use explore::{Found, Plan, explore};
 pub(crate) use hosted::{Boot, Effect, Event, Hosted, Operation};
-pub(crate) use list::gated;
 pub use list::{
     Fact, Listed, Log, Memory, Message, MessageKind, Protocol, Record, Running, System, Visitor,
 };
+pub(crate) use list::{gated, of_service};
 pub use log_cursor::LogCursor;
 pub use named::Named;
 pub(crate) use named::named;

@@ -63,8 +63,7 @@ impl View {
         let mut servers: Vec<_> = nodes
             .map(|node| named(server(world, node, scope), &clients))
             .collect();
-        let service = world.settings().protocol.service();
-        let scene = service.and_then(|it| it.scene(world));
+        let scene = super::Pictures::of(world).scene.map(|scene| scene(world));
         let mut notable = None;
         if let Some(scene) = &scene {
             for (server, look) in servers.iter_mut().zip(&scene.servers) {

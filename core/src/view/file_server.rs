@@ -2,8 +2,7 @@
 
 use serde::Serialize;
 
-use super::Suggestion;
-use crate::chubby::Chubby;
+use super::{Pictures, Suggestion};
 use crate::file_server::{File, FileServer, ID, Upload};
 use crate::ids::ClientId;
 use crate::sentence::{Part, Sentence, Topic, Urgency, words};
@@ -53,20 +52,12 @@ pub(super) fn view(world: &World) -> Option<FileServerView> {
         data: file.map(|it| it.current.quoted()),
         writer: file.map(|it| it.current.client),
         token: file.map(|it| it.current.token.text.to_string()),
-        token_word: token_word(world),
+        token_word: Pictures::of(world).token_word,
         damaged: file.is_some_and(File::is_damaged),
         refused: server.refused.iter().map(|(it, _)| it.client).collect(),
         holders: holders(world),
         held: held(world),
     })
-}
-
-fn token_word(world: &World) -> &'static str {
-    if cfg!(feature = "chubby") && world.clients_of::<Chubby>().next().is_some() {
-        "sequencer"
-    } else {
-        "token"
-    }
 }
 
 fn clients() -> impl Iterator<Item = ClientId> {
@@ -117,7 +108,7 @@ pub(super) fn tell(world: &World, line: &mut Vec<Sentence>) {
             data,
             ", sent by ",
             current.client,
-            format!(" with {} ", token_word(world)),
+            format!(" with {} ", Pictures::of(world).token_word),
             token,
             "."
         ];
@@ -126,7 +117,7 @@ pub(super) fn tell(world: &World, line: &mut Vec<Sentence>) {
 }
 
 fn news(world: &World, server: &FileServer) -> Option<Vec<Part>> {
-    let word = token_word(world);
+    let word = Pictures::of(world).token_word;
     if let Some(File { current, newest }) = server.files.iter().rfind(|it| it.is_damaged()) {
         let (old, new) = (&*current.token.text, &*newest.token.text);
         return Some(words![

@@ -21,6 +21,7 @@ pub(crate) mod load;
 mod message;
 pub(crate) mod operations;
 mod paxos;
+mod pictures;
 mod revisions;
 mod server;
 mod service;
@@ -65,6 +66,7 @@ pub use glossary::{Piece, Reader, Word, glossary, meaning_of};
 pub use lines::{LineView, Tone, line_of};
 pub use message::{CommitView, DeathView, MessageView};
 pub use operations::{BarView, CopyView, HistoryView, Judgement};
+pub(crate) use pictures::Pictures;
 pub use revisions::{
     CursorView, KeyView, LeaseView, NoteView, ReaderView, RevisionsView, VersionView, revisions_of,
 };

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use super::{ClientView, OperationView, ServerView, Suggestion, SystemView};
+use super::{ClientView, OperationView, Pictures, ServerView, Suggestion, SystemView};
 use crate::ids::{Endpoint, ServerId};
 use crate::scene::{Look, Place, Scene, Table};
 use crate::sim::World;
@@ -14,20 +14,17 @@ pub const MAX_MESH: usize = 9;
 
 /// The tables of a service. Other protocols have none.
 pub fn board_of(world: &World) -> Vec<Table> {
-    let service = world.settings().protocol.service();
-    service.map_or_else(Vec::new, |it| it.board(world))
+    (Pictures::of(world).board)(world)
 }
 
 /// The rows that a service adds to the inspector of a server or client.
 pub fn details_of(world: &World, of: Endpoint) -> Vec<(&'static str, String)> {
-    let service = world.settings().protocol.service();
-    service.map_or_else(Vec::new, |it| it.inspect(world, of))
+    (Pictures::of(world).inspect)(world, of)
 }
 
 /// The entries that a service adds to the menu of a server or client.
 pub fn acts_of(world: &World, on: Endpoint) -> Vec<Suggestion> {
-    let service = world.settings().protocol.service();
-    let acts = service.into_iter().flat_map(|it| it.acts(world, on));
+    let acts = (Pictures::of(world).menu)(world, on).into_iter();
     acts.map(|it| Suggestion {
         label: it.label,
         line: it.line,

@@ -7,10 +7,36 @@
 /// error messages stay the same. Only the calls into its code are left out, and the linker drops that code.
 macro_rules! list {
     (
+        in crate::$home:ident;
         zookeeper { $($(#[$how:meta])* $Service:ident $service:literal $protocol:ident $(if $service_feature:literal)?;)* }
         services { $($(#[$what:meta])* $Hosted:ident $hosted:literal $folder:ident $(if $hosted_feature:literal)?;)* }
         $($(#[$about:meta])* $Name:ident $name:literal $room:ident $(if $feature:literal)?;)*
     ) => {
+        /// Looks up a constant of the service that a protocol names, such as `CHECKS`, or the service itself as a trait
+        /// object. Other protocols give `None`, and so does a service whose Cargo feature is off.
+        macro_rules! of_service {
+            ($which:expr, dyn $object:ident) => {
+                match $which {
+                    $($crate::contract::Protocol::Of($crate::contract::System::$Hosted) => const {
+                        let is_on = cfg!(all($(feature = $hosted_feature)?));
+                        $crate::contract::enabled::<dyn $object>(is_on, &$crate::$home::$folder::$Hosted)
+                    },)*
+                    _ => None,
+                }
+            };
+            ($which:expr, $constant:ident) => {
+                match $which {
+                    $($crate::contract::Protocol::Of($crate::contract::System::$Hosted) => const {
+                        let is_on = cfg!(all($(feature = $hosted_feature)?));
+                        $crate::contract::enabled(is_on, &$crate::$home::$folder::$constant)
+                    },)*
+                    _ => None,
+                }
+            };
+        }
+
+        pub(crate) use of_service;
+
         /// What the servers of a run run.
         #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
         pub enum Protocol {
@@ -56,13 +82,13 @@ macro_rules! list {
                     $(Self::$Service => &Spec::$protocol,)*
                     $(Self::Of(System::$Name) => const {
                         &Spec::small_system(
-                            <systems::$room::Server as Program>::MANUAL,
-                            <<systems::$room::Server as Program>::Rules as $crate::rules::Switches>::LIST,
-                            <systems::$room::Server as Program>::TIMERS,
-                            <systems::$room::Server as Program>::CLIENTS.is_some(),
+                            <$crate::$home::$room::Server as Program>::MANUAL,
+                            <<$crate::$home::$room::Server as Program>::Rules as $crate::rules::Switches>::LIST,
+                            <$crate::$home::$room::Server as Program>::TIMERS,
+                            <$crate::$home::$room::Server as Program>::CLIENTS.is_some(),
                         )
                     },)*
-                    $(Self::Of(System::$Hosted) => &systems::$folder::SPEC,)*
+                    $(Self::Of(System::$Hosted) => &$crate::$home::$folder::SPEC,)*
                 }
             }
 
@@ -149,7 +175,7 @@ macro_rules! list {
                     // The table would keep the code of the checks in a build that cannot run them.
                     $(Self::$Name if !cfg!(all($(feature = $feature)?)) => Vec::new(),)*
                     $(Self::$Name => {
-                        let invariants = <systems::$room::Server as Program>::INVARIANTS.iter();
+                        let invariants = <$crate::$home::$room::Server as Program>::INVARIANTS.iter();
                         invariants.map(|invariant| &invariant.property).collect()
                     })*
                     $(Self::$Hosted => Vec::new(),)*
@@ -159,7 +185,7 @@ macro_rules! list {
             /// What a reader can ask a server to do, by name.
             pub fn requests(self) -> Vec<(&'static str, &'static str)> {
                 match self {
-                    $(Self::$Name => names::<<systems::$room::Server as Program>::Request>(),)*
+                    $(Self::$Name => names::<<$crate::$home::$room::Server as Program>::Request>(),)*
                     $(Self::$Hosted => Vec::new(),)*
                 }
             }
@@ -167,7 +193,7 @@ macro_rules! list {
             /// What can be said of a server, by name.
             pub fn states(self) -> Vec<(&'static str, &'static str)> {
                 match self {
-                    $(Self::$Name => names::<<systems::$room::Server as Program>::State>(),)*
+                    $(Self::$Name => names::<<$crate::$home::$room::Server as Program>::State>(),)*
                     $(Self::$Hosted => Vec::new(),)*
                 }
             }
@@ -178,7 +204,7 @@ macro_rules! list {
             /// If it is not one of [`Self::ALL`].
             pub fn visit<V: Visitor>(self, visitor: V) -> V::Seen {
                 match self {
-                    $(Self::$Name => gated!($($feature)?, visitor.visit::<systems::$room::Server>()),)*
+                    $(Self::$Name => gated!($($feature)?, visitor.visit::<$crate::$home::$room::Server>()),)*
                     $(Self::$Hosted => panic!("a service has no program"),)*
                 }
             }
@@ -214,7 +240,7 @@ macro_rules! list {
             fn memory(memory: &mut Memory) -> Option<&mut Self::Memory>;
         }
 
-        $(impl Listed for systems::$room::Server {
+        $(impl Listed for $crate::$home::$room::Server {
             const SYSTEM: System = System::$Name;
 
             fn wrap(message: Self::Message) -> Message {
@@ -265,7 +291,7 @@ macro_rules! list {
         /// A message of any system.
         #[derive(Clone, PartialEq, Eq, Hash, Debug)]
         pub enum Message {
-            $(#[doc = concat!("Of `", $name, "`.")] $Name(systems::$room::Message),)*
+            $(#[doc = concat!("Of `", $name, "`.")] $Name($crate::$home::$room::Message),)*
             /// Of a service.
             Service(ServiceMessage),
             /// To or from the file server.
@@ -313,10 +339,10 @@ macro_rules! list {
         /// The kind of a message of any system.
         #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
         pub enum MessageKind {
-            $(#[doc = concat!("Of `", $name, "`.")] $Name(systems::$room::MessageKind),)*
+            $(#[doc = concat!("Of `", $name, "`.")] $Name($crate::$home::$room::MessageKind),)*
             /// Of the Raft replica in a service.
             Raft(System, $crate::raft::MessageKind),
-            $(#[doc = concat!("Of `", $hosted, "`.")] $Hosted(systems::$folder::MessageKind),)*
+            $(#[doc = concat!("Of `", $hosted, "`.")] $Hosted($crate::$home::$folder::MessageKind),)*
             /// Of the file server, which belongs to no system. [`Self::all`] leaves these out.
             FileServer($crate::file_server::MessageKind),
             /// Of the Multi-Paxos replica in a service.
@@ -327,9 +353,9 @@ macro_rules! list {
             /// All of them.
             pub fn all() -> impl Iterator<Item = Self> {
                 let mut all = Vec::new();
-                $(all.extend(systems::$room::MessageKind::ALL.iter().copied().map(Self::$Name));)*
+                $(all.extend($crate::$home::$room::MessageKind::ALL.iter().copied().map(Self::$Name));)*
                 $(if const { Protocol::Of(System::$Hosted).is_enabled() } {
-                    all.extend(systems::$folder::MessageKind::ALL.iter().copied().map(Self::$Hosted));
+                    all.extend($crate::$home::$folder::MessageKind::ALL.iter().copied().map(Self::$Hosted));
                     if Protocol::Of(System::$Hosted).has($crate::spec::Ability::Slots) {
                         all.extend($crate::paxos::MessageKind::ALL.iter().map(|it| Self::Paxos(System::$Hosted, *it)));
                     }
@@ -380,8 +406,8 @@ macro_rules! list {
 
         goes_by_its_name!(MessageKind);
 
-        $(impl From<systems::$folder::MessageKind> for service::Kind {
-            fn from(kind: systems::$folder::MessageKind) -> Self {
+        $(impl From<$crate::$home::$folder::MessageKind> for service::Kind {
+            fn from(kind: $crate::$home::$folder::MessageKind) -> Self {
                 Self::Own(MessageKind::$Hosted(kind))
             }
         })*
@@ -389,7 +415,7 @@ macro_rules! list {
         /// A record of any system, on its way to a disk.
         #[derive(Clone, PartialEq, Eq, Hash, Debug)]
         pub enum Record {
-            $(#[doc = concat!("Of `", $name, "`.")] $Name(<systems::$room::Server as Program>::Record),)*
+            $(#[doc = concat!("Of `", $name, "`.")] $Name(<$crate::$home::$room::Server as Program>::Record),)*
             /// Of a service.
             Service(ServiceWrite),
         }
@@ -397,7 +423,7 @@ macro_rules! list {
         /// What a disk holds: the records of a server, the oldest first.
         #[derive(Clone, PartialEq, Eq, Hash, Debug)]
         pub enum Log {
-            $(#[doc = concat!("Of `", $name, "`.")] $Name(Vec<<systems::$room::Server as Program>::Record>),)*
+            $(#[doc = concat!("Of `", $name, "`.")] $Name(Vec<<$crate::$home::$room::Server as Program>::Record>),)*
             /// Of a service.
             Service(ServiceDisk),
         }
@@ -425,7 +451,7 @@ macro_rules! list {
         /// What the invariants of any system remember.
         #[derive(Clone, PartialEq, Eq, Hash, Debug)]
         pub enum Memory {
-            $(#[doc = concat!("Of `", $name, "`.")] $Name(<systems::$room::Server as Program>::Memory),)*
+            $(#[doc = concat!("Of `", $name, "`.")] $Name(<$crate::$home::$room::Server as Program>::Memory),)*
         }
 
         impl Memory {
@@ -441,7 +467,7 @@ macro_rules! list {
         /// Something that happened in a server of any system.
         #[derive(Clone, PartialEq, Eq, Hash, Debug)]
         pub enum Fact {
-            $(#[doc = concat!("Of `", $name, "`.")] $Name(<systems::$room::Server as Program>::Fact),)*
+            $(#[doc = concat!("Of `", $name, "`.")] $Name(<$crate::$home::$room::Server as Program>::Fact),)*
             /// Of a service.
             Service(ServiceFact),
         }
@@ -459,14 +485,14 @@ macro_rules! list {
         /// A server of any system, on its machine.
         #[derive(Clone, PartialEq, Eq, Hash, Debug)]
         pub enum Running {
-            $(#[doc = concat!("Of `", $name, "`.")] $Name(Hosted<systems::$room::Server>),)*
+            $(#[doc = concat!("Of `", $name, "`.")] $Name(Hosted<$crate::$home::$room::Server>),)*
         }
 
         impl System {
             /// How many clients there are beside the servers.
             pub fn clients(self) -> usize {
                 let clients = match self {
-                    $(Self::$Name => <systems::$room::Server as Program>::CLIENTS.map(|clients| clients.count),)*
+                    $(Self::$Name => <$crate::$home::$room::Server as Program>::CLIENTS.map(|clients| clients.count),)*
                     $(Self::$Hosted => None,)*
                 };
                 clients.unwrap_or(0)

@@ -238,7 +238,7 @@ settings! {
         "Whether a file server stands beside the cluster, to which lock holders upload: on or off";
     FileServerCompares "file-server-compares" under Locks: Switch in file_server.compares,
         "Whether there is a file server that refuses a token below the highest that it has seen: on or off";
-    FileServerAsks "file-server-asks" under System(Chubby): Switch in file_server.asks,
+    FileServerAsks "file-server-asks" under Sequencers: Switch in file_server.asks,
         "Whether there is a file server that asks the cell about each sequencer: on or off";
 }
 
@@ -266,6 +266,8 @@ enum Whose {
     Snapshots,
     /// The services with locks.
     Locks,
+    /// The service whose sessions have leases. Only its tokens can be checked.
+    Sequencers,
 }
 
 const fn known(whose: &[Whose]) -> Known {
@@ -277,6 +279,13 @@ const fn known(whose: &[Whose]) -> Known {
             ..,
         ] => Known::ToService,
         [Whose::System(system), ..] => Known::Under(Protocol::Of(*system)),
+        [Whose::Sequencers, ..] => {
+            let mut position = 0;
+            while !Protocol::NAMES[position].1.has(Ability::SessionLeases) {
+                position += 1;
+            }
+            Known::Under(Protocol::NAMES[position].1)
+        }
         [] => Known::Everywhere,
     }
 }

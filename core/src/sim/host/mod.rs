@@ -11,14 +11,12 @@ mod world;
 
 use super::{AnyRaftCluster, Impossible, Settings, World};
 use crate::contract::service::AnyMessage;
-use crate::contract::{self, Idea, ServiceMessage, System};
+use crate::contract::{self, ServiceMessage, System};
 use crate::explain::Explain;
 use crate::file_server::Token;
-use crate::ids::{ClientId, ConnectionId, Endpoint, ServerId};
+use crate::ids::{ClientId, ConnectionId, ServerId};
 use crate::machine::PeerMessage;
 use crate::raft::Configuration;
-use crate::scene::{Scene, Table};
-use crate::sentence::Sentence;
 use crate::spec::Call;
 use crate::time::{Duration, Time};
 
@@ -33,7 +31,7 @@ pub(crate) use paxos::{AnyPaxosCluster, PaxosCluster};
 pub(crate) use registry::AnyService;
 pub(crate) use server::{Boot, Context, Server, ServerInput};
 
-/// The types of a service, and what it says about a running cluster. A unit struct implements it.
+/// The types of a service, and how it runs. A unit struct implements it, under the name that the list gives the service.
 pub(crate) trait Service: Value + Copy {
     const SYSTEM: System;
     /// Gives Raft's invariants, views and faults access to the replicas, if the service runs on Raft.
@@ -77,32 +75,6 @@ pub(crate) trait Service: Value + Copy {
 
     /// Whether one of the conditions in the service's description holds.
     fn holds(world: &World, client: Option<ClientId>, condition: &Call) -> bool;
-
-    /// The sentences of the state line. Those about Raft are added.
-    fn state_line(world: &World) -> Vec<Sentence>;
-
-    /// What a reader could try next, the most instructive first.
-    fn ideas(world: &World) -> Vec<Idea>;
-
-    /// The stage of a service without terms, leader or log. It is made for every frame.
-    fn scene(_world: &World) -> Option<Scene> {
-        None
-    }
-
-    /// The tables of the picture `board`. They are the same throughout a run, and only their rows change.
-    fn board(_world: &World) -> Vec<Table> {
-        Vec::new()
-    }
-
-    /// The service's own rows in the inspector of a server or client.
-    fn inspect(_world: &World, _of: Endpoint) -> Vec<(&'static str, String)> {
-        Vec::new()
-    }
-
-    /// The service's own entries in the menu of a server or client.
-    fn acts(_world: &World, _on: Endpoint) -> Vec<Idea> {
-        Vec::new()
-    }
 
     /// The visible state of a server. Recordings hold its digest, so the format must never change.
     fn observable(server: &Self::Server) -> String;

@@ -3,52 +3,27 @@
 use super::client::HostedClient;
 use super::server::HostedServer;
 use super::{Boot, Client, ClientContext, ClientStart, Context, Dice, RandomRun, Server, Service};
-use crate::contract::{Idea, Log, Protocol, ServiceDisk, System, enabled};
+use crate::contract::{Log, Protocol, ServiceDisk, of_service};
 use crate::file_server::Token;
-use crate::ids::{ClientId, Endpoint, ServerId};
+use crate::ids::{ClientId, ServerId};
 use crate::machine::service_client::{AnyClient, AnyOperation};
 use crate::machine::{ClientOutput, Output};
 use crate::raft::Configuration;
 use crate::random::Bits;
-use crate::scene::{Scene, Table};
-use crate::sentence::Sentence;
 use crate::sim::process::AnyProcess;
 use crate::sim::{AnyRaftCluster, Impossible, Node, Settings, World};
 use crate::spec::Call;
 use crate::time::{Duration, Time};
 
-/// Every service, or `None` if its Cargo feature is off.
-const SERVICES: &[Option<&dyn AnyService>] = &[
-    // The comment keeps one service on each line.
-    enabled(cfg!(feature = "etcd"), &crate::etcd::Etcd),
-    enabled(cfg!(feature = "chubby"), &crate::chubby::Chubby),
-    enabled(
-        cfg!(feature = "quorum-store"),
-        &crate::quorum_store::QuorumStore,
-    ),
-    enabled(cfg!(feature = "rpc"), &crate::rpc::Rpc),
-    enabled(cfg!(feature = "cdn"), &crate::cdn::Cdn),
-    enabled(cfg!(feature = "mapreduce"), &crate::mapreduce::MapReduce),
-    enabled(cfg!(feature = "chord"), &crate::chord::Chord),
-];
-
 impl Protocol {
     /// The service, unless the protocol is ZooKeeper's or a small system.
     pub(crate) fn service(self) -> Option<&'static dyn AnyService> {
-        let Self::Of(system) = self else {
-            return None;
-        };
-        SERVICES
-            .iter()
-            .flatten()
-            .copied()
-            .find(|it| it.system() == system)
+        of_service!(self, dyn AnyService)
     }
 }
 
 /// [`Service`] without its types.
 pub(crate) trait AnyService {
-    fn system(&self) -> System;
     fn raft(&self) -> Option<&'static dyn AnyRaftCluster>;
     fn paxos(&self) -> Option<&'static dyn super::AnyPaxosCluster>;
     fn configure(&self, settings: &mut Settings);
@@ -70,12 +45,6 @@ pub(crate) trait AnyService {
         target: &Configuration,
     ) -> Result<(), Impossible>;
     fn holds(&self, world: &World, client: Option<ClientId>, condition: &Call) -> bool;
-    fn state_line(&self, world: &World) -> Vec<Sentence>;
-    fn ideas(&self, world: &World) -> Vec<Idea>;
-    fn scene(&self, world: &World) -> Option<Scene>;
-    fn board(&self, world: &World) -> Vec<Table>;
-    fn inspect(&self, world: &World, of: Endpoint) -> Vec<(&'static str, String)>;
-    fn acts(&self, world: &World, on: Endpoint) -> Vec<Idea>;
     fn observable(&self, node: &Node) -> Option<String>;
     fn workload(&self, dice: &mut Dice, now: Time) -> Vec<String>;
     fn tokens(&self, world: &World, client: ClientId) -> Vec<Token>;
@@ -87,10 +56,6 @@ pub(crate) trait AnyService {
 }
 
 impl<S: Service> AnyService for S {
-    fn system(&self) -> System {
-        S::SYSTEM
-    }
-
     fn raft(&self) -> Option<&'static dyn AnyRaftCluster> {
         S::RAFT
     }
@@ -146,30 +111,6 @@ impl<S: Service> AnyService for S {
 
     fn holds(&self, world: &World, client: Option<ClientId>, condition: &Call) -> bool {
         <S as Service>::holds(world, client, condition)
-    }
-
-    fn state_line(&self, world: &World) -> Vec<Sentence> {
-        <S as Service>::state_line(world)
-    }
-
-    fn ideas(&self, world: &World) -> Vec<Idea> {
-        <S as Service>::ideas(world)
-    }
-
-    fn scene(&self, world: &World) -> Option<Scene> {
-        <S as Service>::scene(world)
-    }
-
-    fn board(&self, world: &World) -> Vec<Table> {
-        <S as Service>::board(world)
-    }
-
-    fn inspect(&self, world: &World, of: Endpoint) -> Vec<(&'static str, String)> {
-        <S as Service>::inspect(world, of)
-    }
-
-    fn acts(&self, world: &World, on: Endpoint) -> Vec<Idea> {
-        <S as Service>::acts(world, on)
     }
 
     fn observable(&self, node: &Node) -> Option<String> {

@@ -10,7 +10,6 @@ use crate::explain::Property;
 use crate::ids::{ClientId, ServerId};
 use crate::kit::{self, Checker, Finding, Finished, Judge, property};
 use crate::sim::World;
-use crate::systems::{Protocol, System};
 use crate::time::Time;
 
 const FRESH_CONTENT: Property = property(
@@ -33,7 +32,6 @@ const PRIVATE_PAGES: Property = property(
 );
 
 pub(crate) const CHECKS: Service = Service {
-    protocol: Protocol::Of(System::Cdn),
     properties: &[FRESH_CONTENT, ONE_FETCH, PRIVATE_PAGES],
     lost: &[
         ("expire_copies", &["fresh_content"]),

@@ -16,7 +16,6 @@ use crate::explain::{Clash, Property, Rule};
 use crate::ids::{ClientId, ServerId};
 use crate::raft::Index;
 use crate::sim::{self, World};
-use crate::systems::{Protocol, System};
 use crate::time::Time;
 
 macro_rules! properties {
@@ -47,8 +46,7 @@ properties! {
         "while all neighbours are right, a read finds the last confirmed write, unless a crash has destroyed it", "Chord §4.4";
 }
 
-pub(crate) const SERVICE: Service = Service {
-    protocol: Protocol::Of(System::Chord),
+pub(crate) const CHECKS: Service = Service {
     properties: PROPERTIES,
     lost: &[
         ("copy_list_on_joining", &[LIVE_SUCCESSOR.name]),

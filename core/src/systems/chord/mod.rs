@@ -12,7 +12,7 @@
 //! | `fact`, `state_line`, `picture` | what the page shows |
 //! | `workload` | random runs |
 
-pub(crate) mod check;
+mod check;
 mod circle;
 mod client;
 mod fact;
@@ -28,15 +28,15 @@ mod tests;
 mod wire;
 mod workload;
 
-use crate::ids::{ClientId, Endpoint};
-use crate::scene::{Scene, Table};
-use crate::sentence::Sentence;
+use crate::ids::ClientId;
 use crate::sim::host::{Dice, RandomRun, Service};
 use crate::sim::{Settings, World};
 use crate::spec::{Call, Manual, Spec};
-use crate::systems::{Idea, System};
+use crate::systems::System;
 use crate::time::{Duration, Time};
+use crate::view::Pictures;
 
+pub(crate) use check::CHECKS;
 pub use settings::Rules;
 pub use wire::MessageKind;
 
@@ -62,6 +62,16 @@ pub(crate) const SPEC: Spec = Spec {
     ..Spec::SERVICE
 };
 
+pub(crate) const PICTURES: Pictures = Pictures {
+    state_line: state_line::tell,
+    ideas: state_line::ideas,
+    scene: Some(picture::scene),
+    board: picture::board,
+    inspect: picture::inspect,
+    menu: state_line::acts,
+    ..Pictures::DEFAULT
+};
+
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub(crate) struct Chord;
 
@@ -83,30 +93,6 @@ impl Service for Chord {
 
     fn holds(world: &World, client: Option<ClientId>, condition: &Call) -> bool {
         language::holds(world, client, condition)
-    }
-
-    fn state_line(world: &World) -> Vec<Sentence> {
-        state_line::tell(world)
-    }
-
-    fn ideas(world: &World) -> Vec<Idea> {
-        state_line::ideas(world)
-    }
-
-    fn scene(world: &World) -> Option<Scene> {
-        Some(picture::scene(world))
-    }
-
-    fn board(world: &World) -> Vec<Table> {
-        picture::board(world)
-    }
-
-    fn inspect(world: &World, of: Endpoint) -> Vec<(&'static str, String)> {
-        picture::inspect(world, of)
-    }
-
-    fn acts(world: &World, on: Endpoint) -> Vec<Idea> {
-        state_line::acts(world, on)
     }
 
     fn observable(server: &Self::Server) -> String {

@@ -11,7 +11,7 @@ use crate::ids::{ClientId, ServerId};
 use crate::scene::Tone;
 use crate::sentence::{Topic, Urgency, join, words};
 use crate::sim::World;
-use crate::sim::host::{ClientState, Service};
+use crate::sim::host::ClientState;
 use crate::time::{Duration, Time};
 use crate::view::coordination::{
     BeliefView, CardView, CoordinationView, MAX_CLIENTS, MAX_NODES, NodeView, SessionStatus,
@@ -30,7 +30,7 @@ struct Cell<'a> {
     timers: Vec<(ClientId, LeaseKind, Time)>,
 }
 
-pub(crate) fn fill(world: &World, mut view: CoordinationView) -> CoordinationView {
+pub(super) fn fill(world: &World, mut view: CoordinationView) -> CoordinationView {
     let database = chosen_database(world);
     let cell = Cell {
         world,
@@ -54,7 +54,7 @@ pub(crate) fn fill(world: &World, mut view: CoordinationView) -> CoordinationVie
         .collect();
     (view.nodes, view.omitted_nodes) = cell.files(&view.clients);
     // Only a cell that is stuck or has no master matters more than its clients.
-    let own = Chubby::state_line(world);
+    let own = super::state_line::tell(world);
     view.state.sort_by_key(|it| {
         let is_grave = it.urgency == Urgency::Stuck
             || it.urgency == Urgency::Deciding && it.topic == Topic::Leadership;

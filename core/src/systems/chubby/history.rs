@@ -57,7 +57,7 @@ impl<'a> Call<'a> {
 }
 
 /// The latest operations, and whether there are earlier ones.
-pub(crate) fn observe(world: &World) -> (Vec<Observed>, bool) {
+pub(super) fn observe(world: &World) -> (Vec<Observed>, bool) {
     let clients = world.clients_of::<Chubby>();
     let mut all: Vec<_> = clients
         .flat_map(|(id, it)| it.records().map(move |record| Call::new(id, record)))
@@ -121,7 +121,7 @@ fn observed(world: &World, call: &Call<'_>, all: &[&Call<'_>]) -> Observed {
 }
 
 /// What each server holds of a node.
-pub(crate) fn copies(world: &World, key: Option<&str>) -> Vec<CopyView> {
+pub(super) fn copies(world: &World, key: Option<&str>) -> Vec<CopyView> {
     let path = key.and_then(|it| Path::within_cell(it).ok());
     let read = |database: &Database| Some(database.node(path.as_ref()?).cloned());
     let latest = read(&chosen_database(world));

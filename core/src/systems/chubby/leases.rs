@@ -5,30 +5,22 @@ use crate::chubby::settings::Timing;
 use crate::chubby::{Chubby, master};
 use crate::ids::{ClientId, ServerId};
 use crate::sim::World;
-use crate::spec::Ability;
 use crate::time::{Duration, Time};
 use crate::view::LeaseKind;
 
-pub(crate) fn runs(world: &World) -> bool {
-    cfg!(feature = "chubby") && world.settings().protocol.has(Ability::SessionLeases)
-}
-
-pub(crate) fn lease_length(world: &World) -> Option<Duration> {
-    runs(world).then(|| Timing::of(world.settings()).lease)
+pub(super) fn lease_length(world: &World) -> Duration {
+    Timing::of(world.settings()).lease
 }
 
 /// A time on the clock of a server, in true time.
-pub(crate) fn true_time(world: &World, server: ServerId, time: Time) -> Time {
+pub(super) fn true_time(world: &World, server: ServerId, time: Time) -> Time {
     world
         .node(server)
         .map_or(time, |node| node.clock().true_time(time))
 }
 
 /// The running timers of all sessions, with their ends. A paused client keeps a timer that has run out.
-pub(crate) fn lease_timers(world: &World) -> Vec<(ClientId, LeaseKind, Time)> {
-    if !runs(world) {
-        return Vec::new();
-    }
+pub(super) fn lease_timers(world: &World) -> Vec<(ClientId, LeaseKind, Time)> {
     let mut timers: Vec<(ClientId, LeaseKind, Time)> = Vec::new();
     if let Some((id, _, master)) = master(world).filter(|(.., it)| it.has_lease()) {
         for (session, state) in master.sessions() {

@@ -19,17 +19,17 @@
 //! | `workload`, `recovery` | random runs, and what they demand once their faults have ended |
 
 pub(crate) mod api;
-pub(crate) mod cards;
-pub(crate) mod check;
+mod cards;
+mod check;
 pub(crate) mod client;
 pub(crate) mod database;
 mod error;
 pub(crate) mod fact;
-pub(crate) mod history;
+mod history;
 mod ideas;
 mod journal;
 pub(crate) mod language;
-pub(crate) mod leases;
+mod leases;
 pub(crate) mod master;
 mod page;
 mod path;
@@ -47,16 +47,17 @@ mod workload;
 use std::borrow::Cow;
 
 use crate::file_server::Token;
-use crate::ids::{ClientId, Endpoint, ServerId};
+use crate::ids::{ClientId, ServerId};
 use crate::paxos;
 use crate::rules::Switches;
-use crate::sentence::Sentence;
 use crate::sim::host::{AnyPaxosCluster, Dice, PaxosCluster, RandomRun, Service};
 use crate::sim::{Node, Settings, World};
 use crate::spec::{Call, Manual, Spec};
-use crate::systems::{Idea, ServiceFact, System};
+use crate::systems::{ServiceFact, System};
 use crate::time::{Duration, Time};
+use crate::view::Pictures;
 
+pub(crate) use check::CHECKS;
 use client::Client;
 use database::{Command, Database};
 use master::Master;
@@ -86,6 +87,18 @@ pub(crate) const SPEC: Spec = Spec {
     ..Spec::SERVICE_ON_PAXOS
 };
 
+pub(crate) const PICTURES: Pictures = Pictures {
+    state_line: state_line::tell,
+    ideas: ideas::of,
+    inspect: page::inspect,
+    menu: page::acts,
+    history: Some((history::observe, history::copies)),
+    clients: Some(cards::fill),
+    leases: Some((leases::lease_length, leases::lease_timers)),
+    token_word: "sequencer",
+    ..Pictures::DEFAULT
+};
+
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub(crate) struct Chubby;
 
@@ -108,22 +121,6 @@ impl Service for Chubby {
 
     fn holds(world: &World, client: Option<ClientId>, condition: &Call) -> bool {
         language::holds(world, client, condition)
-    }
-
-    fn state_line(world: &World) -> Vec<Sentence> {
-        state_line::tell(world)
-    }
-
-    fn ideas(world: &World) -> Vec<Idea> {
-        ideas::of(world)
-    }
-
-    fn inspect(world: &World, of: Endpoint) -> Vec<(&'static str, String)> {
-        page::inspect(world, of)
-    }
-
-    fn acts(world: &World, on: Endpoint) -> Vec<Idea> {
-        page::acts(world, on)
     }
 
     fn observable(server: &Server) -> String {

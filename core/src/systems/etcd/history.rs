@@ -95,7 +95,7 @@ fn add_writes(op: &Op, response: &Response, written: &mut Vec<KeyRange>) {
 }
 
 /// The latest operations, and whether there are earlier ones.
-pub(crate) fn observe(world: &World) -> (Vec<Observed>, bool) {
+pub(super) fn observe(world: &World) -> (Vec<Observed>, bool) {
     let clients = world.clients_of::<Etcd>();
     let calls = clients.flat_map(|(id, it)| it.records().map(move |record| Call::new(id, record)));
     let mut all: Vec<_> = calls.collect();
@@ -183,7 +183,7 @@ fn quoted(value: &Bytes) -> String {
 }
 
 /// What each server holds of the keys with this label.
-pub(crate) fn copies(world: &World, label: Option<&str>) -> Vec<CopyView> {
+pub(super) fn copies(world: &World, label: Option<&str>) -> Vec<CopyView> {
     let clients = world.clients_of::<Etcd>();
     let calls = clients.flat_map(|(id, it)| it.records().map(move |record| Call::new(id, record)));
     let mut ranges = calls.flat_map(|it| {

@@ -18,15 +18,15 @@
 
 pub(crate) mod api;
 mod bytes;
-pub(crate) mod check;
+mod check;
 pub(crate) mod client;
 mod error;
 mod fact;
-pub(crate) mod history;
+mod history;
 mod ideas;
 pub(crate) mod language;
 mod members;
-pub(crate) mod revisions;
+mod revisions;
 mod rules;
 pub(crate) mod server;
 pub(crate) mod state;
@@ -43,13 +43,14 @@ use crate::file_server::Token;
 use crate::ids::{ClientId, ServerId};
 use crate::machine::PeerMessage;
 use crate::raft::{self, PreVote, RaftServer};
-use crate::sentence::Sentence;
 use crate::sim::host::{Dice, RandomRun, Service};
 use crate::sim::{AnyRaftCluster, Impossible, Node, RaftCluster, Settings, World};
 use crate::spec::{Ability, Call, Manual, Spec};
-use crate::systems::{Idea, System};
+use crate::systems::System;
 use crate::time::{Duration, Time};
+use crate::view::Pictures;
 
+pub(crate) use check::CHECKS;
 use client::Client;
 pub use rules::Rules;
 use server::Server;
@@ -101,6 +102,14 @@ pub(crate) const SPEC: Spec = Spec {
     ..Spec::SERVICE_ON_RAFT
 };
 
+pub(crate) const PICTURES: Pictures = Pictures {
+    state_line: state_line::tell,
+    ideas: ideas::of,
+    history: Some((history::observe, history::copies)),
+    revisions: Some(revisions::fill),
+    ..Pictures::DEFAULT
+};
+
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub(crate) struct Etcd;
 
@@ -141,14 +150,6 @@ impl Service for Etcd {
 
     fn holds(world: &World, client: Option<ClientId>, condition: &Call) -> bool {
         language::holds(world, client, condition)
-    }
-
-    fn state_line(world: &World) -> Vec<Sentence> {
-        state_line::tell(world)
-    }
-
-    fn ideas(world: &World) -> Vec<Idea> {
-        ideas::of(world)
     }
 
     /// The token of a lock is the create revision of the holder's key.

@@ -22,7 +22,11 @@ const MAX_LEASES: usize = 3;
 /// The most characters of a key, a value or an answer.
 const MAX_TEXT: usize = 96;
 
-pub(crate) fn view(world: &World, store: &Store, state: Vec<Sentence>) -> RevisionsView {
+pub(super) fn fill(world: &World, empty: RevisionsView) -> RevisionsView {
+    let Some(server) = super::committed(world) else {
+        return empty;
+    };
+    let (store, state) = (server.store(), empty.state);
     let first = (store.revision() - MAX_REVISIONS + 1).max(1);
     let mut keys: Vec<_> = store.timeline(first..=store.revision()).collect();
     let omitted_keys = keys.len().saturating_sub(MAX_KEYS);

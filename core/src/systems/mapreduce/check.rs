@@ -10,7 +10,6 @@ use crate::explain::Property;
 use crate::ids::ServerId;
 use crate::kit::{Checker, Finding, Finished, Judge, brief, property};
 use crate::sim::World;
-use crate::systems::{Protocol, System};
 
 const SEQUENTIAL_OUTPUT: Property = property(
     "sequential_output",
@@ -26,7 +25,6 @@ const WHOLE_FILES: Property = property(
 );
 
 pub(crate) const CHECKS: Service = Service {
-    protocol: Protocol::Of(System::MapReduce),
     properties: &[SEQUENTIAL_OUTPUT, WHOLE_FILES],
     lost: &[
         ("redo_lost_maps", &["liveness"]),

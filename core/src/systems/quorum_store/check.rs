@@ -12,7 +12,6 @@ use crate::explain::Property;
 use crate::ids::ServerId;
 use crate::kit::{self, Checker, Finding, Finished, Judge, property};
 use crate::sim::World;
-use crate::systems::{Protocol, System};
 use crate::time::Time;
 
 const WRITTEN_VALUES: Property = property(
@@ -41,7 +40,6 @@ pub(super) const READS_NEVER_GO_BACK: Property = property(
 );
 
 pub(crate) const CHECKS: Service = Service {
-    protocol: Protocol::Of(System::QuorumStore),
     properties: &[
         WRITTEN_VALUES,
         VERSIONS_RISE,

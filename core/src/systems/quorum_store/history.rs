@@ -55,7 +55,7 @@ fn confirmed_at(world: &World, Version { ticket, .. }: &Version) -> Option<Time>
 }
 
 /// The latest operations, and whether there are earlier ones.
-pub(crate) fn observe(world: &World) -> (Vec<Observed>, bool) {
+pub(super) fn observe(world: &World) -> (Vec<Observed>, bool) {
     let mut all = Vec::new();
     for (_, client) in world.clients_of::<QuorumStore>() {
         let finished = client.history.latest(MAX_OPERATIONS + 1);
@@ -172,7 +172,7 @@ fn observed(world: &World, entry: &Entry<'_>, all: &[&Entry<'_>]) -> Observed {
 }
 
 /// What each server holds of a key.
-pub(crate) fn copies(world: &World, key: Option<&str>) -> Vec<CopyView> {
+pub(super) fn copies(world: &World, key: Option<&str>) -> Vec<CopyView> {
     let holdings = holdings(world, &key.unwrap_or("cart").into()).into_iter();
     let held = holdings.filter(|it| it.is_replica || !it.versions.0.is_empty());
     held.map(|it| CopyView {

@@ -7,7 +7,7 @@ mod client;
 mod config;
 mod coordinator;
 mod disk;
-pub(crate) mod history;
+mod history;
 mod language;
 mod picture;
 mod rules;
@@ -20,15 +20,14 @@ mod wire;
 
 use std::sync::Arc;
 
-use crate::ids::{ClientId, Endpoint, ServerId};
+use crate::ids::{ClientId, ServerId};
 use crate::kit::{self, Note, Requester, table};
-use crate::scene::{Scene, Table};
-use crate::sentence::Sentence;
 use crate::sim::host::{Dice, RandomRun, Service};
 use crate::sim::{Settings, World};
 use crate::spec::{Call, Manual, Spec};
-use crate::systems::{Idea, System};
+use crate::systems::System;
 use crate::time::{Duration, Time};
+use crate::view::Pictures;
 
 pub(crate) use check::CHECKS;
 pub use rules::Rules;
@@ -52,6 +51,17 @@ pub(crate) const SPEC: Spec = Spec {
     ..Spec::SERVICE
 };
 
+pub(crate) const PICTURES: Pictures = Pictures {
+    state_line: state_line::tell,
+    ideas: picture::ideas,
+    scene: Some(picture::scene),
+    board: picture::board,
+    inspect: picture::inspect,
+    menu: picture::acts,
+    history: Some((history::observe, history::copies)),
+    ..Pictures::DEFAULT
+};
+
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub(crate) struct QuorumStore;
 
@@ -73,30 +83,6 @@ impl Service for QuorumStore {
 
     fn holds(world: &World, client: Option<ClientId>, condition: &Call) -> bool {
         language::holds(world, client, condition)
-    }
-
-    fn state_line(world: &World) -> Vec<Sentence> {
-        state_line::tell(world)
-    }
-
-    fn ideas(world: &World) -> Vec<Idea> {
-        picture::ideas(world)
-    }
-
-    fn scene(world: &World) -> Option<Scene> {
-        Some(picture::scene(world))
-    }
-
-    fn board(world: &World) -> Vec<Table> {
-        picture::board(world)
-    }
-
-    fn inspect(world: &World, of: Endpoint) -> Vec<(&'static str, String)> {
-        picture::inspect(world, of)
-    }
-
-    fn acts(world: &World, on: Endpoint) -> Vec<Idea> {
-        picture::acts(world, on)
     }
 
     fn observable(server: &server::Server) -> String {

@@ -10,7 +10,6 @@ use crate::explain::Property;
 use crate::ids::{ClientId, ServerId};
 use crate::kit::{Checker, Finding, Finished, Judge, Ticket, property};
 use crate::sim::World;
-use crate::systems::{Protocol, System};
 use crate::time::Time;
 
 const AT_MOST_ONCE: Property = property(
@@ -33,7 +32,6 @@ const OWN_RESULT: Property = property(
 );
 
 pub(crate) const CHECKS: Service = Service {
-    protocol: Protocol::Of(System::Rpc),
     properties: &[AT_MOST_ONCE, RETURNED_CALL_RAN, OWN_RESULT],
     lost: &[
         ("send_call_again", &["liveness"]),

@@ -12,15 +12,14 @@ mod wire;
 
 use std::sync::Arc;
 
-use crate::ids::{ClientId, Endpoint, ServerId};
+use crate::ids::{ClientId, ServerId};
 use crate::kit::{self, Note, Requester, UP_TO_A_MINUTE, table};
-use crate::scene::{Scene, Table};
-use crate::sentence::Sentence;
 use crate::sim::host::{Dice, RandomRun, Service};
 use crate::sim::{Impossible, Settings, World};
 use crate::spec::{Call, Manual, SettingSpec, Spec};
-use crate::systems::{Idea, System};
+use crate::systems::System;
 use crate::time::{Duration, Time};
+use crate::view::Pictures;
 
 pub(crate) use check::CHECKS;
 pub use rules::Rules;
@@ -68,6 +67,16 @@ pub(crate) const SPEC: Spec = Spec {
     ..Spec::SERVICE
 };
 
+pub(crate) const PICTURES: Pictures = Pictures {
+    state_line: picture::state_line,
+    ideas: picture::ideas,
+    scene: Some(picture::scene),
+    board: picture::board,
+    inspect: picture::inspect,
+    menu: picture::acts,
+    ..Pictures::DEFAULT
+};
+
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub(crate) struct Rpc;
 
@@ -106,30 +115,6 @@ impl Service for Rpc {
 
     fn holds(world: &World, client: Option<ClientId>, condition: &Call) -> bool {
         language::holds(world, client, condition)
-    }
-
-    fn state_line(world: &World) -> Vec<Sentence> {
-        picture::state_line(world)
-    }
-
-    fn ideas(world: &World) -> Vec<Idea> {
-        picture::ideas(world)
-    }
-
-    fn scene(world: &World) -> Option<Scene> {
-        Some(picture::scene(world))
-    }
-
-    fn board(world: &World) -> Vec<Table> {
-        picture::board(world)
-    }
-
-    fn inspect(world: &World, of: Endpoint) -> Vec<(&'static str, String)> {
-        picture::inspect(world, of)
-    }
-
-    fn acts(world: &World, on: Endpoint) -> Vec<Idea> {
-        picture::acts(world, on)
     }
 
     fn observable(server: &server::Server) -> String {

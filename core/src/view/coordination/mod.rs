@@ -14,7 +14,7 @@ use serde::Serialize;
 
 pub(crate) use self::nodes::MAX_NODES;
 pub(super) use self::nodes::quoted;
-use super::{Sentence, TimerView};
+use super::{Pictures, Sentence, TimerView};
 use crate::ids::{ClientId, ServerId};
 use crate::scene::Tone;
 use crate::server::Server;
@@ -204,8 +204,8 @@ pub fn coordination_of(world: &World) -> CoordinationView {
         omitted_clients: 0,
         state: super::state_of(world),
     };
-    if crate::chubby::leases::runs(world) {
-        return crate::chubby::cards::fill(world, view);
+    if let Some(fill) = Pictures::of(world).clients {
+        return fill(world, view);
     }
     if !world.settings().protocol.has(Ability::Znodes) {
         return view;

@@ -2,7 +2,9 @@
 
 use super::Diagram;
 use crate::ids::{ClientId, ServerId};
+use crate::sim::World;
 use crate::time::Time;
+use crate::view::Pictures;
 
 /// One term of a lease, from its grant to its renewal or its end.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -53,8 +55,12 @@ impl Diagram {
         closed.chain(&self.running_leases)
     }
 
-    /// Compares the running leases with `timers`, the present ones with their ends. Returns whether any has changed.
-    pub(super) fn take_leases(&mut self, timers: &[(ClientId, LeaseKind, Time)]) -> bool {
+    /// Compares the running leases with the timers that the world has now. Returns whether any has changed.
+    pub(super) fn take_leases(&mut self, world: &World) -> bool {
+        let Some((_, timers)) = Pictures::of(world).leases else {
+            return false;
+        };
+        let timers = &timers(world)[..];
         let (now, before) = (self.to, self.leases.len() + self.running_leases.len());
         let key = |bar: &LeaseBar| (bar.client, bar.kind, bar.ends);
         let mut changed = false;

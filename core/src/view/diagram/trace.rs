@@ -7,7 +7,6 @@ use super::{
     Act, Arrow, Commit, Diagram, Fate, Lane, LeaseBar, MOST_ARROWS, Span, State, Wedge,
     count_while, fold,
 };
-use crate::chubby::leases as chubby;
 use crate::client::ClientFact;
 use crate::contract::{Running, Stance};
 use crate::explain::{Explain, Weight};
@@ -20,7 +19,7 @@ use crate::sim::{ClientNode, DeadMessage, Fact, InFlight, Node, Record, World, W
 use crate::spec::Ability;
 use crate::spec::Replication;
 use crate::time::Time;
-use crate::view::Family;
+use crate::view::{Family, Pictures};
 use crate::zab::{self, Phase, ZabFact};
 use crate::zookeeper::Zxid;
 
@@ -43,7 +42,7 @@ impl Diagram {
             commits: Vector::new(),
             acts: Vector::new(),
             folds: Vec::new(),
-            lease_length: chubby::lease_length(world),
+            lease_length: Pictures::of(world).leases.map(|(length, _)| length(world)),
             leases: Vector::new(),
             running_leases: Vec::new(),
             news: now,
@@ -52,7 +51,7 @@ impl Diagram {
         diagram.take_lanes(world);
         diagram.take_sent(world);
         diagram.take_timers(world);
-        diagram.take_leases(&chubby::lease_timers(world));
+        diagram.take_leases(world);
         diagram
     }
 
@@ -64,7 +63,7 @@ impl Diagram {
     /// Takes in what the last event did, and what was told of it.
     pub(crate) fn take(&mut self, world: &World, told: &[Record]) {
         self.to = world.now();
-        let changed = self.take_lanes(world) | self.take_leases(&chubby::lease_timers(world));
+        let changed = self.take_lanes(world) | self.take_leases(world);
         self.take_timers(world);
         let sent = self.take_sent(world);
         let ended = self.take_ended(world);

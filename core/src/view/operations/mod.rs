@@ -11,13 +11,9 @@ mod zookeeper;
 
 use serde::Serialize;
 
-use super::{ClientView, Sentence, state_of};
+use super::{ClientView, Pictures, Sentence, state_of};
 use crate::check::History;
-use crate::chubby::history as chubby;
-use crate::contract::System;
-use crate::etcd::history as etcd;
 use crate::ids::{ClientId, ServerId};
-use crate::quorum_store::history as quorum_store;
 use crate::sim::World;
 use crate::spec::Ability;
 use crate::time::Time;
@@ -125,21 +121,18 @@ pub(crate) enum Access {
     Other,
 }
 
+/// The latest operations of a service, and whether there are earlier ones.
+pub(super) type Observe = fn(&World) -> (Vec<Observed>, bool);
 /// What each server holds of a key.
-type Copies = fn(&World, Option<&str>) -> Vec<CopyView>;
+pub(super) type Copies = fn(&World, Option<&str>) -> Vec<CopyView>;
 
 impl HistoryView {
     /// The history up to the instant of `world`. `history` may know what happens later.
     pub(crate) fn of(world: &World, history: &History, clients: &[ClientView]) -> Self {
-        let protocol = world.settings().protocol;
-        let runs = |system: System| protocol == system.into();
-        let ((observed, truncated), copies): (_, Copies) = if runs(System::Etcd) {
-            (etcd::observe(world), etcd::copies)
-        } else if runs(System::Chubby) {
-            (chubby::observe(world), chubby::copies)
-        } else if runs(System::QuorumStore) {
-            (quorum_store::observe(world), quorum_store::copies)
-        } else if protocol.has(Ability::Znodes) {
+        let own = Pictures::of(world).history;
+        let ((observed, truncated), copies): (_, Copies) = if let Some((observe, copies)) = own {
+            (observe(world), copies)
+        } else if world.settings().protocol.has(Ability::Znodes) {
             (zookeeper::observe(world, history), zookeeper::copies)
         } else {
             (unjudged(clients), |_, _| Vec::new())

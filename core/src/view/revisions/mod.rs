@@ -5,7 +5,7 @@ mod tests;
 
 use serde::Serialize;
 
-use super::{Sentence, TimerView};
+use super::{Pictures, Sentence, TimerView};
 use crate::ids::{ClientId, ServerId};
 use crate::sim::World;
 
@@ -107,12 +107,12 @@ pub struct LeaseView {
 
 /// The revisions of a world's store. The view is empty if the servers keep no such store.
 pub fn revisions_of(world: &World) -> RevisionsView {
-    let state = super::state_of(world);
-    match crate::etcd::committed(world) {
-        Some(server) => crate::etcd::revisions::view(world, server.store(), state),
-        None => RevisionsView {
-            state,
-            ..RevisionsView::default()
-        },
+    let empty = RevisionsView {
+        state: super::state_of(world),
+        ..RevisionsView::default()
+    };
+    match Pictures::of(world).revisions {
+        Some(fill) => fill(world, empty),
+        None => empty,
     }
 }

@@ -71,14 +71,13 @@ fn of_processes(world: &World) -> Vec<Sentence> {
     if let Some(system) = protocol.system() {
         return system.visit(Tell(world));
     }
-    let own = match protocol.service() {
-        Some(service) if protocol.paxos().is_some() => {
-            return paxos::tell(world, service.state_line(world));
-        }
-        Some(service) if !protocol.runs_raft() => return service.state_line(world),
-        Some(service) => service.state_line(world),
-        None => Vec::new(),
-    };
+    let own = (super::Pictures::of(world).state_line)(world);
+    if protocol.paxos().is_some() {
+        return paxos::tell(world, own);
+    }
+    if protocol.service().is_some() && !protocol.runs_raft() {
+        return own;
+    }
     let ground = Ground { world };
     let mut sentences = Vec::new();
     for tell in [

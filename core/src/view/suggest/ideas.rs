@@ -8,8 +8,8 @@ use crate::ids::{ClientId, ServerId};
 use crate::server::{Server, ServerRole};
 use crate::sim::{Node, World};
 use crate::spec::Replication;
-use crate::view::leader_of;
 use crate::view::tree::shown;
+use crate::view::{Pictures, leader_of};
 use crate::zab;
 
 /// The znode that is written where there is none,
@@ -31,7 +31,7 @@ pub(super) fn of(world: &World) -> Vec<Suggestion> {
     ideas.extend(repairs.next());
     let protocol = world.settings().protocol;
     let own = match protocol.service() {
-        Some(service) => Some(service.ideas(world)),
+        Some(_) => Some((Pictures::of(world).ideas)(world)),
         None => protocol.system().map(|it| it.visit(OfSystem(world))),
     };
     if let Some(own) = own {

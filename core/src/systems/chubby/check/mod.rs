@@ -18,7 +18,6 @@ use crate::explain::{Clash, Property, Rule};
 use crate::ids::{ClientId, ServerId};
 use crate::raft::Index;
 use crate::sim::World;
-use crate::systems::{Protocol, System};
 use crate::time::Time;
 
 use answers::Pending;
@@ -98,8 +97,7 @@ const PROPERTIES: [Property; OWN_PROPERTIES.len() + paxos::PROPERTIES.len()] =
     concat(OWN_PROPERTIES, &paxos::PROPERTIES);
 const LOST: [(&str, &[&str]); OWN_LOST.len() + paxos::LOST.len()] = concat(OWN_LOST, &paxos::LOST);
 
-pub(crate) const SERVICE: Service = Service {
-    protocol: Protocol::Of(System::Chubby),
+pub(crate) const CHECKS: Service = Service {
     properties: &PROPERTIES,
     lost: &LOST,
     checker: || Box::<Checker>::default(),

@@ -9,7 +9,7 @@ mod watches;
 
 use imbl::{OrdMap, Vector};
 
-use crate::check::services::ServiceChecker;
+use crate::check::services::{Service, ServiceChecker};
 use crate::check::{Violations, raft};
 use crate::etcd::Etcd;
 use crate::etcd::api::{KeyValue, LeaseId, Notice, Revision, WatchResponse};
@@ -30,7 +30,7 @@ macro_rules! properties {
         $(const $constant: Property =
             Property { name: $name, title: $title, rule: Rule { text: $text, source: $source } };)*
 
-        pub(crate) const PROPERTIES: &[Property] = &[$($constant),*];
+        const PROPERTIES: &[Property] = &[$($constant),*];
     };
 }
 
@@ -61,7 +61,13 @@ properties! {
         "Jepsen, etcd 3.4.3";
 }
 
-pub(crate) const LOST: &[(&str, &[&str])] = &[
+pub(crate) const CHECKS: Service = Service {
+    properties: PROPERTIES,
+    lost: LOST,
+    checker: || Box::<Checker>::default(),
+};
+
+const LOST: &[(&str, &[&str])] = &[
     ("reads_ask_majority", &[LINEARIZABLE.name]),
     (
         "apply_reads_everywhere",
@@ -83,7 +89,7 @@ pub(crate) const LOST: &[(&str, &[&str])] = &[
 ];
 
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Checker {
+struct Checker {
     raft: raft::Checker<Etcd>,
     /// The state after the committed entries up to `applied`, with every rule in force.
     model: State,
