@@ -6,36 +6,24 @@
 //! floating point in any state, so one seed and one list of commands give one run, to the bit,
 //! natively and in a web page.
 //!
-//! The modules, from the inside out. `ARCHITECTURE.md` says which may import which.
+//! The source has thirteen folders, and each imports only those above it in this table. `ARCHITECTURE.md` says what holds
+//! in each.
 //!
-//! | module | what it is |
+//! | folder | its modules |
 //! |---|---|
-//! | [`time`], [`ids`], [`random`], [`digest`], [`explain`], [`sentence`], [`rules`], [`message_kinds`], [`traits`] | the vocabulary everyone shares |
-//! | [`scene`] | what a service says about its own picture |
-//! | [`quorum`] | majorities, pure |
-//! | [`raft`] | the Raft replica, a pure state machine |
-//! | [`zab`] | the Zab replica, a pure state machine |
-//! | [`paxos`] | the Multi-Paxos replica, a pure state machine |
-//! | [`zookeeper`] | the coordination service: znodes, sessions, transactions |
-//! | [`spec`], [`systems`] | the description of a protocol; the list of all protocols, and the small systems |
-//! | [`file_server`] | the resource outside the cluster that a lock protects |
-//! | [`machine`] | the contract between a program and the machine that it runs on |
-//! | [`server`] | one coordination server: a replica, the service, its client connections |
-//! | [`client`] | the client library as a state machine |
-//! | [`sim`] | the world: clock, network, disks, faults, event queue |
-//! | [`etcd`] | etcd's store, server and client library, on the Raft replica |
-//! | [`chubby`] | Chubby's database, master and client library, on the Multi-Paxos replica |
-//! | [`quorum_store`] | a store without a leader, in the manner of Dynamo |
-//! | [`rpc`], [`cdn`], [`mapreduce`] | remote procedure call, a content delivery network, and a distributed word count |
-//! | [`chord`] | Chord: consistent hashing on a ring that repairs itself |
-//! | [`check`] | invariants, evaluated after every event |
-//! | [`script`] | the command language |
-//! | [`history`] | recordings, seeking, stepping, branches |
-//! | [`view`] | what a screen may know of a cluster at one instant |
-//! | [`search`] | random runs that violate something, and how they are made short |
-//! | [`experiments`] | sweeps of one setting over many seeds, and what a screen shows of a load |
-//! | [`figure`] | a script in a page of text, with its settings and its start |
-//! | [`compare`] | the same work under Raft and under Zab, and what comes of it |
+//! | `base` | the shared vocabulary: [`time`], [`ids`], [`random`], [`digest`], [`explain`], [`sentence`], [`scene`], [`rules`], [`quorum`] |
+//! | `raft` | [`raft`], the Raft replica |
+//! | `zab` | [`zab`], the Zab replica |
+//! | `paxos` | [`paxos`], the Multi-Paxos replica |
+//! | `zookeeper` | [`zookeeper`]: znodes, sessions and transactions; its [`server`] and its [`client`] library |
+//! | `contract` | a protocol as data ([`spec`]), what a program is given ([`machine`]), and the [`file_server`] |
+//! | `sim` | [`sim`], the world: clock, network, disks, faults, event queue |
+//! | `check` | [`check`], the invariants that are evaluated after every event |
+//! | `script` | [`script`], the command language |
+//! | `view` | [`view`], what a screen may know of a cluster at one instant |
+//! | `systems` | [`systems`]: the small systems, and services such as [`etcd`] and [`chubby`] |
+//! | `history` | [`history`]: recordings, seeking and branches; a [`figure`] in a page of text |
+//! | `studies` | work over many runs: [`compare`], [`search`], [`experiments`] |
 #![forbid(unsafe_code)]
 
 mod base;

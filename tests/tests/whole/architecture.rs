@@ -43,21 +43,6 @@ fn assert_absent(folders: &[&str], exempt: &[&str], forbidden: &[&str]) {
 }
 
 #[test]
-fn a_protocol_imports_no_service_and_no_simulation() {
-    let outside = [
-        "crate::zookeeper",
-        "crate::server",
-        "crate::client",
-        "crate::sim",
-    ];
-    assert_absent(
-        &["core/src/raft", "core/src/zab", "core/src/paxos"],
-        &[],
-        &outside,
-    );
-}
-
-#[test]
 fn the_invariants_of_raft_know_no_service() {
     let services = [
         "zookeeper",
@@ -72,7 +57,7 @@ fn the_invariants_of_raft_know_no_service() {
 #[test]
 fn the_world_carries_clients_and_frames_without_looking_into_them() {
     // These three files only list the settings, rules and facts of all rooms.
-    let exempt = ["service", "settings.rs", "rules.rs", "fact.rs"];
+    let exempt = ["zookeeper", "settings.rs", "rules.rs", "fact.rs"];
     let of_service = [
         "crate::zookeeper",
         "crate::client",
@@ -105,20 +90,13 @@ fn no_code_takes_one_protocol_to_be_the_opposite_of_another() {
     assert_absent(&["core/src", "cli/src", "web/src"], &[], &questions);
 }
 
-/// The modules of the core up to the world. Each may import only those before it.
-const CORE_LAYERS: &str = "defaults erased sorting time bandwidth ids digest random dice explain sentence scene rules message_kinds \
-    traits quorum raft zab paxos zookeeper spec file_server systems client machine server sim";
-
-/// This file imports the folders of the services, as the macro in `systems/list.rs` does.
-const REGISTRY: &str = "core/src/sim/host/registry.rs";
-
 /// Code that belongs to ZooKeeper, to a list of all protocols, or to the comparison of Raft with Zab.
 const NOT_SHARED: &[&str] = &[
-    "core/src/server/",
+    "core/src/zookeeper/server/",
     "core/src/systems/",
-    "core/src/spec/",
-    "core/src/compare/",
-    "core/src/check/clients/",
+    "core/src/contract/list",
+    "core/src/contract/spec/",
+    "core/src/studies/compare/",
     "core/src/check/service/",
     "core/src/check/zab/",
     "cli/src/bench.rs",
@@ -126,15 +104,25 @@ const NOT_SHARED: &[&str] = &[
     "chubby",
     "quorum_store",
     "chord",
-    "core/src/rpc/",
-    "core/src/cdn/",
     "mapreduce",
 ];
 
+/// Whether the `mod.rs` beside a file declares it under `#[cfg(test)]`.
+fn is_only_for_tests(file: &Path) -> bool {
+    let parent = fs::read_to_string(file.with_file_name("mod.rs")).unwrap_or_default();
+    let declaration = format!("mod {};", file.file_stem().unwrap().display());
+    let lines: Vec<_> = parent.lines().collect();
+    lines
+        .windows(2)
+        .any(|pair| pair[0] == "#[cfg(test)]" && pair[1].ends_with(&declaration))
+}
+
 /// The path and the code of each file in a folder, without comments and tests.
-fn code_in(folder: &str) -> Vec<(String, String)> {
+pub(crate) fn code_in(folder: &str) -> Vec<(String, String)> {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
-    let files = sources(&root.join(folder)).into_iter().map(|file| {
+    let mut files = sources(&root.join(folder));
+    files.retain(|file| !is_only_for_tests(file));
+    let files = files.into_iter().map(|file| {
         let text = fs::read_to_string(&file).unwrap();
         let lines = text.lines().take_while(|line| *line != "mod tests {");
         let code: Vec<_> = lines
@@ -144,53 +132,6 @@ fn code_in(folder: &str) -> Vec<(String, String)> {
         (path.replace('\\', "/"), code.join("\n"))
     });
     files.filter(|(path, _)| !path.contains("tests")).collect()
-}
-
-/// The first segment of each path that follows `root`, also within a group: `crate::{a::{b, c}, d}` gives `a` and `d`.
-fn imports<'a>(code: &'a str, root: &str) -> Vec<&'a str> {
-    let name = |text: &'a str| {
-        text.trim_start()
-            .split(|c: char| !c.is_alphanumeric() && c != '_')
-            .next()
-    };
-    let mut names = Vec::new();
-    for rest in code.split(root).skip(1) {
-        names.extend(name(rest));
-        let mut depth = 0;
-        for (at, c) in rest.char_indices() {
-            depth += i32::from(c == '{') - i32::from(c == '}');
-            match (depth, c) {
-                (0, _) => break,
-                (1, '{' | ',') => names.extend(name(&rest[at + 1..])),
-                _ => {}
-            }
-        }
-    }
-    names.retain(|name| !name.is_empty());
-    names
-}
-
-#[test]
-fn imports_point_one_way_from_the_world_down() {
-    assert_eq!(
-        imports("use crate::{a::{b, c},\n d}; crate::e::f(g, h)", "crate::"),
-        ["a", "d", "e"]
-    );
-    let layer = |name: &str| CORE_LAYERS.split(' ').position(|it| it == name);
-    let mut found = Vec::new();
-    for (path, code) in code_in("core/src") {
-        let module = path.trim_end_matches(".rs").trim_end_matches("/mod");
-        let segments: Vec<_> = module.split('/').skip(2).collect();
-        let Some(own) = layer(segments[0]).filter(|_| path != REGISTRY) else {
-            continue;
-        };
-        for root in ["crate::", &"super::".repeat(segments.len())] {
-            let names = imports(&code, root).into_iter();
-            let upward = names.filter(|name| layer(name).is_none_or(|it| it > own));
-            found.extend(upward.map(|name| format!("{path} imports {name}")));
-        }
-    }
-    assert!(found.is_empty(), "\n{}", found.join("\n"));
 }
 
 /// The lines of shared code that name a variant of an enum, import its variants, or rename it.

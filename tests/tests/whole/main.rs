@@ -11,6 +11,7 @@ mod etcd_real;
 mod fuzz;
 mod impossible;
 mod language;
+mod layers;
 mod paxos_explore;
 mod paxos_fuzz;
 mod protocol_pages;

@@ -137,7 +137,7 @@ impl Promises {
     fn of(world: &World) -> Self {
         let settings = world.settings();
         match settings.protocol {
-            Protocol::Raft | Protocol::Of(_) => Self {
+            Protocol::Raft => Self {
                 sync_is_linearizable: true,
                 expiry_is_committed: true,
                 read_only_is_committed: true,
@@ -145,6 +145,12 @@ impl Promises {
             Protocol::Zab => Self {
                 // The leader answers a sync alone, even if it has been replaced (ZOOKEEPER-1675).
                 sync_is_linearizable: settings.zab.quorum_sync,
+                expiry_is_committed: false,
+                read_only_is_committed: false,
+            },
+            // Other systems have no clients of ZooKeeper, and promise them nothing.
+            Protocol::Of(_) => Self {
+                sync_is_linearizable: false,
                 expiry_is_committed: false,
                 read_only_is_committed: false,
             },
