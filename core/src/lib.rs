@@ -46,7 +46,7 @@ pub use base::{
     bandwidth, digest, explain, ids, message_kinds, quorum, random, rules, scene, sentence, time,
     traits,
 };
-use base::{defaults, dice, erased, sorting};
+use base::{defaults, dice, erased, sorted, sorting};
 pub use contract::{file_server, machine, spec};
 pub use history::figure;
 pub use studies::{compare, experiments, search};

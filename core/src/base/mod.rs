@@ -13,6 +13,7 @@ pub mod random;
 pub mod rules;
 pub mod scene;
 pub mod sentence;
+pub(crate) mod sorted;
 pub(crate) mod sorting;
 pub mod time;
 pub mod traits;

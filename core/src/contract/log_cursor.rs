@@ -1,15 +1,14 @@
 //! Lets an invariant read each record once, so that its cost does not grow with the length of the run.
 
-use std::collections::BTreeMap;
-
 use super::{Program, Seat};
 use crate::digest::Unhashed;
 use crate::ids::ServerId;
+use crate::sorted::SortedMap;
 
 /// How far each server's log has been read. Keep one in [`Program::Memory`]. It is not hashed, so it adds no states to
 /// an exhaustive search.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
-pub struct LogCursor(Unhashed<BTreeMap<ServerId, usize>>);
+pub struct LogCursor(Unhashed<SortedMap<ServerId, usize>>);
 
 impl LogCursor {
     /// The records that a server's disk has confirmed since the last call.

@@ -12,7 +12,7 @@ pub(super) mod peer_wires;
 pub(super) mod steering;
 pub(super) mod traffic;
 
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::VecDeque;
 use std::hash::{Hash, Hasher};
 
 use slab::Slab;
@@ -26,6 +26,7 @@ use super::queue::{Due, Queue};
 use super::settings::{LinkSettings, Settings};
 use crate::ids::{ConnectionId, Endpoint, MessageId};
 use crate::random::{Bits, Random, Stream};
+use crate::sorted::{SortedMap, SortedSet};
 use crate::time::{Duration, Time};
 
 /// How many dead messages are kept so that the view can draw them.
@@ -42,19 +43,19 @@ pub struct Network {
     pub(super) has_bandwidth: bool,
     servers: usize,
     client_latency: (Duration, Duration),
-    cuts: BTreeSet<(Endpoint, Endpoint)>,
+    cuts: SortedSet<(Endpoint, Endpoint)>,
     flying: Slab<InFlight>,
     /// When the last frame of a connection arrives, each way: a later one does not overtake it.
-    lanes: BTreeMap<(ConnectionId, Endpoint), Time>,
+    lanes: SortedMap<(ConnectionId, Endpoint), Time>,
     /// For links with a bandwidth: the last message on each, and when its last byte has left.
-    busy: BTreeMap<(Endpoint, Endpoint), (MessageId, Time)>,
+    busy: SortedMap<(Endpoint, Endpoint), (MessageId, Time)>,
     next_id: MessageId,
     next_plan: u32,
     random: Random,
     connection_random: Random,
     deaths: VecDeque<DeadMessage>,
     /// The cut links at which a death was told.
-    mourned: BTreeSet<(Endpoint, Endpoint)>,
+    mourned: SortedSet<(Endpoint, Endpoint)>,
     traffic: Traffic,
     steering: Steering,
 }
@@ -101,16 +102,16 @@ impl Network {
             has_bandwidth: !settings.link.bandwidth.is_unlimited(),
             servers,
             client_latency: settings.client_latency,
-            cuts: BTreeSet::new(),
+            cuts: SortedSet::new(),
             flying: Slab::new(),
-            lanes: BTreeMap::new(),
-            busy: BTreeMap::new(),
+            lanes: SortedMap::new(),
+            busy: SortedMap::new(),
             next_id: MessageId::new(1),
             next_plan: 0,
             random: Random::new(settings.seed, Stream::Network),
             connection_random: Random::new(settings.seed, Stream::Connections),
             deaths: VecDeque::new(),
-            mourned: BTreeSet::new(),
+            mourned: SortedSet::new(),
             traffic: Traffic::default(),
             steering: Steering::default(),
         }
@@ -173,7 +174,7 @@ impl Network {
         let latency = Bits(self.connection_random.draw());
         let (least, most) = self.latency_between(parcel.from, parcel.to);
         let flight = latency.between(least, most);
-        let lane = self.lanes.entry((connection, parcel.from)).or_default();
+        let lane = self.lanes.get_or_default((connection, parcel.from));
         *lane = (*lane).max(now + flight);
         let arrives = *lane;
         self.launch(now, parcel, arrives, None, queue);
@@ -215,7 +216,7 @@ impl Network {
         } else {
             first
         };
-        let lane = self.lanes.entry((connection, parcel.from)).or_default();
+        let lane = self.lanes.get_or_default((connection, parcel.from));
         *lane = (*lane).max(leaves + flight);
         let arrives = *lane;
         self.launch(now, parcel, arrives, None, queue);

@@ -3,7 +3,6 @@
 
 mod digest;
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::clients::ClientMachine;
@@ -25,6 +24,7 @@ use crate::message_kinds::Purpose;
 use crate::raft::Index;
 use crate::random::Bits;
 use crate::server::Server;
+use crate::sorted::SortedMap;
 use crate::spec::Ability;
 use crate::time::Time;
 
@@ -43,9 +43,9 @@ pub struct World {
     pub(super) settings: Settings,
     pub(super) now: Time,
     pub(super) nodes: Vec<Node>,
-    pub(super) clients: BTreeMap<ClientId, ClientMachine>,
-    pub(super) wires: BTreeMap<ConnectionId, Wire>,
-    pub(super) sockets: BTreeMap<ConnectionId, Socket>,
+    pub(super) clients: SortedMap<ClientId, ClientMachine>,
+    pub(super) wires: SortedMap<ConnectionId, Wire>,
+    pub(super) sockets: SortedMap<ConnectionId, Socket>,
     pub(super) peer_wires: PeerWires,
     pub(super) load: super::load::Slot,
     pub(super) network: Network,
@@ -85,9 +85,9 @@ impl World {
         let mut world = Self {
             now: Time::ZERO,
             nodes: ids.clone().map(|id| new_node(id, &settings)).collect(),
-            clients: BTreeMap::new(),
-            wires: BTreeMap::new(),
-            sockets: BTreeMap::new(),
+            clients: SortedMap::new(),
+            wires: SortedMap::new(),
+            sockets: SortedMap::new(),
             peer_wires: PeerWires::default(),
             load: super::load::Slot::default(),
             network: Network::new(&settings),

@@ -1,7 +1,5 @@
 //! Makes a view of a world.
 
-use std::collections::BTreeSet;
-
 use super::{
     BallotView, ClientView, ClockView, CommitView, ConfigurationView, DeathView, DiskView,
     EntryView, Family, LinkView, MessageView, PeerView, ServerView, SnapshotView, TimerView,
@@ -16,6 +14,7 @@ use crate::raft::{
 };
 use crate::server::{Durable, PeerMessage, ServerRole};
 use crate::sim::{Body, Commit, DeadMessage, InFlight, Node, Packet, World};
+use crate::sorted::SortedSet;
 use crate::sorting::SharedSort;
 use crate::time::Duration;
 
@@ -520,7 +519,7 @@ fn links(world: &World, pairs: Option<Vec<(ServerId, ServerId)>>) -> Vec<LinkVie
         (Endpoint::Server(_), Endpoint::Client(_)) => Some((b, a)),
         _ => None,
     });
-    let mut clients = BTreeSet::new();
+    let mut clients = SortedSet::new();
     clients.extend(in_use.chain(beside).chain(hosted).chain(cut));
     between_servers
         .chain(clients)

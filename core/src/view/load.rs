@@ -4,6 +4,7 @@ use crate::ids::ServerId;
 use crate::sentence::{Part, Sentence, Topic, Urgency, verb, words};
 use crate::sim::load::{Load, TICK};
 use crate::sim::{Node, World};
+use crate::sorting::SharedSort;
 use crate::spec::load::{LOAD, MAX_LOAD};
 use crate::time::Time;
 use crate::view::{Suggestion, leader_of, state_of};
@@ -70,7 +71,7 @@ pub fn has_load(world: &World) -> bool {
 pub fn load_of(world: &World) -> LoadView {
     let own = state_line(world);
     let mut state = state_of(world);
-    state.sort_by_key(|it| !own.contains(it));
+    state.shared_sort_by_key(|it| !own.contains(it));
     let mut view = LoadView {
         time: world.now(),
         state,

@@ -1,12 +1,11 @@
 //! What a screen may know of a service other than ZooKeeper: its clients, and what it says about its own picture.
 
-use std::collections::BTreeSet;
-
 use super::{ClientView, OperationView, Pictures, ServerView, Suggestion, SystemView};
 use crate::ids::{Endpoint, ServerId};
 use crate::scene::{Look, Place, Scene, Table};
 use crate::sim::World;
 use crate::sim::host::{ClientState, OperationOutline};
+use crate::sorted::SortedSet;
 use crate::time::Duration;
 
 /// Up to this many servers on an even ring, every link is worth drawing.
@@ -63,7 +62,7 @@ pub(super) fn notable_links(world: &World, scene: &Scene) -> Option<Vec<(ServerI
         (Endpoint::Server(a), Endpoint::Server(b)) if a != b => Some((a.min(b), a.max(b))),
         _ => None,
     });
-    Some(pairs.collect::<BTreeSet<_>>().into_iter().collect())
+    Some(pairs.collect::<SortedSet<_>>().into_iter().collect())
 }
 
 pub(super) fn clients(world: &World) -> impl Iterator<Item = ClientView> {

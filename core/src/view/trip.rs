@@ -1,10 +1,9 @@
 //! Watches, what they told, and sessions: what a server keeps for clients besides znodes.
 
-use std::collections::BTreeMap;
-
 use super::{SessionView, ToldView, WatchView};
 use crate::ids::{ClientId, ConnectionId, ServerId};
 use crate::sim::World;
+use crate::sorted::SortedMap;
 use crate::sorting::SharedSort;
 use crate::time::Time;
 
@@ -13,7 +12,7 @@ pub fn watches_of(world: &World, server: ServerId) -> Vec<WatchView> {
     let Some(server) = world.server(server) else {
         return Vec::new();
     };
-    let clients: BTreeMap<ConnectionId, ClientId> = world
+    let clients: SortedMap<ConnectionId, ClientId> = world
         .clients()
         .filter_map(|(id, node)| Some((node.process().connection()?, id)))
         .collect();

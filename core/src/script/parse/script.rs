@@ -1,7 +1,5 @@
 //! Whole scripts: every line is read, whatever is wrong with those before it.
 
-use std::collections::BTreeMap;
-
 use super::command::command;
 use super::cursor::{Cursor, Parsed};
 use super::error::{Error, Errors, Problem};
@@ -20,6 +18,7 @@ use crate::script::names::Names;
 use crate::script::words::forms::{FORMS, Group};
 use crate::server::Protocol;
 use crate::sim::{self, given::Flaw};
+use crate::sorted::SortedMap;
 use crate::sorting::SharedSort;
 use crate::time::{Duration, Time};
 
@@ -151,7 +150,7 @@ struct Reader {
     /// Whether a line of the header is wrong.
     is_doubtful: bool,
     /// The line on which each header line stands, by its subject.
-    given: BTreeMap<String, u32>,
+    given: SortedMap<String, u32>,
     /// The first line that says something.
     first: Option<u32>,
     steps: Vec<Located<Step>>,
@@ -183,7 +182,7 @@ impl Reader {
             },
             header,
             is_doubtful: false,
-            given: BTreeMap::new(),
+            given: SortedMap::new(),
             first: None,
             steps: Vec::new(),
             in_steps: false,

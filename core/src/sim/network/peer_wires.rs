@@ -10,13 +10,14 @@
 //! or that the reader drops, is gone, and the next that arrives breaks the connection. A dial that
 //! is lost, or whose answer is, has failed.
 
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::VecDeque;
 
 use super::in_flight::{Body, Death, InFlight, Parcel};
 use crate::ids::{ConnectionId, Endpoint, EventId, ServerId};
 use crate::machine::{Input, PeerMessage};
 use crate::sim::node::Waiting;
 use crate::sim::world::World;
+use crate::sorted::{SortedMap, SortedSet};
 use crate::zab::Channel;
 
 /// The number before the first connection's: neither clients nor sockets get there.
@@ -66,8 +67,8 @@ struct Hold {
 /// connections that some end is on are `torn`.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub(in crate::sim) struct PeerWires {
-    ends: BTreeMap<PeerEnd, Hold>,
-    torn: BTreeSet<ConnectionId>,
+    ends: SortedMap<PeerEnd, Hold>,
+    torn: SortedSet<ConnectionId>,
     dialled: u64,
 }
 

@@ -1,6 +1,5 @@
 //! Standing orders for the network: messages and replies that are lost, and clients with a latency of their own.
 
-use std::collections::BTreeMap;
 use std::fmt;
 use std::hash::{Hash, Hasher};
 
@@ -9,6 +8,7 @@ use super::in_flight::InFlight;
 use super::messages::BodyKind;
 use crate::ids::{ClientId, Endpoint, ServerId};
 use crate::sim::{Impossible, World};
+use crate::sorted::SortedMap;
 use crate::sorting::SharedSort;
 use crate::spec::Ability;
 use crate::time::Duration;
@@ -23,12 +23,12 @@ pub(crate) struct Filter {
 #[derive(Clone, Debug, Default)]
 pub(super) struct Steering {
     dropped: Vec<Filter>,
-    latencies: BTreeMap<ClientId, (Duration, Duration)>,
+    latencies: SortedMap<ClientId, (Duration, Duration)>,
     lost_replies: LostReplies,
 }
 
 /// For each program, the operation and the start of the path whose next reply is lost.
-type LostReplies = BTreeMap<ClientId, (Option<&'static str>, Box<str>)>;
+type LostReplies = SortedMap<ClientId, (Option<&'static str>, Box<str>)>;
 
 /// A network without standing orders keeps the digest that stored recordings hold.
 impl Hash for Steering {

@@ -8,6 +8,7 @@ use super::ledger::{Bound, Leadership, Ledger, Moment};
 use crate::history::Player;
 use crate::ids::{EventId, ServerId};
 use crate::sim::World;
+use crate::sorting::SharedSort;
 use crate::time::Time;
 use crate::view::{EntryView, Scope, ServerView, View};
 use crate::zab::Phase;
@@ -76,7 +77,8 @@ impl Tail {
                 tail.holds(&server, entry, leadership.leader);
             }
         }
-        tail.entries.sort_by_key(|entry| (entry.index, entry.term));
+        tail.entries
+            .shared_sort_by_key(|entry| (entry.index, entry.term));
         tail
     }
 

@@ -1,7 +1,5 @@
 //! The other run: everything is done to it that is done to the first.
 
-use std::collections::BTreeMap;
-
 use thiserror::Error;
 
 use super::crossing;
@@ -10,6 +8,8 @@ use super::ledger::Ledger;
 use super::story::{self, Difference};
 use crate::history::{Player, Stop};
 use crate::script::{self, Errors, Problem, Protocol, Script};
+use crate::sorted::SortedMap;
+use crate::sorting::SharedSort;
 use crate::time::{Duration, Time};
 
 /// Two runs on one clock: the watched run, which the caller owns, and its twin.
@@ -17,9 +17,9 @@ use crate::time::{Duration, Time};
 pub struct Comparison {
     twin: Player,
     /// Of each branch of the first run, its counterpart.
-    lanes: BTreeMap<u32, Lane>,
+    lanes: SortedMap<u32, Lane>,
     /// The ledgers of the first run, by branch.
-    ledgers: BTreeMap<u32, Ledger>,
+    ledgers: SortedMap<u32, Ledger>,
     /// What of the header means nothing to the twin.
     header_left: Vec<String>,
 }
@@ -105,8 +105,8 @@ impl Comparison {
         let twin = Player::open(&Script::new(header, Vec::new()).to_string())?;
         Ok(Self {
             twin,
-            lanes: BTreeMap::new(),
-            ledgers: BTreeMap::new(),
+            lanes: SortedMap::new(),
+            ledgers: SortedMap::new(),
             header_left: left,
         })
     }
@@ -308,7 +308,7 @@ impl Comparison {
         };
         let mut story = tell(own, first);
         story.extend(tell(twins, &self.twin));
-        story.sort_by_key(|it| std::cmp::Reverse((it.time, it.protocol)));
+        story.shared_sort_by_key(|it| std::cmp::Reverse((it.time, it.protocol)));
         story
     }
 

@@ -8,6 +8,7 @@ use crate::figure;
 use crate::script::limits::UNTIL_LIMIT;
 use crate::script::{self, Command, Errors, Header, Script, Step};
 use crate::sim;
+use crate::sorting::SharedSort;
 use crate::spec::Ability;
 use crate::spec::load::LOAD;
 use crate::time::{Duration, Time};
@@ -143,7 +144,7 @@ impl Sweep {
         header.behaviour = None;
         let mut settings: Vec<_> = self.settings_at(point).collect();
         // The protocol decides which other settings there are.
-        settings.sort_by_key(|(name, _)| *name != "protocol");
+        settings.shared_sort_by_key(|(name, _)| *name != "protocol");
         for (name, value) in settings {
             if name == "seed" {
                 return refuse("every sweep varies the seed. Choose the seeds with `seeds 20`");

@@ -11,6 +11,7 @@ pub use service::draw_service_settings;
 
 use super::dice::Dice;
 use crate::script::{Header, Names, Protocol, Script, Step, parse_command_with};
+use crate::sorting::SharedSort;
 use crate::spec::Ability;
 use crate::time::{Duration, Time};
 
@@ -91,7 +92,7 @@ pub fn storm(header: &Header, seed: u64, length: Duration) -> Script {
     }
     let mut lines = storm.lines;
     lines.retain(|(at, _)| Duration::from_millis(*at) < length);
-    lines.sort_by_key(|(at, _)| *at);
+    lines.shared_sort_by_key(|(at, _)| *at);
     let names = Names::for_grammar(header.protocol);
     let step = |(at, line): (u64, String)| Step::Command {
         at: Some(Time::from_millis(at)),

@@ -1,7 +1,5 @@
 //! A cache: an edge or the parent. It keeps everything in memory.
 
-use std::collections::BTreeMap;
-
 use super::rules::{COLLAPSE_MISSES, EXPIRE_COPIES, SHARE_NOTHING_PRIVATE};
 use super::server::Context;
 use super::wire::{Content, Message, Page, Request, RequestId};
@@ -9,6 +7,7 @@ use super::{EDGE_HEARTBEAT, MAPPER, ORIGIN, PARENT, REQUEST_TIMEOUT, Rules, TTL}
 use crate::ids::ServerId;
 use crate::kit::{DEADLINE, Note, TICK};
 use crate::sim::host::Boot;
+use crate::sorted::SortedMap;
 use crate::time::{Duration, Time};
 
 /// How many copies a cache keeps. The copy that expires first makes room.
@@ -26,7 +25,7 @@ pub(crate) struct Cache {
     rules: Rules,
     pub(super) ttl: Duration,
     heartbeat: Duration,
-    pub(super) copies: BTreeMap<Page, Cached>,
+    pub(super) copies: SortedMap<Page, Cached>,
     pub(super) fetches: Vec<Fetch>,
     /// The cache repeats these fetches no more, and a new request starts another. It still takes their answers.
     pub(super) overdue: Vec<Fetch>,
@@ -67,7 +66,7 @@ impl Cache {
             rules,
             ttl: boot.settings.service.duration(&TTL),
             heartbeat: boot.settings.service.duration(&EDGE_HEARTBEAT),
-            copies: BTreeMap::new(),
+            copies: SortedMap::new(),
             fetches: Vec::new(),
             overdue: Vec::new(),
             hits: 0,

@@ -1,7 +1,5 @@
 //! A client: it asks the mapper for an edge, and that edge for a page. It publishes at the origin.
 
-use std::collections::BTreeMap;
-
 use super::language::page;
 use super::wire::{Content, Message, Request, RequestId};
 use super::{Cdn, FIRST_EDGE, MAPPER, MAPPING_TTL, ORIGIN, REQUEST_TIMEOUT, Rules};
@@ -9,6 +7,7 @@ use crate::ids::ServerId;
 use crate::kit::{Note, Operation, Reaction, Stub};
 use crate::rules::Switches;
 use crate::sim::host::{ClientContext, ClientStart};
+use crate::sorted::SortedMap;
 use crate::time::{Duration, Time};
 
 const TIMEOUT: Duration = Duration::from_millis(200);
@@ -24,7 +23,7 @@ pub(crate) struct Browser {
     /// The edge that the mapper named, and until when.
     pub(super) mapping: Option<(ServerId, Time)>,
     /// The number of the latest read, and how often it has been sent to each edge.
-    attempts: (u64, BTreeMap<ServerId, u32>),
+    attempts: (u64, SortedMap<ServerId, u32>),
 }
 
 const fn id(operation: &Operation) -> RequestId {
@@ -43,7 +42,7 @@ impl Stub for Browser {
             mapping_ttl: start.settings.service.duration(&MAPPING_TTL),
             near: named.unwrap_or(edges[start.id.position() % edges.len()]),
             mapping: None,
-            attempts: (0, BTreeMap::new()),
+            attempts: (0, SortedMap::new()),
         }
     }
 
@@ -59,7 +58,7 @@ impl Stub for Browser {
         self.mapping
             .take_if(|(_, expires)| *expires <= now && self.rules.mappings_expire);
         if self.attempts.0 != operation.ticket.number {
-            self.attempts = (operation.ticket.number, BTreeMap::new());
+            self.attempts = (operation.ticket.number, SortedMap::new());
         }
         let attempts = &mut self.attempts.1;
         let Some((edge, _)) = self.mapping else {
@@ -69,7 +68,7 @@ impl Stub for Browser {
             let unanswered = unanswered.map(|(edge, _)| *edge).collect();
             return (MAPPER, Message::Resolve(self.near, unanswered));
         };
-        *attempts.entry(edge).or_default() += 1;
+        *attempts.get_or_default(edge) += 1;
         let (asker, id) = (user.into(), id(operation));
         (
             edge,

@@ -1,7 +1,5 @@
 //! The part that each server plays, and the two simple parts: the origin and the mapper.
 
-use std::collections::BTreeMap;
-
 use imbl::OrdMap;
 
 use super::cache::Cache;
@@ -13,6 +11,7 @@ use crate::kit::{self, Mirror, Note, Record, TICK, Ticket};
 use crate::rules::Switches;
 use crate::server::ServerOutline;
 use crate::sim::host::{self, Boot, ServerInput, Storage};
+use crate::sorted::SortedMap;
 use crate::time::{Duration, Time};
 
 pub(super) type Context<'a> = host::Context<'a, Cdn>;
@@ -180,7 +179,7 @@ pub(crate) struct Mapper {
     rules: Rules,
     timeout: Duration,
     /// The last heartbeat of each edge, and the clients that it named.
-    heard: BTreeMap<ServerId, (Time, Vec<ClientId>)>,
+    heard: SortedMap<ServerId, (Time, Vec<ClientId>)>,
 }
 
 impl Mapper {

@@ -10,6 +10,7 @@ use super::wire::list;
 use crate::ids::{ClientId, Endpoint, ServerId};
 use crate::scene::{Cell, Look, Mark, Place, Pointer, Scene, Table, Tone};
 use crate::sim::World;
+use crate::sorting::SharedSort;
 
 /// With more keys than this, the circle shows only ticks.
 const NAMED_KEYS: usize = 12;
@@ -27,7 +28,7 @@ fn latest(world: &World, most: usize) -> Vec<(ClientId, &Job)> {
             .chain(client.finished.iter().rev());
         jobs.extend(own.take(most).map(|job| (id, job)));
     }
-    jobs.sort_by_key(|(_, job)| std::cmp::Reverse(job.invoked));
+    jobs.shared_sort_by_key(|(_, job)| std::cmp::Reverse(job.invoked));
     jobs.truncate(most);
     jobs
 }

@@ -11,6 +11,7 @@ use crate::ids::{ClientId, Endpoint, ServerId};
 use crate::kit;
 use crate::sentence::{Part, Sentence, Urgency, verb, words};
 use crate::sim::World;
+use crate::sorting::SharedSort;
 use crate::systems::Idea;
 
 /// Names for the keys that menus and ideas use.
@@ -35,10 +36,10 @@ pub(super) fn tell(world: &World) -> Vec<Sentence> {
             ))
         })
         .collect();
-    clients.sort_by_key(|(.., job)| std::cmp::Reverse(job.invoked));
+    clients.shared_sort_by_key(|(.., job)| std::cmp::Reverse(job.invoked));
     let jobs = clients.into_iter();
     sentences.extend(jobs.map(|(id, client, job)| of_job(world, &survey, id, client, job)));
-    sentences.sort_by_key(|sentence| sentence.urgency);
+    sentences.shared_sort_by_key(|sentence| sentence.urgency);
     sentences
 }
 

@@ -6,6 +6,7 @@ use super::node::Node;
 use super::settings::Config;
 use crate::ids::ServerId;
 use crate::sim::World;
+use crate::sorting::SharedSort;
 
 /// The nodes of a server, while it runs.
 pub(super) fn nodes_of(world: &World, server: ServerId) -> &[Node] {
@@ -25,7 +26,7 @@ impl<'a> Survey<'a> {
     pub(super) fn of(world: &'a World) -> Self {
         let nodes = world.nodes().iter().flat_map(|it| nodes_of(world, it.id()));
         let (mut members, outside): (Vec<_>, Vec<_>) = nodes.partition(|it| it.is_member());
-        members.sort_unstable_by_key(|it| it.position());
+        members.shared_sort_by_key(|it| it.position());
         let mut joining: Vec<_> = outside.into_iter().map(Node::server).collect();
         joining.dedup();
         Self {

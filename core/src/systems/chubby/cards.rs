@@ -12,6 +12,7 @@ use crate::scene::Tone;
 use crate::sentence::{Topic, Urgency, join, words};
 use crate::sim::World;
 use crate::sim::host::ClientState;
+use crate::sorting::SharedSort;
 use crate::time::{Duration, Time};
 use crate::view::coordination::{
     BeliefView, CardView, CoordinationView, MAX_CLIENTS, MAX_NODES, NodeView, SessionStatus,
@@ -45,9 +46,9 @@ pub(super) fn fill(world: &World, mut view: CoordinationView) -> CoordinationVie
     };
     let mut clients: Vec<_> = world.clients_of::<Chubby>().collect();
     view.omitted_clients = clients.len().saturating_sub(MAX_CLIENTS);
-    clients.sort_by_key(|(id, _)| world.is_client_killed(*id));
+    clients.shared_sort_by_key(|(id, _)| world.is_client_killed(*id));
     clients.truncate(MAX_CLIENTS);
-    clients.sort_by_key(|(id, _)| *id);
+    clients.shared_sort_by_key(|(id, _)| *id);
     view.clients = clients
         .into_iter()
         .map(|(id, it)| cell.card(id, it))
@@ -55,7 +56,7 @@ pub(super) fn fill(world: &World, mut view: CoordinationView) -> CoordinationVie
     (view.nodes, view.omitted_nodes) = cell.files(&view.clients);
     // Only a cell that is stuck or has no master matters more than its clients.
     let own = super::state_line::tell(world);
-    view.state.sort_by_key(|it| {
+    view.state.shared_sort_by_key(|it| {
         let is_grave = it.urgency == Urgency::Stuck
             || it.urgency == Urgency::Deciding && it.topic == Topic::Leadership;
         !(is_grave || it.topic == Topic::Lock || own.contains(it))

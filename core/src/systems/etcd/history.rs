@@ -7,6 +7,7 @@ use crate::etcd::server::Server;
 use crate::etcd::{Etcd, committed};
 use crate::ids::ClientId;
 use crate::sim::{Node, World};
+use crate::sorting::SharedSort;
 use crate::view::operations::{Access, BarView, CopyView, Judgement, MAX_OPERATIONS, Observed};
 
 /// The most keys of a range that are compared between servers.
@@ -99,7 +100,7 @@ pub(super) fn observe(world: &World) -> (Vec<Observed>, bool) {
     let clients = world.clients_of::<Etcd>();
     let calls = clients.flat_map(|(id, it)| it.records().map(move |record| Call::new(id, record)));
     let mut all: Vec<_> = calls.collect();
-    all.sort_by_key(|it| (it.record.invoked, it.client, it.record.number));
+    all.shared_sort_by_key(|it| (it.record.invoked, it.client, it.record.number));
     let first = all.len().saturating_sub(MAX_OPERATIONS);
     // A stale read makes no sense without the write that it misses, however old that is.
     let is_missed = |write: &&Call<'_>| all[first..].iter().any(|it| it.misses(write));

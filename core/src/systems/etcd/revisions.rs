@@ -9,6 +9,7 @@ use crate::etcd::{Etcd, seconds};
 use crate::ids::ClientId;
 use crate::sentence::{Sentence, Topic, Urgency, words};
 use crate::sim::World;
+use crate::sorting::SharedSort;
 use crate::view::{
     CursorView, KeyView, LeaseView, NoteView, ReaderView, RevisionsView, TimerView, VersionView,
     leader_of,
@@ -30,13 +31,13 @@ pub(super) fn fill(world: &World, empty: RevisionsView) -> RevisionsView {
     let first = (store.revision() - MAX_REVISIONS + 1).max(1);
     let mut keys: Vec<_> = store.timeline(first..=store.revision()).collect();
     let omitted_keys = keys.len().saturating_sub(MAX_KEYS);
-    keys.sort_by_key(|(_, versions)| Reverse(versions.last().map(|it| it.mod_revision)));
+    keys.shared_sort_by_key(|(_, versions)| Reverse(versions.last().map(|it| it.mod_revision)));
     keys.truncate(MAX_KEYS);
-    keys.sort_by_key(|(key, _)| *key);
+    keys.shared_sort_by_key(|(key, _)| *key);
     let mut clients: Vec<_> = world.clients_of::<Etcd>().collect();
-    clients.sort_by_key(|(id, _)| world.is_client_killed(*id));
+    clients.shared_sort_by_key(|(id, _)| world.is_client_killed(*id));
     clients.truncate(MAX_CLIENTS);
-    clients.sort_by_key(|(id, _)| *id);
+    clients.shared_sort_by_key(|(id, _)| *id);
     let clients: Vec<_> = clients
         .into_iter()
         .map(|(id, client)| reader(world, store, first, id, client))
@@ -186,7 +187,7 @@ fn leases(world: &World, store: &Store) -> Vec<LeaseView> {
 /// Puts a watch that is behind first, then what is said about the store, and then what is said about Raft.
 fn state_line(clients: &[ReaderView], store: &Store, mut state: Vec<Sentence>) -> Vec<Sentence> {
     state.retain(|it| it.urgency != Urgency::Passing || it.topic != Topic::System);
-    state.sort_by_key(|it| it.topic != Topic::System && it.urgency != Urgency::Stuck);
+    state.shared_sort_by_key(|it| it.topic != Topic::System && it.urgency != Urgency::Stuck);
     let mut cursors = clients
         .iter()
         .flat_map(|client| client.cursors.iter().map(|it| (client.id, it)));

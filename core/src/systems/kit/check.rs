@@ -1,6 +1,5 @@
 //! Connects the invariants of a service to the monitor.
 
-use std::collections::BTreeSet;
 use std::fmt::Debug;
 use std::panic::{RefUnwindSafe, UnwindSafe};
 
@@ -12,6 +11,7 @@ use crate::ids::{ClientId, ServerId};
 use crate::raft::Index;
 use crate::sim::host::Service;
 use crate::sim::{Node, World};
+use crate::sorted::SortedSet;
 
 pub(crate) const fn property(
     name: &'static str,
@@ -58,7 +58,7 @@ pub(crate) struct Checker<J> {
     /// For each client: its life, and how many operations of that life have been judged.
     judged: [(u64, usize); ClientId::LIMIT],
     /// The servers that have crashed with data on their disks.
-    had_data: BTreeSet<ServerId>,
+    had_data: SortedSet<ServerId>,
     /// The server that last lost such data.
     wiped: Option<ServerId>,
 }

@@ -6,6 +6,7 @@ use crate::scene::{Cell, Table, Tone};
 use crate::sentence::{Part, Sentence, Urgency, verb, words};
 use crate::sim::host::Service;
 use crate::sim::{Node, World};
+use crate::sorting::SharedSort;
 use crate::spec::{Call, Mistake, Param, Type};
 use crate::systems::Idea;
 
@@ -200,7 +201,7 @@ pub(crate) fn tell_servers(world: &World, mut sentences: Vec<Sentence>) -> Vec<S
             sentences.push(Sentence::of_system(Urgency::Notable, parts));
         }
     }
-    sentences.sort_by_key(|it| it.urgency);
+    sentences.shared_sort_by_key(|it| it.urgency);
     sentences
 }
 
@@ -221,7 +222,7 @@ pub(crate) fn operations_table<T: Stub>(world: &World, count: usize) -> Table {
     rows.extend(
         open_operations::<T>(world).map(|(_, it)| (it, Cell::new("waits").tone(Tone::Busy))),
     );
-    rows.sort_by_key(|(it, _)| it.ticket.began);
+    rows.shared_sort_by_key(|(it, _)| it.ticket.began);
     let older = rows.len().saturating_sub(count);
     let rows = rows.into_iter().skip(older).map(|(it, answer)| {
         let name = Cell::new(it.ticket.to_string()).about(it.ticket.client);

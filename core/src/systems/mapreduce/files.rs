@@ -1,7 +1,5 @@
 //! The shared file system. One server stands for it, and keeps the output of each client's latest job.
 
-use std::collections::BTreeMap;
-
 use super::MapReduce;
 use super::rules::WRITE_THEN_RENAME;
 use super::server::Context;
@@ -10,6 +8,7 @@ use super::words::Counts;
 use crate::ids::{ClientId, ServerId};
 use crate::kit::{Mirror, Note, Record, Ticket};
 use crate::sim::host::{ServerInput, Storage};
+use crate::sorted::SortedMap;
 
 /// The halves of an output file, as far as they are written.
 pub(super) type File = [Option<Counts>; 2];
@@ -22,13 +21,13 @@ pub(super) fn is_whole(file: &File) -> bool {
 pub(super) struct Directory {
     pub(super) job: Ticket,
     /// With the reduce that each belongs to.
-    pub(super) temporary: BTreeMap<(u8, Attempt), File>,
+    pub(super) temporary: SortedMap<(u8, Attempt), File>,
     /// The files that readers see, by reduce.
-    pub(super) visible: BTreeMap<u8, File>,
+    pub(super) visible: SortedMap<u8, File>,
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
-pub(crate) struct Directories(pub(super) BTreeMap<ClientId, Directory>);
+pub(crate) struct Directories(pub(super) SortedMap<ClientId, Directory>);
 
 /// A write to a server's disk.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -63,9 +62,9 @@ impl Storage for Directories {
         };
         if step.half.is_some() {
             let file = if step.is_temporary {
-                directory.temporary.entry(name).or_default()
+                directory.temporary.get_or_default(name)
             } else {
-                directory.visible.entry(step.reduce).or_default()
+                directory.visible.get_or_default(step.reduce)
             };
             file[usize::from(step.step)].clone_from(&step.half);
         } else if let Some(file) = directory.temporary.remove(&name).filter(is_whole) {

@@ -1,7 +1,5 @@
 //! The master: it hands out tasks, pings the workers, and repeats what is lost or slow. A crash aborts its job (§3.3).
 
-use std::collections::BTreeMap;
-
 use super::job::Job;
 use super::rules::{BACKUP_TASKS, IGNORE_SECOND_COMPLETION, REDO_LOST_MAPS};
 use super::server::Context;
@@ -14,6 +12,7 @@ use crate::kit::{self, Note, TICK, Ticket};
 use crate::rules::Switches;
 use crate::sim::Settings;
 use crate::sim::host::ServerInput;
+use crate::sorted::SortedMap;
 use crate::time::{Duration, Time};
 
 /// An attempt is slow once it has taken so many times `task-time`.
@@ -29,11 +28,11 @@ pub(crate) struct Master {
     pub(super) slow: Duration,
     pub(super) stall_timeout: Duration,
     issued: Attempt,
-    pub(super) workers: BTreeMap<ServerId, Known>,
+    pub(super) workers: SortedMap<ServerId, Known>,
     /// The job that runs, or the last one.
     pub(super) job: Option<Job>,
     /// Each client's last finished job.
-    finished: BTreeMap<ClientId, Ticket>,
+    finished: SortedMap<ClientId, Ticket>,
 }
 
 /// What the master knows of a worker.
@@ -78,7 +77,7 @@ impl Master {
                 .map(|id| (id, known.clone()))
                 .collect(),
             job: None,
-            finished: BTreeMap::new(),
+            finished: SortedMap::new(),
         };
         master.tick(cx);
         master

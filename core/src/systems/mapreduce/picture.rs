@@ -14,6 +14,7 @@ use crate::kit::{self, ask, brief};
 use crate::scene::{Cell, Look, Place, Scene, Table, Tone};
 use crate::sentence::verb;
 use crate::sim::World;
+use crate::sorting::SharedSort;
 use crate::systems::Idea;
 
 fn worker(world: &World, id: ServerId) -> Option<&Worker> {
@@ -278,7 +279,7 @@ pub(super) fn inspect(world: &World, of: Endpoint) -> Vec<(&'static str, String)
         Endpoint::Client(id) => {
             let counts = kit::client_of::<User>(world, id).and_then(|it| it.last_answer());
             let mut words: Vec<_> = counts.into_iter().flat_map(|it| it.0.iter()).collect();
-            words.sort_by_key(|(_, count)| std::cmp::Reverse(**count));
+            words.shared_sort_by_key(|(_, count)| std::cmp::Reverse(**count));
             let top: Vec<_> = words
                 .iter()
                 .take(50)

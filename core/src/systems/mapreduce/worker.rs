@@ -1,7 +1,5 @@
 //! A worker: it runs one task at a time, and serves the output of its maps to reducers.
 
-use std::collections::BTreeMap;
-
 use super::files::Write;
 use super::server::Context;
 use super::wire::{Assignment, Attempt, FileStep, Message, Sources, Stall, Task};
@@ -13,6 +11,7 @@ use crate::machine::Token;
 use crate::rules::Switches;
 use crate::sim::Settings;
 use crate::sim::host::ServerInput;
+use crate::sorted::SortedMap;
 use crate::time::{Duration, Time};
 
 /// The step of [`FileStep`] that follows the two halves.
@@ -30,7 +29,7 @@ pub(crate) struct Worker {
     /// The latest assignment. It stays when it is over, so that a copy of it starts nothing.
     pub(super) work: Option<Work>,
     /// The output of this worker's maps in the job of `work`: one file for each reducer.
-    pub(super) outputs: BTreeMap<u8, Vec<Counts>>,
+    pub(super) outputs: SortedMap<u8, Vec<Counts>>,
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -38,7 +37,7 @@ pub(super) struct Work {
     pub(super) assignment: Assignment,
     pub(super) stage: Stage,
     /// The files that a reducer has, by their place in the sources.
-    pub(super) fetched: BTreeMap<usize, Counts>,
+    pub(super) fetched: SortedMap<usize, Counts>,
     /// A map's files, or the halves of a reduce's file.
     result: Vec<Counts>,
     /// For how long a reducer has repeated its requests without progress. A pause of the worker does not count.
@@ -96,7 +95,7 @@ impl Worker {
             boot: now,
             writes: 0,
             work: None,
-            outputs: BTreeMap::new(),
+            outputs: SortedMap::new(),
         }
     }
 
@@ -163,7 +162,7 @@ impl Worker {
         let mut work = Work {
             assignment,
             stage: Stage::Fetching,
-            fetched: BTreeMap::new(),
+            fetched: SortedMap::new(),
             result: Vec::new(),
             waited: Duration::ZERO,
         };
@@ -237,7 +236,7 @@ impl Worker {
                     ..
                 },
             ) if attempt == own => {
-                work.fetched.entry(source).or_insert(counts);
+                work.fetched.get_or_insert_with(source, || counts);
                 if work.lacking().next().is_none() {
                     self.compute(work, cx);
                 }

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::{Ballot, Record, Server, State, Value};
 use crate::ids::ServerId;
 use crate::sentence::{Part, Sentence, Urgency, verb, words};
+use crate::sorting::SharedSort;
 use crate::systems::{Cluster, Idea, Program, Seat};
 
 type Servers<'a> = Cluster<'a, Server>;
@@ -36,7 +37,7 @@ pub(super) fn tell(cluster: &Servers<'_>) -> Vec<Sentence> {
         None => sentences.extend(cluster.seats.iter().find_map(|seat| cut_off(cluster, seat))),
     }
     sentences.extend(duel(cluster));
-    sentences.sort_by_key(|sentence| sentence.urgency);
+    sentences.shared_sort_by_key(|sentence| sentence.urgency);
     sentences
 }
 

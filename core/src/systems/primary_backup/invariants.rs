@@ -1,11 +1,10 @@
 //! What must hold, judged by the tickets that clients have.
 
-use std::collections::BTreeMap;
-
 use super::client::Client;
 use super::{DISK, Record, Server};
 use crate::explain::{Clash, Property, Rule};
 use crate::ids::{ClientId, ServerId};
+use crate::sorted::SortedMap;
 use crate::systems::{Cluster, Invariant};
 
 /// Nothing has to be remembered: clients keep their tickets.
@@ -127,7 +126,7 @@ fn ticket_once(cluster: &Cluster<'_, Server>, _: &mut Memory) -> Result<(), Clas
     if !clients(cluster).any(has_duplicate) {
         return Ok(());
     }
-    let mut known: BTreeMap<u32, Sold> = BTreeMap::new();
+    let mut known: SortedMap<u32, Sold> = SortedMap::new();
     for sold in tickets(cluster) {
         if let Some(first) = known.insert(sold.ticket, sold) {
             let ticket = sold.ticket;

@@ -3,6 +3,7 @@
 use super::{COPIES, DISK, Server, State, has_crashed};
 use crate::ids::{ClientId, ServerId};
 use crate::sentence::{Sentence, Urgency, verb, words};
+use crate::sorting::SharedSort;
 use crate::systems::{Cluster, Idea, Seat};
 
 type Servers<'a> = Cluster<'a, Server>;
@@ -18,7 +19,7 @@ pub(super) fn tell(cluster: &Servers<'_>) -> Vec<Sentence> {
     let mut sentences = vec![copies(cluster)];
     sentences.extend(waiting(cluster));
     sentences.extend(disk(cluster));
-    sentences.sort_by_key(|sentence| sentence.urgency);
+    sentences.shared_sort_by_key(|sentence| sentence.urgency);
     sentences
 }
 

@@ -94,7 +94,7 @@ impl Stub for Session {
                 .or_default(),
         );
         for (writer, number) in versions.0.iter().flat_map(|it| it.clock.iter()) {
-            let seen = context.entry(*writer).or_default();
+            let seen = context.get_or_default(*writer);
             *seen = (*seen).max(*number);
         }
         let is_read = operation.call.name() == "get";

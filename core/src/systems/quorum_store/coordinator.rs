@@ -1,7 +1,5 @@
 //! The server that a client asks coordinates the request: it asks N servers, and waits for R or W (Dynamo §4.5, §4.6).
 
-use std::collections::BTreeMap;
-
 use super::config::Config;
 use super::rules::{REPAIR_BEFORE_ANSWER, WAIT_FOR_QUORUM};
 use super::server::{Context, Outbox};
@@ -9,6 +7,7 @@ use super::version::{Text, Versions};
 use super::wire::Message;
 use crate::ids::{ClientId, ServerId};
 use crate::kit::{DEADLINE, Note, Ticket};
+use crate::sorted::SortedMap;
 use crate::time::Time;
 
 /// How often a coordinator asks a silent server within `quorum-timeout`.
@@ -17,9 +16,9 @@ const ATTEMPTS: u64 = 4;
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(crate) struct Coordinator {
     config: Config,
-    pub(super) open: BTreeMap<ClientId, Request>,
+    pub(super) open: SortedMap<ClientId, Request>,
     /// Each client's latest request, so that a duplicate gets no second timestamp.
-    latest: BTreeMap<ClientId, Ticket>,
+    latest: SortedMap<ClientId, Ticket>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -40,7 +39,7 @@ pub(super) struct Request {
     targets: Vec<(ServerId, ServerId)>,
     stand_ins: usize,
     /// The servers that have replied in this phase, with what they hold.
-    pub(super) replies: BTreeMap<ServerId, Versions>,
+    pub(super) replies: SortedMap<ServerId, Versions>,
     pub(super) needed: usize,
     attempts: u64,
     retry_at: Time,
@@ -110,8 +109,8 @@ impl Coordinator {
     pub(super) const fn new(config: Config) -> Self {
         Self {
             config,
-            open: BTreeMap::new(),
-            latest: BTreeMap::new(),
+            open: SortedMap::new(),
+            latest: SortedMap::new(),
         }
     }
 
@@ -145,7 +144,7 @@ impl Coordinator {
             phase,
             versions: Versions(versions.into()),
             stand_ins: 0,
-            replies: BTreeMap::new(),
+            replies: SortedMap::new(),
             needed: if config.rules.wait_for_quorum {
                 needed
             } else {

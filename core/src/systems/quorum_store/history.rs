@@ -9,6 +9,7 @@ use super::picture::holdings;
 use super::version::{Resolution, Version, Versions};
 use crate::kit::{self, Finished, Operation};
 use crate::sim::World;
+use crate::sorting::SharedSort;
 use crate::time::Time;
 use crate::view::operations::{Access, BarView, CopyView, Judgement, MAX_OPERATIONS, Observed};
 
@@ -68,7 +69,7 @@ pub(super) fn observe(world: &World) -> (Vec<Observed>, bool) {
             finished: None,
         }));
     }
-    all.sort_by_key(|it| (it.operation.ticket.began, it.operation.ticket));
+    all.shared_sort_by_key(|it| (it.operation.ticket.began, it.operation.ticket));
     let first = all.len().saturating_sub(MAX_OPERATIONS);
     // A stale read makes no sense without the operation that it misses.
     let older = all[..first]

@@ -1,7 +1,5 @@
 //! What a reader sees and can try: ideas, the stage and the board.
 
-use std::collections::BTreeSet;
-
 use super::QuorumStore;
 use super::client::Session;
 use super::config::Config;
@@ -11,6 +9,7 @@ use crate::ids::{ClientId, Endpoint, ServerId};
 use crate::kit::{self, ask};
 use crate::scene::{Cell, Look, Place, Scene, Table, Tone};
 use crate::sim::World;
+use crate::sorted::SortedSet;
 use crate::systems::Idea;
 
 /// How many keys the board lists.
@@ -190,8 +189,8 @@ pub(super) fn scene(world: &World) -> Scene {
 
 pub(super) fn board(world: &World) -> Vec<Table> {
     let stored = disks(world).flat_map(|(_, disk)| disk.copies.keys().take(SHOWN_KEYS));
-    let stored: BTreeSet<_> = stored.map(|(key, _)| key.clone()).collect();
-    let keys: BTreeSet<_> = stored
+    let stored: SortedSet<_> = stored.map(|(key, _)| key.clone()).collect();
+    let keys: SortedSet<_> = stored
         .into_iter()
         .take(SHOWN_KEYS - 1)
         .chain([focus(world)])

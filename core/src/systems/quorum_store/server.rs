@@ -1,6 +1,6 @@
 //! A server as a replica: it stores copies, compares them in the background, and hands hints back.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 use std::ops::Bound;
 
 use super::QuorumStore;
@@ -14,6 +14,7 @@ use crate::ids::ServerId;
 use crate::kit::{self, Mirror, Note, Record, TICK};
 use crate::server::ServerOutline;
 use crate::sim::host::{self, Boot, ServerInput};
+use crate::sorted::SortedMap;
 
 pub(super) type Context<'a> = host::Context<'a, QuorumStore>;
 /// Messages to servers. A coordinator may be one of the replicas, and then sends to itself.
@@ -199,7 +200,7 @@ impl Server {
             .copies
             .range((start, Bound::Unbounded))
             .peekable();
-        let mut comparisons = BTreeMap::<_, Vec<_>>::new();
+        let mut comparisons = SortedMap::<_, Vec<_>>::new();
         for _ in 0..COPIES_PER_ROUND {
             let Some((id @ (key, replica), versions)) = rest.next() else {
                 break;
@@ -210,8 +211,7 @@ impl Server {
             } else if *replica == self.id && self.config.rules.compare_in_background {
                 for other in self.config.replicas(key).filter(|it| *it != self.id) {
                     comparisons
-                        .entry(other)
-                        .or_default()
+                        .get_or_default(other)
                         .push((key.clone(), versions.clone()));
                 }
             }

@@ -1,18 +1,19 @@
 //! Versions, and how two sets of them are merged (Dynamo §4.4).
 
-use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::Arc;
 
 use crate::ids::{ClientId, ServerId};
 use crate::kit::Ticket;
+use crate::sorted::SortedMap;
+use crate::sorting::SharedSort;
 
 pub(super) type Text = Arc<str>;
 
 /// For each life of a client, the number of its last write that is included.
 ///
 /// Dynamo counts by coordinator. Counting by client is exact, and makes a repeated message harmless.
-pub(super) type VectorClock = BTreeMap<(ClientId, u64), u64>;
+pub(super) type VectorClock = SortedMap<(ClientId, u64), u64>;
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(crate) struct Version {
@@ -76,7 +77,7 @@ impl Versions {
             if !self.covers(version, by) {
                 let kept = self.0.iter().filter(|own| !by.covers(version, own));
                 let mut merged: Vec<_> = kept.chain([version]).cloned().collect();
-                merged.sort_by_key(|it| it.ticket);
+                merged.shared_sort_by_key(|it| it.ticket);
                 self.0 = merged.into();
             }
         }

@@ -1,7 +1,5 @@
 //! The caller's stub: it binds to an account's server, and turns an operation into a call.
 
-use std::collections::BTreeMap;
-
 use super::language::{account, may_repeat, procedure};
 use super::rules::RESTART_BREAKS_BINDINGS;
 use super::wire::{Export, Invocation, Message, is_same};
@@ -10,6 +8,7 @@ use crate::ids::ServerId;
 use crate::kit::{Note, Operation, Reaction, Stub, Ticket};
 use crate::rules::Switches;
 use crate::sim::host::{ClientContext, ClientStart};
+use crate::sorted::SortedMap;
 use crate::time::{Duration, Time};
 
 /// How long a procedure runs unless the call says otherwise.
@@ -21,7 +20,7 @@ pub(crate) struct Caller {
     timeout: Duration,
     attempts: u32,
     /// The server of each account, and its export number once the server has told it.
-    pub(super) bindings: BTreeMap<&'static str, (ServerId, Option<Export>)>,
+    pub(super) bindings: SortedMap<&'static str, (ServerId, Option<Export>)>,
 }
 
 impl Caller {
@@ -49,7 +48,7 @@ impl Stub for Caller {
             rules: Rules::without(&start.settings.system_rules_off),
             timeout: start.settings.service.duration(&CALL_TIMEOUT),
             attempts: start.settings.service.count(&CALL_ATTEMPTS),
-            bindings: BTreeMap::new(),
+            bindings: SortedMap::new(),
         }
     }
 

@@ -1,7 +1,5 @@
 //! The registry, and the servers that run calls.
 
-use std::collections::BTreeMap;
-
 use super::rules::{RECOGNISE_DUPLICATES, REFUSE_FORGOTTEN_CALLS, RESTART_BREAKS_BINDINGS};
 use super::wire::{Export, Invocation, Message, Procedure, is_same};
 use super::{ACCOUNTS, FORGET_AFTER, REGISTRY, Rpc, Rules};
@@ -11,6 +9,7 @@ use crate::machine::Token;
 use crate::rules::Switches;
 use crate::server::ServerOutline;
 use crate::sim::host::{self, Boot, ServerInput, Storage};
+use crate::sorted::SortedMap;
 use crate::time::{Duration, Time};
 
 type Context<'a> = host::Context<'a, Rpc>;
@@ -43,7 +42,7 @@ impl Storage for Ledger {
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(crate) enum Server {
-    Registry(BTreeMap<&'static str, ServerId>),
+    Registry(SortedMap<&'static str, ServerId>),
     Exporter(Box<Exporter>),
 }
 
@@ -53,7 +52,7 @@ pub(crate) struct Exporter {
     forget_after: Duration,
     account: &'static str,
     pub(super) export: Export,
-    pub(super) callers: BTreeMap<ClientId, LastCall>,
+    pub(super) callers: SortedMap<ClientId, LastCall>,
     /// When the newest of the forgotten calls began.
     forgotten: Option<Time>,
     /// The calls that run, in the order in which they will end.
@@ -81,14 +80,14 @@ impl Server {
 impl host::Server<Rpc> for Server {
     fn boot(boot: Boot<'_>, disk: &Ledger, cx: &mut Context<'_>) -> Self {
         if boot.id == REGISTRY {
-            return Self::Registry(BTreeMap::new());
+            return Self::Registry(SortedMap::new());
         }
         let mut exporter = Exporter {
             rules: Rules::without(&boot.settings.system_rules_off),
             forget_after: boot.settings.service.duration(&FORGET_AFTER),
             account: ACCOUNTS[boot.id.position() - 1],
             export: Export(cx.now),
-            callers: BTreeMap::new(),
+            callers: SortedMap::new(),
             forgotten: None,
             running: Vec::new(),
             disk: Mirror::of(disk),

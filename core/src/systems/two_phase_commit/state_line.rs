@@ -3,6 +3,7 @@
 use super::{COORDINATOR, Phase, Record, Server, State, Txn};
 use crate::ids::ServerId;
 use crate::sentence::{Sentence, Urgency, verb, words};
+use crate::sorting::SharedSort;
 use crate::systems::{Cluster, Idea, Seat};
 
 type Servers<'a> = Cluster<'a, Server>;
@@ -18,7 +19,7 @@ pub(super) fn tell(cluster: &Servers<'_>) -> Vec<Sentence> {
         ];
         let mut sentences = vec![Sentence::of_system(Urgency::Calm, parts)];
         sentences.extend(outlook(cluster));
-        sentences.sort_by_key(|sentence| sentence.urgency);
+        sentences.shared_sort_by_key(|sentence| sentence.urgency);
         return sentences;
     };
     let mut sentences = Vec::new();
@@ -31,7 +32,7 @@ pub(super) fn tell(cluster: &Servers<'_>) -> Vec<Sentence> {
         sentences.extend(away(cluster, txn));
     }
     sentences.extend(outlook(cluster));
-    sentences.sort_by_key(|sentence| sentence.urgency);
+    sentences.shared_sort_by_key(|sentence| sentence.urgency);
     sentences
 }
 

@@ -6,6 +6,7 @@ use super::BeliefView;
 use super::nodes::{own_path, quoted};
 use crate::client::Client;
 use crate::client::recipes::{Kind, Progress};
+use crate::sorting::SharedSort;
 use crate::view::state::is_exclusive;
 use crate::zookeeper::{
     Data, DataTree, ErrorCode, EventKind, Request, Response, Service, Zxid, path,
@@ -110,7 +111,7 @@ fn latest_claims(client: &Client) -> Vec<(&str, Claim<'_>, Zxid)> {
             all.extend(claims.map(|(path, claim)| (*time, zxid, path, claim)));
         }
     }
-    all.sort_by_key(|(time, zxid, ..)| (*time, *zxid));
+    all.shared_sort_by_key(|(time, zxid, ..)| (*time, *zxid));
     let mut latest = Vec::new();
     for (_, zxid, path, claim) in all.into_iter().rev() {
         let is_new = latest.iter().all(|(known, _, _)| *known != path);
@@ -118,7 +119,7 @@ fn latest_claims(client: &Client) -> Vec<(&str, Claim<'_>, Zxid)> {
             latest.push((path, claim, zxid));
         }
     }
-    latest.sort_by_key(|(path, ..)| *path);
+    latest.shared_sort_by_key(|(path, ..)| *path);
     latest
 }
 

@@ -1,7 +1,5 @@
 //! The card of one ZooKeeper client.
 
-use std::collections::BTreeMap;
-
 use super::beliefs::beliefs;
 use super::requests::{failure, is_handled, trigger};
 use super::{CardView, ClientWatchView, EventView, SessionStatus, WatchStatus};
@@ -9,6 +7,7 @@ use crate::client::recipes::{Kind, Progress};
 use crate::client::{Client, State};
 use crate::ids::{ClientId, ServerId};
 use crate::sim::{Body, ClientNode, Node, World};
+use crate::sorted::SortedMap;
 use crate::time::Duration;
 use crate::view::client::state_name;
 use crate::view::state::{has_session_ended, is_exclusive};
@@ -103,7 +102,7 @@ fn session(world: &World, client: &Client) -> SessionStatus {
 /// One status for each path. A later step below overrides an earlier one.
 fn watches(world: &World, node: ClientNode<'_>) -> Vec<ClientWatchView> {
     let (client, now) = (node.process(), world.now());
-    let mut all = BTreeMap::new();
+    let mut all = SortedMap::new();
     for notice in client.notices().filter(|it| now.since(it.time) < FIRED_FOR) {
         all.insert(&notice.event.path, WatchStatus::Fired);
     }

@@ -19,6 +19,7 @@ use crate::ids::{ClientId, ServerId};
 use crate::scene::Tone;
 use crate::server::Server;
 use crate::sim::{Node, World};
+use crate::sorting::SharedSort;
 use crate::spec::Ability;
 use crate::time::Time;
 
@@ -216,9 +217,9 @@ pub fn coordination_of(world: &World) -> CoordinationView {
 
     let mut clients: Vec<_> = world.clients().collect();
     view.omitted_clients = clients.len().saturating_sub(MAX_CLIENTS);
-    clients.sort_by_key(|(_, node)| cards::has_ended(*node));
+    clients.shared_sort_by_key(|(_, node)| cards::has_ended(*node));
     clients.truncate(MAX_CLIENTS);
-    clients.sort_by_key(|(id, _)| *id);
+    clients.shared_sort_by_key(|(id, _)| *id);
     let card = |(id, node)| cards::card(world, service, id, node);
     view.clients = clients.into_iter().map(card).collect();
     if let Some(service) = service {

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use super::{CardView, NodeView};
 use crate::client::recipes::{Progress, Running};
 use crate::sim::World;
+use crate::sorting::SharedSort;
 use crate::view::state::is_exclusive;
 use crate::view::tree::shown;
 use crate::zookeeper::{Data, DataTree, Znode, path};
@@ -35,7 +36,7 @@ pub(super) fn nodes(world: &World, tree: &DataTree, cards: &[CardView]) -> (Vec<
     let omitted = shown(tree).filter(|(path, _)| !paths.contains(&***path));
     let omitted = omitted.count();
     let mut paths = Vec::from_iter(paths);
-    paths.sort_by_key(|path| {
+    paths.shared_sort_by_key(|path| {
         let names = path.split('/').map(|name| (sequence_number(name), name));
         names.collect::<Vec<_>>()
     });

@@ -2,6 +2,7 @@
 
 use super::{CardView, CoordinationView, NodeView, SessionStatus, WatchStatus};
 use crate::sentence::{Part, Sentence, Topic, Urgency, verb, words};
+use crate::sorting::SharedSort;
 use crate::zookeeper::path::parent;
 
 /// The cluster's sentences in `view.state`, reordered, with sentences about what the picture shows.
@@ -13,7 +14,7 @@ pub(super) fn state_line(view: &CoordinationView) -> Vec<Sentence> {
         ) && it.urgency != Urgency::Passing
     });
     // A lock or a session that ends matters more than the attempts to connect.
-    line.sort_by_key(|it| it.topic == Topic::Client);
+    line.shared_sort_by_key(|it| it.topic == Topic::Client);
     let cards = || view.clients.iter();
     let news = [
         view.nodes

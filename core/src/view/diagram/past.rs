@@ -6,6 +6,7 @@
 
 use super::{Arrow, Diagram, Fate};
 use crate::ids::Endpoint;
+use crate::sorting::SharedSort;
 use crate::time::Time;
 
 /// The causal past of a point.
@@ -28,7 +29,7 @@ impl Diagram {
         let mut arrived: Vec<&Arrow> = self.arrows.iter().filter(came).collect();
         // From the latest arrival back: what it adds to the past of its sender was sent before it, so
         // no arrival that was looked at already could be changed by it.
-        arrived.sort_by_key(|arrow| std::cmp::Reverse((arrow.ends, arrow.id)));
+        arrived.shared_sort_by_key(|arrow| std::cmp::Reverse((arrow.ends, arrow.id)));
         for arrow in arrived {
             let (Some(from), Some(to)) = (self.lane_of(arrow.from), self.lane_of(arrow.to)) else {
                 continue;

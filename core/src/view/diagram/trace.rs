@@ -16,6 +16,7 @@ use crate::raft::{self, Index, RaftFact};
 use crate::server::{Server, ServerRole, Timer};
 use crate::sim::host::ClientState;
 use crate::sim::{ClientNode, DeadMessage, Fact, InFlight, Node, Record, World, WorldFact};
+use crate::sorting::SharedSort;
 use crate::spec::Ability;
 use crate::spec::Replication;
 use crate::time::Time;
@@ -219,7 +220,7 @@ impl Diagram {
             .filter(|message| message.id >= self.next)
             .map(arrow)
             .collect();
-        sent.sort_unstable_by_key(|arrow| arrow.id);
+        sent.shared_sort_by_key(|arrow| arrow.id);
         self.next = next;
         let is_news = sent.iter().any(|arrow| arrow.family != Family::Beat);
         self.arrows.extend(sent);

@@ -15,6 +15,7 @@ use super::{ClientView, Pictures, Sentence, state_of};
 use crate::check::History;
 use crate::ids::{ClientId, ServerId};
 use crate::sim::World;
+use crate::sorting::SharedSort;
 use crate::spec::Ability;
 use crate::time::Time;
 
@@ -179,7 +180,7 @@ fn unjudged(clients: &[ClientView]) -> (Vec<Observed>, bool) {
         .iter()
         .flat_map(|client| client.operations.iter().map(move |it| (client.id, it)));
     let mut all: Vec<_> = all.collect();
-    all.sort_by_key(|(_, it)| it.invoked);
+    all.shared_sort_by_key(|(_, it)| it.invoked);
     let first = all.len().saturating_sub(MAX_OPERATIONS);
     let observed = all[first..].iter().map(|(client, it)| Observed {
         bar: BarView {

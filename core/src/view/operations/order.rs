@@ -4,12 +4,13 @@
 //! memories", 1997). A backward pass finds the latest moment of each operation, and a forward pass picks a moment.
 
 use super::{Access, Judgement, Observed};
+use crate::sorting::SharedSort;
 use crate::time::Time;
 
 pub(super) fn place(observed: &mut [Observed]) {
     let is_placed = |it: &usize| observed[*it].bar.judgement == Judgement::Linearizable;
     let mut order: Vec<_> = (0..observed.len()).filter(is_placed).collect();
-    order.sort_by_key(|it| {
+    order.shared_sort_by_key(|it| {
         (
             observed[*it].revision,
             observed[*it].access != Access::Write,

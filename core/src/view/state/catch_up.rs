@@ -1,12 +1,11 @@
 //! Servers that lack something, and how they get it.
 
-use std::collections::BTreeMap;
-
 use super::ground::Ground;
 use crate::ids::ServerId;
 use crate::raft::{AnyLog, Index, ProgressState};
 use crate::sentence::{Part, Sentence, Topic, Urgency, verb, words};
 use crate::sim::Node;
+use crate::sorted::SortedMap;
 use crate::zab::SyncMode;
 
 /// So few entries are on their way as a matter of course.
@@ -30,11 +29,11 @@ pub(super) fn tell(ground: Ground<'_>, out: &mut Vec<Sentence>) {
     let Some(leader) = leader.filter(|leader| ground.can_commit(*leader)) else {
         return;
     };
-    let mut ways: BTreeMap<Way, Vec<ServerId>> = BTreeMap::new();
+    let mut ways: SortedMap<Way, Vec<ServerId>> = SortedMap::new();
     for learner in ground.nodes().map(Node::id).filter(|id| *id != leader) {
         let is_reached = ground.obstacle(leader, learner).is_none();
         if let Some(way) = way(ground, leader, learner).filter(|_| is_reached) {
-            ways.entry(way).or_default().push(learner);
+            ways.get_or_default(way).push(learner);
         }
     }
     out.extend(ways.into_iter().map(|(way, learners)| Sentence {

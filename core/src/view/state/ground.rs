@@ -1,14 +1,13 @@
 //! The facts behind every sentence about one instant, beyond those that `sim` knows. The interface is the same for Raft
 //! and Zab.
 
-use std::collections::BTreeSet;
-
 use crate::ids::{Endpoint, ServerId};
 use crate::quorum::Quorum;
 use crate::raft::AnyMessage;
 use crate::sentence::{Part, Say, join, verb, words};
 use crate::server::{PeerMessage, ServerRole};
 use crate::sim::{Body, InFlight, Node, Packet};
+use crate::sorted::SortedSet;
 use crate::sorting::SharedSort;
 
 pub(super) use crate::sim::ground::{Ground, Obstacle};
@@ -190,7 +189,7 @@ pub(super) fn hindrances(
     from: ServerId,
     term: &str,
 ) -> Vec<Part> {
-    let mut kinds = BTreeSet::new();
+    let mut kinds = SortedSet::new();
     kinds.extend(hindered.iter().map(|(_, obstacle)| *obstacle));
     let clause = |kind: Obstacle| {
         let of_kind = hindered.iter().filter(|(_, obstacle)| *obstacle == kind);

@@ -1,11 +1,10 @@
 //! Locks and elections that clients hold, and the clients that wait for them.
 
-use std::collections::BTreeMap;
-
 use super::ground::Ground;
 use crate::client::recipes::{Kind, Progress};
 use crate::ids::ClientId;
 use crate::sentence::{Part, Sentence, Topic, Urgency, verb, words};
+use crate::sorted::SortedMap;
 
 /// The clients that hold a lock or wait for it.
 #[derive(Default)]
@@ -35,14 +34,14 @@ pub(in crate::view) const fn is_exclusive(kind: Kind) -> bool {
 }
 
 pub(super) fn tell(ground: Ground<'_>, out: &mut Vec<Sentence>) {
-    let mut lines: BTreeMap<&str, Line> = BTreeMap::new();
+    let mut lines: SortedMap<&str, Line> = SortedMap::new();
     for (id, node) in ground.world.clients().filter(|(_, node)| !node.is_killed()) {
         let recipes = node.process().recipes();
         let recipes = recipes.filter(|it| is_exclusive(it.call().kind) && !it.is_leaving());
         for running in recipes {
             let line = match running.progress() {
                 Progress::Done | Progress::Failed(_) => continue,
-                _ => lines.entry(&running.call().path).or_default(),
+                _ => lines.get_or_default(&running.call().path),
             };
             line.is_election |= running.call().kind == Kind::Election;
             match running.progress() {

@@ -1,8 +1,6 @@
 //! What a key moment says to a reader who has never seen the service's notation: `A creates /app`
 //! where each step reads `A: create /app → /app`.
 
-use std::collections::BTreeMap;
-
 use super::alike::List;
 use crate::client::ClientFact;
 use crate::client::recipes::{Call, Progress};
@@ -10,6 +8,7 @@ use crate::ids::{ClientId, Endpoint, ServerId};
 use crate::raft::{RaftFact, Role, StepDownReason, Term, VoteRefusal};
 use crate::server::ServerFact;
 use crate::sim::{Fact, Record, WorldFact};
+use crate::sorted::SortedMap;
 use crate::zookeeper::{CreateMode, Data, ErrorCode, Reply, Request, Response, SessionId};
 
 /// The news and the reason.
@@ -19,9 +18,9 @@ type Told = (String, Option<String>);
 #[derive(Default)]
 pub(super) struct Memory {
     /// Whose each session is.
-    sessions: BTreeMap<SessionId, ClientId>,
+    sessions: SortedMap<SessionId, ClientId>,
     /// The winner of each term, and the servers that voted for it.
-    elected: BTreeMap<Term, (ServerId, Vec<ServerId>)>,
+    elected: SortedMap<Term, (ServerId, Vec<ServerId>)>,
     /// Refusals because of a log that was behind: the term, the candidate, and the voter.
     behind: Vec<(Term, ServerId, ServerId)>,
 }

@@ -8,14 +8,13 @@ mod ideas;
 #[cfg(test)]
 mod tests;
 
-use std::collections::BTreeSet;
-
 use serde::Serialize;
 
 use super::state::{SHOWN, state_of};
 use crate::script::{Names, Step, execute, parse_line_with};
 use crate::sentence::Urgency;
 use crate::sim::World;
+use crate::sorted::SortedSet;
 use crate::time::Duration;
 
 /// How soon the state line says something new.
@@ -44,7 +43,7 @@ pub fn suggestions_of(world: &World) -> Vec<Suggestion> {
     }
     let mut world = world.clone();
     world.observe(false);
-    let mut untouched = BTreeSet::new();
+    let mut untouched = SortedSet::new();
     listen(&mut world.clone(), |news| {
         untouched.insert(news);
         true
@@ -69,7 +68,7 @@ pub fn suggestions_of(world: &World) -> Vec<Suggestion> {
         .chain(super::file_server::ideas(&world));
     let ideas = ideas.chain(ideas::of(&world));
     // Several sources may propose the same act under different labels.
-    let mut lines = BTreeSet::new();
+    let mut lines = SortedSet::new();
     let ideas = ideas.filter(|idea| lines.insert(idea.line.clone()));
     ideas.filter(makes_news).take(MOST).collect()
 }

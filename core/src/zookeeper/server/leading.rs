@@ -1,11 +1,10 @@
 //! What a server keeps only while it leads: whose sessions are alive, and what it has proposed.
 
-use std::collections::BTreeMap;
-
 use super::Boot;
 use super::{ByProtocol, Clocks, Fact, Output, Server, ServerFact, Settings};
 use crate::ids::{ConnectionId, ServerId};
 use crate::random::Bits;
+use crate::sorted::SortedMap;
 use crate::time::{Duration, Time};
 use crate::zookeeper::{
     Command, Ending, Identities, Pending, Service, SessionId, SessionTracker, Update, Xid,
@@ -22,7 +21,7 @@ pub(super) struct Leading {
 
 /// Per boot of an origin: the first number not proposed yet in this term of office. An earlier boot's
 /// message may come after a later one's, so that each is remembered.
-type Proposed = BTreeMap<(ServerId, Boot), u64>;
+type Proposed = SortedMap<(ServerId, Boot), u64>;
 
 impl Leading {
     /// A new leader gives every session its full timeout again: it cannot know what its

@@ -22,12 +22,11 @@ mod sides;
 mod tests;
 mod watches;
 
-use std::collections::BTreeMap;
-
 use crate::contract::gated;
 use crate::ids::{ConnectionId, ServerId};
 use crate::raft::{self, CompactError, Index, Replica};
 use crate::random::Bits;
+use crate::sorted::SortedMap;
 use crate::time::{Duration, Time};
 use crate::zab::{self, RestartError};
 use crate::zookeeper::{self, Command, Service, SessionId, WatchTable};
@@ -81,7 +80,7 @@ pub enum Start {
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Server {
     protocol: ByProtocol<RaftSide, ZabSide>,
-    connections: BTreeMap<ConnectionId, Connection>,
+    connections: SortedMap<ConnectionId, Connection>,
     serving: Serving,
     watches: WatchTable,
     outbox: Outbox,
@@ -133,7 +132,7 @@ impl Server {
         };
         let mut server = Self {
             protocol,
-            connections: BTreeMap::new(),
+            connections: SortedMap::new(),
             serving: Serving::default(),
             watches: WatchTable::default(),
             outbox: Outbox::new(Boot(random.0)),

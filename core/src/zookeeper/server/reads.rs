@@ -1,18 +1,17 @@
 //! Linearizable reads at their origin: each waits in its client's line until the replica says that
 //! what is committed here is late enough.
 
-use std::collections::BTreeMap;
-
 use super::{ByProtocol, Output, Server};
 use crate::ids::ConnectionId;
 use crate::raft::ReadsOutline;
+use crate::sorted::SortedMap;
 use crate::time::Time;
 
 /// The reads that the replica was asked for, each with the connection that waits for it.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub(super) struct Reads {
     next: u64,
-    waiting: BTreeMap<u64, ConnectionId>,
+    waiting: SortedMap<u64, ConnectionId>,
 }
 
 impl Reads {

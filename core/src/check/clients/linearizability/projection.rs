@@ -8,7 +8,6 @@
 //! The converse does not hold. The check does not require the two halves of a `create`, or the parts of a `multi`, to
 //! happen at one moment. A history that fails only in that way passes.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use super::effects::{
@@ -20,6 +19,7 @@ use super::znode::{Life, Node, Process, Step, Znode};
 use crate::check::clients::history::{Call, CallId, Ending, History, Lifetime};
 use crate::check::clients::verdict::Verdict;
 use crate::ids::EventId;
+use crate::sorted::{SortedMap, SortedSet};
 use crate::zookeeper::{Request, Service, path};
 
 /// What a history says of one znode: the operations, and which of the history each is; none for
@@ -29,12 +29,12 @@ pub(super) struct Part {
     pub(super) intervals: Vec<Interval<Step>>,
     pub(super) calls: Vec<Option<CallId>>,
     /// The processes that may own this znode or a child of it.
-    owners: BTreeSet<Process>,
+    owners: SortedSet<Process>,
 }
 
 /// The parts of a history, by path.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Parts(pub(super) BTreeMap<Arc<str>, Part>);
+pub(super) struct Parts(pub(super) SortedMap<Arc<str>, Part>);
 
 impl Parts {
     /// Takes a history apart. Of the reads, those count that promise to be linearizable, and those
@@ -92,7 +92,7 @@ impl Parts {
         hints: &Hints<'_>,
         sweeps: &mut Sweeps,
     ) {
-        let mut paths = BTreeSet::from([created.clone()]);
+        let mut paths = SortedSet::from_iter([created.clone()]);
         if call.answer.is_none() {
             paths.extend(self.named_after(Some(created)));
             // A sequential znode can come and go although no operation ever names it.
@@ -100,7 +100,7 @@ impl Parts {
             paths.extend(swept.filter(|path| may_become(created, path)).cloned());
         }
         for path in paths {
-            let count = sweeps.entry(path.clone()).or_default();
+            let count = sweeps.get_or_default(path.clone());
             let hint = hints.of_sweep(&path, *count);
             *count += 1;
             let name = path::name(&path).into();
@@ -148,7 +148,7 @@ impl Parts {
     }
 
     fn part(&mut self, path: &Arc<str>) -> &mut Part {
-        self.0.entry(path.clone()).or_default()
+        self.0.get_or_default(path.clone())
     }
 
     /// The znodes that are known and that a sequential create of `prefix` may have made.
@@ -159,7 +159,7 @@ impl Parts {
 }
 
 /// How many times each znode may have been swept so far.
-type Sweeps = BTreeMap<Arc<str>, usize>;
+type Sweeps = SortedMap<Arc<str>, usize>;
 
 /// An operation that counts.
 struct Counting<'a> {

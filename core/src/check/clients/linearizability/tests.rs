@@ -307,7 +307,7 @@ fn each_operation_on_a_znode_concerns_its_parent_if_it_changes_the_children() {
         zab: &ZabPast::default(),
     };
     let parts = Parts::of(history, &Hints::new(history, committed));
-    let count = |path: &str| parts.0[path].intervals.len();
+    let count = |path: &str| parts.0[&path.into()].intervals.len();
     assert_eq!([count("/"), count("/a"), count("/a/x")], [1, 2, 2]);
 }
 

@@ -7,6 +7,7 @@ use crate::chord::circle::{BITS, Peer, Position};
 use crate::chord::fact::Fact;
 use crate::chord::wire::{Answer, Body, Failure, Request, Response, Route, Verb};
 use crate::ids::{ConnectionId, ServerId};
+use crate::sorting::SharedSort;
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Lookup {
@@ -65,7 +66,7 @@ impl Node {
         let precedes = |it: &Peer| !it.is_padding() && it.position.is_between(own, target);
         let fingers = self.fingers.iter().flatten().chain(&successors[..1]);
         let mut closer: Vec<_> = fingers.copied().filter(precedes).collect();
-        closer.sort_unstable_by_key(|it| own.distance(it.position));
+        closer.shared_sort_by_key(|it| own.distance(it.position));
         closer.dedup();
         // The rest of the list is only a way round dead nodes, so that paths show what fingers alone achieve.
         let rest = successors.iter().filter(|it| !closer.contains(it));

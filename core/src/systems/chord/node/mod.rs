@@ -6,8 +6,6 @@ mod keys;
 mod lookup;
 mod stabilize;
 
-use std::collections::BTreeMap;
-
 use imbl::OrdMap;
 
 use super::circle::{BITS, Key, Peer, Position};
@@ -16,6 +14,7 @@ use super::settings::Config;
 use super::wire::{Body, Entry, Packet, Response};
 use crate::ids::{ConnectionId, ServerId};
 use crate::random::Bits;
+use crate::sorted::SortedMap;
 use crate::time::Time;
 
 pub(super) use lookup::Errand;
@@ -60,7 +59,7 @@ pub(super) struct Node {
     pub(super) store: OrdMap<Key, Entry>,
     next_finger: usize,
     next_round: Time,
-    calls: BTreeMap<u64, Call>,
+    calls: SortedMap<u64, Call>,
     calls_made: u64,
 }
 
@@ -104,7 +103,7 @@ impl Node {
             store: OrdMap::new(),
             next_finger: 0,
             next_round: first_round,
-            calls: BTreeMap::new(),
+            calls: SortedMap::new(),
             calls_made: 0,
         }
     }

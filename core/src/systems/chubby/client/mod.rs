@@ -15,7 +15,6 @@ mod record;
 mod search;
 mod session;
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use imbl::{OrdMap, Vector};
@@ -30,6 +29,8 @@ use crate::rules::Switches;
 use crate::sim::host::{
     self, ClientEvent, ClientInput, ClientOutline, ClientStart, ClientState, OperationOutline,
 };
+use crate::sorted::SortedMap;
+use crate::sorting::SharedSort;
 use crate::time::{Duration, Time};
 
 use link::Link;
@@ -116,12 +117,12 @@ pub(crate) struct Client {
     handles: OrdMap<Path, OpenHandle>,
     /// The last sequencer of each lock. An application keeps it after the lock is lost.
     sequencers: OrdMap<Path, Sequencer>,
-    calls: BTreeMap<u64, Pending>,
+    calls: SortedMap<u64, Pending>,
     calls_made: u64,
     /// The operations with an answer, in the order of their answers.
     answered: Vector<Record>,
     /// The operations that have begun, by number: the running one, and the acquires that wait.
-    begun: BTreeMap<u64, Record>,
+    begun: SortedMap<u64, Record>,
     /// The operation that the next one waits for.
     running: Option<u64>,
     queued: Vector<Record>,
@@ -157,10 +158,10 @@ impl host::Client<Chubby> for Client {
             cache: OrdMap::new(),
             handles: OrdMap::new(),
             sequencers: OrdMap::new(),
-            calls: BTreeMap::new(),
+            calls: SortedMap::new(),
             calls_made: 0,
             answered: Vector::new(),
-            begun: BTreeMap::new(),
+            begun: SortedMap::new(),
             running: None,
             queued: Vector::new(),
             operations: 0,
@@ -228,7 +229,7 @@ impl host::Client<Chubby> for Client {
 
     fn operations(&self) -> Vec<OperationOutline> {
         let mut outlines: Vec<_> = self.records().map(Record::outline).collect();
-        outlines.sort_by_key(|it| it.number);
+        outlines.shared_sort_by_key(|it| it.number);
         outlines
     }
 }

@@ -1,7 +1,5 @@
 //! What happens in the master.
 
-use std::collections::BTreeSet;
-
 use super::{LEASES, list, millis};
 use crate::chubby::api::{Call, Error, Outcome, Path, Response, Sequencer, SessionId};
 use crate::chubby::database::{Change, Command};
@@ -9,6 +7,7 @@ use crate::chubby::rules;
 use crate::explain::{Explain, Rule, Weight};
 use crate::ids::ClientId;
 use crate::sentence::verb;
+use crate::sorted::SortedSet;
 use crate::time::Duration;
 
 /// Each `lasts` counts from the time of the fact, on the master's clock.
@@ -120,7 +119,7 @@ impl Explain for MasterFact {
                     sessions
                         .iter()
                         .map(|it| it.client)
-                        .collect::<BTreeSet<_>>()
+                        .collect::<SortedSet<_>>()
                         .into_iter()
                 ),
                 millis(*lasts)

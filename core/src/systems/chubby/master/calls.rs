@@ -1,7 +1,5 @@
 //! The calls of clients. A read is answered at once; a write first invalidates the caches (§2.7).
 
-use std::collections::BTreeSet;
-
 use super::{Master, tell};
 use crate::chubby::api::{Action, Call, Error, Outcome, Path, SessionId};
 use crate::chubby::database::{Command, Database};
@@ -9,6 +7,7 @@ use crate::chubby::fact::MasterFact;
 use crate::chubby::server::Context;
 use crate::chubby::wire::{Notice, Return, ToClient};
 use crate::ids::ConnectionId;
+use crate::sorted::SortedSet;
 
 /// The most nodes in one client's cache. To make room, the master invalidates another.
 const MAX_CACHED: usize = 256;
@@ -197,7 +196,7 @@ impl Master {
             .jobs
             .iter()
             .filter(|it| matches!(it.stage, Stage::Invalidating | Stage::Proposed));
-        let mut busy: BTreeSet<_> = running.map(|it| it.path.clone()).collect();
+        let mut busy: SortedSet<_> = running.map(|it| it.path.clone()).collect();
         let mut jobs = std::mem::take(&mut self.jobs);
         jobs.retain_mut(|job| {
             if !busy.contains(&job.path) {

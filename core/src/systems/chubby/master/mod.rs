@@ -12,7 +12,7 @@ mod handles;
 mod lapse;
 mod sessions;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use super::Rules;
 use super::api::{Call, Outcome, Path, SessionId};
@@ -23,6 +23,7 @@ use super::settings::Timing;
 use super::wire::{Notice, ToClient, ToServer};
 use crate::digest::HashedIfSet;
 use crate::ids::{ConnectionId, ServerId};
+use crate::sorted::SortedMap;
 use crate::time::{Duration, Time};
 
 use calls::Job;
@@ -39,12 +40,12 @@ pub(crate) struct Master {
     /// Whether the fail-over has reached step 7.
     is_serving: bool,
     /// The sessions that have not ended. The database may still have some that have.
-    sessions: BTreeMap<SessionId, Session>,
+    sessions: SortedMap<SessionId, Session>,
     /// The calls that have arrived and are not yet examined. They stay here until step 7.
     inbox: Vec<(ConnectionId, Call)>,
     jobs: Vec<Job>,
     /// When each lock-delay ends.
-    delays: BTreeMap<(Path, SessionId), Time>,
+    delays: SortedMap<(Path, SessionId), Time>,
     /// The nodes that may be ephemeral and without a handle.
     orphans: BTreeSet<Path>,
     /// Until step 9: its time, and the last instance that earlier masters created.
@@ -75,7 +76,7 @@ impl Master {
             session.notices.push_back(Notice::FailOver);
             (id, session)
         };
-        let sessions: BTreeMap<_, _> = database.sessions().map(inherit).collect();
+        let sessions: SortedMap<_, _> = database.sessions().map(inherit).collect();
         let delays = database
             .delays()
             .map(|(path, it)| ((path.clone(), it.session), cx.now + it.duration));

@@ -1,7 +1,5 @@
 //! What the state line says about locks: their holders, lock-delays and waiters.
 
-use std::collections::BTreeSet;
-
 use super::{Office, Said, clients};
 use crate::chubby::api::{Mode, Path};
 use crate::chubby::client::Phase;
@@ -9,6 +7,7 @@ use crate::chubby::database::Database;
 use crate::chubby::{client_of, has_given_up, live_clients};
 use crate::sentence::{Part, Urgency, verb, words};
 use crate::sim::World;
+use crate::sorted::SortedSet;
 
 /// The most locks that get a sentence.
 const MAX_LOCKS: usize = 4;
@@ -19,7 +18,7 @@ pub(super) fn tell(world: &World, database: &Database, office: Option<Office<'_>
         live_clients(world).flat_map(|(_, it)| it.held().map(|it| &it.path).take(MAX_LOCKS));
     let held = database.locks().map(|(path, _)| path).take(MAX_LOCKS);
     let delayed = database.delays().map(|(path, _)| path).take(MAX_LOCKS);
-    let paths: BTreeSet<_> = held.chain(delayed).chain(believed).collect();
+    let paths: SortedSet<_> = held.chain(delayed).chain(believed).collect();
     paths
         .into_iter()
         .take(MAX_LOCKS)

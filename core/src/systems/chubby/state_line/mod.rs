@@ -4,8 +4,6 @@
 
 mod locks;
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use super::api::{Action, Path, SessionId};
 use super::client::{Client, Phase, Source};
 use super::database::Database;
@@ -16,6 +14,8 @@ use crate::ids::{ClientId, ServerId};
 use crate::sentence::{Part, Sentence, Urgency, join, verb, words};
 use crate::sim::World;
 use crate::sim::host::ClientState;
+use crate::sorted::{SortedMap, SortedSet};
+use crate::sorting::SharedSort;
 use crate::time::{Duration, Time};
 
 /// How long the state line mentions an answer.
@@ -45,14 +45,14 @@ pub(super) fn tell(world: &World) -> Vec<Sentence> {
     );
     said.extend(last_answer(world));
     said.push((Urgency::Calm, summary(world, database)));
-    said.sort_by_key(|(urgency, _)| *urgency);
+    said.shared_sort_by_key(|(urgency, _)| *urgency);
     said.into_iter()
         .map(|(urgency, parts)| Sentence::of_system(urgency, parts))
         .collect()
 }
 
 fn clients(sessions: &[SessionId]) -> Vec<ClientId> {
-    let unique: BTreeSet<_> = sessions.iter().map(|it| it.client).collect();
+    let unique: SortedSet<_> = sessions.iter().map(|it| it.client).collect();
     unique.into_iter().collect()
 }
 
@@ -277,7 +277,7 @@ enum Entry {
 
 /// A sentence about all caches. It names one entry, or two of different kinds, and counts more.
 fn caches(world: &World) -> Vec<Part> {
-    let mut entries: BTreeMap<(Entry, &Path), Vec<ClientId>> = BTreeMap::new();
+    let mut entries: SortedMap<(Entry, &Path), Vec<ClientId>> = SortedMap::new();
     for (id, client) in live_clients(world) {
         for (path, cached) in client.cache() {
             let kind = match &cached.node {
@@ -285,7 +285,7 @@ fn caches(world: &World) -> Vec<Part> {
                 Some(node) if node.stat.is_directory => Entry::Directory,
                 Some(_) => Entry::File,
             };
-            entries.entry((kind, path)).or_default().push(id);
+            entries.get_or_default((kind, path)).push(id);
         }
     }
     let cache = |names: &[ClientId]| words![names, verb(names.len(), " caches ", " cache ")];
@@ -314,7 +314,7 @@ fn caches(world: &World) -> Vec<Part> {
         let number = entries.keys().filter(|(of, _)| *of == kind).count();
         (number > 0).then(|| words![start, count(number, one, many)])
     });
-    let names: BTreeSet<_> = entries.values().flatten().copied().collect();
+    let names: SortedSet<_> = entries.values().flatten().copied().collect();
     let names: Vec<_> = names.into_iter().collect();
     words![" ", cache(&names), join(counts.collect()), "."]
 }

@@ -20,7 +20,7 @@ mod observers;
 mod record;
 mod watches;
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 
 use imbl::Vector;
 
@@ -35,6 +35,8 @@ use crate::rules::Switches;
 use crate::sim::host::{
     self, ClientEvent, ClientInput, ClientOutline, ClientStart, ClientState, OperationOutline,
 };
+use crate::sorted::SortedMap;
+use crate::sorting::SharedSort;
 use crate::time::Time;
 
 use calls::{Call, Purpose};
@@ -64,26 +66,26 @@ pub(crate) struct Client {
     /// The operations with an answer, in the order of their answers.
     answered: Vector<Record>,
     /// The operations that have begun, by number: the running one, and the locks that the client waits for.
-    begun: BTreeMap<u64, Record>,
+    begun: SortedMap<u64, Record>,
     /// The operation that the next one waits for.
     running: Option<u64>,
     queued: Vector<Record>,
     operations: u64,
     /// Whether to close once the operations are done.
     closing: bool,
-    calls: BTreeMap<u64, Call>,
+    calls: SortedMap<u64, Call>,
     calls_made: u64,
-    watchers: BTreeMap<u64, Watcher>,
+    watchers: SortedMap<u64, Watcher>,
     /// The watches that the server has yet to confirm. It does so in order.
     creating: VecDeque<u64>,
     events: u64,
     /// The watch that a server has last ended, until the application begins another.
     lost_watch: Option<(KeyRange, Cancellation)>,
-    leases: BTreeMap<LeaseId, KeptLease>,
-    detours: BTreeMap<ConnectionId, Detour>,
-    locks: BTreeMap<Bytes, Lock>,
+    leases: SortedMap<LeaseId, KeptLease>,
+    detours: SortedMap<ConnectionId, Detour>,
+    locks: SortedMap<Bytes, Lock>,
     /// The elections that the client observes, each with the key of the last leader that it saw.
-    observed: BTreeMap<Bytes, Option<KeyValue>>,
+    observed: SortedMap<Bytes, Option<KeyValue>>,
     journal: Journal,
     /// When the client's one timer rings.
     alarm: Option<Time>,
@@ -100,21 +102,21 @@ impl host::Client<Etcd> for Client {
             session_ttl: start.timeout.map_or(timing.min_ttl(), whole_seconds),
             link: Link::new(start, cx),
             answered: Vector::new(),
-            begun: BTreeMap::new(),
+            begun: SortedMap::new(),
             running: None,
             queued: Vector::new(),
             operations: 0,
             closing: false,
-            calls: BTreeMap::new(),
+            calls: SortedMap::new(),
             calls_made: 0,
-            watchers: BTreeMap::new(),
+            watchers: SortedMap::new(),
             creating: VecDeque::new(),
             events: 0,
             lost_watch: None,
-            leases: BTreeMap::new(),
-            detours: BTreeMap::new(),
-            locks: BTreeMap::new(),
-            observed: BTreeMap::new(),
+            leases: SortedMap::new(),
+            detours: SortedMap::new(),
+            locks: SortedMap::new(),
+            observed: SortedMap::new(),
             journal: Journal::default(),
             alarm: None,
         };
@@ -177,7 +179,7 @@ impl host::Client<Etcd> for Client {
 
     fn operations(&self) -> Vec<OperationOutline> {
         let mut outlines: Vec<_> = self.records().map(Record::outline).collect();
-        outlines.sort_by_key(|it| it.number);
+        outlines.shared_sort_by_key(|it| it.number);
         outlines
     }
 }

@@ -11,6 +11,7 @@ use crate::etcd::fact::ClientFact;
 use crate::etcd::language::Operation;
 use crate::etcd::wire::ToServer;
 use crate::sim::host::ClientState;
+use crate::sorting::SharedSort;
 
 /// How many events a watch remembers.
 const REMEMBERED_EVENTS: usize = 32;
@@ -93,7 +94,7 @@ impl Client {
             .filter(|(_, it)| it.stage == Stage::Unsent)
             .collect();
         // Ids that the application chose go first, so that the server does not give them to other watches.
-        unsent.sort_by_key(|(_, it)| it.watch.watch_id == 0);
+        unsent.shared_sort_by_key(|(_, it)| it.watch.watch_id == 0);
         for (&number, watcher) in unsent {
             let mut watch = watcher.watch.clone();
             if watcher.resumes {

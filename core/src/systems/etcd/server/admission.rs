@@ -1,7 +1,5 @@
 //! Which frames of clients a server takes: a learner, a restarted member and a removed one each take fewer.
 
-use std::collections::BTreeSet;
-
 use super::{Context, Server};
 use crate::etcd::api::Request;
 use crate::etcd::fact::{Fact, ServerFact};
@@ -9,6 +7,7 @@ use crate::etcd::wire::{Peer, ToClient, ToServer};
 use crate::ids::{ConnectionId, ServerId};
 use crate::machine::Timer;
 use crate::raft::{Index, Message};
+use crate::sorted::SortedSet;
 
 /// Rings at a learner that has heard no leader for [`REDIAL_AFTER`] election timeouts. Views draw the timer before it.
 pub(super) const REDIAL: Timer = Timer::System(1);
@@ -17,7 +16,7 @@ const REDIAL_AFTER: u64 = 10;
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub(super) struct Admission {
-    connections: BTreeSet<ConnectionId>,
+    connections: SortedSet<ConnectionId>,
     start: Option<Start>,
     /// A peer that had applied this entry has said that this server is no member.
     removed_at: Option<Index>,

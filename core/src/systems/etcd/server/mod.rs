@@ -14,7 +14,7 @@ mod members;
 mod requests;
 mod watches;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use super::api::{Request, Response};
 use super::fact::{Fact, ServerFact};
@@ -31,6 +31,7 @@ use crate::raft::{
 use crate::rules::Switches;
 use crate::server::ServerOutline;
 use crate::sim::host::{self, Boot, ServerInput};
+use crate::sorted::SortedMap;
 use crate::time::Time;
 
 use admission::Admission;
@@ -52,14 +53,14 @@ pub(crate) struct Server {
     /// The outputs of the replica that are still to be carried out. Empty between steps.
     outputs: Vec<raft::Output<Command>>,
     /// The requests of this server's clients that have no answer yet.
-    pending: BTreeMap<CallId, Pending>,
+    pending: SortedMap<CallId, Pending>,
     /// The reads that the replica has yet to release, by their numbers.
-    readers: BTreeMap<u64, Reader>,
+    readers: SortedMap<u64, Reader>,
     reads_begun: u64,
     /// On a leader: each client's latest writes that it has appended.
-    proposed: BTreeMap<ClientId, BTreeSet<CallId>>,
+    proposed: SortedMap<ClientId, BTreeSet<CallId>>,
     lessor: Lessor,
-    streams: BTreeMap<ConnectionId, Stream>,
+    streams: SortedMap<ConnectionId, Stream>,
     admission: Admission,
     health_check: Option<HealthCheck>,
     /// When the server's one timer rings.
@@ -97,11 +98,11 @@ impl host::Server<Etcd> for Server {
             rules: Rules::without(&settings.system_rules_off),
             timing: Timing::of(settings),
             outputs,
-            pending: BTreeMap::new(),
-            readers: BTreeMap::new(),
+            pending: SortedMap::new(),
+            readers: SortedMap::new(),
             reads_begun: 0,
-            proposed: BTreeMap::new(),
-            streams: BTreeMap::new(),
+            proposed: SortedMap::new(),
+            streams: SortedMap::new(),
             admission,
             health_check: None,
             alarm: None,

@@ -168,7 +168,7 @@ impl Server {
             position.is_ok()
         };
         if let Some(call) = call.filter(|_| taken) {
-            let known = self.proposed.entry(call.client).or_default();
+            let known = self.proposed.get_or_default(call.client);
             known.insert(call);
             if known.len() > REMEMBERED_WRITES {
                 known.pop_first();
@@ -231,10 +231,9 @@ impl Server {
                         request,
                     },
                     cx,
-                ) {
-                    self.pending
-                        .entry(call)
-                        .and_modify(|it| it.sent_in = sent_before);
+                ) && let Some(pending) = self.pending.get_mut(&call)
+                {
+                    pending.sent_in = sent_before;
                 }
             }
             _ => {

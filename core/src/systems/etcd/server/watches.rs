@@ -1,7 +1,5 @@
 //! Watches. Each is a cursor on the history of this server's store, and ends with its connection.
 
-use std::collections::BTreeMap;
-
 use super::{Context, Server};
 use crate::etcd::api::{
     Cancellation, Error, Notice, Revision, Watch, WatchId, WatchRequest, WatchResponse,
@@ -9,12 +7,13 @@ use crate::etcd::api::{
 use crate::etcd::fact::{Fact, ServerFact};
 use crate::etcd::wire::ToClient;
 use crate::ids::{ClientId, ConnectionId};
+use crate::sorted::SortedMap;
 use crate::time::Time;
 
 /// The watches of one connection.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub(super) struct Stream {
-    watchers: BTreeMap<WatchId, Watcher>,
+    watchers: SortedMap<WatchId, Watcher>,
     next_id: WatchId,
 }
 
@@ -61,7 +60,7 @@ impl Server {
     ) {
         let revision = self.store().revision();
         let (is_learner, lacks_leader) = (self.is_learner(), self.replica.leader().is_none());
-        let stream = self.streams.entry(connection).or_default();
+        let stream = self.streams.get_or_default(connection);
         let refusal = |why| (WatchResponse::NO_WATCH, Notice::Canceled(why));
         let (id, notice) = match request {
             WatchRequest::Create(_) if is_learner => refusal(Cancellation::Failed(Error::Learner)),
@@ -91,7 +90,7 @@ impl Server {
             return;
         };
         let revision = self.store().revision();
-        let stream = self.streams.entry(connection).or_default();
+        let stream = self.streams.get_or_default(connection);
         let mut id = watch.watch_id;
         if id == 0 {
             while stream.watchers.contains_key(&stream.next_id) {

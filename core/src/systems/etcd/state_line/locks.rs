@@ -1,7 +1,5 @@
 //! The clients that hold each lock or lead each election, and the clients that wait for it.
 
-use std::collections::BTreeMap;
-
 use super::Said;
 use crate::etcd::api::Bytes;
 use crate::etcd::client::Lock;
@@ -11,6 +9,7 @@ use crate::etcd::store::Store;
 use crate::ids::ClientId;
 use crate::sentence::{Part, Urgency, verb, words};
 use crate::sim::World;
+use crate::sorted::SortedMap;
 
 /// The clients that take part in one lock or election.
 #[derive(Default)]
@@ -23,10 +22,10 @@ struct Line {
 }
 
 pub(super) fn tell(world: &World, store: &Store) -> Vec<Said> {
-    let mut lines: BTreeMap<&Bytes, Line> = BTreeMap::new();
+    let mut lines: SortedMap<&Bytes, Line> = SortedMap::new();
     for (id, client) in live_clients(world) {
         for (name, lock) in client.locks() {
-            let line = lines.entry(name).or_default();
+            let line = lines.get_or_default(name);
             line.is_election |= lock.proposal.is_some();
             let key = store
                 .get(&lock.fence.key)

@@ -8,6 +8,7 @@ use crate::paxos::{AnyReplica, Role, Slot, slots};
 use crate::quorum::majority;
 use crate::sentence::{Part, Sentence, Urgency, verb, words};
 use crate::sim::World;
+use crate::sorting::SharedSort;
 use crate::time::{Duration, Time};
 
 type Said = (Urgency, Vec<Part>);
@@ -24,7 +25,7 @@ pub(super) fn tell(world: &World, own: Vec<Sentence>) -> Vec<Sentence> {
         .copied()
         .filter(|it| it.role() == Role::Master)
         .collect();
-    masters.sort_by_key(|it| it.promised());
+    masters.shared_sort_by_key(|it| it.promised());
     let mut said = Vec::new();
     let master = masters.pop().filter(|it| is_heeded(ground, *it));
     let has_lease = master.is_some_and(|master| lease_left(ground, master).is_some());
@@ -70,7 +71,7 @@ pub(super) fn tell(world: &World, own: Vec<Sentence>) -> Vec<Sentence> {
         .into_iter()
         .map(|(urgency, parts)| Sentence::of_system(urgency, parts));
     let mut sentences: Vec<_> = said.chain(own).collect();
-    sentences.sort_by_key(|it| it.urgency);
+    sentences.shared_sort_by_key(|it| it.urgency);
     sentences
 }
 

@@ -5,11 +5,10 @@
 //! A move is no transaction. At which server a session is, the leader alone knows, and the next
 //! leader does not: every client has to come again to a server that begins to serve under it.
 
-use std::collections::BTreeMap;
-
 use crate::ids::{ConnectionId, ServerId};
 use crate::server::session::Arrival;
 use crate::server::{ByProtocol, CloseReason, Fact, Output, Server, ServerFact};
+use crate::sorted::SortedMap;
 use crate::time::{Duration, Time};
 use crate::zookeeper::frame::Credentials;
 use crate::zookeeper::{Session, SessionId};
@@ -18,10 +17,10 @@ use crate::zookeeper::{Session, SessionId};
 /// connection that waits for the answer: the last that came with it.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub(in crate::zookeeper::server) struct Arrivals {
-    asked: BTreeMap<SessionId, Arrival>,
+    asked: SortedMap<SessionId, Arrival>,
     /// The timeout that each was granted with its connection, which need not be the one that the
     /// session was opened with.
-    timeouts: BTreeMap<SessionId, Duration>,
+    timeouts: SortedMap<SessionId, Duration>,
 }
 
 impl Arrivals {
