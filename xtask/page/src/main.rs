@@ -7,6 +7,7 @@ mod element;
 mod make;
 mod package;
 mod pages;
+mod parts;
 mod stills;
 mod weight;
 

@@ -1,6 +1,6 @@
 //! The steps from the compiler's WebAssembly to the page.
 
-use crate::{element, package, pages, weight};
+use crate::{element, package, pages, parts, weight};
 use anyhow::{Context, Result};
 use flate2::Compression;
 use std::fs;
@@ -69,6 +69,7 @@ fn bind(profile: &str, module: &str, folder: &Path) -> Result<()> {
         .typescript(false)
         .generate_output()?;
     if profile == "web" {
+        parts::print(module, &mut output);
         name_by_size(&mut output);
     }
     output.emit(folder)
