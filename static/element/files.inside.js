@@ -1,6 +1,8 @@
 // The other files where they travel with the script: in quorum-scope.single.js, for pages that cannot
 // load modules, and in the npm package. The build uses this file in place of files.js, and writes inside.js.
 
+import { compile } from "./compile.js";
+
 const inside = () => import("./inside.js");
 
 // The laboratory and other pages lie beside the script, if its address is known.
@@ -11,17 +13,16 @@ export const HAS_PLAIN_MODULE = false;
 
 export async function instantiate() {
   const { module, wasm } = await inside();
-  await module.default({ module_or_path: unpacked(wasm) });
+  await module.default({ module_or_path: await compile(decoded(wasm)) });
   return module;
 }
 
 // The text of a file that comes with the element, such as a scenario.
 export const text = async (file) => (await inside()).files[file];
 
-function unpacked(packed) {
+function decoded(packed) {
   const letters = atob(packed);
   const bytes = new Uint8Array(letters.length);
   for (let place = 0; place < bytes.length; place++) bytes[place] = letters.charCodeAt(place);
-  const stream = new Blob([bytes]).stream().pipeThrough(new DecompressionStream("gzip"));
-  return new Response(stream, { headers: { "content-type": "application/wasm" } });
+  return new Blob([bytes]).stream();
 }

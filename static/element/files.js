@@ -1,7 +1,9 @@
 // Where the other files are, and how the WebAssembly gets into the page.
 
-import { BASE, FULL_MODULE, PLAIN_MODULE } from "./built.js";
+import { BASE, FULL_MODULE, HAS_GZIP, PLAIN_MODULE } from "./built.js";
+import { compile } from "./compile.js";
 import { fetchText } from "./decode.js";
+import { reason } from "./still.js";
 
 export const here = (file) => new URL(BASE + file, import.meta.url).href;
 
@@ -13,14 +15,36 @@ let failures = 0;
 export async function instantiate(isFull) {
   const name = isFull ? FULL_MODULE : PLAIN_MODULE;
   try {
-    const [module, wasm] = await Promise.all([import(here(`${name}.js${failures ? `?${failures}` : ""}`)), fetch(here(`${name}_bg.wasm`))]);
-    if (!wasm.ok) throw new Error(`Cannot fetch ${wasm.url}: ${wasm.status} ${wasm.statusText}`);
+    const [module, wasm] = await Promise.all([import(here(`${name}.js${failures ? `?${failures}` : ""}`)), download(`${name}_bg.wasm`)]);
     await module.default({ module_or_path: wasm });
     return module;
   } catch (error) {
     failures++;
     throw error;
   }
+}
+
+/**
+ * Prefers the compressed copy of a module. A host may lack that file, refuse it, or send something else in its place.
+ * @param {string} file
+ * @returns {Promise<WebAssembly.Module | Response>}
+ */
+async function download(file) {
+  try {
+    if (HAS_GZIP) return await compile((await request(`${file}.gz`)).body);
+  } catch (error) {
+    // Where WebAssembly is forbidden, the larger file would be downloaded in vain.
+    const [, , canRetry] = reason(error);
+    if (!canRetry) throw error;
+  }
+  return request(file);
+}
+
+/** @param {string} file */
+async function request(file) {
+  const response = await fetch(here(file));
+  if (!response.ok) throw new Error(`Cannot fetch ${response.url}: ${response.status} ${response.statusText}`);
+  return response;
 }
 
 // The text of a file that comes with the element, such as a scenario.

@@ -18,7 +18,7 @@ pub(crate) fn build() -> Result<()> {
     // Cargo gives both modules the same file name.
     std::fs::copy(linked("web", FULL), linked("web", FIGURE))?;
     run(&mut compile(&["--profile", "web"]))?;
-    page("small")?;
+    page(&["--features", "zopfli", "--", "small"])?;
     println!("The page is in dist/: any web host, or a folder on one, can serve it.");
     Ok(())
 }
@@ -32,13 +32,13 @@ pub(crate) fn prepare() -> Result<()> {
 /// Builds `dist/` for trying things out: soon there, large, and with every check of a debug build.
 pub(crate) fn quick() -> Result<()> {
     run(&mut compile(&[]))?;
-    page("quick")
+    page(&["--", "quick"])
 }
 
 /// Builds the small page, and packs it for other places.
 pub(crate) fn package() -> Result<()> {
     build()?;
-    page("package")
+    page(&["--features", "zopfli", "--", "package"])
 }
 
 /// Begins to compile the program that draws the still pictures of the chapters. The page keeps one core busy
@@ -57,9 +57,9 @@ fn compile(options: &[&str]) -> Command {
 }
 
 /// Runs the program that makes the page.
-fn page(what: &str) -> Result<()> {
+fn page(arguments: &[&str]) -> Result<()> {
     let mut cargo = command("cargo", &["run", "--locked"]);
-    run(cargo.args(PAGE).args(["--", what]))
+    run(cargo.args(PAGE).args(arguments))
 }
 
 /// The folder that holds the built page.

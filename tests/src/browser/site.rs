@@ -23,6 +23,9 @@ pub struct Site {
     _serving: Runtime,
 }
 
+/// Changes the answer for a path, as a peculiar host would.
+type Rewrite = Box<dyn Fn(&str, &mut Response<Vec<u8>>) + Send>;
+
 /// What is served: the files of some folders, and pages that a test adds.
 struct Content {
     /// Each under the path that it appears under: empty, or `/some/path`. The first that fits counts.
@@ -31,6 +34,7 @@ struct Content {
     pages: BTreeMap<String, String>,
     /// The end of the addresses that get no answer now.
     refused: Mutex<Option<&'static str>>,
+    rewrite: Mutex<Option<Rewrite>>,
     /// The header `Content-Security-Policy`, if there is one.
     policy: Option<HeaderValue>,
     /// The files compressed so far, by path, if this site compresses.
@@ -68,6 +72,7 @@ impl Site {
                 .map(|(path, html)| ((*path).to_owned(), (*html).to_owned()))
                 .collect(),
             refused: Mutex::default(),
+            rewrite: Mutex::default(),
             policy: None,
             compressed: None,
         })
@@ -79,6 +84,7 @@ impl Site {
             folders: vec![(String::new(), folder)],
             pages: BTreeMap::new(),
             refused: Mutex::default(),
+            rewrite: Mutex::default(),
             policy: None,
             compressed: Some(Mutex::default()),
         })
@@ -97,6 +103,7 @@ impl Site {
             ],
             pages: BTreeMap::new(),
             refused: Mutex::default(),
+            rewrite: Mutex::default(),
             policy,
             compressed: None,
         })
@@ -126,10 +133,16 @@ impl Site {
         &self.address
     }
 
-    /// Does not answer for files whose name ends so, until it is told `None`.
+    /// Does not answer for files whose name ends so, or for their `.gz` copies, until it is told `None`.
     pub fn refuse(&self, end: Option<&'static str>) {
         let refused = self.content.refused.lock();
         *refused.unwrap_or_else(PoisonError::into_inner) = end;
+    }
+
+    /// Passes every file that is served from now on through `rewrite`.
+    pub fn rewrite(&self, rewrite: impl Fn(&str, &mut Response<Vec<u8>>) + Send + 'static) {
+        let current = self.content.rewrite.lock();
+        *current.unwrap_or_else(PoisonError::into_inner) = Some(Box::new(rewrite));
     }
 }
 
@@ -165,19 +178,22 @@ impl Content {
             file.headers_mut()
                 .insert(CONTENT_ENCODING, HeaderValue::from_static("deflate"));
         }
-        *file.body_mut() = Full::from(bytes);
+        *file.body_mut() = bytes;
         let media_type = HeaderValue::from_static(media_type);
         file.headers_mut().insert(CONTENT_TYPE, media_type);
         if let Some(policy) = &self.policy {
             let headers = file.headers_mut();
             headers.insert(CONTENT_SECURITY_POLICY, policy.clone());
         }
-        file
+        if let Some(rewrite) = &*self.rewrite.lock().unwrap_or_else(PoisonError::into_inner) {
+            rewrite(request.uri().path(), &mut file);
+        }
+        file.map(Full::from)
     }
 
     fn read(&self, path: &str) -> Option<(Vec<u8>, &'static str)> {
         let refused = *self.refused.lock().unwrap_or_else(PoisonError::into_inner);
-        if refused.is_some_and(|end| path.ends_with(end)) {
+        if refused.is_some_and(|end| path.trim_end_matches(".gz").ends_with(end)) {
             return None;
         }
         if let Some(html) = self.pages.get(path) {

@@ -1,13 +1,16 @@
 //! Which module a page downloads, and what its reader sees meanwhile. These tests need a release build.
 
+use http::header::{ACCESS_CONTROL_ALLOW_ORIGIN, CONTENT_ENCODING, CONTENT_TYPE};
+use http::{HeaderName, HeaderValue, Response, StatusCode};
 use quorumscope_core::history::Player;
 use quorumscope_core::script::link;
 use quorumscope_core::time::Duration;
 use quorumscope_tests::browser::{Browser, Site};
 use serde_json::{Value, json};
 
-const PLAIN: &str = "quorumscope-figure_bg.wasm";
-const FULL: &str = "quorumscope-web_bg.wasm";
+const PLAIN: &str = "quorumscope-figure_bg.wasm.gz";
+const FULL: &str = "quorumscope-web_bg.wasm.gz";
+const UNCOMPRESSED: &str = "quorumscope-figure_bg.wasm";
 const FIGURE: &str = "<quorum-scope id=figure show=ring start='until leader'></quorum-scope>";
 const ALL_RUN: &str = "$$('quorum-scope[ready]').length > 0 && !$('quorum-scope:not([ready])')";
 
@@ -42,11 +45,15 @@ fn running(site: &Site) -> Browser {
     browser
 }
 
-/// The sorted names of the files that the page has downloaded, if they end so.
-fn downloads(browser: &Browser, end: &str) -> Value {
+/// The sorted names of the files that the page has requested, if they contain `part`.
+fn downloads(browser: &Browser, part: &str) -> Value {
     browser.eval(&format!(
-        "performance.getEntriesByType('resource').map(it => it.name.split('/').pop()).filter(it => it.endsWith('{end}')).sort()"
+        "performance.getEntriesByType('resource').map(it => it.name.split('/').pop()).filter(it => it.includes('{part}')).sort()"
     ))
+}
+
+fn modules(browser: &Browser) -> Value {
+    downloads(browser, ".wasm")
 }
 
 #[test]
@@ -83,7 +90,7 @@ fn a_page_downloads_one_module_the_smallest_that_will_do() {
     ] {
         browser.open(path);
         browser.wait_until(ALL_RUN);
-        assert_eq!(downloads(&browser, ".wasm"), json!([module]), "{path}");
+        assert_eq!(modules(&browser), json!([module]), "{path}");
     }
 }
 
@@ -116,7 +123,7 @@ fn the_plain_module_runs_every_raft_scenario_to_the_native_digest() {
         compared += 1;
     }
     assert!(compared > 20, "{compared}");
-    assert_eq!(downloads(&browser, ".wasm"), json!([PLAIN]));
+    assert_eq!(modules(&browser), json!([PLAIN]));
 }
 
 #[test]
@@ -149,7 +156,7 @@ fn the_still_picture_says_that_it_loads_and_remembers_a_click() {
 #[test]
 fn a_failed_download_says_so_and_one_retry_starts_all_figures() {
     let site = site(&format!("{FIGURE}<quorum-scope></quorum-scope>"));
-    for file in [PLAIN, "quorumscope-figure.js"] {
+    for file in [UNCOMPRESSED, "quorumscope-figure.js"] {
         site.refuse(Some(file));
         let browser = open(&site);
         assert!(
@@ -164,11 +171,100 @@ fn a_failed_download_says_so_and_one_retry_starts_all_figures() {
     }
 }
 
+fn set(answer: &mut Response<Vec<u8>>, name: HeaderName, value: &'static str) {
+    let value = HeaderValue::from_static(value);
+    answer.headers_mut().insert(name, value);
+}
+
+#[test]
+fn the_compressed_module_is_enough_however_another_origin_encodes_it() {
+    let files = site("");
+    let page = format!(
+        "<!doctype html><link rel=icon href=data:,><script type=module src={}/quorum-scope.js></script>{FIGURE}",
+        files.address()
+    );
+    let course = Site::dist_below("/none", &[("/page.html", &page)]);
+    let hosts: [fn(&mut Response<Vec<u8>>); 3] = [
+        |answer| set(answer, CONTENT_TYPE, "text/html"),
+        |answer| set(answer, CONTENT_ENCODING, "gzip"),
+        |answer| {
+            *answer.body_mut() = miniz_oxide::deflate::compress_to_vec_zlib(answer.body(), 1);
+            set(answer, CONTENT_ENCODING, "deflate");
+        },
+    ];
+    for (number, host) in hosts.into_iter().enumerate() {
+        files.rewrite(move |path, answer| {
+            set(answer, ACCESS_CONTROL_ALLOW_ORIGIN, "*");
+            if path.ends_with(PLAIN) {
+                host(answer);
+            }
+        });
+        assert_eq!(modules(&running(&course)), json!([PLAIN]), "host {number}");
+    }
+}
+
+/// Delivers each download as an empty chunk, a single byte, and the rest.
+const TRICKLE: &str = "<script>
+    const { fetch: real } = window;
+    window.fetch = async url => {
+        const bytes = new Uint8Array(await (await real(url)).arrayBuffer());
+        const chunks = [bytes.slice(0, 0), bytes.slice(0, 1), bytes.slice(1)];
+        return new Response(new ReadableStream({ pull: stream => chunks.length ? stream.enqueue(chunks.shift()) : stream.close() }));
+    };
+</script>";
+
+#[test]
+fn the_compressed_module_may_begin_with_tiny_chunks() {
+    let site = site(&format!("{TRICKLE}{FIGURE}"));
+    assert_eq!(modules(&running(&site)), json!([PLAIN]));
+}
+
+#[test]
+fn the_uncompressed_module_replaces_a_missing_or_damaged_copy() {
+    let site = site(FIGURE);
+    let hosts: [fn(&mut Response<Vec<u8>>); 6] = [
+        |answer| *answer.status_mut() = StatusCode::NOT_FOUND,
+        |answer| *answer.status_mut() = StatusCode::FORBIDDEN,
+        |answer| *answer.body_mut() = b"<!doctype html>Welcome".to_vec(),
+        |answer| answer.body_mut().clear(),
+        |answer| answer.body_mut().truncate(100_000),
+        // The module is valid here, and only the checksum at the end is wrong.
+        |answer| *answer.body_mut().iter_mut().nth_back(4).unwrap() ^= 1,
+    ];
+    for (number, host) in hosts.into_iter().enumerate() {
+        site.rewrite(move |path, answer| {
+            if path.ends_with(PLAIN) {
+                host(answer);
+            }
+        });
+        let browser = running(&site);
+        let requests = browser.requests();
+        assert!(
+            requests.iter().any(|url| url.ends_with(UNCOMPRESSED)),
+            "host {number}"
+        );
+        for error in browser.errors() {
+            assert!(error.contains("status of 40"), "host {number}: {error}");
+        }
+    }
+}
+
+#[test]
+fn a_page_that_forbids_webassembly_does_not_download_the_module_again() {
+    let policy = "<meta http-equiv=Content-Security-Policy content=\"script-src 'self'\">";
+    let site = site(&format!("{policy}{FIGURE}"));
+    let browser = open(&site);
+    assert!(browser.text(".failed").contains("does not allow"));
+    let requests = browser.requests();
+    assert!(!requests.iter().any(|url| url.ends_with(UNCOMPRESSED)));
+    assert!(browser.errors().concat().contains("wasm-unsafe-eval"));
+}
+
 #[test]
 fn a_run_goes_on_while_the_full_module_fails_and_moves_when_the_connection_is_back() {
     let site = site(FIGURE);
     let browser = running(&site);
-    site.refuse(Some(FULL));
+    site.refuse(Some("quorumscope-web_bg.wasm"));
     browser.eval("figure.show = 'time'");
     browser.see(".failed button");
     browser.eval("figure.run('crash S1'), await figure.advance(100)");
@@ -234,7 +330,7 @@ fn a_search_for_a_disaster_fetches_the_full_module() {
     let browser = running(&site);
     browser.eval("await figure.act('find disaster')");
     browser.see(".disaster");
-    assert_eq!(downloads(&browser, ".wasm"), json!([PLAIN, FULL]));
+    assert_eq!(modules(&browser), json!([PLAIN, FULL]));
 }
 
 #[test]
@@ -244,7 +340,7 @@ fn a_script_that_awaits_ready_downloads_only_the_full_module() {
     ));
     let browser = open(&site);
     browser.wait_until("window.done");
-    assert_eq!(downloads(&browser, ".wasm"), json!([FULL]));
+    assert_eq!(modules(&browser), json!([FULL]));
 }
 
 /// What a page written for ac2cf1b does once the servers run.
@@ -275,7 +371,7 @@ fn a_page_that_waits_for_the_event_can_load_any_protocol_at_once() {
         );
         let browser = open(&site);
         browser.wait_until("window.protocol === 'zab' && window.threw");
-        assert_eq!(downloads(&browser, ".wasm"), json!([FULL]), "{script}");
+        assert_eq!(modules(&browser), json!([FULL]), "{script}");
     }
 }
 

@@ -4,15 +4,14 @@
 //! There are three versions, which differ in where the other files are (the module `files`): beside the
 //! script, inside it, or in a module of their own that a bundler takes along.
 
+use crate::gzip;
 use anyhow::{Context, Result};
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
 use flate2::Compression;
-use flate2::write::GzEncoder;
 use serde_json::json;
 use std::collections::BTreeMap;
 use std::fs;
-use std::io::Write;
 use std::path::Path;
 use xtask::shell::{root, run, target};
 use xtask::tools::{ESBUILD, FULL};
@@ -27,7 +26,7 @@ pub(crate) const PANELS: &str = "quorum-scope.panels.css";
 
 /// Writes the element as native ES modules, which needs no esbuild.
 pub(crate) fn write_unbundled(folder: &Path, plain: &str) -> Result<()> {
-    copy_sources(&folder.join("element"), "../", plain)?;
+    copy_sources(folder, &folder.join("element"), "../", plain)?;
     fs::write(folder.join(SCRIPT), "import \"./element/main.js\";\n")?;
     Ok(())
 }
@@ -35,7 +34,7 @@ pub(crate) fn write_unbundled(folder: &Path, plain: &str) -> Result<()> {
 /// Writes the script that looks for the other files beside itself.
 pub(crate) fn write_bundle(folder: &Path, plain: &str) -> Result<()> {
     let sources = target().join("element");
-    copy_sources(&sources, "./", plain)?;
+    copy_sources(folder, &sources, "./", plain)?;
     bundle(
         &sources.join("main.js"),
         &folder.join(SCRIPT),
@@ -44,12 +43,12 @@ pub(crate) fn write_bundle(folder: &Path, plain: &str) -> Result<()> {
 }
 
 /// Writes the single file into `folder`, and the two modules of the npm package into `npm`.
-pub(crate) fn write_self_contained(folder: &Path, npm: &Path, level: Compression) -> Result<()> {
+pub(crate) fn write_self_contained(folder: &Path, npm: &Path) -> Result<()> {
     let sources = target().join("element");
-    copy_sources(&sources, "./", FULL)?;
+    copy_sources(folder, &sources, "./", FULL)?;
     fs::rename(sources.join("files.inside.js"), sources.join("files.js"))?;
     fs::copy(folder.join(format!("{FULL}.js")), sources.join("glue.js"))?;
-    fs::write(sources.join("inside.js"), inside(folder, level)?)?;
+    fs::write(sources.join("inside.js"), inside(folder)?)?;
     let main = sources.join("main.js");
     bundle(&main, &folder.join(SINGLE), &["--minify"])?;
     bundle(
@@ -67,26 +66,31 @@ pub(crate) fn write_self_contained(folder: &Path, npm: &Path, level: Compression
 }
 
 /// Copies the element's modules, and adds `built.js` with the constants that only the build knows.
-/// `base` leads from the script that a browser runs to the other files.
-fn copy_sources(to: &Path, base: &str, plain: &str) -> Result<()> {
+/// `base` leads from the script that a browser runs to the other files, which are in `folder`.
+fn copy_sources(folder: &Path, to: &Path, base: &str, plain: &str) -> Result<()> {
     crate::pages::copy(&root().join("static/element"), to, &[])?;
     let constants = [
-        ("BASE", base),
-        ("PLAIN_MODULE", plain),
-        ("FULL_MODULE", FULL),
-        ("STYLE", &styles("quorum-scope.css")?),
-        ("PANEL_STYLE", &styles(PANELS)?),
+        ("BASE", json!(base)),
+        ("PLAIN_MODULE", json!(plain)),
+        ("FULL_MODULE", json!(FULL)),
+        ("HAS_GZIP", json!(gzip::path(folder, FULL).exists())),
+        ("STYLE", json!(styles("quorum-scope.css")?)),
+        ("PANEL_STYLE", json!(styles(PANELS)?)),
     ];
-    let lines = constants.map(|(name, value)| format!("export const {name} = {};\n", json!(value)));
+    let lines = constants.map(|(name, value)| format!("export const {name} = {value};\n"));
     fs::write(to.join("built.js"), lines.concat())?;
     Ok(())
 }
 
 /// The source of `inside.js`, which holds the full module and the scenarios.
-fn inside(folder: &Path, level: Compression) -> Result<String> {
-    let mut packed = GzEncoder::new(Vec::new(), level);
-    packed.write_all(&fs::read(folder.join(format!("{FULL}_bg.wasm")))?)?;
-    let wasm = BASE64_STANDARD.encode(packed.finish()?);
+fn inside(folder: &Path) -> Result<String> {
+    let path = gzip::path(folder, FULL);
+    let packed = if path.exists() {
+        fs::read(path)?
+    } else {
+        gzip::compress(&fs::read(path.with_extension(""))?, Compression::fast())?
+    };
+    let wasm = BASE64_STANDARD.encode(packed);
     let mut files = BTreeMap::new();
     for entry in fs::read_dir(root().join("scenarios"))? {
         let path = entry?.path();

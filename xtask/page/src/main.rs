@@ -4,6 +4,7 @@
 //! needs.
 
 mod element;
+mod gzip;
 mod make;
 mod package;
 mod pages;

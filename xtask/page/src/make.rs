@@ -1,10 +1,11 @@
 //! The steps from the compiler's WebAssembly to the page.
 
-use crate::{element, package, pages, parts, weight};
+use crate::{element, gzip, package, pages, parts, weight};
 use anyhow::{Context, Result};
-use flate2::Compression;
 use std::fs;
+use std::panic::resume_unwind;
 use std::path::{Path, PathBuf};
+use std::thread;
 use wasm_bindgen_cli_support::{Bindgen, Output};
 use xtask::shell::{root, run};
 use xtask::tools::{self, ESBUILD, FIGURE, FULL, WASM_OPT, linked};
@@ -13,18 +14,25 @@ use xtask::tools::{self, ESBUILD, FIGURE, FULL, WASM_OPT, linked};
 pub(crate) fn quick() -> Result<()> {
     let folder = begin(false)?;
     bind("debug", FULL, &folder)?;
-    write_scripts(&folder, FULL, Compression::fast())?;
+    write_scripts(&folder, FULL)?;
     finish(&folder)
 }
 
-/// Makes `dist/` out of the two release builds. Fails if a Raft figure is over its budget.
+/// Makes `dist/` out of the two release builds. Fails if a download is over its budget.
 pub(crate) fn small() -> Result<()> {
     let folder = begin(true)?;
     for module in [FIGURE, FULL] {
         bind("web", module, &folder)?;
         shrink(&folder, module)?;
     }
-    write_scripts(&folder, FIGURE, Compression::best())?;
+    // Zopfli takes seconds for each module, and uses one core.
+    thread::scope(|scope| {
+        let figure = scope.spawn(|| gzip::write(&folder, FIGURE));
+        gzip::write(&folder, FULL)?;
+        figure.join().unwrap_or_else(|panic| resume_unwind(panic))
+    })?;
+    pages::preload_gzip(&folder)?;
+    write_scripts(&folder, FIGURE)?;
     minify(&folder, element::SCRIPT)?;
     finish(&folder)?;
     weight::check(&root().join("dist"))
@@ -36,11 +44,13 @@ pub(crate) fn for_trunk() -> Result<()> {
     let folder = folder.context("Trunk calls this with TRUNK_STAGING_DIR set")?;
     pages::complete(&folder)?;
     if !std::env::var("TRUNK_PROFILE").is_ok_and(|profile| profile == "release") {
-        return write_scripts(&folder, FULL, Compression::fast());
+        return write_scripts(&folder, FULL);
     }
     tools::install_npm_tools();
     shrink(&folder, FULL)?;
-    write_scripts(&folder, FULL, Compression::best())?;
+    gzip::write(&folder, FULL)?;
+    pages::preload_gzip(&folder)?;
+    write_scripts(&folder, FULL)?;
     minify(&folder, element::SCRIPT)
 }
 
@@ -93,12 +103,12 @@ fn name_by_size(output: &mut Output) {
 }
 
 /// Writes the element's scripts. `plain` names the module that plain figures load.
-fn write_scripts(folder: &Path, plain: &str, level: Compression) -> Result<()> {
+fn write_scripts(folder: &Path, plain: &str) -> Result<()> {
     if !tools::has_npm_tools() {
         return element::write_unbundled(folder, plain);
     }
     element::write_bundle(folder, plain)?;
-    element::write_self_contained(folder, &package::npm_folder(), level)
+    element::write_self_contained(folder, &package::npm_folder())
 }
 
 /// Makes a module and its script small, if the tools for that are installed.

@@ -1,59 +1,87 @@
-//! The size of a reader's download, compressed as a web host would.
+//! The size of a reader's download: the module's `.gz` file, and the scripts as a web host would compress them.
 
-use crate::element;
+use crate::{element, gzip};
 use anyhow::{Context, Result, ensure};
 use flate2::Compression;
-use flate2::write::GzEncoder;
-use std::io::Write;
+use std::fs;
 use std::path::Path;
 use xtask::tools::{self, FIGURE, FULL};
 
-/// The limit on all that a Raft figure downloads, in bytes after gzip.
-const BUDGET: usize = 850_000;
+/// A limit on all that a reader downloads with one module.
+struct Budget {
+    module: &'static str,
+    name: &'static str,
+    bytes: usize,
+    /// What to do about a download that is too large.
+    cure: &'static str,
+}
 
-/// Prints the size of both downloads. Fails if that of a Raft figure is over the budget.
+const BUDGETS: [Budget; 2] = [
+    Budget {
+        module: FIGURE,
+        name: "a Raft figure",
+        bytes: 850_000,
+        cure: "Put code that it does not need behind a Cargo feature: see web/README.md",
+    },
+    Budget {
+        module: FULL,
+        name: "the full module",
+        bytes: 1_900_000,
+        cure: "Shrink one of its largest parts, which are listed above",
+    },
+];
+
+/// Prints the size of both downloads. Fails if one is over its budget.
 pub(crate) fn check(dist: &Path) -> Result<()> {
     if !tools::has_npm_tools() {
         println!("The size budget is not checked, because wasm-opt and esbuild are missing");
         return Ok(());
     }
     println!("Downloads, in bytes after gzip:");
-    println!("  {:>9}  everything", download(dist, FULL)?);
-    let figure = download(dist, FIGURE)?;
-    println!("  {figure:>9}  a Raft figure (budget: {BUDGET})");
-    check_budget(figure)
-}
-
-fn check_budget(size: usize) -> Result<()> {
-    ensure!(
-        size <= BUDGET,
-        "a Raft figure downloads {size} bytes, and its budget is {BUDGET}. \
-         Put code that it does not need behind a Cargo feature: see web/README.md"
-    );
-    Ok(())
-}
-
-/// The size of the element with one module. A browser test checks that a figure requests only these files.
-fn download(dist: &Path, module: &str) -> Result<usize> {
-    let mut size = 0;
-    for name in [
-        element::SCRIPT,
-        &format!("{module}.js"),
-        &format!("{module}_bg.wasm"),
-    ] {
-        let content = std::fs::read(dist.join(name)).with_context(|| name.to_owned())?;
-        let mut encoder = GzEncoder::new(Vec::new(), Compression::best());
-        encoder.write_all(&content)?;
-        size += encoder.finish()?.len();
+    let mut verdict = Ok(());
+    for budget in BUDGETS {
+        let (size, with_plain_scripts) = download(dist, budget.module)?;
+        let Budget { name, bytes, .. } = budget;
+        println!(
+            "  {size:>9}  {name} (budget: {bytes}); {with_plain_scripts} if the host does not compress scripts"
+        );
+        verdict = verdict.and(budget.check(size));
     }
-    Ok(size)
+    verdict
+}
+
+impl Budget {
+    fn check(&self, size: usize) -> Result<()> {
+        let (name, bytes, cure) = (self.name, self.bytes, self.cure);
+        ensure!(
+            size <= bytes,
+            "the download of {name} is {size} bytes, and its budget is {bytes}. {cure}"
+        );
+        Ok(())
+    }
+}
+
+/// The size of the element with one module, from a host that compresses scripts and from one that does not.
+/// A browser test checks that a figure requests only these files.
+fn download(dist: &Path, module: &str) -> Result<(usize, usize)> {
+    let read = |path: &Path| fs::read(path).with_context(|| path.display().to_string());
+    let wasm = read(&gzip::path(dist, module))?.len();
+    let (mut compressed, mut plain) = (wasm, wasm);
+    for name in [element::SCRIPT, &format!("{module}.js")] {
+        let script = read(&dist.join(name))?;
+        compressed += gzip::compress(&script, Compression::best())?.len();
+        plain += script.len();
+    }
+    Ok((compressed, plain))
 }
 
 #[cfg(test)]
 mod tests {
     #[test]
     fn a_byte_over_the_budget_fails_the_build() {
-        assert!(super::check_budget(850_000).is_ok());
-        assert!(super::check_budget(850_001).is_err());
+        for (budget, bytes) in super::BUDGETS.iter().zip([850_000, 1_900_000]) {
+            assert!(budget.check(bytes).is_ok());
+            assert!(budget.check(bytes + 1).is_err());
+        }
     }
 }
