@@ -24,7 +24,8 @@ fn list(folder: &Path, prefix: &str, entries: &mut String) -> io::Result<()> {
         let name = format!("{prefix}{}", path.file_name().unwrap_or_default().display());
         if path.is_dir() {
             list(&path, &format!("{name}/"), entries)?;
-        } else {
+        } else if !path.with_added_extension("gz").exists() {
+            // `src/page.rs` restores a module from its compressed copy.
             let path = std::path::absolute(path)?.display().to_string();
             let _ = writeln!(entries, "({name:?}, include_bytes!({path:?})),");
         }

@@ -56,7 +56,7 @@ pub(crate) fn start(
         format!("Tests send lines to {address}api/run with the token {token}"),
     ];
     let find = move |path: &str| match &page {
-        Some(page) => Ok(page.get(path).map(|file| file.to_vec())),
+        Some(page) => Ok(page::get(page, path)),
         None => Err(page::MISSING.to_owned()),
     };
     thread::spawn(move || {

@@ -50,10 +50,7 @@ fn run(task: &Course) -> Result<Verdict, String> {
         return serve(page, own, task.port);
     };
     let verdict = own.as_ref().map_or(Verdict::Held, |own| own.verdict);
-    let shared = page
-        .into_iter()
-        .map(|(path, file)| (path, file.into_owned()));
-    let files = shared.chain(own.into_iter().flat_map(|own| own.files));
+    let files = page::files(&page).chain(own.into_iter().flat_map(|own| own.files));
     site::write(&files.collect(), output).map_err(|error| format!("{error:#}"))?;
     print_line(&format!(
         "The site is in {}. Open its index.html, or copy the folder to any web host.",
@@ -78,7 +75,7 @@ fn serve(page: Page, own: Option<Own>, port: Option<u16>) -> Result<Verdict, Str
                 return Ok(Some(file.clone()));
             }
         }
-        Ok(page.get(path).map(|file| file.to_vec()))
+        Ok(page::get(&page, path))
     };
     server.run(find, None).map_err(|error| error.to_string())?;
     Ok(Verdict::Held)

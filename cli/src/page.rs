@@ -15,6 +15,9 @@ static INSIDE: &[(&str, &[u8])] = include!(concat!(env!("OUT_DIR"), "/page.rs"))
 /// A file that only a built page has.
 const LANDMARK: &str = "quorum-scope.js";
 
+/// The length of a gzip header without optional fields, as the page's build writes it.
+const GZIP_HEADER: usize = 10;
+
 /// What a program without the page says.
 pub(crate) const MISSING: &str = "This build has no page inside: unpack quorum-scope.zip of the same release, and add `--page FOLDER`.";
 
@@ -34,6 +37,23 @@ pub(crate) fn load(folder: Option<&Path>) -> Result<Option<Page>, String> {
     let mut files = Page::new();
     read(folder, "", &mut files).map_err(|error| format!("{shown}: {error}"))?;
     Ok(Some(files))
+}
+
+/// The content of a file. The program holds only the compressed copy of a module, and inflates it on demand.
+pub(crate) fn get(page: &Page, path: &str) -> Option<Vec<u8>> {
+    if let Some(file) = page.get(path) {
+        return Some(file.to_vec());
+    }
+    let packed = page.get(&format!("{path}.gz"))?;
+    miniz_oxide::inflate::decompress_to_vec(packed.get(GZIP_HEADER..)?).ok()
+}
+
+/// All files of the page, with each module in both forms.
+pub(crate) fn files(page: &Page) -> impl Iterator<Item = (String, Vec<u8>)> {
+    let packed = page.keys().filter(|path| path.ends_with(".wasm.gz"));
+    let modules = packed.filter_map(|path| path.strip_suffix(".gz"));
+    let paths = page.keys().map(String::as_str).chain(modules);
+    paths.filter_map(|path| Some((path.to_owned(), get(page, path)?)))
 }
 
 fn read(folder: &Path, prefix: &str, files: &mut Page) -> io::Result<()> {

@@ -127,6 +127,20 @@ fn a_mistake_is_named_and_only_one_that_loses_a_page_stops_the_build() {
     }
 }
 
+/// `module`, compressed with gzip.
+const PACKED: &[u8] =
+    b"\x1f\x8b\x08\0\0\0\0\0\x02\x03\xcb\xcd\x4f\x29\xcd\x49\x05\0\x28\x26\x24\x0c\x06\0\0\0";
+
+#[test]
+fn a_site_has_both_forms_of_a_module_that_the_page_holds_only_compressed() {
+    let folder = folder("packed", &[("1-a.md", &chapter("First", ""))]);
+    fs::write(folder.join("page/a_bg.wasm.gz"), PACKED).unwrap();
+    assert_eq!(build(&folder).1, Some(0));
+    let read = |name: &str| fs::read(folder.join("site").join(name)).unwrap();
+    assert_eq!(read("a_bg.wasm.gz"), PACKED);
+    assert_eq!(read("a_bg.wasm"), b"module");
+}
+
 /// Ends its process when the test ends.
 struct Running(Child);
 
@@ -142,6 +156,7 @@ fn a_served_chapter_follows_its_file() {
         "served",
         &[("1-a.md", &chapter("First", "")), ("secret.txt", "42")],
     );
+    fs::write(folder.join("page/a_bg.wasm.gz"), PACKED).unwrap();
     let mut command = course(&folder);
     command.args(["--port", "0"]).stdout(Stdio::piped());
     let mut server = Running(command.spawn().unwrap());
@@ -157,6 +172,7 @@ fn a_served_chapter_follows_its_file() {
         answer
     };
     assert!(get("/").contains(">First</a>"));
+    assert!(get("/a_bg.wasm").ends_with("\r\nmodule"));
     for path in [
         "/secret.txt",
         "/../lectures/secret.txt",
