@@ -13,6 +13,36 @@ function reasoned(rest) {
   return { condition, because: quoted(because)[0] };
 }
 
+// The milliseconds in each unit of a duration.
+const UNITS = { us: 0.001, µs: 0.001, μs: 0.001, ms: 1, s: 1000 };
+
+// How long a hint waits that does not say so, in seconds.
+const HINT_AFTER = 45;
+// A timer with a longer delay fires at once.
+const MAX_TIMEOUT = 2 ** 31 - 1;
+
+/**
+ * Reads a duration of the language, such as `1.5s` or `200 ms`.
+ * @param {string} text
+ * @returns {number} Milliseconds, or NaN if the text is not a duration.
+ */
+function duration(text) {
+  const [, number, unit] = /^(\d+(?:\.\d+)?)\s*(\S+)$/.exec(text) ?? [];
+  return number * UNITS[unit];
+}
+
+/**
+ * Reads what follows the text of a hint without a condition, by the rules of `cli/src/document/question.rs`.
+ * @param {string} rest
+ * @returns {{ after: number, misread?: string }} The delay in seconds, and the words that are not a delay.
+ */
+function delay(rest) {
+  const words = rest.split("#")[0].trim();
+  const [, written = ""] = /^after\s+(.*?)\.?$/.exec(words) ?? [];
+  const after = duration(written.replace(/sec(onds?|s)?$/, "s")) / 1000;
+  return after >= 0 ? { after } : { after: HINT_AFTER, ...(words && { misread: words }) };
+}
+
 // The words that begin a line of a question.
 export const WORDS = ["ask", "task", "choice", "in", "run", "until", "hint"];
 
@@ -32,7 +62,7 @@ export function readQuestion(lines) {
     } else if (word === "hint") {
       const [said, rest] = quoted(value);
       const [, condition] = /^if\s+(.+)$/.exec(rest) ?? [];
-      question.hints.push({ text: said, ...(condition ? { condition } : { after: parseFloat(/after\s+(\d+)\s*s/.exec(rest)?.[1] ?? 45) }) });
+      question.hints.push({ text: said, ...(condition ? { condition } : delay(rest)) });
     } else if (word === "until") {
       ({ condition: question.until, because: question.because } = reasoned(value));
     } else {
@@ -78,8 +108,8 @@ function whenever(figure, holds, limit = Infinity) {
  * @returns {() => boolean}
  */
 function goal(figure, until, onProgress) {
-  const [, condition = until, span = 0, unit] = /^(.*?)\s+for\s+(\d+)\s*(ms|s)$/.exec(until) ?? [];
-  const long = Number(span) * (unit === "s" ? 1000 : 1);
+  const [, before, span = ""] = /^(.*\S)\s+for\s+(.*)$/.exec(until) ?? [];
+  const [condition, long] = duration(span) >= 0 ? [before, duration(span)] : [until, 0];
   /** @type {number | undefined} */
   let since;
   return () => {
@@ -257,6 +287,11 @@ export class QuorumQuestion extends HTMLElement {
     const { until, because, hints } = this.question;
     const result = this.#said();
     this.#box.append(result);
+    for (const [place, { misread }] of hints.entries()) {
+      if (!misread) continue;
+      const mistake = `Hint ${place + 1} waits ${HINT_AFTER} seconds, because \`${misread}\` is not a delay. Write a duration in s, ms or us: \`after 120s\`.`;
+      this.#box.append(withCode(made("p", "hint"), mistake));
+    }
     this.#reopen();
     await this.figure.started;
     // A hint is for a reader who has begun and is not done.
@@ -264,7 +299,7 @@ export class QuorumQuestion extends HTMLElement {
       for (const { text: said, after, condition } of hints) {
         const give = () => result.isConnected && !this.isAnswered && this.#hint(condition ? said : `Hint: ${said}`);
         if (condition) whenever(this.figure, () => !result.isConnected || this.figure.holds(condition)).then(give);
-        else setTimeout(give, after * 1000);
+        else setTimeout(give, Math.min(after * 1000, MAX_TIMEOUT));
       }
     });
     const reached = goal(this.figure, until, (progress) => this.#said(progress));

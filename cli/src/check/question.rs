@@ -1,7 +1,7 @@
 //! Whether a question has a right answer, and whether a task is one.
 
 use quorumscope_core::history::{Player, RunError};
-use quorumscope_core::script::{Condition, Names, Step};
+use quorumscope_core::script::{Condition, Names, Step, parse_duration};
 use quorumscope_core::time::Duration;
 
 use super::condition::{condition, names_of, pass, sentence};
@@ -252,14 +252,8 @@ fn lasting(until: &Passage) -> (Passage, Option<Duration>) {
     let text = until.text();
     let read = || {
         let (condition, span) = text.rsplit_once(" for ")?;
-        let span = span.trim();
-        let (digits, unit) = span.split_at(span.find(|c: char| !c.is_ascii_digit())?);
-        let number: u64 = digits.parse().ok()?;
-        let span = match unit.trim_start() {
-            "s" => Duration::from_secs(number),
-            "ms" => Duration::from_millis(number),
-            _ => return None,
-        };
+        // The page would take a comment for a part of the duration.
+        let span = parse_duration(span).ok().filter(|_| !span.contains('#'))?;
         Some((until.part(0..condition.len()).trimmed(), Some(span)))
     };
     read().unwrap_or_else(|| (until.clone(), None))

@@ -248,7 +248,7 @@ impl Document {
         let block = block::read(text);
         let question = question::read(&block.question);
         self.mistakes
-            .extend(block.question.iter().filter_map(question::ambiguous_delay));
+            .extend(block.question.iter().filter_map(question::wrong_delay));
         let has_script = !block
             .script
             .text()

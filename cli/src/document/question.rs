@@ -1,5 +1,8 @@
 //! The lines of a question or a task beside a figure, as `static/element/questions.js` reads them.
 
+use quorumscope_core::script::{Error, parse_duration};
+use quorumscope_core::time::Duration;
+
 use super::Mistake;
 use super::block::Line;
 use super::passage::Passage;
@@ -45,7 +48,7 @@ pub struct Hint {
 /// When a hint appears.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum When {
-    /// So many seconds after the figure has first played.
+    /// So many seconds after the figure has first played, rounded up.
     After(u32),
     /// As soon as this is true: the reader has gone a wrong way.
     If(Passage),
@@ -88,7 +91,7 @@ pub fn read(lines: &[Line]) -> Option<Question> {
             "hint" => question.hints.push(Hint {
                 text: said,
                 when: after_if(&rest).map_or_else(
-                    || When::After(seconds(rest.text())),
+                    || When::After(seconds(&rest)),
                     |condition| When::If(condition.trimmed()),
                 ),
             }),
@@ -146,18 +149,43 @@ fn reasoned(rest: &Passage) -> (Passage, Passage) {
     (rest.part(0..at).trimmed(), quoted(&said).0)
 }
 
-/// Points out a comma in the delay of a hint, which would otherwise fall back to the default delay.
-pub(super) fn ambiguous_delay(line: &Line) -> Option<Mistake> {
+/// Points out a hint whose delay cannot be read. The page gives such a hint the default delay.
+pub(super) fn wrong_delay(line: &Line) -> Option<Mistake> {
     let (_, rest) = quoted(&line.value);
-    let delay = rest.text().strip_prefix("after")?.split('s').next()?;
-    let what = "The delay of a hint is a whole number of seconds without a comma: `after 40s`.";
-    (line.word == "hint" && delay.contains(',')).then(|| Mistake::new(rest.start(), what))
+    if line.word != "hint" || after_if(&rest).is_some() {
+        return None;
+    }
+    delay(&rest).err()
 }
 
 /// The seconds of `after 40s`.
-fn seconds(rest: &str) -> u32 {
-    let after = rest.split_once("after").map(|(_, after)| after.trim());
-    let number = after.and_then(|after| after.split_once('s'));
-    let number = number.and_then(|(number, _)| number.trim_end().parse().ok());
-    number.unwrap_or(HINT_AFTER)
+fn seconds(rest: &Passage) -> u32 {
+    let delay = delay(rest).ok().flatten();
+    delay.map_or(HINT_AFTER, |delay| {
+        delay.as_micros().div_ceil(1_000_000) as u32
+    })
+}
+
+/// Reads what follows the text of a hint without a condition: `after DURATION`, or nothing.
+fn delay(rest: &Passage) -> Result<Option<Duration>, Mistake> {
+    let words = rest.text().split('#').next().unwrap_or_default().trim();
+    if words.is_empty() {
+        return Ok(None);
+    }
+    let written = words.strip_prefix("after");
+    let Some(written) = written.filter(|written| written.starts_with(char::is_whitespace)) else {
+        let what =
+            "After its text, a hint has a delay such as `after 40s`, or `if` and a condition.";
+        return Err(Mistake::new(rest.start(), what));
+    };
+    // Released pages may spell the unit out, or end the line with a full stop.
+    let written = written.strip_suffix('.').unwrap_or(written);
+    let units = ["seconds", "second", "secs", "sec"];
+    let number = units.iter().find_map(|unit| written.strip_suffix(unit));
+    let written = number.map_or_else(|| written.to_owned(), |number| format!("{number}s"));
+    let mistake = |Error { problem, .. }| {
+        let what = format!("The delay of a hint cannot be used: {problem}.");
+        Mistake::new(rest.start(), what)
+    };
+    parse_duration(&written).map(Some).map_err(mistake)
 }

@@ -119,6 +119,23 @@ fn settings_and_questions_of_a_block_are_read_as_typed() {
 }
 
 #[test]
+fn a_task_takes_every_duration_of_the_language_and_nothing_else() {
+    let check = |stretch: &str, delay: &str, code, words| {
+        let page = format!(
+            "```quorumscope\nshow ring\ntask \"Go\"\nuntil S1 crashed for {stretch}\nrun crash S1\nhint \"Click\" {delay}\n```\n"
+        );
+        assert_output(&["check", &save("durations.md", page)], code, words);
+    };
+    for duration in ["1.5s", "200 ms", "700us"] {
+        check(duration, &format!("after {duration} # soon"), 0, "ok");
+    }
+    check("1s", "after 40 seconds.", 0, "ok");
+    check("1s", "after 2m", 1, ":6:14: The delay of a hint");
+    check("1s", "when S2 crashed", 1, ":6:14: After its text");
+    check("2m", "", 1, ":4:22: Expected a duration");
+}
+
+#[test]
 fn included_scripts_and_saved_results_are_decoded() {
     save("included.scope", utf16(SCRIPT));
     let page = save(

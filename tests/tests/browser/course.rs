@@ -233,7 +233,7 @@ const READ: &str = "({
     questions: $$('quorum-question').map(({ question }) => ({
         kind: question.kind, text: question.text, in: question.in ?? null, runs: question.runs, until: question.until ?? null, because: question.because ?? '',
         choices: question.choices.map(({ text, condition, because }) => ({ text, condition: condition ?? null, because })),
-        hints: question.hints.map(({ text, after, condition }) => ({ text, when: after ?? condition })),
+        hints: question.hints.map(({ text, after, condition }) => ({ text, when: condition ?? Math.ceil(after) })),
     })),
 })";
 
@@ -272,7 +272,7 @@ fn as_checked(document: &Document) -> Value {
 }
 
 /// Blocks as people write them, and write them wrong.
-const ODD: [&str; 8] = [
+const ODD: [&str; 9] = [
     "id: odd-1\nSHOW = ring\nheight\t300\ncaption “Two \\\"of\\\" three”\n\nservers 3",
     "# a comment\n\nquorumscope 1\nservers 3\nshwo ring\nheight 300",
     "quorumscope 1\nservers 3\n\nuntil leader",
@@ -280,6 +280,7 @@ const ODD: [&str; 8] = [
     "show ring\ntask “Go \\“on\\”.” # now\nhint Try it after 7s\nuntil S1 crashed for 2s  because  “{leader} is gone”\nhint \"Again\"\nhint \"Not so\"  if  znode /a = \"after 7s\" ",
     "ask \"Who?\"\nchoice \"S1\"   if  S1 leader  because  \"It says \\\"because\\\".\"\nchoice S2\nchoice \"S3\" if znode /a = \"b\"\nin odd-1\nrun crash S1\nrun restart all\nuntil leader",
     "ask \"Who?\" choice \"S1\" if S1 leader choice \"S2\" if S2 leader",
+    "task \"Wait\"\nuntil leader\nhint \"a\" after 1.5s\nhint \"b\" after 2500 ms # c\nhint \"c\" after 700µs\nhint \"d\" after 9 seconds.\nhint \"e\" after 2m\nhint \"f\" 30s",
     "-id x\nservers 3\n  until leader\n\n\nwait 1s  ",
 ];
 

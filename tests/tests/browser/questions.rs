@@ -19,6 +19,27 @@ hint "Click it." after 0s
 }
 
 #[test]
+fn a_task_takes_every_duration_of_the_language_and_points_out_a_bad_delay() {
+    let page = Course::with(
+        r#"<pre><code class="language-quorumscope">show ring
+speed 1
+task "Crash S1."
+until S1 crashed for 0.2s
+hint "Click it." after 1.5ms
+hint "Choose Crash." after 2m
+</code></pre>"#,
+    );
+    let hints = "$$('quorum-question >>> .hint').map(hint => hint.textContent).join()";
+    page.wait_until(&format!(
+        "{hints}.startsWith('Hint 2 waits 45 seconds, because after 2m')"
+    ));
+    page.ask("figure.play()");
+    page.wait_until(&format!("{hints}.endsWith('Click it.')"));
+    page.ask("await figure.act('crash S1')");
+    page.wait_until("$('quorum-question >>> .done') !== null");
+}
+
+#[test]
 fn a_question_is_judged_once_its_condition_has_held_for_the_whole_stretch() {
     let page = Course::with(
         r#"<pre><code class="language-quorumscope">show ring
