@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use quorumscope_core::ids::ServerId;
+use quorumscope_core::ids::{ClientId, ServerId};
 use quorumscope_core::script::{Step, execute, holds, parse_command, parse_line, read};
 use quorumscope_core::sim::World;
 use quorumscope_core::time::Duration;
@@ -179,4 +179,18 @@ fn zab_catches_up_in_twice_the_ideal_time_if_init_limit_covers_the_transfer() {
     }
     let world = lagging(&format!("protocol zab\n{snap}"), 40, 300);
     assert!(catch_up(&world, "bandwidth 5kB/s", 20_000).is_none());
+}
+
+#[test]
+fn the_link_of_a_client_has_its_latency_in_both_directions() {
+    let (_, settings) = read("set client-latency 7ms").unwrap();
+    let mut world = World::new(settings);
+    assert!(run(&mut world, "link A latency 30ms"));
+    for (letter, millis) in [('A', 30), ('B', 7)] {
+        let client = ClientId::from_letter(letter).unwrap().into();
+        let (server, latency) = (ServerId::new(1).into(), Duration::from_millis(millis));
+        for (from, to) in [(client, server), (server, client)] {
+            assert_eq!(world.network().link(from, to).latency, (latency, latency));
+        }
+    }
 }

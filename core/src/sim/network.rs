@@ -20,7 +20,7 @@ use slab::Slab;
 use super::network::in_flight::{
     Body, DeadMessage, Death, Doom, Fate, InFlight, Lane, Parcel, Tag, run_into_wall,
 };
-use super::network::steering::Steering;
+use super::network::steering::{ClientLink, Steering};
 use super::network::traffic::Traffic;
 use super::queue::{Due, Queue};
 use super::settings::{LinkSettings, Settings};
@@ -42,7 +42,7 @@ pub struct Network {
     /// Whether any link has had a limited bandwidth in this run.
     pub(super) has_bandwidth: bool,
     servers: usize,
-    client_latency: (Duration, Duration),
+    client_link: ClientLink,
     cuts: SortedSet<(Endpoint, Endpoint)>,
     flying: Slab<InFlight>,
     /// When the last frame of a connection arrives, each way: a later one does not overtake it.
@@ -66,7 +66,7 @@ impl Hash for Network {
         let Self {
             links,
             servers,
-            client_latency,
+            client_link,
             cuts,
             flying,
             lanes,
@@ -83,7 +83,7 @@ impl Hash for Network {
             mourned: _,
             traffic: _,
         } = self;
-        (links, servers, client_latency, cuts, lanes, busy).hash(state);
+        (links, servers, client_link, cuts, lanes, busy).hash(state);
         (next_id, next_plan, random, connection_random).hash(state);
         steering.hash(state);
         // Messages that become due together by one act are planned in the order of their slots.
@@ -101,7 +101,7 @@ impl Network {
             links: vec![settings.link; servers * servers],
             has_bandwidth: !settings.link.bandwidth.is_unlimited(),
             servers,
-            client_latency: settings.client_latency,
+            client_link: ClientLink::new(settings.client_latency),
             cuts: SortedSet::new(),
             flying: Slab::new(),
             lanes: SortedMap::new(),
@@ -499,9 +499,10 @@ impl Network {
     }
 
     /// The settings of the link from one server to another; of a client's link, its latency alone.
+    /// Servers must be those of this run.
     pub fn link(&self, from: Endpoint, to: Endpoint) -> &LinkSettings {
         let (Endpoint::Server(from), Endpoint::Server(to)) = (from, to) else {
-            unreachable!("only a link between servers has settings of its own")
+            return self.client_link(from, to);
         };
         debug_assert!(
             to.position() < self.servers,
@@ -517,7 +518,7 @@ impl Network {
 
     /// The shortest and longest time that a frame takes between client and server.
     pub fn client_latency(&self) -> (Duration, Duration) {
-        self.client_latency
+        self.client_link.0.latency
     }
 
     /// Everything on its way, in no order.

@@ -7,6 +7,7 @@ use super::Network;
 use super::in_flight::InFlight;
 use super::messages::BodyKind;
 use crate::ids::{ClientId, Endpoint, ServerId};
+use crate::sim::settings::LinkSettings;
 use crate::sim::{Impossible, World};
 use crate::sorted::SortedMap;
 use crate::sorting::SharedSort;
@@ -23,8 +24,28 @@ pub(crate) struct Filter {
 #[derive(Clone, Debug, Default)]
 pub(super) struct Steering {
     dropped: Vec<Filter>,
-    latencies: SortedMap<ClientId, (Duration, Duration)>,
+    latencies: SortedMap<ClientId, ClientLink>,
     lost_replies: LostReplies,
+}
+
+/// The link between a client and a server. Only its latency can be set.
+#[derive(Clone, Debug)]
+pub(super) struct ClientLink(pub(super) LinkSettings);
+
+impl ClientLink {
+    pub(super) fn new(latency: (Duration, Duration)) -> Self {
+        Self(LinkSettings {
+            latency,
+            ..LinkSettings::default()
+        })
+    }
+}
+
+/// The digests in stored recordings cover only the latency.
+impl Hash for ClientLink {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        self.0.latency.hash(state);
+    }
 }
 
 /// For each program, the operation and the start of the path whose next reply is lost.
@@ -71,13 +92,18 @@ impl Steering {
 impl Network {
     /// The shortest and longest time that a frame takes between these ends, one of which is a client.
     pub(crate) fn latency_between(&self, one: Endpoint, other: Endpoint) -> (Duration, Duration) {
+        self.client_link(one, other).latency
+    }
+
+    /// The link between these ends, one of which is a client.
+    pub(super) fn client_link(&self, one: Endpoint, other: Endpoint) -> &LinkSettings {
         let own = match (one, other) {
             (Endpoint::Client(client), _) | (_, Endpoint::Client(client)) => {
                 self.steering.latencies.get(&client)
             }
             _ => None,
         };
-        own.copied().unwrap_or(self.client_latency)
+        &own.unwrap_or(&self.client_link).0
     }
 
     pub(in crate::sim) const fn lost_replies(&mut self) -> &mut LostReplies {
@@ -140,10 +166,10 @@ impl World {
         self.begin_act();
         let latencies = &mut self.network.steering.latencies;
         match latency {
-            Some(latency) => latencies.insert(client, latency),
+            Some(latency) => latencies.insert(client, ClientLink::new(latency)),
             None => latencies.remove(&client),
         };
-        let (least, most) = latency.unwrap_or(self.network.client_latency);
+        let (least, most) = latency.unwrap_or(self.network.client_latency());
         let span = if least == most {
             least.to_string()
         } else {
