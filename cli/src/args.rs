@@ -53,7 +53,7 @@ pub(crate) enum Task {
     Grade(Grade),
     /// Lists the rules that can be switched off.
     Rules(Rules),
-    /// Measures how fast this machine simulates, beside the budgets.
+    /// Measures how fast this machine simulates.
     Bench(Bench),
     /// Replays traces recorded from ZooKeeper or etcd and says what differs.
     Conform(Conform),

@@ -1,4 +1,4 @@
-//! How fast it is, beside what it should be.
+//! How fast this machine simulates. Only memory has a budget here, because speeds differ between machines.
 
 use std::fmt::Write as _;
 use std::time::Instant;
@@ -35,22 +35,8 @@ struct Figure {
     value: f64,
     /// The lowest and the highest of the rounds, where there were some.
     spread: Option<(f64, f64)>,
-    budget: Option<Budget>,
-}
-
-#[derive(Clone, Copy)]
-enum Budget {
-    AtLeast(f64),
-    AtMost(f64),
-}
-
-impl Budget {
-    fn holds(self, value: f64) -> bool {
-        match self {
-            Self::AtLeast(least) => value >= least,
-            Self::AtMost(most) => value <= most,
-        }
-    }
+    /// The highest value that is allowed.
+    budget: Option<f64>,
 }
 
 pub(crate) fn bench(task: &Bench) -> Verdict {
@@ -59,7 +45,7 @@ pub(crate) fn bench(task: &Bench) -> Verdict {
         let figures: Vec<_> = figures
             .iter()
             .map(|figure| {
-                let within = figure.budget.map(|budget| budget.holds(figure.value));
+                let within = figure.budget.map(|budget| figure.value <= budget);
                 json!({
                     "name": figure.name,
                     "unit": figure.unit,
@@ -87,16 +73,8 @@ impl Figure {
             self.name, self.value, self.unit
         );
         if let Some(budget) = self.budget {
-            let (sign, bound) = match budget {
-                Budget::AtLeast(least) => ('≥', least),
-                Budget::AtMost(most) => ('≤', most),
-            };
-            let word = if budget.holds(self.value) {
-                "ok"
-            } else {
-                "MISSED"
-            };
-            write!(row, " {sign} {bound}  {word}").expect("a string takes any text");
+            let word = if self.value <= budget { "ok" } else { "MISSED" };
+            write!(row, " ≤ {budget}  {word}").expect("a string takes any text");
         }
         if let Some((lowest, highest)) = self.spread {
             write!(row, "  ({lowest:.0} to {highest:.0})").expect("a string takes any text");
@@ -108,12 +86,11 @@ impl Figure {
 fn measure() -> Vec<Figure> {
     let (off, on) = speeds_under(Protocol::Raft);
     let (zab_off, zab_on) = speeds_under(Protocol::Zab);
-    let least = |speed| Some(Budget::AtLeast(speed));
     let mut figures = vec![
-        off.figure("5 servers, checks off", least(20_000.0)),
-        on.figure("5 servers, every invariant on", least(10_000.0)),
-        zab_off.figure("5 servers under Zab, checks off", None),
-        zab_on.figure("5 servers under Zab, every invariant on", None),
+        off.figure("5 servers, checks off"),
+        on.figure("5 servers, every invariant on"),
+        zab_off.figure("5 servers under Zab, checks off"),
+        zab_on.figure("5 servers under Zab, every invariant on"),
     ];
     figures.extend(history());
     figures
@@ -136,13 +113,13 @@ fn speeds_under(protocol: Protocol) -> (Speeds, Speeds) {
 struct Speeds([f64; ROUNDS]);
 
 impl Speeds {
-    fn figure(&self, name: &'static str, budget: Option<Budget>) -> Figure {
+    fn figure(&self, name: &'static str) -> Figure {
         Figure {
             name,
             unit: "× real",
             value: self.0[ROUNDS / 2],
             spread: Some((self.0[0], self.0[ROUNDS - 1])),
-            budget,
+            budget: None,
         }
     }
 }
@@ -198,7 +175,7 @@ fn history() -> Vec<Figure> {
         unit: "ms",
         value: times[place],
         spread: None,
-        budget: Some(Budget::AtMost(16.0)),
+        budget: None,
     };
     let mut figures = vec![
         Figure {
@@ -216,7 +193,7 @@ fn history() -> Vec<Figure> {
         unit: "MiB",
         value: bytes / f64::from(1 << 20),
         spread: None,
-        budget: Some(Budget::AtMost(64.0)),
+        budget: Some(64.0),
     }));
     figures
 }
