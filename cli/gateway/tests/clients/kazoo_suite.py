@@ -17,6 +17,19 @@ RECIPES = "barrier counter election lease lock partitioner party queue watchers"
 CLIENT = "TestClient TestClientTransactions TestAuthentication".split()
 TESTS = 186
 SHARES = 4
+# These tests allow a thread at most a second, which a busy machine may not grant. Only they get a second try.
+TIMED = {
+    "TestAuthentication": "connect_auth",
+    "TestClient": "exists_watch exists_watcher_exception",
+    "KazooLockingQueueTests": "concurrent_execution consume holds_lock priority queue release",
+    "KazooPartitionerTests": "connection_loss party_expansion party_of_two",
+    "KazooPatientChildrenWatcherTests": "watch watch_iterations",
+}
+
+
+def is_timed(nodeid):
+    """Takes an ID such as `test_queue.py::KazooLockingQueueTests::test_consume`."""
+    return any(nodeid.endswith(f"::{group}::test_{name}") for group, names in TIMED.items() for name in names.split())
 
 
 class Server:
@@ -82,8 +95,7 @@ def run_share(program, protocol, share):
         options = ["-q", "--disable-warnings", "-p", "no:cacheprovider", "--rootdir", str(tests)]
         plugin = Share(int(share))
         code = pytest.main(options + chosen, [plugin])
-        # Some tests allow a thread only 0.2 s, which a busy machine may not grant.
-        if plugin.failed:
+        if plugin.failed and all(map(is_timed, plugin.failed)):
             print("second try:", *plugin.failed)
             code = pytest.main(options + chosen, [plugin])
         # Some tests leave a client behind, which would go on dialling ports that are no longer the ensemble's.
