@@ -400,6 +400,10 @@ impl World {
         if self.load().is_some() {
             self.charge_outputs(id, outputs);
         }
+        // Most replies to a heartbeat lead to nothing, and `drain` is slow in a module that is compiled for size.
+        if outputs.is_empty() {
+            return;
+        }
         self.recorded |= outputs
             .iter()
             .any(|output| matches!(output, Output::Fact(_)));

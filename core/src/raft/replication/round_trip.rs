@@ -60,7 +60,8 @@ impl RoundTrips {
 
     /// Drops all samples except the latest `count`.
     pub(super) fn keep_latest(&mut self, count: usize) {
-        let excess = self.samples.len().saturating_sub(count);
-        self.samples.drain(..excess);
+        while self.samples.len() > count {
+            self.samples.pop_front();
+        }
     }
 }

@@ -157,6 +157,9 @@ impl RaftSide {
     /// Hands on what the replica wants done, and takes over the leader's snapshot if one came.
     pub(in crate::zookeeper::server) fn pass_on_outputs(&mut self, out: &mut Vec<Output>) -> Told {
         let mut told = Told::default();
+        if self.scratch.0.is_empty() {
+            return told;
+        }
         let mut installed = None;
         for output in self.scratch.0.drain(..) {
             out.push(match output {
