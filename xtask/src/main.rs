@@ -29,8 +29,8 @@ cargo xtask package             build the page, and pack it: an archive for any 
                                 and the program quorumscope with the page inside
 cargo xtask program [--quick]   pack only the program, with the page that is in dist/; --quick: a debug build
                                 --target TRIPLE: for another system than this one
-cargo xtask test [--all]        run the checks: format scripts lint doc native kazoo page browser
-                                --all: also the slow ones: searches etcd java wasm windows hosts
+cargo xtask test [--all]        run the checks: format scripts lint native kazoo page browser
+                                --all: also the slow ones: doc searches etcd java wasm windows hosts
 cargo xtask test --only STEP    run only STEP (may be given more than once); the step semver runs only this way
 cargo xtask trunk               check in a browser that `trunk serve` works; installs Trunk if it is missing
 cargo xtask shots [PATH] [...]  take screenshots of the built page; --help tells the options

@@ -48,12 +48,6 @@ const STEPS: [Step; 15] = [
         check: lint,
     },
     Step {
-        name: "doc",
-        holds: "the documentation builds without a warning",
-        tier: Tier::Always,
-        check: doc,
-    },
-    Step {
         name: "native",
         holds: "the tests that need no set-up",
         tier: Tier::Always,
@@ -78,10 +72,19 @@ const STEPS: [Step; 15] = [
         check: in_browser,
     },
     Step {
+        name: "doc",
+        holds: "the documentation builds without a warning",
+        tier: Tier::Slow,
+        check: doc,
+    },
+    Step {
         name: "searches",
         holds: "long random runs and exhaustive searches",
         tier: Tier::Slow,
-        check: |tests| ignored_tests(&["--skip", REAL_ETCD], tests),
+        check: |tests| {
+            let random = ignored_tests("--tests", &["--skip", REAL_ETCD], tests);
+            random.and(ignored_tests(EXPLORERS, &[], tests))
+        },
     },
     Step {
         name: "etcd",
@@ -90,7 +93,7 @@ const STEPS: [Step; 15] = [
         check: |tests| {
             clients::install_etcd()?;
             // One cluster at a time, so that no two are given the same free port.
-            ignored_tests(&[REAL_ETCD, "--test-threads", "1"], tests)
+            ignored_tests("--tests", &[REAL_ETCD, "--test-threads", "1"], tests)
         },
     },
     Step {
@@ -287,12 +290,15 @@ fn format(_: &mut Tests) -> Result<()> {
 /// The features of benchmarks and of the second model checker, which only the linter and the long searches need.
 const RARE_FEATURES: &str = "quorumscope-tests/benches,quorumscope-tests/cross-check";
 
+/// Selects the exhaustive searches of Raft and Zab.
+const EXPLORERS: &str = "--test=*explore";
+
 /// Runs a task of Cargo on every native target.
 fn on_native_targets(task: &str, options: &[&str]) -> Result<()> {
-    // `--all-targets` leaves out the tests that drive the page.
-    for targets in ["--all-targets", "--test=browser"] {
+    // `--all-targets` leaves out the test programs that run only on demand.
+    for targets in [&["--all-targets"][..], &["--test=browser", EXPLORERS]] {
         let mut cargo = command("cargo", &[task, "--locked", "--features", FEATURES]);
-        run(cargo.args(NATIVE).arg(targets).args(options))?;
+        run(cargo.args(NATIVE).args(targets).args(options))?;
     }
     Ok(())
 }
@@ -323,8 +329,8 @@ fn native(tests: &mut Tests) -> Result<()> {
 const REAL_ETCD: &str = "etcd_real";
 
 /// Runs the native tests that are marked `#[ignore]` and pass the filter.
-fn ignored_tests(filter: &[&str], tests: &mut Tests) -> Result<()> {
-    let mut cargo = command("cargo", &["test", "--locked", "--no-fail-fast", "--tests"]);
+fn ignored_tests(targets: &str, filter: &[&str], tests: &mut Tests) -> Result<()> {
+    let mut cargo = command("cargo", &["test", "--locked", "--no-fail-fast", targets]);
     cargo.args(EVERYTHING);
     cargo.args(["--features", "quorumscope-tests/cross-check"]);
     cargo.args(["--", "--ignored"]).args(filter);
@@ -401,7 +407,7 @@ mod tests {
     fn slow_steps_run_with_all_or_by_name() {
         assert_eq!(
             names(false, &[]).join(" "),
-            "format scripts lint doc native kazoo page browser"
+            "format scripts lint native kazoo page browser"
         );
         assert_eq!(names(false, &["hosts", "lint"]), ["lint", "hosts"]);
         assert_eq!(names(true, &["semver"]).len(), STEPS.len());
