@@ -89,3 +89,47 @@ pub enum Weight {
     /// A turn in the story: an election, a commit, a fault, a reply to a client.
     Turn,
 }
+
+pub(crate) const fn property(
+    name: &'static str,
+    title: &'static str,
+    text: &'static str,
+    source: &'static str,
+) -> Property {
+    let rule = Rule { text, source };
+    Property { name, title, rule }
+}
+
+/// Gives each invariant its constant, and its place in a list.
+macro_rules! properties {
+    ($list:ident: $($constant:ident $name:literal $title:literal $text:literal, $source:literal;)*) => {
+        $(const $constant: Property = $crate::explain::property($name, $title, $text, $source);)*
+
+        const $list: &[Property] = &[$($constant),*];
+    };
+}
+
+/// Implements [`Explain`] for a fact that wraps others. `$inner` is the method that returns the wrapped fact.
+macro_rules! explain_by {
+    ($fact:ty, $inner:ident) => {
+        impl Explain for $fact {
+            fn what(&self) -> String {
+                self.$inner().what()
+            }
+
+            fn why(&self) -> Option<String> {
+                self.$inner().why()
+            }
+
+            fn rule(&self) -> Option<$crate::explain::Rule> {
+                self.$inner().rule()
+            }
+
+            fn weight(&self) -> $crate::explain::Weight {
+                self.$inner().weight()
+            }
+        }
+    };
+}
+
+pub(crate) use {explain_by, properties};

@@ -7,19 +7,9 @@ use imbl::OrdMap;
 
 use super::log::after;
 use super::{Ballot, Configuration, Durable, Log, Payload, Replica, Role, Slot, Value, slots};
-use crate::explain::{Clash, Property, Rule};
+use crate::explain::{Clash, Property, property};
 use crate::ids::ServerId;
 use crate::time::Time;
-
-const fn property(
-    name: &'static str,
-    title: &'static str,
-    text: &'static str,
-    source: &'static str,
-) -> Property {
-    let rule = Rule { text, source };
-    Property { name, title, rule }
-}
 
 pub(crate) const ONE_CHOSEN_VALUE: Property = property(
     "one_chosen_value",

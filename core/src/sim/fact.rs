@@ -6,7 +6,7 @@ use crate::bandwidth::Bandwidth;
 use crate::client::ClientFact;
 use crate::contract;
 use crate::contract::gated;
-use crate::explain::{Explain, Rule, Weight};
+use crate::explain::{Explain, Weight, explain_by};
 use crate::ids::{ClientId, Endpoint, EventId, MessageId, ServerId};
 use crate::raft::{Configuration, RaftFact};
 use crate::server::ServerFact;
@@ -61,23 +61,7 @@ impl Fact {
     }
 }
 
-impl Explain for Fact {
-    fn what(&self) -> String {
-        self.explain().what()
-    }
-
-    fn why(&self) -> Option<String> {
-        self.explain().why()
-    }
-
-    fn rule(&self) -> Option<Rule> {
-        self.explain().rule()
-    }
-
-    fn weight(&self) -> Weight {
-        self.explain().weight()
-    }
-}
+explain_by!(Fact, explain);
 
 /// What happened in the world around the servers: what the reader did, and what became of messages.
 #[derive(Clone, PartialEq, Eq, Debug)]

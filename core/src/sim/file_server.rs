@@ -42,7 +42,7 @@ impl World {
     pub(crate) fn tokens_of(&self, client: ClientId) -> Vec<Token> {
         match self.settings.protocol.service() {
             _ if self.check_client(client).is_err() => Vec::new(),
-            Some(service) => service.tokens(self, client),
+            Some(service) => (service.tokens)(self, client),
             None => self.tokens_of_recipes(client),
         }
     }
@@ -179,7 +179,7 @@ impl World {
         else {
             return;
         };
-        let Some(operation) = service.check_token(&upload.token) else {
+        let Some(operation) = (service.check_token)(&upload.token) else {
             return;
         };
         self.tell_of_files(ID, file_server::Fact::Asked(upload));
@@ -205,7 +205,7 @@ impl World {
             return;
         }
         let service = self.settings.protocol.service();
-        let is_confirmed = service.is_some_and(|it| it.has_confirmed_token(self, ID));
+        let is_confirmed = service.is_some_and(|it| (it.has_confirmed_token)(self, ID));
         if let Some(server) = self.file_server_mut() {
             let upload = server.unchecked.remove(0);
             self.decide_upload(upload, is_confirmed);

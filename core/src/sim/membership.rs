@@ -135,7 +135,7 @@ impl World {
         }
         let to = change.target();
         if let Some(service) = self.settings.protocol.service() {
-            service.check_members(self, server, &to)?;
+            (service.check_members)(self, server, &to)?;
         }
         self.begin_act();
         self.tell(None, WorldFact::Reconfigured { server, to });

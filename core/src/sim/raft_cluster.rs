@@ -68,7 +68,7 @@ impl<C: RaftCluster> AnyRaftCluster for C {
 impl Protocol {
     pub(crate) fn raft(self) -> Option<&'static dyn AnyRaftCluster> {
         match self.service() {
-            Some(service) => service.raft(),
+            Some(service) => service.raft,
             None if self.runs_raft() => Some(&ZooKeeperOnRaft),
             None => None,
         }

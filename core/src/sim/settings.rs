@@ -218,7 +218,7 @@ impl Settings {
                 Durable::Zab(zab::Durable::with_state(configuration, state))
             }
             Protocol::Of(system) => Durable::System(match self.protocol.service() {
-                Some(service) => service.blank_disk(),
+                Some(service) => (service.blank_disk)(),
                 None => Log::new(system),
             }),
         }

@@ -191,7 +191,7 @@ impl World {
         }
 
         if let Some(service) = self.settings.protocol.service() {
-            return service.recovery_check(self);
+            return (service.recovery_check)(self);
         }
         let system = self.settings.protocol.system();
         system.map_or_else(Vec::new, |system| system.visit(Check(self)))

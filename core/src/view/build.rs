@@ -198,27 +198,18 @@ fn crashed(
     world: &World,
     node: &Node,
     image: Persistent<'_>,
-    (disk, clock): (DiskView, ClockView),
+    parts: (DiskView, ClockView),
     scope: &Scope,
 ) -> ServerView {
     let last = image.log.last_index();
     ServerView {
-        protocol: world.settings().protocol,
-        id: node.id(),
         up: false,
         paused: false,
-        role: "crashed",
         term: image.hard.term.number(),
         voted_for: image.hard.voted_for,
-        leader: None,
-        commit: 0,
-        applied: 0,
         durable: last.number(),
         last: last.number(),
         snapshot: snapshot(image),
-        timer: None,
-        ballots: Vec::new(),
-        peers: Vec::new(),
         configuration: {
             let known = image.log.last_configuration(last);
             let at = known.map_or(image.log.base().index, |(at, _)| at);
@@ -228,16 +219,7 @@ fn crashed(
             configuration(node.id(), goes_by, at, Index::ZERO, &[], quorum)
         },
         log: entries(image.log, scope, Index::ZERO, Index::ZERO, last),
-        lease: None,
-        transfer: None,
-        pending_reads: 0,
-        priority: 0,
-        clients: Vec::new(),
-        disk,
-        clock,
-        znodes: 0,
-        zab: None,
-        system: None,
+        ..super::system::blank(world, node, parts)
     }
 }
 

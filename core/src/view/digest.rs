@@ -32,7 +32,7 @@ pub fn digest_of(world: &World) -> Digest {
     for server in &view.servers {
         hasher.server(server);
         if let Some(service) = view.protocol.service()
-            && let Some(state) = world.node(server.id).and_then(|it| service.observable(it))
+            && let Some(state) = world.node(server.id).and_then(service.observable)
         {
             hasher.line(format_args!("{state}"));
         }

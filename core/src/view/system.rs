@@ -31,14 +31,13 @@ pub struct SystemView {
     pub badge: String,
 }
 
-/// A server and all that is around it.
-pub(super) fn server(
+/// A machine whose server has no term, log or peers.
+pub(super) fn blank(
     world: &World,
     node: &Node,
     (disk, clock): (DiskView, ClockView),
-    scope: &Scope,
 ) -> ServerView {
-    let empty = ServerView {
+    ServerView {
         protocol: world.settings().protocol,
         id: node.id(),
         up: node.is_up(),
@@ -76,7 +75,17 @@ pub(super) fn server(
         znodes: 0,
         zab: None,
         system: None,
-    };
+    }
+}
+
+/// A server and all that is around it.
+pub(super) fn server(
+    world: &World,
+    node: &Node,
+    parts: (DiskView, ClockView),
+    scope: &Scope,
+) -> ServerView {
+    let empty = blank(world, node, parts);
     let fill = Fill {
         world,
         node,

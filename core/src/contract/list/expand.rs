@@ -12,14 +12,14 @@ macro_rules! list {
         services { $($(#[$what:meta])* $Hosted:ident $hosted:literal $folder:ident $(if $hosted_feature:literal)?;)* }
         $($(#[$about:meta])* $Name:ident $name:literal $room:ident $(if $feature:literal)?;)*
     ) => {
-        /// Looks up a constant of the service that a protocol names, such as `CHECKS`, or the service itself as a trait
-        /// object. Other protocols give `None`, and so does a service whose Cargo feature is off.
+        /// Looks up a constant of the service that a protocol names, such as `CHECKS`, or a constant function of its unit
+        /// struct. Other protocols give `None`, and so does a service whose Cargo feature is off.
         macro_rules! of_service {
-            ($which:expr, dyn $object:ident) => {
+            ($which:expr, $table:ident::$make:ident) => {
                 match $which {
                     $($crate::contract::Protocol::Of($crate::contract::System::$Hosted) => const {
                         let is_on = cfg!(all($(feature = $hosted_feature)?));
-                        $crate::contract::enabled::<dyn $object>(is_on, &$crate::$home::$folder::$Hosted)
+                        $crate::contract::enabled(is_on, &const { $table::$make($crate::$home::$folder::$Hosted) })
                     },)*
                     _ => None,
                 }
@@ -247,7 +247,6 @@ macro_rules! list {
                 Message::$Name(message)
             }
 
-            #[allow(irrefutable_let_patterns, reason = "there may be one system only")]
             fn unwrap(message: Message) -> Option<Self::Message> {
                 let Message::$Name(message) = message else {
                     return None;
@@ -263,7 +262,6 @@ macro_rules! list {
                 Fact::$Name(fact)
             }
 
-            #[allow(irrefutable_let_patterns, reason = "there may be one system only")]
             fn log(log: &Log) -> Option<&[Self::Record]> {
                 let Log::$Name(log) = log else {
                     return None;
@@ -271,7 +269,6 @@ macro_rules! list {
                 Some(log)
             }
 
-            #[allow(irrefutable_let_patterns, reason = "there may be one system only")]
             fn of(running: &Running) -> Option<&Hosted<Self>> {
                 let Running::$Name(hosted) = running else {
                     return None;
@@ -279,7 +276,6 @@ macro_rules! list {
                 Some(hosted)
             }
 
-            #[allow(irrefutable_let_patterns, reason = "there may be one system only")]
             fn memory(memory: &mut Memory) -> Option<&mut Self::Memory> {
                 let Memory::$Name(memory) = memory else {
                     return None;
@@ -438,7 +434,6 @@ macro_rules! list {
             }
 
             /// The disk has taken a record in.
-            #[allow(unreachable_patterns, reason = "there may be one system only")]
             pub fn push(&mut self, record: &Record) {
                 match (self, record) {
                     $((Self::$Name(log), Record::$Name(record)) => log.push(record.clone()),)*

@@ -374,7 +374,7 @@ impl Header {
             ..sim::Settings::default()
         };
         if let Some(service) = self.protocol.service() {
-            service.configure(&mut world);
+            (service.configure)(&mut world);
         }
         for setting in &self.settings {
             setting.apply(&mut world);

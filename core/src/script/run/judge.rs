@@ -149,7 +149,7 @@ fn is_so(fact: &Fact, seen: Seen<'_>) -> bool {
         Fact::Service { call, .. } if world.load().is_some() => world.load_holds(call),
         Fact::Service { client, call } => {
             let service = world.settings().protocol.service();
-            service.is_some_and(|it| it.holds(world, *client, call))
+            service.is_some_and(|it| (it.holds)(world, *client, call))
         }
         Fact::Entry {
             server,

@@ -19,7 +19,7 @@ pub(super) fn execute(world: &mut World, client: ClientId, call: &Call) -> Resul
         .filter(knows)
         .and_then(Protocol::service)
     {
-        return service.call(world, client, call);
+        return (service.call)(world, client, call);
     }
     let mut all = Protocol::NAMES.into_iter().map(|(_, protocol)| protocol);
     Err(Impossible::OtherProtocol {

@@ -151,7 +151,7 @@ impl<C: PaxosCluster> AnyPaxosCluster for C {
 impl Protocol {
     pub(crate) fn paxos(self) -> Option<&'static dyn AnyPaxosCluster> {
         // The condition keeps all callers out of a build that has no service on Multi-Paxos.
-        self.service().filter(|_| cfg!(feature = "chubby"))?.paxos()
+        self.service().filter(|_| cfg!(feature = "chubby"))?.paxos
     }
 }
 

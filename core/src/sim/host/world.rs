@@ -40,7 +40,7 @@ impl ClientMachine {
 }
 
 impl World {
-    pub(in crate::sim) fn boot_service(&mut self, service: &dyn AnyService, id: ServerId) {
+    pub(in crate::sim) fn boot_service(&mut self, service: &AnyService, id: ServerId) {
         let boot = Boot {
             id,
             configuration: self.configuration_at_birth(id),
@@ -48,7 +48,7 @@ impl World {
         };
         let node = &mut self.nodes[id.position()];
         let mut outputs = Vec::new();
-        node.occupant = Some(Occupant::Hosted(service.boot(
+        node.occupant = Some(Occupant::Hosted((service.boot)(
             boot,
             node,
             self.now,
@@ -61,7 +61,7 @@ impl World {
     /// Starts a client process, in place of one that was killed or closed.
     pub(in crate::sim) fn open_service_client(
         &mut self,
-        service: &dyn AnyService,
+        service: &AnyService,
         id: ClientId,
         opening: Opening,
     ) -> Result<(), Impossible> {
@@ -80,7 +80,7 @@ impl World {
     /// Starts a client process within the present event.
     pub(in crate::sim) fn boot_service_client(
         &mut self,
-        service: &dyn AnyService,
+        service: &AnyService,
         id: ClientId,
         opening: Opening,
     ) {
@@ -98,7 +98,7 @@ impl World {
             settings: &self.settings,
         };
         let mut outputs = Vec::new();
-        let process = service.start_client(start, self.now, Bits(random.draw()), &mut outputs);
+        let process = (service.start_client)(start, self.now, Bits(random.draw()), &mut outputs);
         let mut client = ServiceClient {
             process,
             incarnation,

@@ -12,22 +12,14 @@ use super::survey::{Survey, nodes_of};
 use super::wire::{Body, Entry, Packet, Route, Verb, list};
 use crate::check::Violations;
 use crate::check::services::{Service, ServiceChecker};
-use crate::explain::{Clash, Property, Rule};
+use crate::explain::{Clash, Property, properties};
 use crate::ids::{ClientId, ServerId};
 use crate::raft::Index;
 use crate::sim::{self, World};
 use crate::time::Time;
 
-macro_rules! properties {
-    ($($constant:ident $name:literal $title:literal $text:literal, $source:literal;)*) => {
-        $(const $constant: Property =
-            Property { name: $name, title: $title, rule: Rule { text: $text, source: $source } };)*
-
-        const PROPERTIES: &[Property] = &[$($constant),*];
-    };
-}
-
 properties! {
+    PROPERTIES:
     SILENCE "silence_is_death" "Assumption: silence is death"
         "a successor that does not answer in time has crashed", "Zave 2016, assumptions";
     FEW_FAILURES "few_failures" "Assumption: few failures"

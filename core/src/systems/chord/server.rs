@@ -11,7 +11,7 @@ use crate::ids::ServerId;
 use crate::machine::Timer;
 use crate::raft::Index;
 use crate::random::Bits;
-use crate::server::{ServerOutline, ServerRole};
+use crate::server::ServerOutline;
 use crate::sim::host::{self, Boot, Context, ServerInput, Storage};
 use crate::systems::service::DiskWrite;
 use crate::time::{Duration, Time};
@@ -109,17 +109,7 @@ impl host::Server<Chord> for Server {
     }
 
     fn outline(&self) -> ServerOutline {
-        ServerOutline {
-            role: ServerRole::Follower,
-            leads: false,
-            term: 0,
-            accepted: 0,
-            leader: None,
-            committed: 0,
-            applied: 0,
-            last: 0,
-            snapshot: 0,
-        }
+        crate::kit::OUTLINE
     }
 }
 

@@ -6,22 +6,12 @@ use std::panic::{RefUnwindSafe, UnwindSafe};
 use super::{Finished, Stub};
 use crate::check::Violations;
 use crate::check::services::ServiceChecker;
-use crate::explain::{Clash, Property, Rule};
+use crate::explain::{Clash, Property};
 use crate::ids::{ClientId, ServerId};
 use crate::raft::Index;
 use crate::sim::host::Service;
 use crate::sim::{Node, World};
 use crate::sorted::SortedSet;
-
-pub(crate) const fn property(
-    name: &'static str,
-    title: &'static str,
-    text: &'static str,
-    source: &'static str,
-) -> Property {
-    let rule = Rule { text, source };
-    Property { name, title, rule }
-}
 
 /// A violated invariant.
 pub(crate) struct Finding(&'static str, Clash);

@@ -23,7 +23,8 @@ use crate::server::{ServerOutline, ServerRole};
 use crate::sim::Settings;
 use crate::time::{Duration, Time};
 
-pub(crate) use check::{Checker, Finding, Judge, property};
+pub(crate) use crate::explain::property;
+pub(crate) use check::{Checker, Finding, Judge};
 pub(crate) use client::{Finished, Operation, Reaction, Requester, Stub};
 pub(crate) use disk::{Journal, Mirror, Record};
 pub(crate) use onlooker::{
@@ -76,6 +77,18 @@ pub(crate) fn servers_from(first: ServerId, servers: u16) -> impl Iterator<Item 
 pub(crate) fn sender(connection: ConnectionId) -> ClientId {
     ClientId::from_position(connection.client_position() as usize)
         .expect("a connection is named after its client")
+}
+
+/// `a`, `a and b`, `a, b and c`, `a, b, c and 4 more`.
+pub(crate) fn list<T: fmt::Display>(items: impl ExactSizeIterator<Item = T>) -> String {
+    const SHOWN: usize = 3;
+    let more = items.len().saturating_sub(SHOWN);
+    let mut words: Vec<_> = items.take(SHOWN).map(|it| it.to_string()).collect();
+    words.extend((more > 0).then(|| format!("{more} more")));
+    match words.split_last() {
+        Some((last, rest @ [_, ..])) => format!("{} and {last}", rest.join(", ")),
+        _ => words.concat(),
+    }
 }
 
 /// A text, cut short enough for a sentence.

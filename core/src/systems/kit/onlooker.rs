@@ -14,16 +14,18 @@ pub(crate) const SIGN: Param =
     Param::required("SIGN", Type::Choice(&["=", "!=", "<", "<=", ">", ">="]));
 pub(crate) const NUMBER: Param = Param::required("NUMBER", Type::Integer);
 
-/// Whether a number compares as the call's [`SIGN`] and [`NUMBER`] say.
-pub(crate) fn compares(call: &Call, number: u64) -> bool {
-    let order = i128::from(number).cmp(&call.integer("NUMBER").unwrap_or(0).into());
+/// Whether a number compares as the call's [`SIGN`] and [`NUMBER`] say. Without a sign, the call's number is a minimum.
+pub(crate) fn compares(call: &Call, number: impl Into<i128>) -> bool {
+    let order = number
+        .into()
+        .cmp(&call.integer("NUMBER").unwrap_or(0).into());
     match call.text("SIGN") {
         Some("!=") => order.is_ne(),
         Some("<") => order.is_lt(),
         Some("<=") => order.is_le(),
         Some(">") => order.is_gt(),
-        Some(">=") => order.is_ge(),
-        _ => order.is_eq(),
+        Some("=") => order.is_eq(),
+        _ => order.is_ge(),
     }
 }
 

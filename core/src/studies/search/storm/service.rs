@@ -18,7 +18,7 @@ pub fn draw_service_settings(header: &mut Header) {
     };
     let start = format!("protocol {}\nservers {}\n", header.protocol, header.servers);
     // Another stream than that of the faults, which starts from the seed itself.
-    let lines = service.random_settings(&mut Dice::new(!header.seed), header.servers);
+    let lines = (service.random_settings)(&mut Dice::new(!header.seed), header.servers);
     let text = lines
         .iter()
         .fold(start, |text, it| text + "set " + it + "\n");
@@ -35,8 +35,8 @@ pub fn draw_service_settings(header: &mut Header) {
 
 impl Storm {
     /// Adds the faults and the operations of a whole run.
-    pub(super) fn serve(&mut self, service: &dyn AnyService, settings: &Settings) {
-        let own = service.random_run(&mut self.dice, settings, self.length);
+    pub(super) fn serve(&mut self, service: &AnyService, settings: &Settings) {
+        let own = (service.random_run)(&mut self.dice, settings, self.length);
         self.lines = own.lines;
         if own.usual_faults {
             self.add_faults();
@@ -132,7 +132,7 @@ impl Storm {
         }
     }
 
-    fn operate(&mut self, service: &dyn AnyService, client: &str) {
+    fn operate(&mut self, service: &AnyService, client: &str) {
         let gap = self.dice.one(&[120, 250, 600]);
         let mut at = self.span(1, 2 * ELECTED);
         self.open(client, at);
@@ -149,7 +149,7 @@ impl Storm {
                     continue;
                 }
                 3..8 => vec![format!("connect {}", self.victim())],
-                _ => service.workload(&mut self.dice, Time::from_millis(at)),
+                _ => (service.workload)(&mut self.dice, Time::from_millis(at)),
             };
             for operation in operations {
                 self.add(at, format!("client {client} {operation}"));

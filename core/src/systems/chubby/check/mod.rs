@@ -14,7 +14,7 @@ use super::database::{Command, Database};
 use super::{Chubby, Rules};
 use crate::check::services::{Service, ServiceChecker};
 use crate::check::{Violations, paxos};
-use crate::explain::{Clash, Property, Rule};
+use crate::explain::{Clash, Property, properties};
 use crate::ids::{ClientId, ServerId};
 use crate::raft::Index;
 use crate::sim::World;
@@ -22,16 +22,8 @@ use crate::time::Time;
 
 use answers::Pending;
 
-macro_rules! properties {
-    ($($constant:ident $name:literal $title:literal $text:literal, $source:literal;)*) => {
-        $(const $constant: Property =
-            Property { name: $name, title: $title, rule: Rule { text: $text, source: $source } };)*
-
-        const OWN_PROPERTIES: &[Property] = &[$($constant),*];
-    };
-}
-
 properties! {
+    OWN_PROPERTIES:
     FRESH_CACHES "fresh_caches" "Fresh caches"
         "a read from a cache returns nothing that was replaced by a change which some client had already seen",
         "Chubby §2.7";

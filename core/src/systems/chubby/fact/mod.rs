@@ -3,9 +3,8 @@
 mod client;
 mod master;
 
-use std::fmt::Display;
-
-use crate::explain::{Explain, Rule, Weight};
+use crate::explain::{Explain, Rule, explain_by};
+pub(super) use crate::kit::list;
 use crate::paxos;
 
 pub(crate) use client::ClientFact;
@@ -37,18 +36,6 @@ impl From<paxos::Fact> for Fact {
     }
 }
 
-/// `a`, `a and b`, `a, b and c`, `a, b, c and 4 more`.
-pub(super) fn list<T: Display>(items: impl ExactSizeIterator<Item = T>) -> String {
-    const SHOWN: usize = 3;
-    let more = items.len().saturating_sub(SHOWN);
-    let mut words: Vec<_> = items.take(SHOWN).map(|it| it.to_string()).collect();
-    words.extend((more > 0).then(|| format!("{more} more")));
-    match words.split_last() {
-        Some((last, rest @ [_, ..])) => format!("{} and {last}", rest.join(", ")),
-        _ => words.concat(),
-    }
-}
-
 /// A span in whole milliseconds.
 fn millis(span: crate::time::Duration) -> String {
     format!("{} ms", span.as_millis())
@@ -64,20 +51,4 @@ impl Fact {
     }
 }
 
-impl Explain for Fact {
-    fn what(&self) -> String {
-        self.told().what()
-    }
-
-    fn why(&self) -> Option<String> {
-        self.told().why()
-    }
-
-    fn rule(&self) -> Option<Rule> {
-        self.told().rule()
-    }
-
-    fn weight(&self) -> Weight {
-        self.told().weight()
-    }
-}
+explain_by!(Fact, told);

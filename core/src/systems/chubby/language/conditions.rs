@@ -9,13 +9,13 @@ use crate::chubby::error::OUTCOMES;
 use crate::chubby::master::Master;
 use crate::chubby::{Chubby, client_of, master, newest};
 use crate::ids::ClientId;
+use crate::kit::{NUMBER, compares};
 use crate::sim::World;
 use crate::spec::{Call, Mistake, Param, Signature, Type};
 
 const ON: Param = Param::option("on", Type::Server);
 const TEXT: Param = Param::option("=", Type::Text);
 const SIGN: Param = Param::optional("SIGN", Type::Choice(&["=", "!=", "<", "<=", ">", ">="]));
-const NUMBER: Param = Param::required("NUMBER", Type::Integer);
 
 const fn row(
     name: &'static str,
@@ -137,17 +137,4 @@ fn of_client(client: &Client, call: &Call, path: &Path) -> bool {
 fn has_contents(call: &Call, node: Option<&Node>) -> bool {
     call.text("=")
         .is_none_or(|wanted| node.is_some_and(|it| *it.contents.text == *wanted))
-}
-
-/// Without a sign, the number is a minimum, as in Raft's conditions.
-fn compares(call: &Call, found: u64) -> bool {
-    let order = i128::from(found).cmp(&call.integer("NUMBER").unwrap_or(0).into());
-    match call.text("SIGN") {
-        Some("=") => order.is_eq(),
-        Some("!=") => order.is_ne(),
-        Some("<") => order.is_lt(),
-        Some("<=") => order.is_le(),
-        Some(">") => order.is_gt(),
-        _ => order.is_ge(),
-    }
 }

@@ -15,7 +15,7 @@ use crate::etcd::Etcd;
 use crate::etcd::api::{KeyValue, LeaseId, Notice, Revision, WatchResponse};
 use crate::etcd::client::Observation;
 use crate::etcd::state::{CallId, Command, State};
-use crate::explain::{Clash, Property, Rule};
+use crate::explain::{Clash, Property, properties};
 use crate::ids::{ClientId, ServerId};
 use crate::raft::{Content, Index};
 use crate::sim::World;
@@ -24,17 +24,8 @@ use calls::Call;
 use leases::Life;
 use watches::Cursor;
 
-/// Gives each invariant its constant and its place in the list.
-macro_rules! properties {
-    ($($constant:ident $name:literal $title:literal $text:literal, $source:literal;)*) => {
-        $(const $constant: Property =
-            Property { name: $name, title: $title, rule: Rule { text: $text, source: $source } };)*
-
-        const PROPERTIES: &[Property] = &[$($constant),*];
-    };
-}
-
 properties! {
+    PROPERTIES:
     LINEARIZABLE "linearizable_operations" "Linearizable operations"
         "every write, and every read that is not serializable, takes effect at one instant between its request and its answer",
         "etcd, API guarantees";

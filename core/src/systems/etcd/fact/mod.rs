@@ -6,7 +6,8 @@ mod server;
 use std::fmt::Display;
 
 use super::api::{Bytes, Event};
-use crate::explain::{Explain, Rule, Weight};
+use crate::explain::{Explain, Rule, explain_by};
+pub(crate) use crate::kit::list;
 
 pub(crate) use client::ClientFact;
 pub(crate) use server::ServerFact;
@@ -50,18 +51,6 @@ pub(crate) enum Fact {
     Client(Box<ClientFact>),
 }
 
-/// `a`, `a and b`, `a, b and c`, `a, b, c and 4 more`.
-pub(crate) fn list<T: Display>(items: impl ExactSizeIterator<Item = T>) -> String {
-    const SHOWN: usize = 3;
-    let more = items.len().saturating_sub(SHOWN);
-    let mut words: Vec<_> = items.take(SHOWN).map(|it| it.to_string()).collect();
-    words.extend((more > 0).then(|| format!("{more} more")));
-    match words.split_last() {
-        Some((last, rest @ [_, ..])) => format!("{} and {last}", rest.join(", ")),
-        _ => words.concat(),
-    }
-}
-
 /// A request as a sentence quotes it. A long one is cut short; the inspector shows all of it.
 pub(super) fn brief(request: &impl Display) -> String {
     const MAX_CHARS: usize = 72;
@@ -93,23 +82,7 @@ impl Fact {
     }
 }
 
-impl Explain for Fact {
-    fn what(&self) -> String {
-        self.told().what()
-    }
-
-    fn why(&self) -> Option<String> {
-        self.told().why()
-    }
-
-    fn rule(&self) -> Option<Rule> {
-        self.told().rule()
-    }
-
-    fn weight(&self) -> Weight {
-        self.told().weight()
-    }
-}
+explain_by!(Fact, told);
 
 /// `the lock printer`, `the leadership of primary`.
 pub(super) fn prize(name: &Bytes, is_election: bool) -> String {

@@ -7,13 +7,13 @@ use crate::etcd::client::{Answer, Client, Failure};
 use crate::etcd::store::Store;
 use crate::etcd::{Etcd, client_of, committed};
 use crate::ids::ClientId;
+use crate::kit::{NUMBER, compares};
 use crate::sim::World;
 use crate::spec::{Call, Param, Signature, Type};
 
 const ON: Param = Param::option("on", Type::Server);
 const VALUE: Param = Param::option("=", Type::Text);
 const SIGN: Param = Param::optional("SIGN", Type::Choice(&["=", "!=", "<", "<=", ">", ">="]));
-const NUMBER: Param = Param::required("NUMBER", Type::Integer);
 
 #[rustfmt::skip]
 pub(crate) static CONDITIONS: &[Signature] = &[
@@ -141,17 +141,4 @@ fn contains(response: &Response, call: &Call) -> bool {
 fn has_value(call: &Call, value: &[u8]) -> bool {
     call.text("=")
         .is_none_or(|wanted| wanted.as_bytes() == value)
-}
-
-/// Without a sign, the number is a minimum, as in Raft's conditions.
-fn compares(call: &Call, found: i64) -> bool {
-    let order = found.cmp(&call.integer("NUMBER").unwrap_or(0));
-    match call.text("SIGN") {
-        Some("=") => order.is_eq(),
-        Some("!=") => order.is_ne(),
-        Some("<") => order.is_lt(),
-        Some("<=") => order.is_le(),
-        Some(">") => order.is_gt(),
-        _ => order.is_ge(),
-    }
 }
