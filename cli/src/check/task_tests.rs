@@ -1,4 +1,4 @@
-//! Tasks are judged by their outcome. `tests/tasks` has right and wrong ways for each task; docs/authors.md has the format.
+//! Tasks are judged by their outcome. `tests/tasks` has right and wrong ways for each task; tests/index/README.md has the format.
 
 use std::fs;
 use std::path::Path;

@@ -275,6 +275,7 @@ mod tests {
     use crate::script::{Names, Setting, complete, parse, parse_line};
 
     const PAGE: &str = include_str!("../../../../docs/language.md");
+    const RECIPES: &str = include_str!("../../../../docs/recipes.md");
 
     #[test]
     fn the_example_of_every_form_is_written_as_it_would_be_printed() {
@@ -348,14 +349,15 @@ mod tests {
         for kind in crate::client::recipes::Kind::ALL {
             let (usage, text) = kind.usage();
             let row = format!("| `{usage}` | {text} |");
-            assert!(PAGE.contains(&row), "missing: {row}");
+            assert!(RECIPES.contains(&row), "missing: {row}");
             assert!(usage.starts_with(&format!("{} PATH", kind.name())));
         }
     }
 
     #[test]
     fn the_examples_of_the_page_parse() {
-        let mut fences = PAGE.split("```").skip(1).step_by(2).peekable();
+        let pages = [PAGE, RECIPES].concat();
+        let mut fences = pages.split("```").skip(1).step_by(2).peekable();
         assert!(fences.peek().is_some());
         for fence in fences {
             let (kind, text) = fence.split_once('\n').unwrap();
