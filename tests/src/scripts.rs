@@ -41,6 +41,3 @@ pub fn scenarios() -> Vec<(String, String)> {
 
 /// A run that a fuzzer made up: every kind of fault, five servers, three clients. One rule is off.
 pub const STORM: Script = ("storm", include_str!("../scripts/storm.scope"));
-
-/// The page about the command language.
-pub const LANGUAGE: &str = include_str!("../../docs/language.md");

@@ -344,7 +344,7 @@ fn impossible_settings_and_operations_are_refused_with_their_limits() {
 }
 
 #[test]
-fn each_page_names_all_words_of_its_system_and_its_example_holds() {
+fn each_page_names_all_words_of_its_system() {
     for (system, page) in SYSTEMS {
         let spec = Protocol::Of(system).spec();
         let signatures = [spec.operations, spec.conditions, spec.client_conditions].concat();
@@ -360,7 +360,5 @@ fn each_page_names_all_words_of_its_system_and_its_example_holds() {
         for name in names {
             assert!(code.contains(&name), "{system}: {name}");
         }
-        let (_, example) = page.split_once("```scope\n").unwrap();
-        run(example.split_once("```").unwrap().0);
     }
 }

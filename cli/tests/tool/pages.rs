@@ -3,6 +3,8 @@
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
+use quorumscope_core::server::Protocol;
+
 /// What the tool says of some files, and its exit code.
 fn check(arguments: &[&str]) -> (String, Option<i32>) {
     let run = Command::new(env!("CARGO_BIN_EXE_quorumscope"))
@@ -74,6 +76,31 @@ fn every_page_of_the_documentation_and_the_example_hold() {
     .concat();
     let pages: Vec<_> = pages.iter().map(String::as_str).collect();
     let (said, code) = check(&pages);
+    assert_eq!(code, Some(0), "{said}");
+}
+
+/// A block of the language `scope` is a whole script. Each page that is named after a protocol needs one.
+#[test]
+fn every_script_of_the_documentation_holds() {
+    // The page about the language shows where a digest stands, and makes one up.
+    const ANY_DIGEST: &str = " digest 0123456789abcdef";
+    let mut scripts = Vec::new();
+    for file in files("docs", "md") {
+        let text = std::fs::read_to_string(&file).unwrap();
+        let name = Path::new(&file).file_stem().unwrap().to_str().unwrap();
+        let blocks: Vec<_> = text.split("```scope\n").skip(1).collect();
+        let is_of_protocol = Protocol::NAMES.iter().any(|(it, _)| *it == name);
+        assert!(
+            !is_of_protocol || !blocks.is_empty(),
+            "{file} has no script"
+        );
+        for (number, block) in (1..).zip(blocks) {
+            let script = block.split_once("```").unwrap().0.replace(ANY_DIGEST, "");
+            scripts.push(page("docs", &format!("{name}-{number}.scope"), &script));
+        }
+    }
+    let scripts: Vec<_> = scripts.iter().map(|it| it.to_str().unwrap()).collect();
+    let (said, code) = check(&scripts);
     assert_eq!(code, Some(0), "{said}");
 }
 

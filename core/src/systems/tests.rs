@@ -48,6 +48,25 @@ pub(super) fn every_rule_is_needed<P: Program>(plan: impl Fn(Option<&str>) -> Pl
     }
 }
 
+/// The text to which a system's row in `docs/systems.md` links: another page, or a section of that one.
+fn described(docs: &std::path::Path, system: &str) -> String {
+    let read = |file| std::fs::read_to_string(docs.join(file)).unwrap();
+    let index = read("systems.md");
+    let start = format!("| `{system}` |");
+    let row = index.lines().find(|line| line.starts_with(&start));
+    let row = row.unwrap_or_else(|| panic!("docs/systems.md has no row for {system}"));
+    let (_, link) = row.split_once("](").expect("the row has a link");
+    let (link, _) = link.split_once(')').unwrap();
+    let Some(anchor) = link.strip_prefix('#') else {
+        return read(link);
+    };
+    let section = index.split("\n## ").find(|section| {
+        let heading = section.lines().next().unwrap();
+        heading.to_lowercase().replace(' ', "-") == anchor
+    });
+    section.expect("the link leads to a section").to_owned()
+}
+
 #[test]
 fn every_system_has_a_page_that_names_all_its_words_and_a_scenario() {
     let root = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
@@ -56,8 +75,10 @@ fn every_system_has_a_page_that_names_all_its_words_and_a_scenario() {
         .filter_map(|file| std::fs::read_to_string(file.unwrap().path()).ok())
         .collect();
     for system in System::ALL {
-        let page = root.join(format!("docs/{system}.md"));
-        let page = std::fs::read_to_string(page).unwrap_or_else(|_| panic!("{system} has no page"));
+        let page = described(&root.join("docs"), system.name());
+        let named: Vec<_> = (page.split('`').skip(1).step_by(2))
+            .flat_map(|code| code.split(|c: char| !c.is_alphanumeric() && !"-_".contains(c)))
+            .collect();
         let rules = system.rules().iter().map(|rule| rule.name);
         let properties = system
             .properties()
@@ -65,7 +86,10 @@ fn every_system_has_a_page_that_names_all_its_words_and_a_scenario() {
             .map(|property| property.name);
         let words = system.requests().into_iter().chain(system.states());
         for word in words.map(|(word, _)| word).chain(rules).chain(properties) {
-            assert!(page.contains(word), "docs/{system}.md does not name {word}");
+            assert!(
+                named.contains(&word),
+                "the page of {system} does not name {word}"
+            );
         }
         let header = format!("protocol {system}\n");
         assert!(

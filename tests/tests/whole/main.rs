@@ -10,7 +10,6 @@ mod etcd_edges;
 mod etcd_real;
 mod fuzz;
 mod impossible;
-mod language;
 mod layers;
 mod paxos_explore;
 mod paxos_fuzz;

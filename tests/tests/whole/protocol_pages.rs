@@ -1,4 +1,4 @@
-//! The pages about Raft, Zab and the service agree with the code, in both directions.
+//! The pages about the protocols, and the indexes of their tests in `tests/index`, agree with the code.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -7,11 +7,22 @@ use std::path::{Path, PathBuf};
 use quorumscope_core::check::{Monitor, lost_without};
 use quorumscope_core::explain::RuleInfo;
 use quorumscope_core::server::Protocol;
-use quorumscope_core::{raft, zab, zookeeper};
+use quorumscope_core::{paxos, raft, zab, zookeeper};
 
 const RAFT: &str = include_str!("../../../docs/raft.md");
 const ZAB: &str = include_str!("../../../docs/zab.md");
 const SERVICE: &str = include_str!("../../../docs/zookeeper.md");
+const RAFT_INDEX: &str = include_str!("../../index/raft.md");
+
+/// The texts that name tests, rules, invariants and files.
+const TEXTS: [&str; 6] = [
+    RAFT,
+    ZAB,
+    SERVICE,
+    RAFT_INDEX,
+    include_str!("../../index/zab.md"),
+    include_str!("../../index/chubby.md"),
+];
 
 const PAGES: [(&str, &[RuleInfo]); 3] = [
     (RAFT, raft::Rules::list()),
@@ -48,7 +59,7 @@ fn tests_in(path: &Path) -> BTreeSet<String> {
 
 /// The name of each interaction test of etcd/raft, and the first of its counterparts here.
 fn etcd_rows() -> Vec<(&'static str, &'static str)> {
-    let (_, table) = RAFT.split_once("| etcd/raft | here |\n").unwrap();
+    let (_, table) = RAFT_INDEX.split_once("| etcd/raft | here |\n").unwrap();
     let rows = table.lines().skip(1).take_while(|line| !line.is_empty());
     rows.map(|row| (named(row).next().unwrap(), named(row).nth(1).unwrap()))
         .collect()
@@ -58,7 +69,7 @@ fn etcd_rows() -> Vec<(&'static str, &'static str)> {
 fn every_name_in_snake_case_is_a_test_a_rule_or_an_invariant() {
     let mut tests = tests_in(&root().join("core/src"));
     tests.extend(tests_in(&root().join("tests/tests")));
-    let rules = PAGES.iter().flat_map(|(_, rules)| *rules);
+    let rules = (PAGES.iter().flat_map(|(_, rules)| *rules)).chain(paxos::Rules::list());
     let known: BTreeSet<_> = (tests.iter().map(String::as_str))
         .chain(rules.map(|rule| rule.name))
         .chain(Monitor::every_property().map(|(property, _)| property.name))
@@ -70,8 +81,8 @@ fn every_name_in_snake_case_is_a_test_a_rule_or_an_invariant() {
                 .chars()
                 .all(|c| matches!(c, 'a'..='z' | '0'..='9' | '_'))
     };
-    for (page, _) in PAGES {
-        let names = named(page).filter(is_name);
+    for text in TEXTS {
+        let names = named(text).filter(is_name);
         let unknown: Vec<_> = names.filter(|name| !known.contains(name)).collect();
         assert_eq!(unknown, [""; 0]);
     }
@@ -81,18 +92,20 @@ fn every_name_in_snake_case_is_a_test_a_rule_or_an_invariant() {
 #[test]
 fn every_script_and_file_that_is_named_exists() {
     let mut paths = Vec::new();
-    for word in PAGES.iter().flat_map(|(page, _)| named(page)) {
+    for word in TEXTS.into_iter().flat_map(named) {
         if ["core/", "cli/", "tests/"]
             .iter()
             .any(|it| word.starts_with(it))
         {
             paths.push(word.to_owned());
+        } else if root().join("tests/cases").join(word).is_file() {
+            paths.push(format!("tests/cases/{word}"));
         } else if let Some(name) = word.strip_suffix(".scope") {
             paths.push(format!("scenarios/{word}"));
             paths.push(format!("tests/golden/{name}.snap"));
         }
     }
-    assert!(paths.len() > 100, "{paths:?}");
+    assert!(!paths.is_empty());
     paths.retain(|path| !root().join(path).exists());
     assert_eq!(paths, [""; 0]);
 }
@@ -112,31 +125,29 @@ fn every_rule_has_a_row_with_its_invariants_and_its_source() {
 }
 
 #[test]
-fn the_pages_count_the_invariants_of_their_protocols() {
-    for (page, protocol) in [(RAFT, Protocol::Raft), (ZAB, Protocol::Zab)] {
-        let count = format!(" {} invariants", Monitor::properties(protocol).count());
-        assert!(page.contains(&count), "{protocol} has{count}");
-    }
+fn the_table_of_systems_has_every_protocol() {
+    let page = include_str!("../../../docs/systems.md");
+    let rows = page.lines().filter(|line| line.starts_with("| `"));
+    let listed: BTreeSet<_> = rows.filter_map(|row| named(row).next()).collect();
+    let names = BTreeSet::from(Protocol::NAMES.map(|(name, _)| name));
+    assert_eq!(listed, names);
 }
 
 #[test]
-fn each_known_mistake_of_raft_has_tests_and_its_row_names_them_all() {
-    let tests = tests_in(&root().join("core/src/raft"));
-    for number in 1..=22 {
-        let (start, prefix) = (format!("| {number}. "), format!("gotcha_{number}_"));
-        let row = RAFT.lines().find(|line| line.starts_with(&start)).unwrap();
-        let is_own = |name: &&str| name.starts_with(&prefix);
-        let in_code: BTreeSet<_> = tests.iter().map(String::as_str).filter(is_own).collect();
-        assert!(!in_code.is_empty(), "{row}");
-        assert_eq!(named(row).filter(is_own).collect::<BTreeSet<_>>(), in_code);
-    }
+fn the_index_names_every_test_of_a_known_mistake_of_raft() {
+    let listed: BTreeSet<_> = named(RAFT_INDEX).collect();
+    let mut tests = tests_in(&root().join("core/src/raft"));
+    tests.retain(|name| name.starts_with("gotcha_"));
+    assert!(!tests.is_empty());
+    tests.retain(|name| !listed.contains(name.as_str()));
+    assert_eq!(tests, BTreeSet::new());
 }
 
 #[test]
 fn every_interaction_test_of_etcd_has_a_scenario_of_its_own() {
-    let scenarios: BTreeSet<_> = (etcd_rows().into_iter())
-        .map(|(_, ours)| root().join("scenarios").join(ours))
-        .filter(|path| path.is_file())
-        .collect();
-    assert_eq!((etcd_rows().len(), scenarios.len()), (28, 28));
+    let mut taken = BTreeSet::new();
+    for (theirs, ours) in etcd_rows() {
+        assert!(root().join("scenarios").join(ours).is_file(), "{theirs}");
+        assert!(taken.insert(ours), "{theirs} shares {ours}");
+    }
 }

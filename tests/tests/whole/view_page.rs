@@ -1,11 +1,11 @@
-//! The tables under "The view" in `docs/embedding.md` list exactly the fields of the view's JSON.
+//! The tables of `docs/view.md` list exactly the fields of the view's JSON.
 
 use std::collections::BTreeSet;
 
 use quorumscope_core::history::Player;
 use serde_json::Value;
 
-const PAGE: &str = include_str!("../../../docs/embedding.md");
+const PAGE: &str = include_str!("../../../docs/view.md");
 
 /// A view with a client, a znode and a message in flight.
 fn service_view(protocol: &str) -> Value {
@@ -23,20 +23,22 @@ fn service_view(protocol: &str) -> Value {
 
 #[test]
 fn the_tables_list_every_field_of_the_view_and_no_other() {
-    let small_system = Player::open("protocol 2pc").unwrap().whole_view();
+    let at_start =
+        |header| serde_json::to_value(Player::open(header).unwrap().whole_view()).unwrap();
     let views = [
         service_view("raft"),
         service_view("zab"),
-        serde_json::to_value(small_system).unwrap(),
+        at_start("protocol 2pc"),
+        at_start("protocol chord"),
+        at_start("set file-server on"),
     ];
-    let (_, section) = PAGE.split_once("\n## The view").unwrap();
-    let (section, _) = section.split_once("\n## ").unwrap();
     // A heading is the path of what its table describes, such as `servers[].zab`. The first table is about the root.
-    let tables: Vec<_> = section.split("\n### ").collect();
+    let tables: Vec<_> = PAGE.split("\n## ").collect();
     assert!(tables.len() > 5, "{} tables", tables.len());
     for table in tables {
-        let path = table.lines().next().unwrap().replace("[]", ".0");
-        let segments = path.trim_matches('`').split_terminator('.');
+        let heading = table.lines().next().unwrap();
+        let path = heading.split('`').nth(1).unwrap_or("").replace("[]", ".0");
+        let segments = path.split_terminator('.');
         let pointer = segments.fold(String::new(), |pointer, it| pointer + "/" + it);
         let actual: BTreeSet<_> = (views.iter())
             .filter_map(|view| view.pointer(&pointer)?.as_object())
@@ -46,6 +48,6 @@ fn the_tables_list_every_field_of_the_view_and_no_other() {
             .filter_map(|row| row.strip_prefix("| ")?.split_once(" | "))
             .flat_map(|(fields, _)| fields.split('`').skip(1).step_by(2))
             .collect();
-        assert_eq!(listed, actual, "{path}");
+        assert_eq!(listed, actual, "{heading}");
     }
 }

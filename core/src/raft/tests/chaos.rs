@@ -1,5 +1,5 @@
 //! Random runs: messages in any order, lost and doubled; disks that lag; crashes that lose what
-//! was not written. What is claimed of them is in `chaos_tests`.
+//! was not written. The tests that use these runs are in `under_chaos`.
 
 use super::testing::{Bench, s};
 use crate::raft::*;

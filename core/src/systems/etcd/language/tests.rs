@@ -189,10 +189,13 @@ fn the_manual_shows_every_operation_condition_and_rule() {
             .chain([it.name])
     });
     let rules = crate::etcd::Rules::list().iter().map(|rule| rule.name);
-    let code: Vec<_> = manual.split('`').skip(1).step_by(2).collect();
-    let missing: Vec<_> = words
-        .chain(rules)
-        .filter(|word| !code.iter().any(|it| it.contains(word)))
+    let code: Vec<Vec<_>> = (manual.split('`').skip(1).step_by(2))
+        .map(|span| span.split([' ', '\n', '(', ')', '[', ']']).collect())
         .collect();
+    let is_shown = |name: &str| {
+        let name: Vec<_> = name.split(' ').collect();
+        (code.iter()).any(|span| span.windows(name.len()).any(|words| words == name))
+    };
+    let missing: Vec<_> = words.chain(rules).filter(|word| !is_shown(word)).collect();
     assert_eq!(missing, [""; 0]);
 }
