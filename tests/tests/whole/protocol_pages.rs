@@ -68,6 +68,7 @@ fn etcd_rows() -> Vec<(&'static str, &'static str)> {
 #[test]
 fn every_name_in_snake_case_is_a_test_a_rule_or_an_invariant() {
     let mut tests = tests_in(&root().join("core/src"));
+    tests.extend(tests_in(&root().join("cli/src")));
     tests.extend(tests_in(&root().join("tests/tests")));
     let rules = (PAGES.iter().flat_map(|(_, rules)| *rules)).chain(paxos::Rules::list());
     let known: BTreeSet<_> = (tests.iter().map(String::as_str))
