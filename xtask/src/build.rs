@@ -3,7 +3,7 @@
 use anyhow::Result;
 use std::path::PathBuf;
 use std::process::{Command, Stdio};
-use xtask::shell::{build_pictures, command, root, run};
+use xtask::shell::{build_pictures, command, root, run, target};
 use xtask::tools::{self, FIGURE, FULL, WASM_TARGET, linked};
 
 /// How Cargo is asked for the program that makes the page.
@@ -18,7 +18,7 @@ pub(crate) fn build() -> Result<()> {
     // Cargo gives both modules the same file name.
     std::fs::copy(linked("web", FULL), linked("web", FIGURE))?;
     run(&mut compile(&["--profile", "web"]))?;
-    page(&["--features", "zopfli", "--", "small"])?;
+    page("small")?;
     println!("The page is in dist/: any web host, or a folder on one, can serve it.");
     Ok(())
 }
@@ -31,14 +31,24 @@ pub(crate) fn prepare() -> Result<()> {
 
 /// Builds `dist/` for trying things out: soon there, large, and with every check of a debug build.
 pub(crate) fn quick() -> Result<()> {
-    run(&mut compile(&[]))?;
-    page(&["--", "quick"])
+    // Each of the two builds leaves a core idle for minutes. Cargo runs them side by side only in separate folders.
+    let tool = |task| {
+        let mut cargo = command("cargo", &[task, "--locked", "--target-dir"]);
+        cargo.arg(target().join("quick")).args(PAGE);
+        cargo
+    };
+    let mut building = tool("build").arg("--quiet").stderr(Stdio::null()).spawn()?;
+    let compiled = run(&mut compile(&[]));
+    // If that build has failed, `cargo run` tries again and says why.
+    building.wait()?;
+    compiled?;
+    run(tool("run").args(["--", "quick"]))
 }
 
 /// Builds the small page, and packs it for other places.
 pub(crate) fn package() -> Result<()> {
     build()?;
-    page(&["--features", "zopfli", "--", "package"])
+    page("package")
 }
 
 /// Begins to compile the program that draws the still pictures of the chapters. The page keeps one core busy
@@ -57,9 +67,9 @@ fn compile(options: &[&str]) -> Command {
 }
 
 /// Runs the program that makes the page.
-fn page(arguments: &[&str]) -> Result<()> {
+fn page(what: &str) -> Result<()> {
     let mut cargo = command("cargo", &["run", "--locked"]);
-    run(cargo.args(PAGE).args(arguments))
+    run(cargo.args(PAGE).args(["--features", "zopfli", "--", what]))
 }
 
 /// The folder that holds the built page.

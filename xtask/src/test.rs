@@ -287,8 +287,9 @@ fn format(_: &mut Tests) -> Result<()> {
     run(&mut command("cargo", &["fmt", "--all", "--check"]))
 }
 
-/// The features of benchmarks and of the second model checker, which only the linter and the long searches need.
-const RARE_FEATURES: &str = "quorumscope-tests/benches,quorumscope-tests/cross-check";
+/// The features of benchmarks, of the second model checker and of release builds, which the linter must see.
+const RARE_FEATURES: &str =
+    "quorumscope-tests/benches,quorumscope-tests/cross-check,xtask-page/zopfli";
 
 /// Selects the exhaustive searches of Raft and Zab.
 const EXPLORERS: &str = "--test=*explore";
