@@ -103,7 +103,7 @@ pub(crate) const fn property(
 /// Gives each invariant its constant, and its place in a list.
 macro_rules! properties {
     ($list:ident: $($constant:ident $name:literal $title:literal $text:literal, $source:literal;)*) => {
-        $(const $constant: Property = $crate::explain::property($name, $title, $text, $source);)*
+        $(pub(super) const $constant: Property = $crate::explain::property($name, $title, $text, $source);)*
 
         const $list: &[Property] = &[$($constant),*];
     };

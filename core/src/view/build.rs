@@ -121,10 +121,6 @@ fn server(world: &World, node: &Node, scope: &Scope) -> ServerView {
         return crashed(world, node, image, (disk, clock), scope);
     };
     ServerView {
-        protocol: world.settings().protocol,
-        id: node.id(),
-        up: true,
-        paused: node.is_paused(),
         role: ServerRole::from(replica.role()).name(),
         term: replica.term().number(),
         voted_for: replica.voted_for(),
@@ -168,13 +164,10 @@ fn server(world: &World, node: &Node, scope: &Scope) -> ServerView {
                 .filter_map(|(id, _)| world.client_of(id))
                 .collect()
         }),
-        disk,
-        clock,
         znodes: node
             .server()
             .map_or(0, |it| super::tree::shown(it.service().tree()).count()),
-        zab: None,
-        system: None,
+        ..super::system::blank(world, node, (disk, clock))
     }
 }
 

@@ -75,7 +75,7 @@ pub(super) fn server(
     world: &World,
     node: &Node,
     image: &Durable<ZabTxn>,
-    (disk, clock): (DiskView, ClockView),
+    parts: (DiskView, ClockView),
     scope: &Scope,
 ) -> ServerView {
     let places = Places::of(world);
@@ -96,10 +96,7 @@ pub(super) fn server(
     let members = Configuration::new(active.voters().map(|(id, _)| id), observers);
     let version = places.at(active.version());
     ServerView {
-        protocol: world.settings().protocol,
-        id: node.id(),
         up: server.is_some(),
-        paused: node.is_paused(),
         role: replica.map_or("crashed", |replica| role_of(replica.state())),
         term: known.current_epoch.number().into(),
         voted_for: replica.and_then(Replica::vote).map(|vote| vote.leader),
@@ -124,26 +121,21 @@ pub(super) fn server(
             Quorum::Majority,
         ),
         log: entries(&known.log, &places, scope, progress),
-        lease: None,
-        transfer: None,
         pending_reads: server.map_or(0, |server| server.reads_outline().waiting),
-        priority: 0,
         clients: server.map_or_else(Vec::new, |server| {
             let connections = server.connections();
             connections
                 .filter_map(|(id, _)| world.client_of(id))
                 .collect()
         }),
-        disk,
-        clock,
         znodes: server.map_or(0, |server| {
             super::tree::shown(server.service().tree()).count()
         }),
-        system: None,
         zab: Some(match replica {
             Some(replica) => of_replica(replica, progress),
             None => of_disk(image, progress),
         }),
+        ..super::system::blank(world, node, parts)
     }
 }
 

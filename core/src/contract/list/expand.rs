@@ -248,10 +248,7 @@ macro_rules! list {
             }
 
             fn unwrap(message: Message) -> Option<Self::Message> {
-                let Message::$Name(message) = message else {
-                    return None;
-                };
-                Some(message)
+                if let Message::$Name(message) = message { Some(message) } else { None }
             }
 
             fn record(record: Self::Record) -> Record {
@@ -263,24 +260,15 @@ macro_rules! list {
             }
 
             fn log(log: &Log) -> Option<&[Self::Record]> {
-                let Log::$Name(log) = log else {
-                    return None;
-                };
-                Some(log)
+                if let Log::$Name(log) = log { Some(log) } else { None }
             }
 
             fn of(running: &Running) -> Option<&Hosted<Self>> {
-                let Running::$Name(hosted) = running else {
-                    return None;
-                };
-                Some(hosted)
+                if let Running::$Name(hosted) = running { Some(hosted) } else { None }
             }
 
             fn memory(memory: &mut Memory) -> Option<&mut Self::Memory> {
-                let Memory::$Name(memory) = memory else {
-                    return None;
-                };
-                Some(memory)
+                if let Memory::$Name(memory) = memory { Some(memory) } else { None }
             }
         })*
 

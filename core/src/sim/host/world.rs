@@ -158,6 +158,12 @@ impl World {
             .filter_map(|(id, client)| Some((id, &client.process.downcast::<HostedClient<S>>()?.0)))
     }
 
+    /// One client of a service.
+    pub(crate) fn client_in<S: Service>(&self, id: ClientId) -> Option<&S::Client> {
+        let process = &self.clients.get(&id)?.hosted()?.process;
+        Some(&process.downcast::<HostedClient<S>>()?.0)
+    }
+
     /// The state of the client of a service. A killed client counts as closed.
     pub(crate) fn client_outline(&self, id: ClientId) -> Option<ClientOutline> {
         let machine = self.clients.get(&id)?;

@@ -6,33 +6,24 @@ use super::client::Browser;
 use super::wire::{Content, Page, is_private};
 use super::{Cdn, TTL};
 use crate::check::services::Service;
-use crate::explain::Property;
+use crate::explain::{Property, properties};
 use crate::ids::{ClientId, ServerId};
-use crate::kit::{self, Checker, Finding, Finished, Judge, property};
+use crate::kit::{self, Checker, Finding, Finished, Judge};
 use crate::sim::World;
 use crate::time::Time;
 
-const FRESH_CONTENT: Property = property(
-    "fresh_content",
-    "Fresh content",
-    "a request that begins more than one TTL after a client saw a version gets no older version",
-    "HTTP caching",
-);
-const ONE_FETCH: Property = property(
-    "one_fetch",
-    "One fetch",
-    "a cache has at most one open fetch for each public page",
-    "Fastly, Request collapsing",
-);
-const PRIVATE_PAGES: Property = property(
-    "private_pages",
-    "Private pages",
-    "a private page reaches only the client that it was made for",
-    "Fastly, Request collapsing",
-);
+properties! {
+    PROPERTIES:
+    FRESH_CONTENT "fresh_content" "Fresh content"
+        "a request that begins more than one TTL after a client saw a version gets no older version", "HTTP caching";
+    ONE_FETCH "one_fetch" "One fetch"
+        "a cache has at most one open fetch for each public page", "Fastly, Request collapsing";
+    PRIVATE_PAGES "private_pages" "Private pages"
+        "a private page reaches only the client that it was made for", "Fastly, Request collapsing";
+}
 
 pub(crate) const CHECKS: Service = Service {
-    properties: &[FRESH_CONTENT, ONE_FETCH, PRIVATE_PAGES],
+    properties: PROPERTIES,
     lost: &[
         ("expire_copies", &["fresh_content"]),
         ("pass_age_on", &["fresh_content"]),

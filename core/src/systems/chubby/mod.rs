@@ -248,10 +248,7 @@ pub(crate) fn chosen_database(world: &World) -> Cow<'_, Database> {
 
 /// A client that has been started. A killed client keeps its last state.
 pub(crate) fn client_of(world: &World, id: ClientId) -> Option<&Client> {
-    world
-        .clients_of::<Chubby>()
-        .find(|(it, _)| *it == id)
-        .map(|(_, client)| client)
+    world.client_in::<Chubby>(id)
 }
 
 /// Whether the client has taken this session for expired. The cell keeps a session until a master ends it.

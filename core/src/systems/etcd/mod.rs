@@ -226,10 +226,7 @@ pub(crate) fn committed(world: &World) -> Option<&Server> {
 
 /// A client that has been started. A killed client keeps its last state.
 pub(crate) fn client_of(world: &World, id: ClientId) -> Option<&Client> {
-    world
-        .clients_of::<Etcd>()
-        .find(|(it, _)| *it == id)
-        .map(|(_, client)| client)
+    world.client_in::<Etcd>(id)
 }
 
 /// The clients that are neither killed nor closed.

@@ -23,7 +23,6 @@ use crate::server::{ServerOutline, ServerRole};
 use crate::sim::Settings;
 use crate::time::{Duration, Time};
 
-pub(crate) use crate::explain::property;
 pub(crate) use check::{Checker, Finding, Judge};
 pub(crate) use client::{Finished, Operation, Reaction, Requester, Stub};
 pub(crate) use disk::{Journal, Mirror, Record};

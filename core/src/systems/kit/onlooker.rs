@@ -62,8 +62,7 @@ pub(crate) fn server_of<S: Service>(world: &World, id: ServerId) -> Option<&S::S
 }
 
 pub(crate) fn client_of<T: Stub>(world: &World, id: ClientId) -> Option<&Requester<T>> {
-    let mut clients = world.clients_of::<T::Service>();
-    clients.find(|(it, _)| *it == id).map(|(_, client)| client)
+    world.client_in::<T::Service>(id)
 }
 
 fn is_live(world: &World, id: ClientId) -> bool {

@@ -6,26 +6,21 @@ use super::language::text;
 use super::words::{Counts, words};
 use super::{FILES, MASTER, MapReduce};
 use crate::check::services::Service;
-use crate::explain::Property;
+use crate::explain::{Property, properties};
 use crate::ids::ServerId;
-use crate::kit::{Checker, Finding, Finished, Judge, brief, property};
+use crate::kit::{Checker, Finding, Finished, Judge, brief};
 use crate::sim::World;
 
-const SEQUENTIAL_OUTPUT: Property = property(
-    "sequential_output",
-    "Sequential output",
-    "the output of a job equals that of a sequential run, so every map counts exactly once",
-    "MapReduce §3.3",
-);
-const WHOLE_FILES: Property = property(
-    "whole_files",
-    "Whole files",
-    "an output file is visible only when it is whole",
-    "MapReduce §3.3",
-);
+properties! {
+    PROPERTIES:
+    SEQUENTIAL_OUTPUT "sequential_output" "Sequential output"
+        "the output of a job equals that of a sequential run, so every map counts exactly once", "MapReduce §3.3";
+    WHOLE_FILES "whole_files" "Whole files"
+        "an output file is visible only when it is whole", "MapReduce §3.3";
+}
 
 pub(crate) const CHECKS: Service = Service {
-    properties: &[SEQUENTIAL_OUTPUT, WHOLE_FILES],
+    properties: PROPERTIES,
     lost: &[
         ("redo_lost_maps", &["liveness"]),
         ("ignore_second_completion", &["sequential_output"]),

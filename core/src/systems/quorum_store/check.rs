@@ -8,44 +8,26 @@ use super::config::Config;
 use super::language::key;
 use super::version::{Resolution, Text, Version, Versions};
 use crate::check::services::Service;
-use crate::explain::Property;
+use crate::explain::{Property, properties};
 use crate::ids::ServerId;
-use crate::kit::{self, Checker, Finding, Finished, Judge, property};
+use crate::kit::{self, Checker, Finding, Finished, Judge};
 use crate::sim::World;
 use crate::time::Time;
 
-const WRITTEN_VALUES: Property = property(
-    "written_values",
-    "Written values",
-    "a read returns only what a client has written to that key",
-    "Dynamo §4.4",
-);
-const VERSIONS_RISE: Property = property(
-    "versions_rise",
-    "Versions rise",
-    "a replica replaces a version only by a later one",
-    "Dynamo §4.4",
-);
-pub(super) const WRITES_ARE_READ: Property = property(
-    "writes_are_read",
-    "Writes are read",
-    "if R + W > N and quorums are strict, a read returns each confirmed write or a version that replaces it",
-    "Dynamo §4.5",
-);
-pub(super) const READS_NEVER_GO_BACK: Property = property(
-    "reads_never_go_back",
-    "Reads never go back",
-    "if 2R > N and quorums are strict, a read returns what earlier reads returned or a version that replaces it",
-    "Cassandra, Read repair",
-);
+properties! {
+    PROPERTIES:
+    WRITTEN_VALUES "written_values" "Written values"
+        "a read returns only what a client has written to that key", "Dynamo §4.4";
+    VERSIONS_RISE "versions_rise" "Versions rise"
+        "a replica replaces a version only by a later one", "Dynamo §4.4";
+    WRITES_ARE_READ "writes_are_read" "Writes are read"
+        "if R + W > N and quorums are strict, a read returns each confirmed write or a version that replaces it", "Dynamo §4.5";
+    READS_NEVER_GO_BACK "reads_never_go_back" "Reads never go back"
+        "if 2R > N and quorums are strict, a read returns what earlier reads returned or a version that replaces it", "Cassandra, Read repair";
+}
 
 pub(crate) const CHECKS: Service = Service {
-    properties: &[
-        WRITTEN_VALUES,
-        VERSIONS_RISE,
-        WRITES_ARE_READ,
-        READS_NEVER_GO_BACK,
-    ],
+    properties: PROPERTIES,
     lost: &[
         (
             "wait_for_quorum",

@@ -6,33 +6,24 @@ use super::client::Caller;
 use super::language::{account, ledger};
 use super::{ACCOUNTS, exporters};
 use crate::check::services::Service;
-use crate::explain::Property;
+use crate::explain::{Property, properties};
 use crate::ids::{ClientId, ServerId};
-use crate::kit::{Checker, Finding, Finished, Judge, Ticket, property};
+use crate::kit::{Checker, Finding, Finished, Judge, Ticket};
 use crate::sim::World;
 use crate::time::Time;
 
-const AT_MOST_ONCE: Property = property(
-    "at_most_once",
-    "At most once",
-    "no call runs twice, unless its caller allows that",
-    "Birrell and Nelson",
-);
-const RETURNED_CALL_RAN: Property = property(
-    "returned_call_ran",
-    "A returned call ran",
-    "a call that has returned a result has run",
-    "Birrell and Nelson",
-);
-const OWN_RESULT: Property = property(
-    "own_result",
-    "Own result",
-    "the result that a call returns comes from a run of that call",
-    "docs/rpc.md",
-);
+properties! {
+    PROPERTIES:
+    AT_MOST_ONCE "at_most_once" "At most once"
+        "no call runs twice, unless its caller allows that", "Birrell and Nelson";
+    RETURNED_CALL_RAN "returned_call_ran" "A returned call ran"
+        "a call that has returned a result has run", "Birrell and Nelson";
+    OWN_RESULT "own_result" "Own result"
+        "the result that a call returns comes from a run of that call", "docs/rpc.md";
+}
 
 pub(crate) const CHECKS: Service = Service {
-    properties: &[AT_MOST_ONCE, RETURNED_CALL_RAN, OWN_RESULT],
+    properties: PROPERTIES,
     lost: &[
         ("send_call_again", &["liveness"]),
         ("recognise_duplicates", &["at_most_once"]),

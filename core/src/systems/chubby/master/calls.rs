@@ -276,7 +276,7 @@ impl Master {
         };
         for path in &job.affects {
             let mut clients = Vec::new();
-            for (id, session) in &mut self.sessions {
+            for (id, session) in self.sessions.iter_mut() {
                 if session.cached.remove(path).is_some() {
                     session.notices.push_back(Notice::Invalidate(path.clone()));
                     clients.push(id.client);

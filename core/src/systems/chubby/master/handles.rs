@@ -114,7 +114,7 @@ impl Master {
 
     /// Tells the holders of a lock that another client wants it.
     pub(super) fn announce_conflict(&mut self, path: &Path, database: &Database) {
-        for (id, session) in &mut self.sessions {
+        for (id, session) in self.sessions.iter_mut() {
             if let Some(&handle) = session
                 .handles
                 .get(path)

@@ -49,7 +49,7 @@ impl Master {
         match std::mem::replace(&mut self.authority, Authority::Leased { until }) {
             Authority::Leased { .. } => {}
             Authority::Lapsed { since, requests } => {
-                for (id, session) in &mut self.sessions {
+                for (id, session) in self.sessions.iter_mut() {
                     session.extend(*id, session.lease_end + cx.now.since(since), cx);
                 }
                 for (connection, request) in requests {
@@ -59,7 +59,7 @@ impl Master {
             // The clients have to find the master again, as after a fail-over.
             Authority::Deserted => {
                 let lease_end = cx.now + self.lease(database);
-                for (id, session) in &mut self.sessions {
+                for (id, session) in self.sessions.iter_mut() {
                     session.extend(*id, lease_end, cx);
                 }
             }

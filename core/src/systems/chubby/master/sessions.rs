@@ -187,7 +187,7 @@ impl Master {
     pub(super) fn answer_keep_alives(&mut self, database: &Database, cx: &mut Context<'_>) {
         let lease = self.lease(database);
 
-        for (id, session) in &mut self.sessions {
+        for (id, session) in self.sessions.iter_mut() {
             let Some(held) = session.answerable(self.rules) else {
                 continue;
             };

@@ -91,7 +91,7 @@ impl Client {
         let is_due = |at: &mut Time| *at <= cx.now;
         let may_detour = self.link.state() == ClientState::Connected && self.link.has_alternative();
         let (mut due, mut late) = (Vec::new(), Vec::new());
-        for (&lease, kept) in &mut self.leases {
+        for (&lease, kept) in self.leases.iter_mut() {
             if kept.renew_at.take_if(is_due).is_some() {
                 kept.late_at = Some(cx.now + kept.ttl.fraction(1, 2));
                 due.push(lease);

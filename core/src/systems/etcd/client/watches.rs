@@ -263,7 +263,7 @@ impl Client {
     }
 
     fn on_stream_progress(&mut self, revision: Revision, cx: &mut Context<'_>) {
-        for (&watch, watcher) in &mut self.watchers {
+        for (&watch, watcher) in self.watchers.iter_mut() {
             if matches!(watcher.stage, Stage::Active(_)) {
                 self.journal.push(Observation::CaughtUp { watch, revision });
                 watcher.next = watcher.next.max(revision + 1);

@@ -131,7 +131,7 @@ impl Server {
     /// Brings every watch up to the revision of the store.
     pub(super) fn send_events(&mut self, cx: &mut Context<'_>) {
         let (store, revision) = (&self.state.store, self.state.store.revision());
-        for (&connection, stream) in &mut self.streams {
+        for (&connection, stream) in self.streams.iter_mut() {
             stream.watchers.retain(|&id, watcher| {
                 let client = watcher.client;
                 while watcher.next <= revision {
@@ -164,8 +164,8 @@ impl Server {
     /// Tells idle watches how far the store has come, so that they can resume from there.
     pub(super) fn send_progress_notices(&mut self, cx: &mut Context<'_>) {
         let revision = self.store().revision();
-        for (&connection, stream) in &mut self.streams {
-            for (&id, watcher) in &mut stream.watchers {
+        for (&connection, stream) in self.streams.iter_mut() {
+            for (&id, watcher) in stream.watchers.iter_mut() {
                 if watcher.notice_at.is_some_and(|at| at <= cx.now) {
                     watcher.notice_at = Some(cx.now + self.timing.election);
                     if watcher.watch.start_revision <= revision + 1 {
@@ -180,7 +180,7 @@ impl Server {
     pub(super) fn end_leaderless_watches(&mut self, cx: &mut Context<'_>) {
         let (revision, lacks_leader) = (self.store().revision(), self.replica.leader().is_none());
         let deadline = cx.now + self.timing.election * 3;
-        for (&connection, stream) in &mut self.streams {
+        for (&connection, stream) in self.streams.iter_mut() {
             stream.watchers.retain(|&id, watcher| {
                 let is_at_risk = lacks_leader && watcher.watch.require_leader;
                 watcher.ends_at = is_at_risk.then(|| watcher.ends_at.unwrap_or(deadline));

@@ -47,10 +47,6 @@ impl Automaton for Barrier {
         Move::Wait
     }
 
-    fn release(&mut self, _: &Role) -> Move {
-        Move::Done
-    }
-
     fn step(&self) -> usize {
         usize::from(self.waits)
     }

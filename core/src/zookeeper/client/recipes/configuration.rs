@@ -72,10 +72,6 @@ impl Automaton for Configuration {
         Move::Wait
     }
 
-    fn release(&mut self, _: &Role) -> Move {
-        Move::Done
-    }
-
     fn step(&self) -> usize {
         match self.stage {
             ConfigurationStage::Reading => 0,

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use super::line::number;
 use super::{Automaton, Move, Role, ask, unexpected};
-use crate::zookeeper::{CreateMode, Data, Reply, Response, WatchEvent};
+use crate::zookeeper::{CreateMode, Data, Reply, Response};
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 enum ConsensusStage {
@@ -101,14 +101,6 @@ impl Automaton for Consensus {
             }
             (_, reply) => unexpected(reply),
         }
-    }
-
-    fn told(&mut self, _: &Role, _: &WatchEvent) -> Move {
-        Move::Wait
-    }
-
-    fn release(&mut self, _: &Role) -> Move {
-        Move::Done
     }
 
     fn step(&self) -> usize {

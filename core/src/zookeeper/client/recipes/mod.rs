@@ -123,7 +123,9 @@ trait Automaton {
     fn answered(&mut self, role: &Role, reply: &Reply) -> Move;
 
     /// A watch was triggered, and it waits.
-    fn told(&mut self, role: &Role, event: &WatchEvent) -> Move;
+    fn told(&mut self, _role: &Role, _event: &WatchEvent) -> Move {
+        Move::Wait
+    }
 
     /// A watch was triggered while a request is under way; it is told again when it waits.
     fn overheard(&mut self, _role: &Role, _event: &WatchEvent) {}
@@ -137,7 +139,9 @@ trait Automaton {
     }
 
     /// It is to let go while it waits, or holds what it is for.
-    fn release(&mut self, role: &Role) -> Move;
+    fn release(&mut self, _role: &Role) -> Move {
+        Move::Done
+    }
 
     /// The step that it is at.
     fn step(&self) -> usize;

@@ -132,14 +132,6 @@ impl Automaton for Producer {
         }
     }
 
-    fn told(&mut self, _: &Role, _: &WatchEvent) -> Move {
-        Move::Wait
-    }
-
-    fn release(&mut self, _: &Role) -> Move {
-        Move::Done
-    }
-
     fn step(&self) -> usize {
         usize::from(self.looks)
     }
@@ -321,10 +313,6 @@ impl Automaton for Consumer {
     /// What it is about to take is taken; then it stops.
     fn wish_to_leave(&mut self) {
         self.leaving = true;
-    }
-
-    fn release(&mut self, _: &Role) -> Move {
-        Move::Done
     }
 
     fn step(&self) -> usize {

@@ -78,14 +78,6 @@ impl Automaton for Publisher {
         }
     }
 
-    fn told(&mut self, _: &Role, _: &WatchEvent) -> Move {
-        Move::Wait
-    }
-
-    fn release(&mut self, _: &Role) -> Move {
-        Move::Done
-    }
-
     fn step(&self) -> usize {
         match self.stage {
             ReadyStage::Lowering => 0,
@@ -186,10 +178,6 @@ impl Automaton for Reader {
 
     fn overheard(&mut self, role: &Role, event: &WatchEvent) {
         self.lowered |= event.path == role.child(READY);
-    }
-
-    fn release(&mut self, _: &Role) -> Move {
-        Move::Done
     }
 
     fn step(&self) -> usize {

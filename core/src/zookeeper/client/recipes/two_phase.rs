@@ -236,10 +236,6 @@ impl Automaton for Site {
         }
     }
 
-    fn release(&mut self, _: &Role) -> Move {
-        Move::Done
-    }
-
     fn step(&self) -> usize {
         match self.stage {
             SiteStage::Asking | SiteStage::Idle => 0,
