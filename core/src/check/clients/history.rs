@@ -15,8 +15,8 @@ use super::freshness::{Floor, Freshness};
 use super::verdict::Verdict;
 use crate::client::{Operation, State};
 use crate::ids::{ClientId, EventId, ServerId};
-use crate::server::Protocol;
 use crate::sim::{ClientNode, World};
+use crate::spec::Ability;
 use crate::time::Time;
 use crate::zookeeper::{ErrorCode, Reply, Request, SessionId, Xid, Zxid, path};
 
@@ -136,24 +136,12 @@ struct Promises {
 impl Promises {
     fn of(world: &World) -> Self {
         let settings = world.settings();
-        match settings.protocol {
-            Protocol::Raft => Self {
-                sync_is_linearizable: true,
-                expiry_is_committed: true,
-                read_only_is_committed: true,
-            },
-            Protocol::Zab => Self {
-                // The leader answers a sync alone, even if it has been replaced (ZOOKEEPER-1675).
-                sync_is_linearizable: settings.zab.quorum_sync,
-                expiry_is_committed: false,
-                read_only_is_committed: false,
-            },
-            // Other systems have no clients of ZooKeeper, and promise them nothing.
-            Protocol::Of(_) => Self {
-                sync_is_linearizable: false,
-                expiry_is_committed: false,
-                read_only_is_committed: false,
-            },
+        let has_read_index = settings.protocol.has(Ability::ReadIndex);
+        Self {
+            // Zab's leader answers a sync alone, even if it has been replaced (ZOOKEEPER-1675).
+            sync_is_linearizable: has_read_index || settings.zab.quorum_sync,
+            expiry_is_committed: has_read_index,
+            read_only_is_committed: has_read_index,
         }
     }
 }
