@@ -18,30 +18,36 @@ const EVENTS: u64 = 2_000;
 /// Every so many events, the digest is a line of its own, so that a difference can be placed.
 const INTERVAL: u64 = 100;
 
-/// A scenario of release 7384e89, with its name.
-macro_rules! released {
-    ($($name:literal),* $(,)?) => {
-        [$(($name, include_str!(concat!("../released/7384e89/scenarios/", $name, ".scope")))),*]
+/// Scenarios with their names: those of release 7384e89, and then today's for the systems that it did not have.
+macro_rules! runs {
+    (released: [$($name:literal,)*] current: [$($later:literal),* $(,)?]) => {
+        &[
+            $(($name, include_str!(concat!("../released/7384e89/scenarios/", $name, ".scope"))),)*
+            $(($later, include_str!(concat!("../../scenarios/", $later, ".scope"))),)*
+        ]
     };
 }
 
 /// A run of every protocol, and one under load.
-pub const PROTOCOL_RUNS: [Script; 14] = released![
-    "lock-fencing",
-    "zab-leader-crash",
-    "two-phase-commit-asks-others",
-    "primary-backup",
-    "paxos-duel",
-    "token-ring",
-    "etcd-lock-needs-fence",
-    "chubby-write-waits",
-    "quorum-store-sloppy",
-    "chord-join",
-    "rpc-lost-result",
-    "cdn-ttl",
-    "mapreduce-worker-dies",
-    "retry-storm",
-];
+pub const PROTOCOL_RUNS: &[Script] = runs! {
+    released: [
+        "lock-fencing",
+        "zab-leader-crash",
+        "two-phase-commit-asks-others",
+        "primary-backup",
+        "paxos-duel",
+        "token-ring",
+        "etcd-lock-needs-fence",
+        "chubby-write-waits",
+        "quorum-store-sloppy",
+        "chord-join",
+        "rpc-lost-result",
+        "cdn-ttl",
+        "mapreduce-worker-dies",
+        "retry-storm",
+    ]
+    current: []
+};
 
 /// Each of these runs is sampled at this interval, so many times a second, for so many seconds.
 const SAMPLE_INTERVAL: Duration = Duration::from_millis(20);
@@ -52,7 +58,7 @@ const SECONDS: u32 = 4;
 /// gain hidden state or a hidden event, but nothing that a reader sees may change.
 fn sample_protocols(lines: &mut String) {
     lines.push_str("# run, second, digest of all visible states so far\n");
-    for (name, text) in PROTOCOL_RUNS {
+    for &(name, text) in PROTOCOL_RUNS {
         let mut player = Player::open(text).expect("a released scenario opens");
         let mut all = digest_of(player.world());
         for second in 1..=SECONDS {

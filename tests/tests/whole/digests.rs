@@ -24,7 +24,8 @@ fn every_state_of_the_pinned_runs_is_as_it_was() {
 
 #[test]
 fn every_protocol_has_a_pinned_run() {
-    let pinned = PROTOCOL_RUNS.map(|(_, text)| parse(text).unwrap().header.protocol);
+    let scripts = PROTOCOL_RUNS.iter().map(|(_, text)| parse(text).unwrap());
+    let pinned: Vec<_> = scripts.map(|script| script.header.protocol).collect();
     for (name, protocol) in Protocol::NAMES {
         assert!(pinned.contains(&protocol), "{name}");
     }
