@@ -1,5 +1,6 @@
 //! The job itself: how a text is split, mapped and reduced.
 
+use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::Arc;
 
@@ -7,11 +8,10 @@ use unicode_segmentation::UnicodeSegmentation;
 
 use crate::digest::Digest;
 use crate::kit::brief;
-use crate::sorted::SortedMap;
 
 /// How often each word occurs.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
-pub(crate) struct Counts(pub(super) Arc<SortedMap<Arc<str>, u64>>);
+pub(crate) struct Counts(pub(super) Arc<BTreeMap<Arc<str>, u64>>);
 
 /// The words of a text, by the boundaries of Unicode's annex 29.
 pub(super) fn words(text: &str) -> impl Iterator<Item = String> {
@@ -53,7 +53,7 @@ pub(super) fn reduce<'a>(files: impl IntoIterator<Item = &'a Counts>) -> Counts 
 
 impl Counts {
     pub(super) fn add(&mut self, word: Arc<str>, count: u64) {
-        *Arc::make_mut(&mut self.0).get_or_default(word) += count;
+        *Arc::make_mut(&mut self.0).entry(word).or_default() += count;
     }
 
     pub(super) fn of(&self, word: &str) -> u64 {
