@@ -38,8 +38,8 @@ function duration(text) {
  */
 function delay(rest) {
   const words = rest.split("#")[0].trim();
-  const [, written = ""] = /^after\s+(.*?)\.?$/.exec(words) ?? [];
-  const after = duration(written.replace(/sec(onds?|s)?$/, "s")) / 1000;
+  const [, written = ""] = /after\s*([^s]*s)/.exec(words) ?? [];
+  const after = duration(written) / 1000;
   return after >= 0 ? { after } : { after: HINT_AFTER, ...(words && { misread: words }) };
 }
 
@@ -289,8 +289,8 @@ export class QuorumQuestion extends HTMLElement {
     this.#box.append(result);
     for (const [place, { misread }] of hints.entries()) {
       if (!misread) continue;
-      const mistake = `Hint ${place + 1} waits ${HINT_AFTER} seconds, because \`${misread}\` is not a delay. Write a duration in s, ms or us: \`after 120s\`.`;
-      this.#box.append(withCode(made("p", "hint"), mistake));
+      // Only the author can mend this, so students do not see it.
+      console.warn(`QuorumScope: hint ${place + 1} waits ${HINT_AFTER} seconds, because \`${misread}\` is not a delay. Write a duration in s, ms or us: \`after 120s\`.`);
     }
     this.#reopen();
     await this.figure.started;

@@ -3,10 +3,10 @@
 use quorumscope_core::script::{Error, parse_duration};
 use quorumscope_core::time::Duration;
 
-use super::Mistake;
 use super::block::Line;
 use super::passage::Passage;
 use super::typography::quoted;
+use super::{Mistake, WARNING};
 
 /// How long a hint waits that does not say so, in seconds.
 const HINT_AFTER: u32 = 45;
@@ -149,13 +149,26 @@ fn reasoned(rest: &Passage) -> (Passage, Passage) {
     (rest.part(0..at).trimmed(), quoted(&said).0)
 }
 
-/// Points out a hint whose delay cannot be read. The page gives such a hint the default delay.
+/// Points out a hint whose delay cannot be read. The page gives such a hint the default delay. Stored courses must keep
+/// passing, so this is a warning, unless the delay has a comma, which every release has refused.
 pub(super) fn wrong_delay(line: &Line) -> Option<Mistake> {
     let (_, rest) = quoted(&line.value);
     if line.word != "hint" || after_if(&rest).is_some() {
         return None;
     }
-    delay(&rest).err()
+    let Mistake { at, what } = delay(&rest).err()?;
+    let written = rest
+        .text()
+        .strip_prefix("after")
+        .and_then(|after| after.split('s').next());
+    Some(if written.is_some_and(|written| written.contains(',')) {
+        Mistake::new(at, what)
+    } else {
+        Mistake::new(
+            at,
+            format!("{WARNING}{what} The hint waits {HINT_AFTER} seconds."),
+        )
+    })
 }
 
 /// The seconds of `after 40s`.
@@ -172,20 +185,16 @@ fn delay(rest: &Passage) -> Result<Option<Duration>, Mistake> {
     if words.is_empty() {
         return Ok(None);
     }
-    let written = words.strip_prefix("after");
-    let Some(written) = written.filter(|written| written.starts_with(char::is_whitespace)) else {
+    let Some((_, written)) = words.split_once("after") else {
         let what =
             "After its text, a hint has a delay such as `after 40s`, or `if` and a condition.";
         return Err(Mistake::new(rest.start(), what));
     };
-    // Released pages may spell the unit out, or end the line with a full stop.
-    let written = written.strip_suffix('.').unwrap_or(written);
-    let units = ["seconds", "second", "secs", "sec"];
-    let number = units.iter().find_map(|unit| written.strip_suffix(unit));
-    let written = number.map_or_else(|| written.to_owned(), |number| format!("{number}s"));
+    // Released pages may go on after the `s` of the unit: `after 40 seconds of trying`.
+    let written = written.split_inclusive('s').next().unwrap_or_default();
     let mistake = |Error { problem, .. }| {
         let what = format!("The delay of a hint cannot be used: {problem}.");
         Mistake::new(rest.start(), what)
     };
-    parse_duration(&written).map(Some).map_err(mistake)
+    parse_duration(written).map(Some).map_err(mistake)
 }

@@ -119,7 +119,7 @@ fn settings_and_questions_of_a_block_are_read_as_typed() {
 }
 
 #[test]
-fn a_task_takes_every_duration_of_the_language_and_nothing_else() {
+fn a_task_takes_every_duration_of_the_language_and_points_out_others() {
     let check = |stretch: &str, delay: &str, code, words| {
         let page = format!(
             "```quorumscope\nshow ring\ntask \"Go\"\nuntil S1 crashed for {stretch}\nrun crash S1\nhint \"Click\" {delay}\n```\n"
@@ -129,9 +129,10 @@ fn a_task_takes_every_duration_of_the_language_and_nothing_else() {
     for duration in ["1.5s", "200 ms", "700us"] {
         check(duration, &format!("after {duration} # soon"), 0, "ok");
     }
-    check("1s", "after 40 seconds.", 0, "ok");
-    check("1s", "after 2m", 1, ":6:14: The delay of a hint");
-    check("1s", "when S2 crashed", 1, ":6:14: After its text");
+    check("1s", "after 40 seconds of trying.", 0, "ok");
+    // Stored courses have such hints, and must keep passing.
+    check("1s", "after 2m", 0, ":6:14: warning: The delay of a hint");
+    check("1s", "when S2 crashed", 0, ":6:14: warning: After its text");
     check("2m", "", 1, ":4:22: Expected a duration");
 }
 

@@ -19,22 +19,19 @@ hint "Click it." after 0s
 }
 
 #[test]
-fn a_task_takes_every_duration_of_the_language_and_points_out_a_bad_delay() {
+fn a_task_takes_every_duration_of_the_language_and_shows_students_no_bad_delay() {
     let page = Course::with(
         r#"<pre><code class="language-quorumscope">show ring
 speed 1
 task "Crash S1."
 until S1 crashed for 0.2s
-hint "Click it." after 1.5ms
+hint "Click it." after 1.5ms of trying
 hint "Choose Crash." after 2m
 </code></pre>"#,
     );
     let hints = "$$('quorum-question >>> .hint').map(hint => hint.textContent).join()";
-    page.wait_until(&format!(
-        "{hints}.startsWith('Hint 2 waits 45 seconds, because after 2m')"
-    ));
     page.ask("figure.play()");
-    page.wait_until(&format!("{hints}.endsWith('Click it.')"));
+    page.wait_until(&format!("{hints} === 'Hint: Click it.'"));
     page.ask("await figure.act('crash S1')");
     page.wait_until("$('quorum-question >>> .done') !== null");
 }
