@@ -124,6 +124,22 @@ fn a_folder_imports_only_the_folders_before_it() {
 }
 
 #[test]
+fn zookeepers_state_knows_no_client_or_server_and_its_client_no_server() {
+    for (path, code) in files().filter(|(path, _)| path.starts_with("zookeeper/")) {
+        let forbidden: &[&str] = match path.split('/').nth(1) {
+            Some("server") => &[],
+            Some("client") => &["server"],
+            _ => &["client", "server"],
+        };
+        for root in ["crate::", "zookeeper::", "super::"] {
+            let names = imports(&code, root);
+            let found = forbidden.iter().find(|name| names.contains(name));
+            assert_eq!(found, None, "{path}");
+        }
+    }
+}
+
+#[test]
 fn only_its_folder_and_the_list_name_a_service() {
     let services = Protocol::NAMES
         .into_iter()
