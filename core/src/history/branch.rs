@@ -49,6 +49,23 @@ pub(super) enum Moved {
     Ended,
 }
 
+/// Where a command lies in its run, and who gave it.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Deed {
+    /// The number of moves before it.
+    pub(super) moves: u64,
+    /// The last event before it, and its own last event.
+    before: EventId,
+    pub(super) last: EventId,
+    pub(super) is_readers: bool,
+}
+
+impl Deed {
+    pub(super) fn covers(&self, event: EventId) -> bool {
+        self.before < event && event <= self.last
+    }
+}
+
 /// One future of a run. `frontier` is its end; everything up to there is recorded.
 #[derive(Clone, Debug)]
 pub(super) struct Branch {
@@ -57,6 +74,8 @@ pub(super) struct Branch {
     pub(super) recording: Recording,
     /// Commands by their place in the recording, as they were asked for, where they named the leader.
     pub(super) asked: BTreeMap<usize, Command>,
+    /// One for each command of the recording.
+    pub(super) deeds: Vec<Deed>,
     /// How many commands of the recording are those of the branch that it left.
     pub(super) inherited: usize,
     /// The last event that had happened when it left.
@@ -91,6 +110,7 @@ impl Branch {
                 commands: Vec::new(),
             },
             asked: BTreeMap::new(),
+            deeds: Vec::new(),
             inherited: 0,
             born: EventId::new(0),
             keyframes: Keyframes::new(frontier.clone()),
@@ -128,6 +148,7 @@ impl Branch {
                 .range(..commands)
                 .map(|(place, asked)| (*place, asked.clone()))
                 .collect(),
+            deeds: self.deeds[..commands].to_vec(),
             inherited: commands,
             born: frontier.cursor.world.event(),
             keyframes: self.keyframes.up_to(moves),
@@ -272,7 +293,17 @@ impl Branch {
     pub(super) fn act(&mut self, command: &Command) -> Result<Command, Refused> {
         self.settle();
         let at = self.frontier.now();
+        let (moves, before) = (
+            self.frontier.cursor.moves,
+            self.frontier.cursor.world.event(),
+        );
         let done = self.frontier.command(command)?;
+        self.deeds.push(Deed {
+            moves,
+            before,
+            last: self.frontier.cursor.world.event(),
+            is_readers: false,
+        });
         if done != *command {
             let place = self.recording.commands.len();
             self.asked.insert(place, command.clone());
@@ -283,6 +314,13 @@ impl Branch {
         });
         self.take_in();
         Ok(done)
+    }
+
+    /// Notes whether the reader gave the last command.
+    pub(super) fn attribute_last(&mut self, is_readers: bool) {
+        if let Some(deed) = self.deeds.last_mut() {
+            deed.is_readers = is_readers;
+        }
     }
 
     /// Lets everything happen that is due at this instant.

@@ -2,9 +2,12 @@
 
 mod annotate;
 mod causes;
+mod episodes;
 mod follow;
+mod paths;
 mod telling;
 mod tracing;
+mod variations;
 mod warnings;
 
 use thiserror::Error;
@@ -24,6 +27,7 @@ use crate::script::{
 use crate::sim::{Record, World};
 use crate::time::{Duration, Time};
 
+pub use paths::Follower;
 pub use tracing::Tracer;
 
 /// The most commands of a recording.
@@ -265,6 +269,7 @@ impl Player {
         }
         let warning = script::warning(self.world(), command);
         let done = self.branch_mut().act(command)?;
+        self.branch_mut().attribute_last(true);
         self.branch_mut().warn(0, warning);
         Ok(done.to_string())
     }

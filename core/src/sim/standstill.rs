@@ -151,6 +151,7 @@ impl World {
         }
         let input = node.program.timer(place);
         self.begin(at, cause);
+        self.is_timer = true;
         self.step_client(id, input);
         true
     }

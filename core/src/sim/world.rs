@@ -55,6 +55,8 @@ pub struct World {
     pub(super) event: EventId,
     /// The latest recorded event that led to it.
     pub(super) cause: Option<EventId>,
+    /// Whether a timer has begun it.
+    pub(super) is_timer: bool,
     /// Whether it has a record.
     recorded: bool,
     pub(super) touched: Option<Touched>,
@@ -95,6 +97,7 @@ impl World {
             file_server: settings.file_server.is_on().then(Arc::default),
             event: EventId::new(0),
             cause: None,
+            is_timer: false,
             recorded: false,
             touched: None,
             arrived: None,
@@ -203,6 +206,7 @@ impl World {
                     return false;
                 }
                 self.begin(at, cause);
+                self.is_timer = true;
                 self.input(server, Input::Timer(timer_at(timer)));
             }
             Due::Stored(server) => {
@@ -244,13 +248,14 @@ impl World {
         self.now = at;
         self.event = self.event.next();
         self.cause = cause;
+        self.is_timer = false;
         self.recorded = false;
         self.touched = None;
         self.arrived = None;
     }
 
     /// What later events that follow from the present one name as their cause.
-    pub(super) fn origin(&self) -> Option<EventId> {
+    pub(crate) fn origin(&self) -> Option<EventId> {
         if self.recorded {
             Some(self.event)
         } else {
@@ -519,6 +524,14 @@ impl World {
     /// The event that happened last.
     pub fn event(&self) -> EventId {
         self.event
+    }
+
+    pub(crate) const fn cause(&self) -> Option<EventId> {
+        self.cause
+    }
+
+    pub(crate) const fn is_timer(&self) -> bool {
+        self.is_timer
     }
 
     /// The server that the last event happened at, if it happened at one.

@@ -96,7 +96,7 @@ impl View {
     }
 }
 
-fn server(world: &World, node: &Node, scope: &Scope) -> ServerView {
+pub(super) fn server(world: &World, node: &Node, scope: &Scope) -> ServerView {
     let disk = DiskView {
         latency: node.disk().latency(),
         full: node.disk().is_full(),

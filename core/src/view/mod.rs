@@ -13,6 +13,7 @@ mod client;
 pub(crate) mod coordination;
 mod diagram;
 mod digest;
+pub(crate) mod episode;
 mod fields;
 mod file_server;
 mod glossary;
@@ -20,6 +21,7 @@ mod lines;
 pub(crate) mod load;
 mod message;
 pub(crate) mod operations;
+pub(crate) mod path;
 mod paxos;
 mod pictures;
 mod revisions;
@@ -60,12 +62,15 @@ pub use coordination::{StatementView, TieView};
 pub use diagram::{Act, Arrow, Commit, Diagram, Fate, Fold, Lane, Past, Span, State, Wedge};
 pub use diagram::{LeaseBar, LeaseKind, LeaseOutcome};
 pub use digest::digest_of;
+pub use episode::{Episode, Outcome};
 pub use fields::details_of_message;
 pub use file_server::FileServerView;
 pub use glossary::{Piece, Reader, Word, glossary, meaning_of};
 pub use lines::{LineView, Tone, line_of};
 pub use message::{CommitView, DeathView, MessageView};
 pub use operations::{BarView, CopyView, HistoryView, Judgement};
+pub use path::{Hop, PathView, RequestId, StepKind, StepView, Subject};
+pub use pictures::Parameter;
 pub(crate) use pictures::Pictures;
 pub use revisions::{
     CursorView, KeyView, LeaseView, NoteView, ReaderView, RevisionsView, VersionView, revisions_of,
@@ -74,10 +79,10 @@ pub use server::{
     BallotView, ClockView, ConfigurationView, DiskView, EntryView, PeerView, ServerView,
     SnapshotView, TimerView, TransferView, Vote,
 };
-pub use service::{MAX_MESH, acts_of, board_of, details_of};
+pub use service::{MAX_MESH, acts_of, board_of, details_of, parameters_of};
 pub use state::{clients_first, state_of};
 pub use storage::{CompartmentView, MachineView, RecordView, StorageView, storage_of};
-pub use story::{RowView, story_of};
+pub use story::{RowView, sentence, story_of};
 pub(crate) use story::{annotated_story_of, is_heard};
 pub use suggest::{Suggestion, suggestions_of};
 pub use system::SystemView;

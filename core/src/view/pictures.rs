@@ -31,8 +31,36 @@ pub(crate) struct Pictures {
     pub(crate) leases: Option<(LeaseLength, LeaseTimers)>,
     /// Fills in the picture `revisions`.
     pub(crate) revisions: Option<Fill<RevisionsView>>,
+    /// The settings that stand beside the picture.
+    pub(crate) parameters: &'static [Parameter],
     /// What the service calls the token that a lock holder shows to the file server.
     pub(crate) token_word: &'static str,
+}
+
+/// A setting that matters most for what a system shows.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub struct Parameter {
+    /// Its name beside the picture: `R`.
+    pub label: &'static str,
+    /// Its name after `set`: `read-quorum`.
+    pub setting: &'static str,
+    /// Values that are worth trying.
+    pub values: &'static [&'static str],
+}
+
+impl Parameter {
+    pub(crate) const fn new(
+        label: &'static str,
+        setting: &'static str,
+        values: &'static [&'static str],
+    ) -> Self {
+        Self {
+            label,
+            setting,
+            values,
+        }
+    }
 }
 
 type Row = (&'static str, String);
@@ -54,6 +82,7 @@ impl Pictures {
         clients: None,
         leases: None,
         revisions: None,
+        parameters: &[],
         token_word: "token",
     };
 

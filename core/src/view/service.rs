@@ -1,8 +1,9 @@
 //! What a screen may know of a service other than ZooKeeper: its clients, and what it says about its own picture.
 
-use super::{ClientView, OperationView, Pictures, ServerView, Suggestion, SystemView};
+use super::{ClientView, OperationView, Parameter, Pictures, ServerView, Suggestion, SystemView};
 use crate::ids::{Endpoint, ServerId};
 use crate::scene::{Look, Place, Scene, Table};
+use crate::script::Setting;
 use crate::sim::World;
 use crate::sim::host::{ClientState, OperationOutline};
 use crate::sorted::SortedSet;
@@ -14,6 +15,44 @@ pub const MAX_MESH: usize = 9;
 /// The tables of a service. Other protocols have none.
 pub fn board_of(world: &World) -> Vec<Table> {
     (Pictures::of(world).board)(world)
+}
+
+/// The parameters of ZooKeeper's service and of the small systems. Each setting applies to one of them.
+const PARAMETERS: &[Parameter] = &[
+    Parameter::new(
+        "Session timeout",
+        "session-timeout",
+        &["300ms", "600ms", "1s", "2s"],
+    ),
+    Parameter::new("Vote timeout", "vote-timeout", &["20ms", "80ms", "300ms"]),
+    Parameter::new(
+        "Decision timeout",
+        "decision-timeout",
+        &["40ms", "80ms", "300ms"],
+    ),
+    Parameter::new(
+        "Failover timeout",
+        "failover-timeout",
+        &["50ms", "100ms", "400ms"],
+    ),
+    Parameter::new("Largest backoff", "max-backoff", &["1", "4", "32"]),
+    Parameter::new("Token held for", "token-hold", &["10ms", "40ms", "150ms"]),
+];
+
+/// The main parameters of the system that runs.
+pub fn parameters_of(world: &World) -> Vec<Parameter> {
+    let own = Pictures::of(world).parameters;
+    if !own.is_empty() {
+        return own.to_vec();
+    }
+    let settings = Setting::all(world.settings());
+    let applies = |parameter: &&Parameter| {
+        let mut settings = settings.iter();
+        settings.any(|setting| {
+            setting.name() == parameter.setting && setting.applies_to(world.settings().protocol)
+        })
+    };
+    PARAMETERS.iter().filter(applies).copied().collect()
 }
 
 /// The rows that a service adds to the inspector of a server or client.

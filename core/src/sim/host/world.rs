@@ -174,6 +174,12 @@ impl World {
         Some(outline)
     }
 
+    /// The latest operations of the client of a service, oldest first.
+    pub(crate) fn client_operations(&self, id: ClientId) -> Vec<super::OperationOutline> {
+        let client = self.clients.get(&id).and_then(ClientMachine::hosted);
+        client.map_or_else(Vec::new, |client| client.process.get().operations())
+    }
+
     pub(crate) fn is_client_killed(&self, id: ClientId) -> bool {
         self.clients.get(&id).is_some_and(|it| it.killed)
     }

@@ -89,6 +89,21 @@ impl BodyKind {
             Self::Frame(kind) => kind.told(yes),
         }
     }
+
+    /// The sentence of [`Self::told`] with the names of the sender and the receiver.
+    pub fn sentence(self, yes: bool, from: &str, to: &str) -> String {
+        let mut text = String::new();
+        for word in self.told(yes).1.split_inclusive(' ') {
+            match word.strip_prefix(['F', 'T']) {
+                Some(rest) if !rest.starts_with(char::is_alphabetic) => {
+                    text += if word.starts_with('F') { from } else { to };
+                    text += rest;
+                }
+                _ => text += word,
+            }
+        }
+        text
+    }
 }
 
 goes_by_its_name!(BodyKind);

@@ -58,6 +58,7 @@ impl Hash for World {
             event,
             // About the last event: the next one begins by saying it anew.
             cause: _,
+            is_timer: _,
             recorded: _,
             touched: _,
             arrived: _,

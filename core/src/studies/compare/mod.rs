@@ -10,12 +10,14 @@
 //! | `crossing` | what of a script means something under the other protocol |
 //! | `twin` | the other run, which follows the first: ahead, back, and on other branches |
 //! | `clock` | steps of both runs on one clock |
+//! | `divergence` | the first difference between any two runs |
 //! | `ledger` | what is written down of a run as it is told |
 //! | `tail` | what a new leader made of the entries that were not committed |
 //! | `figures`, `story` | the ledger as numbers and as sentences |
 
 mod clock;
 mod crossing;
+mod divergence;
 mod figures;
 mod ledger;
 mod story;
@@ -25,6 +27,7 @@ mod tests;
 mod twin;
 
 pub use crossing::{Crossing, under};
+pub use divergence::first_difference;
 pub use figures::{Figures, ROWS, Row};
 pub use ledger::Ledger;
 pub use story::Difference;

@@ -20,7 +20,7 @@ use crate::sim::{Settings, World};
 use crate::spec::{Call, Limit, Manual, SettingSpec, Spec};
 use crate::systems::System;
 use crate::time::{Duration, Time};
-use crate::view::Pictures;
+use crate::view::{Parameter, Pictures};
 
 pub(crate) use check::CHECKS;
 pub use rules::Rules;
@@ -86,6 +86,7 @@ pub(crate) const PICTURES: Pictures = Pictures {
     board: picture::board,
     inspect: picture::inspect,
     menu: picture::acts,
+    parameters: &[Parameter::new("TTL", "ttl", &["200ms", "1s", "5s"])],
     ..Pictures::DEFAULT
 };
 

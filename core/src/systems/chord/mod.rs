@@ -34,7 +34,7 @@ use crate::sim::{Settings, World};
 use crate::spec::{Call, Manual, Spec};
 use crate::systems::System;
 use crate::time::{Duration, Time};
-use crate::view::Pictures;
+use crate::view::{Parameter, Pictures};
 
 pub(crate) use check::CHECKS;
 pub use settings::Rules;
@@ -69,6 +69,10 @@ pub(crate) const PICTURES: Pictures = Pictures {
     board: picture::board,
     inspect: picture::inspect,
     menu: state_line::acts,
+    parameters: &[
+        Parameter::new("Successors", "successors", &["1", "2", "3", "5"]),
+        Parameter::new("Fingers", "fingers", &["on", "off"]),
+    ],
     ..Pictures::DEFAULT
 };
 

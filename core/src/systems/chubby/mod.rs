@@ -55,7 +55,7 @@ use crate::sim::{Node, Settings, World};
 use crate::spec::{Call, Manual, Spec};
 use crate::systems::{ServiceFact, System};
 use crate::time::{Duration, Time};
-use crate::view::Pictures;
+use crate::view::{Parameter, Pictures};
 
 pub(crate) use check::CHECKS;
 use client::Client;
@@ -96,6 +96,14 @@ pub(crate) const PICTURES: Pictures = Pictures {
     clients: Some(cards::fill),
     leases: Some((leases::lease_length, leases::lease_timers)),
     token_word: "sequencer",
+    parameters: &[
+        Parameter::new("Lease", "session-lease", &["300ms", "600ms", "1s", "2s"]),
+        Parameter::new(
+            "Grace period",
+            "grace-period",
+            &["100ms", "500ms", "1s", "5s"],
+        ),
+    ],
     ..Pictures::DEFAULT
 };
 

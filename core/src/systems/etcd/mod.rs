@@ -48,7 +48,7 @@ use crate::sim::{AnyRaftCluster, Impossible, Node, RaftCluster, Settings, World}
 use crate::spec::{Ability, Call, Manual, Spec};
 use crate::systems::System;
 use crate::time::{Duration, Time};
-use crate::view::Pictures;
+use crate::view::{Parameter, Pictures};
 
 pub(crate) use check::CHECKS;
 use client::Client;
@@ -107,6 +107,11 @@ pub(crate) const PICTURES: Pictures = Pictures {
     ideas: ideas::of,
     history: Some((history::observe, history::copies)),
     revisions: Some(revisions::fill),
+    parameters: &[Parameter::new(
+        "Election timeout",
+        "election-timeout",
+        &["150ms..300ms", "300ms..600ms", "500ms..1s"],
+    )],
     ..Pictures::DEFAULT
 };
 

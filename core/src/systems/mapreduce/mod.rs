@@ -28,7 +28,7 @@ use crate::sim::{Settings, World};
 use crate::spec::{Call, Limit, Manual, SettingSpec, Spec};
 use crate::systems::System;
 use crate::time::{Duration, Time};
-use crate::view::Pictures;
+use crate::view::{Parameter, Pictures};
 
 pub(crate) use check::CHECKS;
 pub use rules::Rules;
@@ -89,6 +89,14 @@ pub(crate) const PICTURES: Pictures = Pictures {
     board: picture::board,
     inspect: picture::inspect,
     menu: picture::acts,
+    parameters: &[
+        Parameter::new("Task time", "task-time", &["50ms", "100ms", "400ms"]),
+        Parameter::new(
+            "Worker timeout",
+            "worker-timeout",
+            &["200ms", "350ms", "1s"],
+        ),
+    ],
     ..Pictures::DEFAULT
 };
 

@@ -27,7 +27,7 @@ use crate::sim::{Settings, World};
 use crate::spec::{Call, Manual, Spec};
 use crate::systems::System;
 use crate::time::{Duration, Time};
-use crate::view::Pictures;
+use crate::view::{Parameter, Pictures};
 
 pub(crate) use check::CHECKS;
 pub use rules::Rules;
@@ -59,6 +59,11 @@ pub(crate) const PICTURES: Pictures = Pictures {
     inspect: picture::inspect,
     menu: picture::acts,
     history: Some((history::observe, history::copies)),
+    parameters: &[
+        Parameter::new("N", "replicas", &["1", "2", "3", "4", "5"]),
+        Parameter::new("R", "read-quorum", &["1", "2", "3", "4", "5"]),
+        Parameter::new("W", "write-quorum", &["1", "2", "3", "4", "5"]),
+    ],
     ..Pictures::DEFAULT
 };
 

@@ -19,7 +19,7 @@ use crate::sim::{Impossible, Settings, World};
 use crate::spec::{Call, Manual, SettingSpec, Spec};
 use crate::systems::System;
 use crate::time::{Duration, Time};
-use crate::view::Pictures;
+use crate::view::{Parameter, Pictures};
 
 pub(crate) use check::CHECKS;
 pub use rules::Rules;
@@ -74,6 +74,10 @@ pub(crate) const PICTURES: Pictures = Pictures {
     board: picture::board,
     inspect: picture::inspect,
     menu: picture::acts,
+    parameters: &[
+        Parameter::new("Timeout", "call-timeout", &["20ms", "100ms", "400ms"]),
+        Parameter::new("Attempts", "call-attempts", &["1", "2", "5"]),
+    ],
     ..Pictures::DEFAULT
 };
 

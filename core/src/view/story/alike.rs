@@ -212,9 +212,12 @@ fn plural(what: &str) -> String {
     let (verb, rest) = what.split_once(' ').unwrap_or((what, ""));
     let mut before = "";
     let words = rest.split(' ').map(|word| {
-        let is_object = matches!(before, "for" | "to" | "with" | "from" | "of");
+        let is_object = matches!(before, "for" | "to" | "with" | "from" | "of" | "grants");
+        let is_verb = before == "and";
         before = word;
         match word {
+            "has" if is_verb => "have",
+            "grants" if is_verb => "grant",
             "its" => "their",
             "it" if is_object => "them",
             "it" => "they",
@@ -316,7 +319,7 @@ pub(super) fn is_routine(fact: &Fact) -> bool {
 }
 
 /// `S1, S2 and S3`.
-pub(super) struct List<'a>(pub(super) &'a [Endpoint]);
+pub(in crate::view) struct List<'a>(pub(in crate::view) &'a [Endpoint]);
 
 impl fmt::Display for List<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

@@ -23,6 +23,7 @@ use crate::raft::RaftFact;
 use crate::sim::{Fact, Record, WorldFact};
 use crate::zab::ZabFact;
 
+pub(super) use alike::List;
 use alike::{Alike, alike, is_routine};
 use plain::Memory;
 
@@ -48,20 +49,19 @@ impl fmt::Display for RowView {
     /// The news as a sentence, then the reason as another: `S4 becomes leader of term 1. S3, S4 and S5
     /// voted for it: a majority of the 5 voters.`
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write_sentence(f, &self.line.text)?;
+        f.write_str(&sentence(&self.line.text))?;
         let Some(why) = &self.line.why else {
             return Ok(());
         };
-        f.write_str(" ")?;
-        write_sentence(f, why)
+        write!(f, " {}", sentence(why))
     }
 }
 
-fn write_sentence(f: &mut fmt::Formatter<'_>, text: &str) -> fmt::Result {
+/// The text of a line or a reason with a capital and a full stop.
+pub fn sentence(text: &str) -> String {
     let mut letters = text.chars();
     let first = letters.next().into_iter().flat_map(char::to_uppercase);
-    let first: String = first.collect();
-    write!(f, "{first}{}.", letters.as_str())
+    first.chain(letters).chain(['.']).collect()
 }
 
 /// A row while facts may still join it.

@@ -5,7 +5,7 @@ use crate::chubby::api::{Error, Event, Handle, Path};
 use crate::chubby::fact::ClientFact;
 use crate::chubby::wire::{KeepAlive, Lease, Notice, ToServer};
 use crate::sim::host::ClientState;
-use crate::time::Time;
+use crate::time::{Duration, Time};
 
 impl OpenHandle {
     /// Whether the master should still have the handle. Poison is the client's own affair.
@@ -190,9 +190,14 @@ impl Client {
                     lasts: self.lease_end.since(cx.now),
                 },
             );
-            if std::mem::replace(&mut self.phase, Phase::Safe) != Phase::Safe {
+            let before = std::mem::replace(&mut self.phase, Phase::Safe);
+            if before != Phase::Safe {
+                let grace = match before {
+                    Phase::Jeopardy { until } => until.since(cx.now),
+                    _ => Duration::ZERO,
+                };
                 self.journal.push(Observation::Safe);
-                tell(cx, ClientFact::Safe);
+                tell(cx, ClientFact::Safe { grace });
             }
         }
         for notice in lease.notices {

@@ -22,7 +22,10 @@ pub(crate) enum ClientFact {
     Jeopardy {
         grace: Duration,
     },
-    Safe,
+    /// `grace` is what was left of the grace period.
+    Safe {
+        grace: Duration,
+    },
     /// The master has confirmed the expiry, or the grace period has ended.
     Expired {
         is_confirmed: bool,
@@ -82,7 +85,7 @@ impl Explain for ClientFact {
                 format!("counts on its lease for the next {}", millis(*lasts))
             }
             Self::Jeopardy { .. } => "puts its session in jeopardy".into(),
-            Self::Safe => "is out of jeopardy: its session is safe".into(),
+            Self::Safe { .. } => "is out of jeopardy: its session is safe".into(),
             Self::Expired {
                 is_confirmed,
                 locks,
@@ -133,7 +136,10 @@ impl Explain for ClientFact {
             match self {
                 Self::Jeopardy { .. } => "its own lease has ended, so it cannot know whether the master has ended the session",
                 Self::AsksAll(_) => "a new master could end its session while it asks one server after the other",
-                Self::Safe => "a master has extended its lease within the grace period",
+                Self::Safe { grace } => {
+                    let left = grace.as_millis();
+                    return Some(format!("a master has extended its lease with {left} ms of the grace period left"));
+                }
                 Self::Expired { is_confirmed: false, .. } => "no master has extended its lease within the grace period",
                 Self::SessionEnded { is_idle: true } => "it has had no handle, no cached node and no call for a while",
                 Self::Invalidated(_) => "the master has invalidated the copy",
@@ -149,7 +155,7 @@ impl Explain for ClientFact {
             Self::LeaseRenewed { .. } => rules::LEASE_COUNTS_FROM_REQUEST.rule(),
             Self::Jeopardy { .. } => rules::JEOPARDY_EMPTIES_CACHE.rule(),
             Self::FailOver { .. } => rules::FAILOVER_EMPTIES_CACHES.rule(),
-            Self::Safe | Self::Expired { .. } => LEASES,
+            Self::Safe { .. } | Self::Expired { .. } => LEASES,
             Self::Invalidated(_)
             | Self::Answered(Record {
                 answer:

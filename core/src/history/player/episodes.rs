@@ -1,0 +1,273 @@
+//! The story as requests, acts and incidents. The steps of the protocol are left to their [paths](super::Follower).
+
+use super::Player;
+use crate::explain::Weight;
+use crate::history::Timed;
+use crate::ids::{ClientId, Endpoint, EventId};
+use crate::script::{ClientAction, Command};
+use crate::sim::{Fact, WorldFact};
+use crate::sorting::SharedSort;
+use crate::spec::Ability;
+use crate::time::{Duration, Time};
+use crate::view::episode::{Phase, phase_of};
+use crate::view::path::key_of;
+use crate::view::{
+    About, ClientView, Episode, HistoryView, LineView, OperationView, Outcome, RequestId, RowView,
+    Subject, Tone, View, annotated_story_of, is_heard,
+};
+
+/// A row stands for so many facts at most, as a rule.
+const FACTS_PER_ROW: usize = 8;
+/// A recipe's request gets a row of its own once it has waited this long.
+const LONG_WAIT: Duration = Duration::from_millis(200);
+
+impl Player {
+    /// The latest `rows` requests, acts and incidents up to now, oldest first. `view` is the view of this instant.
+    pub fn episodes(&self, view: &View, rows: usize) -> Vec<Episode> {
+        let incidents = self.incidents(rows);
+        let since = incidents.first().filter(|_| incidents.len() == rows);
+        let since = since.map_or(Time::ZERO, |row| row.line.time);
+        let mut episodes: Vec<_> = incidents.into_iter().map(Episode::of).collect();
+        let mut unclaimed: Vec<usize> = self.places_since(since).collect();
+        // ZooKeeper's verdicts are in the view.
+        let is_judged = !view.clients.is_empty() && !view.protocol.has(Ability::Znodes);
+        let history = is_judged.then(|| self.history_view(view));
+        for client in &view.clients {
+            let operations = client.operations.iter().rev();
+            for operation in
+                operations.filter(|operation| operation.answered.is_none_or(|at| at >= since))
+            {
+                let is_its_command =
+                    |place: &usize| asks_for(&self.commands()[*place], client.id, operation);
+                let place = unclaimed
+                    .iter()
+                    .rposition(is_its_command)
+                    .map(|nth| unclaimed.remove(nth));
+                self.add_request(&mut episodes, (client, operation), place, history.as_ref());
+            }
+        }
+        self.attribute(&mut episodes, &unclaimed);
+        for place in unclaimed {
+            self.add_act(&mut episodes, place);
+        }
+        episodes.shared_sort_by_key(|episode| (episode.row.line.time, episode.row.line.event));
+        Episode::fold_recipes(episodes, &view.clients)
+    }
+
+    /// Rows of [`Self::story`] as episodes: a script's acts are told as the script's, and the reader's can be undone.
+    pub fn episodes_of(&self, rows: Vec<RowView>) -> Vec<Episode> {
+        let since = rows.first().map_or(Time::MAX, |row| row.line.time);
+        let mut episodes: Vec<_> = rows.into_iter().map(Episode::of).collect();
+        self.attribute(&mut episodes, &Vec::from_iter(self.places_since(since)));
+        episodes
+    }
+
+    fn places_since(&self, since: Time) -> std::ops::Range<usize> {
+        let done = &self.commands()[..self.commands_done()];
+        done.partition_point(|timed| timed.at < since)..done.len()
+    }
+
+    /// The key moments without commits, and without the campaigns that an election has ended.
+    fn incidents(&self, rows: usize) -> Vec<RowView> {
+        let (replayed, protocol) = (self.world().records(), self.header().protocol);
+        let journal = self.branch().journal.until(self.world().event());
+        let records = journal
+            .take(if replayed.is_empty() { usize::MAX } else { 0 })
+            .chain(replayed.iter().rev());
+        let mut is_decided = false;
+        let told = records.filter(|record| is_heard(record, Weight::Turn)).filter(|record| {
+            match phase_of(&record.fact, protocol) {
+                Phase::Commit | Phase::Defeat => return false,
+                Phase::Campaign => return !is_decided,
+                Phase::Victory => is_decided = true,
+                // A campaign before a repair is an incident of its own.
+                Phase::Other => is_decided &= !matches!(&record.fact, Fact::World(fact) if !matches!(fact, WorldFact::ClientStarted { .. })),
+            }
+            true
+        });
+        let told: Vec<_> = told.take(rows * FACTS_PER_ROW).collect();
+        annotated_story_of(
+            told.into_iter().rev(),
+            Weight::Turn,
+            rows,
+            |record, line| self.annotate(record, line),
+        )
+    }
+
+    /// Makes the row of an operation's answer a request, or adds a row for it. `place` is that of its command.
+    fn add_request(
+        &self,
+        episodes: &mut Vec<Episode>,
+        (client, operation): (&ClientView, &OperationView),
+        place: Option<usize>,
+        history: Option<&HistoryView>,
+    ) {
+        let (id, text) = (client.id, &operation.text);
+        let word = key_of(text).unwrap_or(text);
+        let is_answer = |episode: &Episode| {
+            let RowView { line, exact, .. } = &episode.row;
+            episode.request().is_none()
+                && line.who == Some(id.into())
+                && Some(line.time) == operation.answered
+                && exact.as_ref().unwrap_or(&line.text).contains(word)
+                && (operation.verdict.is_none()
+                    || exact
+                        .as_ref()
+                        .unwrap_or(&line.text)
+                        .starts_with(&format!("{id}: ")))
+        };
+        let nth = episodes.iter().rposition(is_answer).or_else(|| {
+            let is_late =
+                operation.answered.is_none() && self.now().since(operation.invoked) >= LONG_WAIT;
+            let text = match &operation.outcome {
+                _ if place.is_none() && !is_late => return None,
+                Some(outcome) => format!("{id} gets the answer to `{text}`: {outcome}"),
+                None if client.state == "killed" => {
+                    format!("{id} never gets an answer to `{text}`")
+                }
+                None => format!("{id} waits for an answer to `{text}`"),
+            };
+            let event = place.map_or(self.world().event(), |place| {
+                self.branch().deeds[place].last
+            });
+            let time = operation.answered.unwrap_or(operation.invoked);
+            episodes.push(Episode::of(row(event, time, Some(id), text)));
+            Some(episodes.len() - 1)
+        });
+        let Some(nth) = nth else { return };
+        let (episode, request) = (&mut episodes[nth], RequestId::of(id, operation));
+        let mut bars = history.into_iter().flat_map(|history| &history.operations);
+        let bar = bars.find(|bar| {
+            (bar.client, bar.number) == (id, operation.number) && bar.invoked >= operation.invoked
+        });
+        let outcome = Outcome::of(client, operation, bar);
+        if let Some(bar) = bar.filter(|_| matches!(outcome, Outcome::Stale | Outcome::Violation)) {
+            episode.row.line.why = Some(bar.why.trim_end_matches('.').to_owned());
+        }
+        let about = &mut episode.row.line.about;
+        about.znode = about
+            .znode
+            .take()
+            .or_else(|| key_of(text).map(str::to_owned));
+        (episode.subject, episode.outcome) = (Subject::Request(request), Some(outcome));
+        episode.is_asked = place.is_some();
+        episode.undo = place.filter(|place| self.branch().deeds[*place].is_readers);
+        // The request has started its client, and one row is enough for both.
+        if let Some(deed) = place.map(|place| self.branch().deeds[place]) {
+            episodes
+                .retain(|other| other.row.line.who.is_some() || !deed.covers(other.row.line.event));
+        }
+    }
+
+    /// Says who gave the commands at `places`, in the rows that tell of them.
+    fn attribute(&self, episodes: &mut [Episode], places: &[usize]) {
+        let deeds = &self.branch().deeds;
+        let mut undone = None;
+        for episode in episodes
+            .iter_mut()
+            .filter(|episode| episode.request().is_none())
+        {
+            let line = &mut episode.row.line;
+            let place = deeds.partition_point(|deed| deed.last < line.event);
+            let Some(deed) = deeds.get(place).filter(|deed| deed.covers(line.event)) else {
+                continue;
+            };
+            episode.is_asked = line.who.is_none();
+            if deed.is_readers && undone != Some(place) && places.contains(&place) {
+                (episode.undo, undone) = (Some(place), Some(place));
+            }
+            // In a live run, the reader's acts come back as lines of the recording.
+            if let Some(rest) = line
+                .text
+                .strip_prefix("you ")
+                .filter(|_| !deed.is_readers && !self.follows)
+            {
+                line.text = format!("the script {rest}");
+            }
+        }
+    }
+
+    /// Gives an act of the reader a row if it has none, so that every act can be undone.
+    fn add_act(&self, episodes: &mut Vec<Episode>, place: usize) {
+        let (deed, Timed { at, command }) = (self.branch().deeds[place], &self.commands()[place]);
+        if !deed.is_readers {
+            return;
+        }
+        let own = episodes
+            .iter_mut()
+            .find(|episode| episode.undo == Some(place));
+        let asked = asker(command).map(|client| {
+            let line = command.to_string();
+            let request = line
+                .strip_prefix(&format!("client {client} "))
+                .unwrap_or(&line);
+            format!("you asked {client} for `{request}`")
+        });
+        match (own, asked) {
+            (Some(episode), Some(asked)) if episode.is_asked => episode.row.line.text = asked,
+            (Some(_), _) => {}
+            (None, asked) => episodes.push(Episode {
+                undo: Some(place),
+                is_asked: true,
+                ..Episode::of(row(
+                    deed.last,
+                    *at,
+                    None,
+                    asked.unwrap_or_else(|| format!("you ran `{command}`")),
+                ))
+            }),
+        }
+    }
+}
+
+/// The client that a command asks for an operation or a recipe.
+const fn asker(command: &Command) -> Option<ClientId> {
+    match command {
+        Command::Client {
+            client,
+            action:
+                ClientAction::Request(_)
+                | ClientAction::Recipe(_)
+                | ClientAction::Release { .. }
+                | ClientAction::Close,
+        }
+        | Command::Call { client, .. } => Some(*client),
+        _ => None,
+    }
+}
+
+fn asks_for(timed: &Timed, client: ClientId, operation: &OperationView) -> bool {
+    let is_recipe = matches!(
+        timed.command,
+        Command::Client {
+            action: ClientAction::Recipe(_) | ClientAction::Release { .. },
+            ..
+        }
+    );
+    timed.at == operation.invoked && asker(&timed.command) == Some(client) && !is_recipe
+}
+
+/// A row that no fact tells.
+fn row(event: EventId, time: Time, client: Option<ClientId>, text: String) -> RowView {
+    let who = client.map(Endpoint::from);
+    RowView {
+        line: LineView {
+            event,
+            time,
+            who,
+            tone: Tone::Client,
+            text,
+            why: None,
+            rule: None,
+            weight: Weight::Turn,
+            cause: None,
+            about: About {
+                endpoints: Vec::from_iter(who),
+                ..About::default()
+            },
+        },
+        all: Vec::from_iter(who),
+        facts: 1,
+        exact: None,
+    }
+}

@@ -1,0 +1,187 @@
+//! Follows a request or an event by a replay that goes along beside the run.
+
+use super::super::cursor::Cursor;
+use super::Player;
+use crate::ids::{ClientId, ServerId};
+use crate::time::{Duration, Time};
+use crate::view::path::{Trace, entry_at, path_of_event, path_of_request};
+use crate::view::{OperationView, PathView, RequestId, Scope, Subject, View};
+
+/// So many moves before an event are searched for its causes, at least.
+const BEHIND: u64 = 1_024;
+/// The most moves that are replayed for one path.
+const MAX_MOVES: usize = 40_000;
+/// How long after an answer or an event its consequences are still collected.
+const AFTERMATH: Duration = Duration::from_millis(400);
+
+/// Keeps the path of one subject up to date while its branch grows. The path reaches to the end of the branch, wherever
+/// the reader is.
+#[derive(Clone, Debug)]
+pub struct Follower {
+    subject: Subject,
+    branch: usize,
+    place: Cursor,
+    trace: Trace,
+    /// The operation as it was seen last. A client remembers only its latest operations.
+    request: Option<(ClientId, OperationView)>,
+    /// The last path, with the end of the branch at that time.
+    known: Option<(Time, u64, PathView)>,
+    /// Whether the replay has gone as far as it ever will.
+    is_complete: bool,
+}
+
+impl Follower {
+    /// Begins to follow `subject` on the player's current branch.
+    pub fn new(player: &Player, subject: Subject) -> Self {
+        let keyframes = &player.branch().keyframes;
+        let begin = match subject {
+            Subject::Request(request) => keyframes.before(request.invoked),
+            Subject::Event(_, time) => {
+                let moves = keyframes.before(time).cursor.moves;
+                keyframes.before_move(moves.saturating_sub(BEHIND))
+            }
+        };
+        let mut place = begin.cursor.clone();
+        place.world.observe(true);
+        Self {
+            subject,
+            branch: player.current,
+            trace: Trace::begin(&place.world),
+            place,
+            request: None,
+            known: None,
+            is_complete: false,
+        }
+    }
+
+    /// What is followed.
+    pub const fn subject(&self) -> Subject {
+        self.subject
+    }
+
+    /// The path so far. `None` if the subject is not on the player's current branch.
+    pub fn path(&mut self, player: &Player) -> Option<PathView> {
+        if self.branch != player.current {
+            return None;
+        }
+        let end = (player.end(), player.branch().frontier.cursor.moves);
+        let is_current = self
+            .known
+            .as_ref()
+            .is_some_and(|(time, moves, _)| self.is_complete || (*time, *moves) == end);
+        if !is_current {
+            self.known = self.trace(player).map(|path| (end.0, end.1, path));
+        }
+        self.known.as_ref().map(|(.., path)| path.clone())
+    }
+
+    fn trace(&mut self, player: &Player) -> Option<PathView> {
+        match self.subject {
+            Subject::Request(request) => {
+                self.replay(player, request.invoked);
+                self.find(player, |client, operation| {
+                    RequestId::of(client, operation) == request
+                });
+                self.request.as_ref()?;
+            }
+            Subject::Event(event, time) => {
+                self.replay(player, time + AFTERMATH);
+                let asker = self.trace.asker_of(event);
+                self.find(player, |client, operation| {
+                    asker.is_some_and(|(asker, sent)| {
+                        client == asker
+                            && operation.invoked <= sent
+                            && operation.answered.is_none_or(|at| at > sent)
+                    })
+                });
+                if self.request.is_none() {
+                    return Some(path_of_event(&self.trace, &self.place.world, event));
+                }
+            }
+        }
+        let answered = self.request.as_ref()?.1.answered;
+        self.replay(player, answered.map_or(Time::MAX, |at| at + AFTERMATH));
+        let (client, operation) = self.request.as_ref()?;
+        Some(path_of_request(
+            &self.trace,
+            &self.place.world,
+            *client,
+            operation,
+        ))
+    }
+
+    /// Looks the operation up at the end of the branch, where the reader is, or where the replay is.
+    fn find(&mut self, player: &Player, is_wanted: impl Fn(ClientId, &OperationView) -> bool) {
+        if self
+            .request
+            .as_ref()
+            .is_some_and(|(_, operation)| operation.answered.is_some())
+        {
+            return;
+        }
+        let scope = Scope {
+            log: (1, 0),
+            details: false,
+        };
+        let worlds = [
+            &player.branch().frontier.cursor.world,
+            player.world(),
+            &self.place.world,
+        ];
+        self.request = worlds.into_iter().find_map(|world| {
+            View::of(world, &scope)
+                .clients
+                .into_iter()
+                .find_map(|client| {
+                    let mut operations = client.operations.into_iter();
+                    Some((
+                        client.id,
+                        operations.find(|operation| is_wanted(client.id, operation))?,
+                    ))
+                })
+        });
+    }
+
+    fn replay(&mut self, player: &Player, until: Time) {
+        let (branch, place) = (player.branch(), &mut self.place);
+        let (is_past, until) = (until < player.end(), until.min(player.end()));
+        while place.moves < branch.frontier.cursor.moves
+            && self.trace.len() < MAX_MOVES
+            && place.world.now() <= until
+            && place.replay(&branch.recording.commands, until)
+        {
+            let records = place.world.take_records();
+            self.trace.take(&place.world, records);
+        }
+        self.is_complete = is_past || self.trace.len() == MAX_MOVES;
+    }
+}
+
+impl Player {
+    /// The event that put the entry at `index` into a server's log. `None` if the log has no such entry, or began with it.
+    pub fn subject_of_entry(&self, server: ServerId, index: u64) -> Option<Subject> {
+        let entry = Some(entry_at(self.world(), server, index)?);
+        let holds_it = |place: &Cursor| entry_at(&place.world, server, index) == entry;
+        let (branch, end) = (self.branch(), self.cursor().moves);
+        let mut begin = &branch.keyframes.before_move(end).cursor;
+        while holds_it(begin) {
+            begin = &branch
+                .keyframes
+                .before_move(begin.moves.checked_sub(1)?)
+                .cursor;
+        }
+        let mut place = begin.clone();
+        place.world.observe(false);
+        while place.moves < end && place.replay(&branch.recording.commands, Time::MAX) {
+            if place
+                .world
+                .touched()
+                .is_some_and(|touched| touched.server == server)
+                && holds_it(&place)
+            {
+                return Some(Subject::Event(place.world.event(), place.world.now()));
+            }
+        }
+        None
+    }
+}
