@@ -1,7 +1,7 @@
 //! Makes the list of the scripts that come with the page.
 //!
 //! Their order and their groups are in `scenarios/README.md`. A script gives its title itself, and its
-//! second line is a comment that says what it shows.
+//! second line is a comment that says what it shows. The list may name its picture and its speed behind a colon.
 
 use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
@@ -13,7 +13,7 @@ fn main() -> io::Result<()> {
     let listed = listed(&fs::read_to_string(folder.join("README.md"))?);
     let mut scripts = scripts(&folder)?;
     let mut list = "[".to_owned();
-    for (group, name) in listed {
+    for (group, name, staging) in listed {
         let path = folder.join(format!("{name}.scope"));
         let place = scripts.iter().position(|script| *script == path);
         let place = place.ok_or_else(|| wrong(&name, "is listed twice, or has no file"))?;
@@ -26,10 +26,23 @@ fn main() -> io::Result<()> {
         let about = about.ok_or_else(|| wrong(&name, "does not say in line 2 what it shows"))?;
         let protocol = text.lines().find_map(|line| line.strip_prefix("protocol "));
         let protocol = protocol.map(str::trim);
+        let (mut pane, mut slowdown) = ("None".to_owned(), None);
+        for word in staging.split(", ").filter(|word| !word.is_empty()) {
+            match word.strip_suffix("× slower") {
+                Some(times) => {
+                    slowdown = Some(
+                        times
+                            .parse::<u16>()
+                            .map_err(|_| wrong(&name, "has a wrong speed"))?,
+                    )
+                }
+                None => pane = format!("Some(Pane::{word})"),
+            }
+        }
         let script = path.display().to_string();
         let _ = write!(
             list,
-            "Scenario {{ group: {group:?}, title: {title:?}, about: {about:?}, file: {name:?}, protocol: {protocol:?}, #[cfg(test)] script: include_str!({script:?}) }},"
+            "Scenario {{ group: {group:?}, title: {title:?}, about: {about:?}, file: {name:?}, protocol: {protocol:?}, pane: {pane}, slowdown: {slowdown:?}, #[cfg(test)] script: include_str!({script:?}) }},"
         );
     }
     if let Some(left) = scripts.first() {
@@ -44,15 +57,18 @@ fn wrong(scenario: &str, what: &str) -> io::Error {
     io::Error::other(format!("scenarios/README.md: {scenario} {what}"))
 }
 
-/// The names in the list, each with the heading above it.
-fn listed(list: &str) -> Vec<(String, String)> {
+/// The names in the list, each with the heading above it and the words behind its colon.
+fn listed(list: &str) -> Vec<(String, String, String)> {
     let mut group = "";
     let mut names = Vec::new();
     for line in list.lines() {
         if let Some(heading) = line.strip_prefix("## ") {
             group = heading.trim();
-        } else if let Some((name, _)) = line.strip_prefix("- [").and_then(|it| it.split_once(']')) {
-            names.push((group.to_owned(), name.to_owned()));
+        } else if let Some((name, rest)) =
+            line.strip_prefix("- [").and_then(|it| it.split_once(']'))
+        {
+            let staging = rest.split_once(": ").map_or("", |(_, staging)| staging);
+            names.push((group.to_owned(), name.to_owned(), staging.trim().to_owned()));
         }
     }
     names

@@ -10,6 +10,7 @@ import { containKeys } from "./keys.js";
 import { pageAwaitsReady } from "./listeners.js";
 import { fragmentNeedsFull, load, loaded, scriptNeedsFull, settingsNeedFull } from "./modules.js";
 import { waitForHands } from "./rest.js";
+import { scenarioText, showScenario } from "./scenario.js";
 import { HEADER, SHOWN } from "./settings.js";
 import { watchSight } from "./sight.js";
 import { Status } from "./status.js";
@@ -90,6 +91,7 @@ export class QuorumScope extends HTMLElement {
     waitForHands(shadow);
     containKeys(shadow);
     aliasEvents(this);
+    this.#scope.addEventListener("scenario", (event) => this.#isPage && showScenario(event.detail));
     // Some browsers forget where the page was scrolled to.
     this.addEventListener("fullscreenchange", () => document.fullscreenElement || this.scrollIntoView({ block: "nearest" }));
   }
@@ -314,8 +316,8 @@ export class QuorumScope extends HTMLElement {
     const settings = new Map(own.map((name) => [name, this.getAttribute(name)]));
     // Some mail programs append their parameters with a second question mark.
     const address = this.#isPage ? [...new URLSearchParams(location.search.replaceAll("?utm_", "&utm_"))] : [];
-    const known = (name) => HEADER.includes(name) || SHOWN.includes(name);
-    const given = location.hash.startsWith("#run=") || address.some(([name]) => HEADER.includes(name) || name === "src");
+    const known = (name) => HEADER.includes(name) || SHOWN.includes(name) || name === "scenario";
+    const given = location.hash.startsWith("#run=") || address.some(([name]) => HEADER.includes(name) || name === "src" || name === "scenario");
     if (this.#isPage && given) {
       // The address asks for a run of its own, and the page's gives way to it.
       for (const name of [...HEADER, "src", "start"]) settings.delete(name);
@@ -339,7 +341,7 @@ export class QuorumScope extends HTMLElement {
     this.#changed.clear();
     this.#showStill(settings.get("servers"));
     const fragment = this.#isPage ? location.hash : "";
-    const script = await this.#text(settings.get("src"), replaced);
+    const script = await (settings.has("scenario") ? scenarioText(settings.get("scenario")) : this.#text(settings.get("src"), replaced));
     const needsFull = settingsNeedFull(settings) || scriptNeedsFull(script.text) || (await fragmentNeedsFull(fragment));
     const module = await load(needsFull || this.#isAwaited);
     if (this.#mounting === mounting) {

@@ -18,7 +18,7 @@ const FOREIGN_PARAMETER = /^(.{0,3}|_.*|.src|action|feed|share|state|time)$/;
 export function unknownSettings(element, parameters, nearest) {
   const notices = [];
   for (const name of parameters) {
-    const meant = !FOREIGN_PARAMETER.test(name) && nearest(name, SETTINGS);
+    const meant = !FOREIGN_PARAMETER.test(name) && nearest(name, [...SETTINGS, "scenario"]);
     if (meant) notices.push([`The address holds a setting that does not exist: ${name}.`, `Did you mean ${meant}?`]);
     else console.info("QuorumScope ignores this parameter of the address:", name);
   }

@@ -46,6 +46,41 @@ pub(crate) fn fitted(text: &str, room: f64, size: f64) -> Option<String> {
     (kept.chars().count() >= 3).then(|| format!("{kept}…"))
 }
 
+/// Shortens a word in its middle, because paths and numbered names differ at their end.
+pub(crate) fn elide(word: &str, room: f64, size: f64) -> String {
+    if width(word, size) <= room {
+        return word.to_owned();
+    }
+    // One ellipsis is enough: an abbreviated name keeps its number.
+    if let Some((front, number)) = word.split_once("-…") {
+        let ends = front.char_indices().rev();
+        let mut shorter =
+            ends.map(|(end, _)| format!("{}…{number}", front[..end].trim_end_matches('-')));
+        if let Some(fitting) = shorter.find(|it| width(it, size) <= room) {
+            return fitting;
+        }
+    }
+    let letters: Vec<char> = word.chars().collect();
+    let most = letters.len().min((3.0 * room / size) as usize);
+    let mut shorter = (0..most).rev().map(|kept| {
+        let (head, tail) = (kept / 2, kept.div_ceil(2));
+        let parts = [&letters[..head], &['…'], &letters[letters.len() - tail..]];
+        String::from_iter(parts.concat())
+    });
+    shorter
+        .find(|it| width(it, size) <= room)
+        .unwrap_or_default()
+}
+
+/// Writes `/printer/A1x1-lock-0000000002` as `A1x1-lock-…02`.
+pub(crate) fn abbreviate(path: &str) -> String {
+    let name = path.rsplit('/').next().unwrap_or_default();
+    match name.rsplit_once("-00000000") {
+        Some((front, number)) if number.len() == 2 => format!("{front}-…{number}"),
+        _ => path.to_owned(),
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -8,7 +8,6 @@ mod card;
 mod layout;
 mod lines;
 mod service;
-mod suggest;
 pub(crate) mod text;
 
 use std::rc::Rc;

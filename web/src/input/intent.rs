@@ -53,6 +53,8 @@ pub enum Intent {
     },
     /// Run this line of the command language.
     Run(String),
+    /// Go to this step of the path that is followed, counted from 0.
+    Step(usize),
 }
 
 impl Target {

@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use quorumscope_core::explain::Weight;
 use quorumscope_core::history::MarkKind;
 use quorumscope_core::ids::EventId;
 use quorumscope_core::script::Protocol;
@@ -21,6 +22,7 @@ use crate::run::disaster::Wish;
 use crate::run::draft::Draft;
 use crate::run::given::StartingState;
 use crate::run::model::{Model, Notice};
+use crate::run::pane::Pane;
 use crate::run::scenarios::PLAIN;
 use crate::said::members::Members;
 use crate::said::offers;
@@ -51,14 +53,40 @@ impl App {
                 title: "A live run cannot branch or start over.".to_owned(),
                 errors: vec!["Open Share, and try that on the copy behind its link.".to_owned()],
             }),
-            Action::Complete => {}
+            Action::Complete | Action::ShowClients(_) => {}
+            Action::Follow(..)
+            | Action::FollowNode(_)
+            | Action::Undo(_)
+            | Action::Set(..)
+            | Action::Vary(_)
+            | Action::CompareWith(_) => {
+                if FULL {
+                    self.explore(model, action);
+                }
+            }
+            Action::Step | Action::StepBack if FULL && self.following.step.is_some() => {
+                let step = self.following.step.unwrap_or(0);
+                self.go_to_step(
+                    model,
+                    if action == Action::Step {
+                        step + 1
+                    } else {
+                        step.saturating_sub(1)
+                    },
+                );
+            }
             Action::Intent(intent) => self.follow_in(model, intent, false),
             Action::Do(favourite) => self.favour(model, favourite),
             Action::Close => self.close(model, shell),
             Action::Load(script, title) => {
-                self.load(model, &script, Some(title));
+                if self.load(model, &script, Some(title)) && FULL {
+                    shell.show_address(title);
+                }
             }
-            Action::Protocol(protocol) if FULL => self.cross(model, protocol),
+            Action::Protocol(protocol) if FULL => {
+                self.cross(model, protocol);
+                shell.show_address(self.desk.scenario.unwrap_or_default());
+            }
             Action::Beside(beside) => self.put_beside(model, beside),
             Action::Twin(intent) => self.follow_in(model, intent, true),
             Action::TwinLog(window) => {
@@ -70,6 +98,10 @@ impl App {
                 self.desk.of_twin = of_twin;
                 self.desk.selected = None;
                 self.desk.why = None;
+                self.following.clear();
+                if self.desk.tab == Tab::Compare {
+                    self.desk.tab = Tab::Story;
+                }
             }
             Action::Scenario(scenario) if FULL => scenario.fetch(&shell.host, self.on.clone()),
             Action::Notify(notice) => {
@@ -79,7 +111,6 @@ impl App {
             Action::CopyScript if FULL => {
                 copy_script(model.script(), shell, self.on.clone());
             }
-            Action::ShowClients(shown) => self.wants_clients = shown,
             Action::Dismiss => model.dismiss(),
             Action::Disaster(wish) if FULL => self.attend_to_disaster(shell, model, wish),
             Action::Answer(chosen) => model.answer(chosen),
@@ -91,8 +122,11 @@ impl App {
                 let _ = shell.host.set_attribute("theme", self.desk.theme.name());
             }
             Action::Try(lines) => {
+                self.desk.of_twin &= model.is_compared();
                 for line in lines {
-                    self.run(model, line);
+                    if self.desk.refused.is_none() {
+                        self.run(model, line);
+                    }
                 }
                 if self.desk.refused.is_none() {
                     model.play();
@@ -102,6 +136,7 @@ impl App {
             Action::Type(line) if FULL => model.type_line(&line),
             Action::EditState(edits) if FULL => {
                 model.pause();
+                self.desk.pane = Some(Pane::Log);
                 self.desk.editing = edits.then(|| StartingState::of(model.player())).flatten();
             }
             Action::Why(event) => self.explain(model, event),
@@ -119,8 +154,13 @@ impl App {
             | Action::Members(_)
             | Action::Settings(_)
             | Action::Refuse(_)
+            | Action::Pane(_)
+            | Action::Tall(_)
+            | Action::Legend
+            | Action::EveryEvent
             | Action::LogWindow(_) => self.lay(model, action),
             _ => {
+                self.following.step = None;
                 let beside = self.beside.as_mut().filter(|_| FULL);
                 if !beside.is_some_and(|beside| beside.travel(model, &action)) {
                     travel(model, action);
@@ -182,6 +222,17 @@ impl App {
             }
             Action::Refuse(refusal) => desk.refused = Some(refusal),
             Action::Face(face) => desk.face = face,
+            Action::Pane(pane) => {
+                desk.pane = pane;
+                model.compare(false);
+            }
+            Action::Tall(is_tall) => desk.is_tall = is_tall,
+            Action::Legend => desk.legend = !desk.legend,
+            Action::EveryEvent => {
+                desk.every_event = !desk.every_event;
+                desk.filter.weight = Weight::Quiet;
+                self.following.step = None;
+            }
             Action::LogWindow(window) => desk.log = window,
             _ => {}
         }
@@ -191,8 +242,20 @@ impl App {
     fn follow_in(&mut self, model: &mut Model, intent: Intent, of_twin: bool) {
         match intent {
             Intent::Hover(_) => self.desk.light_of_twin = of_twin,
-            Intent::Select(_) | Intent::Menu { .. } => self.desk.of_twin = of_twin,
-            Intent::Run(_) => {}
+            Intent::Select(_) | Intent::Menu { .. } if self.desk.of_twin != of_twin => {
+                self.desk.of_twin = of_twin;
+                self.following.clear();
+            }
+            Intent::Run(_) if model.other_branch().is_some() && (of_twin || self.desk.of_twin) => {
+                (self.desk.menu, self.desk.of_twin, self.desk.selected) = (None, false, None);
+                return model.notify(Notice {
+                    title: "Your acts go to the branch on the left.".to_owned(),
+                    errors: vec![
+                        "To act on the other branch, click its name below the time bar.".to_owned(),
+                    ],
+                });
+            }
+            _ => {}
         }
         self.follow(model, intent);
     }
@@ -208,6 +271,8 @@ impl App {
             }
             Intent::Select(target) => self.select(model, target),
             Intent::Run(line) => self.run(model, line),
+            Intent::Step(step) if FULL => self.go_to_step(model, step),
+            Intent::Step(_) => {}
         }
     }
 
@@ -236,8 +301,13 @@ impl App {
     fn select(&mut self, model: &mut Model, target: Target) {
         model.look();
         self.desk.menu = None;
+        let is_followed = FULL && self.follow_entry(model, &target);
         self.desk.selected = Some(target);
-        self.desk.tab = Tab::Inspect;
+        self.desk.tab = if is_followed {
+            Tab::Story
+        } else {
+            Tab::Inspect
+        };
         self.desk.drawer = true;
     }
 
@@ -248,6 +318,7 @@ impl App {
             model.look_away();
         }
         self.desk.why = event;
+        self.following.clear();
     }
 
     fn favour(&mut self, model: &mut Model, favourite: Favourite) {
@@ -274,6 +345,12 @@ impl App {
     }
 
     fn close(&mut self, model: &mut Model, shell: &Shell) {
+        let is_uppermost =
+            self.desk.menu.is_none() && self.desk.dialog.is_none() && self.desk.tab != Tab::Inspect;
+        if is_uppermost && self.following.subject().is_some() {
+            self.desk.selected = None;
+            return self.explain(model, None);
+        }
         if self.desk.is_clear() {
             shell.leave_window();
             shell.release_focus();
@@ -306,7 +383,7 @@ impl App {
             self.desk.tab = Tab::Story;
             return;
         }
-        if let Some(beside) = self.beside.take() {
+        if let Some(beside) = self.beside.take_if(|_| model.is_compared()) {
             self.put_beside(model, false);
             if model.player().world().settings().protocol != protocol {
                 model.adopt(beside.into_twin());
@@ -373,6 +450,10 @@ impl App {
         self.desk.why = None;
         self.desk.menu = None;
         self.desk.log.follow = true;
+        self.desk.tree_of = None;
+        if FULL {
+            self.stage_scenario(model);
+        }
         if self.desk.tab == Tab::Inspect {
             self.desk.tab = Tab::Story;
         }

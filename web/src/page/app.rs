@@ -1,12 +1,11 @@
 //! The root component: owns what lies on the desk, draws frames, and does what it is told.
 
-use std::cell::OnceCell;
 use std::rc::Rc;
 
 use quorumscope_core::ids::ServerId;
 use quorumscope_core::time::Duration;
 use quorumscope_core::view::{
-    Family, MessageView, Scope, Sentence, ServerView, Suggestion, View, coordination_of,
+    Family, MessageView, Parameter, Scope, Sentence, ServerView, Suggestion, View, coordination_of,
     suggestions_of,
 };
 use wasm_bindgen::JsValue;
@@ -22,14 +21,15 @@ use crate::input::intent::Intent;
 use crate::page::figure;
 use crate::page::hands::Hands;
 use crate::page::layout;
+use crate::page::pictures::Pictures;
 use crate::page::shell::Shell;
-use crate::page::switch::Pictures;
-use crate::panels::pickers::OnResize;
 use crate::run::action::Action;
 use crate::run::beside::{self, Beside};
 use crate::run::desk::{Desk, Theme};
+use crate::run::following::Following;
 use crate::run::model::Model;
 use crate::run::narrator::Narrator;
+use crate::run::pane::Pane;
 use crate::run::scribe::Scribe;
 use crate::run::snapshot::{self, Snapshot};
 use crate::said::offers;
@@ -87,15 +87,22 @@ pub struct App {
     pub(crate) on: Callback<Action>,
     pub(crate) on_intent: Callback<Intent>,
     pub(crate) on_window: Callback<LogWindow>,
-    pub(crate) on_resize: OnceCell<OnResize>,
+    /// Kept, so that the tabs are not drawn anew in every frame.
+    pub(crate) on_every: Callback<MouseEvent>,
     pub(crate) root: NodeRef,
     /// Takes the run down for the space-time diagram.
     pub(crate) scribe: Scribe,
     /// Side by side: the twin of the run, while both are watched.
     pub(crate) beside: Option<Box<Beside>>,
-    /// Whether the laboratory's switch is on the picture of the clients.
-    pub(crate) wants_clients: bool,
-    /// What that picture shows, while it is on the screen.
+    pub(crate) following: Following,
+    /// The tabs of the lower pane.
+    pub(crate) tabs: Vec<Pane>,
+    /// The main parameters with their values, and the run and branch that they were read from.
+    pub(crate) parameters: Rc<[(Parameter, String)]>,
+    pub(crate) parameters_of: Option<(u32, u32)>,
+    /// Whether a scenario has set the speed, so that the next run must not keep it.
+    pub(crate) has_scenario_speed: bool,
+    /// What the picture of the clients shows, while it is on the screen.
     pub(crate) scene: Option<Fixed<Scene>>,
     /// The history and the disks, while they are on the screen.
     pub(crate) pictures: Pictures,
@@ -128,7 +135,7 @@ impl Component for App {
         if desk.shows_time() {
             scribe.follow(model.player(), model.number(), false);
         }
-        Self {
+        let mut app = Self {
             desk,
             view,
             snapshot,
@@ -140,11 +147,15 @@ impl Component for App {
             on_window: ctx
                 .link()
                 .callback(|window| Msg::Do(Action::LogWindow(window))),
-            on_resize: OnceCell::new(),
+            on_every: ctx.link().callback(|_| Msg::Do(Action::EveryEvent)),
             root: NodeRef::default(),
             scribe,
             beside: None,
-            wants_clients: false,
+            following: Following::default(),
+            tabs: Vec::new(),
+            parameters: Rc::new([]),
+            parameters_of: None,
+            has_scenario_speed: false,
             scene: None,
             pictures: Pictures::default(),
             snapped_at: 0.0,
@@ -153,7 +164,13 @@ impl Component for App {
             speaks_later: false,
             frames: Frames::new(ctx.link().callback(Msg::Frame)),
             hands: None,
+        };
+        if FULL && props.face == Face::Laboratory {
+            app.stage_scenario(&mut model);
+            // The first picture has its final layout, so the ring is laid out once.
+            app.arrange(&model, shell.host.has_attribute("sweep"));
         }
+        app
     }
 
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
@@ -243,16 +260,6 @@ impl App {
         state.map(ToString::to_string).unwrap_or_default()
     }
 
-    fn shows_clients(&self) -> bool {
-        FULL && match self.desk.face {
-            Face::Figure(parts) => parts.clients,
-            Face::Laboratory => {
-                let is_wanted = self.wants_clients || self.pictures.begins_with_clients(self);
-                is_wanted && self.beside.is_none() && offers::has_cards(&self.view)
-            }
-        }
-    }
-
     /// The first index of the logs that is drawn.
     pub(crate) fn log_first(&self) -> u64 {
         let window = self.desk.log;
@@ -264,6 +271,10 @@ impl App {
         if !self.seen {
             return false;
         }
+        self.following.step = self
+            .following
+            .step
+            .filter(|_| !shell.model.borrow().playback.playing);
         let (moved, playing) = {
             let mut model = shell.model.borrow_mut();
             let has_ring = self.desk.face.parts().is_some_and(|parts| parts.ring);
@@ -297,11 +308,17 @@ impl App {
                 break;
             }
         }
-        if self.desk.shows_time() {
-            self.scribe.follow(model.player(), model.number(), !details);
+        if !details || self.desk.face != Face::Laboratory {
+            self.scribe_follow(model, !details);
         }
         if FULL && let Some(beside) = &mut self.beside {
             beside.look(details);
+        }
+    }
+
+    fn scribe_follow(&mut self, model: &Model, in_frame: bool) {
+        if self.desk.shows_time() {
+            self.scribe.follow(model.player(), model.number(), in_frame);
         }
     }
 
@@ -320,7 +337,7 @@ impl App {
             && now - self.suggested.at < TRIES_STAY_MS;
         if news != self.suggested.on && !rests {
             let mut acts = suggestions_of(model.player().world());
-            if let Some(beside) = &self.beside {
+            if let Some(beside) = self.beside.as_ref().filter(|_| model.is_compared()) {
                 acts.retain(|act| beside.understands(&act.line));
                 for act in &mut acts {
                     beside::for_both(act, &self.view);
@@ -352,10 +369,17 @@ impl App {
                 beside.catch_up(&mut model, clock);
             }
             self.look(&model, true);
+            let sweep = FULL.then(|| shell.host.get_attribute("sweep")).flatten();
+            let is_laboratory = FULL && self.desk.face == Face::Laboratory;
+            if is_laboratory {
+                self.arrange(&model, sweep.is_some());
+                self.scribe_follow(&model, false);
+            }
             let mut taken = snapshot::take(&mut model, &self.desk, &self.view);
             if FULL && let Some(beside) = &mut self.beside {
                 beside.read(&mut model);
                 taken.tapes = beside.tapes(taken.tapes);
+                taken.difference = beside.shown.stories.parting();
                 if self.desk.of_twin {
                     taken = beside.snapshot(&mut model, &self.desk, taken);
                 }
@@ -364,14 +388,15 @@ impl App {
             taken.explained = menu.and_then(|menu| explained(&taken.view, &menu.target));
             taken.suggestions = self.suggest(&model, &taken);
             if FULL {
-                let face = self.beside.is_none().then_some(self.desk.face);
-                self.pictures.take(face, model.player(), &mut taken);
+                let parts = self.parts();
+                self.pictures.take(parts, model.player(), &mut taken);
                 self.pictures
-                    .take_experiments(face, &shell.host, &model, &mut taken);
+                    .experiments
+                    .take(&self.desk, sweep.as_deref(), &model, &mut taken);
+                self.scene = parts.clients.then(|| scene(&model, &mut taken));
             }
-            self.scene = self.shows_clients().then(|| scene(&model, &mut taken));
-            if FULL && let Some(scene) = &self.scene {
-                scene.prepend_suggestions(&mut taken.suggestions);
+            if is_laboratory {
+                self.complete(&model, &mut taken);
             }
             self.snapshot = Fixed::new(taken);
             model.fresh_violations(&self.view)

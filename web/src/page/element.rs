@@ -23,7 +23,7 @@ use crate::run::action::Action;
 use crate::run::desk::Theme;
 use crate::run::model::{Model, Notice};
 use crate::run::playback::Speed;
-use crate::run::scenarios::PLAIN;
+use crate::run::scenarios::{PLAIN, SCENARIOS};
 
 /// The longest stretch that can be asked for at once, in milliseconds: what the command language
 /// allows for a run.
@@ -50,6 +50,16 @@ pub fn nearest(word: &str, names: Vec<String>) -> Option<String> {
     script::nearest(word, names)
 }
 
+/// The names of the scenarios that come with the page.
+#[cfg(feature = "full")]
+#[wasm_bindgen(js_name = scenarioNames)]
+pub fn scenario_names() -> Vec<String> {
+    SCENARIOS
+        .iter()
+        .map(|scenario| scenario.file.to_owned())
+        .collect()
+}
+
 /// Draws a cluster into `root`, a part of the element `host`. `settings` alternates names and values
 /// of header attributes; `script` is what runs, unless `fragment` is that of a shared link. `show` and
 /// `start` are the attributes with these names.
@@ -66,7 +76,21 @@ pub fn mount(
     let attributes = pairs(settings);
     let shared = settings::from_fragment(fragment);
     let does_nothing = || script::parse(script).is_ok_and(|read| read.steps.is_empty());
-    let scenario = (shared.is_none() && does_nothing()).then_some(PLAIN);
+    let shipped = || {
+        let title = script
+            .lines()
+            .find_map(|line| line.strip_prefix("title "))?
+            .trim()
+            .trim_matches('"');
+        SCENARIOS
+            .iter()
+            .map(|scenario| scenario.title)
+            .find(|known| *known == title)
+    };
+    let scenario = does_nothing()
+        .then_some(PLAIN)
+        .or_else(|| (crate::FULL && show == "laboratory").then(shipped)?);
+    let scenario = scenario.filter(|_| shared.is_none());
     let mut model = match shared {
         None => {
             let mut model = Model::open(script, &attributes);

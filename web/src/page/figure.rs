@@ -9,8 +9,8 @@ use yew::prelude::*;
 use crate::FULL;
 use crate::input::face::Parts;
 use crate::page::app::App;
+use crate::page::pictures;
 use crate::page::shell::Shell;
-use crate::page::switch;
 use crate::panels::disaster;
 use crate::panels::lesson::Lesson;
 use crate::panels::menu::ContextMenu;
@@ -57,7 +57,7 @@ pub(crate) fn figure(app: &App, parts: Parts, shell: &Rc<Shell>) -> Html {
                 <StateLine shown={shown.clone()} on={on.clone()} clients={parts.tree && !(parts.clients || parts.history || parts.disk || parts.revisions)} />
             }
             <div class="parts">
-                { if FULL { switch::with_board(app, stage) } else { stage } }
+                { if FULL { pictures::with_board(app, stage) } else { stage } }
                 { below(app, parts) }
             </div>
             <footer class="bar">
@@ -80,7 +80,7 @@ fn below(app: &App, parts: Parts) -> Html {
     html! {
         <>
             if FULL {
-                { for switch::room(app) }
+                { for pictures::room(app) }
             }
             if let Some(diagram) = app.scribe.diagram.clone().filter(|_| FULL && parts.time) {
                 <section class="room-time" role="group" aria-label="Time">

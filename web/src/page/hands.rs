@@ -28,6 +28,10 @@ impl Hands {
     /// Calls `on` for every key that means something to the element.
     pub fn new(shell: &Shell, on: Callback<Action>) -> Self {
         let is_page = shell.host.has_attribute("page");
+        let can_undo = shell
+            .host
+            .get_attribute("show")
+            .is_some_and(|show| show == "laboratory");
         // Whether the focus was put where it is by a pointer, and not by a key.
         let by_pointer = Rc::new(Cell::new(false));
         let pressed = by_pointer.clone();
@@ -42,6 +46,14 @@ impl Hands {
                 return;
             }
             if event.ctrl_key() || event.meta_key() || event.alt_key() {
+                let is_undo =
+                    event.key().eq_ignore_ascii_case("z") && !event.shift_key() && !event.alt_key();
+                // A text field has an undo of its own, and a figure leaves the key to its page.
+                if is_undo && can_undo && focus(&event, true) != Focus::Text {
+                    event.prevent_default();
+                    event.stop_propagation();
+                    on.emit(Action::Undo(None));
+                }
                 return;
             }
             let press = Press {

@@ -2,41 +2,35 @@
 
 use std::rc::Rc;
 
-use quorumscope_core::figure::MAX_SERVERS;
-use quorumscope_core::view::MAX_MESH;
 use yew::prelude::*;
 
 use crate::page::app::App;
+use crate::page::lower::{Ruler, lower};
 use crate::page::pair;
+use crate::page::pictures;
 use crate::page::shell::Shell;
-use crate::page::switch::{self, switch};
 use crate::panels::clients::Clients;
 use crate::panels::compare::Compare;
 use crate::panels::console::Console;
+use crate::panels::data::Data;
 use crate::panels::disaster;
-use crate::panels::given::EditableLogs;
 use crate::panels::header::Header;
 use crate::panels::help::Help;
 use crate::panels::inspector::Inspector;
 use crate::panels::lesson::Lesson;
 use crate::panels::menu::ContextMenu;
 use crate::panels::notice::{NoticeBar, warning_bar};
-use crate::panels::pickers::OnResize;
 use crate::panels::share::Share;
 use crate::panels::state::{StateLine, Tries};
 use crate::panels::story::Story;
 use crate::panels::tabs::Tabs;
 use crate::panels::transport::Transport;
-use crate::panels::znodes::Znodes;
 use crate::panels::{members, scenarios, settings};
 use crate::run::action::{Action, Tab};
 use crate::run::desk::{Desk, Dialog, Refusal};
-use crate::run::draft::Draft;
+use crate::run::pane::Pane;
 use crate::run::programs::Programs;
-use crate::run::scenarios::PLAIN;
-use crate::said::offers;
-use crate::stage::{LogGrid, Stage};
-use crate::time::TimeDiagram;
+use crate::stage::Stage;
 
 /// The whole element.
 pub(crate) fn page(app: &App, shell: &Rc<Shell>) -> Html {
@@ -46,18 +40,17 @@ pub(crate) fn page(app: &App, shell: &Rc<Shell>) -> Html {
     let drawer = desk.drawer.then_some("open");
     html! {
         <section class="qs" tabindex="-1" ref={app.root.clone()} aria-label={app.summary()} data-drawer={drawer} data-beside={app.beside.is_some().then_some("")}>
-            <ContextProvider<OnResize> context={app.on_resize.get_or_init(|| on_resize(shell, on)).clone()}>
                 <Header
                     folder={shell.folder()}
                     protocol={app.view.protocol}
-                    beside={app.beside.is_some()}
+                    beside={model.is_compared()}
                     servers={app.view.servers.len()}
                     scenario={desk.scenario}
                     theme={desk.theme}
                     drawer={desk.drawer}
+                    legend={desk.legend}
                     on={on.clone()}
                 />
-            </ContextProvider<OnResize>>
             <div class="strips">
                 <slot name="live-notice"></slot>
                 { warning_bar(&model.warnings(), on) }
@@ -74,13 +67,12 @@ pub(crate) fn page(app: &App, shell: &Rc<Shell>) -> Html {
                 None => html! {
                     <>
                         <StateLine shown={app.snapshot.clone()} on={on.clone()} />
-                        { switch(app) }
-                        { switch::room(app).unwrap_or_else(|| rooms(app, model.playback.playing)) }
+                        { rooms(app, model.playback.playing) }
                     </>
                 },
             } }
             <ContextProvider<Programs> context={Programs::of(model.player().world())}>
-                { panels(app) }
+                { panels(app, !model.follows()) }
             </ContextProvider<Programs>>
             <Transport
                 shown={app.snapshot.clone()}
@@ -93,18 +85,10 @@ pub(crate) fn page(app: &App, shell: &Rc<Shell>) -> Html {
             />
             <ContextMenu menu={desk.menu.clone()} offers={app.snapshot.menu.clone()} says={app.snapshot.explained.clone()} refused={refused_here(desk)} on={on.clone()} />
             { dialog(app, shell) }
+            <Ruler on={on.clone()} />
             <p class="unseen" aria-live="polite">{ app.narrator.text() }</p>
         </section>
     }
-}
-
-/// Starts over with the same settings and another number of servers.
-fn on_resize(shell: &Rc<Shell>, on: &Callback<Action>) -> OnResize {
-    let shell = shell.clone();
-    OnResize(on.reform(move |servers| {
-        let draft = Draft::of(&shell.model.borrow_mut().script());
-        Action::Load(draft.with(Draft::SERVERS, servers).script().into(), PLAIN)
-    }))
 }
 
 /// What was refused, unless it was asked for in a dialog over the page.
@@ -117,64 +101,50 @@ fn refused_in_form(desk: &Desk) -> Option<Refusal> {
     refused_here(desk).filter(|_| desk.menu.is_none())
 }
 
+/// The ring, the service's data beside it, and the lower pane. A sweep takes the room of all three.
 fn rooms(app: &App, playing: bool) -> Html {
-    let desk = &app.desk;
-    let on = app.on_intent.clone();
-    let stage = html! {
-        <section class="room-stage" aria-label="Cluster">
-            <Stage view={app.view.clone()} selected={desk.selected.clone()} lit={desk.light.clone()} {playing} on={on.clone()} />
-        </section>
-    };
-    if app.pictures.board.is_some() {
-        return switch::with_board(app, stage);
+    let (desk, on, following) = (&app.desk, &app.on, &app.following);
+    if desk.panes == [Pane::Sweep] {
+        let back = on.reform(|_: MouseEvent| Action::Pane(Some(Pane::Log)));
+        return html! { <><button type="button" class="sweep-close" onclick={back}>{ "Back to the run" }</button>{ pictures::room(app) }</> };
     }
-    let servers = app.view.servers.len();
-    let crowded = (servers > MAX_MESH).then_some("crowded");
-    let pitch = if crowded.is_some() { 14.0 } else { 25.0 };
-    let has_lanes = servers <= MAX_SERVERS.into();
-    let above = html! {
-        <>
-            { stage }
-            if let Some(diagram) = app.scribe.diagram.clone().filter(|_| has_lanes) {
-                <section class={classes!("room-time", crowded)} aria-label="Time">
-                    <TimeDiagram {diagram} now={app.view.time} runs={app.view.protocol} lit={desk.light.clone()} {pitch} on={app.on.clone()} />
-                </section>
-            }
-        </>
-    };
-    if app.view.scene.is_some() {
-        return above;
-    }
+    let followed = following
+        .path
+        .as_ref()
+        .and_then(|path| path.about.znode.clone());
+    let refused = refused_in_form(desk).filter(|_| desk.tab == Tab::Story);
     html! {
         <>
-            { above }
-            <section class={classes!("room-logs", crowded)} aria-label="Logs">
-                <EditableLogs editing={desk.editing.clone()} protocol={app.view.protocol} on={app.on.clone()}>
-                    <LogGrid
-                        view={app.view.clone()}
-                        selected={desk.selected.clone()}
-                        lit={desk.light.clone()}
-                        {on}
-                        first={app.log_first()}
-                        count={desk.log.count}
-                        follow={desk.log.follow}
-                        on_scroll={app.on_window.clone()}
-                    />
-                </EditableLogs>
+            <section class="room-stage" aria-label="Cluster">
+                <Stage view={app.view.clone()} selected={desk.selected.clone()} lit={desk.light.clone()} {playing}
+                    legend={desk.legend} path={following.path.clone()} step={following.step} on={app.on_intent.clone()} />
             </section>
+            <Data shown={app.snapshot.clone()} parameters={app.parameters.clone()} tree_of={desk.tree_of} lit={desk.light.clone()}
+                followed={followed.map(AttrValue::from)} {refused} on={on.clone()}>{ pictures::board(app).unwrap_or_default() }</Data>
+            { lower(app) }
         </>
     }
 }
 
-fn panels(app: &App) -> Html {
+fn panels(app: &App, can_undo: bool) -> Html {
     let desk = &app.desk;
     let on = app.on.clone();
     let shown = app.snapshot.clone();
     let lit = desk.light.clone();
+    let (every, has_clients) = (
+        desk.every_event,
+        !app.view.clients.is_empty() && app.view.protocol.system().is_none(),
+    );
     let panel = match desk.tab {
-        Tab::Story => html! { <Story {shown} filter={desk.filter.clone()} {lit} {on} /> },
-        Tab::Znodes => {
-            html! { <Znodes {shown} tree_of={desk.tree_of} {lit} refused={refused_in_form(desk)} {on} /> }
+        Tab::Story | Tab::Znodes => {
+            let row = app
+                .following
+                .row(&shown.episodes)
+                .map(|episode| episode.subject);
+            let followed = row
+                .or(app.following.subject())
+                .zip(app.following.path.clone());
+            html! { <Story {shown} filter={desk.filter.clone()} filters={desk.every_event} undoes={can_undo && !desk.of_twin} {followed} step={app.following.step} {lit} {on} /> }
         }
         Tab::Clients => {
             html! { <Clients {shown} {lit} refused={refused_in_form(desk)} {on} /> }
@@ -192,9 +162,13 @@ fn panels(app: &App) -> Html {
     };
     html! {
         <aside class="room-panels" aria-label="Panels">
-            <Tabs tab={desk.tab} compares={app.beside.is_some()} serves={offers::has_znodes(&app.view)} calls={!app.view.protocol.spec().operations.is_empty()} on={app.on.clone()} />
-            if app.beside.is_some() && desk.tab != Tab::Compare {
-                { pair::side(app) }
+            <Tabs tab={desk.tab} compares={app.beside.is_some()} serves={has_clients} inspects={desk.selected.is_some()} on={app.on.clone()}>
+                if desk.tab == Tab::Story {
+                    <button type="button" class="every" aria-pressed={every.to_string()} onclick={app.on_every.clone()}>{ "Every event" }</button>
+                }
+            </Tabs>
+            if let Some(beside) = &app.beside {
+                { pair::side(app, beside) }
             }
             <div class="panel" role="tabpanel" aria-label={desk.tab.name()}>{ panel }</div>
             <Tries shown={app.snapshot.clone()} on={app.on.clone()} />
@@ -215,7 +189,7 @@ fn dialog(app: &App, shell: &Shell) -> Html {
         }
         Some(Dialog::Share) => {
             let (script, fragment) = app.snapshot.shared.clone().unwrap_or_default();
-            html! { <Share {script} {fragment} branches={app.snapshot.branches.clone()} beside={app.beside.is_some()} root={app.root.clone()} folder={shell.folder()} now={app.snapshot.now} {on} /> }
+            html! { <Share {script} {fragment} branches={app.snapshot.branches.clone()} beside={shell.model.borrow().is_compared()} root={app.root.clone()} folder={shell.folder()} now={app.snapshot.now} {on} /> }
         }
         Some(Dialog::Scenarios) => scenarios::dialog(app.desk.scenario, app.view.protocol, &on),
         Some(Dialog::Members(draft)) => members::dialog(
@@ -225,6 +199,8 @@ fn dialog(app: &App, shell: &Shell) -> Html {
             app.desk.refused.as_ref(),
             &on,
         ),
-        Some(Dialog::Settings(draft)) => settings::dialog(draft, objection, &on),
+        Some(Dialog::Settings(draft)) => {
+            settings::dialog_for(Some(app.view.protocol), draft, objection, &on)
+        }
     }
 }

@@ -3,19 +3,21 @@
 pub(crate) mod act;
 pub mod app;
 pub mod element;
-mod examples;
 mod experiments;
+mod explore;
 pub(crate) mod figure;
 pub mod hands;
 pub(crate) mod layout;
 #[cfg(feature = "full")]
 pub mod live;
+mod lower;
 mod pair;
+mod pictures;
+mod refresh;
 pub(crate) mod search;
 pub mod shell;
 #[cfg(not(target_family = "wasm"))]
 pub mod still;
-mod switch;
 
 pub use crate::browser::{frames, picture};
 pub use crate::input::{face, intent, settings};

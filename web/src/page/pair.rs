@@ -3,8 +3,7 @@
 use std::rc::Rc;
 
 use quorumscope_core::compare::Figures;
-use quorumscope_core::script::Protocol;
-use quorumscope_core::view::{About, View};
+use quorumscope_core::view::{About, PathView, View};
 use yew::prelude::*;
 
 use crate::input::intent::{Intent, Target};
@@ -20,6 +19,10 @@ use crate::widgets::icon;
 /// What is drawn of one of the two runs.
 struct Half {
     state: Html,
+    /// What `data-half` calls it.
+    handle: String,
+    path: Option<Rc<PathView>>,
+    step: Option<usize>,
     view: Rc<View>,
     selected: Option<Target>,
     lit: Rc<About>,
@@ -39,6 +42,17 @@ pub(crate) fn rooms(app: &App, beside: &Beside, playing: bool) -> Html {
             in_the_other(&desk.light)
         };
         let selected = desk.selected.clone().filter(|_| here);
+        let (path, step) = (
+            app.following.path.clone().filter(|_| here),
+            app.following.step,
+        );
+        let handle = match (beside.branch(), of_twin) {
+            (Some(_), false) => "left",
+            (Some(_), true) => "right",
+            (None, false) => app.view.protocol.name(),
+            (None, true) => beside.view.protocol.name(),
+        }
+        .to_owned();
         if of_twin {
             let on = app.on.reform(|action| match action {
                 Action::Intent(intent) => Action::Twin(intent),
@@ -47,6 +61,9 @@ pub(crate) fn rooms(app: &App, beside: &Beside, playing: bool) -> Html {
             Half {
                 state: state::line(&beside.shown.state, 1, &on),
                 view: beside.view.clone(),
+                handle,
+                path,
+                step,
                 selected,
                 lit,
                 log: beside.log,
@@ -61,6 +78,9 @@ pub(crate) fn rooms(app: &App, beside: &Beside, playing: bool) -> Html {
             Half {
                 state: state::line(&app.snapshot.state, 1, &app.on),
                 view: app.view.clone(),
+                handle,
+                path,
+                step,
                 selected,
                 lit,
                 log,
@@ -75,7 +95,7 @@ pub(crate) fn rooms(app: &App, beside: &Beside, playing: bool) -> Html {
     }
     html! {
         <>
-            <div class="pair" data-crowded={(app.view.servers.len() > 5).then_some("")}>{ for halves.into_iter().enumerate().map(|(place, half)| run(half, beside.shown.figures.iter().flatten().nth(place), playing)) }</div>
+            <div class="pair" data-crowded={(app.view.servers.len() > 5).then_some("")}>{ for halves.into_iter().enumerate().map(|(place, half)| run(half, &beside.shown.stories.names[place], beside.shown.figures.iter().flatten().nth(place), playing)) }</div>
             { diagrams(app, beside) }
         </>
     }
@@ -85,17 +105,20 @@ pub(crate) fn rooms(app: &App, beside: &Beside, playing: bool) -> Html {
 fn diagrams(app: &App, beside: &Beside) -> Option<Html> {
     let own = (app.view.protocol, app.scribe.diagram.clone()?);
     let twins = (beside.view.protocol, beside.scribe.diagram.clone()?);
-    let both = if own.0 < twins.0 {
+    let both = if own.0 <= twins.0 {
         [own, twins]
     } else {
         [twins, own]
     };
     let others = [both[1].1.clone(), both[0].1.clone()];
-    let diagrams = both.into_iter().zip(others);
+    let diagrams = both
+        .into_iter()
+        .zip(others)
+        .zip(&beside.shown.stories.names);
     Some(html! {
         <div class="times">
-            { for diagrams.map(|((protocol, diagram), other)| html! {
-                <section class="room-time" key={protocol.name()} aria-label={format!("Time under {protocol}")}>
+            { for diagrams.map(|(((protocol, diagram), other), name)| html! {
+                <section class="room-time" aria-label={format!("Time under {name}")}>
                     <TimeDiagram {diagram} {other} now={app.view.time} runs={protocol}
                         lit={in_the_other(&app.desk.light)} pitch=15.0 on={app.on.clone()} />
                 </section>
@@ -105,18 +128,21 @@ fn diagrams(app: &App, beside: &Beside) -> Option<Html> {
 }
 
 /// One of the two: its ring, and its logs below.
-fn run(half: Half, figures: Option<&Figures>, playing: bool) -> Html {
-    let protocol = half.view.protocol;
-    let name = protocol.title();
+fn run(half: Half, name: &str, figures: Option<&Figures>, playing: bool) -> Html {
+    let followed = half
+        .path
+        .as_ref()
+        .and_then(|path| Some(path.about.entries?.0));
     html! {
-        <section class="half" key={protocol.name()} data-half={protocol.name()} aria-label={name}>
-            <div class="which"><h2>{ name }</h2>{ half.state }{ summary(&half.view, figures) }</div>
+        <section class="half" key={half.handle.clone()} data-half={half.handle} aria-label={name.to_owned()}>
+            <div class="which"><h2>{ name }</h2>{ half.state }{ for figures.map(|figures| summary(&half.view, figures)) }</div>
             <section class="room-stage" aria-label={format!("Cluster under {name}")}>
-                <Stage view={half.view.clone()} selected={half.selected.clone()} lit={half.lit.clone()} {playing} on={half.on_intent.clone()} />
+                <Stage view={half.view.clone()} selected={half.selected.clone()} lit={half.lit.clone()} {playing} path={half.path} step={half.step} on={half.on_intent.clone()} />
             </section>
-            <section class="room-logs" aria-label={format!("Replicated log under {name}")}>
+            <section class="room-logs" aria-label={format!("Replicated log under {name}")} hidden={half.view.scene.is_some()}>
                 <LogGrid
-                    view={half.view}
+                    view={half.view.clone()}
+                    {followed}
                     selected={half.selected}
                     lit={half.lit}
                     on={half.on_intent}
@@ -131,8 +157,8 @@ fn run(half: Half, figures: Option<&Figures>, playing: bool) -> Html {
 }
 
 /// The longest time without a leader, and where a client is connected, which explains a difference in reply times.
-fn summary(view: &View, figures: Option<&Figures>) -> Html {
-    let gap = figures.map(|it| (it.longest_leaderless.as_micros() + 500) / 1_000);
+fn summary(view: &View, figures: &Figures) -> Html {
+    let gap = (figures.longest_leaderless.as_micros() + 500) / 1_000;
     let route = offers::working_client(view).and_then(|client| {
         let (id, server) = (client.id, client.server?);
         Some(if server == offers::leader(view)?.id {
@@ -143,28 +169,26 @@ fn summary(view: &View, figures: Option<&Figures>) -> Html {
     });
     html! {
         <p class="summary">
-            if let Some(gap) = gap {
-                { "Longest gap without a leader: " }<b>{ format!("{gap} ms") }</b><br />
-            }
+            { "Longest gap without a leader: " }<b>{ format!("{gap} ms") }</b><br />
             { route }
         </p>
     }
 }
 
 /// Whose panels are shown, where there are two runs.
-pub(crate) fn side(app: &App) -> Html {
-    let own = app.view.protocol;
+pub(crate) fn side(app: &App, beside: &Beside) -> Html {
     let on = &app.on;
-    let one = |(name, protocol): (&'static str, Protocol)| {
-        let of_twin = protocol != own;
+    let twin_is_left = beside.view.protocol < app.view.protocol;
+    let one = |(place, name): (usize, &String)| {
+        let of_twin = (place == 0) == twin_is_left;
         let onclick = on.reform(move |_: MouseEvent| Action::Side(of_twin));
         let pressed = (app.desk.of_twin == of_twin).to_string();
-        html! { <button key={name} type="button" aria-pressed={pressed} {onclick}>{ protocol.title() }</button> }
+        html! { <button type="button" aria-pressed={pressed} {onclick}>{ name }</button> }
     };
     html! {
         <div class="side">
-            <span>{ "Shown here" }</span>
-            <span class="protocol" role="group" aria-label="The run that the panels show">{ for Protocol::OF_SERVICE.into_iter().map(one) }</span>
+            <span>{ "Story of" }</span>
+            <span class="protocol" role="group" aria-label="The run that the panels show">{ for beside.shown.stories.names.iter().enumerate().map(one) }</span>
             <button type="button" class="square" aria-label="Close side by side" title="Close side by side" onclick={on.reform(|_: MouseEvent| Action::Beside(false))}>{ icon(CROSS) }</button>
         </div>
     }

@@ -11,6 +11,7 @@ use crate::browser::focus::focused_within;
 use crate::input::settings::{self, Attribute};
 use crate::page::app::Msg;
 use crate::run::model::Model;
+use crate::run::scenarios::SCENARIOS;
 
 /// The attribute of an element that fills the window.
 const FILLS: &str = "data-fills";
@@ -108,6 +109,17 @@ impl Shell {
                 format!("{folder}laboratory.html?start={now}{fragment}")
             }
             None => format!("{folder}laboratory.html{}", model.fragment()),
+        }
+    }
+
+    /// Has the page's address name the scenario with this title, or none.
+    pub(crate) fn show_address(&self, title: &str) {
+        let scenario = SCENARIOS.iter().find(|scenario| scenario.title == title);
+        let options = CustomEventInit::new();
+        options.set_bubbles(true);
+        options.set_detail(&scenario.map_or("", |scenario| scenario.file).into());
+        if let Ok(event) = CustomEvent::new_with_event_init_dict("scenario", &options) {
+            let _ = self.root.dispatch_event(&event);
         }
     }
 

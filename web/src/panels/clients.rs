@@ -2,12 +2,10 @@
 
 use std::rc::Rc;
 
-use quorumscope_core::time::Duration;
 use quorumscope_core::view::{About, ClientView, OperationView, RecipeView};
 use yew::prelude::*;
 
 use super::call_form::CallForm;
-use super::histories;
 use super::offer;
 use super::operation::OperationForm;
 use super::parts::{badge, clock};
@@ -56,9 +54,6 @@ pub fn Clients(props: &ClientsProps) -> Html {
                 if view.clients.is_empty() {
                     <p class="empty">{ worded(empty) }</p>
                 }
-                if has_znodes {
-                    { histories::histories(view) }
-                }
                 { for view.clients.iter().map(|client| of_client(props, client, &programs)) }
                 <p class="start">{ start }</p>
             </div>
@@ -93,7 +88,6 @@ fn of_client(props: &ClientsProps, client: &ClientView, programs: &Programs) -> 
             if let Some(faults) = &faults {
                 <p class="faults">{ for faults.iter().map(|fault| offer::button(fault, None, &props.on, fault.label.clone().into())) }</p>
             }
-            { lifetimes(props, client) }
             if let Some(watches) = watches::fact_of(&props.shown.view, &Target::Client(client.id), &props.shown.watches) {
                 <p class="session">{ "watches " }{ watches.value }</p>
             }
@@ -101,28 +95,6 @@ fn of_client(props: &ClientsProps, client: &ClientView, programs: &Programs) -> 
             <ol class="operations">{ for client.operations.iter().rev().map(operation) }</ol>
         </article>
     }
-}
-
-/// The session's time at both ends: when the client gives its server up, and when the leader
-/// expires the session if nothing more is heard.
-fn lifetimes(props: &ClientsProps, client: &ClientView) -> Html {
-    let sessions = &props.shown.sessions;
-    let kept = sessions
-        .iter()
-        .find(|one| Some(&one.id) == client.session.as_ref());
-    let given_up = client
-        .timer
-        .map(|timer| ("gives up", timer.remaining, timer.total));
-    let expired = kept.and_then(|one| Some(("expires", one.left?, one.timeout)));
-    let bar = |(what, left, whole): (&str, Duration, Duration)| {
-        let part = 100 * left.as_micros() / whole.as_micros().max(1);
-        html! {
-            <span class="lifetime" key={what.to_owned()} title={if what == "expires" { "the leader expires the session if nothing more is heard" } else { "the client gives its server up if nothing more is heard" }} ~style={format!("--left:{}%", part.min(100))}>
-                { what }{ " in " }<b>{ format!("{} ms", left.as_micros() / 1_000) }</b>
-            </span>
-        }
-    };
-    html! { <p class="lifetimes">{ for given_up.into_iter().chain(expired).map(bar) }</p> }
 }
 
 /// A recipe: what it has, and where it is among its steps.
@@ -160,7 +132,17 @@ fn operation(operation: &OperationView) -> Html {
             operation.outcome.clone().unwrap_or_default(),
         ),
     };
-    let verdict = histories::verdict(operation);
+    let verdict = operation
+        .verdict
+        .as_ref()
+        .map_or("pending", |verdict| verdict.word);
+    let sign = match verdict {
+        "linearizable" => "✓",
+        "stale" => "≈",
+        "violation" => "✗",
+        "unknown" => "?",
+        _ => "…",
+    };
     // What is as it should be needs no more than its sign.
     let remarkable = matches!(verdict, "stale" | "violation");
     let why = operation.verdict.as_ref().filter(|_| remarkable);
@@ -170,7 +152,7 @@ fn operation(operation: &OperationView) -> Html {
             <code>{ &operation.text }</code>
             <span class="outcome">{ "→ " }{ outcome }</span>
             if operation.verdict.is_some() || operation.ok.is_none() {
-                <span class="sign" data-verdict={verdict} role="img" aria-label={verdict}>{ histories::sign(verdict) }</span>
+                <span class="sign" data-verdict={verdict} role="img" aria-label={verdict}>{ sign }</span>
             }
             if let Some(why) = why {
                 <p class="why">{ &why.text }</p>

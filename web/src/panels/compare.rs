@@ -3,6 +3,7 @@
 use quorumscope_core::compare::{Difference, Left, ROWS, Row};
 use yew::prelude::*;
 
+use super::branches;
 use crate::fixed::Fixed;
 use crate::input::intent::Intent;
 use crate::run::action::{Action, Favourite};
@@ -32,6 +33,10 @@ const ACTS: [(&str, &str, &str); 3] = [
 #[function_component]
 pub fn Compare(props: &CompareProps) -> Html {
     let on = &props.on;
+    let differences = branches::differences(&props.shown.stories, on);
+    if props.shown.is_branch {
+        return html! { <div class="compare">{ differences }<p class="hint">{ "Your acts go to the branch on the left." }</p></div> };
+    }
     let run = |line: &'static str| {
         on.reform(move |_: MouseEvent| Action::Intent(Intent::Run(line.to_owned())))
     };
@@ -54,6 +59,7 @@ pub fn Compare(props: &CompareProps) -> Html {
             { table(&props.shown) }
             <h3>{ "Changes of leader" }</h3>
             <ol class="differences">{ for props.shown.story.iter().map(|one| difference(one, on)) }</ol>
+            { differences }
             { left(&props.shown) }
         </div>
     }

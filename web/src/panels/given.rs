@@ -2,7 +2,6 @@
 
 use quorumscope_core::script::Protocol;
 use quorumscope_core::sim::Given;
-use quorumscope_core::spec::Ability;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement, HtmlInputElement};
 use yew::prelude::*;
@@ -18,7 +17,7 @@ use crate::widgets::words::worded;
 pub struct EditableLogsProps {
     /// The state with which editing began, while it lasts.
     pub editing: Option<StartingState>,
-    /// What the servers run. Only a replicated log can be edited.
+    /// What the servers run.
     pub protocol: Protocol,
     /// What the reader wants.
     pub on: Callback<Action>,
@@ -26,31 +25,33 @@ pub struct EditableLogsProps {
     pub children: Html,
 }
 
-/// The grid of the running cluster with a button to edit it, or the editor in its place.
+/// The grid of the running cluster, or the editor in its place.
 #[function_component]
 pub fn EditableLogs(props: &EditableLogsProps) -> Html {
-    let button = use_node_ref();
+    let node = use_node_ref();
     let was_editing = use_mut_ref(|| false);
+    // The editor had the focus, and gives it back to the menu that has opened it.
     use_effect_with(props.editing.is_some(), {
-        let button = button.clone();
+        let node = node.clone();
         move |is_editing| {
-            if was_editing.replace(*is_editing)
-                && let Some(button) = button.cast::<HtmlElement>()
-            {
-                let _ = button.focus();
-            }
+            let page = node
+                .cast::<Element>()
+                .filter(|_| was_editing.replace(*is_editing) && !*is_editing);
+            let menu = page.and_then(|grid| {
+                grid.closest(".qs")
+                    .ok()??
+                    .query_selector(".more-menu summary")
+                    .ok()?
+            });
+            let _ = menu.map(|menu| menu.unchecked_into::<HtmlElement>().focus());
         }
     });
-    if let Some(state) = &props.editing {
-        return html! { <Editor state={state.clone()} on={props.on.clone()} /> };
-    }
-    let onclick = props.on.reform(|_: MouseEvent| Action::EditState(true));
     html! {
-        <div class="editable">
-            { props.children.clone() }
-            if props.protocol.runs_raft() || props.protocol.has(Ability::Epochs) {
-                <button ref={button} type="button" class="edit-state" title="Edit the logs, and start a run from them" {onclick}>{ "Edit" }</button>
-            }
+        <div ref={node}>
+            { match &props.editing {
+                Some(state) => html! { <Editor state={state.clone()} on={props.on.clone()} /> },
+                None => props.children.clone(),
+            } }
         </div>
     }
 }

@@ -1,12 +1,16 @@
 //! The head of the page: which cluster, and the page's own switches.
 
 use quorumscope_core::script::Protocol;
+use quorumscope_core::spec::Ability;
 use yew::prelude::*;
 
-use super::parts::{CORNERS, icon};
-use super::pickers::{self, OnResize};
+use super::parts::icon;
+use super::pickers;
 use crate::run::action::Action;
 use crate::run::desk::Theme;
+use crate::run::pane::Pane;
+use crate::run::scenarios::PLAIN;
+use crate::widgets::popover::Popover;
 
 /// Properties of [`Header`].
 #[derive(Properties, PartialEq)]
@@ -25,6 +29,9 @@ pub struct HeaderProps {
     pub theme: Theme,
     /// Whether the panels are shown where they do not fit beside the stage.
     pub drawer: bool,
+    /// Whether the legend is shown.
+    #[prop_or_default]
+    pub legend: bool,
     /// What the reader wants.
     pub on: Callback<Action>,
 }
@@ -37,35 +44,33 @@ pub fn Header(props: &HeaderProps) -> Html {
         let on = on.clone();
         move |_: MouseEvent| on.emit(action.clone())
     };
-    let on_resize = use_context::<OnResize>();
+    let has_log = props.protocol.runs_raft() || props.protocol.has(Ability::Epochs);
     let theme = format!("Theme: {}", props.theme.name());
     html! {
         <header class="top">
-            <h1><a href={format!("{}index.html", props.folder)}>{ "Quorum" }<b>{ "Scope" }</b></a></h1>
-            <a class="course" href={format!("{}index.html", props.folder)}>{ "Course" }</a>
+            <h1><a class="course" href={format!("{}index.html", props.folder)}><span>{ "Quorum" }<b>{ "Scope " }</b></span>{ "Course" }</a></h1>
             { pickers::system(props.protocol, props.beside, on) }
+            { pickers::servers(props.protocol, props.servers, on) }
             { scenario(props.scenario, on) }
-            { for on_resize.map(|on| pickers::servers(props.protocol, props.servers, &on)) }
+            <slot name="live-status"></slot>
+            <span class="grow"></span>
+            <button type="button" class="drawer-open" aria-expanded={props.drawer.to_string()} onclick={button(Action::Drawer)}>{ "Panels" }</button>
             <button type="button" class="cluster" title="Settings: seed, timeouts, network and rules" aria-haspopup="dialog" onclick={button(Action::Settings(None))}>
                 { icon(SLIDERS) }
                 <span>{ "Settings" }</span>
             </button>
-            <slot name="live-status"></slot>
-            <span class="grow"></span>
-            <button type="button" class="drawer-open" aria-expanded={props.drawer.to_string()} onclick={button(Action::Drawer)}>{ "Panels" }</button>
             <button type="button" class="share" title="Share" onclick={button(Action::Share)}>{ icon(ARROW_OUT) }<span>{ "Share" }</span></button>
-            <button type="button" class="square fill" title="Large picture for a projector: full screen, without diagram and log" aria-label="Large picture" onclick={button(Action::FullScreen)}>{ icon(CORNERS) }</button>
-            <button type="button" class="square" title={theme.clone()} aria-label={theme} onclick={button(Action::Theme)}>{ sign(props.theme) }</button>
-            <button type="button" class="square" aria-label="Help" title="Help (?)" onclick={button(Action::Help)}>{ "?" }</button>
+            <Popover class="more-menu" label="More">
+                <button type="button" onclick={button(Action::Help)}>{ "Help" }</button>
+                <button type="button" onclick={button(Action::Legend)}>{ if props.legend { "Hide the legend" } else { "Show the legend" } }</button>
+                <button type="button" class="fill" title="Full screen for a projector, without the lower pane" onclick={button(Action::FullScreen)}>{ "Large picture" }</button>
+                <button type="button" data-stays="" onclick={button(Action::Theme)}>{ theme }</button>
+                if has_log && !props.beside {
+                    <button type="button" class="edit-state" title="Edit the logs, and start a run from them" onclick={button(Action::EditState(true))}>{ "Edit the logs" }</button>
+                }
+                <button type="button" title="Repeat a script with several values of a setting" onclick={button(Action::Pane(Some(Pane::Sweep)))}>{ "Sweep a setting" }</button>
+            </Popover>
         </header>
-    }
-}
-
-const fn sign(theme: Theme) -> &'static str {
-    match theme {
-        Theme::System => "◐",
-        Theme::Light => "○",
-        Theme::Dark => "●",
     }
 }
 
@@ -76,16 +81,12 @@ const SLIDERS: &str = "M1 3h6V1h2v2h4v1.5H9v2H7v-2H1zM1 9.5h2v-2h2v2h8V11H5v2H3v
 const ARROW_OUT: &str =
     "M8 1h5v5l-1.8-1.8L7.6 7.8 6.2 6.4 9.8 2.8zM2 3h4v1.8H3.8v5.4h5.4V8H11v4H2z";
 
-/// What is said while no shipped script runs.
-const OWN: &str = "Your own";
-
 /// Which script runs; a click lists those that come with the page.
 fn scenario(current: Option<&'static str>, on: &Callback<Action>) -> Html {
     let onclick = on.reform(|_: MouseEvent| Action::Scenarios);
     html! {
         <div class="pick scenario">
-            <span>{ "Scenario" }</span>
-            <button type="button" aria-haspopup="dialog" {onclick}><span>{ current.unwrap_or(OWN) }</span>{ " ▾" }</button>
+            <button type="button" aria-haspopup="dialog" {onclick}><span>{ current.filter(|title| *title != PLAIN).unwrap_or("Scenarios") }</span>{ " ▾" }</button>
         </div>
     }
 }

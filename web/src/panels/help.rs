@@ -22,7 +22,15 @@ pub struct HelpProps {
 
 type Row = (&'static str, &'static str);
 
-const HANDS: [Row; 6] = [
+const HANDS: [Row; 8] = [
+    (
+        "Click a row of the story, an entry or a znode",
+        "to see its path on the ring. Click a number to go to that step",
+    ),
+    (
+        "Drag a client onto a server",
+        "to connect it to that server",
+    ),
     (
         "Click a server, a client or a message",
         "to see what it knows and what you can do with it",

@@ -34,9 +34,7 @@ pub fn Lamps(props: &LampsProps) -> Html {
     let (held, broken): (Vec<_>, Vec<_>) = view.invariants.iter().partition(|lamp| lamp.holds);
     let all = view.invariants.len();
     let says = match broken.len() {
-        0 if all == 1 => "The property holds".to_owned(),
-        0 if all == 2 => "Both properties hold".to_owned(),
-        0 => format!("All {all} properties hold"),
+        0 => "Safe so far".to_owned(),
         1 => format!("1 of {all} properties is violated"),
         many => format!("{many} of {all} properties are violated"),
     };

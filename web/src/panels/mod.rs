@@ -1,15 +1,16 @@
 //! The panels: each reads a snapshot and says what the reader wants.
 
+mod branches;
 mod call_form;
 pub mod clients;
 pub mod compare;
 pub mod console;
+pub(crate) mod data;
 mod dialog;
 pub(crate) mod disaster;
 pub mod given;
 pub mod header;
 pub mod help;
-mod histories;
 pub mod inspector;
 pub mod lamps;
 pub mod lesson;
@@ -24,6 +25,7 @@ pub mod scenarios;
 pub mod settings;
 pub mod share;
 pub mod state;
+mod steps;
 pub mod story;
 pub mod tabs;
 pub(crate) mod tape;

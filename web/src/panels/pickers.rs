@@ -1,20 +1,16 @@
-//! The header's pickers for the system and for the number of servers.
+//! The pickers for the system, the number of servers and the main parameters.
 
 use quorumscope_core::figure::max_servers;
 use quorumscope_core::script::Protocol;
 use quorumscope_core::spec::Ability;
+use quorumscope_core::view::Parameter;
 use yew::prelude::*;
 
 use super::parts::typed;
 use crate::run::action::Action;
 
-/// Receives the number of servers that the reader has picked.
-#[derive(Clone, PartialEq)]
-pub(crate) struct OnResize(pub(crate) Callback<String>);
-
-/// Shortcuts for Raft, Zab and both, then the list of all systems.
+/// The list of all systems. ZooKeeper has a button for each of its protocols.
 pub(super) fn system(current: Protocol, beside: bool, on: &Callback<Action>) -> Html {
-    const BOTH: &str = "Side by side: both protocols on the same seed, faults and operations";
     let is_current = |protocol| !beside && protocol == current;
     let shortcut = |(name, protocol): (&'static str, Protocol)| {
         let title = protocol.title();
@@ -22,36 +18,65 @@ pub(super) fn system(current: Protocol, beside: bool, on: &Callback<Action>) -> 
         html! { <button type="button" data-protocol={name} aria-pressed={is_current(protocol).to_string()} title={format!("Start over under {title}")} {onclick}>{ title }</button> }
     };
     let option = |(name, protocol): (&'static str, Protocol)| {
-        html! { <option value={name}>{ protocol.title() }</option> }
+        let title = match protocol.title() {
+            title if protocol.has(Ability::Znodes) => format!("ZooKeeper on {title}"),
+            title if protocol.has(Ability::Slots) => format!("{title} on Multi-Paxos"),
+            title => title.to_owned(),
+        };
+        html! { <option value={name}>{ title }</option> }
     };
     let on_pick = on
         .reform(move |name: String| Action::Protocol(Protocol::of_name(&name).unwrap_or(current)));
     let other = (!current.has(Ability::Znodes)).then(|| current.title());
     html! {
-        <span class="protocol" role="group" aria-label="Protocol">
-            { for Protocol::OF_SERVICE.into_iter().map(shortcut) }
-            <button type="button" data-protocol="both" aria-pressed={beside.to_string()} title={BOTH} onclick={on.reform(move |_: MouseEvent| Action::Beside(!beside))}>{ "Both" }</button>
-            <span class={classes!("systems", other.map(|_| "current"))}>
-                <span aria-hidden="true">{ other.unwrap_or("All systems") }</span>
+        <>
+            <span class="systems">
+                <span aria-hidden="true">{ other.unwrap_or("ZooKeeper") }</span>
                 <Select label="System" name="system" value={if beside { "" } else { current.name() }} {on_pick}>
                     { for Protocol::NAMES.into_iter().map(option) }
                 </Select>
             </span>
-        </span>
+            <span class="protocol" role="group" aria-label="Protocol" hidden={other.is_some()}>
+                <i>{ "on" }</i>
+                { for Protocol::OF_SERVICE.into_iter().map(shortcut) }
+            </span>
+        </>
     }
 }
 
 /// Lists the numbers of servers that `protocol` can run on.
-pub(super) fn servers(protocol: Protocol, current: usize, on: &OnResize) -> Html {
+pub(super) fn servers(protocol: Protocol, current: usize, on: &Callback<Action>) -> Html {
     let is_possible = |count: &u16| protocol.spec().manual.servers.contains(count);
     let option = |count: u16| {
         let noun = if count == 1 { "server" } else { "servers" };
         html! { <option value={count.to_string()}>{ format!("{count} {noun}") }</option> }
     };
     html! {
-        <Select label="Number of servers (starts over)" name="servers" value={current.to_string()} on_pick={on.0.clone()}>
+        <Select label="Number of servers" name="servers" value={current.to_string()} on_pick={on.reform(|count| Action::Set("servers", count))}>
             { for (1..=max_servers(protocol)).filter(is_possible).map(option) }
         </Select>
+    }
+}
+
+/// A main parameter with its value. Another value plays the same acts again.
+pub(super) fn parameter((parameter, value): &(Parameter, String), on: &Callback<Action>) -> Html {
+    let Parameter {
+        label,
+        setting,
+        values,
+        ..
+    } = *parameter;
+    let own = Some(value.as_str()).filter(|value| !values.contains(value));
+    let options = values
+        .iter()
+        .copied()
+        .chain(own)
+        .map(|value| html! { <option value={value.to_owned()}>{ value }</option> });
+    html! {
+        <label key={setting}>
+            { label }
+            <Select {label} name={setting} value={value.clone()} on_pick={on.reform(move |value| Action::Set(setting, value))}>{ for options }</Select>
+        </label>
     }
 }
 

@@ -16,6 +16,8 @@ const NONE: Scenario = Scenario {
     about: "The servers start, and nothing goes wrong until you do something.",
     file: "",
     protocol: None,
+    pane: None,
+    slowdown: None,
     #[cfg(test)]
     script: "",
 };
@@ -56,7 +58,7 @@ fn List(props: &ListProps) -> Html {
             _ => Action::Scenario(scenario),
         });
         let current = (current == Some(title)).then_some("true");
-        html! { <li key={title}><button type="button" aria-current={current} {onclick}><b>{ title }</b><span>{ scenario.about }</span></button></li> }
+        html! { <li key={title}><button type="button" data-scenario={scenario.file} aria-current={current} {onclick}><b>{ title }</b><span>{ scenario.about }</span></button></li> }
     };
     let is_own = |it: &&Scenario| system.is_some() && it.protocol == Some(protocol.name());
     let groups = groups().filter_map(|group| {

@@ -11,6 +11,20 @@ use crate::run::scenarios::PLAIN;
 
 /// A field for each setting, and a button that starts over with them.
 pub fn dialog(draft: &Draft, objection: Option<&String>, on: &Callback<Action>) -> Html {
+    dialog_for(None, draft, objection, on)
+}
+
+/// The same with a button that repeats the run, if the settings are for the protocol that is `running`.
+pub(crate) fn dialog_for(
+    running: Option<Protocol>,
+    draft: &Draft,
+    objection: Option<&String>,
+    on: &Callback<Action>,
+) -> Html {
+    let again = on.reform({
+        let draft = draft.clone();
+        move |_: MouseEvent| Action::Vary(draft.clone())
+    });
     let onsubmit = {
         let (on, script) = (on.clone(), draft.script());
         move |event: SubmitEvent| {
@@ -20,7 +34,7 @@ pub fn dialog(draft: &Draft, objection: Option<&String>, on: &Callback<Action>) 
     };
     html! {
         <Modal title="Settings" on={on.clone()}>
-            <p class="hint">{ "These settings start a new run. Values that differ from the default are bold." }</p>
+            <p class="hint">{ "Values that differ from the default are bold." }</p>
             <form class="settings" {onsubmit}>
                 { protocol(draft, on) }
                 { section(draft, is_basic, on) }
@@ -28,6 +42,9 @@ pub fn dialog(draft: &Draft, objection: Option<&String>, on: &Callback<Action>) 
                 { folded("Rules of the protocol", draft, Field::is_rule, on) }
                 <p class="done">
                     <span class="refusal" role="status">{ objection }</span>
+                    if running == Some(draft.protocol) {
+                        <button type="button" disabled={objection.is_some()} onclick={again}>{ "Play the same acts again" }</button>
+                    }
                     <button type="submit" class="primary" disabled={objection.is_some()}>{ "Start over" }</button>
                 </p>
             </form>

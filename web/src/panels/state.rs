@@ -10,7 +10,7 @@ use crate::input::intent::{Intent, Target};
 use crate::run::action::Action;
 use crate::run::snapshot::Snapshot;
 use crate::stage::client_class;
-use crate::widgets::words::Words;
+use crate::widgets::words::{Words, coded};
 
 /// Sentences that are shown at once; their room is reserved, so that nothing below them moves.
 const SHOWN: usize = 2;
@@ -72,7 +72,7 @@ fn sentence(sentence: &Sentence, words: &mut Words, on: &Callback<Action>) -> Ht
         if *about == quorumscope_core::view::About::default() {
             let text = part.to_string();
             return match sentence.topic {
-                Topic::System => html! { { text } },
+                Topic::System => coded(&text),
                 _ => words.html(&text),
             };
         }

@@ -3,11 +3,14 @@
 use std::rc::Rc;
 
 use quorumscope_core::explain::{Rule, Weight};
-use quorumscope_core::view::{About, LineView, RowView, Tone};
+use quorumscope_core::view::{
+    About, Episode, LineView, Outcome, PathView, Subject, Tone, sentence,
+};
 use web_sys::{Element, HtmlInputElement};
 use yew::prelude::*;
 
 use super::parts::{clock, tone_class, touches, typed};
+use super::steps::steps;
 use crate::fixed::Fixed;
 use crate::run::action::Action;
 use crate::run::desk::Filter;
@@ -26,6 +29,18 @@ pub struct StoryProps {
     /// Whether it stands in a figure, which has no filter.
     #[prop_or_default]
     pub brief: bool,
+    /// Whether the filter is shown.
+    #[prop_or(true)]
+    pub filters: bool,
+    /// Whether the reader's acts can be undone.
+    #[prop_or_default]
+    pub undoes: bool,
+    /// What is followed, and its path.
+    #[prop_or_default]
+    pub followed: Option<(Subject, Rc<PathView>)>,
+    /// The place of the step at which the run stands.
+    #[prop_or_default]
+    pub step: Option<usize>,
     /// What the reader wants.
     pub on: Callback<Action>,
 }
@@ -35,35 +50,43 @@ pub struct StoryProps {
 pub fn Story(props: &StoryProps) -> Html {
     let shown = &props.shown;
     let explained = shown.why.as_ref().map(|(event, _)| *event);
-    let rows = numbered(&shown.story).map(|(nth, row)| {
-        let causes = shown
-            .why
-            .as_ref()
-            .filter(|(event, _)| *event == row.line.event)
-            .map(|(_, causes)| Rc::new(causes.clone()));
-        html! {
-            <Row
-                key={format!("{}.{nth}", row.line.event)}
-                row={Rc::new(row.clone())}
-                lit={touches(&props.lit, &row.line.about)}
-                open={explained == Some(row.line.event)}
-                {causes}
-                on={props.on.clone()}
-            />
-        }
-    });
+    let subject = props.followed.as_ref().map(|(subject, _)| *subject);
+    let followed = shown
+        .episodes
+        .iter()
+        .rposition(|episode| Some(episode.subject) == subject);
+    let rows = keyed(&shown.episodes)
+        .enumerate()
+        .map(|(place, (key, episode))| {
+            let line = &episode.row.line;
+            let path = props.followed.as_ref().filter(|_| followed == Some(place));
+            let is_explained =
+                explained == Some(line.event) && followed.is_none_or(|own| own == place);
+            let causes = shown.why.as_ref().filter(|_| is_explained);
+            html! {
+                <Row {key} episode={Rc::new(episode.clone())} lit={touches(&props.lit, &line.about)}
+                    causes={causes.map(|(_, causes)| Rc::new(causes.clone()))}
+                    path={path.map(|(_, path)| (path.clone(), props.step))}
+                    brief={props.brief} undoes={props.undoes} on={props.on.clone()} />
+            }
+        });
+    // An entry such as a no-op has a path, and no row.
+    let rowless = props.followed.as_ref().filter(|_| followed.is_none());
     let leave = props
         .on
         .reform(|_: PointerEvent| Action::Light(Rc::default()));
     html! {
         <div class="happened">
-            if !props.brief {
+            if !props.brief && props.filters {
                 <StoryFilter of_system={crate::said::offers::is_system(&shown.view)} filter={props.filter.clone()} on={props.on.clone()} />
             }
             // The newest row is at the end, and stays in sight there until the reader scrolls.
             <div class="feed" tabindex="0" role="region" aria-label="What happened">
-                <ol onpointerleave={leave}>{ for rows }</ol>
-                if shown.story.is_empty() {
+                <ol onpointerleave={leave}>
+                    { for rows }
+                    { for rowless.map(|(_, path)| html! { <li key="path" class="told-line open">{ steps(path, props.step, &props.on) }</li> }) }
+                </ol>
+                if shown.episodes.is_empty() {
                     <p class="empty">{ "Nothing has happened yet that is shown here." }</p>
                 }
             </div>
@@ -71,31 +94,39 @@ pub fn Story(props: &StoryProps) -> Html {
     }
 }
 
-/// Rows with their place among those of the same event, so that each keeps its identity.
-fn numbered(rows: &[RowView]) -> impl Iterator<Item = (usize, &RowView)> {
-    let mut last = None;
-    let mut nth = 0;
-    rows.iter().map(move |row| {
-        let event = row.line.event;
-        nth = if last == Some(event) { nth + 1 } else { 0 };
-        last = Some(event);
-        (nth, row)
+/// Rows with a key each. A request keeps its key when its answer comes.
+fn keyed(episodes: &[Episode]) -> impl Iterator<Item = (String, &Episode)> {
+    let mut seen: Vec<String> = Vec::new();
+    episodes.iter().map(move |episode| {
+        let mut key = match episode.request() {
+            Some(request) => format!("{}{} {}", request.client, request.number, request.invoked),
+            None => episode.row.line.event.to_string(),
+        };
+        while seen.contains(&key) {
+            key.push('+');
+        }
+        seen.push(key.clone());
+        (key, episode)
     })
 }
 
 #[derive(Properties, PartialEq)]
 struct RowProps {
-    row: Rc<RowView>,
+    episode: Rc<Episode>,
     lit: bool,
-    open: bool,
+    /// The causal past, while the row is explained.
     causes: Option<Rc<Vec<LineView>>>,
+    path: Option<(Rc<PathView>, Option<usize>)>,
+    brief: bool,
+    undoes: bool,
     on: Callback<Action>,
 }
 
 /// One row: the news, then the reason. Hover lights up what it speaks of, a click explains it.
 #[function_component]
 fn Row(props: &RowProps) -> Html {
-    let line = &props.row.line;
+    let (episode, line) = (&*props.episode, &props.episode.row.line);
+    let is_open = props.causes.is_some() || props.path.is_some();
     let light = props.on.reform({
         let about = Rc::new(line.about.clone());
         move |()| Action::Light(about.clone())
@@ -104,14 +135,19 @@ fn Row(props: &RowProps) -> Html {
     // Where the row was when it was clicked: it stays under the pointer, though the list keeps to its end.
     let clicked = use_mut_ref(|| None);
     let why = {
-        let (on, event, open) = (props.on.clone(), line.event, props.open);
+        let on = props.on.clone();
+        let action = match (is_open, props.brief) {
+            (true, _) => Action::Why(None),
+            (_, true) => Action::Why(Some(line.event)),
+            _ => Action::Follow(episode.subject, line.event),
+        };
         let (node, clicked) = (node.clone(), clicked.clone());
         move |_: MouseEvent| {
             *clicked.borrow_mut() = top(&node);
-            on.emit(Action::Why((!open).then_some(event)));
+            on.emit(action.clone());
         }
     };
-    use_effect_with(props.open, {
+    use_effect_with(is_open, {
         let node = node.clone();
         move |_| {
             let moved = clicked.take().zip(top(&node)).map(|(was, is)| is - was);
@@ -123,41 +159,54 @@ fn Row(props: &RowProps) -> Html {
         }
     });
     let mut words = Words::in_button();
+    let took = episode
+        .request()
+        .filter(|_| episode.is_asked && episode.outcome != Some(Outcome::Pending));
+    let took = took.map(|request| line.time.since(request.invoked).as_millis());
+    let undo = episode.undo.filter(|_| props.undoes).map(|place| {
+        let onclick = props.on.reform(move |_: MouseEvent| Action::Undo(Some(place)));
+        html! { <button type="button" class="undo" data-undo={place.to_string()} aria-label={format!("Undo: {}", line.text.replace('`', ""))} {onclick}>{ "Undo" }</button> }
+    });
+    let content = html! {
+        <>
+            <time>{ clock(line.time).trim_end_matches(" s") }</time>
+            <span class="what">
+                <b>{ words.html(&sentence(&line.text)) }</b>
+                { warning(episode) }
+                if let Some(why) = &line.why {
+                    <span class="why">{ " " }{ words.html(&sentence(why)) }</span>
+                }
+                { for took.map(|ms| html! { <span class="why took">{ format!(" {ms} ms") }</span> }) }
+            </span>
+        </>
+    };
     html! {
-        <li ref={node} class={classes!("told-line", props.lit.then_some("lit"), props.open.then_some("open"))} data-event={line.event.to_string()} data-weight={weight(line.weight)}>
-            <button type="button" class="told" aria-expanded={props.open.to_string()} onclick={why}
-                onpointerenter={light.reform(|_: PointerEvent| ())} onfocus={light.reform(|_: FocusEvent| ())}>
-                <time>{ clock(line.time) }</time>
-                <span class={classes!("dot", tone_class(line.tone))}></span>
-                <span class="what">
-                    <b>{ words.html(&sentence(&line.text)) }</b>
-                    if let Some(why) = &line.why {
-                        <span class="why">{ " " }{ words.html(&sentence(why)) }</span>
-                    }
-                </span>
-            </button>
-            if props.open {
-                { explanation(&props.row, props.causes.as_deref(), &props.on) }
+        <li ref={node} class={classes!("told-line", props.lit.then_some("lit"), is_open.then_some("open"))} data-event={line.event.to_string()} data-weight={weight(line.weight)}>
+            // Nothing has caused the start of a run.
+            if line.event.number() == 0 {
+                <p class="told">{ content }</p>
+            } else {
+                <button type="button" class="told" aria-expanded={is_open.to_string()} onclick={why}
+                    onpointerenter={light.reform(|_: PointerEvent| ())} onfocus={light.reform(|_: FocusEvent| ())}>{ content }</button>
             }
+            { undo.unwrap_or_default() }
+            { for props.path.iter().map(|(path, step)| steps(path, *step, &props.on)) }
+            { for props.causes.iter().map(|causes| explanation(episode, causes, props.path.is_none(), &props.on)) }
         </li>
     }
+}
+
+/// A mark for an answer that is missing, stale, wrong or in doubt. No answer gets a tick.
+pub(super) fn warning(episode: &Episode) -> Html {
+    let word = episode.outcome.and_then(Outcome::warning);
+    word.map(|word| html! { <>{ " " }<mark data-outcome={word}>{ word }</mark></> })
+        .unwrap_or_default()
 }
 
 /// How far below the window's upper edge something is.
 fn top(node: &NodeRef) -> Option<f64> {
     let row = node.cast::<Element>()?;
     Some(row.get_bounding_client_rect().top())
-}
-
-/// A text of the core as a sentence.
-fn sentence(text: &str) -> String {
-    let mut letters = text.chars();
-    let first: String = letters
-        .next()
-        .into_iter()
-        .flat_map(char::to_uppercase)
-        .collect();
-    format!("{first}{}.", letters.as_str())
 }
 
 const fn weight(weight: Weight) -> &'static str {
@@ -168,19 +217,26 @@ const fn weight(weight: Weight) -> &'static str {
     }
 }
 
-fn explanation(row: &RowView, causes: Option<&Vec<LineView>>, on: &Callback<Action>) -> Html {
-    let line = &row.line;
+/// The rule of a row and its causal past. Below the steps of a path they are folded away.
+fn explanation(
+    episode: &Episode,
+    causes: &[LineView],
+    is_open: bool,
+    on: &Callback<Action>,
+) -> Html {
+    let (row, line) = (&episode.row, &episode.row.line);
     let go = |event: &LineView| {
         let (on, time) = (on.clone(), event.time);
         move |_: MouseEvent| on.emit(Action::Seek(time))
     };
-    let causes = causes.map(Vec::as_slice).unwrap_or_default();
     let causes: Vec<_> = causes
         .iter()
         .filter(|cause| cause.event != line.event)
         .collect();
     html! {
-        <div class="explanation">
+        <details class="explanation" open={is_open}>
+            <summary>{ "Rule and causes" }</summary>
+            { for episode.inside.iter().map(|request| html! { <p>{ sentence(&request.text) }</p> }) }
             { for row.exact.iter().map(|exact| html! { <p class="exact"><code>{ exact }</code></p> }) }
             { for line.rule.iter().map(rule) }
             <button type="button" class="go" onclick={go(line)}>{ "Go to this instant" }</button>
@@ -198,7 +254,7 @@ fn explanation(row: &RowView, causes: Option<&Vec<LineView>>, on: &Callback<Acti
                     }) }
                 </ol>
             }
-        </div>
+        </details>
     }
 }
 

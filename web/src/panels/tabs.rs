@@ -13,7 +13,13 @@ pub struct TabsProps {
     pub tab: Tab,
     /// Whether there are two runs to compare.
     pub compares: bool,
-    /// Whether there are znodes and clients; small systems have none.
+    /// Whether something is selected.
+    #[prop_or(true)]
+    pub inspects: bool,
+    /// What stands at the end of the row.
+    #[prop_or_default]
+    pub children: Html,
+    /// Whether there are clients of ZooKeeper's service.
     pub serves: bool,
     /// Whether there are clients with operations, but no znodes.
     #[prop_or_default]
@@ -28,9 +34,11 @@ pub fn Tabs(props: &TabsProps) -> Html {
     let refs = use_memo((), |()| Tab::ALL.map(|_| NodeRef::default()));
     let is_shown = |tab: &Tab| match tab {
         Tab::Compare => props.compares,
-        Tab::Znodes => props.serves,
+        _ if *tab == props.tab => true,
+        Tab::Znodes => false,
         Tab::Clients => props.serves || props.calls,
-        Tab::Story | Tab::Inspect => true,
+        Tab::Inspect => props.inspects,
+        Tab::Story => true,
     };
     let all: Rc<[Tab]> = Tab::ALL.into_iter().filter(is_shown).collect();
     let tabs = all.iter().enumerate().map(|(place, &tab)| {
@@ -55,7 +63,12 @@ pub fn Tabs(props: &TabsProps) -> Html {
     let on = props.on.clone();
     html! {
         <nav class="tabs">
-            <div role="tablist" aria-label="Panels">{ for tabs }</div>
+            if all.len() > 1 {
+                <div role="tablist" aria-label="Panels">{ for tabs }</div>
+            } else {
+                <h2>{ props.tab.name() }</h2>
+            }
+            { props.children.clone() }
             <button type="button" class="drawer-close" aria-label="Hide the panels" onclick={move |_| on.emit(Action::Drawer)}>{ "×" }</button>
         </nav>
     }

@@ -11,6 +11,7 @@ use crate::fixed::Fixed;
 use crate::maths;
 use crate::number::fine;
 use crate::run::action::Action;
+use crate::run::beside::branch_name;
 use crate::run::snapshot::{Marked, Snapshot};
 use crate::stage::term_class;
 
@@ -65,6 +66,7 @@ pub(crate) fn Scrubber(props: &ScrubberProps) -> Html {
                 onkeydown={nudge(shown, scale, &props.on)}
             >
                 <Paint shown={shown.clone()} />
+                { for shown.difference.map(|at| html! { <i class="difference" ~style={format!("left:{}%", fine(share(at, scale)))}></i> }) }
                 <i class="playhead" ~style={head}></i>
             </div>
             <Lanes shown={shown.clone()} on={props.on.clone()} />
@@ -170,7 +172,7 @@ struct LanesProps {
     on: Callback<Action>,
 }
 
-/// The branches, a lane each, once there is more than one.
+/// The branches, a lane each and the newest first, once there is more than one.
 #[function_component]
 fn Lanes(props: &LanesProps) -> Html {
     let shown = &props.shown;
@@ -179,7 +181,7 @@ fn Lanes(props: &LanesProps) -> Html {
     }
     let scale = scale(shown);
     html! {
-        <ul class="lanes" aria-label="Branches">{ for shown.branches.iter().map(|branch| lane(branch, scale, &props.on)) }</ul>
+        <ul class="lanes" aria-label="Branches">{ for shown.branches.iter().rev().map(|branch| lane(branch, scale, &props.on)) }</ul>
     }
 }
 
@@ -192,10 +194,11 @@ fn lane(branch: &BranchView, scale: Time, on: &Callback<Action>) -> Html {
     );
     let (on, id) = (on.clone(), branch.id);
     let onclick = move |_: MouseEvent| on.emit(Action::Switch(id));
-    let title = format!("Branch {}", branch.name);
+    let name = branch_name(branch);
+    let title = format!("Branch {name}");
     html! {
         <li key={id}>
-            <button type="button" ~style={style} {title} aria-label={format!("Branch {}", branch.name)} aria-pressed={branch.current.to_string()} data-branch={id.to_string()} {onclick}></button>
+            <button type="button" ~style={style} {title} aria-label={format!("Branch {name}")} aria-pressed={branch.current.to_string()} data-branch={id.to_string()} {onclick}><span>{ name }</span></button>
         </li>
     }
 }

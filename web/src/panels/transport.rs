@@ -4,21 +4,22 @@ use quorumscope_core::time::Time;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
+use super::branches::CompareMenu;
 use super::lamps::Lamps;
 use super::parts::{clock, icon};
 use super::tape::Scrubber;
 use crate::fixed::Fixed;
 use crate::number::fine;
 use crate::run::action::Action;
+use crate::run::beside::branch_name;
 use crate::run::playback::{NOTCH, SLOWEST, Speed};
 use crate::run::snapshot::Snapshot;
+use crate::widgets::popover::Popover;
 
 pub(crate) const PLAY: &str = "M4 2v10l8-5z";
 pub(crate) const PAUSE: &str = "M3 2h3v10H3zM8 2h3v10H8z";
 const BACK: &str = "M10 2v10L3 7z";
 const STEP: &str = "M4 2v10l7-5z";
-const TURN_BACK: &str = "M12 2v10L6 7zM3 2h2v10H3z";
-const TURN: &str = "M2 2v10l6-5zM9 2h2v10H9z";
 
 /// Properties of [`Transport`].
 #[derive(Properties, PartialEq)]
@@ -51,10 +52,19 @@ pub fn Transport(props: &TransportProps) -> Html {
             <time class="now">{ clock(props.now) }</time>
             <Scrubber shown={props.shown.clone()} now={props.now} on={props.on.clone()} />
             <button type="button" class="live" aria-pressed={props.shown.live.to_string()} title="Go to the latest instant (L)" onclick={live}>{ "Back to live" }</button>
+            <CompareMenu branches={branch_names(&props.shown)} protocol={props.shown.view.protocol} is_beside={props.shown.tapes.len() > 1} on={props.on.clone()} />
             <Lamps view={props.shown.view.clone()} on={props.on.clone()} />
-            <button type="button" class="command" aria-pressed={props.console.to_string()} title="Everything you do is a command. Type them here (/)" onclick={console}>{ "Command line" }</button>
+            <button type="button" class="command" aria-pressed={props.console.to_string()} title="Everything you do is a command. Type them here (/)" onclick={console}>{ "Console" }</button>
         </footer>
     }
+}
+
+/// The other branches. Their ends move with time, and the menu does not show those.
+fn branch_names(shown: &Snapshot) -> Vec<(u32, String)> {
+    let others = shown.branches.iter().filter(|branch| !branch.current);
+    others
+        .map(|branch| (branch.id, branch_name(branch).to_owned()))
+        .collect()
 }
 
 #[derive(Properties, PartialEq)]
@@ -82,10 +92,8 @@ fn Buttons(props: &ButtonsProps) -> Html {
     html! {
         <div class="buttons" role="group" aria-label="Playback">
             { button(label, "play", path, Action::Toggle) }
-            { button("Previous key moment", "turn", TURN_BACK, Action::PreviousTurn) }
             { button("Step back", "step", BACK, Action::StepBack) }
             { button("Step forward", "step", STEP, Action::Step) }
-            { button("Next key moment", "turn", TURN, Action::NextTurn) }
         </div>
     }
 }
@@ -111,8 +119,7 @@ fn SpeedSlider(props: &SpeedProps) -> Html {
     let adapt = props.on.reform(|_: MouseEvent| Action::Adapt);
     let label = props.speed.label();
     html! {
-        <div class="speed">
-            <button type="button" class="adapts" aria-pressed={props.adapts.to_string()} title={ADAPTS} onclick={adapt}>{ &label }</button>
+        <Popover class="speed" label={label.clone()}>
             <input
                 type="range"
                 aria-label="Speed"
@@ -124,6 +131,9 @@ fn SpeedSlider(props: &SpeedProps) -> Html {
                 title="Speed: from 1000× slower than a real cluster to 10× faster, then as fast as your computer can"
                 {oninput}
             />
-        </div>
+            <button type="button" class="adapts" data-stays="" aria-pressed={props.adapts.to_string()} title={ADAPTS} onclick={adapt}>{ "Hurry through quiet stretches" }</button>
+            <button type="button" data-stays="" onclick={props.on.reform(|_: MouseEvent| Action::PreviousTurn)}>{ "Previous key moment" }</button>
+            <button type="button" data-stays="" onclick={props.on.reform(|_: MouseEvent| Action::NextTurn)}>{ "Next key moment" }</button>
+        </Popover>
     }
 }

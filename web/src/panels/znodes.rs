@@ -7,16 +7,16 @@ use quorumscope_core::time::Duration;
 use quorumscope_core::view::{About, Difference, ToldView, View, WatchView, ZnodeView};
 use yew::prelude::*;
 
-use super::operation::OperationForm;
-use super::parts::{badge, clock, typed};
+use super::parts::badge;
 use crate::fixed::Fixed;
 use crate::input::intent::{Intent, Target};
 use crate::run::action::Action;
 use crate::run::desk::Refusal;
 use crate::run::snapshot::Snapshot;
-use crate::said::offers;
 use crate::said::watches::server_of;
 use crate::widgets::words::{Words, worded};
+
+const EMPTY: &str = "There are no znodes yet. ZooKeeper keeps its data in znodes, which form a tree like files and folders. Clients create them.";
 
 /// Digits at the end of a sequential znode's name.
 const COUNTER: usize = 10;
@@ -32,112 +32,31 @@ pub struct ZnodesProps {
     pub tree_of: Option<ServerId>,
     /// What is lit up.
     pub lit: Rc<About>,
-    /// Whether it stands in a figure: the tree alone.
+    /// Whether a click opens the menu of a znode, and not the inspector.
     #[prop_or_default]
     pub brief: bool,
-    /// What was asked for and refused.
+    /// Has no effect. Programs for release 0.1 may set it.
     #[prop_or_default]
     pub refused: Option<Refusal>,
     /// What the reader wants.
     pub on: Callback<Action>,
 }
 
-/// The tree of one server, and a form to change it through a client.
+/// The tree of one server, as a figure shows it.
 #[function_component]
 pub fn Znodes(props: &ZnodesProps) -> Html {
     let shown = &props.shown;
     let places = use_memo((), |()| NodeRef::default());
     html! {
         <>
-            if !props.brief {
-                { choice(props) }
-            }
             if shown.tree.is_empty() {
-                { nothing(props) }
+                <div class="empty"><p>{ worded(EMPTY) }</p></div>
             } else {
                 <ul class="tree" role="tree" aria-label={format!("Znodes of {}", shown.tree_of)} ref={(*places).clone()} onkeydown={walk(&places)}>
                     { for shown.tree.iter().enumerate().map(|(place, znode)| row(props, znode, place == 0)) }
                 </ul>
             }
-            if crate::FULL && !props.brief {
-                { key(&shown.tree) }
-                { unmet(shown) }
-                { told(shown) }
-                <details class="more">
-                    <summary>{ "Read or change znodes as a client" }</summary>
-                    <OperationForm view={shown.view.clone()} refused={props.refused.clone()} on={props.on.clone()} />
-                </details>
-            }
         </>
-    }
-}
-
-/// What stands where there is no znode, with an example that a click makes.
-fn nothing(props: &ZnodesProps) -> Html {
-    let lines = example(&props.shown.view);
-    let onclick = props
-        .on
-        .reform(move |_: MouseEvent| Action::Try(lines.clone()));
-    html! {
-        <div class="empty">
-            <p>{ worded("There are no znodes yet. ZooKeeper keeps its data in znodes, which form a tree like files and folders. Clients create them.") }</p>
-            if !props.brief {
-                <button type="button" class="primary" {onclick}>{ "Create an example" }</button>
-            }
-        </div>
-    }
-}
-
-/// The lines that make an example: an application with a setting that its client watches, and a sign
-/// that the client is alive.
-pub(crate) fn example(view: &View) -> Vec<String> {
-    let running = offers::working_client(view).map(|client| client.id);
-    let Some(client) = running.or_else(|| offers::free_client(view)) else {
-        return Vec::new();
-    };
-    let start = match offers::leader(view) {
-        _ if running.is_some() => None,
-        Some(leader) => Some(format!("client {client} open {}", leader.id)),
-        None => Some(format!("client {client}")),
-    };
-    let asks = [
-        "create /app \"a web shop\"",
-        "create /app/colour \"blue\"",
-        "create /app/workers",
-        "create /app/workers/one \"10.0.0.1\" ephemeral",
-        "get /app/colour watch",
-    ];
-    let asks = asks.map(|ask| format!("client {client} {ask}"));
-    start.into_iter().chain(asks).collect()
-}
-
-fn choice(props: &ZnodesProps) -> Html {
-    let servers = &props.shown.view.servers;
-    let onchange = {
-        let on = props.on.clone();
-        let servers: Vec<_> = servers.iter().map(|server| server.id).collect();
-        move |event: Event| {
-            let name = typed(&event);
-            let chosen = servers.iter().find(|server| server.to_string() == name);
-            on.emit(Action::Tree(chosen.copied()));
-        }
-    };
-    let leader = match offers::leader(&props.shown.view) {
-        Some(leader) => format!("the leader, {}", leader.id),
-        None => "the leader".to_owned(),
-    };
-    html! {
-        <div class="filter">
-            <label>
-                { "Tree on " }
-                <select aria-label="Server" {onchange}>
-                    <option value="" selected={props.tree_of.is_none()}>{ leader }</option>
-                    { for servers.iter().map(|server| html! {
-                        <option value={server.id.to_string()} selected={Some(server.id) == props.tree_of}>{ format!("{} ({})", server.id, server.role) }</option>
-                    }) }
-                </select>
-            </label>
-        </div>
     }
 }
 
@@ -269,33 +188,6 @@ fn event_key(told: &ToldView) -> String {
     format!("{}{}", told.client, told.number)
 }
 
-/// The tripwires on what is not there.
-fn unmet(shown: &Snapshot) -> Html {
-    let there = |path: &str| path == "/" || shown.tree.iter().any(|znode| znode.path == path);
-    let unmet = shown.watches.iter().filter(|watch| !there(&watch.path));
-    let line = |watch: &WatchView| {
-        html! { <p class="key">{ &watch.path }{ " does not exist yet, but is watched: " }{ wire(&shown.view, watch) }</p> }
-    };
-    unmet.map(line).collect()
-}
-
-/// What clients were told by watches of late.
-fn told(shown: &Snapshot) -> Html {
-    if shown.told.is_empty() {
-        return Html::default();
-    }
-    html! {
-        <ol class="tidings" aria-label="Events of watches">
-            { for shown.told.iter().map(|told| html! {
-                <li key={event_key(told)} class={(shown.now.since(told.time) < FLASHES_FOR).then_some("flash")} data-told={told.client.to_string()}>
-                    <time>{ clock(told.time) }</time>
-                    <span title={told.kind}>{ &told.text }</span>
-                </li>
-            }) }
-        </ol>
-    }
-}
-
 fn owner(znode: &ZnodeView) -> Html {
     let Some(session) = &znode.owner else {
         return Html::default();
@@ -308,7 +200,9 @@ fn owner(znode: &ZnodeView) -> Html {
 }
 
 /// The sign of a difference from the leader's tree, its class, and the same in words.
-const fn difference(difference: Option<Difference>) -> (&'static str, &'static str, &'static str) {
+pub(super) const fn difference(
+    difference: Option<Difference>,
+) -> (&'static str, &'static str, &'static str) {
     match difference {
         None => ("", "same", ""),
         Some(Difference::Missing) => ("−", "missing", ", only the leader has it, "),
@@ -317,22 +211,8 @@ const fn difference(difference: Option<Difference>) -> (&'static str, &'static s
     }
 }
 
-/// What the signs mean, once there is one.
-fn key(tree: &[ZnodeView]) -> Html {
-    if tree.iter().all(|znode| znode.difference.is_none()) {
-        return Html::default();
-    }
-    html! {
-        <p class="key">
-            <span class="missing">{ "−" }</span>{ " only the leader has it " }
-            <span class="stale">{ "≠" }</span>{ " the leader’s is newer " }
-            <span class="gone">{ "+" }</span>{ " the leader has deleted it" }
-        </p>
-    }
-}
-
 /// Arrow keys walk through the tree.
-fn walk(tree: &NodeRef) -> Callback<KeyboardEvent> {
+pub(super) fn walk(tree: &NodeRef) -> Callback<KeyboardEvent> {
     let tree = tree.clone();
     Callback::from(move |event: KeyboardEvent| {
         let step = match event.key().as_str() {

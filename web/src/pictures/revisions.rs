@@ -34,6 +34,9 @@ pub(crate) struct RevisionsScene {
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
     pub(crate) scene: Fixed<RevisionsScene>,
+    /// Whether a ring beside the picture shows the servers.
+    #[prop_or_default]
+    pub(crate) has_ring: bool,
     pub(crate) lit: Rc<About>,
     pub(crate) on: Callback<Intent>,
 }
@@ -96,7 +99,9 @@ impl<'a> Sheet<'a> {
             y: 0.0,
             parts: Vec::new(),
         };
-        sheet.servers();
+        if !props.has_ring {
+            sheet.servers();
+        }
         if view.revision == 0 {
             sheet.note("No server with a store of revisions is running.");
             return sheet;

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use quorumscope_core::ids::{EventId, ServerId};
 use quorumscope_core::script::Protocol;
 use quorumscope_core::time::Time;
-use quorumscope_core::view::About;
+use quorumscope_core::view::{About, Subject};
 
 use crate::input::face::Face;
 use crate::input::intent::Intent;
@@ -14,6 +14,7 @@ use crate::run::disaster::Wish;
 use crate::run::draft::Draft;
 use crate::run::log_window::LogWindow;
 use crate::run::model::Notice;
+use crate::run::pane::Pane;
 use crate::run::playback::Speed;
 use crate::run::scenarios::Scenario;
 use crate::said::members::Members;
@@ -125,10 +126,30 @@ pub enum Action {
     CopyScript,
     /// Show this window of the logs.
     LogWindow(LogWindow),
-    /// Show the picture of the clients in the laboratory, or the ring.
+    /// Does nothing. Programs for release 0.1 may send it.
     ShowClients(bool),
     /// Begin to edit the state that the run starts from, or give that up.
     EditState(bool),
+    /// Show this picture below the ring, or the usual one.
+    Pane(Option<Pane>),
+    /// Whether the window is tall enough for two pictures below the ring.
+    Tall(bool),
+    /// Show or hide the legend.
+    Legend,
+    /// Show every event in the story, or only requests and incidents.
+    EveryEvent,
+    /// Show the path of a row of the story, and the causes of its event.
+    Follow(Subject, EventId),
+    /// Show the path of the latest change to this znode, key or file.
+    FollowNode(String),
+    /// Go to the run without the command at this place, or without the reader's last act.
+    Undo(Option<usize>),
+    /// Play the same acts again with another value of the setting of this name.
+    Set(&'static str, String),
+    /// Play the same acts again with these settings.
+    Vary(Draft),
+    /// Watch the run beside another of its branches.
+    CompareWith(u32),
 }
 
 impl Action {
@@ -146,7 +167,7 @@ impl Action {
 pub enum Tab {
     /// What happened and why.
     Story,
-    /// The znodes of one server.
+    /// Shows the story. Programs for release 0.1 may ask for it; the znodes stand beside the ring.
     Znodes,
     /// The clients and what they asked.
     Clients,

@@ -1,4 +1,4 @@
-//! Side by side: the run that is watched, and its twin under the other protocol, on one clock.
+//! Side by side on one clock: the run that is watched, and its twin under the other protocol or another of its branches.
 //!
 //! The twin does what is done to the run, so everything that changes a run goes to the
 //! [`Model`] as ever, and this only follows. It is there while the model says
@@ -6,10 +6,13 @@
 
 use std::rc::Rc;
 
-use quorumscope_core::compare::{Comparison, Difference, Figures, Left, NoTwin, Standing};
-use quorumscope_core::history::Player;
-use quorumscope_core::script::{self, Names, Protocol};
-use quorumscope_core::view::{About, Scope, Sentence, Suggestion, View, state_of};
+use quorumscope_core::compare::{
+    Comparison, Difference, Figures, Left, NoTwin, Standing, first_difference,
+};
+use quorumscope_core::history::{BranchView, Player};
+use quorumscope_core::script::{self, Header, Names, Protocol};
+use quorumscope_core::time::{Duration, Time};
+use quorumscope_core::view::{About, Episode, Scope, Sentence, Suggestion, View, state_of};
 use yew::Callback;
 
 use crate::fixed::Fixed;
@@ -28,11 +31,60 @@ pub const FRAME_BUDGET_MS: f64 = 4.5;
 /// What may be spent at once on a twin that has a long way to go.
 const CATCH_UP_MS: f64 = 60.0;
 
+/// The rows of each story that are compared.
+const ROWS: usize = 200;
+
+/// The run on the other side.
+enum Other {
+    /// It receives every command of the watched run.
+    Twin(Box<Comparison>),
+    /// A copy of the player on the branch of this number. It only keeps time.
+    Branch(u32, Player),
+}
+
+impl Other {
+    const fn player(&self) -> &Player {
+        match self {
+            Self::Twin(comparison) => comparison.twin(),
+            Self::Branch(_, player) => player,
+        }
+    }
+}
+
+/// The stories of both runs, the left one first.
+pub(crate) struct Stories {
+    pub(crate) names: [String; 2],
+    pub(crate) episodes: [Vec<Episode>; 2],
+    /// The places of the first rows that differ.
+    pub(crate) first: Option<[usize; 2]>,
+}
+
+impl Stories {
+    /// When the runs first differ.
+    pub(crate) fn parting(&self) -> Option<Time> {
+        let rows = self
+            .first?
+            .into_iter()
+            .zip(&self.episodes)
+            .filter_map(|(place, story)| story.get(place));
+        rows.map(|episode| episode.row.line.time).min()
+    }
+}
+
+/// What the page calls a branch.
+pub(crate) fn branch_name(branch: &BranchView) -> &str {
+    match branch.name.as_str() {
+        "main" => "first run",
+        name => name,
+    }
+}
+
 /// A run's twin, and what is shown of it.
 pub struct Beside {
-    comparison: Comparison,
-    /// The model's run that it stands beside.
+    other: Other,
+    /// The model's run that it stands beside, and the settings of that run.
     run: u32,
+    header: Header,
     /// The twin at the instant that is shown.
     pub view: Rc<View>,
     /// The part of its logs that is shown.
@@ -63,17 +115,28 @@ pub struct Compared {
     pub left: Vec<Left>,
     /// What the twin runs.
     pub twin: Protocol,
+    /// Whether the other run is a branch of the watched one.
+    pub(crate) is_branch: bool,
+    pub(crate) stories: Stories,
 }
 
 impl Beside {
     /// A twin for the model's run.
     fn open(model: &Model, on: &Callback<Action>) -> Result<Self, NoTwin> {
-        let comparison = Comparison::beside(model.player())?;
-        let view = Rc::new(comparison.twin().view(&Scope::default()));
-        let shown = Fixed::new(compared(&comparison, model));
+        let other = if let Some(branch) = model.other_branch() {
+            let mut player = model.player().clone();
+            // A branch that is offered exists.
+            let _ = player.switch(branch);
+            Other::Branch(branch, player)
+        } else {
+            Other::Twin(Box::new(Comparison::beside(model.player())?))
+        };
+        let view = Rc::new(other.player().view(&Scope::default()));
+        let shown = Fixed::new(compared(&other, model));
         Ok(Self {
-            comparison,
+            other,
             run: model.number(),
+            header: model.player().header().clone(),
             view,
             log: LogWindow::default(),
             scribe: Scribe::default(),
@@ -91,7 +154,10 @@ impl Beside {
         let mut slice = FIRST_SLICE;
         loop {
             let begun = clock();
-            let standing = self.comparison.follow(model.player(), slice);
+            let standing = match &mut self.other {
+                Other::Twin(comparison) => comparison.follow(model.player(), slice),
+                Other::Branch(_, player) => keep_time(player, model.player().now(), slice),
+            };
             let now = clock();
             if now - begun < SLICE_MS {
                 slice = slice + slice;
@@ -108,7 +174,7 @@ impl Beside {
 
     /// Both halt where an invariant of either is violated.
     fn halt(&self, model: &mut Model) {
-        let twin = self.comparison.twin();
+        let twin = self.other.player();
         model.seek(twin.now());
         let scope = Scope {
             log: (1, 0),
@@ -146,7 +212,7 @@ impl Beside {
 
     /// Takes the view that the stage draws.
     pub fn look(&mut self, details: bool) {
-        let twin = self.comparison.twin();
+        let twin = self.other.player();
         loop {
             let count = self.log.count.max(1);
             self.log = self.log.fitted(count, end_of(&self.view));
@@ -161,7 +227,7 @@ impl Beside {
 
     /// Takes what the comparison says; has the page say what was newly left out.
     pub fn read(&mut self, model: &mut Model) {
-        let shown = compared(&self.comparison, model);
+        let shown = compared(&self.other, model);
         let fresh = shown.left.get(self.told..).unwrap_or_default();
         if !fresh.is_empty() && !self.is_behind {
             let name = shown.twin.title();
@@ -182,7 +248,7 @@ impl Beside {
     /// The records of both, Raft's first.
     pub fn tapes(&self, own: Vec<Marked>) -> Vec<Marked> {
         let mut both = own;
-        both.push(Marked::of(self.comparison.twin()));
+        both.push(Marked::of(self.other.player()));
         both.sort_by_key(|one| one.protocol);
         both
     }
@@ -191,17 +257,22 @@ impl Beside {
     pub fn snapshot(&mut self, model: &mut Model, desk: &Desk, run: Snapshot) -> Snapshot {
         let view = &self.view;
         let mut twins = None;
-        self.comparison.lend(|twin| {
+        let mut look = |twin: &mut Player| {
             model.with(twin, |model| {
                 twins = Some(snapshot::take(model, desk, view));
             });
-        });
+        };
+        match &mut self.other {
+            Other::Twin(comparison) => comparison.lend(look),
+            Other::Branch(_, player) => look(player),
+        }
         let Some(twins) = twins else {
             return run;
         };
         Snapshot {
             view: twins.view,
             story: twins.story,
+            episodes: twins.episodes,
             why: twins.why,
             tree_of: twins.tree_of,
             tree: twins.tree,
@@ -226,11 +297,29 @@ impl Beside {
 
     /// The twin, as a run of its own.
     pub fn into_twin(self) -> Player {
-        self.comparison.into_twin()
+        match self.other {
+            Other::Twin(comparison) => comparison.into_twin(),
+            Other::Branch(_, player) => player,
+        }
+    }
+
+    pub(crate) const fn player(&self) -> &Player {
+        self.other.player()
+    }
+
+    /// The number of the other run, if it is a branch.
+    pub(crate) const fn branch(&self) -> Option<u32> {
+        match self.other {
+            Other::Twin(_) => None,
+            Other::Branch(branch, _) => Some(branch),
+        }
     }
 
     /// Steps both runs, if that is what is asked.
     pub fn travel(&mut self, model: &mut Model, action: &Action) -> bool {
+        let Other::Twin(comparison) = &mut self.other else {
+            return false;
+        };
         let first = match action {
             Action::Step | Action::StepBack | Action::NextTurn | Action::PreviousTurn => {
                 model.pause();
@@ -239,33 +328,84 @@ impl Beside {
             _ => return false,
         };
         match action {
-            Action::Step => self.comparison.step(first),
-            Action::StepBack => self.comparison.step_back(first),
-            Action::NextTurn => self.comparison.next_turn(first),
-            _ => self.comparison.previous_turn(first),
+            Action::Step => comparison.step(first),
+            Action::StepBack => comparison.step_back(first),
+            Action::NextTurn => comparison.next_turn(first),
+            _ => comparison.previous_turn(first),
         };
         true
     }
 }
 
-fn compared(comparison: &Comparison, model: &Model) -> Compared {
+/// Takes a branch to `target`, but by no more than `most` of new time.
+fn keep_time(player: &mut Player, target: Time, most: Duration) -> Standing {
+    if target < player.now() || !player.is_live() && target > player.now() + most {
+        player.seek(target);
+    }
+    // The reader answers the questions of a lesson only on the watched branch.
+    player.go_on();
+    player.advance(target.since(player.now()).min(most));
+    if player.now() < target {
+        Standing::Behind
+    } else {
+        Standing::Abreast
+    }
+}
+
+fn compared(other: &Other, model: &Model) -> Compared {
+    let mut players = [model.player(), other.player()];
+    let comparison = match other {
+        Other::Twin(comparison) => Some(comparison),
+        Other::Branch(..) => None,
+    };
+    if players[0].header().protocol > players[1].header().protocol {
+        players.reverse();
+    }
+    let name = |player: &Player| match comparison {
+        Some(_) => player.header().protocol.title().to_owned(),
+        None => player
+            .branches()
+            .iter()
+            .filter(|branch| branch.current)
+            .map(branch_name)
+            .collect(),
+    };
+    let scope = Scope {
+        log: (1, 0),
+        details: false,
+    };
+    let episodes = players.map(|player| player.episodes(&player.view(&scope), ROWS));
     let first = model.player();
     Compared {
-        figures: comparison.figures(first),
-        story: comparison.story(first),
-        state: state_of(comparison.twin().world()),
-        left: comparison.left(first),
-        twin: comparison.twin().world().settings().protocol,
+        figures: comparison.and_then(|comparison| comparison.figures(first)),
+        story: comparison
+            .map(|comparison| comparison.story(first))
+            .unwrap_or_default(),
+        state: state_of(other.player().world()),
+        left: comparison
+            .map(|comparison| comparison.left(first))
+            .unwrap_or_default(),
+        twin: other.player().header().protocol,
+        is_branch: comparison.is_none(),
+        stories: Stories {
+            names: players.map(name),
+            first: first_difference([&episodes[0], &episodes[1]]),
+            episodes,
+        },
     }
 }
 
 /// Opens or closes what stands beside the model's run, as the model says.
 pub fn attend(beside: &mut Option<Box<Beside>>, model: &mut Model, on: &Callback<Action>) {
-    if !model.is_compared() {
+    if !model.is_compared() && model.other_branch().is_none() {
         *beside = None;
         return;
     }
-    if beside.as_ref().is_some_and(|it| it.run == model.number()) {
+    let is_current = |open: &Beside| {
+        (open.run, open.branch()) == (model.number(), model.other_branch())
+            && open.header == *model.player().header()
+    };
+    if beside.as_deref().is_some_and(is_current) {
         return;
     }
     match Beside::open(model, on) {

@@ -12,6 +12,7 @@ use crate::run::action::Tab;
 use crate::run::draft::Draft;
 use crate::run::given::StartingState;
 use crate::run::log_window::LogWindow;
+use crate::run::pane::Pane;
 use crate::said::members::Members;
 
 /// What lies open.
@@ -57,6 +58,14 @@ pub struct Desk {
     pub console_asked: u32,
     /// The starting state with which editing began, while the log grid is being edited.
     pub editing: Option<StartingState>,
+    /// The picture that the reader or the scenario has chosen for the lower pane.
+    pub(crate) pane: Option<Pane>,
+    /// The pictures that are below the ring now. The last is that of the selected tab.
+    pub(crate) panes: Vec<Pane>,
+    pub(crate) is_tall: bool,
+    pub(crate) legend: bool,
+    /// Whether the story tells the steps of the protocol, too.
+    pub(crate) every_event: bool,
 }
 
 /// A menu, where it was asked for.
@@ -194,18 +203,27 @@ impl Desk {
             console: false,
             console_asked: 0,
             editing: None,
+            pane: None,
+            panes: Vec::new(),
+            is_tall: false,
+            legend: false,
+            every_event: false,
         }
     }
 
     /// Whether the space-time diagram is on the screen.
     pub fn shows_time(&self) -> bool {
-        crate::FULL && self.face.parts().is_none_or(|parts| parts.time)
+        crate::FULL
+            && self
+                .face
+                .parts()
+                .map_or(self.panes.contains(&Pane::Messages), |parts| parts.time)
     }
 
     /// Whether the znodes are on the screen.
     pub fn shows_tree(&self) -> bool {
         match self.face {
-            Face::Laboratory => self.tab == Tab::Znodes,
+            Face::Laboratory => true,
             Face::Figure(parts) => parts.tree,
         }
     }

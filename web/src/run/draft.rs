@@ -50,7 +50,7 @@ impl Field {
 
 impl Draft {
     /// The place of the number of servers among the fields.
-    pub(crate) const SERVERS: usize = 0;
+    const SERVERS: usize = 0;
 
     /// The settings that a script begins with.
     pub fn of(text: &str) -> Self {
@@ -116,6 +116,12 @@ impl Draft {
         let mut changed = self.clone();
         changed.fields[place].value = value;
         changed
+    }
+
+    /// The same with another value of the setting of this name.
+    pub(crate) fn with_named(&self, name: &str, value: String) -> Option<Self> {
+        let place = self.fields.iter().position(|field| field.name() == name)?;
+        Some(self.with(place, value))
     }
 
     /// The same for servers that run another protocol: what only this one has is as usual there.

@@ -30,9 +30,12 @@ pub enum Focus {
 }
 
 /// A row of the help: keys, what they do.
-pub const HELP: [(&str, &str); 15] = [
+pub const HELP: [(&str, &str); 16] = [
     ("Space or .", "play, pause"),
-    ("← →", "go back or on by one event"),
+    (
+        "← →",
+        "go back or on by one event, or by one step of a path",
+    ),
     ("Shift ← →", "go back or on to the next key moment"),
     (
         "PageUp PageDown",
@@ -40,6 +43,7 @@ pub const HELP: [(&str, &str); 15] = [
     ),
     ("L", "go to the latest instant"),
     ("F", "open a branch here"),
+    ("Ctrl Z", "undo your last act"),
     ("C", "have a client write something"),
     ("R", "crash and restart the leader"),
     ("T", "let the election timers run out one by one (Raft)"),

@@ -3,6 +3,7 @@
 //! Everything that reaches the player from the page goes through here: the console, a click, a
 //! key and the host page's script take the same path, [`Model::run`].
 
+mod branches;
 mod console;
 mod lesson;
 mod live;
@@ -51,6 +52,8 @@ pub struct Model {
     /// Rises when another run begins.
     number: u32,
     is_compared: bool,
+    /// The branch that is watched beside the current one.
+    other_branch: Option<u32>,
     /// The script that it began with.
     source: String,
     /// The run at the instant at which its reader met it.
@@ -153,6 +156,7 @@ impl Model {
             before: None,
             number: 0,
             is_compared: false,
+            other_branch: None,
         }
     }
 
@@ -169,6 +173,7 @@ impl Model {
     /// Has the run be watched beside its twin, or alone.
     pub const fn compare(&mut self, compared: bool) {
         self.is_compared = compared;
+        self.other_branch = None;
     }
 
     /// Goes on with another run, as fast as this one.
@@ -378,6 +383,8 @@ impl Model {
         if self.follows() {
             return self.send(line);
         }
+        let is_unnamed =
+            crate::FULL && self.player.commands().len() == self.player.commands_inherited();
         let outcome = self.player.run(line).map_err(|error| Complaint {
             column: error.place().map(|(column, _)| column as usize),
             text: match &error {
@@ -385,6 +392,9 @@ impl Model {
                 _ => error.to_string(),
             },
         });
+        if is_unnamed {
+            self.name_branch();
+        }
         self.note(Exchange {
             line: line.to_owned(),
             outcome: outcome.clone(),
@@ -588,38 +598,6 @@ impl Model {
     pub fn seek(&mut self, to: Time) {
         self.pause();
         self.player.seek(to);
-    }
-
-    /// Goes to another branch, at the same instant where that has it.
-    pub fn switch(&mut self, branch: u32) {
-        self.pause();
-        // A branch that is offered exists.
-        let _ = self.player.switch(branch);
-    }
-
-    /// Names the current branch.
-    pub fn rename(&mut self, name: &str) {
-        let current = self
-            .player
-            .branches()
-            .into_iter()
-            .find(|branch| branch.current);
-        if let Some(branch) = current {
-            // The current branch exists.
-            let _ = self.player.rename(branch.id, name.to_owned());
-        }
-    }
-
-    /// Opens a branch at this instant.
-    pub fn branch(&mut self) {
-        let name = format!("from {}", self.player.now());
-        let opened = self.player.fork(name);
-        if let Err(error) = opened {
-            self.notices.push(Notice {
-                title: "No branch can be opened here.".to_owned(),
-                errors: vec![error.to_string()],
-            });
-        }
     }
 
     /// Changes the speed.

@@ -9,11 +9,12 @@ use yew::platform::spawn_local;
 
 use crate::run::action::Action;
 use crate::run::model::Notice;
+use crate::run::pane::Pane;
 
 /// A script that comes with the page.
 #[derive(PartialEq, Eq, Debug)]
 pub struct Scenario {
-    /// What it belongs to.
+    /// The question that it answers, with the others of its group.
     pub group: &'static str,
     /// Its title.
     pub title: &'static str,
@@ -23,6 +24,10 @@ pub struct Scenario {
     pub file: &'static str,
     /// The protocol that its header names, if it names one.
     pub protocol: Option<&'static str>,
+    /// The picture that it shows below the ring.
+    pub(crate) pane: Option<Pane>,
+    /// How many times slower than real time it plays, unless the speed adapts.
+    pub(crate) slowdown: Option<u16>,
     /// The script.
     #[cfg(test)]
     pub script: &'static str,

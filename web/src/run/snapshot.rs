@@ -11,7 +11,7 @@ use quorumscope_core::sim::World;
 use quorumscope_core::spec::Ability;
 use quorumscope_core::time::Time;
 use quorumscope_core::view::{
-    self, LineView, RowView, Sentence, SessionView, Suggestion, ToldView, View, WatchView,
+    self, Episode, LineView, RowView, Sentence, SessionView, Suggestion, ToldView, View, WatchView,
     ZnodeView,
 };
 use yew::AttrValue;
@@ -21,6 +21,7 @@ use crate::input::intent::Target;
 use crate::run::action::Tab;
 use crate::run::desk::{Desk, Dialog};
 use crate::run::model::{Exchange, Model};
+use crate::run::store::Store;
 use crate::said::facts::{self, Details, Fact};
 use crate::said::offers::{self, Offer};
 use crate::said::{etcd, file_server, watches};
@@ -32,7 +33,7 @@ const ROWS_SHOWN: usize = 120;
 const ROWS_SEARCHED: usize = 20_000;
 
 /// Events of watches that are shown at most.
-const TOLD_SHOWN: usize = 4;
+const TOLD_SHOWN: usize = 8;
 
 /// What the panels show at one moment.
 pub struct Snapshot {
@@ -48,12 +49,18 @@ pub struct Snapshot {
     pub state: Vec<Sentence>,
     /// What to try next.
     pub suggestions: Vec<Suggestion>,
-    /// The story, folded, in the order in which it happened.
+    /// The rows that a screen reader hears of, in the order in which they happened.
     pub story: Vec<RowView>,
+    /// The rows that the story shows.
+    pub(crate) episodes: Rc<[Episode]>,
+    /// What the service keeps.
+    pub(crate) store: Option<Rc<Store>>,
     /// The event that is explained, and its causal past, newest first.
     pub why: Option<(EventId, Vec<LineView>)>,
     /// The record's terms and marks; side by side of both runs, Raft's first.
     pub tapes: Vec<Marked>,
+    /// Side by side: when the runs first differ.
+    pub(crate) difference: Option<Time>,
     /// All branches.
     pub branches: Vec<BranchView>,
     /// The server whose tree is shown: the chosen one, or the leader.
@@ -127,6 +134,9 @@ fn plain(player: &Player, view: &Rc<View>) -> Snapshot {
         state: Vec::new(),
         suggestions: Vec::new(),
         story: Vec::new(),
+        episodes: Rc::new([]),
+        store: None,
+        difference: None,
         why: None,
         tapes: vec![Marked::of(player)],
         branches: player.branches(),
@@ -159,16 +169,33 @@ pub fn take(model: &mut Model, desk: &Desk, view: &Rc<View>) -> Snapshot {
         Vec::new()
     };
     let tree_wanted = crate::FULL && desk.shows_tree();
-    let lists_clients = crate::FULL && desk.tab == Tab::Clients;
-    let tree_of = desk.tree_of.unwrap_or_else(|| foremost(view));
+    let lists_clients = crate::FULL && desk.face == Face::Laboratory;
+    let tree_of = desk
+        .tree_of
+        .filter(|id| id.position() < view.servers.len())
+        .unwrap_or_else(|| foremost(view));
     let shared = (desk.dialog == Some(Dialog::Share))
         .then(|| (model.script().into(), model.fragment().into()));
     let target = desk.menu.as_ref().map(|menu| &menu.target);
     let menu = offered(model, view, target);
     let player = model.player();
+    let (story, episodes) = match desk.face {
+        Face::Laboratory if crate::FULL && !desk.every_event => {
+            let episodes = player.episodes(view, ROWS_SHOWN);
+            let last = episodes.last().map(|episode| episode.row.clone());
+            (Vec::from_iter(last), episodes)
+        }
+        face => {
+            let rows = story(player, desk);
+            let is_shown = crate::FULL && face.parts().is_none_or(|parts| parts.story);
+            let episodes = is_shown.then(|| player.episodes_of(rows.clone()));
+            (rows, episodes.unwrap_or_default())
+        }
+    };
     Snapshot {
         state: view::state_of(player.world()),
-        story: story(player, desk),
+        story,
+        episodes: episodes.into(),
         why: desk.why.map(|event| (event, player.causes(event))),
         tree_of,
         tree: if tree_wanted {

@@ -4,7 +4,7 @@ use quorumscope_core::ids::ClientId;
 use quorumscope_core::view::{RevisionsView, VersionView, View};
 
 use super::facts::{Fact, fact};
-use super::offers::{self, Offer, gentle, harmful, path_argument};
+use super::offers::{self, Offer, gentle};
 use crate::input::intent::Target;
 
 pub(crate) fn write(id: ClientId, view: &View) -> String {
@@ -22,31 +22,6 @@ pub(super) fn for_client(id: ClientId, view: &View) -> Vec<Offer> {
         ask("take", "lock printer").in_row("The lock printer:"),
         ask("release", "unlock printer").in_row("The lock printer:"),
     ]
-}
-
-/// Read, watch, change and delete, as each of `clients`.
-pub(super) fn for_key(key: &str, clients: &[(ClientId, String)], view: &View) -> Vec<Offer> {
-    let key = path_argument(key);
-    let value = view.time.as_micros() / 1_000;
-    let rows = [
-        ("Read as", format!("get {key}")),
-        ("Watch as", format!("watch {key}")),
-        ("Change as", format!("put {key} v{value}")),
-        ("Delete as", format!("del {key}")),
-    ];
-    let mut offers = Vec::new();
-    for (row, request) in rows {
-        let offer = if request.starts_with("del") {
-            harmful
-        } else {
-            gentle
-        };
-        let each = clients.iter();
-        offers.extend(
-            each.map(|(id, name)| offer(name, format!("client {id} {request}")).in_row(row)),
-        );
-    }
-    offers
 }
 
 /// What the inspector adds for a key or a server.
@@ -112,6 +87,14 @@ pub(crate) fn cut_example(view: &View) -> Option<(&'static str, Vec<String>)> {
         "isolate {watcher}; client {writer} put jobs/2 done; client {writer} del jobs/1; wait 300ms"
     );
     Some(("Cut off the watcher", lines(Some(script))))
+}
+
+/// A watcher is cut off while its key changes twice and the history is compacted.
+pub(crate) fn compaction_example(view: &View, revision: i64) -> Vec<String> {
+    let second = revision + 2;
+    lines(pair(view).map(|(a, b)| {
+        format!("client {b} watch color; wait 300ms; isolate {b}; client {a} put color red; client {a} put color blue; until client {a} idle; client {a} compact {second}; until client {a} idle; heal {b}; wait 600ms")
+    }))
 }
 
 pub(crate) fn lease_example(view: &View) -> Vec<String> {

@@ -15,6 +15,7 @@ use crate::said::chubby;
 use crate::said::etcd;
 use crate::said::facts;
 use crate::said::file_server;
+use crate::said::nodes;
 use crate::said::operators;
 
 /// Something that can be done.
@@ -156,6 +157,7 @@ fn for_server(view: &View, server: &ServerView) -> Vec<Offer> {
     let mut offers = Vec::new();
     if !server.up {
         offers.push(gentle("Restart", format!("restart {id}")));
+        offers.extend(of_links(view, id.into()));
         if view.scene.is_some() {
             return offers;
         }
@@ -172,11 +174,19 @@ fn for_server(view: &View, server: &ServerView) -> Vec<Offer> {
     } else {
         offers.push(harmful("Pause", format!("pause {id}")));
     }
-    if cut_off(view, id.into()) {
-        offers.push(gentle("Heal its links", format!("heal {id}")));
-    } else {
-        offers.push(harmful("Isolate", format!("isolate {id}")));
-    }
+    offers.extend(of_links(view, id.into()));
+    let clock = [
+        harmful("Set it 200 ms ahead", format!("clock {id} +200ms")),
+        harmful("Set it 200 ms back", format!("clock {id} -200ms")),
+        harmful(
+            "Let it run 10 % fast",
+            format!("clock {id} drift +100000ppm"),
+        ),
+        gentle("Set it right", format!("clock {id} +0ms drift +0ppm")),
+    ];
+    let is_right = server.clock.offset_us == 0 && server.clock.drift_ppm == 0;
+    let clock = clock.into_iter().filter(|offer| offer.harmful || !is_right);
+    offers.extend(clock.map(|offer| offer.in_group("Its clock")));
     if view.scene.is_some() {
         return offers;
     }
@@ -192,7 +202,12 @@ fn for_server(view: &View, server: &ServerView) -> Vec<Offer> {
             format!("disk {id} bandwidth 100kB/s"),
         ),
     ];
-    offers.extend(disk.map(|offer| offer.in_group(DISK)));
+    let normal = (!server.disk.full).then(|| gentle("Restore its speed", format!("disk {id} ok")));
+    offers.extend(
+        disk.into_iter()
+            .chain(normal)
+            .map(|offer| offer.in_group(DISK)),
+    );
     if server.system.is_none() {
         offers.extend(operators::offers(view, server));
     }
@@ -227,6 +242,22 @@ pub(super) fn cut_off(view: &View, end: Endpoint) -> bool {
     links.any(|link| link.cut_from_a || link.cut_from_b)
 }
 
+/// Isolating, while a link to a server is whole, and healing, while a link is cut.
+fn of_links(view: &View, end: Endpoint) -> impl Iterator<Item = Offer> {
+    let mut others = view
+        .servers
+        .iter()
+        .map(|server| Endpoint::from(server.id))
+        .filter(|other| *other != end);
+    let is_linked = others.any(|other| {
+        link(view, end, other).is_none_or(|link| !(link.cut_from_a && link.cut_from_b))
+    });
+    let isolate =
+        (is_linked || !cut_off(view, end)).then(|| harmful("Isolate", format!("isolate {end}")));
+    let heal = cut_off(view, end).then(|| gentle("Heal its links", format!("heal {end}")));
+    isolate.into_iter().chain(heal)
+}
+
 fn for_client(view: &View, client: &ClientView) -> Vec<Offer> {
     let id = client.id;
     if !runs(client) {
@@ -249,17 +280,14 @@ fn for_client(view: &View, client: &ClientView) -> Vec<Offer> {
     };
     if client.system.is_some() {
         let requests = requests(id.into(), client.system.as_ref());
-        return requests.chain([pause]).collect();
+        return requests
+            .chain([pause])
+            .chain(of_links(view, id.into()))
+            .collect();
     }
-    let mut offers = vec![
-        pause,
-        harmful("Kill", format!("client {id} kill")),
-        if cut_off(view, id.into()) {
-            gentle("Heal its links", format!("heal {id}"))
-        } else {
-            harmful("Isolate", format!("isolate {id}"))
-        },
-    ];
+    let mut offers = vec![pause, harmful("Kill", format!("client {id} kill"))];
+    offers.extend(of_links(view, id.into()));
+    let close = gentle("Close its session", format!("client {id} close")).in_group(SESSION);
     let elsewhere = view
         .servers
         .iter()
@@ -272,10 +300,10 @@ fn for_client(view: &View, client: &ClientView) -> Vec<Offer> {
         });
     if is_etcd(view) {
         offers.extend(elsewhere.map(|it| Offer { group: None, ..it }));
-        return [etcd::for_client(id, view), offers].concat();
+        return [etcd::for_client(id, view), offers, vec![close]].concat();
     }
     if crate::FULL && !has_znodes(view) {
-        offers.extend(elsewhere.map(|it| it.in_group("Move to another server")));
+        offers.extend(elsewhere.chain([close]));
         return offers;
     }
     offers.insert(0, gentle("Write a new znode", request(id)));
@@ -297,8 +325,7 @@ fn for_client(view: &View, client: &ClientView) -> Vec<Offer> {
         }));
     }
     offers.extend(elsewhere);
-    let close = gentle("Close its session", format!("client {id} close"));
-    offers.push(close.in_group(SESSION));
+    offers.push(close);
     offers
 }
 
@@ -322,14 +349,17 @@ fn for_link(link: &LinkView) -> Vec<Offer> {
         ));
     }
     if let (Endpoint::Server(a), Endpoint::Server(b)) = (a, b) {
-        offers.push(if link.bandwidth.is_unlimited() {
+        offers.extend([
+            harmful("Slow to 100 ms", format!("link {a} {b} latency 100ms")),
+            harmful("Lose 30 % of messages", format!("link {a} {b} loss 30%")),
+        ]);
+        offers.extend(link.bandwidth.is_unlimited().then(|| {
             harmful(
                 "Limit to 100 kB/s",
                 format!("link {a} {b} bandwidth 100kB/s"),
             )
-        } else {
-            gentle("Remove the limit", format!("link {a} {b} normal"))
-        });
+        }));
+        offers.push(gentle("Make it normal", format!("link {a} {b} normal")));
     }
     offers
 }
@@ -352,39 +382,11 @@ fn for_message(message: &MessageView) -> Vec<Offer> {
 
 /// Read, watch, change and delete, as each running client or as a new one.
 fn for_znode(view: &View, path: &str) -> Vec<Offer> {
-    let running = view
-        .clients
-        .iter()
-        .filter(|it| runs(it))
-        .map(|it| (it.id, it.id.to_string()));
-    let new = free_client(view).map(|id| (id, format!("{id} (new)")));
-    let clients: Vec<_> = running.chain(new).collect();
-    if is_etcd(view) {
-        return etcd::for_key(path, &clients, view);
-    }
-    if is_chubby(view) {
-        return chubby::for_file(path, &clients, view);
-    }
-    let Some(&(id, _)) = clients.first() else {
-        return Vec::new();
+    let mut offers = nodes::rows(view, path);
+    let Some(&(id, _)) = nodes::askers(view).first().filter(|_| has_znodes(view)) else {
+        return offers;
     };
-    let znode = view.znodes.iter().find(|znode| znode.path == path);
-    let next = znode.map_or(0, |znode| znode.version).saturating_add(1);
     let path = path_argument(path);
-    let mut offers = Vec::new();
-    let mut add_row = |row: &str, offer: fn(&str, String) -> Offer, request: String| {
-        offers.extend(
-            clients
-                .iter()
-                .map(|(id, label)| offer(label, format!("client {id} {request}")).in_row(row)),
-        );
-    };
-    add_row("Read as", gentle, format!("get {path}"));
-    add_row("Watch as", gentle, format!("get {path} watch"));
-    add_row("Change as", gentle, format!("set {path} \"value {next}\""));
-    if path != "/" {
-        add_row("Delete as", harmful, format!("delete {path}"));
-    }
     let told = |of: &str, line: String| gentle(&format!("Tell {id} {of}"), line).in_group(WATCH);
     offers.extend([
         told(
@@ -430,7 +432,7 @@ pub(crate) fn is_chubby(view: &View) -> bool {
     crate::FULL && view.protocol.has(Ability::SessionLeases)
 }
 
-fn is_etcd(view: &View) -> bool {
+pub(crate) fn is_etcd(view: &View) -> bool {
     crate::FULL && view.protocol.has(Ability::Revisions)
 }
 

@@ -93,22 +93,39 @@ fn pursues(recipe: &RecipeView) -> String {
 
 /// What a client has read, if that is what it did.
 fn found(operation: &OperationView) -> Option<&str> {
-    let reads = operation.ok == Some(true) && operation.text.starts_with("get ");
+    let reads = operation.ok == Some(true)
+        && ["get ", "read "]
+            .iter()
+            .any(|verb| operation.text.starts_with(verb));
     let outcome = operation.outcome.as_deref().filter(|_| reads)?;
-    let (data, _) = outcome.rsplit_once(" version ")?;
+    let data = outcome
+        .rsplit_once(" version ")
+        .map_or(outcome, |(data, _)| data);
     Some(if data == "null" { "no data" } else { data })
 }
 
 /// An operation in a few characters: what it found, or else what it does to which path, and how it
 /// stands.
 fn under(operation: &OperationView, fits: usize) -> String {
+    let verdict = operation.verdict.as_ref().map(|verdict| verdict.word);
+    let is_stale = verdict == Some("stale");
     if let Some(data) = found(operation) {
-        return shortened(data, fits);
+        return shortened(
+            &if is_stale {
+                format!("stale {data}")
+            } else {
+                data.to_owned()
+            },
+            fits,
+        );
     }
-    let mark = match operation.ok {
-        None => "…",
-        Some(true) => "✓",
-        Some(false) => "✗",
+    // A tick says that all is well, so an answer that nothing has judged gets none.
+    let mark = match (operation.ok, verdict) {
+        (None, _) => "…",
+        (_, Some("unknown")) => "?",
+        (Some(true), Some("linearizable")) => "✓",
+        (Some(true), None | Some("stale")) => "",
+        _ => "✗",
     };
     // Of several operations that are done together, the last: a check stands before the write that it guards.
     let text = operation.text.trim_end_matches(']');

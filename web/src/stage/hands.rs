@@ -4,7 +4,7 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use gloo_timers::callback::Timeout;
-use quorumscope_core::ids::ServerId;
+use quorumscope_core::ids::{ClientId, ServerId};
 use quorumscope_core::view::View;
 use wasm_bindgen::JsCast;
 use wasm_bindgen::prelude::Closure;
@@ -32,6 +32,8 @@ const LONG_PRESS: u32 = 500;
 pub(crate) struct Press {
     /// Where it was pressed, in the picture, if a lasso may begin there.
     begun: Option<Point>,
+    /// The client that is being dragged to another server.
+    dragged: Option<ClientId>,
     /// Whether the click that follows the release is not meant as one.
     moved: bool,
     /// What happens if the finger stays.
@@ -195,7 +197,7 @@ impl Hands {
         }
     }
 
-    /// A press begins a lasso, unless it is on something that is not a link; a finger that rests
+    /// A press begins a lasso on the empty stage or a link, and a drag on a client; a finger that rests
     /// opens the menu.
     pub(crate) fn pressed(&self, event: &PointerEvent) {
         let mut press = self.press.borrow_mut();
@@ -210,6 +212,12 @@ impl Hands {
                 target: Target::Link(..),
                 ..
             }) => press.begun = self.in_picture(event),
+            Some(Pointed {
+                target: Target::Client(client),
+                ..
+            }) if crate::FULL && !self.menus => {
+                (press.begun, press.dragged) = (self.in_picture(event), Some(*client))
+            }
             Some(_) => {}
         }
         if event.pointer_type() != "touch" {
@@ -254,14 +262,14 @@ impl Hands {
             }
         }
         let mut outline = (*self.lasso).clone();
-        if outline.is_empty() {
-            outline.push(begun);
+        if outline.is_empty() || press.dragged.is_some() {
+            outline = vec![begun];
         }
         outline.push(here);
         self.lasso.set(outline);
     }
 
-    /// The release closes the lasso and parts those inside from those outside.
+    /// The release closes the lasso and parts those inside from those outside, or drops a client on a server.
     pub(crate) fn released(&self, _: &PointerEvent) {
         if self.press.borrow().moved && self.lasso.is_empty() {
             swallow_click();
@@ -270,9 +278,15 @@ impl Hands {
         if self.lasso.is_empty() {
             return;
         }
-        let caught = self.layout.caught(&self.lasso);
+        let line = match (self.press.borrow().dragged, self.lasso.last()) {
+            (Some(client), Some(end)) => self
+                .layout
+                .server_near(*end)
+                .map(|server| format!("client {client} connect {server}")),
+            _ => partition(&self.layout.caught(&self.lasso), self.view.servers.len()),
+        };
         self.lasso.set(Vec::new());
-        if let Some(line) = partition(&caught, self.view.servers.len()) {
+        if let Some(line) = line {
             self.on.emit(Intent::Run(line));
         }
     }

@@ -10,7 +10,7 @@ use quorumscope_core::view::{Family, MessageView, View};
 use yew::prelude::*;
 
 use super::signs::{self, SIGNS, Sign};
-use super::{message, phrase, scene};
+use super::{message, scene};
 use crate::widgets::words::Term;
 
 /// What a row explains.
@@ -94,7 +94,7 @@ impl Row {
                     (_, true) => ("A server", "a client"),
                     _ => ("One server", "another"),
                 };
-                phrase::between(kind, sign != "−", from, to)
+                kind.sentence(sign != "−", from, to)
             }
         }
     }

@@ -17,6 +17,7 @@ use yew::prelude::*;
 
 use super::hover::use_hover;
 use super::log_hands::{GridHands, Grip, Pointing};
+use super::log_heads;
 use super::log_row::{LogRow, same_log};
 use super::log_sheet::Sheet;
 use super::log_words::{Hint, hint};
@@ -39,6 +40,9 @@ pub struct LogGridProps {
     /// Whether a click opens the menu of a server, as in a figure, and not the inspector.
     #[prop_or_default]
     pub menus: bool,
+    /// The index of the entry whose path is followed.
+    #[prop_or_default]
+    pub followed: Option<u64>,
     /// Told what hands do.
     pub on: Callback<Intent>,
     /// The window: its first index,
@@ -55,6 +59,7 @@ impl PartialEq for LogGridProps {
     fn eq(&self, other: &Self) -> bool {
         self.selected == other.selected
             && self.lit == other.lit
+            && self.followed == other.followed
             && self.on == other.on
             && self.window() == other.window()
             && self.on_scroll == other.on_scroll
@@ -171,6 +176,15 @@ fn settled(view: &View, server: &ServerView) -> u64 {
     last.map_or(0, |entry| entry.index)
 }
 
+/// The indices at which a server's entry is not the one at the head of the column.
+fn odd_entries(view: &View, server: &ServerView, sheet: &Sheet) -> Vec<u64> {
+    let entries = server.log.iter().filter(|_| crate::FULL && sheet.has_heads);
+    let odd = entries.filter(|entry| {
+        log_heads::of_column(view, entry.index) != Some(log_heads::operation(server, entry))
+    });
+    odd.map(|entry| entry.index).collect()
+}
+
 /// Under Zab: the zxids of the places that any log shown holds.
 fn zxids(view: &View) -> Option<BTreeMap<u64, Zxid>> {
     let entries = view.servers.iter().flat_map(|server| &server.log);
@@ -195,7 +209,11 @@ pub fn LogGrid(props: &LogGridProps) -> Html {
     use_focus_at_last(&host, &grip);
     let rows = rows(&props.view);
     let width = size.map_or(super::UNSEEN.width, |size| size.width);
-    let sheet = Sheet::new(width, rows.len(), window);
+    let mut sheet = Sheet::new(width, rows.len(), window);
+    // The records of a small system differ from server to server.
+    if crate::FULL && !props.menus && props.view.protocol.system().is_none() {
+        sheet = sheet.with_heads();
+    }
     let hands = GridHands {
         props: props.clone(),
         sheet,
@@ -267,7 +285,10 @@ fn picture(
                     </pattern>
                 </defs>
             }
-            { heads(sheet, rows.is_empty(), places.as_ref()) }
+            if let Some((left, wide)) = props.followed.and_then(|index| sheet.span(index, index)) {
+                <rect class="followed" x={num(left - 2.0).to_string()} y="-3" width={num(wide + 4.0).to_string()} height={num(sheet.height(rows.len()) + 3.0).to_string()} rx="6" />
+            }
+            { heads(&props.view, sheet, rows.is_empty(), places.as_ref()) }
             { for rows.iter().enumerate().filter_map(|(place, row)| {
                 let server = props.view.servers.get(*row)?;
                 let selected = match props.selected {
@@ -278,7 +299,8 @@ fn picture(
                 Some(html! {
                     <LogRow key={server.id.number()} view={Rc::clone(&props.view)} row={*row}
                         top={sheet.top + place as f64 * sheet.pitch} sheet={*sheet}
-                        lit={lit_entries(&props.lit, server.id)} {selected} {stop} settled={settled(&props.view, server)} known={props.known(server.id)} />
+                        lit={lit_entries(&props.lit, server.id)} {selected} {stop} settled={settled(&props.view, server)} known={props.known(server.id)}
+                        odd={odd_entries(&props.view, server, sheet)} />
                 })
             }) }
         </svg>
@@ -287,7 +309,7 @@ fn picture(
 
 /// The heads of the columns: indices, or under Zab zxids, of which only the counter is written where
 /// there is little room: the entries say the epoch.
-fn heads(sheet: &Sheet, is_empty: bool, places: Option<&BTreeMap<u64, Zxid>>) -> Html {
+fn heads(view: &View, sheet: &Sheet, is_empty: bool, places: Option<&BTreeMap<u64, Zxid>>) -> Html {
     let y = num(sheet.top / 2.0 - 1.0).to_string();
     let (inset, anchor) = if sheet.words {
         (0.5 * sheet.letters, "start")
@@ -305,9 +327,19 @@ fn heads(sheet: &Sheet, is_empty: bool, places: Option<&BTreeMap<u64, Zxid>>) ->
         let text = text?;
         let whole = whole.map(|zxid| Pair(*zxid).to_string());
         let x = num(sheet.left(index) + inset).to_string();
+        let words = if crate::FULL && sheet.has_heads && sheet.words {
+            log_heads::words(
+                log_heads::of_column(view, index)?,
+                &text,
+                sheet.left(index) + 2.0,
+                sheet,
+            )
+        } else {
+            html! { <text {x} y={y.clone()} text-anchor={anchor}>{ text }</text> }
+        };
         Some(html! {
-            <g key={index} role="columnheader" data-zxid={whole.clone()} aria-label={whole}>
-                <text {x} y={y.clone()} text-anchor={anchor}>{ text }</text>
+            <g key={index} role="columnheader" data-zxid={whole.clone()} aria-label={whole.filter(|_| !sheet.has_heads)}>
+                { words }
             </g>
         })
     };

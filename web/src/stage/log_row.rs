@@ -36,6 +36,8 @@ pub(crate) struct LogRowProps {
     pub(crate) settled: u64,
     /// What a leader knows of this log, while that is of interest.
     pub(crate) known: Option<(ServerId, PeerView)>,
+    /// The entries whose operation differs from the one at the head of their column.
+    pub(crate) odd: Vec<u64>,
 }
 
 impl PartialEq for LogRowProps {
@@ -43,6 +45,7 @@ impl PartialEq for LogRowProps {
         (self.row, self.top, self.sheet) == (other.row, other.top, other.sheet)
             && (self.lit, self.selected, self.stop) == (other.lit, other.selected, other.stop)
             && (self.settled, self.known) == (other.settled, other.known)
+            && self.odd == other.odd
             && match (self.server(), other.server()) {
                 (Some(one), Some(other)) => same_log(one, other),
                 (one, other) => one.is_none() && other.is_none(),
@@ -139,7 +142,7 @@ fn cell(server: &ServerView, entry: &EntryView, props: &LogRowProps) -> Html {
             data-entry={format!("{}:{}", server.id, entry.index)}
             data-term={entry.term.to_string()} data-committed={entry.committed.to_string()}>
             <path class="cell" d={outline(sheet.entry(), sheet.cell, !entry.durable)} />
-            { words(server, entry, sheet) }
+            { words(server, entry, sheet, sheet.has_heads && !props.odd.contains(&entry.index)) }
         </g>
     }
 }
@@ -160,7 +163,7 @@ fn outline(width: f64, height: f64, notched: bool) -> String {
 }
 
 /// The number of the term, or the ballot, and behind it as much of the operation as there is room for.
-fn words(server: &ServerView, entry: &EntryView, sheet: &Sheet) -> Html {
+fn words(server: &ServerView, entry: &EntryView, sheet: &Sheet, is_at_head: bool) -> Html {
     let y = middle(sheet);
     // A record of a small system has a colour and no number.
     let ballot = ballot_and_value(entry).filter(|_| has_slots(server) && sheet.words);
@@ -170,7 +173,7 @@ fn words(server: &ServerView, entry: &EntryView, sheet: &Sheet) -> Html {
         (_, Some((ballot, value))) => (ballot.to_owned(), value),
         (_, None) => (entry.term.to_string(), &*entry.label),
     };
-    if !sheet.words {
+    if !sheet.words || is_at_head {
         let x = num(sheet.entry() / 2.0).to_string();
         return html! { <text class="term" {x} {y} text-anchor="middle">{ term }</text> };
     }

@@ -35,6 +35,8 @@ pub(crate) struct Sheet {
     pub(crate) letters: f64,
     /// Whether there is room for operations in words.
     pub(crate) words: bool,
+    /// Whether an operation is written once, at the head of its column.
+    pub(crate) has_heads: bool,
 }
 
 /// How much larger everything is in a picture of this width.
@@ -69,6 +71,18 @@ impl Sheet {
             pitch: 25.0 * scale * low,
             letters: (12.0 * scale * low.sqrt()).round(),
             words: column >= 0.8 * WORDED_NARROW,
+            has_heads: false,
+        }
+    }
+
+    /// The same with two lines for the heads of the columns, and lower rows.
+    pub(crate) fn with_heads(self) -> Self {
+        Self {
+            top: 1.8 * self.top,
+            cell: 0.86 * self.cell,
+            pitch: 0.84 * self.pitch,
+            has_heads: true,
+            ..self
         }
     }
 

@@ -22,12 +22,14 @@ mod legend;
 mod link;
 mod log_grid;
 mod log_hands;
+mod log_heads;
 mod log_row;
 mod log_sheet;
 mod log_slots;
 mod log_words;
 mod marks;
 mod message;
+mod path;
 mod phrase;
 mod pointed;
 mod poll;
@@ -46,7 +48,7 @@ use std::rc::Rc;
 
 use quorumscope_core::ids::{ClientId, Endpoint, ServerId};
 use quorumscope_core::spec::Ability;
-use quorumscope_core::view::{About, View};
+use quorumscope_core::view::{About, PathView, View};
 use yew::prelude::*;
 
 use self::apart::Groups;
@@ -66,6 +68,7 @@ pub(crate) use explain::thing as explained;
 pub(crate) use geometry::Size;
 pub(crate) use hover::{Hover, use_hover};
 pub(crate) use message::family_class;
+pub(crate) use path::step_class;
 pub(crate) use scene::tone_class;
 pub(crate) use server::CROWN;
 pub(crate) use signs::{SIGNS, Sign};
@@ -99,6 +102,15 @@ pub struct StageProps {
     /// Whether a click opens the menu of a thing, as in a figure, and not the inspector.
     #[prop_or_default]
     pub menus: bool,
+    /// Whether the legend is shown.
+    #[prop_or_default]
+    pub legend: bool,
+    /// The path that is followed.
+    #[prop_or_default]
+    pub path: Option<Rc<PathView>>,
+    /// The place of the step of that path at which the run stands.
+    #[prop_or_default]
+    pub step: Option<usize>,
     /// Told what hands do.
     pub on: Callback<Intent>,
 }
@@ -109,7 +121,8 @@ impl PartialEq for StageProps {
         Rc::ptr_eq(&self.view, &other.view)
             && self.selected == other.selected
             && self.lit == other.lit
-            && self.playing == other.playing
+            && (self.playing, self.legend, self.step) == (other.playing, other.legend, other.step)
+            && self.path.as_ref().map(Rc::as_ptr) == other.path.as_ref().map(Rc::as_ptr)
             && self.on == other.on
     }
 }
@@ -133,35 +146,20 @@ fn tab_index(stop: bool) -> &'static str {
     if stop { "0" } else { "-1" }
 }
 
-/// The least picture that has room for the legend beside its ring.
-const SPARES: Size = Size {
-    width: 760.0,
-    height: 200.0,
-};
-
-/// Below this width, the style sheet puts the legend under the ring or hides it.
-const PHONE: f64 = 600.0;
-
 /// Where the legend begins and how high a row of it is, as the style sheet has it.
 const LEGEND_TOP: f64 = 12.0;
 const LEGEND_ROW: f64 = 22.0;
 
-/// The ring as large as its container. In the laboratory it has a legend, if there is room; in a
-/// figure what is drawn explains itself when it is pointed at.
+/// The ring as large as its container. What is drawn explains itself when it is pointed at.
 #[function_component]
 pub fn Stage(props: &StageProps) -> Html {
     let host = use_node_ref();
     let size = use_size(&host, UNSEEN);
-    let legend = |size: Size| {
-        !props.menus
-            && (size.width < PHONE || size.width >= SPARES.width)
-            && size.height >= SPARES.height
-    };
     html! {
         <div class="stage" ref={host}>
             if let Some(size) = size {
                 <Ring stage={props.clone()} {size} />
-                if legend(size) {
+                if crate::FULL && props.legend {
                     <Legend key={props.view.protocol.name()} view={Rc::clone(&props.view)} playing={props.playing} signs={signs::shown(&props.view)} most={((size.height - LEGEND_TOP) / LEGEND_ROW) as usize} />
                 }
             }
@@ -213,7 +211,7 @@ fn Ring(RingProps { stage: props, size }: &RingProps) -> Html {
     });
     let Size { width, height } = layout.size;
     html! {
-        <svg class={classes!("ring", props.playing.then_some("playing"), resizing.then_some("resizing"))} ref={picture} viewBox={format!("0 0 {} {}", num(width), num(height))}
+        <svg class={classes!("ring", props.playing.then_some("playing"), resizing.then_some("resizing"), props.path.as_ref().map(|_| "following"))} ref={picture} viewBox={format!("0 0 {} {}", num(width), num(height))}
             role="group" aria-label={summary(view)}
             onclick={hands.when(Hands::clicked)}
             oncontextmenu={hands.when(Hands::menu)}
@@ -245,6 +243,9 @@ fn Ring(RingProps { stage: props, size }: &RingProps) -> Html {
                 { servers(view, &layout, &marks) }
             }
             { clients(view, &layout, &marks) }
+            if let Some(path) = props.path.clone().filter(|_| crate::FULL) {
+                <path::Path {path} step={props.step} layout={Rc::clone(&layout)} on={props.on.clone()} />
+            }
             if !hands.lasso.is_empty() {
                 <polygon class="lasso" points={outline(&hands.lasso)} />
             }

@@ -1,27 +1,13 @@
 //! What each kind of message says, as a sentence.
 
-use quorumscope_core::sim::BodyKind;
 use quorumscope_core::view::MessageView;
 
-/// The sentence of a message. `F` stands for the sender and `T` for the receiver.
+/// The sentence of a message.
 pub(crate) fn of(message: &MessageView) -> String {
     let (from, to) = (message.from.to_string(), message.to.to_string());
-    between(message.kind, message.positive != Some(false), &from, &to)
-}
-
-/// The sentence of a kind of message between these two.
-pub(crate) fn between(kind: BodyKind, yes: bool, from: &str, to: &str) -> String {
-    let mut text = String::new();
-    for word in kind.told(yes).1.split_inclusive(' ') {
-        match word.strip_prefix(['F', 'T']) {
-            Some(rest) if !rest.starts_with(char::is_alphabetic) => {
-                text += if word.starts_with('F') { from } else { to };
-                text += rest;
-            }
-            _ => text += word,
-        }
-    }
-    text
+    message
+        .kind
+        .sentence(message.positive != Some(false), &from, &to)
 }
 
 #[cfg(test)]

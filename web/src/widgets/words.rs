@@ -47,6 +47,15 @@ impl Words {
     }
 }
 
+/// A text whose words are not the glossary's. What stands between backticks is code.
+pub(crate) fn coded(text: &str) -> Html {
+    let part = |(place, part): (usize, &str)| match place % 2 {
+        0 => html! { { part } },
+        _ => html! { <code>{ part }</code> },
+    };
+    text.split('`').enumerate().map(part).collect()
+}
+
 /// One text that stands alone.
 pub(crate) fn worded(text: &str) -> Html {
     Words::default().html(text)

@@ -82,7 +82,10 @@ impl Model {
                     | Action::Protocol(_)
                     | Action::Scenario(_)
                     | Action::Scenarios
+                    | Action::Set(..)
                     | Action::Settings(_)
+                    | Action::Undo(_)
+                    | Action::Vary(_)
             )
     }
 }

@@ -233,6 +233,15 @@ impl Layout {
             .all(|taken| taken.overlap(area) <= 0.0)
     }
 
+    /// The server on which something is dropped at `point`.
+    pub(crate) fn server_near(&self, point: Point) -> Option<ServerId> {
+        let distances = self.servers.iter().map(|spot| (spot.at - point).length());
+        let (position, distance) = distances
+            .enumerate()
+            .min_by(|one, other| one.1.total_cmp(&other.1))?;
+        (distance < 2.0 * self.node).then(|| ServerId::from_position(position))
+    }
+
     /// What a lasso caught: the servers whose centre it goes round.
     pub(crate) fn caught(&self, lasso: &[Point]) -> Vec<ServerId> {
         self.servers

@@ -1,21 +1,30 @@
-//! What to try next while the picture of the clients is shown.
+//! What to try next with the watches, locks and ephemeral znodes that exist.
 
-use quorumscope_core::view::{CardView, Suggestion, WatchStatus};
+use quorumscope_core::view::{CardView, CoordinationView, Suggestion, View, WatchStatus};
 
-use super::Scene;
+use crate::lettering::abbreviate;
 use crate::said::offers::{self, path_argument};
 
 /// As many buttons as the "Try" bar has room for.
 const MAX_SUGGESTIONS: usize = 3;
 
-impl Scene {
+/// A cluster with its nodes and clients.
+pub(crate) struct Ideas<'a> {
+    pub(crate) cluster: &'a View,
+    pub(crate) view: &'a CoordinationView,
+}
+
+impl Ideas<'_> {
     /// Puts ideas about watches and locks before those about the cluster.
     pub(crate) fn prepend_suggestions(&self, suggestions: &mut Vec<Suggestion>) {
         let watch = self.connected().find_map(|it| self.watch_ideas(it));
         let ideas = self
             .release()
             .into_iter()
+            .chain(self.kill_owner())
             .chain(watch.into_iter().flatten());
+        // One place stays for an idea about the servers.
+        let ideas = ideas.take(MAX_SUGGESTIONS - 1);
         let mut all: Vec<_> = ideas
             .map(|(label, line)| Suggestion { label, line })
             .collect();
@@ -51,11 +60,31 @@ impl Scene {
         ))
     }
 
+    fn kill_owner(&self) -> Option<(String, String)> {
+        let mut nodes = self
+            .view
+            .nodes
+            .iter()
+            .filter(|node| node.position.is_none() && node.grant.is_none());
+        let (node, id) = nodes.find_map(|node| {
+            Some((
+                node,
+                self.connected()
+                    .find(|card| Some(card.id) == node.owner)?
+                    .id,
+            ))
+        })?;
+        Some((
+            format!("kill {id}, which owns {}", abbreviate(&node.path)),
+            format!("client {id} kill"),
+        ))
+    }
+
     /// Fires a watch of `card`, or crashes its server. The watches of a lock fire when it is released.
     fn watch_ideas(&self, card: &CardView) -> Option<[(String, String); 2]> {
         let id = card.id;
         let other = self.connected().map(|it| it.id).find(|it| *it != id);
-        let writer = other.or_else(|| offers::free_client(&self.cluster))?;
+        let writer = other.or_else(|| offers::free_client(self.cluster))?;
         card.watches.iter().find_map(|watch| {
             let WatchStatus::Held(server) = watch.status else {
                 return None;

@@ -1,0 +1,116 @@
+//! The pictures beside the ring and the log, in a figure or in the laboratory's lower pane.
+
+use std::rc::Rc;
+
+use quorumscope_core::history::Player;
+use quorumscope_core::scene::Table;
+use quorumscope_core::view::{StorageView, board_of, revisions_of, storage_of};
+use yew::prelude::*;
+
+use crate::coordination::Coordination;
+use crate::fixed::Fixed;
+use crate::input::face::Parts;
+use crate::page::app::App;
+use crate::page::experiments::{self, Experiments};
+use crate::pictures::{Board, Disks, History, HistoryScene, Revisions, RevisionsScene};
+use crate::run::snapshot::Snapshot;
+use crate::said::offers;
+
+/// The pictures `history`, `disk`, `revisions` and `board`. Each is computed only while it is shown.
+#[derive(Default)]
+pub(crate) struct Pictures {
+    pub(super) experiments: Experiments,
+    history: Option<Fixed<HistoryScene>>,
+    disks: Option<Fixed<StorageView>>,
+    revisions: Option<Fixed<RevisionsScene>>,
+    board: Option<Rc<[Table]>>,
+}
+
+impl Pictures {
+    /// Takes the pictures among `parts`, and gives the snapshot their state line.
+    pub(crate) fn take(&mut self, parts: Parts, player: &Player, snapshot: &mut Snapshot) {
+        self.board = parts.board.then(|| board_of(player.world()).into());
+        self.disks = parts.disk.then(|| {
+            let view = storage_of(player.world());
+            snapshot.state.clone_from(&view.state);
+            Fixed::new(view)
+        });
+        self.revisions = parts.revisions.then(|| {
+            let (cluster, view) = (snapshot.view.clone(), revisions_of(player.world()));
+            snapshot.state.clone_from(&view.state);
+            Fixed::new(RevisionsScene { cluster, view })
+        });
+        self.history = parts.history.then(|| {
+            let cluster = snapshot.view.clone();
+            let view = player.history_view(&cluster);
+            snapshot.state.clone_from(&view.state);
+            Fixed::new(HistoryScene { cluster, view })
+        });
+    }
+}
+
+/// The tables of a service, if they are shown.
+pub(crate) fn board(app: &App) -> Option<Html> {
+    let tables = app.pictures.board.clone()?;
+    Some(html! { <Board {tables} lit={app.desk.light.clone()} on={app.on_intent.clone()} /> })
+}
+
+/// The stage of a figure, with the tables beside it.
+pub(crate) fn with_board(app: &App, stage: Html) -> Html {
+    match board(app) {
+        Some(board) => html! { <div class="with-board">{ stage }{ board }</div> },
+        None => stage,
+    }
+}
+
+/// The pictures' sections of a figure or of the laboratory, if any is shown.
+pub(crate) fn room(app: &App) -> Option<Html> {
+    match [experiments::room(app), pictures(app)] {
+        [None, None] => None,
+        [first, second] => Some(html! { <>{ first }{ second }</> }),
+    }
+}
+
+fn pictures(app: &App) -> Option<Html> {
+    let (lit, on) = (&app.desk.light, &app.on_intent);
+    let Pictures {
+        history,
+        disks,
+        revisions,
+        ..
+    } = &app.pictures;
+    let copies = app.desk.face.parts().is_some_and(|parts| !parts.ring);
+    let name = if offers::is_chubby(&app.view) {
+        "Clients and files"
+    } else {
+        "Clients and znodes"
+    };
+    (app.scene.is_some() || history.is_some() || disks.is_some() || revisions.is_some()).then(
+        || {
+            html! {
+                <>
+                    if let Some(scene) = app.scene.clone() {
+                        <section class="room-clients" role="group" aria-label={name}>
+                            <Coordination {scene} lit={lit.clone()} on={on.clone()} />
+                        </section>
+                    }
+                    if let Some(scene) = history.clone() {
+                        <section class="room-picture" role="group" aria-label="History">
+                            <History {scene} {copies} lit={lit.clone()} on={on.clone()} />
+                        </section>
+                    }
+                    if let Some(scene) = revisions.clone() {
+                        <section class="room-picture" role="group" aria-label="Keys and revisions">
+                            <Revisions {scene} has_ring={app.desk.face.parts().is_none()} lit={lit.clone()} on={on.clone()} />
+                        </section>
+                    }
+                    if let Some(view) = disks.clone() {
+                        <section class="room-picture" role="group" aria-label="Disks">
+                            <Disks {view} lit={lit.clone()} on={on.clone()} />
+                        </section>
+                    }
+                </>
+            }
+        },
+    )
+}

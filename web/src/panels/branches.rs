@@ -1,0 +1,107 @@
+//! The menu of what a run can be compared with, and the panel that tells how two runs differ.
+
+use quorumscope_core::script::Protocol;
+use quorumscope_core::spec::Ability;
+use quorumscope_core::view::{Episode, sentence};
+use yew::prelude::*;
+
+use super::parts::clock;
+use super::story::warning;
+use crate::run::action::Action;
+use crate::run::beside::Stories;
+use crate::widgets::popover::Popover;
+use crate::widgets::words::coded;
+
+/// The most rows of each story, and the most answers, that the panel lists.
+const MAX_ROWS: usize = 8;
+
+#[derive(Properties, PartialEq)]
+pub(super) struct MenuProps {
+    /// The other branches, with their names.
+    pub(super) branches: Vec<(u32, String)>,
+    pub(super) protocol: Protocol,
+    pub(super) is_beside: bool,
+    pub(super) on: Callback<Action>,
+}
+
+#[function_component]
+pub(super) fn CompareMenu(props: &MenuProps) -> Html {
+    let press = |action: Action| props.on.reform(move |_: MouseEvent| action.clone());
+    let branch = |(id, name): &(u32, String)| {
+        html! { <button key={*id} type="button" data-compare={id.to_string()} onclick={press(Action::CompareWith(*id))}>{ format!("With the branch “{name}”") }</button> }
+    };
+    let both = if props.protocol.has(Ability::Znodes) {
+        "Raft beside Zab"
+    } else {
+        "Start ZooKeeper on Raft beside Zab"
+    };
+    html! {
+        <Popover class="compare-menu" label="Compare">
+            { for props.branches.iter().rev().map(branch) }
+            if props.branches.is_empty() {
+                <p>{ "Undo an act or change a parameter. The old run stays as a branch, and you can compare the two here." }</p>
+            }
+            <button type="button" data-protocol="both" onclick={press(Action::Beside(true))}>{ both }</button>
+            if props.is_beside {
+                <button type="button" onclick={press(Action::Beside(false))}>{ "Stop comparing" }</button>
+            }
+        </Popover>
+    }
+}
+
+/// The answers that differ, and both stories from their first difference on.
+pub(super) fn differences(stories: &Stories, on: &Callback<Action>) -> Html {
+    let Stories {
+        names,
+        episodes,
+        first,
+    } = stories;
+    let Some(first) = first else {
+        return html! { <p class="hint">{ "So far, both runs have the same answers and incidents." }</p> };
+    };
+    let cell = |episode: Option<&Episode>| {
+        let Some(episode) = episode else {
+            return html! { <td class="hint">{ "Nothing so far." }</td> };
+        };
+        let time = episode.row.line.time;
+        html! {
+            <td><button type="button" title="Go there" onclick={on.reform(move |_: MouseEvent| Action::Seek(time))}>
+                <time>{ clock(time) }</time>{ " " }{ coded(&sentence(&episode.row.line.text)) }{ warning(episode) }
+            </button></td>
+        }
+    };
+    let [left, right] = episodes;
+    let answers = left.iter().filter_map(|own| {
+        let other = right
+            .iter()
+            .find(|other| own.request().is_some() && other.request() == own.request())?;
+        let is_same = (own.outcome, &own.row.line.text) == (other.outcome, &other.row.line.text);
+        (!is_same && own.is_asked)
+            .then(|| html! { <tr>{ cell(Some(own)) }{ cell(Some(other)) }</tr> })
+    });
+    let answers: Vec<Html> = answers.take(MAX_ROWS).collect();
+    let pair = |nth: usize| [0, 1].map(|side| episodes[side].get(first[side] + nth));
+    let later = (1..MAX_ROWS)
+        .map(pair)
+        .take_while(|pair| pair.iter().any(Option::is_some));
+    let later: Vec<Html> = later.map(|pair| html! { <tr>{ for pair.map(|episode| episode.map_or(html! { <td></td> }, |_| cell(episode))) }</tr> }).collect();
+    let heading =
+        |text: &'static str| html! { <tr><th colspan="2" scope="colgroup">{ text }</th></tr> };
+    html! {
+        <table class="stories">
+            <thead><tr>{ for names.iter().map(|name| html! { <th scope="col">{ name }</th> }) }</tr></thead>
+            <tbody>
+                { heading("The first difference") }
+                <tr data-difference="first">{ for pair(0).map(cell) }</tr>
+                if !answers.is_empty() {
+                    { heading("Answers that differ") }
+                    { for answers }
+                }
+                if !later.is_empty() {
+                    { heading("After the first difference") }
+                    { for later }
+                }
+            </tbody>
+        </table>
+    }
+}

@@ -1,0 +1,150 @@
+//! The controls that act on a node, and the form that creates one.
+
+use std::rc::Rc;
+
+use quorumscope_core::ids::{ClientId, ServerId};
+use quorumscope_core::view::View;
+use yew::prelude::*;
+
+use super::{Open, Props};
+use crate::input::intent::{Intent, Target};
+use crate::lettering::abbreviate;
+use crate::panels::offer;
+use crate::panels::parts::typed;
+use crate::run::action::{Action, Tab};
+use crate::run::store::Store;
+use crate::said::{nodes, offers};
+
+/// The client that acts, and a button for each client. A choice that no longer runs gives way to the first.
+fn asker(view: &View, chosen: &UseStateHandle<Option<ClientId>>) -> Option<(ClientId, Html)> {
+    let askers = nodes::askers(view);
+    let (client, _) = *askers
+        .iter()
+        .find(|(id, _)| Some(*id) == **chosen)
+        .or(askers.first())?;
+    let button = |(id, name): (ClientId, String)| {
+        let chosen = chosen.clone();
+        html! { <button type="button" data-as={id.to_string()} aria-pressed={(id == client).to_string()} onclick={move |_: MouseEvent| chosen.set(Some(id))}>{ name }</button> }
+    };
+    Some((
+        client,
+        html! { <p class="askers" role="group" aria-label="The client that acts">{ "As " }{ for askers.into_iter().map(button) }</p> },
+    ))
+}
+
+fn field(name: &'static str, placeholder: &'static str, text: &UseStateHandle<String>) -> Html {
+    let setter = text.setter();
+    html! {
+        <input type="text" aria-label={name} {placeholder} value={(**text).clone()} spellcheck="false" autocapitalize="off" autocomplete="off"
+            oninput={move |event: InputEvent| setter.set(typed(&event))} />
+    }
+}
+
+#[derive(Properties, PartialEq)]
+pub(super) struct NodeActsProps {
+    pub(super) view: Rc<View>,
+    pub(super) path: String,
+    pub(super) server: Option<ServerId>,
+    pub(super) open: UseStateSetter<Open>,
+    pub(super) on: Callback<Action>,
+}
+
+#[function_component]
+pub(super) fn NodeActs(props: &NodeActsProps) -> Html {
+    let NodeActsProps { view, path, on, .. } = props;
+    let (chosen, value) = (use_state_eq(|| None), use_state_eq(String::new));
+    let Some((client, askers)) = asker(view, &chosen) else {
+        return Html::default();
+    };
+    let acts = nodes::acts(
+        view,
+        path,
+        client,
+        Some(value.as_str()).filter(|value| !value.is_empty()),
+    );
+    let below = {
+        let (open, path) = (props.open.clone(), path.clone());
+        move |_: MouseEvent| open.set(Open::Form(path.clone()))
+    };
+    let target = Target::Znode {
+        path: path.clone(),
+        server: props.server,
+    };
+    html! {
+        <div class="node-acts" role="group" aria-label={format!("Act on {path}")}>
+            <b>{ abbreviate(path) }</b>
+            { askers }
+            { for acts.iter().map(|act| offer::button(act, None, on, html! { &act.label })) }
+            if !offers::is_etcd(view) {
+                <button type="button" onclick={below}>{ "Create below" }</button>
+            }
+            <button type="button" onclick={on.reform(move |_: MouseEvent| Action::Intent(Intent::Select(target.clone())))}>{ "Inspect" }</button>
+            { field("New value", "new value", &value) }
+        </div>
+    }
+}
+
+/// The form for a new node below `parent`. It proposes a name that is free.
+pub(super) fn create_form(
+    props: &Props,
+    store: &Store,
+    parent: &str,
+    open: &UseStateHandle<Open>,
+) -> Html {
+    let stem = match parent {
+        _ if offers::is_etcd(&props.shown.view) => "color".to_owned(),
+        "" | "/" => "/app".to_owned(),
+        _ => format!("{parent}/item"),
+    };
+    let mut names = std::iter::once(stem.clone())
+        .chain((2..=store.nodes.len() + 1).map(|number| format!("{stem}{number}")));
+    let path = names
+        .find(|name| store.nodes.iter().all(|node| node.path != *name))
+        .unwrap_or_default();
+    html! { <CreateForm key={parent} view={props.shown.view.clone()} {path} open={open.setter()} on={props.on.clone()} /> }
+}
+
+#[derive(Properties, PartialEq)]
+struct CreateProps {
+    view: Rc<View>,
+    path: String,
+    open: UseStateSetter<Open>,
+    on: Callback<Action>,
+}
+
+#[function_component]
+fn CreateForm(props: &CreateProps) -> Html {
+    let (chosen, path, value) = (
+        use_state_eq(|| None),
+        use_state_eq(|| props.path.clone()),
+        use_state_eq(|| "v1".to_owned()),
+    );
+    let kinds = nodes::kinds(&props.view);
+    let picked = use_state_eq(String::new);
+    let kind = kinds
+        .iter()
+        .find(|kind| **kind == picked.as_str())
+        .unwrap_or(&kinds[0]);
+    let Some((client, askers)) = asker(&props.view, &chosen) else {
+        return Html::default();
+    };
+    let lines = nodes::create(&props.view, client, &path, &value, kind);
+    let open = props.open.clone();
+    let onsubmit = props.on.reform(move |event: SubmitEvent| {
+        event.prevent_default();
+        open.set(Open::Nothing);
+        Action::Try(lines.clone())
+    });
+    html! {
+        <form class="node-acts" aria-label="Create" {onsubmit}>
+            { askers }
+            { field("Name", "name", &path) }
+            { field("Value", "value", &value) }
+            <select aria-label="Kind" onchange={move |event: Event| picked.set(typed(&event))}>
+                { for kinds.iter().map(|one| html! { <option value={*one} selected={one == kind}>{ one }</option> }) }
+            </select>
+            <button type="submit" class="primary">{ "Create" }</button>
+            <button type="button" onclick={props.on.reform(|_: MouseEvent| Action::Show(Tab::Clients))}>{ "Other requests" }</button>
+        </form>
+    }
+}

@@ -1,0 +1,201 @@
+//! The pane beside the ring: the main parameters, what the service keeps, and its sessions.
+
+mod acts;
+mod nodes;
+mod sessions;
+
+use std::rc::Rc;
+
+use quorumscope_core::ids::ServerId;
+use quorumscope_core::view::{About, Parameter, View};
+use yew::prelude::*;
+
+use super::call_form::CallForm;
+use super::parts::typed;
+use super::{offer, pickers};
+use crate::fixed::Fixed;
+use crate::input::intent::{Intent, Target};
+use crate::run::action::Action;
+use crate::run::desk::Refusal;
+use crate::run::snapshot::Snapshot;
+use crate::run::store::Store;
+use crate::said::{examples, offers};
+use crate::widgets::popover::Popover;
+
+#[derive(Properties, PartialEq)]
+pub(crate) struct Props {
+    pub(crate) shown: Fixed<Snapshot>,
+    pub(crate) parameters: Rc<[(Parameter, String)]>,
+    /// The server whose tree the reader has chosen.
+    pub(crate) tree_of: Option<ServerId>,
+    pub(crate) lit: Rc<About>,
+    /// The node of the path that is followed.
+    pub(crate) followed: Option<AttrValue>,
+    pub(crate) refused: Option<Refusal>,
+    pub(crate) on: Callback<Action>,
+    /// The tables of a service.
+    pub(crate) children: Html,
+}
+
+/// What is unfolded for the reader to act on.
+#[derive(Clone, PartialEq)]
+enum Open {
+    Nothing,
+    Node(String),
+    /// The form for a new node below this path, or for any request.
+    Form(String),
+}
+
+#[function_component]
+pub(crate) fn Data(props: &Props) -> Html {
+    let open = use_state_eq(|| Open::Nothing);
+    let tree = use_node_ref();
+    let Some(store) = &props.shown.store else {
+        return Html::default();
+    };
+    let (view, on) = (&props.shown.view, &props.on);
+    let has_requests = !view.protocol.spec().operations.is_empty() || offers::has_znodes(view);
+    let is_asking = matches!(*open, Open::Form(_));
+    let ask = {
+        let open = open.clone();
+        move |_: MouseEvent| {
+            open.set(if is_asking {
+                Open::Nothing
+            } else {
+                Open::Form(String::new())
+            })
+        }
+    };
+    let form = match (&*open, store.word) {
+        (Open::Form(parent), Some(_)) => acts::create_form(props, store, parent, &open),
+        (Open::Form(_), None) if has_requests => {
+            html! { <CallForm view={view.clone()} refused={None::<Refusal>} on={on.clone()} /> }
+        }
+        _ => Html::default(),
+    };
+    html! {
+        <section class="room-data" aria-label="Data">
+            <div class="parameters" role="group" aria-label="Parameters">
+                { for props.parameters.iter().map(|parameter| pickers::parameter(parameter, on)) }
+                <Examples examples={examples::all(view, store.revision)} on={on.clone()} />
+            </div>
+            { offer::refusal(props.refused.as_ref()) }
+            <div class="kept">
+                if has_requests {
+                    <header>
+                        <h2>{ title(store) }</h2>
+                        { servers(props, store) }
+                        <button type="button" class="add" aria-expanded={is_asking.to_string()} onclick={ask}>{ store.word.map_or("+ Request", |_| "+ Create") }</button>
+                    </header>
+                } else {
+                    { requests(view, on) }
+                }
+                { form }
+                { nodes::nodes(props, store, &open, &tree) }
+                { props.children.clone() }
+            </div>
+            if has_requests {
+                { sessions::sessions(props, store) }
+            }
+        </section>
+    }
+}
+
+fn title(store: &Store) -> &'static str {
+    match store.word {
+        Some("znode") => "Znodes",
+        Some("key") => "Keys",
+        Some(_) => "Files",
+        None => "Tables",
+    }
+}
+
+/// Chooses the server whose tree is shown.
+fn servers(props: &Props, store: &Store) -> Html {
+    let view = &props.shown.view;
+    if !offers::has_znodes(view) || store.nodes.is_empty() && props.tree_of.is_none() {
+        return Html::default();
+    }
+    let ids: Vec<ServerId> = view.servers.iter().map(|server| server.id).collect();
+    let onchange = props.on.reform(move |event: Event| {
+        Action::Tree(
+            ids.iter()
+                .copied()
+                .find(|id| id.to_string() == typed(&event)),
+        )
+    });
+    let leader = offers::leader(view).map_or("on the leader".to_owned(), |leader| {
+        format!("on {}, the leader", leader.id)
+    });
+    html! {
+        <select aria-label="Server" {onchange}>
+            <option value="" selected={props.tree_of.is_none()}>{ leader }</option>
+            { for view.servers.iter().map(|server| html! {
+                <option value={server.id.to_string()} selected={Some(server.id) == props.tree_of}>{ format!("on {}", server.id) }</option>
+            }) }
+        </select>
+    }
+}
+
+/// The processes of a small system, each with its state and with what it can be asked for.
+fn requests(view: &View, on: &Callback<Action>) -> Html {
+    let servers = view.servers.iter().map(|server| {
+        (
+            Target::Server(server.id),
+            server.system.as_ref().filter(|_| server.up),
+        )
+    });
+    let clients = view
+        .clients
+        .iter()
+        .map(|client| (Target::Client(client.id), client.system.as_ref()));
+    let row = |(target, system): (Target, Option<&quorumscope_core::view::SystemView>)| {
+        let states = system.map_or("crashed".to_owned(), |system| system.states.join(", "));
+        let offers = offers::offers(view, &target)
+            .into_iter()
+            .filter(|offer| offer.line.starts_with("request "));
+        let buttons = offers.map(|offer| offer::button(&offer, None, on, html! { &offer.label }));
+        html! { <li><b>{ target.name() }</b><span>{ states }</span>{ for buttons }</li> }
+    };
+    html! { <><header><h2>{ "States" }</h2></header><ul class="processes">{ for servers.chain(clients).map(row) }</ul></> }
+}
+
+#[derive(Properties, PartialEq)]
+struct ExamplesProps {
+    examples: Vec<(&'static str, Vec<String>)>,
+    on: Callback<Action>,
+}
+
+#[function_component]
+fn Examples(props: &ExamplesProps) -> Html {
+    let button = |(name, lines): &(&'static str, Vec<String>)| {
+        // The reader may ask before the first election is over.
+        let lines: Vec<String> = lines
+            .first()
+            .map(|_| "until leader".to_owned())
+            .into_iter()
+            .chain(lines.clone())
+            .collect();
+        let title = lines
+            .is_empty()
+            .then_some("This example needs a leader, running followers and idle clients.");
+        html! { <button type="button" disabled={lines.is_empty()} {title} onclick={props.on.reform(move |_: MouseEvent| Action::Try(lines.clone()))}>{ name }</button> }
+    };
+    html! {
+        if !props.examples.is_empty() {
+            <Popover class="examples" label="Examples">{ for props.examples.iter().map(button) }</Popover>
+        }
+    }
+}
+
+/// Opens the menu of `target` below the button that was pressed.
+fn menu_of(target: Target, on: &Callback<Action>) -> Callback<MouseEvent> {
+    on.reform(move |event: MouseEvent| {
+        event.prevent_default();
+        let place = event
+            .target_unchecked_into::<web_sys::Element>()
+            .get_bounding_client_rect();
+        let (target, x, y) = (target.clone(), place.left(), place.bottom());
+        Action::Intent(Intent::Menu { target, x, y })
+    })
+}

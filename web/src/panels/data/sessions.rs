@@ -1,0 +1,55 @@
+//! The clients with their sessions, and the leases, each with a bar that runs down.
+
+use yew::prelude::*;
+
+use super::nodes::tag;
+use super::{Props, menu_of};
+use crate::input::intent::{Intent, Target};
+use crate::panels::parts::badge;
+use crate::run::action::Action;
+use crate::run::store::{Session, Store};
+use crate::said::offers;
+use crate::stage::client_class;
+
+pub(super) fn sessions(props: &Props, store: &Store) -> Html {
+    let add = offers::free_client(&props.shown.view).map(|id| {
+        let line = format!("client {id}");
+        html! { <button type="button" class="add" data-command={line.clone()} onclick={props.on.reform(move |_: MouseEvent| Action::Intent(Intent::Run(line.clone())))}>{ "+ Client" }</button> }
+    });
+    html! {
+        <div class="sessions">
+            <header><h2>{ store.heading }</h2>{ add }</header>
+            <ul>{ for store.sessions.iter().map(|session| html! { <Row session={session.clone()} on={props.on.clone()} /> }) }</ul>
+        </div>
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct RowProps {
+    session: Session,
+    on: Callback<Action>,
+}
+
+#[function_component]
+fn Row(RowProps { session, on }: &RowProps) -> Html {
+    let share = session
+        .timer
+        .map(|timer| (100 * timer.remaining.as_micros() / timer.total.as_micros().max(1)).min(100));
+    let content = html! {
+        <>
+            { for session.client.map(badge) }
+            { tag(&session.place) }
+            <span class={classes!(share.map(|_| "bar"))} ~style={format!("--left:{}%", share.unwrap_or(0))}></span>
+            <span class="left">{ " " }{ &session.left }</span>
+            <span class="notes">{ for session.notes.iter().map(tag) }</span>
+        </>
+    };
+    let Some(client) = session.client else {
+        return html! { <li><p class="lease">{ content }</p></li> };
+    };
+    let target = Target::Client(client);
+    let menu = menu_of(target.clone(), on);
+    html! {
+        <li><button type="button" class={classes!("lease", client_class(client))} aria-haspopup="menu" data-target={target.name()} oncontextmenu={menu.clone()} onclick={menu}>{ content }</button></li>
+    }
+}
