@@ -6,5 +6,5 @@ if (location.hash.startsWith("#run=")) {
 } else {
   // Only a setting asks for the laboratory: mail programs and social networks add parameters of their own.
   const query = new URLSearchParams(location.search);
-  customElements.whenDefined("quorum-scope").then((element) => element.observedAttributes.some((name) => query.has(name)) && forward());
+  customElements.whenDefined("quorum-scope").then((element) => [...element.observedAttributes, "scenario"].some((name) => query.has(name)) && forward());
 }

@@ -1,6 +1,8 @@
 //! What a player promises.
 
 mod clusters;
+mod paths;
+mod variations;
 
 use super::*;
 use crate::digest::Digest;

@@ -24,7 +24,7 @@ fn crashed(half: &str) -> String {
 fn both_protocols_run_on_one_clock_and_what_is_done_to_one_is_done_to_both() {
     let page = Page::still();
     page.advance(2_000);
-    page.click("[data-protocol=both]");
+    page.compare_protocols();
     for half in ["raft", "zab"] {
         page.see(&format!("[data-half={half}] [data-server=S5]"));
         page.see(&format!(

@@ -15,7 +15,7 @@ fn height(page: &Page, selector: &str) -> f64 {
 #[test]
 fn every_system_can_be_picked_and_runs_with_its_fewest_and_most_servers() {
     let page = Page::still();
-    page.click("[data-protocol=both]");
+    page.compare_protocols();
     for (name, _) in Protocol::NAMES.into_iter().rev() {
         page.choose("[data-picker=system]", name);
         for end in ["first", "last"] {
@@ -61,7 +61,7 @@ fn nine_servers_side_by_side_keep_their_rings() {
     let page = Page::still();
     page.resize(1366, 860);
     page.choose("[data-picker=servers]", "9");
-    page.click("[data-protocol=both]");
+    page.compare_protocols();
     page.advance(500);
     assert!(height(&page, ".half .room-stage") > 280.0);
 }

@@ -12,16 +12,25 @@ fn server_of_a(page: &Page) -> String {
 
 fn example(name: &str) -> Page {
     let (page, _) = Page::led();
-    page.push("Clients and znodes");
-    page.push(name);
+    page.pick("examples", name);
     page.ask("cluster.pause()");
     page.advance(1_000);
     page
 }
 
+/// A figure of the clients, after an example of the laboratory.
+fn cards(name: &str) -> Page {
+    let page = example(name);
+    page.ask("cluster.show = 'state clients'");
+    page.see(".coordination");
+    page
+}
+
+const WATCH: &str = "A client watches a setting";
+
 #[test]
 fn a_watch_names_its_server_moves_after_a_crash_and_ends_in_the_inbox() {
-    let page = example("Try a watch");
+    let page = cards(WATCH);
     let first = server_of_a(&page);
     assert_eq!(page.text(".co-watch .co-tag"), format!("watch at {first}"));
     page.click(&format!("[data-target={first}]"));
@@ -44,7 +53,7 @@ fn a_watch_names_its_server_moves_after_a_crash_and_ends_in_the_inbox() {
 
 #[test]
 fn the_client_that_is_called_next_gets_the_lock() {
-    let page = example("Try a lock");
+    let page = cards("Three clients want one lock");
     let (holder, next) = (page.text(".news p"), page.text(".news p + p"));
     assert!(next.contains("is next, because"), "{next}");
     page.run(&format!("client {} release /printer", &holder[..1]));
@@ -61,14 +70,14 @@ fn the_panels_show_a_watch_that_a_follower_holds() {
     page.run(&format!("client B open {follower}"));
     page.run("client A create /app");
     page.advance(500);
-    page.show("Znodes");
     page.click("[data-znode='/app']");
+    page.click("[data-as=B]");
     page.click("[data-command='client B get /app watch']");
     page.advance(200);
+    page.click(&page.named(".node-acts button", "Inspect"));
     let facts = page.text(".inspector");
     assert!(facts.contains(&format!("B at {follower}")), "{facts}");
     assert!(facts.contains("S1, S2, S3, S4"), "{facts}");
-    page.show("Znodes");
     assert!(page.text("[data-watcher=B]").contains(follower));
     page.show("Clients");
     assert!(
@@ -79,9 +88,10 @@ fn the_panels_show_a_watch_that_a_follower_holds() {
 
 #[test]
 fn a_suggestion_fires_the_watch_and_a_read_handles_the_event() {
-    let page = example("Try a watch");
+    let page = example(WATCH);
     page.push("fire A's watch");
     page.advance(1_000);
+    page.ask("cluster.show = 'state clients'");
     page.see(".co-event");
     page.run("client A get /app/colour");
     page.advance(200);

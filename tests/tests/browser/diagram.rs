@@ -3,6 +3,13 @@
 use crate::page::{Page, time};
 use serde_json::json;
 
+fn with_diagram() -> Page {
+    let (page, _) = Page::led();
+    page.show("Messages");
+    page.see(".time .now");
+    page
+}
+
 /// Where the line of now stands, in CSS pixels of the window.
 #[track_caller]
 fn now(page: &Page) -> (f64, f64) {
@@ -28,7 +35,7 @@ fn message(page: &Page) -> String {
 
 #[test]
 fn the_line_of_now_moves_the_ring() {
-    let (page, _) = Page::led();
+    let page = with_diagram();
     let led = time(&page.view());
     page.see(".time .leading");
     let (x, y) = now(&page);
@@ -45,7 +52,7 @@ fn the_line_of_now_moves_the_ring() {
 
 #[test]
 fn a_message_that_is_pointed_at_is_explained_and_lights_its_ends() {
-    let (page, _) = Page::led();
+    let page = with_diagram();
     page.hover(&message(&page));
     page.see(".time .pointed");
     let hint = page.text(".time-room .pointer-note");
@@ -55,7 +62,7 @@ fn a_message_that_is_pointed_at_is_explained_and_lights_its_ends() {
 
 #[test]
 fn a_click_leaves_what_led_to_a_moment_and_fades_the_rest() {
-    let (page, _) = Page::led();
+    let page = with_diagram();
     page.advance(200);
     assert_eq!(page.eval("$$('.time .veil').length"), json!(0));
     let message = message(&page);
@@ -68,7 +75,7 @@ fn a_click_leaves_what_led_to_a_moment_and_fades_the_rest() {
 
 #[test]
 fn what_led_to_now_can_be_asked_for_by_keyboard() {
-    let (page, _) = Page::led();
+    let page = with_diagram();
     page.click(".time .now");
     page.press("ArrowDown");
     page.press("Enter");
@@ -97,7 +104,7 @@ fn a_figure_can_be_a_diagram_alone() {
 
 #[test]
 fn what_is_written_above_the_lanes_never_overlaps() {
-    let (page, _) = Page::led();
+    let page = with_diagram();
     page.see(".time .timer-name");
     let overlaps = "(() => {
         const boxes = $$('.time :is(.marks, .folds, .phases) text').map(text => text.getBoundingClientRect());

@@ -12,12 +12,12 @@ fn laboratory(picture: &str) -> Page {
 
 #[test]
 fn a_watch_is_a_cursor_that_falls_behind_and_catches_up() {
-    let page = laboratory("Keys");
-    page.push("Try a watch");
+    let page = laboratory("Revisions");
+    page.pick("examples", "A watch receives three changes");
     page.wait_until("$$('.re-received').length === 3");
     page.ask("cluster.pause()");
     page.run("isolate B");
-    page.click("[data-target='jobs/2']");
+    page.click(".re-picture [data-target='jobs/2']");
     page.next_frame();
     page.click("[role=menu] [data-command='client A del jobs/2']");
     page.advance(300);
@@ -44,19 +44,20 @@ fn the_picker_starts_etcd_and_its_clients_get_lanes_in_the_diagram() {
         picker.dispatchEvent(new Event('change', { bubbles: true }));",
         &[],
     );
-    page.wait_until("$('.systems.current')?.textContent.startsWith('etcd')");
+    page.wait_until("$('.systems')?.textContent.startsWith('etcd')");
     assert_eq!(page.eval("$$('.notice').length"), 0);
     page.run("client A put color red");
     page.advance(600);
-    page.see(".re-live");
-    page.push("Servers");
+    page.reads("[data-znode=color]", "red");
+    page.show("Messages");
     page.see(".room-time [data-lane=A]");
 }
 
 #[test]
 fn the_form_sends_what_is_typed_and_the_picture_shows_it_as_text() {
-    let page = laboratory("Keys");
-    page.push("Clients");
+    let page = laboratory("Revisions");
+    page.push("+ Client");
+    page.show("Clients");
     page.execute(
         "const field = $('.operation [aria-label=VALUE]');
         field.value = '<img src=x>';

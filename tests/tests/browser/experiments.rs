@@ -18,7 +18,7 @@ fn type_sweep(page: &Page, words: &str) {
 #[test]
 fn a_sweep_is_stopped_keeps_its_runs_and_opens_one_of_them() {
     let page = Page::at("laboratory.html?paused");
-    page.push("Sweep");
+    page.pick("more-menu", "Sweep a setting");
     type_sweep(&page, "throughput by servers 3 5 seeds 1001");
     assert!(
         page.text(".room-sweep .failed")
@@ -52,7 +52,7 @@ fn a_sweep_is_stopped_keeps_its_runs_and_opens_one_of_them() {
     );
     page.wait_until("$$('.ex-busy').length === 5");
     assert!(page.text(".lesson").contains("servers 5 and seed 1"));
-    page.push("Sweep");
+    page.pick("more-menu", "Sweep a setting");
     page.wait_until("$('.ex-opened')?.dataset.run === '1'");
     assert_eq!(page.eval(DOTS), kept);
 }

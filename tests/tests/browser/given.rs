@@ -16,7 +16,7 @@ fn terms(view: &Value, id: &str) -> Value {
 #[test]
 fn logs_are_typed_into_the_grid_and_the_run_starts_from_them() {
     let page = Page::still();
-    page.click(".edit-state");
+    page.pick("more-menu", "Edit the logs");
     page.see(&format!("{}:focus", cell("S1 entry 1")));
     for key in ["1", "ArrowRight", "1", "ArrowRight", "3", "ArrowDown", "1"] {
         page.press(key);
@@ -41,7 +41,7 @@ fn a_state_that_cannot_arise_is_marked_in_its_cell_and_the_run_is_untouched() {
     let (page, _) = Page::led();
     page.advance(200);
     let before = page.view();
-    page.click(".edit-state");
+    page.pick("more-menu", "Edit the logs");
     page.fill(&cell("S2 entry 2"), "13");
     page.fill(&cell("S2 entry 3"), "2");
     page.see(&format!("{}[aria-invalid]", cell("S2 entry 3")));
@@ -51,7 +51,7 @@ fn a_state_that_cannot_arise_is_marked_in_its_cell_and_the_run_is_untouched() {
     page.press("Delete");
     page.see("form.given [type=submit]:enabled");
     page.press("Escape");
-    page.see(".edit-state:focus");
+    page.see(".more-menu summary:focus");
     assert_eq!(page.view()["servers"], before["servers"]);
 }
 

@@ -18,9 +18,12 @@ fn with_client() -> (Page, String) {
 #[test]
 fn space_plays_and_pauses_after_a_control_was_used_with_the_mouse() {
     let page = Page::still();
+    page.push("Every event");
+    page.click(".speed summary");
     for control in [
         ".speed input",
         ".speed .adapts",
+        ".speed summary",
         ".weights button",
         ".lamps summary",
         ".tape[role=slider]",
@@ -39,6 +42,7 @@ fn space_plays_and_pauses_after_a_control_was_used_with_the_mouse() {
 #[test]
 fn space_presses_a_control_that_was_reached_by_keyboard() {
     let page = Page::still();
+    page.push("Every event");
     page.click(".weights button:first-child");
     page.press("Tab");
     page.press("Space");
@@ -62,7 +66,6 @@ fn the_znodes_are_the_leaders_until_the_reader_chooses_a_server() {
     let (page, leader) = with_client();
     let other = if leader == "S1" { "S2" } else { "S1" };
     page.click(&format!("[data-server={other}]"));
-    page.show("Znodes");
     page.see(&format!(".tree[aria-label='Znodes of {leader}']"));
     page.choose("select[aria-label=Server]", other);
     page.see(&format!(".tree[aria-label='Znodes of {other}']"));
@@ -71,8 +74,7 @@ fn the_znodes_are_the_leaders_until_the_reader_chooses_a_server() {
 #[test]
 fn an_empty_tree_offers_an_example_that_one_click_makes() {
     let (page, _) = Page::led();
-    page.show("Znodes");
-    page.push("Create an example");
+    page.pick("examples", "A client watches a setting");
     page.wait_until("$('quorum-scope').playing");
     page.advance(500);
     page.see("[data-znode='/app/workers/one'] .owner .badge");
@@ -117,6 +119,7 @@ fn a_word_of_the_field_explains_itself_to_mouse_and_keyboard() {
     page.press("Escape");
     page.wait_until("$('[role=tooltip]') === null");
     // It lies within the window, wherever its word stands.
+    page.pick("more-menu", "Show the legend");
     page.hover(".legend li:last-child dfn");
     page.see(".legend [role=tooltip]");
     let inside = "(box => box.left >= 0 && box.top >= 0 && box.right <= innerWidth && box.bottom <= innerHeight)";
@@ -131,6 +134,7 @@ fn a_word_of_the_field_explains_itself_to_mouse_and_keyboard() {
 #[test]
 fn the_legend_explains_every_mark_on_the_ring_and_draws_it_alike() {
     let (page, _) = with_client();
+    page.pick("more-menu", "Show the legend");
     page.run("isolate S2");
     let unexplained = "(() => {
         const look = message => [...message.classList].filter(name => /^k-|^reply/.test(name)).join(' ')
@@ -207,7 +211,8 @@ fn what_belongs_to_a_client_has_its_letter_and_its_colour() {
     page.run("client A create /alive ephemeral");
     page.run("client B open S1");
     page.advance(300);
-    page.show("Znodes");
+    page.show("Messages");
+    page.see("[data-lane=A]");
     page.see("[data-znode='/alive'] .badge");
     let colour = |part: &str| {
         page.eval(&format!(
@@ -224,7 +229,7 @@ fn what_belongs_to_a_client_has_its_letter_and_its_colour() {
 #[test]
 fn the_speed_is_said_in_words() {
     let page = Page::still();
-    assert_eq!(page.text(".speed .adapts"), "100× slower");
+    assert_eq!(page.text(".speed summary"), "100× slower");
 }
 
 #[test]
@@ -262,7 +267,7 @@ fn what_is_wanted_less_often_is_one_step_away() {
 fn both_protocols_have_a_state_line_and_ideas_for_what_to_try() {
     let page = Page::still();
     page.advance(1_000);
-    page.click("[data-protocol=both]");
+    page.compare_protocols();
     for half in ["raft", "zab"] {
         page.wait_until(&format!(
             "$('[data-half={half}] .state p')?.textContent.includes(' leads')"
@@ -275,16 +280,17 @@ fn both_protocols_have_a_state_line_and_ideas_for_what_to_try() {
         ));
     }
     // The figures of both stand in one place.
-    assert_eq!(page.eval("$$('.qs table, .qs .figures').length"), json!(1));
+    assert_eq!(
+        page.eval("$$('.qs table:not(.stories), .qs .figures').length"),
+        json!(1)
+    );
 }
 
 #[test]
 fn a_cluster_to_which_nothing_is_done_is_called_healthy() {
     let page = Page::at("laboratory.html");
-    assert!(
-        page.text(".scenario button")
-            .starts_with("A healthy cluster")
-    );
+    page.click(".scenario button");
+    page.reads("dialog [aria-current=true]", "A healthy cluster");
 }
 
 #[test]
@@ -322,7 +328,7 @@ fn a_menu_says_what_its_thing_is_now() {
 #[test]
 fn text_in_the_panels_grows_with_the_screen() {
     let (page, _) = with_client();
-    for panel in ["Story", "Clients", "Znodes"] {
+    for panel in ["Story", "Clients"] {
         page.show(panel);
         let sizes = "[...$('.panel').querySelectorAll('*')]
             .filter(one => [...one.childNodes].some(text => text.nodeType === 3 && text.data.trim()))
@@ -368,17 +374,18 @@ fn a_lecture_hall_sees_the_servers_large_and_nothing_below_them() {
     let page = Page::still();
     let height = "$('.room-stage').offsetHeight";
     let before = page.eval(height).as_f64().unwrap();
-    page.click(".top .fill");
+    page.pick("more-menu", "Large picture");
     page.wait_until("!$('.room-logs').checkVisibility()");
     assert!(page.eval(height).as_f64().unwrap() > 1.3 * before);
-    page.click(".top .fill");
+    page.pick("more-menu", "Large picture");
     page.wait_until("$('.room-logs').checkVisibility()");
 }
 
 #[test]
 fn a_row_of_the_story_stays_where_it_was_clicked() {
     let (page, _) = with_client();
-    page.click(".weights button:nth-child(3)");
+    page.push("Every event");
+    page.see(".weights");
     let top = "$('.told-line:nth-last-child(2)').getBoundingClientRect().top";
     let before = page.eval(top).as_f64().unwrap();
     for open in ["true", "false"] {

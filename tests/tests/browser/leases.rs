@@ -3,16 +3,11 @@
 use crate::page::Page;
 
 fn chubby(lines: &[&str]) -> Page {
-    let page = Page::with_clients("laboratory.html?paused&seed=3&servers=3&protocol=chubby");
+    let page = Page::at("laboratory.html?paused&seed=3&servers=3&protocol=chubby");
     for line in ["timeout S1", "until serving"].iter().chain(lines) {
         page.run(line);
     }
     page
-}
-
-#[track_caller]
-fn reads(page: &Page, selector: &str, text: &str) {
-    page.wait_until(&format!("$({selector:?})?.textContent.includes({text:?})"));
 }
 
 fn choose(page: &Page, target: &str, line: &str) {
@@ -31,19 +26,20 @@ fn the_cards_say_why_a_write_waits() {
         "until client B idle",
         "pause B",
     ]);
-    reads(&page, "[data-target='Client B']", "/ready does not exist");
+    page.ask("cluster.show = 'state clients'");
+    page.reads("[data-target='Client B']", "/ready does not exist");
     choose(
         &page,
         "[data-target='Client A']",
         "client A write /config A2",
     );
     page.advance(100);
-    reads(&page, ".news", "A's write to /config waits for B");
-    reads(&page, "[data-target='/config']", "A's write waits for B");
-    reads(&page, "[data-line='B /config']", "must drop");
+    page.reads(".news", "A's write to /config waits for B");
+    page.reads("[data-target='/config']", "A's write waits for B");
+    page.reads("[data-line='B /config']", "must drop");
     page.run("until client A idle");
-    reads(&page, "[data-target='Client B']", "ran out unnoticed");
-    reads(&page, "[data-target='Client B']", "old");
+    page.reads("[data-target='Client B']", "ran out unnoticed");
+    page.reads("[data-target='Client B']", "old");
 }
 
 #[test]
@@ -55,10 +51,11 @@ fn a_grace_period_bridges_the_leases_of_two_masters() {
         "crash S2",
         "until client A jeopardy for 200ms",
     ]);
-    reads(&page, "[data-target='Client A']", "may still hold the lock");
+    page.reads("[data-target='Client A']", "may still hold the lock");
     page.run("restart S2");
     page.run("until client A safe for 100ms");
-    reads(&page, "[data-target='/lock']", "locked by A");
+    page.reads("[data-target='/lock']", "locked by A");
+    page.show("Messages");
     page.see("[data-lease='A grace']");
     let bridges = "(() => {
         const [grace, ...masters] = [$('[data-lease=\"A grace\"]'), ...$$('[data-lease=\"A master\"]')]
@@ -91,9 +88,9 @@ fn a_reader_holds_an_upload_back_and_sees_the_damage() {
     page.see(".message.held[data-kind=Upload]");
     choose(&page, ".file-server", "client B upload \"by B\"");
     page.advance(20);
-    reads(&page, ".file-server[data-damaged=false] .data", "by B");
+    page.reads(".file-server[data-damaged=false] .data", "by B");
     choose(&page, ".file-server", "client A release-upload");
     page.advance(20);
-    reads(&page, ".file-server[data-damaged=true] .data", "by A");
-    reads(&page, ".news", "has overwritten B's data");
+    page.reads(".file-server[data-damaged=true] .data", "by A");
+    page.reads(".news", "has overwritten B's data");
 }

@@ -45,6 +45,7 @@ mod settings;
 mod share;
 mod small_systems;
 mod smoke;
+mod stage;
 mod time;
 mod zab;
 mod znodes;

@@ -4,8 +4,7 @@ use crate::page::Page;
 
 #[test]
 fn the_log_shows_a_hole_and_then_the_ballot_that_fills_it() {
-    let page = Page::with_clients("laboratory.html?paused&seed=3&protocol=chubby");
-    page.push("Servers");
+    let page = Page::at("laboratory.html?paused&seed=3&protocol=chubby");
     let label = |entry: &str| page.eval(&format!("$('[data-entry=\"{entry}\"]').ariaLabel"));
     page.run("timeout S1");
     page.advance(100);

@@ -72,16 +72,6 @@ impl Page {
         page
     }
 
-    /// A laboratory that begins with the picture of the clients, which has no ring to wait for.
-    #[track_caller]
-    pub(crate) fn with_clients(path: &str) -> Self {
-        let page = Self::blank();
-        page.open(path);
-        page.see(".co-switch");
-        page.ask("cluster.ready");
-        page
-    }
-
     /// The default cluster, standing still at its beginning.
     #[track_caller]
     pub(crate) fn still() -> Self {
@@ -172,6 +162,26 @@ impl Page {
         self.click(&self.named("button", name));
     }
 
+    /// Opens a popover by its class, and clicks one of its buttons.
+    #[track_caller]
+    pub(crate) fn pick(&self, popover: &str, name: &str) {
+        self.click(&format!(".{popover} > summary"));
+        self.click(&self.named(&format!(".{popover} button"), name));
+    }
+
+    /// Puts Raft beside Zab.
+    #[track_caller]
+    pub(crate) fn compare_protocols(&self) {
+        self.click(".compare-menu > summary");
+        self.click("[data-protocol=both]");
+    }
+
+    /// Waits until an element contains a text.
+    #[track_caller]
+    pub(crate) fn reads(&self, selector: &str, text: &str) {
+        self.wait_until(&format!("$({selector:?})?.textContent.includes({text:?})"));
+    }
+
     /// Opens the menu of an element, with all that it offers.
     #[track_caller]
     pub(crate) fn open_menu(&self, selector: &str) {
@@ -243,7 +253,7 @@ impl Page {
     #[track_caller]
     pub(crate) fn open_console(&self) {
         if self.eval("$('input[aria-label=Command]') === null") == json!(true) {
-            self.push("Command line");
+            self.push("Console");
         }
     }
 

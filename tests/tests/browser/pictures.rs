@@ -2,7 +2,7 @@
 
 use crate::page::Page;
 
-/// The laboratory with a leader, and with its switch on `picture`.
+/// The laboratory with a leader, and with `picture` below the ring.
 fn laboratory(protocol: &str, picture: &str) -> Page {
     let page = Page::at(&format!(
         "laboratory.html?paused&seed=1&protocol={protocol}"
@@ -17,7 +17,7 @@ fn laboratory(protocol: &str, picture: &str) -> Page {
 fn the_history_says_that_a_read_was_stale_and_why_that_is_allowed() {
     for protocol in ["raft", "zab"] {
         let page = laboratory(protocol, "History");
-        page.push("Try a stale read");
+        page.pick("examples", "A read is stale");
         page.see(".pi-bar[data-judgement=stale] .pi-verdict circle");
         page.ask("cluster.pause()");
         let news = "B's read of /price was stale, and that is allowed.";
@@ -66,5 +66,5 @@ fn a_small_system_has_disks_and_no_znodes() {
     page.run("request S1 commit");
     page.advance(40);
     page.wait_until("$('[data-machine=S2] .pi-loss').textContent.includes('prepared T1')");
-    assert_eq!(page.text(".co-switch"), "ServersDisksSweep");
+    assert_eq!(page.text(".lower .tabs"), "LogMessagesDisks");
 }

@@ -45,23 +45,23 @@ fn of_two_clients_that_want_a_lock_one_holds_it_and_the_other_waits() {
 }
 
 #[test]
-fn a_sessions_time_is_shown_at_both_ends_and_runs_out_at_the_leaders() {
+fn a_sessions_time_runs_down_at_the_leader_after_its_client_is_killed() {
     let page = with_clients(&["A"]);
-    page.show("Clients");
-    let both = page.text(".lifetimes");
-    assert!(
-        both.contains("gives up in") && both.contains("expires in"),
-        "{both}"
-    );
+    let left = || -> f64 {
+        page.text(".sessions .left")
+            .trim()
+            .trim_end_matches(" s left")
+            .parse()
+            .unwrap()
+    };
     page.run("client A kill");
-    page.advance(100);
-    let one = page.text(".lifetimes");
-    assert!(
-        !one.contains("gives up in") && one.contains("expires in"),
-        "{one}"
-    );
+    page.reads(".sessions .lease", "killed");
+    let before = left();
+    page.advance(200);
+    page.next_frame();
+    assert!(left() < before - 0.1);
     page.advance(3_000);
-    page.wait_until("!$('.lifetimes').textContent.includes('expires')");
+    page.reads(".sessions .left", "session has ended");
 }
 
 #[test]
@@ -102,7 +102,7 @@ fn a_multi_is_put_together_in_the_panel() {
 }
 
 #[test]
-fn a_watch_stands_at_its_znode_and_flashes_when_it_fires() {
+fn a_watch_stands_at_its_znode_and_is_marked_when_it_fires() {
     let page = with_clients(&["A"]);
     page.run("client A create /app \"old\"");
     page.advance(300);
@@ -112,17 +112,13 @@ fn a_watch_stands_at_its_znode_and_flashes_when_it_fires() {
     page.push("Send");
     page.advance(300);
     page.click("[data-server][data-role=leader]");
-    page.show("Znodes");
     page.see("[data-znode='/app'] [data-watcher=A]");
-    assert!(page.text("[data-znode='/app'] .wire").contains("data"));
+    assert!(page.text("[data-znode='/app'] .eye").contains("data"));
 
     page.run("client A set /app \"new\"");
     page.advance(150);
-    page.see("[data-told=A].flash");
-    assert!(
-        page.text("[data-told=A]")
-            .contains("watch on /app fires: its data changed")
-    );
-    page.see("[data-znode='/app'] .flash");
+    page.reads("[data-znode='/app'] .eye.fired", "NodeDataChanged");
+    page.run("client A create /other");
+    page.advance(600);
     page.wait_until("$('[data-watcher]') === null");
 }

@@ -14,7 +14,7 @@ fn the_address_holds_the_settings_of_the_cluster() {
     assert_eq!(view["servers"].as_array().unwrap().len(), 9);
     assert_eq!(page.eval("$$('[data-server]').length"), 9);
     assert_eq!(page.eval("$('quorum-scope').playing"), false);
-    assert_eq!(page.text(".speed .adapts"), "10× slower");
+    assert_eq!(page.text(".speed summary"), "10× slower");
 }
 
 #[test]
@@ -59,7 +59,7 @@ fn every_button_field_and_thing_that_takes_the_focus_has_a_name() {
     let (page, leader) = Page::led();
     page.run(&format!("client A open {leader}"));
     page.advance(100);
-    for panel in ["Story", "Znodes", "Clients", "Inspect"] {
+    for panel in ["Story", "Clients", "Messages", "History", "Disks"] {
         page.show(panel);
         page.next_frame();
         let nameless = page.eval(
@@ -76,7 +76,7 @@ fn every_button_field_and_thing_that_takes_the_focus_has_a_name() {
 #[test]
 fn whatever_is_done_no_request_leaves_the_host() {
     let (page, leader) = Page::led();
-    for panel in ["Znodes", "Clients", "Inspect", "Story"] {
+    for panel in ["Messages", "History", "Disks"] {
         page.show(panel);
     }
     page.type_line(&format!("crash {leader}"));

@@ -10,9 +10,9 @@ fn everywhere() -> Value {
 #[test]
 fn a_znode_created_in_the_clients_panel_is_on_every_server() {
     let (page, _) = Page::led();
-    page.show("Clients");
-    page.push("Start client A");
+    page.push("+ Client");
     page.see("[data-client=A]");
+    page.show("Clients");
     page.advance(200);
     page.see("[data-client=A][data-state=connected]");
 
@@ -26,7 +26,6 @@ fn a_znode_created_in_the_clients_panel_is_on_every_server() {
     let view = page.view();
     let made = znode(&view, "/lock").expect("the znode exists");
     assert_eq!(made["on"], everywhere());
-    page.show("Znodes");
     page.see("[data-znode='/lock']");
     assert!(page.text("[data-znode='/lock']").contains("mine"));
 }
@@ -40,7 +39,6 @@ fn each_servers_own_tree_is_shown() {
     page.type_line("client A create /app hello");
     page.advance(500);
 
-    page.show("Znodes");
     page.see("[data-znode='/app']:not(.missing)");
     page.choose("select[aria-label=Server]", behind);
     page.see("[data-znode='/app'].missing");

@@ -336,32 +336,23 @@ fn StoryFilter(props: &StoryFilterProps) -> Html {
 
 #[cfg(test)]
 mod tests {
+    use quorumscope_core::history::Player;
+    use quorumscope_core::view::Scope;
+
     use super::*;
-    use quorumscope_core::ids::EventId;
-    use quorumscope_core::time::Time;
 
     #[test]
-    fn lines_of_one_event_keep_apart() {
-        let line = |event| LineView {
-            event: EventId::new(event),
-            time: Time::ZERO,
-            who: None,
-            tone: Tone::Quiet,
-            text: String::new(),
-            why: None,
-            rule: None,
-            weight: Weight::Quiet,
-            cause: None,
-            about: About::default(),
+    fn rows_of_one_event_have_their_own_keys_and_a_request_keeps_its_key() {
+        let mut player = Player::open("").unwrap();
+        let mut keys = |line: &str| {
+            player.run(line).unwrap();
+            let episodes = player.episodes(&player.view(&Scope::default()), 100);
+            let twice = [&episodes[..], &episodes[..1]].concat();
+            keyed(&twice).map(|(key, _)| key).collect::<Vec<_>>()
         };
-        let row = |event| RowView {
-            line: line(event),
-            all: Vec::new(),
-            facts: 1,
-            exact: None,
-        };
-        let rows = [row(3), row(4), row(4)];
-        let places: Vec<_> = numbered(&rows).map(|(nth, _)| nth).collect();
-        assert_eq!(places, [0, 0, 1]);
+        let waiting = keys("client A create /app");
+        assert_eq!(waiting.len(), 3);
+        assert_ne!(waiting[0], waiting[2]);
+        assert!(keys("until client A idle").contains(&waiting[1]));
     }
 }

@@ -466,6 +466,7 @@ mod tests {
 
     fn props(view: View) -> LogGridProps {
         LogGridProps {
+            followed: None,
             view: Rc::new(view),
             selected: None,
             lit: Rc::default(),

@@ -281,9 +281,7 @@ impl Teller<'_> {
                 (Some(_), Endpoint::Server(_)) => {
                     format!("The request has got no further than {at}.")
                 }
-                (Some(_), Endpoint::Client(_)) => {
-                    format!("No server has answered, so {client} still waits.")
-                }
+                (Some(_), Endpoint::Client(_)) => format!("{client} still waits for the result."),
                 (None, _) => format!("{client} has not sent the request yet."),
             };
             let mut state = state_of(self.world);

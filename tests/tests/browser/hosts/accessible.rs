@@ -140,29 +140,36 @@ const PREPARE: &str = "
 ";
 
 /// What is opened one after the other, each to be judged.
-const STEPS: [&str; 22] = [
+const STEPS: [&str; 29] = [
     "",
+    "press('[data-znode]')",
+    "press('.kept .add')",
     "drawer()",
-    "press('[role=tab]:nth-child(2)')",
-    "press('[role=tab]:nth-child(3)')",
-    "press('[role=tab]:nth-child(4)')",
+    "press('.told-line:nth-child(5) .told')",
+    "press('.steps [data-step]')",
+    "press('.live'); press('[data-undo]')",
+    "press('.compare-menu summary')",
+    "press('[data-compare]')",
+    "press('.side .square'); press('[data-branch=\"0\"]')",
+    "press('.room-panels [role=tab]:nth-child(2)')",
     "hand('click', '[data-server=S2]')",
     "hand('contextmenu', '[data-server=S2]')",
     "escape(); hand('click', '[data-client=A]')",
-    "press('[aria-label=Help]')",
+    "press('.more-menu button')",
     "escape(); press('.share')",
     "escape(); press('.scenario button')",
     "escape(); press('.cluster')",
     "press('dialog button'); press('.command')",
-    "press('.co-switch [role=group] :nth-child(3)')",
-    "press('.co-switch [role=group] :nth-child(4)')",
-    "press('.co-switch [role=group] :nth-child(1)')",
+    "press('.lower [role=tab]:nth-child(2)')",
+    "press('.lower [role=tab]:nth-child(3)')",
+    "press('.lower [role=tab]:nth-child(4)')",
     "press('.edit-state')",
     "press('form.given > :last-child button[type=button]'); press('[data-protocol=both]')",
     "press('[data-protocol=raft]')",
-    "document.querySelector('quorum-scope').load('protocol etcd\\nput color red\\nlock printer')",
+    "document.querySelector('quorum-scope').load('protocol etcd\nput color red\nlock printer')",
     "await document.querySelector('quorum-scope').advance(900)",
-    "press('[role=tab]:nth-child(2)')",
+    "press('.lower [role=tab]:nth-child(3)')",
+    "document.querySelector('quorum-scope').load('protocol quorum-store\nput cart tea')",
 ];
 
 /// What axe objects to in the laboratory, by more rules than those of WCAG.

@@ -8,7 +8,6 @@ use yew::prelude::*;
 
 use super::{Open, Props};
 use crate::input::intent::{Intent, Target};
-use crate::lettering::abbreviate;
 use crate::panels::offer;
 use crate::panels::parts::typed;
 use crate::run::action::{Action, Tab};
@@ -72,7 +71,6 @@ pub(super) fn NodeActs(props: &NodeActsProps) -> Html {
     };
     html! {
         <div class="node-acts" role="group" aria-label={format!("Act on {path}")}>
-            <b>{ abbreviate(path) }</b>
             { askers }
             { for acts.iter().map(|act| offer::button(act, None, on, html! { &act.label })) }
             if !offers::is_etcd(view) {
@@ -101,11 +99,12 @@ pub(super) fn create_form(
     let path = names
         .find(|name| store.nodes.iter().all(|node| node.path != *name))
         .unwrap_or_default();
-    html! { <CreateForm key={parent} view={props.shown.view.clone()} {path} open={open.setter()} on={props.on.clone()} /> }
+    html! { <CreateForm key={parent} is_refused={props.refused.is_some()} view={props.shown.view.clone()} {path} open={open.setter()} on={props.on.clone()} /> }
 }
 
 #[derive(Properties, PartialEq)]
 struct CreateProps {
+    is_refused: bool,
     view: Rc<View>,
     path: String,
     open: UseStateSetter<Open>,
@@ -129,10 +128,18 @@ fn CreateForm(props: &CreateProps) -> Html {
         return Html::default();
     };
     let lines = nodes::create(&props.view, client, &path, &value, kind);
-    let open = props.open.clone();
+    let is_sent = use_state_eq(|| false);
+    // A form that is refused stays open, with what the reader has typed.
+    use_effect_with((*is_sent, props.is_refused), {
+        let (open, is_sent) = (props.open.clone(), is_sent.setter());
+        move |state| match state {
+            (true, false) => open.set(Open::Nothing),
+            _ => is_sent.set(false),
+        }
+    });
     let onsubmit = props.on.reform(move |event: SubmitEvent| {
         event.prevent_default();
-        open.set(Open::Nothing);
+        is_sent.set(true);
         Action::Try(lines.clone())
     });
     html! {

@@ -71,6 +71,10 @@ pub(crate) fn Data(props: &Props) -> Html {
         (Open::Form(_), None) if has_requests => {
             html! { <CallForm view={view.clone()} refused={None::<Refusal>} on={on.clone()} /> }
         }
+        (Open::Node(path), _) if store.nodes.iter().any(|node| node.path == *path) => {
+            let server = offers::has_znodes(view).then_some(props.shown.tree_of);
+            html! { <acts::NodeActs view={view.clone()} path={path.clone()} {server} open={open.setter()} on={on.clone()} /> }
+        }
         _ => Html::default(),
     };
     html! {
@@ -90,10 +94,10 @@ pub(crate) fn Data(props: &Props) -> Html {
                 } else {
                     { requests(view, on) }
                 }
-                { form }
                 { nodes::nodes(props, store, &open, &tree) }
                 { props.children.clone() }
             </div>
+            { form }
             if has_requests {
                 { sessions::sessions(props, store) }
             }

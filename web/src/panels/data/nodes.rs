@@ -3,7 +3,6 @@
 use quorumscope_core::ids::ServerId;
 use yew::prelude::*;
 
-use super::acts::NodeActs;
 use super::{Open, Props, menu_of};
 use crate::input::intent::{Intent, Target};
 use crate::panels::parts::badge;
@@ -49,9 +48,6 @@ pub(super) fn nodes(
             }
             if store.omitted > 0 {
                 <p class="hint">{ format!("and {} more", store.omitted) }</p>
-            }
-            if let Some(node) = opened {
-                <NodeActs view={view.clone()} path={node.path.clone()} {server} open={open.setter()} on={on.clone()} />
             }
         </>
     }

@@ -1,0 +1,217 @@
+//! The laboratory's one stage: servers beside their data, the path of a request, undo, and two runs side by side.
+
+use serde_json::json;
+
+use crate::page::{Page, one, server, znode};
+
+/// B watches `/app`, which A has created. A is at S2, B at S4, and S1 leads.
+fn watched() -> Page {
+    let page = Page::at("laboratory.html?paused&seed=5");
+    for line in [
+        "wait 1s",
+        "client A open S2",
+        "client B open S4",
+        "client A create /app v1",
+        "wait 300ms",
+        "client B get /app watch",
+        "wait 100ms",
+    ] {
+        page.run(line);
+    }
+    page
+}
+
+#[test]
+fn ring_data_and_logs_are_in_sight_together_with_at_most_30_controls() {
+    const IN_SIGHT: &str = "['.ring', '.room-data', '.log'].every(part => {
+        const { top, left, bottom, right, height } = $(part).getBoundingClientRect();
+        const isOnTop = $(part).contains($(part).getRootNode().elementFromPoint((left + right) / 2, (top + bottom) / 2));
+        return isOnTop && height > 120 && top >= 0 && bottom <= innerHeight && right <= innerWidth;
+    })";
+    const CONTROLS: &str = "$$('button, a[href], input, select, summary, [role=slider]').filter(control => control.checkVisibility({ visibilityProperty: true })).length";
+    let page = Page::at("laboratory.html?paused");
+    for (width, height) in [(1440, 900), (1366, 650)] {
+        page.resize(width, height);
+        page.next_frame();
+        let controls = page.eval(CONTROLS);
+        assert!(controls.as_u64() <= Some(30), "{controls}");
+    }
+    for protocol in ["raft", "zab", "etcd", "chubby"] {
+        page.choose("[data-picker=system]", protocol);
+        page.advance(500);
+        page.wait_until(IN_SIGHT);
+    }
+    page.resize(1920, 1080);
+    page.wait_until("$('.lower .log') && $('.lower .time')");
+}
+
+#[test]
+fn a_click_on_an_entry_lights_its_path_column_znode_and_row_and_keys_step_along_it() {
+    let page = watched();
+    for line in [
+        "client A set /app v2",
+        "wait 200ms",
+        "client A create /other",
+        "wait 200ms",
+    ] {
+        page.run(line);
+    }
+    page.reads(
+        "[role=columnheader]:has(.object):nth-last-child(2)",
+        "set /app",
+    );
+    assert_eq!(page.text("[data-entry='S3:5']"), "1");
+    page.click("[data-entry='S3:5']");
+    page.reads(".told-line.open .told", "A changes /app");
+    assert_eq!(page.eval("$$('.ring [data-step]').length"), 7);
+    page.see("[data-znode='/app'].lit");
+    let left = |part: &str| {
+        page.eval(&format!(
+            "Math.round($(\"{part}\").getBoundingClientRect().left / 10)"
+        ))
+        .as_i64()
+        .unwrap()
+    };
+    assert!(left(".log .followed").abs_diff(left("[data-entry='S3:5']")) <= 1);
+    page.reads(".news p", "B's watch on /app fires");
+
+    page.click(".ring [data-step='3']");
+    page.reads(".news p + p", "Step 3: S1 appends entry 5");
+    assert_eq!(server(&page.view(), "S1")["commit"], 4);
+    page.press("ArrowRight");
+    page.press("ArrowRight");
+    page.reads(".steps [aria-current]", "S1 commits entry 5");
+    assert_eq!(server(&page.view(), "S1")["commit"], 5);
+    page.press("Escape");
+    page.wait_until("!$('[data-step]')");
+}
+
+#[test]
+fn a_write_without_an_answer_says_where_it_has_stopped() {
+    let page = watched();
+    for line in ["isolate S3", "crash S5"] {
+        page.run(line);
+    }
+    // S4 has a cut link already, and can still be isolated.
+    page.context_click("[data-server=S4]");
+    page.click("[role=menu] [data-command='isolate S4']");
+    page.click("[data-znode='/app']");
+    page.click(&page.named(".node-acts button", "Change"));
+    page.advance(100);
+    page.see(".told-line.open [data-outcome=waiting]");
+    page.reads(".steps .stops", "no further than S1");
+    page.reads(".steps .stops", "S1 cannot commit entry 5");
+}
+
+#[test]
+fn znodes_are_created_locked_and_queued_for_without_the_console() {
+    let (page, _) = Page::led();
+    page.push("+ Create");
+    page.fill(".node-acts [aria-label=Name]", "no slash");
+    page.push("Create");
+    page.see(".room-data .refusal");
+    assert_eq!(page.view()["clients"], json!([]));
+    page.fill(".node-acts [aria-label=Name]", "/a <b>");
+    page.push("Create");
+    page.ask("cluster.pause()");
+    page.advance(300);
+    page.click("[data-znode='/a <b>']");
+    for client in ["A", "B"] {
+        page.click(&format!("[data-as={client}]"));
+        page.click(&page.named(".node-acts button", "Lock"));
+        page.advance(500);
+    }
+    page.reads(".tree li:nth-child(2)", "holds");
+    page.reads(".tree li:nth-child(3)", "next");
+    page.see(".tree li:nth-child(2) [data-watcher=B]");
+}
+
+#[test]
+fn a_client_is_added_by_a_click_and_dragged_to_another_server() {
+    let page = watched();
+    page.push("+ Client");
+    page.see("[data-client=C]");
+    page.eval("await new Promise(done => setTimeout(done, 500))");
+    page.drag("[data-client=A]", "[data-server=S5]");
+    page.advance(200);
+    assert_eq!(one(&page.view(), "clients", "id", "A")["server"], "S5");
+}
+
+#[test]
+fn an_undone_crash_is_a_named_branch_that_can_run_beside_the_old_one() {
+    let page = watched();
+    for line in ["crash S2", "client A set /app v2", "wait 150ms"] {
+        page.run(line);
+    }
+    assert_eq!(znode(&page.view(), "/app").unwrap()["data"], "v1");
+    page.push("Undo: you crashed S2");
+    page.reads("[data-branch][aria-pressed=true]", "without crash S2");
+    assert_eq!(znode(&page.view(), "/app").unwrap()["data"], "v2");
+
+    page.pick("compare-menu", "With the branch “first run”");
+    page.see("[data-half=left] [data-server=S2][data-up=true]");
+    page.see("[data-half=right] [data-server=S2][data-up=false]");
+    page.reads("[data-difference]", "A loses its connection to S2");
+    page.push("Close side by side");
+    page.press("Control+z");
+    page.reads("[data-branch][aria-pressed=true]", "without client A set");
+    assert_eq!(znode(&page.view(), "/app").unwrap()["data"], "v1");
+}
+
+#[test]
+fn a_stale_read_has_no_tick_and_a_larger_read_quorum_prevents_it() {
+    let page = Page::at("laboratory.html?scenario=quorum-store-stale-read");
+    page.reads(".scenario button", "A read misses a write");
+    page.see(".told-line [data-outcome=stale]");
+    page.see(".pi-bar[data-judgement=stale]");
+    page.reads(".feed", "The script cut S1 — S4");
+    assert!(!page.text(".ring").contains('✓'));
+
+    let script = page.ask("cluster.script");
+    page.choose("[data-picker=read-quorum]", "4");
+    page.reads(".notice", "cannot be used");
+    assert_eq!(page.ask("cluster.script"), script);
+    page.choose("[data-picker=read-quorum]", "2");
+    page.reads(".feed", "get cart: \"eggs\"");
+    assert_eq!(page.eval("$$('[data-outcome=stale], .notice').length"), 0);
+    page.click("[data-branch='0']");
+    page.see("[data-outcome=stale]");
+}
+
+#[test]
+fn the_examples_answer_questions_about_ephemerals_compaction_and_jeopardy() {
+    let page = Page::at("laboratory.html?paused");
+    page.pick("examples", "A client watches an ephemeral znode");
+    page.push("kill A, which owns /alive");
+    page.advance(1_000);
+    page.reads(".feed", "S1 proposes to end A's session");
+    page.reads(".news p", "B's watch on /alive fires: it was deleted");
+    for (system, example, answer) in [
+        (
+            "etcd",
+            "A watcher misses a compaction",
+            "B loses its watch on color",
+        ),
+        (
+            "chubby",
+            "The master fails while a lock is held",
+            "ms of the grace period left",
+        ),
+    ] {
+        page.choose("[data-picker=system]", system);
+        page.pick("examples", example);
+        page.reads(".feed", answer);
+    }
+}
+
+#[test]
+fn a_scenario_has_an_address_and_a_wrong_name_gets_a_notice() {
+    let page = Page::at("laboratory.html?paused&scenario=wach");
+    page.reads(".notice", "Did you mean watch?");
+    page.click(".scenario button");
+    page.click("[data-scenario=session-expires]");
+    page.wait_until("location.search === '?scenario=session-expires'");
+    page.reads(".speed summary", "20× slower");
+    page.choose("[data-picker=system]", "etcd");
+    page.wait_until("location.search === ''");
+}
