@@ -59,7 +59,12 @@ impl Outcome {
             (.., None) if client.state == "killed" => Self::Unknown,
             (.., None) => Self::Pending,
             (.., Some(true)) => Self::Answered,
-            (.., Some(false)) => Self::Failed,
+            (.., Some(false)) => match operation.outcome.as_deref() {
+                // The server may have run the request, and its answer was lost.
+                Some("TIMEOUT" | "BROKEN_BINDING") => Self::Unknown,
+                Some("NONODE") if operation.text.starts_with("exists ") => Self::Answered,
+                _ => Self::Failed,
+            },
         }
     }
 

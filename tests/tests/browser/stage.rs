@@ -82,6 +82,12 @@ fn a_click_on_an_entry_lights_its_path_column_znode_and_row_and_keys_step_along_
     page.press("ArrowRight");
     page.reads(".steps [aria-current]", "S1 commits entry 5");
     assert_eq!(server(&page.view(), "S1")["commit"], 5);
+    // The arrows also work from a step of the story, which is a button.
+    page.click(".steps [data-step='2']");
+    for key in ["ArrowRight", "ArrowRight", "ArrowRight", "ArrowLeft"] {
+        page.press(key);
+    }
+    page.see(".steps [data-step='4'][aria-current]");
     page.press("Escape");
     page.wait_until("!$('[data-step]')");
 }
@@ -124,6 +130,19 @@ fn znodes_are_created_locked_and_queued_for_without_the_console() {
     page.reads(".tree li:nth-child(2)", "holds");
     page.reads(".tree li:nth-child(3)", "next");
     page.see(".tree li:nth-child(2) [data-watcher=B]");
+}
+
+#[test]
+fn enter_submits_a_value_and_a_keyword_stays_a_value() {
+    let page = watched();
+    page.push("+ Create");
+    page.press("Enter");
+    page.advance(300);
+    page.click("[data-znode='/app2']");
+    page.fill(".node-acts input", "version");
+    page.press("Enter");
+    page.advance(300);
+    assert_eq!(znode(&page.view(), "/app2").unwrap()["data"], "version");
 }
 
 #[test]
@@ -174,6 +193,10 @@ fn a_stale_read_has_no_tick_and_a_larger_read_quorum_prevents_it() {
     page.choose("[data-picker=read-quorum]", "2");
     page.reads(".feed", "get cart: \"eggs\"");
     assert_eq!(page.eval("$$('[data-outcome=stale], .notice').length"), 0);
+    // With W = 1, this read has met the write by luck.
+    page.reads(".room-data > .hint", "R + W = 3 ≤ N: reads can be stale");
+    page.choose("[data-picker=write-quorum]", "2");
+    page.reads(".room-data > .hint", "R + W = 4 > N");
     page.click("[data-branch='0']");
     page.see("[data-outcome=stale]");
 }

@@ -139,7 +139,9 @@ fn focus(event: &KeyboardEvent, by_pointer: bool) -> Focus {
         Focus::Text
     } else if is("input[type=range], [role=slider]") {
         Focus::Slider
-    } else if is("button, input, summary, a, [role=tab], [role=menuitem]") && !is_done() {
+    } else if is("button:not([data-step]), input, summary, a, [role=tab], [role=menuitem]")
+        && !is_done()
+    {
         Focus::Control
     } else {
         Focus::Page

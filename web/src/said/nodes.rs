@@ -4,7 +4,7 @@ use quorumscope_core::ids::ClientId;
 use quorumscope_core::view::View;
 
 use super::facts;
-use super::offers::{self, Offer, gentle, harmful, path_argument};
+use super::offers::{self, Offer, gentle, harmful, path_argument, quoted};
 
 /// The running clients and a new one, each with its name on a button.
 pub(crate) fn askers(view: &View) -> Vec<(ClientId, String)> {
@@ -19,7 +19,7 @@ pub(crate) fn askers(view: &View) -> Vec<(ClientId, String)> {
 /// The acts of one client on a node. Without a `value`, a change writes one that the node has not had.
 pub(crate) fn acts(view: &View, path: &str, client: ClientId, value: Option<&str>) -> Vec<Offer> {
     let name = path_argument(path);
-    let value = value.map(path_argument);
+    let value = value.map(quoted);
     let fresh = || format!("v{}", view.time.as_micros() / 1_000);
     let requests = if offers::is_etcd(view) {
         // A lock's key is its name with the holder's lease behind it.
@@ -148,7 +148,7 @@ pub(crate) fn create(
     value: &str,
     kind: &str,
 ) -> Vec<String> {
-    let (path, value) = (path_argument(path), path_argument(value));
+    let (path, value) = (path_argument(path), quoted(value));
     // The time makes the id of a lease unique within the run.
     let lease = view.time.as_micros() / 1_000 + 1;
     let requests = match (kind, offers::is_etcd(view), offers::is_chubby(view)) {

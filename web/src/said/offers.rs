@@ -409,8 +409,13 @@ pub(crate) fn path_argument(path: &str) -> String {
     if path.bytes().all(is_plain) && path.bytes().next().is_some_and(|it| it != b'-') {
         path.to_owned()
     } else {
-        format!("\"{}\"", path.replace('\\', "\\\\").replace('"', "\\\""))
+        quoted(path)
     }
+}
+
+/// A value as an argument of a command. Without quotes, `ephemeral` would be read as an option.
+pub(crate) fn quoted(value: &str) -> String {
+    format!("\"{}\"", value.replace('\\', "\\\\").replace('"', "\\\""))
 }
 
 /// Whether the servers run a system without terms or a leader, such as a small system.

@@ -217,7 +217,7 @@ mod tests {
 
     #[test]
     fn an_operation_is_cut_to_what_fits() {
-        let told = |text: &str, ok, outcome: Option<&str>| {
+        let judged = |text: &str, ok, outcome: Option<&str>, word: Option<&'static str>| {
             under(
                 &OperationView {
                     number: 1,
@@ -226,11 +226,22 @@ mod tests {
                     answered: None,
                     ok,
                     outcome: outcome.map(str::to_owned),
-                    verdict: None,
+                    verdict: word.map(|word| quorumscope_core::view::VerdictView {
+                        word,
+                        text: String::new(),
+                    }),
                 },
                 FITS,
             )
         };
+        let doubtful = |word| judged("set /app", Some(true), None, word);
+        assert_eq!(
+            [Some("unknown"), Some("stale"), None]
+                .map(doubtful)
+                .map(|text| text.contains('✓')),
+            [false; 3]
+        );
+        let told = |text, ok, outcome| judged(text, ok, outcome, Some("linearizable"));
         let shown = |text, ok| told(text, ok, None);
         assert_eq!(shown("set /app \"hello\"", Some(true)), "set /app ✓");
         assert_eq!(shown("create /app \"hello\"", None), "create /app …");

@@ -38,7 +38,7 @@ impl Player {
                 operations.filter(|operation| operation.answered.is_none_or(|at| at >= since))
             {
                 let is_its_command =
-                    |place: &usize| asks_for(&self.commands()[*place], client.id, operation);
+                    |place: &usize| asks_for(&self.commands()[*place], client, operation);
                 let place = unclaimed
                     .iter()
                     .rposition(is_its_command)
@@ -196,13 +196,8 @@ impl Player {
         let own = episodes
             .iter_mut()
             .find(|episode| episode.undo == Some(place));
-        let asked = asker(command).map(|client| {
-            let line = command.to_string();
-            let request = line
-                .strip_prefix(&format!("client {client} "))
-                .unwrap_or(&line);
-            format!("you asked {client} for `{request}`")
-        });
+        let asked = asker(command)
+            .map(|client| format!("you asked {client} for `{}`", request_of(command, client)));
         match (own, asked) {
             (Some(episode), Some(asked)) if episode.is_asked => episode.row.line.text = asked,
             (Some(_), _) => {}
@@ -236,15 +231,28 @@ const fn asker(command: &Command) -> Option<ClientId> {
     }
 }
 
-fn asks_for(timed: &Timed, client: ClientId, operation: &OperationView) -> bool {
-    let is_recipe = matches!(
-        timed.command,
-        Command::Client {
-            action: ClientAction::Recipe(_) | ClientAction::Release { .. },
-            ..
-        }
-    );
-    timed.at == operation.invoked && asker(&timed.command) == Some(client) && !is_recipe
+/// A command without the name of its client.
+fn request_of(command: &Command, client: ClientId) -> String {
+    let line = command.to_string();
+    let request = line.strip_prefix(&format!("client {client} "));
+    request.unwrap_or(&line).to_owned()
+}
+
+fn asks_for(timed: &Timed, client: &ClientView, operation: &OperationView) -> bool {
+    if timed.at > operation.invoked || asker(&timed.command) != Some(client.id) {
+        return false;
+    }
+    let request = request_of(&timed.command, client.id);
+    // An operation can be written with fewer options than its command.
+    let is_same = |other: &OperationView| {
+        request.split(' ').next() == other.text.split(' ').next()
+            && key_of(&request) == key_of(&other.text)
+    };
+    // A paused client begins its operation later than it was asked.
+    let mut operations = client.operations.iter();
+    is_same(operation)
+        && (timed.at == operation.invoked
+            || !operations.any(|other| other.invoked == timed.at && is_same(other)))
 }
 
 /// A row that no fact tells.

@@ -5,7 +5,7 @@ use super::Player;
 use crate::ids::{ClientId, ServerId};
 use crate::time::{Duration, Time};
 use crate::view::path::{Trace, entry_at, path_of_event, path_of_request};
-use crate::view::{OperationView, PathView, RequestId, Scope, Subject, View};
+use crate::view::{OperationView, PathView, RequestId, Scope, StepView, Subject, View};
 
 /// So many moves before an event are searched for its causes, at least.
 const BEHIND: u64 = 1_024;
@@ -88,14 +88,19 @@ impl Follower {
                 self.replay(player, time + AFTERMATH);
                 let asker = self.trace.asker_of(event);
                 self.find(player, |client, operation| {
-                    asker.is_some_and(|(asker, sent)| {
+                    asker.is_some_and(|(asker, sent, number)| {
                         client == asker
+                            && number.is_none_or(|number| number == operation.number)
                             && operation.invoked <= sent
                             && operation.answered.is_none_or(|at| at > sent)
                     })
                 });
                 if self.request.is_none() {
-                    return Some(path_of_event(&self.trace, &self.place.world, event));
+                    let mut path = path_of_event(&self.trace, &self.place.world, event);
+                    path.steps
+                        .iter_mut()
+                        .for_each(|step| player.attribute_step(step));
+                    return Some(path);
                 }
             }
         }
@@ -158,13 +163,29 @@ impl Follower {
 }
 
 impl Player {
-    /// The event that put the entry at `index` into a server's log. `None` if the log has no such entry, or began with it.
+    /// Tells an act of the script as the script's.
+    fn attribute_step(&self, step: &mut StepView) {
+        let mut acts = self.commands().iter().zip(&self.branch().deeds);
+        let is_readers =
+            self.follows || acts.any(|(timed, deed)| timed.at == step.time && deed.is_readers);
+        if let Some(rest) = step.text.strip_prefix("You ").filter(|_| !is_readers) {
+            step.text = format!("The script {rest}");
+        }
+    }
+
+    /// The event that created the entry at `index` of a server's log. `None` if the log has no such entry, or began with it.
     pub fn subject_of_entry(&self, server: ServerId, index: u64) -> Option<Subject> {
         let entry = Some(entry_at(self.world(), server, index)?);
-        let holds_it = |place: &Cursor| entry_at(&place.world, server, index) == entry;
+        // A follower gets an entry in a batch that another request may have caused, so the first copy counts.
+        let holds_it = |place: &Cursor, server| entry_at(&place.world, server, index) == entry;
         let (branch, end) = (self.branch(), self.cursor().moves);
         let mut begin = &branch.keyframes.before_move(end).cursor;
-        while holds_it(begin) {
+        while begin
+            .world
+            .nodes()
+            .iter()
+            .any(|node| holds_it(begin, node.id()))
+        {
             begin = &branch
                 .keyframes
                 .before_move(begin.moves.checked_sub(1)?)
@@ -176,8 +197,7 @@ impl Player {
             if place
                 .world
                 .touched()
-                .is_some_and(|touched| touched.server == server)
-                && holds_it(&place)
+                .is_some_and(|touched| holds_it(&place, touched.server))
             {
                 return Some(Subject::Event(place.world.event(), place.world.now()));
             }

@@ -114,7 +114,7 @@ fn a_write_without_a_majority_stops_at_the_leader_and_goes_on_after_a_restart() 
     player.run("until client A idle").unwrap();
     let path = follower.path(&player).unwrap();
     let steps = texts(&path);
-    assert!(steps.contains(&"S1 commits entry 5."), "{steps:?}");
+    assert!(steps.contains(&"S1 commits entries 5 to 6."), "{steps:?}");
     assert!(path.steps.iter().all(|step| step.kind != StepKind::Stop));
 }
 
@@ -194,11 +194,11 @@ fn the_story_tells_the_script_from_the_reader_and_folds_the_protocol_away() {
 #[test]
 fn a_client_that_leaves_jeopardy_says_how_much_grace_was_left() {
     let player = played(
-        "protocol chubby",
-        "wait 1s; client A acquire /lock; wait 500ms; crash leader; wait 1s",
+        "protocol chubby\nservers 3",
+        "wait 1s; client A acquire /lock; wait 500ms; crash S1; crash S2; until client A jeopardy; restart S2; wait 1s",
     );
     let (begin, end) = (
-        row(&player, "in jeopardy").row.line,
+        row(&player, "its session in jeopardy").row.line,
         row(&player, "out of jeopardy").row.line,
     );
     let left = (2_250_000 - end.time.since(begin.time).as_micros()) / 1_000;
@@ -207,4 +207,69 @@ fn a_client_that_leaves_jeopardy_says_how_much_grace_was_left() {
             .unwrap()
             .contains(&format!("with {left} ms of the grace period left"))
     );
+}
+
+#[test]
+fn undo_belongs_to_the_request_that_its_row_names() {
+    let player = played(
+        "seed 1",
+        "wait 500ms; client A create /x; client A create /y; pause A; client A create /z; wait 50ms; resume A; wait 500ms; \
+         client A recipe lock /l; wait 400ms; client A get /l; client A release /l; wait 300ms",
+    );
+    for (words, command) in [
+        ("A creates /x", "client A create /x"),
+        ("A creates /y", "client A create /y"),
+        ("A creates /z", "client A create /z"),
+        ("A reads /l", "client A get /l"),
+    ] {
+        let place = row(&player, words).undo.expect(words);
+        assert_eq!(player.commands()[place].command.to_string(), command);
+    }
+}
+
+#[test]
+fn each_entry_of_a_batch_leads_to_its_own_request() {
+    let player = played(
+        "seed 1",
+        "wait 500ms; client A open S1; client B open S2; wait 200ms; \
+         client A create /a 1; client B create /b 2; client A set /a 3; wait 300ms",
+    );
+    let first_step = |index| {
+        let entry = player.subject_of_entry(ServerId::new(1), index).unwrap();
+        path(&player, entry).steps.remove(0).text
+    };
+    assert_eq!(
+        [4, 5, 6].map(first_step),
+        [
+            "A sends `create /a` to S1.",
+            "B sends `create /b` to S2.",
+            "A sends `set /a` to S1."
+        ]
+    );
+}
+
+#[test]
+fn a_call_that_times_out_is_in_doubt() {
+    let player = played(
+        "protocol rpc",
+        "wait 300ms; client A deposit alice 10; wait 200ms; client A deposit alice 1; wait 20ms; isolate A; wait 3s",
+    );
+    let outcomes = episodes(&player).into_iter().filter_map(|row| row.outcome);
+    assert_eq!(
+        Vec::from_iter(outcomes),
+        [Outcome::Answered, Outcome::Unknown]
+    );
+}
+
+#[test]
+fn a_step_tells_the_script_from_the_reader() {
+    let player = played("wait 400ms\ncrash S2", "wait 1s; crash S3");
+    let first_step = |words| {
+        path(&player, row(&player, words).subject)
+            .steps
+            .remove(0)
+            .text
+    };
+    assert_eq!(first_step("crashed S2"), "The script crashed S2.");
+    assert_eq!(first_step("crashed S3"), "You crashed S3.");
 }

@@ -122,6 +122,7 @@ impl Teller<'_> {
         let receivers: Vec<Endpoint> = sent.iter().map(|message| message.to).collect();
         let mut all = receivers.clone();
         all.sort_unstable();
+        all.dedup();
         let all = List(&all).to_string();
         let mut notes = Vec::new();
         let asker = self.request.map(|(client, _)| Endpoint::from(client));
@@ -234,6 +235,7 @@ impl Teller<'_> {
         };
         let mut receivers: Vec<Endpoint> = lost.iter().map(|message| message.to).collect();
         receivers.sort_unstable();
+        receivers.dedup();
         let receivers = List(&receivers);
         Some(match lost[..] {
             [] => return None,

@@ -3,6 +3,7 @@
 //! A record names only the latest *recorded* cause, and a message that is passed on has no record. A path needs every
 //! hop, so a replay notes which event sent each message.
 
+use crate::client::ClientFact;
 use crate::explain::{Explain, Weight};
 use crate::ids::{ClientId, Endpoint, EventId, MessageId, ServerId};
 use crate::sim::{Body, BodyKind, Fact, Record, World, WorldFact};
@@ -154,12 +155,15 @@ impl Trace {
             Some(Endpoint::Server(id)) if !records.is_empty() => self.take_log(world, id),
             _ => None,
         };
+        // A timer that fires at once only goes on with the work of its cause.
+        let is_timer =
+            world.is_timer() && parent.is_none_or(|parent| self.moments[parent].time < world.now());
         self.moments.push(Moment {
             event: world.event(),
             time: world.now(),
             at,
             parent,
-            is_timer: world.is_timer(),
+            is_timer,
             is_commit: records
                 .iter()
                 .any(|record| phase_of(&record.fact, world.settings().protocol) == Phase::Commit),
@@ -239,11 +243,16 @@ impl Trace {
         })
     }
 
-    /// The other client whose message led to an event, and when it sent that message.
-    pub(crate) fn asker_of(&self, event: EventId) -> Option<(ClientId, Time)> {
+    /// The other client whose message led to an event, when it sent that message, and the number of the
+    /// operation if it began at that moment.
+    pub(crate) fn asker_of(&self, event: EventId) -> Option<(ClientId, Time, Option<u64>)> {
         let place = self.moment_of(event)?;
         let root = &self.moments[self.ancestors(place).last()?];
-        Some((root.client()?, root.time))
+        let number = root.records.iter().find_map(|record| match record.fact {
+            Fact::Client(ClientFact::Invoked { number, .. }) => Some(number),
+            _ => None,
+        });
+        Some((root.client()?, root.time, number))
             .filter(|_| root.at != self.moments[place].at && self.is_notable(root))
     }
 }

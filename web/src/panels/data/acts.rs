@@ -69,16 +69,24 @@ pub(super) fn NodeActs(props: &NodeActsProps) -> Html {
         path: path.clone(),
         server: props.server,
     };
+    let change = acts
+        .iter()
+        .find(|act| matches!(act.label.as_str(), "Change" | "Write"));
+    let lines = Vec::from_iter(change.map(|act| act.line.clone()));
+    let onsubmit = on.reform(move |event: SubmitEvent| {
+        event.prevent_default();
+        Action::Try(lines.clone())
+    });
     html! {
-        <div class="node-acts" role="group" aria-label={format!("Act on {path}")}>
+        <form class="node-acts" aria-label={format!("Act on {path}")} {onsubmit}>
             { askers }
             { for acts.iter().map(|act| offer::button(act, None, on, html! { &act.label })) }
             if !offers::is_etcd(view) {
                 <button type="button" onclick={below}>{ "Create below" }</button>
             }
             <button type="button" onclick={on.reform(move |_: MouseEvent| Action::Intent(Intent::Select(target.clone())))}>{ "Inspect" }</button>
-            { field("New value", "new value", &value) }
-        </div>
+            { field("New value", "new value, Enter", &value) }
+        </form>
     }
 }
 
@@ -120,6 +128,13 @@ fn CreateForm(props: &CreateProps) -> Html {
     );
     let kinds = nodes::kinds(&props.view);
     let picked = use_state_eq(String::new);
+    // Enter takes the proposal. A focused text field would open a phone's keyboard.
+    let submit = use_node_ref();
+    use_effect_with(submit.clone(), |submit| {
+        if let Some(button) = submit.cast::<web_sys::HtmlElement>() {
+            let _ = button.focus();
+        }
+    });
     let kind = kinds
         .iter()
         .find(|kind| **kind == picked.as_str())
@@ -150,7 +165,7 @@ fn CreateForm(props: &CreateProps) -> Html {
             <select aria-label="Kind" onchange={move |event: Event| picked.set(typed(&event))}>
                 { for kinds.iter().map(|one| html! { <option value={*one} selected={one == kind}>{ one }</option> }) }
             </select>
-            <button type="submit" class="primary">{ "Create" }</button>
+            <button ref={submit} type="submit" class="primary">{ "Create" }</button>
             <button type="button" onclick={props.on.reform(|_: MouseEvent| Action::Show(Tab::Clients))}>{ "Other requests" }</button>
         </form>
     }

@@ -83,6 +83,9 @@ pub(crate) fn Data(props: &Props) -> Html {
                 { for props.parameters.iter().map(|parameter| pickers::parameter(parameter, on)) }
                 <Examples examples={examples::all(view, store.revision)} on={on.clone()} />
             </div>
+            if let Some(rule) = overlap(&props.parameters) {
+                <p class="hint">{ rule }</p>
+            }
             { offer::refusal(props.refused.as_ref()) }
             <div class="kept">
                 if has_requests {
@@ -103,6 +106,22 @@ pub(crate) fn Data(props: &Props) -> Html {
             }
         </section>
     }
+}
+
+/// What the sizes of the quorums promise. One run cannot show that, because a read may meet a write by luck.
+fn overlap(parameters: &[(Parameter, String)]) -> Option<String> {
+    let size = |label: &str| {
+        let (_, value) = parameters
+            .iter()
+            .find(|(parameter, _)| parameter.label == label)?;
+        value.parse::<u32>().ok()
+    };
+    let (replicas, sum) = (size("N")?, size("R")? + size("W")?);
+    Some(if sum > replicas {
+        format!("R + W = {sum} > N: strict quorums overlap.")
+    } else {
+        format!("R + W = {sum} ≤ N: reads can be stale.")
+    })
 }
 
 fn title(store: &Store) -> &'static str {

@@ -44,7 +44,7 @@ pub(super) fn nodes(
             if !store.nodes.is_empty() {
                 <ul class="tree" role="tree" aria-label={name} ref={tree.clone()} onkeydown={walk(tree)}>{ for store.nodes.iter().enumerate().map(row) }</ul>
             } else if store.remark.is_none() {
-                <p class="hint">{ worded(&format!("There is no {word} yet. Create one, or pick an example.")) }</p>
+                <p class="hint">{ worded(&format!("There is no {word}. Create one, or pick an example.")) }</p>
             }
             if store.omitted > 0 {
                 <p class="hint">{ format!("and {} more", store.omitted) }</p>
