@@ -34,7 +34,7 @@ fn main() -> io::Result<()> {
                         times
                             .parse::<u16>()
                             .map_err(|_| wrong(&name, "has a wrong speed"))?,
-                    )
+                    );
                 }
                 None => pane = format!("Some(Pane::{word})"),
             }

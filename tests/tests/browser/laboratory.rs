@@ -386,13 +386,13 @@ fn a_row_of_the_story_stays_where_it_was_clicked() {
     let (page, _) = with_client();
     page.push("Every event");
     page.see(".weights");
-    let top = "$('.told-line:nth-last-child(2)').getBoundingClientRect().top";
+    let event = page.eval("$$('.told-line[data-event]').at(-2).dataset.event");
+    let row = format!(".told-line[data-event={event}]");
+    let top = &format!("$('{row}').getBoundingClientRect().top");
     let before = page.eval(top).as_f64().unwrap();
     for open in ["true", "false"] {
-        page.click(".told-line:nth-last-child(2) .told");
-        page.see(&format!(
-            ".told-line:nth-last-child(2) [aria-expanded={open}]"
-        ));
+        page.click(&format!("{row} .told"));
+        page.see(&format!("{row} [aria-expanded={open}]"));
         let moved = page.eval(top).as_f64().unwrap() - before;
         assert!(moved.abs() < 2.0, "{open}: {moved}");
     }

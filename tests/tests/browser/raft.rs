@@ -124,7 +124,7 @@ fn a_linearizable_read_is_asked_for_in_the_clients_panel() {
 fn one_line_tells_that_all_invariants_hold_and_opens_to_the_list() {
     let page = Page::still();
     page.see(".lamps[data-holds=true]");
-    assert!(page.text(".lamps summary").starts_with("All "));
+    assert!(page.text(".lamps summary").contains("Safe so far"));
     page.click(".lamps summary");
     let seen = "$('[data-invariant=election_safety][data-holds=true]').checkVisibility()";
     page.wait_until(seen);

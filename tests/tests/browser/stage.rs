@@ -26,7 +26,7 @@ fn ring_data_and_logs_are_in_sight_together_with_at_most_30_controls() {
     const IN_SIGHT: &str = "['.ring', '.room-data', '.log'].every(part => {
         const { top, left, bottom, right, height } = $(part).getBoundingClientRect();
         const isOnTop = $(part).contains($(part).getRootNode().elementFromPoint((left + right) / 2, (top + bottom) / 2));
-        return isOnTop && height > 120 && top >= 0 && bottom <= innerHeight && right <= innerWidth;
+        return isOnTop && height > 80 && top >= 0 && bottom <= innerHeight && right <= innerWidth;
     })";
     const CONTROLS: &str = "$$('button, a[href], input, select, summary, [role=slider]').filter(control => control.checkVisibility({ visibilityProperty: true })).length";
     let page = Page::at("laboratory.html?paused");

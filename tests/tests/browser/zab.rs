@@ -97,6 +97,8 @@ fn the_phases_of_who_comes_to_lead_follow_each_other() {
 #[test]
 fn votes_are_arrows_to_the_candidate_until_the_election_ends() {
     let page = running(THREE);
+    // A narrower ring abbreviates its labels.
+    page.resize(1920, 1080);
     pass_until(&page, "servers[0].zab.vote.leader === 'S3'");
     page.see(".proposal[data-proposes='S1->S3']");
     assert!(
@@ -133,6 +135,8 @@ fn the_inspector_says_which_comparison_decides_between_two_votes() {
 #[test]
 fn who_was_away_gets_what_it_lacks_by_diff() {
     let page = running(THREE);
+    // A narrower ring abbreviates its labels.
+    page.resize(1920, 1080);
     pass_until_all_serve(&page);
     page.run("client A open S3");
     page.advance(200);
@@ -193,6 +197,7 @@ fn columns_are_headed_by_zxids_and_epochs_have_their_colours() {
     page.see("[data-log=S1] .entry.t2[data-term='2']");
     page.wait_until("$('.tape').textContent.includes('epoch 2')");
     page.click("[data-log=S1] [data-term='2']");
+    page.click(&page.named("[role=tab]", "Inspect"));
     page.see(".inspector");
     assert!(page.text(".inspector").contains("⟨2, 1⟩"));
 }
@@ -258,6 +263,7 @@ fn the_diagram_calls_no_timer_an_election_timer() {
     let page = running(THREE);
     pass_until_all_serve(&page);
     page.advance(50);
+    page.show("Messages");
     page.see(".timer-name");
     assert_eq!(page.text(".timer-name"), "timer for its leader");
 }

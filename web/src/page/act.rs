@@ -64,17 +64,6 @@ impl App {
                     self.explore(model, action);
                 }
             }
-            Action::Step | Action::StepBack if FULL && self.following.step.is_some() => {
-                let step = self.following.step.unwrap_or(0);
-                self.go_to_step(
-                    model,
-                    if action == Action::Step {
-                        step + 1
-                    } else {
-                        step.saturating_sub(1)
-                    },
-                );
-            }
             Action::Intent(intent) => self.follow_in(model, intent, false),
             Action::Do(favourite) => self.favour(model, favourite),
             Action::Close => self.close(model, shell),
@@ -94,15 +83,7 @@ impl App {
                     beside.log = window;
                 }
             }
-            Action::Side(of_twin) => {
-                self.desk.of_twin = of_twin;
-                self.desk.selected = None;
-                self.desk.why = None;
-                self.following.clear();
-                if self.desk.tab == Tab::Compare {
-                    self.desk.tab = Tab::Story;
-                }
-            }
+            Action::Side(of_twin) => self.show_side(of_twin),
             Action::Scenario(scenario) if FULL => scenario.fetch(&shell.host, self.on.clone()),
             Action::Notify(notice) => {
                 self.desk.dialog = None;
@@ -121,17 +102,7 @@ impl App {
                 // The attribute has a valid name.
                 let _ = shell.host.set_attribute("theme", self.desk.theme.name());
             }
-            Action::Try(lines) => {
-                self.desk.of_twin &= model.is_compared();
-                for line in lines {
-                    if self.desk.refused.is_none() {
-                        self.run(model, line);
-                    }
-                }
-                if self.desk.refused.is_none() {
-                    model.play();
-                }
-            }
+            Action::Try(lines) => self.try_lines(model, lines),
             // What is wrong with the line is shown beneath it, from the transcript.
             Action::Type(line) if FULL => model.type_line(&line),
             Action::EditState(edits) if FULL => {
@@ -159,6 +130,37 @@ impl App {
             | Action::Legend
             | Action::EveryEvent
             | Action::LogWindow(_) => self.lay(model, action),
+            _ => self.move_in_time(model, action),
+        }
+    }
+
+    fn show_side(&mut self, of_twin: bool) {
+        self.desk.of_twin = of_twin;
+        self.desk.selected = None;
+        self.desk.why = None;
+        self.following.clear();
+        if self.desk.tab == Tab::Compare {
+            self.desk.tab = Tab::Story;
+        }
+    }
+
+    fn try_lines(&mut self, model: &mut Model, lines: Vec<String>) {
+        self.desk.of_twin &= model.is_compared();
+        for line in lines {
+            if self.desk.refused.is_none() {
+                self.run(model, line);
+            }
+        }
+        if self.desk.refused.is_none() {
+            model.play();
+        }
+    }
+
+    /// Steps along the path if the run stands at one of its steps, and else through the run.
+    fn move_in_time(&mut self, model: &mut Model, action: Action) {
+        match (self.following.step.filter(|_| FULL), &action) {
+            (Some(step), Action::Step) => self.go_to_step(model, step + 1),
+            (Some(step), Action::StepBack) => self.go_to_step(model, step.saturating_sub(1)),
             _ => {
                 self.following.step = None;
                 let beside = self.beside.as_mut().filter(|_| FULL);

@@ -76,7 +76,7 @@ fn Tabs(props: &TabsProps) -> Html {
             if let Some(list) = list.cast::<Element>() {
                 rove(&list, "[role=tab]", step);
                 focused_within(&list).inspect(|tab| {
-                    wasm_bindgen::JsCast::unchecked_ref::<web_sys::HtmlElement>(tab).click()
+                    wasm_bindgen::JsCast::unchecked_ref::<web_sys::HtmlElement>(tab).click();
                 });
             }
         }

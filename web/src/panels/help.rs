@@ -24,7 +24,7 @@ type Row = (&'static str, &'static str);
 
 const HANDS: [Row; 8] = [
     (
-        "Click a row of the story, an entry or a znode",
+        "Click a row of the story, a log entry or an item of the data",
         "to see its path on the ring. Click a number to go to that step",
     ),
     (

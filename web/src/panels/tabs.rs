@@ -8,6 +8,7 @@ use crate::run::action::{Action, Tab};
 
 /// Properties of [`Tabs`].
 #[derive(Properties, PartialEq)]
+#[expect(clippy::struct_excessive_bools, reason = "each shows a tab of its own")]
 pub struct TabsProps {
     /// The panel that is shown.
     pub tab: Tab,

@@ -39,7 +39,7 @@ enum Other {
     /// It receives every command of the watched run.
     Twin(Box<Comparison>),
     /// A copy of the player on the branch of this number. It only keeps time.
-    Branch(u32, Player),
+    Branch(u32, Box<Player>),
 }
 
 impl Other {
@@ -127,7 +127,7 @@ impl Beside {
             let mut player = model.player().clone();
             // A branch that is offered exists.
             let _ = player.switch(branch);
-            Other::Branch(branch, player)
+            Other::Branch(branch, Box::new(player))
         } else {
             Other::Twin(Box::new(Comparison::beside(model.player())?))
         };
@@ -299,7 +299,7 @@ impl Beside {
     pub fn into_twin(self) -> Player {
         match self.other {
             Other::Twin(comparison) => comparison.into_twin(),
-            Other::Branch(_, player) => player,
+            Other::Branch(_, player) => *player,
         }
     }
 

@@ -216,7 +216,7 @@ impl Hands {
                 target: Target::Client(client),
                 ..
             }) if crate::FULL && !self.menus => {
-                (press.begun, press.dragged) = (self.in_picture(event), Some(*client))
+                (press.begun, press.dragged) = (self.in_picture(event), Some(*client));
             }
             Some(_) => {}
         }

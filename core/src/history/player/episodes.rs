@@ -58,7 +58,7 @@ impl Player {
     pub fn episodes_of(&self, rows: Vec<RowView>) -> Vec<Episode> {
         let since = rows.first().map_or(Time::MAX, |row| row.line.time);
         let mut episodes: Vec<_> = rows.into_iter().map(Episode::of).collect();
-        self.attribute(&mut episodes, &Vec::from_iter(self.places_since(since)));
+        self.attribute(&mut episodes, &self.places_since(since).collect::<Vec<_>>());
         episodes
     }
 

@@ -48,7 +48,7 @@ impl Player {
 
     /// Opens a branch with the header of the script `header`, repeats this branch's commands on it at their times, and
     /// goes to the same instant. Returns a sentence for each command that is refused there.
-    pub fn vary(&mut self, header: &str, name: String) -> Result<Vec<String>, RunError> {
+    pub fn vary(&mut self, header: &str, name: &str) -> Result<Vec<String>, RunError> {
         self.check_room()?;
         let opened =
             Self::open(header).map_err(|errors| RunError::Line(errors.errors[0].clone()))?;
@@ -57,7 +57,7 @@ impl Player {
         let all = self.repeats(0, |asked, _| asked);
         self.branches
             .extend(opened.branches.into_iter().map(|branch| Branch {
-                name: name.clone(),
+                name: name.to_owned(),
                 from: Some((self.current as u32, Time::ZERO)),
                 ..branch
             }));

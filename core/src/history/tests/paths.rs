@@ -256,7 +256,7 @@ fn a_call_that_times_out_is_in_doubt() {
     );
     let outcomes = episodes(&player).into_iter().filter_map(|row| row.outcome);
     assert_eq!(
-        Vec::from_iter(outcomes),
+        outcomes.collect::<Vec<_>>(),
         [Outcome::Answered, Outcome::Unknown]
     );
 }

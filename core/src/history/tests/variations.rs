@@ -74,9 +74,9 @@ fn other_quorums_replay_the_same_acts_and_the_comparison_finds_the_answer() {
     assert_eq!(old.last().unwrap().outcome, Some(Outcome::Stale));
     assert_eq!(first_difference([&old, &old]), None);
 
-    assert!(player.vary("set nonsense 1", "wrong".into()).is_err());
+    assert!(player.vary("set nonsense 1", "wrong").is_err());
     assert_eq!(player.branches().len(), 1);
-    player.vary(&header(3), "read-quorum 3".into()).unwrap();
+    player.vary(&header(3), "read-quorum 3").unwrap();
     assert_eq!(player.script(), played(&header(3), acts).script());
     let new = episodes(&player);
     assert_eq!(new.last().unwrap().outcome, Some(Outcome::Answered));

@@ -63,7 +63,7 @@ pub(crate) fn Data(props: &Props) -> Html {
                 Open::Nothing
             } else {
                 Open::Form(String::new())
-            })
+            });
         }
     };
     let form = match (&*open, store.word) {

@@ -107,7 +107,7 @@ impl Model {
             return;
         }
         let waiting = self.waiting_requests();
-        let outcome = self.player.vary(&draft.script(), changed.join(", "));
+        let outcome = self.player.vary(&draft.script(), &changed.join(", "));
         // A larger quorum takes longer, and the reader wants to compare the answers.
         let limit = self.player.now() + MAX_CATCH_UP;
         while outcome.is_ok() && self.waiting_requests() > waiting && self.player.now() < limit {

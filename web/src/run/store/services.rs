@@ -52,7 +52,6 @@ pub(crate) fn of_keys(view: &View, store: &RevisionsView) -> Store {
         revision: store.revision,
         heading: "Clients and leases",
         sessions: clients.chain(store.leases.iter().map(lease)).collect(),
-        ..Store::default()
     }
 }
 
@@ -206,12 +205,15 @@ fn session(mut row: Session, card: &CardView) -> Session {
             ),
         )
     }));
-    let beliefs = card.beliefs.iter().map(|belief| match belief.stale {
-        true => (Tone::Bad, format!("believes wrongly that {}", belief.text)),
-        false => (
-            Tone::Plain,
-            belief.text.trim_start_matches("it ").to_owned(),
-        ),
+    let beliefs = card.beliefs.iter().map(|belief| {
+        if belief.stale {
+            (Tone::Bad, format!("believes wrongly that {}", belief.text))
+        } else {
+            (
+                Tone::Plain,
+                belief.text.trim_start_matches("it ").to_owned(),
+            )
+        }
     });
     row.notes.extend(beliefs);
     let cache = card
