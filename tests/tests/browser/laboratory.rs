@@ -386,6 +386,9 @@ fn a_row_of_the_story_stays_where_it_was_clicked() {
     let (page, _) = with_client();
     page.push("Every event");
     page.see(".weights");
+    // The path of the last request would close with the first click, and shorten the list.
+    page.press("Escape");
+    page.wait_until("!$('.steps')");
     let event = page.eval("$$('.told-line[data-event]').at(-2).dataset.event");
     let row = format!(".told-line[data-event={event}]");
     let top = &format!("$('{row}').getBoundingClientRect().top");

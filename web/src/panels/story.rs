@@ -241,7 +241,7 @@ fn explanation(
             { for line.rule.iter().map(rule) }
             <button type="button" class="go" onclick={go(line)}>{ "Go to this instant" }</button>
             if !causes.is_empty() {
-                <h3>{ "Its causal past" }</h3>
+                <h2>{ "Its causal past" }</h2>
                 <ol class="causes">
                     { for causes.into_iter().map(|cause| html! {
                         <li>

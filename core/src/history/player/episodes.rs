@@ -10,7 +10,7 @@ use crate::sorting::SharedSort;
 use crate::spec::Ability;
 use crate::time::{Duration, Time};
 use crate::view::episode::{Phase, phase_of};
-use crate::view::path::key_of;
+use crate::view::path::{is_same_request, key_of};
 use crate::view::{
     About, ClientView, Episode, HistoryView, LineView, OperationView, Outcome, RequestId, RowView,
     Subject, Tone, View, annotated_story_of, is_heard,
@@ -243,11 +243,7 @@ fn asks_for(timed: &Timed, client: &ClientView, operation: &OperationView) -> bo
         return false;
     }
     let request = request_of(&timed.command, client.id);
-    // An operation can be written with fewer options than its command.
-    let is_same = |other: &OperationView| {
-        request.split(' ').next() == other.text.split(' ').next()
-            && key_of(&request) == key_of(&other.text)
-    };
+    let is_same = |other: &OperationView| is_same_request(&request, &other.text);
     // A paused client begins its operation later than it was asked.
     let mut operations = client.operations.iter();
     is_same(operation)

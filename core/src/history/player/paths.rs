@@ -3,9 +3,10 @@
 use super::super::cursor::Cursor;
 use super::Player;
 use crate::ids::{ClientId, ServerId};
+use crate::sim::World;
 use crate::time::{Duration, Time};
-use crate::view::path::{Trace, entry_at, path_of_event, path_of_request};
-use crate::view::{OperationView, PathView, RequestId, Scope, StepView, Subject, View};
+use crate::view::path::{Trace, entry_at, is_same_request, path_of_event, path_of_request};
+use crate::view::{ClientView, OperationView, PathView, RequestId, Scope, StepView, Subject, View};
 
 /// So many moves before an event are searched for its causes, at least.
 const BEHIND: u64 = 1_024;
@@ -124,26 +125,19 @@ impl Follower {
         {
             return;
         }
-        let scope = Scope {
-            log: (1, 0),
-            details: false,
-        };
         let worlds = [
             &player.branch().frontier.cursor.world,
             player.world(),
             &self.place.world,
         ];
         self.request = worlds.into_iter().find_map(|world| {
-            View::of(world, &scope)
-                .clients
-                .into_iter()
-                .find_map(|client| {
-                    let mut operations = client.operations.into_iter();
-                    Some((
-                        client.id,
-                        operations.find(|operation| is_wanted(client.id, operation))?,
-                    ))
-                })
+            clients_of(world).into_iter().find_map(|client| {
+                let mut operations = client.operations.into_iter();
+                Some((
+                    client.id,
+                    operations.find(|operation| is_wanted(client.id, operation))?,
+                ))
+            })
         });
     }
 
@@ -173,7 +167,7 @@ impl Player {
         }
     }
 
-    /// The event that created the entry at `index` of a server's log. `None` if the log has no such entry, or began with it.
+    /// The request or event that created the entry at `index` of a server's log. `None` if the log has no such entry, or began with it.
     pub fn subject_of_entry(&self, server: ServerId, index: u64) -> Option<Subject> {
         let entry = Some(entry_at(self.world(), server, index)?);
         // A follower gets an entry in a batch that another request may have caused, so the first copy counts.
@@ -199,9 +193,32 @@ impl Player {
                 .touched()
                 .is_some_and(|touched| holds_it(&place, touched.server))
             {
-                return Some(Subject::Event(place.world.event(), place.world.now()));
+                let event = Subject::Event(place.world.event(), place.world.now());
+                return Some(waiting_for(&place.world, &entry?.1).map_or(event, Subject::Request));
             }
         }
         None
     }
+}
+
+/// The only waiting request that an entry's `label` describes. One event can append the entries of several requests.
+fn waiting_for(world: &World, label: &str) -> Option<RequestId> {
+    let clients = clients_of(world);
+    let mut waiting = clients.iter().flat_map(|client| {
+        let operations = client.operations.iter();
+        operations
+            .filter(|operation| {
+                operation.answered.is_none() && is_same_request(label, &operation.text)
+            })
+            .map(|operation| RequestId::of(client.id, operation))
+    });
+    waiting.next().filter(|_| waiting.next().is_none())
+}
+
+fn clients_of(world: &World) -> Vec<ClientView> {
+    let scope = Scope {
+        log: (1, 0),
+        details: false,
+    };
+    View::of(world, &scope).clients
 }

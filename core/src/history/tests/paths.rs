@@ -229,23 +229,27 @@ fn undo_belongs_to_the_request_that_its_row_names() {
 
 #[test]
 fn each_entry_of_a_batch_leads_to_its_own_request() {
-    let player = played(
-        "seed 1",
-        "wait 500ms; client A open S1; client B open S2; wait 200ms; \
-         client A create /a 1; client B create /b 2; client A set /a 3; wait 300ms",
-    );
-    let first_step = |index| {
-        let entry = player.subject_of_entry(ServerId::new(1), index).unwrap();
-        path(&player, entry).steps.remove(0).text
-    };
-    assert_eq!(
-        [4, 5, 6].map(first_step),
-        [
-            "A sends `create /a` to S1.",
-            "B sends `create /b` to S2.",
-            "A sends `set /a` to S1."
-        ]
-    );
+    for (protocol, seed) in ["raft", "zab"]
+        .into_iter()
+        .flat_map(|protocol| (1..6).map(move |seed| (protocol, seed)))
+    {
+        let player = played(
+            &format!("protocol {protocol}\nseed {seed}"),
+            "wait 800ms; client A open S1; client B open S2; wait 200ms; \
+             client A create /a 1; client B create /b 2; client A create /c 3; client A set /a 4; wait 300ms",
+        );
+        let log = player.view(&Scope::default()).servers.remove(0).log;
+        for entry in &log[log.len() - 4..] {
+            let subject = player.subject_of_entry(ServerId::new(1), entry.index);
+            let path = path(&player, subject.unwrap());
+            let request: Vec<_> = entry.label.split(' ').take(2).collect();
+            assert!(
+                path.steps[0].text.contains(&request.join(" ")),
+                "{protocol} {seed}: {entry:?} {path:?}"
+            );
+            assert_eq!(path.about.entries, Some((entry.index, entry.index)));
+        }
+    }
 }
 
 #[test]

@@ -127,3 +127,8 @@ pub(crate) fn key_of(text: &str) -> Option<&str> {
         None => rest.split(' ').next(),
     }
 }
+
+/// Whether two texts have the same verb and key. A command, its operation and its log entry differ in their options.
+pub(crate) fn is_same_request(one: &str, other: &str) -> bool {
+    one.split(' ').next() == other.split(' ').next() && key_of(one) == key_of(other)
+}

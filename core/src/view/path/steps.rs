@@ -1,8 +1,8 @@
 //! Puts a route into words: one step for each visit to a server or client.
 
 use super::route::Route;
-use super::trace::{Message, Moment, Trace};
-use super::{Hop, PathView, StepKind, StepView, key_of};
+use super::trace::{Message, Moment, Trace, entry_at};
+use super::{Hop, PathView, StepKind, StepView, is_same_request, key_of};
 use crate::client::ClientFact;
 use crate::explain::Weight;
 use crate::ids::{ClientId, Endpoint};
@@ -378,6 +378,27 @@ impl Teller<'_> {
             || facts.any(|fact| matches!(fact, Fact::Client(ClientFact::Answered { .. })))
     }
 
+    /// The first new entry that describes the request. In a batch, the event of another request can append it.
+    fn own_entry<'a>(&self, mut moments: impl Iterator<Item = &'a Moment>) -> Option<u64> {
+        let (_, operation) = self.request?;
+        moments.find_map(|moment| {
+            let (Endpoint::Server(server), last) = moment.at.zip(moment.appended)? else {
+                return None;
+            };
+            (moment.log_end + 1..=last).find(|index| {
+                entry_at(self.world, server, *index)
+                    .is_some_and(|(_, label)| is_same_request(&label, &operation.text))
+            })
+        })
+    }
+
+    /// All moments from the first of the spine to its last.
+    fn meanwhile(&self) -> impl Iterator<Item = &Moment> {
+        let ends = self.route.spine.first().zip(self.route.spine.last());
+        ends.into_iter()
+            .flat_map(|(first, last)| &self.trace.moments[*first..=*last])
+    }
+
     fn about(&self) -> About {
         let spine = || self.route.spine.iter().map(|place| self.moment(*place));
         let mut caused =
@@ -393,7 +414,12 @@ impl Teller<'_> {
                     .find_map(|record| line_of(record).about.znode)
             })
         };
-        let entry = spine().find_map(|moment| moment.appended);
+        let on_spine = spine().find_map(|moment| moment.appended);
+        // Two clients can ask for the same at once, and then only the spine tells their entries apart.
+        let entry = self
+            .own_entry(spine())
+            .or_else(|| self.own_entry(self.meanwhile()))
+            .or(on_spine);
         About {
             entries: entry.map(|index| (index, index)),
             znode: key

@@ -42,6 +42,8 @@ pub(super) struct Moment {
     pub(super) sent: std::ops::Range<usize>,
     /// Its steps and turns. Routine and lost messages are left out.
     pub(super) records: Vec<Record>,
+    /// The end of the server's log before this moment.
+    pub(super) log_end: u64,
     /// The new end of the server's log, if the log has grown.
     pub(super) appended: Option<u64>,
     /// What the records of later events name as their cause.
@@ -151,9 +153,11 @@ impl Trace {
             None if world.arrived().is_some() => None,
             None => self.earlier_at(at, world.cause()),
         };
-        let appended = match at {
-            Some(Endpoint::Server(id)) if !records.is_empty() => self.take_log(world, id),
-            _ => None,
+        let (log_end, appended) = match at {
+            Some(Endpoint::Server(id)) if !records.is_empty() => {
+                self.take_log(world, id).unwrap_or_default()
+            }
+            _ => (0, None),
         };
         // A timer that fires at once only goes on with the work of its cause.
         let is_timer =
@@ -170,6 +174,7 @@ impl Trace {
             arrived,
             sent,
             records,
+            log_end,
             appended,
             origin: world.origin(),
         });
@@ -197,11 +202,12 @@ impl Trace {
         first..self.messages.len()
     }
 
-    fn take_log(&mut self, world: &World, id: ServerId) -> Option<u64> {
+    /// The old end of a server's log, and the new one if the log has grown.
+    fn take_log(&mut self, world: &World, id: ServerId) -> Option<(u64, Option<u64>)> {
         self.log_ends.resize(world.nodes().len(), 0);
         let end = log_end(world, id);
         let before = std::mem::replace(self.log_ends.get_mut(id.position())?, end);
-        (end > before).then_some(end)
+        Some((before, (end > before).then_some(end)))
     }
 
     fn message(&self, id: MessageId) -> Option<usize> {

@@ -144,7 +144,7 @@ const STEPS: [&str; 29] = [
     "",
     "press('[data-znode]')",
     "press('.kept .add')",
-    "drawer()",
+    "press('.kept .add'); drawer()",
     "press('.told-line:nth-child(5) .told')",
     "press('.steps [data-step]')",
     "press('.live'); press('[data-undo]')",
@@ -166,10 +166,10 @@ const STEPS: [&str; 29] = [
     "press('.edit-state')",
     "press('form.given > :last-child button[type=button]'); press('[data-protocol=both]')",
     "press('[data-protocol=raft]')",
-    "document.querySelector('quorum-scope').load('protocol etcd\nput color red\nlock printer')",
+    "document.querySelector('quorum-scope').load('protocol etcd\\nclient A put color red\\nclient B lock printer')",
     "await document.querySelector('quorum-scope').advance(900)",
     "press('.lower [role=tab]:nth-child(3)')",
-    "document.querySelector('quorum-scope').load('protocol quorum-store\nput cart tea')",
+    "document.querySelector('quorum-scope').load('protocol quorum-store\\nclient A put cart tea')",
 ];
 
 /// What axe objects to in the laboratory, by more rules than those of WCAG.
