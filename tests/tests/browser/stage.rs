@@ -178,6 +178,22 @@ fn an_undone_crash_is_a_named_branch_that_can_run_beside_the_old_one() {
 }
 
 #[test]
+fn a_comparison_pairs_the_answers_that_follow_an_undone_request() {
+    let page = watched();
+    for line in [
+        "client A set /app v2",
+        "wait 200ms",
+        "client A get /app",
+        "wait 200ms",
+    ] {
+        page.run(line);
+    }
+    page.push("Undo: A changes /app to \"v2\"");
+    page.pick("compare-menu", "With the branch “first run”");
+    page.reads(".stories", "Answers that differ");
+}
+
+#[test]
 fn a_stale_read_has_no_tick_and_a_larger_read_quorum_prevents_it() {
     let page = Page::at("laboratory.html?scenario=quorum-store-stale-read");
     page.reads(".scenario button", "A read misses a write");

@@ -72,9 +72,15 @@ pub(super) fn differences(stories: &Stories, on: &Callback<Action>) -> Html {
     };
     let [left, right] = episodes;
     let answers = left.iter().filter_map(|own| {
-        let other = right
-            .iter()
-            .find(|other| own.request().is_some() && other.request() == own.request())?;
+        // Undoing a request renumbers the later ones, so the number only decides between requests of one instant.
+        let request = own.request()?;
+        let same = right.iter().filter(|other| {
+            other.row.line.about.znode == own.row.line.about.znode
+                && other.request().is_some_and(|other| {
+                    (other.client, other.invoked) == (request.client, request.invoked)
+                })
+        });
+        let other = same.min_by_key(|other| other.request() != Some(request))?;
         let is_same = (own.outcome, &own.row.line.text) == (other.outcome, &other.row.line.text);
         (!is_same && own.is_asked)
             .then(|| html! { <tr>{ cell(Some(own)) }{ cell(Some(other)) }</tr> })
