@@ -4,6 +4,7 @@
 
 import { contentOf, parsed } from "./content.js";
 import { fetchText } from "./decode.js";
+import { Director } from "./direction.js";
 import { aliasEvents } from "./events.js";
 import { here, text } from "./files.js";
 import { containKeys } from "./keys.js";
@@ -51,6 +52,7 @@ export class QuorumScope extends HTMLElement {
   // On paper: where the living figure is.
   #address = division("address");
   #status = new Status();
+  #director = new Director(this, (step) => this.#handle?.goToStep(step));
   // Words at the head of a Markdown block that no option of a figure has.
   misread = [];
   #handle;
@@ -109,7 +111,7 @@ export class QuorumScope extends HTMLElement {
     this.#lay();
     this.#dye();
     const onHash = () => this.#openFragment();
-    const printing = (event) => this.#handle?.print(event.type === "beforeprint");
+    const printing = ({ type }) => [this.#handle, this.#director].forEach((part) => part?.print(type === "beforeprint"));
     const events = [...(this.#isPage ? [["hashchange", onHash]] : []), ["beforeprint", printing], ["afterprint", printing]];
     for (const [name, on] of events) addEventListener(name, on);
     this.#stops.push(
@@ -141,6 +143,7 @@ export class QuorumScope extends HTMLElement {
 
   #unmount() {
     this.#begun = false;
+    this.#director.stop();
     this.#handle?.unmount();
     this.#handle = this.#mounted = this.#ready = this.#mounting = this.#upgrading = undefined;
     this.#deferred = [];
@@ -180,7 +183,8 @@ export class QuorumScope extends HTMLElement {
 
   // Does what an acting link says: a line of the language, `again` or `seed next`. Plays, and lights
   // up who is concerned. Rejects with the reason when it cannot be done.
-  async act(line) {
+  // With `steps`, what follows is played as numbered steps.
+  async act(line, { steps = false } = {}) {
     const mounted = this.#start();
     if (this.dataset.ready === undefined) this.#status.loading(`Next: ${line}.`);
     await mounted;
@@ -188,6 +192,11 @@ export class QuorumScope extends HTMLElement {
     if (searches || this.#upgrading) await this.#upgrade();
     if (searches && !this.#isFull) throw new Error("The search does not load. Check your connection, then try again.");
     this.#parked = false;
+    if (steps && !searches && this.#settings().settings.get("show") !== "laboratory") {
+      const done = this.#current.directLink(String(line));
+      this.#director.follow();
+      return done;
+    }
     const done = this.#current.act(String(line));
     if (done) {
       this.light(done);
@@ -199,6 +208,26 @@ export class QuorumScope extends HTMLElement {
   // Whether a condition of the command language holds at this instant.
   holds(condition) {
     return this.#here.holds(String(condition));
+  }
+
+  // Why a condition can never hold again in this run, if that is known.
+  whyUnreachable(condition) {
+    return this.#here.whyUnreachable(String(condition));
+  }
+
+  // Runs lines at once and calls `judge`, which returns the condition and the reason to be shown. Then plays the steps that lead
+  // there. Resolves with whether the reader has seen the last one.
+  direct(lines, judge = () => ({})) {
+    this.#parked = false;
+    this.#current.rehearse(lines.map(String));
+    const { condition = "", because = "" } = judge() ?? {};
+    this.#handle.explain(condition, because);
+    return this.#director.follow();
+  }
+
+  // Goes to the last of the steps.
+  skip() {
+    return this.#director.skip();
   }
 
   // Lights up what a line is about; an empty line puts the light out.

@@ -66,7 +66,9 @@ async function follow(link) {
   // An open menu would hide what the link does.
   figure.shadowRoot?.querySelector(".veil")?.dispatchEvent(new MouseEvent("click", { bubbles: true, composed: true }));
   try {
-    await figure.act(link.dataset.quorum);
+    // In a task, the moment of the next act is the reader's to choose, so time runs evenly.
+    const hasTask = [...document.querySelectorAll("quorum-question")].some((one) => one.figure === figure && one.question.kind === "task" && !one.isAnswered);
+    await figure.act(link.dataset.quorum, { steps: !hasTask });
     // What is refused is told beside the link, which stays in sight.
     bringIntoView(figure);
   } catch (error) {

@@ -5,6 +5,7 @@
 import { containKeys } from "./keys.js";
 import { echo, reveal } from "./reveal.js";
 import { styles } from "./sheet.js";
+import { coach } from "./task.js";
 import { quoted } from "./typography.js";
 
 // A condition, and the reason behind it.
@@ -18,8 +19,6 @@ const UNITS = { us: 0.001, µs: 0.001, μs: 0.001, ms: 1, s: 1000 };
 
 // How long a hint waits that does not say so, in seconds.
 const HINT_AFTER = 45;
-// A timer with a longer delay fires at once.
-const MAX_TIMEOUT = 2 ** 31 - 1;
 
 /**
  * Reads a duration of the language, such as `1.5s` or `200 ms`.
@@ -44,7 +43,7 @@ function delay(rest) {
 }
 
 // The words that begin a line of a question.
-export const WORDS = ["ask", "task", "choice", "in", "run", "until", "hint"];
+export const WORDS = ["ask", "task", "choice", "in", "run", "until", "hint", "lost"];
 
 // What the lines of a question say.
 export function readQuestion(lines) {
@@ -59,10 +58,10 @@ export function readQuestion(lines) {
       question.choices.push({ text: said, because: "", ...(condition && reasoned(condition)) });
     } else if (word === "run") {
       question.runs.push(value);
-    } else if (word === "hint") {
+    } else if (word === "hint" || word === "lost") {
       const [said, rest] = quoted(value);
       const [, condition] = /^if\s+(.+)$/.exec(rest) ?? [];
-      question.hints.push({ text: said, ...(condition ? { condition } : delay(rest)) });
+      question.hints.push({ text: said, ...(condition ? { condition, isLost: word === "lost" } : delay(rest)) });
     } else if (word === "until") {
       ({ condition: question.until, because: question.because } = reasoned(value));
     } else {
@@ -82,18 +81,14 @@ function withCode(element, text) {
   return element;
 }
 
-// Resolves once `holds()` is true, which is looked at whenever the figure changes; rejects when so much simulated time
-// has passed without it.
-function whenever(figure, holds, limit = Infinity) {
-  return new Promise((done, fail) => {
-    const begun = figure.time;
+// Resolves once `holds()` is true, which is looked at whenever the figure changes.
+function whenever(figure, holds) {
+  return new Promise((done) => {
     const look = () => {
       // A figure that is taken off the page, or made anew, tells nothing.
-      if (figure.dataset.ready === undefined) return;
-      const reached = holds();
-      if (!reached && figure.time - begun < limit) return;
+      if (figure.dataset.ready === undefined || !holds()) return;
       figure.removeEventListener("quorum-change", look);
-      reached ? done() : fail(new Error("too late"));
+      done();
     };
     figure.addEventListener("quorum-change", look);
     look();
@@ -101,15 +96,24 @@ function whenever(figure, holds, limit = Infinity) {
 }
 
 /**
- * Makes the test for the goal of a question or task. `… for 2s` asks for a stretch without a break.
+ * Splits `… for 2s`, which asks for a stretch without a break, into the condition and the milliseconds.
+ * @param {string} until
+ * @returns {[string, number]}
+ */
+function lasting(until) {
+  const [, before, span = ""] = /^(.*\S)\s+for\s+(.*)$/.exec(until) ?? [];
+  return duration(span) >= 0 ? [before, duration(span)] : [until, 0];
+}
+
+/**
+ * Makes the test for the goal of a task.
  * @param {{ time: number, holds(condition: string): boolean }} figure
  * @param {string} until
  * @param {(progress: string) => void} [onProgress] Gets a sentence on how much of the stretch has passed.
  * @returns {() => boolean}
  */
 function goal(figure, until, onProgress) {
-  const [, before, span = ""] = /^(.*\S)\s+for\s+(.*)$/.exec(until) ?? [];
-  const [condition, long] = duration(span) >= 0 ? [before, duration(span)] : [until, 0];
+  const [condition, long] = lasting(until);
   /** @type {number | undefined} */
   let since;
   return () => {
@@ -121,8 +125,18 @@ function goal(figure, until, onProgress) {
   };
 }
 
-// How long a verdict may take, in simulated milliseconds.
-const PATIENCE = 10_000;
+/**
+ * The lines that lead a question to its verdict.
+ * @param {{ runs: string[], until?: string }} question
+ */
+function linesOf({ runs, until }) {
+  if (!until) return runs;
+  const [condition, long] = lasting(until.replace(/\s+#[^"]*$/, ""));
+  return [...runs, `until ${long > 0 ? `(${condition}) for ${long}ms` : condition}${/\swithin\s/.test(condition) ? "" : ` within ${PATIENCE}`}`];
+}
+
+// How long a verdict may take, in simulated time.
+const PATIENCE = "10s";
 
 export class QuorumQuestion extends HTMLElement {
   // What is asked, and the figure that answers it.
@@ -197,37 +211,57 @@ export class QuorumQuestion extends HTMLElement {
     if (this.dispatchEvent(event)) this.#show(place);
   }
 
+  #button(className, text, onClick) {
+    const button = Object.assign(made("button", className, text), { type: "button" });
+    button.addEventListener("click", onClick);
+    return button;
+  }
+
+  async #restart() {
+    await this.figure.act("again");
+    this.figure.pause();
+    this.begin();
+  }
+
   async #show(place) {
-    const { runs, until } = this.question;
+    const { figure, question } = this;
     const result = this.#said("Watch the figure.");
-    const again = made("button", "retry", "Ask me again");
-    again.type = "button";
-    again.addEventListener("click", async () => {
-      await this.figure.act("again");
-      this.figure.pause();
-      this.begin();
-    });
+    const again = this.#button("retry", "Ask me again", () => this.#restart());
+    const skip = this.#button("skip", "Skip to the result", () => figure.skip());
+    const hadFocus = this.shadowRoot.activeElement !== null || document.activeElement === document.body;
     try {
-      await this.figure.started;
-      reveal(this, this.figure);
+      await figure.started;
+      reveal(this, figure);
       // The question is about the cluster as its reader met it, whatever was done to it since.
       const before = this.#run;
-      await this.figure.act("again");
-      this.#box.append(again);
+      await figure.act("again");
+      this.#box.append(skip, again);
+      // The chosen button is disabled, and has lost the focus.
+      if (hadFocus) skip.focus({ preventScroll: true });
       this.#reopen(before + 1);
-      for (const line of runs) await this.figure.act(line);
-      if (until) this.figure.play();
-      const reached = until && goal(this.figure, until);
-      if (reached) await whenever(this.figure, () => !result.isConnected || reached(), PATIENCE);
+      let outcome;
+      const isSeen = await figure.direct(linesOf(question), () => {
+        outcome = this.#outcome();
+        return question.choices.find((_, at) => outcome[at].right);
+      });
       // The figure has started again, and the question with it.
       if (!result.isConnected) return;
-      this.figure.pause();
-      this.judge(place);
+      this.judge(place, outcome);
+      if (!isSeen) result.append(" That is the result of the run that you left.");
       const reason = this.#box.querySelector(".right em")?.textContent ?? "";
       this.#announce(`${result.textContent} ${reason}`);
     } catch (error) {
-      this.#said(error.message === "too late" ? `This run went another way: “${until}” did not come about.` : error.message);
+      this.#said(error.message.includes("did not come about") ? `This run went another way: ${error.message}.` : error.message);
+    } finally {
+      const isFocused = this.shadowRoot.activeElement === skip;
+      skip.remove();
+      if (isFocused) again.focus({ preventScroll: true });
     }
+  }
+
+  // For each choice, whether it is right now, and its reason.
+  #outcome() {
+    return this.question.choices.map(({ condition, because }) => ({ right: this.figure.holds(condition), because: this.#filled(because) }));
   }
 
   // Shows a verdict together with the figure, unless the reader has gone elsewhere.
@@ -251,16 +285,16 @@ export class QuorumQuestion extends HTMLElement {
   }
 
   // Judges the choice at this place by what the cluster is like now, and gives the reasons.
-  judge(place) {
+  judge(place, outcome = this.#outcome()) {
     let isRight = false;
     for (const [at, choice] of this.question.choices.entries()) {
-      const right = this.figure.holds(choice.condition);
+      const { right, because } = outcome[at];
       const isChosen = at === place;
       choice.item.classList.add(right ? "right" : isChosen ? "wrong" : "other");
       choice.item.querySelector(".mark").textContent = right ? "✓" : isChosen ? "✗" : "";
       // Choices that differ in a name only have the same reason, and the right one gives it.
-      const repeats = !right && this.question.choices.some((other) => other.because === choice.because && this.figure.holds(other.condition));
-      if ((right || isChosen) && choice.because && !repeats) choice.item.append(withCode(made("em", ""), this.#filled(choice.because)));
+      const repeats = !right && outcome.some((other) => other.because === because && other.right);
+      if ((right || isChosen) && because && !repeats) choice.item.append(withCode(made("em", ""), because));
       if (isChosen) isRight = right;
     }
     this.#said(isRight ? "You were right." : "It came out differently.");
@@ -283,6 +317,17 @@ export class QuorumQuestion extends HTMLElement {
     echo(this, this.figure, hint.textContent, this.#attempt.signal);
   }
 
+  // Says why the goal is out of reach, and offers a new start. Without a reason, takes that back.
+  #lose(reason) {
+    this.#box.querySelector(".lost")?.remove();
+    if (!reason) return;
+    const note = withCode(made("p", "lost"), `The goal is out of reach now. ${reason} `);
+    note.setAttribute("role", "alert");
+    echo(this, this.figure, note.textContent, this.#attempt.signal);
+    note.append(this.#button("", "Start again", () => this.#restart()));
+    this.#box.append(note);
+  }
+
   async #task() {
     const { until, because, hints } = this.question;
     const result = this.#said();
@@ -294,18 +339,16 @@ export class QuorumQuestion extends HTMLElement {
     }
     this.#reopen();
     await this.figure.started;
-    // A hint is for a reader who has begun and is not done.
-    whenever(this.figure, () => this.figure.playing).then(() => {
-      for (const { text: said, after, condition } of hints) {
-        const give = () => result.isConnected && !this.isAnswered && this.#hint(condition ? said : `Hint: ${said}`);
-        if (condition) whenever(this.figure, () => !result.isConnected || this.figure.holds(condition)).then(give);
-        else setTimeout(give, Math.min(after * 1000, MAX_TIMEOUT));
-      }
-    });
+    if (!result.isConnected) return;
+    const solved = new AbortController();
+    this.#attempt.signal.addEventListener("abort", () => solved.abort());
+    coach(this.figure, hints, { goal: lasting(until)[0], signal: solved.signal, onHint: (text) => this.#hint(text), onLost: (reason) => this.#lose(reason) });
     const reached = goal(this.figure, until, (progress) => this.#said(progress));
     await whenever(this.figure, () => !result.isConnected || (this.figure.time > 0 && reached()));
     // The figure has started again, and the task with it.
     if (!result.isConnected) return;
+    solved.abort();
+    this.#lose();
     this.figure.pause();
     // Without a reason of its own, what the cluster is like now says why that was right.
     this.#said(`✓ Done. ${this.#filled(because || "{state}")}`).classList.add("done");

@@ -6,12 +6,12 @@ use serde::{Deserialize, Serialize};
 use std::fmt::Write as _;
 
 /// The options of a figure that a block may begin with.
-const OPTIONS: [&str; 11] = [
-    "sweep", "id", "show", "height", "start", "caption", "speed", "autoplay", "paused", "theme",
+const OPTIONS: [&str; 12] = [
+    "subject", "sweep", "id", "show", "height", "start", "caption", "speed", "autoplay", "paused", "theme",
     "compare",
 ];
 /// The words that begin a line of a question or task, once it has begun.
-const QUESTION: [&str; 5] = ["choice", "in", "run", "until", "hint"];
+const QUESTION: [&str; 6] = ["choice", "in", "run", "until", "hint", "lost"];
 /// What a figure has below its picture, in pixels: its bar.
 const BAR: f64 = 36.0;
 /// What it has above: its state line.

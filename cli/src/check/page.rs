@@ -53,10 +53,7 @@ pub(super) fn check(file: &Path, text: &str, format: Format) -> Checked {
         runs.push(figure::run(figure, folder, &mut mistakes, &mut remarks));
     }
     let mut judged = judge_questions(&document, &runs, &mut mistakes);
-    let notes = judged.iter().map(|(_, judged)| {
-        let Judged { at, right, .. } = judged;
-        Mistake::new(*at, format!("right is {right}"))
-    });
+    let notes = judged.iter().flat_map(|(_, judged)| judged.notes());
     remarks.warnings.extend(command_warnings(&document, &runs));
     remarks.warnings.extend(cancelling_tasks(&document, &runs));
     let notes = remarks.warnings.into_iter().chain(notes).collect();

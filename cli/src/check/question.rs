@@ -1,6 +1,6 @@
 //! Whether a question has a right answer, and whether a task is one.
 
-use quorumscope_core::history::{Player, RunError};
+use quorumscope_core::history::{Direction, MAX_CUES, Player, Rehearsal, RunError};
 use quorumscope_core::script::{Condition, Names, Step, parse_duration};
 use quorumscope_core::time::Duration;
 
@@ -23,6 +23,28 @@ pub(super) struct Judged {
     pub(super) right: String,
     /// The run when the answer was judged.
     pub(super) run: Player,
+    /// The steps that the figure plays before the verdict.
+    direction: Direction,
+}
+
+impl Judged {
+    /// The right answer with the steps that lead to it, and the warnings about those.
+    pub(super) fn notes(&self) -> Vec<Mistake> {
+        let Direction { cues, is_eventful, .. } = &self.direction;
+        let mut lines = vec![format!("right is {}", self.right)];
+        for (place, cue) in cues.iter().enumerate() {
+            lines.push(format!("          {}. {}", place + 1, cue.text));
+        }
+        let mut notes = vec![lines.join("\n")];
+        if !is_eventful {
+            notes.push("warning: this question has nothing to watch, because nothing happens before its verdict. \
+                        Add a line `until CONDITION`, or let the figure start earlier.".to_owned());
+        }
+        if cues.len() > MAX_CUES {
+            notes.push(format!("warning: {} steps are too many to read. Keep at most {MAX_CUES} lines `run say`.", cues.len()));
+        }
+        notes.into_iter().map(|note| Mistake::new(self.at, note)).collect()
+    }
 }
 
 /// Judges a question as the page does, beginning with the run that its reader meets. Where there is no such run, the
@@ -71,8 +93,9 @@ pub(super) fn judge(
     };
     let conditions = conditions?;
     let mut run = start?.clone();
+    let mut rehearsal = Rehearsal::new(&run);
     for line in &question.runs {
-        if let Err(error) = run.run(line.text()) {
+        if let Err(error) = rehearsal.run(&mut run, line.text()) {
             let column = error.place().map_or(1, |(column, _)| column);
             let what = format!("The question cannot do this: {}", sentence(&told(&error)));
             mistakes.push(Mistake::new(line.origin_of(1, column), what));
@@ -95,20 +118,21 @@ pub(super) fn judge(
         .iter()
         .zip(right)
         .filter(|(_, right)| *right);
-    let right: Vec<_> = right
-        .map(|(choice, _)| format!("“{}”", choice.text.text()))
-        .collect();
-    if right.is_empty() {
+    let right: Vec<_> = right.map(|(choice, _)| choice).collect();
+    let Some(first) = right.first() else {
         let what = format!(
             "No answer is right: none of the conditions holds at {}, when the question is judged.",
             run.now()
         );
         mistakes.push(Mistake::new(question.at, what));
         return None;
-    }
+    };
+    let evidence = first.condition.as_ref().map_or("", Passage::text);
+    let quoted = |choice: &&Choice| format!("“{}”", choice.text.text());
     Some(Judged {
         at: question.at,
-        right: right.join(" and "),
+        right: right.iter().map(quoted).collect::<Vec<_>>().join(" and "),
+        direction: rehearsal.explain(&run, evidence, first.because.text()),
         run,
     })
 }

@@ -12,6 +12,9 @@ use super::typography::{is_quote, normalize, unquoted};
 /// The words that begin a line of a question.
 pub const WORDS: [&str; 7] = ["ask", "task", "choice", "in", "run", "until", "hint"];
 
+/// The word of a task's line that says when its goal is out of reach. The length of [`WORDS`] belongs to its type.
+pub(super) const LOST: &str = "lost";
+
 /// A line of the head: its first word in small letters, and what follows it.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Line {
@@ -67,7 +70,7 @@ pub fn read(block: &Passage) -> Block {
         let asks = if read.question.is_empty() {
             matches!(word, "ask" | "task") && !is_in_one_line(line.value.text())
         } else {
-            WORDS.contains(&word)
+            WORDS.contains(&word) || word == LOST
         };
         let begins_line = || script::FORMS.iter().any(|form| form.word() == word);
         // Before the last option, and where the language has no such word, it is an option that is mistyped.

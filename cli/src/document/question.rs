@@ -3,7 +3,7 @@
 use quorumscope_core::script::{Error, parse_duration};
 use quorumscope_core::time::Duration;
 
-use super::block::Line;
+use super::block::{LOST, Line};
 use super::passage::Passage;
 use super::typography::quoted;
 use super::{Mistake, WARNING};
@@ -88,7 +88,7 @@ pub fn read(lines: &[Line]) -> Option<Question> {
                 question.text = said;
             }
             "choice" => question.choices.push(choice(said, &rest)),
-            "hint" => question.hints.push(Hint {
+            "hint" | LOST => question.hints.push(Hint {
                 text: said,
                 when: after_if(&rest).map_or_else(
                     || When::After(seconds(&rest)),
@@ -153,6 +153,10 @@ fn reasoned(rest: &Passage) -> (Passage, Passage) {
 /// passing, so this is a warning, unless the delay has a comma, which every release has refused.
 pub(super) fn wrong_delay(line: &Line) -> Option<Mistake> {
     let (_, rest) = quoted(&line.value);
+    if line.word == LOST && after_if(&rest).is_none() {
+        let what = "A line `lost` says when the goal is out of reach. Put `if` and a condition behind its text.";
+        return Some(Mistake::new(line.at, what));
+    }
     if line.word != "hint" || after_if(&rest).is_some() {
         return None;
     }

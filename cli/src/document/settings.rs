@@ -15,7 +15,7 @@ pub const SHOWN: [&str; 10] = [
 
 /// Every setting that says how a run is shown. The length of [`SHOWN`] belongs to its type, so newer ones are only here.
 pub(crate) fn shown() -> impl Iterator<Item = &'static str> {
-    SHOWN.into_iter().chain(["sweep"])
+    SHOWN.into_iter().chain(["sweep", "subject"])
 }
 
 /// The settings that are lines of a header on their own, without `set`.
@@ -53,7 +53,7 @@ static OF_SERVICES: LazyLock<Vec<&'static str>> = LazyLock::new(|| {
 
 #[cfg(test)]
 mod tests {
-    use super::super::block::WORDS;
+    use super::super::block::{LOST, WORDS};
     use super::*;
     use quorumscope_core::script::FORMS;
     use std::collections::BTreeSet;
@@ -72,7 +72,7 @@ mod tests {
         let questions = include_str!("../../../static/element/questions.js");
         assert_eq!(listed(settings, "SHOWN"), shown().collect());
         assert_eq!(listed(settings, "HEADER"), headers().collect());
-        assert_eq!(listed(questions, "WORDS"), WORDS.into());
+        assert_eq!(listed(questions, "WORDS"), WORDS.into_iter().chain([LOST]).collect());
         let lines: BTreeSet<_> = FORMS
             .iter()
             .map(quorumscope_core::script::Form::word)

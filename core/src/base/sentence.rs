@@ -74,6 +74,19 @@ pub enum Urgency {
 }
 
 impl Sentence {
+    /// Moves the first sentence that names a part of `subject` to the front.
+    pub fn lead_with(sentences: &mut [Self], subject: &About) {
+        let is_about = |sentence: &Self| {
+            let text = sentence.to_string();
+            let named = Part::named_in(&text).endpoints;
+            subject.endpoints.iter().any(|end| named.contains(end))
+                || subject.znode.as_ref().is_some_and(|path| text.contains(path))
+        };
+        if let Some(place) = sentences.iter().position(is_about) {
+            sentences[..=place].rotate_right(1);
+        }
+    }
+
     /// A sentence of a small system.
     pub fn of_system(urgency: Urgency, parts: Vec<Part>) -> Self {
         let topic = Topic::System;
@@ -110,6 +123,40 @@ pub enum Part {
 }
 
 impl Part {
+    /// A text in parts, with every name of a server or a client as a part of its own.
+    pub fn of_text(text: &str) -> Vec<Self> {
+        let mut parts = Vec::new();
+        for piece in text.split_inclusive(|letter: char| !letter.is_alphanumeric() && !"/-_\"".contains(letter)) {
+            let word = piece.trim_end_matches(|letter: char| !letter.is_alphanumeric());
+            let mut letters = word.chars();
+            let name = match (letters.next(), letters.as_str()) {
+                (Some(letter), "") => ClientId::from_letter(letter).map(Self::Client),
+                (Some('S'), number) => number.parse().ok().filter(|number| *number > 0).map(|number| Self::Server(ServerId::new(number))),
+                _ => None,
+            };
+            let rest = if name.is_some() { &piece[word.len()..] } else { piece };
+            parts.extend(name);
+            match parts.last_mut() {
+                Some(Self::Text(text)) => text.push_str(rest),
+                _ => parts.push(Self::Text(rest.to_owned())),
+            }
+        }
+        parts
+    }
+
+    /// The servers and clients that a text names, and its first path.
+    pub fn named_in(text: &str) -> About {
+        let mut about = About::default();
+        for end in Self::of_text(text).iter().flat_map(|part| part.about().endpoints) {
+            if !about.endpoints.contains(&end) {
+                about.endpoints.push(end);
+            }
+        }
+        let path = text.split(' ').find(|word| word.starts_with('/'));
+        about.znode = path.map(|path| path.trim_end_matches(['.', ',', ':', ')']).to_owned());
+        about
+    }
+
     /// What lights up when a pointer rests on it.
     pub fn about(&self) -> About {
         let mut about = About::default();

@@ -2,6 +2,7 @@
 
 mod annotate;
 mod causes;
+mod direction;
 mod episodes;
 mod follow;
 mod paths;
@@ -27,6 +28,7 @@ use crate::script::{
 use crate::sim::{Record, World};
 use crate::time::{Duration, Time};
 
+pub use direction::{Cue, Direction, MAX_CUES, Position, Rehearsal};
 pub use paths::Follower;
 pub use tracing::Tracer;
 

@@ -158,6 +158,14 @@ impl App {
 
     /// Steps along the path if the run stands at one of its steps, and else through the run.
     fn move_in_time(&mut self, model: &mut Model, action: Action) {
+        let step = model.performance().and_then(|performance| match action {
+            Action::Step => Some(performance.step + 1),
+            Action::StepBack => Some(performance.step.saturating_sub(1)),
+            _ => None,
+        });
+        if step.is_some_and(|step| model.go_to_step(step)) {
+            return;
+        }
         match (self.following.step.filter(|_| FULL), &action) {
             (Some(step), Action::Step) => self.go_to_step(model, step + 1),
             (Some(step), Action::StepBack) => self.go_to_step(model, step.saturating_sub(1)),
@@ -273,6 +281,7 @@ impl App {
             }
             Intent::Select(target) => self.select(model, target),
             Intent::Run(line) => self.run(model, line),
+            Intent::Step(step) if model.go_to_step(step) => {}
             Intent::Step(step) if FULL => self.go_to_step(model, step),
             Intent::Step(_) => {}
         }

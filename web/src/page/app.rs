@@ -5,7 +5,7 @@ use std::rc::Rc;
 use quorumscope_core::ids::ServerId;
 use quorumscope_core::time::Duration;
 use quorumscope_core::view::{
-    Family, MessageView, Parameter, Scope, Sentence, ServerView, Suggestion, View, coordination_of,
+    About, Family, MessageView, Parameter, Scope, Sentence, ServerView, Suggestion, View, coordination_of,
     suggestions_of,
 };
 use wasm_bindgen::JsValue;
@@ -27,7 +27,7 @@ use crate::run::action::Action;
 use crate::run::beside::{self, Beside};
 use crate::run::desk::{Desk, Theme};
 use crate::run::following::Following;
-use crate::run::model::Model;
+use crate::run::model::{Model, Performance};
 use crate::run::narrator::Narrator;
 use crate::run::pane::Pane;
 use crate::run::scribe::Scribe;
@@ -106,6 +106,8 @@ pub struct App {
     pub(crate) scene: Option<Fixed<Scene>>,
     /// The history and the disks, while they are on the screen.
     pub(crate) pictures: Pictures,
+    /// What the current step of a figure marks.
+    pub(super) marked: Option<Rc<About>>,
     snapped_at: f64,
     suggested: Suggested,
     seen: bool,
@@ -158,6 +160,7 @@ impl Component for App {
             has_scenario_speed: false,
             scene: None,
             pictures: Pictures::default(),
+            marked: None,
             snapped_at: 0.0,
             suggested: Suggested::default(),
             seen: true,
@@ -275,6 +278,8 @@ impl App {
             .following
             .step
             .filter(|_| !shell.model.borrow().playback.playing);
+        let progress = |model: &Model| model.performance().map(|performance| (performance.step, performance.has_arrived()));
+        let before = progress(&shell.model.borrow());
         let (moved, playing) = {
             let mut model = shell.model.borrow_mut();
             let has_ring = self.desk.face.parts().is_some_and(|parts| parts.ring);
@@ -288,7 +293,8 @@ impl App {
             };
             (moved, model.playback.playing)
         };
-        if !playing || now - self.snapped_at >= snapshot::INTERVAL_MS {
+        let is_new_step = before != progress(&shell.model.borrow());
+        if !playing || is_new_step || now - self.snapped_at >= snapshot::INTERVAL_MS {
             return self.refresh(ctx, shell);
         }
         if moved {
@@ -397,6 +403,8 @@ impl App {
             }
             if is_laboratory {
                 self.complete(&model, &mut taken);
+            } else {
+                self.headline(&model, shell, &mut taken);
             }
             self.snapshot = Fixed::new(taken);
             model.fresh_violations(&self.view)
@@ -410,17 +418,21 @@ impl App {
     }
 
     fn tell_host(&self, shell: &Shell, fresh_violations: usize) {
-        let (playing, run) = {
-            let model = shell.model.borrow();
-            (model.playback.playing, model.number())
-        };
+        let model = shell.model.borrow();
+        let (playing, run, steps) = (model.playback.playing, model.number(), model.performance());
         let time = JsValue::from_f64(millis(self.view.time));
         let detail = [
             ("time", time.clone()),
             ("playing", playing.into()),
             ("run", run.into()),
-            ("disaster", shell.model.borrow().disaster.is_some().into()),
+            ("disaster", model.disaster.is_some().into()),
+            ("acts", model.acts.into()),
+            ("steps", steps.map_or(0, |steps| steps.direction.cues.len()).into()),
+            ("step", steps.map_or(0, |steps| steps.step).into()),
+            ("arrived", steps.is_some_and(Performance::has_arrived).into()),
+            ("done", steps.is_some_and(|steps| steps.is_done).into()),
         ];
+        drop(model);
         shell.emit("quorum-change", &detail);
         for violation in self.view.violations.iter().rev().take(fresh_violations) {
             let invariant = JsValue::from_str(violation.invariant);

@@ -146,6 +146,15 @@ fn pairs(settings: Vec<String>) -> Vec<Attribute> {
     std::iter::from_fn(|| words.next().zip(words.next())).collect()
 }
 
+fn read_condition(model: &Model, text: &str) -> Result<Option<script::Condition>, JsError> {
+    let names = script::Names::for_grammar(model.player().world().settings().protocol);
+    match script::parse_line_with(&format!("until {text}"), 1, &names) {
+        Ok(Some(Step::Until { condition, .. })) => Ok(Some(condition)),
+        Ok(_) => Ok(None),
+        Err(error) => Err(JsError::new(&error.problem.to_string())),
+    }
+}
+
 fn thrown(notice: &Notice) -> JsError {
     JsError::new(&format!("{} {}", notice.title, notice.errors.join("; ")))
 }
@@ -188,25 +197,51 @@ impl Handle {
         outcome.map_err(|complaint| JsError::new(&complaint.text))
     }
 
+    /// Like [`Self::act`], but plays what follows as numbered steps.
+    #[wasm_bindgen(js_name = directLink)]
+    pub fn direct_link(&self, line: &str) -> Result<String, JsError> {
+        let start = self.shell.start.borrow().clone();
+        let outcome = self.shell.model.borrow_mut().direct_link(line, &start);
+        self.shell.changed();
+        outcome.map_err(|complaint| JsError::new(&complaint.text))
+    }
+
+    /// Runs the lines of a question at once. Nothing is drawn before [`Self::explain`].
+    pub fn rehearse(&self, lines: Vec<String>) -> Result<(), JsError> {
+        let outcome = self.shell.model.borrow_mut().rehearse(&lines);
+        drop(lines);
+        outcome.map_err(|why| {
+            self.shell.changed();
+            JsError::new(&why)
+        })
+    }
+
+    /// Plays the rehearsed run as the steps that lead to the condition `evidence`.
+    pub fn explain(&self, evidence: &str, reason: &str) {
+        self.shell.model.borrow_mut().explain(evidence, reason);
+        self.shell.changed();
+    }
+
+    /// Stops at one of the steps, counted from 0.
+    #[wasm_bindgen(js_name = goToStep)]
+    pub fn go_to_step(&self, step: usize) {
+        self.shell.model.borrow_mut().go_to_step(step);
+        self.shell.changed();
+    }
+
     /// Whether a condition holds now; throws when it cannot be read.
     pub fn holds(&self, condition: &str) -> Result<bool, JsError> {
-        let claim = format!("until {condition}");
-        let protocol = self
-            .shell
-            .model
-            .borrow()
-            .player()
-            .world()
-            .settings()
-            .protocol;
-        match script::parse_line_with(&claim, 1, &script::Names::for_grammar(protocol)) {
-            Ok(Some(Step::Until { condition, .. })) => {
-                let model = self.shell.model.borrow();
-                Ok(model.player().holds(&condition))
-            }
-            Ok(_) => Ok(false),
-            Err(error) => Err(JsError::new(&error.problem.to_string())),
-        }
+        let model = self.shell.model.borrow();
+        let condition = read_condition(&model, condition)?;
+        Ok(condition.is_some_and(|condition| model.player().holds(&condition)))
+    }
+
+    /// Why a condition can never hold again, if that is known.
+    #[wasm_bindgen(js_name = whyUnreachable)]
+    pub fn why_unreachable(&self, condition: &str) -> Result<Option<String>, JsError> {
+        let model = self.shell.model.borrow();
+        let condition = read_condition(&model, condition)?;
+        Ok(condition.and_then(|condition| model.player().why_unreachable(&condition)))
     }
 
     /// Lights up what a line is about.

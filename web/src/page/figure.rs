@@ -2,7 +2,8 @@
 
 use std::rc::Rc;
 
-use quorumscope_core::view::View;
+use quorumscope_core::history::Direction;
+use quorumscope_core::view::{About, Part, Sentence, View};
 use web_sys::HtmlAnchorElement;
 use yew::prelude::*;
 
@@ -22,8 +23,31 @@ use crate::panels::tape::Scrubber;
 use crate::panels::transport::{PAUSE, PLAY};
 use crate::panels::znodes::Znodes;
 use crate::run::action::Action;
+use crate::run::model::{Model, Performance};
+use crate::run::snapshot::Snapshot;
+use crate::input::intent::Intent;
 use crate::stage::{LogGrid, Stage};
 use crate::time::TimeDiagram;
+
+impl App {
+    /// Gives a figure's headline to its current step, or else to the subject that its author has named.
+    pub(super) fn headline(&mut self, model: &Model, shell: &Shell, taken: &mut Snapshot) {
+        let cue = model.performance().map(Performance::cue);
+        if let Some(cue) = cue {
+            taken.state = cue.sentences();
+        } else if let Some(subject) = shell.host.get_attribute("subject") {
+            Sentence::lead_with(&mut taken.state, &Part::named_in(&subject));
+        }
+        // The pointer lights things up, too. Its light stays unless the step changes.
+        let marked = cue.map(|cue| Rc::new(cue.about.clone()));
+        if marked != self.marked || *self.desk.light == About::default() {
+            if let Some(light) = marked.clone().or(self.marked.as_ref().map(|_| Rc::default())) {
+                self.desk.light = light;
+            }
+            self.marked = marked;
+        }
+    }
+}
 
 /// The whole figure.
 pub(crate) fn figure(app: &App, parts: Parts, shell: &Rc<Shell>) -> Html {
@@ -31,6 +55,7 @@ pub(crate) fn figure(app: &App, parts: Parts, shell: &Rc<Shell>) -> Html {
     let (desk, shown, on) = (&app.desk, &app.snapshot, &app.on);
     let playing = model.playback.playing;
     let (notices, warnings) = (model.notices(), model.warnings());
+    let performance = model.performance();
     let stage = html! {
         if parts.ring {
             <section class="room-stage" role="group" aria-label="Cluster">
@@ -39,7 +64,7 @@ pub(crate) fn figure(app: &App, parts: Parts, shell: &Rc<Shell>) -> Html {
         }
     };
     html! {
-        <section class="figure" tabindex="-1" ref={app.root.clone()} role="group" aria-label={app.summary()}>
+        <section class={classes!("figure", performance.map(|_| "directed"))} tabindex="-1" ref={app.root.clone()} role="group" aria-label={app.summary()}>
             if !(notices.is_empty() && warnings.is_empty() && shown.failures.is_empty()) {
                 <div class="notices">
                     { warning_bar(&warnings, on) }
@@ -53,8 +78,8 @@ pub(crate) fn figure(app: &App, parts: Parts, shell: &Rc<Shell>) -> Html {
             if !shown.notes.is_empty() || shown.waiting.is_some() || shown.prediction.is_some() {
                 <Lesson shown={shown.clone()} {playing} on={on.clone()} />
             }
-            if parts.state {
-                <StateLine shown={shown.clone()} on={on.clone()} clients={parts.tree && !(parts.clients || parts.history || parts.disk || parts.revisions)} />
+            if parts.state || performance.is_some() {
+                <StateLine shown={shown.clone()} on={on.clone()} clients={performance.is_none() && parts.tree && !(parts.clients || parts.history || parts.disk || parts.revisions)} />
             }
             <div class="parts">
                 { if FULL { pictures::with_board(app, stage) } else { stage } }
@@ -62,14 +87,18 @@ pub(crate) fn figure(app: &App, parts: Parts, shell: &Rc<Shell>) -> Html {
             </div>
             <footer class="bar">
                 <End last=false asks={shown.asks()} {playing} shell={shell.clone()} on={on.clone()} />
-                <Scrubber shown={shown.clone()} now={app.view.time} on={on.clone()} />
+                if let Some(performance) = performance {
+                    <Steps direction={performance.direction.clone()} step={performance.step} on={app.on_intent.clone()} />
+                } else {
+                    <Scrubber shown={shown.clone()} now={app.view.time} on={on.clone()} />
+                }
                 <time>{ clock(app.view.time) }</time>
                 <End last=true asks=false playing=false shell={shell.clone()} on={on.clone()} />
             </footer>
             if desk.menu.is_some() {
                 <ContextMenu menu={desk.menu.clone()} offers={shown.menu.clone()} refused={desk.refused.clone()} brief=true on={on.clone()} />
             }
-            <p class="unseen" aria-live="polite">{ app.narrator.text() }</p>
+            <p class="unseen" aria-live="polite">if let Some(performance) = performance { { &performance.cue().text } } else { { app.narrator.text() } }</p>
         </section>
     }
 }
@@ -129,6 +158,27 @@ fn violated(view: &View) -> Option<Html> {
             <p>{ format!("The property “{}” is violated: {}.", broken.title, first.what) }</p>
         </div>
     })
+}
+
+#[derive(Properties, PartialEq)]
+struct StepsProps {
+    direction: Rc<Direction>,
+    step: usize,
+    on: Callback<Intent>,
+}
+
+/// The numbered steps, in place of the tape.
+#[function_component]
+fn Steps(props: &StepsProps) -> Html {
+    let cues = props.direction.cues.iter().enumerate().map(|(place, cue)| {
+        html! {
+            <button type="button" class={(place < props.step).then_some("past")} aria-current={(place == props.step).then_some("step")}
+                title={cue.text.clone()} onclick={props.on.reform(move |_: MouseEvent| Intent::Step(place))}>
+                <b>{ place + 1 }</b>{ " " }<span>{ cue.text.replace('`', "") }</span>
+            </button>
+        }
+    });
+    html! { <div class="cues" role="group" aria-label="Steps">{ for cues }</div> }
 }
 
 /// Back to where it began.

@@ -128,7 +128,12 @@ impl Player {
         } else {
             replayed.iter().rev().take(rows * FACTS).collect()
         };
-        annotated_story_of(told.into_iter().rev(), least, rows, |record, line| {
+        self.fold(&mut told.into_iter().rev(), least, rows)
+    }
+
+    /// The story of some records of this branch.
+    pub(super) fn fold(&self, records: &mut dyn Iterator<Item = &Record>, least: Weight, rows: usize) -> Vec<RowView> {
+        annotated_story_of(records, least, rows, |record, line| {
             self.annotate(record, line);
         })
     }

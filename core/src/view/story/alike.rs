@@ -319,7 +319,7 @@ pub(super) fn is_routine(fact: &Fact) -> bool {
 }
 
 /// `S1, S2 and S3`.
-pub(in crate::view) struct List<'a>(pub(in crate::view) &'a [Endpoint]);
+pub(crate) struct List<'a>(pub(crate) &'a [Endpoint]);
 
 impl fmt::Display for List<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

@@ -23,7 +23,7 @@ use crate::raft::RaftFact;
 use crate::sim::{Fact, Record, WorldFact};
 use crate::zab::ZabFact;
 
-pub(super) use alike::List;
+pub(crate) use alike::List;
 use alike::{Alike, alike, is_routine};
 use plain::Memory;
 

@@ -28,7 +28,7 @@ pub(crate) struct Saved {
 impl Model {
     pub(crate) fn save(&mut self) -> Saved {
         // A command of the reader's leaves the rest of the script behind on another branch.
-        let has_acted = !self.transcript.is_empty() || self.player.branches().len() > 1;
+        let has_acted = self.acts > 0 || self.player.branches().len() > 1;
         let is_changed = has_acted && steps_left(&self.player) == 0;
         Saved {
             source: self.source.clone(),

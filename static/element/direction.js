@@ -1,0 +1,108 @@
+// Follows the numbered steps that a figure plays, and keeps a still picture of each. With reduced motion, and on paper, these
+// pictures stand in a row below the figure.
+
+const calm = matchMedia("(prefers-reduced-motion: reduce)");
+
+// The width of a still picture, in pixels.
+const WIDTH = 300;
+
+/**
+ * @param {string} name
+ * @param {Record<string, unknown>} properties
+ */
+const made = (name, properties) => Object.assign(document.createElement(name), properties);
+
+/** @typedef {{ run: number, step: number, steps: number, arrived: boolean, done: boolean }} Progress */
+
+export class Director {
+  /** @type {HTMLElement[]} */
+  #stills = [];
+  #row = made("ol", { className: "stills", tabIndex: 0, ariaLabel: "The steps" });
+  /** @type {AbortController | undefined} */
+  #watching;
+  /** @type {Progress | undefined} */
+  #progress;
+  #figure;
+  #goTo;
+
+  /**
+   * @param {HTMLElement} figure
+   * @param {(step: number) => void} goTo Stops the figure at a step.
+   */
+  constructor(figure, goTo) {
+    this.#figure = figure;
+    this.#goTo = goTo;
+  }
+
+  /**
+   * Begins to follow steps that have just started.
+   * @returns {Promise<boolean>} Whether the reader has seen them to the end, and has not taken over before.
+   */
+  async follow() {
+    this.stop();
+    const { signal } = (this.#watching = new AbortController());
+    const ended = new Promise((end) => {
+      signal.addEventListener("abort", () => end(false));
+      const look = (/** @type {Event} */ event) => {
+        const progress = (this.#progress = /** @type {CustomEvent<Progress>} */ (event).detail);
+        if (progress.steps === 0) return this.stop();
+        // The event comes just before the figure is drawn.
+        if (progress.arrived && !this.#stills[progress.step]) setTimeout(() => this.#progress?.step === progress.step && this.#keep(progress.step));
+        if (progress.done) end(true);
+      };
+      this.#figure.addEventListener("quorum-change", look, { signal });
+    });
+    await this.#drawn();
+    if (calm.matches && !signal.aborted) await this.skip();
+    return ended;
+  }
+
+  // Goes to the last step, by way of those that have no picture yet.
+  async skip() {
+    const watching = this.#watching;
+    const count = this.#progress?.steps ?? 0;
+    for (let step = 0; step < count && watching === this.#watching; step++) {
+      if (this.#stills[step] && step < count - 1) continue;
+      this.#goTo(step);
+      await this.#drawn();
+      if (watching === this.#watching) this.#keep(step);
+    }
+    this.print(false);
+  }
+
+  stop() {
+    this.#watching?.abort();
+    this.#watching = this.#progress = undefined;
+    this.#stills = [];
+    this.#row.remove();
+  }
+
+  /**
+   * Shows the row of pictures if it is needed. Otherwise it stays out of the page, where it would repeat every handle.
+   * @param {boolean} isPrinting
+   */
+  print(isPrinting) {
+    this.#row.replaceChildren(...this.#stills.filter(Boolean));
+    if (this.#stills.length > 0 && (isPrinting || calm.matches)) this.#figure.shadowRoot?.querySelector(".run")?.after(this.#row);
+    else this.#row.remove();
+  }
+
+  // A picture that has changed its size is drawn again in the next frame. A hidden page has no frames.
+  async #drawn() {
+    await Promise.race([new Promise(requestAnimationFrame), new Promise((done) => setTimeout(done, 100))]);
+    await new Promise((done) => setTimeout(done));
+  }
+
+  /** @param {number} step */
+  #keep(step) {
+    const figure = this.#figure.shadowRoot?.querySelector(".run .figure");
+    const parts = figure?.querySelector(".parts");
+    if (!figure || !(parts instanceof HTMLElement) || parts.offsetWidth === 0) return;
+    const { offsetWidth: width, offsetHeight: height } = parts;
+    const picture = made("div", { className: "figure", inert: true, style: `width: ${width}px; height: ${height}px; zoom: ${WIDTH / width}` });
+    picture.append(parts.cloneNode(true));
+    const item = made("li", { value: step + 1 });
+    item.append(picture, made("p", { textContent: `${step + 1}. ${figure.querySelector(".state p")?.textContent}` }));
+    this.#stills[step] = item;
+  }
+}
