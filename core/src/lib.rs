@@ -46,7 +46,10 @@ pub use base::{
     bandwidth, digest, explain, ids, message_kinds, quorum, random, rules, scene, sentence, time,
     traits,
 };
-use base::{defaults, dice, erased, sorted, sorting};
+use base::{defaults, dice, erased, sorted};
+// Only the page needs it.
+#[doc(hidden)]
+pub use base::sorting;
 pub use contract::{file_server, machine, spec};
 pub use history::figure;
 pub use studies::{compare, experiments, search};

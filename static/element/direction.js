@@ -4,7 +4,7 @@
 const calm = matchMedia("(prefers-reduced-motion: reduce)");
 
 // The width of a still picture, in pixels.
-const WIDTH = 300;
+const WIDTH = 240;
 
 /**
  * @param {string} name

@@ -558,7 +558,7 @@ export class QuorumScope extends HTMLElement {
     this.#scope.style.setProperty("--height", height === null || wrong ? "" : `${pixels}px`);
     // Its bar is never below the window's edge. A frame may be as high as what is in it, so that its height
     // tells nothing.
-    this.#scope.style.setProperty("--most", parent === window && !this.#isPage ? `max(${LOWEST}px, 100svh - 2.5em)` : "");
+    this.#scope.style.setProperty("--most", parent === window && !this.#isPage ? `var(--quorum-most, max(${LOWEST}px, 100svh - 2.5em))` : "");
     if (wrong) this.started.then(() => this.#handle?.notify(`The height ${height} cannot be used.`, `A figure is at least ${LOWEST} pixels high: height="300".`));
     this.#scope.dataset.show = this.getAttribute("show") ?? "";
     const text = this.getAttribute("caption") ?? "";

@@ -8,13 +8,14 @@
 //! | `browser`, `input` | wrappers around the browser; a reader's and an author's input as data |
 //! | [`said`] | what can be done and said about what is there |
 //! | [`run`] | a run, how it is watched, and the actions on it, without a screen |
-//! | `widgets`, [`stage`], [`time`], `coordination`, `pictures`, `experiments`, [`panels`] | what is drawn |
+//! | `widgets`, [`stage`], [`time`], `coordination`, `pictures`, `forms`, `experiments`, [`panels`] | what is drawn |
 //! | [`page`] | the element as a whole: its layout, its keys, and what its host page sees |
 
 mod browser;
 mod coordination;
 mod experiments;
 pub mod fixed;
+mod forms;
 mod input;
 mod lettering;
 mod maths;

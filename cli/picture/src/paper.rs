@@ -13,6 +13,8 @@ use crate::pen::{Drawing, Pen, escaped, rounded};
 
 /// The height of a ring to its width, where nothing else is asked for.
 const RING: f64 = 0.62;
+/// The height of a form, where nothing else is asked for.
+const FORM: f64 = 400.0;
 /// The least height of a ring, in pixels.
 const LEAST: f64 = 160.0;
 /// What is kept free at the left and the right,
@@ -184,6 +186,7 @@ impl Sheet {
             parts.disk,
             parts.revisions,
             parts.load,
+            parts.form.is_some(),
         ];
         let shares = f64::from(shares.map(u8::from).iter().sum::<u8>());
         let room = self
@@ -194,6 +197,9 @@ impl Sheet {
         let (least, most) = (room.unwrap_or(LEAST), room.unwrap_or(f64::MAX));
         let markups = [
             parts.clients.then(|| still.clients(width, least)),
+            parts
+                .form
+                .map(|form| still.form(form, width, room.unwrap_or(FORM))),
             parts
                 .history
                 .then(|| still.history(width, most, !parts.ring)),

@@ -17,6 +17,7 @@ const SHEETS: &[&str] = &[
     include_str!("../../../static/css/experiments.css"),
     include_str!("../../../static/css/revisions.css"),
     include_str!("../../../static/css/scene.css"),
+    include_str!("../../../static/css/forms.css"),
 ];
 
 /// A property and its value.

@@ -7,8 +7,8 @@ use std::fmt::Write as _;
 
 /// The options of a figure that a block may begin with.
 const OPTIONS: [&str; 12] = [
-    "subject", "sweep", "id", "show", "height", "start", "caption", "speed", "autoplay", "paused", "theme",
-    "compare",
+    "subject", "sweep", "id", "show", "height", "start", "caption", "speed", "autoplay", "paused",
+    "theme", "compare",
 ];
 /// The words that begin a line of a question or task, once it has begun.
 const QUESTION: [&str; 6] = ["choice", "in", "run", "until", "hint", "lost"];

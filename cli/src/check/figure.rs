@@ -89,6 +89,7 @@ pub(super) fn run(
         Some(fetched) => fetched.as_ref()?,
         None => &figure.script,
     };
+    let script = &first_run(script, figure, mistakes);
     let protocol = figure.setting("protocol").map_or_else(
         || {
             script::parse(script.text()).map_or_else(
@@ -150,6 +151,41 @@ pub(super) fn run(
     remarks.add(&end, script, shift, figure.at);
     let start = meet(figure, &source, mistakes)?;
     Some(Runs { start, end, source })
+}
+
+/// Checks the further runs of a figure, and returns the script of its first.
+fn first_run(script: &Passage, figure: &Figure, mistakes: &mut Vec<Mistake>) -> Passage {
+    let runs = figure::runs(script.text());
+    if runs[0].1 == script.text() {
+        return script.clone();
+    }
+    let shows = figure.setting("show").map_or("", Passage::text);
+    if runs.len() > figure::MAX_RUNS {
+        mistakes.push(Mistake::new(
+            figure.at,
+            format!("A figure has at most {} runs.", figure::MAX_RUNS),
+        ));
+    } else if runs.len() > 1
+        && !shows
+            .split_whitespace()
+            .any(|word| ["slots", "spans"].contains(&word))
+    {
+        let what = "Only `slots` and `spans` draw several runs. Add one of them to `show`.";
+        mistakes.push(Mistake::new(figure.at, what));
+    }
+    for (_, source) in runs.iter().take(figure::MAX_RUNS).skip(1) {
+        if run_script(source, script, 0, figure.at, mistakes).is_some() {
+            meet(figure, source, mistakes);
+        }
+    }
+    let mut first = Passage::new("", script.start());
+    for (line, own) in script.lines().iter().zip(runs[0].1.lines()) {
+        if !own.is_empty() {
+            first.push_part(line, 0..line.text().len());
+        }
+        first.push_for("\n", line.start());
+    }
+    first
 }
 
 /// Runs a script to its end. The lines of `source` are those of `script`, behind `shift` others.

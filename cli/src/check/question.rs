@@ -30,7 +30,9 @@ pub(super) struct Judged {
 impl Judged {
     /// The right answer with the steps that lead to it, and the warnings about those.
     pub(super) fn notes(&self) -> Vec<Mistake> {
-        let Direction { cues, is_eventful, .. } = &self.direction;
+        let Direction {
+            cues, is_eventful, ..
+        } = &self.direction;
         let mut lines = vec![format!("right is {}", self.right)];
         for (place, cue) in cues.iter().enumerate() {
             lines.push(format!("          {}. {}", place + 1, cue.text));
@@ -41,9 +43,15 @@ impl Judged {
                         Add a line `until CONDITION`, or let the figure start earlier.".to_owned());
         }
         if cues.len() > MAX_CUES {
-            notes.push(format!("warning: {} steps are too many to read. Keep at most {MAX_CUES} lines `run say`.", cues.len()));
+            notes.push(format!(
+                "warning: {} steps are too many to read. Keep at most {MAX_CUES} lines `run say`.",
+                cues.len()
+            ));
         }
-        notes.into_iter().map(|note| Mistake::new(self.at, note)).collect()
+        notes
+            .into_iter()
+            .map(|note| Mistake::new(self.at, note))
+            .collect()
     }
 }
 

@@ -72,7 +72,10 @@ mod tests {
         let questions = include_str!("../../../static/element/questions.js");
         assert_eq!(listed(settings, "SHOWN"), shown().collect());
         assert_eq!(listed(settings, "HEADER"), headers().collect());
-        assert_eq!(listed(questions, "WORDS"), WORDS.into_iter().chain([LOST]).collect());
+        assert_eq!(
+            listed(questions, "WORDS"),
+            WORDS.into_iter().chain([LOST]).collect()
+        );
         let lines: BTreeSet<_> = FORMS
             .iter()
             .map(quorumscope_core::script::Form::word)

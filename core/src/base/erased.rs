@@ -11,14 +11,20 @@ pub(crate) trait Value: Clone + Eq + Hash + Debug + Send + Sync + 'static {}
 
 impl<T: Clone + Eq + Hash + Debug + Send + Sync + 'static> Value for T {}
 
+/// What a box needs to print its value. The page prints none, but a vtable would keep that code for every service in its download.
+#[cfg(not(target_family = "wasm"))]
+pub(crate) use std::fmt::Debug as Inspect;
+#[cfg(target_family = "wasm")]
+pub(crate) use std::marker::Send as Inspect;
+
 /// `struct Name(Object: Trait)` declares a box for any [`Value`] that implements `Trait`. `Object` names a helper trait.
 macro_rules! erased {
     ($(#[$about:meta])* $vis:vis struct $Name:ident($Object:ident: $Trait:ident);) => {
         $(#[$about])*
-        #[derive(Debug)]
+        #[cfg_attr(not(target_family = "wasm"), derive(Debug))]
         $vis struct $Name(Box<dyn $Object>);
 
-        trait $Object: $Trait + std::any::Any + std::fmt::Debug + Send + Sync {
+        trait $Object: $Trait + std::any::Any + $crate::erased::Inspect + Send + Sync {
             fn clone_box(&self) -> Box<dyn $Object>;
             fn equals(&self, other: &$Name) -> bool;
             fn hash_into(&self, state: &mut dyn std::hash::Hasher);
@@ -60,6 +66,13 @@ macro_rules! erased {
             pub(crate) fn into_inner<T: 'static>(self) -> T {
                 let value = (self.0 as Box<dyn std::any::Any>).downcast();
                 *value.expect("all machines of a run belong to one service")
+            }
+        }
+
+        #[cfg(target_family = "wasm")]
+        impl std::fmt::Debug for $Name {
+            fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                f.write_str(stringify!($Name))
             }
         }
 

@@ -14,6 +14,6 @@ pub mod rules;
 pub mod scene;
 pub mod sentence;
 pub(crate) mod sorted;
-pub(crate) mod sorting;
+pub mod sorting;
 pub mod time;
 pub mod traits;

@@ -80,7 +80,10 @@ impl Sentence {
             let text = sentence.to_string();
             let named = Part::named_in(&text).endpoints;
             subject.endpoints.iter().any(|end| named.contains(end))
-                || subject.znode.as_ref().is_some_and(|path| text.contains(path))
+                || subject
+                    .znode
+                    .as_ref()
+                    .is_some_and(|path| text.contains(path))
         };
         if let Some(place) = sentences.iter().position(is_about) {
             sentences[..=place].rotate_right(1);
@@ -122,19 +125,47 @@ pub enum Part {
     Span(Duration),
 }
 
+/// Whether the words after the `A` that opens a sentence make it a client's name, and no article: `A reads`, but `A majority`.
+fn follows_a_name(words: &str) -> bool {
+    let word = words.split([' ', '.', ',']).next().unwrap_or_default();
+    word.ends_with('s') && !word.ends_with("'s") && !word.ends_with("ss")
+        || ["", "and", "asked", "cannot", "may", "still", "will"].contains(&word)
+}
+
 impl Part {
     /// A text in parts, with every name of a server or a client as a part of its own.
     pub fn of_text(text: &str) -> Vec<Self> {
         let mut parts = Vec::new();
-        for piece in text.split_inclusive(|letter: char| !letter.is_alphanumeric() && !"/-_\"".contains(letter)) {
+        let mut unread = text;
+        for piece in text
+            .split_inclusive(|letter: char| !letter.is_alphanumeric() && !"/-_\"`".contains(letter))
+        {
+            let before = &text[..text.len() - unread.len()];
+            unread = &unread[piece.len()..];
             let word = piece.trim_end_matches(|letter: char| !letter.is_alphanumeric());
             let mut letters = word.chars();
             let name = match (letters.next(), letters.as_str()) {
+                // Code stays whole.
+                _ if before.matches('`').count() % 2 == 1 => None,
+                _ if piece == "A "
+                    && (before.is_empty() || before.ends_with(". "))
+                    && !follows_a_name(unread) =>
+                {
+                    None
+                }
                 (Some(letter), "") => ClientId::from_letter(letter).map(Self::Client),
-                (Some('S'), number) => number.parse().ok().filter(|number| *number > 0).map(|number| Self::Server(ServerId::new(number))),
+                (Some('S'), number) => number
+                    .parse()
+                    .ok()
+                    .filter(|number| *number > 0)
+                    .map(|number| Self::Server(ServerId::new(number))),
                 _ => None,
             };
-            let rest = if name.is_some() { &piece[word.len()..] } else { piece };
+            let rest = if name.is_some() {
+                &piece[word.len()..]
+            } else {
+                piece
+            };
             parts.extend(name);
             match parts.last_mut() {
                 Some(Self::Text(text)) => text.push_str(rest),
@@ -147,7 +178,10 @@ impl Part {
     /// The servers and clients that a text names, and its first path.
     pub fn named_in(text: &str) -> About {
         let mut about = About::default();
-        for end in Self::of_text(text).iter().flat_map(|part| part.about().endpoints) {
+        for end in Self::of_text(text)
+            .iter()
+            .flat_map(|part| part.about().endpoints)
+        {
             if !about.endpoints.contains(&end) {
                 about.endpoints.push(end);
             }

@@ -4,14 +4,28 @@
 
 use std::cmp::Ordering;
 
-pub(crate) trait SharedSort<T> {
+/// The sorts of a slice.
+pub trait SharedSort<T> {
     /// Does what [`slice::sort_by_key`] does. It allocates, so it is not meant for code that runs after every event.
-    fn shared_sort_by_key<K: Ord>(&mut self, key: impl Fn(&T) -> K);
+    fn shared_sort_by_key<K: Ord>(&mut self, key: impl Fn(&T) -> K) {
+        self.shared_sort_by(|one, other| key(one).cmp(&key(other)));
+    }
+
+    /// The same for [`slice::sort`].
+    fn shared_sort(&mut self)
+    where
+        T: Ord,
+    {
+        self.shared_sort_by(T::cmp);
+    }
+
+    /// The same for [`slice::sort_by`].
+    fn shared_sort_by(&mut self, compare: impl Fn(&T, &T) -> Ordering);
 }
 
 impl<T> SharedSort<T> for [T] {
-    fn shared_sort_by_key<K: Ord>(&mut self, key: impl Fn(&T) -> K) {
-        let compare = |one: usize, other: usize| key(&self[one]).cmp(&key(&self[other]));
+    fn shared_sort_by(&mut self, compare: impl Fn(&T, &T) -> Ordering) {
+        let compare = |one: usize, other: usize| compare(&self[one], &self[other]);
         for (place, source) in swaps(self.len(), &compare).into_iter().enumerate() {
             self.swap(place, source);
         }

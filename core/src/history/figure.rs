@@ -29,6 +29,12 @@ pub const ALL_PARTS: &[&str] = &[
     "revisions",
     "load",
     "board",
+    "flow",
+    "sequence",
+    "arcs",
+    "overlap",
+    "slots",
+    "spans",
     "log",
     "time",
     "tree",
@@ -63,6 +69,29 @@ pub struct Notice {
     pub title: String,
     /// What is wrong with it, one error a line.
     pub errors: Vec<String>,
+}
+
+/// The most runs of a figure.
+pub const MAX_RUNS: usize = 4;
+
+/// The runs of a figure, each with its name. A line `--- NAME` begins one. The lines of the other runs are left empty, so that
+/// an error names the line that the author sees.
+pub fn runs(text: &str) -> Vec<(String, String)> {
+    let mut runs = vec![(String::new(), String::new())];
+    for (place, line) in text.split_inclusive('\n').enumerate() {
+        let Some(name) = line.trim().strip_prefix("---") else {
+            runs.last_mut()
+                .into_iter()
+                .for_each(|(_, script)| script.push_str(line));
+            continue;
+        };
+        runs.pop_if(|(name, script)| name.is_empty() && script.trim().is_empty());
+        runs.push((
+            name.trim_matches(['-', ' ', '\t']).to_owned(),
+            "\n".repeat(place + 1),
+        ));
+    }
+    runs
 }
 
 /// The script of a figure with these settings: what they say stands before it, and its own lines about the

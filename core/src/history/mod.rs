@@ -22,7 +22,7 @@ pub use crate::script::Errors as OpenError;
 pub use attempt::{Attempt, Ended};
 pub use branch::BranchView;
 pub use player::{Advanced, Follower, MAX_COMMANDS, Player, RunError, Stop, Tracer};
-pub use player::{Cue, Direction, MAX_CUES, Position, Rehearsal};
+pub use player::{Chronicler, Companion, Cue, Direction, MAX_CUES, Position, Rehearsal};
 pub use program::{Failure, Lesson, Note, Prediction, Verdict, Waiting};
 pub use recording::{BEHAVIOUR, Recording, Timed};
 pub use release::{RELEASE, Replay, release_of};

@@ -2,6 +2,8 @@
 
 mod annotate;
 mod causes;
+mod chronicler;
+mod companion;
 mod direction;
 mod episodes;
 mod follow;
@@ -28,6 +30,8 @@ use crate::script::{
 use crate::sim::{Record, World};
 use crate::time::{Duration, Time};
 
+pub use chronicler::Chronicler;
+pub use companion::Companion;
 pub use direction::{Cue, Direction, MAX_CUES, Position, Rehearsal};
 pub use paths::Follower;
 pub use tracing::Tracer;

@@ -4,6 +4,7 @@ use super::io::Turn;
 use super::proposer::{Office, Proposer};
 use super::{Ballot, Fact, Message, Output, Payload, Replica, Report, Slot, StepDown, Timer};
 use crate::ids::ServerId;
+use crate::sorting::SharedSort;
 use crate::time::Time;
 
 /// The largest factor by which contested ballots lengthen the election timeout.
@@ -281,7 +282,7 @@ impl<P: Payload> Replica<P> {
             .chain([self.members()])
             .flat_map(crate::raft::Configuration::members);
         let mut peers: Vec<_> = all.copied().filter(|it| *it != self.id).collect();
-        peers.sort_unstable();
+        peers.shared_sort();
         peers.dedup();
         if let Some(proposer) = &mut self.proposer {
             proposer.peers = peers;

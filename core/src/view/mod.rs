@@ -16,6 +16,7 @@ mod digest;
 pub(crate) mod episode;
 mod fields;
 mod file_server;
+pub mod form;
 mod glossary;
 mod lines;
 pub(crate) mod load;
@@ -82,8 +83,8 @@ pub use server::{
 pub use service::{MAX_MESH, acts_of, board_of, details_of, parameters_of};
 pub use state::{clients_first, state_of};
 pub use storage::{CompartmentView, MachineView, RecordView, StorageView, storage_of};
-pub use story::{RowView, sentence, story_of};
 pub(crate) use story::{List, annotated_story_of, is_heard};
+pub use story::{RowView, sentence, story_of};
 pub use suggest::{Suggestion, suggestions_of};
 pub use system::SystemView;
 pub use tree::tree_of;

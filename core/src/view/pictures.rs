@@ -1,5 +1,6 @@
 //! What a service shows of itself. Views ask its constant `PICTURES`, so none of them names a service.
 
+use super::form::Feeds;
 use super::operations::{Copies, Observe};
 use super::{CoordinationView, LeaseKind, RevisionsView, Sentence};
 use crate::contract::{Idea, of_service};
@@ -33,6 +34,8 @@ pub(crate) struct Pictures {
     pub(crate) revisions: Option<Fill<RevisionsView>>,
     /// The settings that stand beside the picture.
     pub(crate) parameters: &'static [Parameter],
+    /// What the service feeds into the general forms.
+    pub(crate) forms: Feeds,
     /// What the service calls the token that a lock holder shows to the file server.
     pub(crate) token_word: &'static str,
 }
@@ -83,6 +86,7 @@ impl Pictures {
         leases: None,
         revisions: None,
         parameters: &[],
+        forms: Feeds::DEFAULT,
         token_word: "token",
     };
 

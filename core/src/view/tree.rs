@@ -37,7 +37,7 @@ pub(super) fn znodes(world: &World) -> Vec<ZnodeView> {
     }
     let mut znodes: Vec<ZnodeView> = all.into_values().collect();
     for znode in &mut znodes {
-        znode.on.sort_unstable();
+        znode.on.shared_sort();
     }
     znodes
 }

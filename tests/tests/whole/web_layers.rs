@@ -17,6 +17,7 @@ const WEB_LAYERS: &[&str] = &[
     "panels",
     "coordination",
     "pictures",
+    "forms",
     "experiments",
     "page",
 ];

@@ -1,5 +1,6 @@
 //! The lines from nodes to cards: solid to an owner, dashed to a watcher.
 
+use quorumscope_core::sorting::SharedSort;
 use quorumscope_core::view::{CardView, CoordinationView, WatchStatus};
 use yew::prelude::*;
 
@@ -52,7 +53,7 @@ pub(super) fn connectors(view: &CoordinationView, client: &CardView) -> (Vec<Con
         })
     });
     let mut lines: Vec<_> = watches.chain(tethers).chain(ties).take(MAX_LINES).collect();
-    lines.sort_by_key(|line| (line.node, matches!(line.kind, Kind::Watch(_))));
+    lines.shared_sort_by_key(|line| (line.node, matches!(line.kind, Kind::Watch(_))));
     let hidden = total - lines.len();
     (lines, hidden)
 }

@@ -12,7 +12,8 @@ pub(crate) mod text;
 
 use std::rc::Rc;
 
-use quorumscope_core::view::{About, CoordinationView, View, WatchStatus};
+use quorumscope_core::sim::World;
+use quorumscope_core::view::{About, CoordinationView, View, WatchStatus, coordination_of};
 use web_sys::Element;
 use yew::prelude::*;
 
@@ -37,6 +38,17 @@ pub(crate) struct Scene {
 }
 
 impl Scene {
+    /// The cards of a world. A file's four generation numbers matter to no figure, so they stay in the laboratory.
+    pub(crate) fn of(world: &World, cluster: Rc<View>) -> Self {
+        let mut view = coordination_of(world);
+        for node in &mut view.nodes {
+            node.statements.retain(|statement| {
+                statement.topic != "numbers" || statement.text.starts_with("ephemeral")
+            });
+        }
+        Self { cluster, view }
+    }
+
     /// Whether an event is travelling. The picture draws no other messages, so time need not slow down for them.
     pub(crate) fn is_eventful(&self) -> bool {
         let mut watches = self.view.clients.iter().flat_map(|it| &it.watches);

@@ -2,6 +2,7 @@
 
 use quorumscope_core::figure::ALL_PARTS;
 use quorumscope_core::script;
+use quorumscope_core::view::form::Form;
 
 use crate::input::settings::Notice;
 
@@ -44,6 +45,8 @@ pub struct Parts {
     pub revisions: bool,
     /// The tables of a service.
     pub board: bool,
+    /// One of the general forms.
+    pub form: Option<Form>,
 }
 
 impl Face {
@@ -62,6 +65,7 @@ impl Face {
         disk: false,
         revisions: false,
         board: false,
+        form: None,
     });
 
     /// Reads the attribute `show`. A word that means nothing is left out, and the notice names it.
@@ -83,7 +87,10 @@ impl Face {
                 "tree" => parts.tree = true,
                 "story" => parts.story = true,
                 "laboratory" => return (Self::Laboratory, notice),
-                unknown => notice = Some(unknown_word(unknown)),
+                other => match Form::WORDS.iter().find(|(word, _)| *word == other) {
+                    Some((_, form)) => parts.form = Some(*form),
+                    None => notice = Some(unknown_word(other)),
+                },
             }
         }
         if parts == Parts::default() {

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use quorumscope_core::ids::ServerId;
 use quorumscope_core::time::Duration;
 use quorumscope_core::view::{
-    About, Family, MessageView, Parameter, Scope, Sentence, ServerView, Suggestion, View, coordination_of,
+    About, Family, MessageView, Parameter, Scope, Sentence, ServerView, Suggestion, View,
     suggestions_of,
 };
 use wasm_bindgen::JsValue;
@@ -250,10 +250,9 @@ fn is_eventful(view: &View) -> bool {
 
 /// Takes the picture of the clients, and gives the snapshot its state line.
 fn scene(model: &Model, snapshot: &mut Snapshot) -> Fixed<Scene> {
-    let view = coordination_of(model.player().world());
-    snapshot.state.clone_from(&view.state);
-    let cluster = snapshot.view.clone();
-    Fixed::new(Scene { cluster, view })
+    let scene = Scene::of(model.player().world(), snapshot.view.clone());
+    snapshot.state.clone_from(&scene.view.state);
+    Fixed::new(scene)
 }
 
 impl App {
@@ -278,7 +277,11 @@ impl App {
             .following
             .step
             .filter(|_| !shell.model.borrow().playback.playing);
-        let progress = |model: &Model| model.performance().map(|performance| (performance.step, performance.has_arrived()));
+        let progress = |model: &Model| {
+            model
+                .performance()
+                .map(|performance| (performance.step, performance.has_arrived()))
+        };
         let before = progress(&shell.model.borrow());
         let (moved, playing) = {
             let mut model = shell.model.borrow_mut();
@@ -298,7 +301,12 @@ impl App {
             return self.refresh(ctx, shell);
         }
         if moved {
-            self.look(&shell.model.borrow(), false);
+            let model = shell.model.borrow();
+            self.look(&model, false);
+            if FULL {
+                self.pictures
+                    .take_form(self.parts().form, &model, &self.view);
+            }
         }
         moved
     }
@@ -395,6 +403,8 @@ impl App {
             taken.suggestions = self.suggest(&model, &taken);
             if FULL {
                 let parts = self.parts();
+                self.take_parameters(&model);
+                self.pictures.take_form(parts.form, &model, &self.view);
                 self.pictures.take(parts, model.player(), &mut taken);
                 self.pictures
                     .experiments
@@ -427,9 +437,15 @@ impl App {
             ("run", run.into()),
             ("disaster", model.disaster.is_some().into()),
             ("acts", model.acts.into()),
-            ("steps", steps.map_or(0, |steps| steps.direction.cues.len()).into()),
+            (
+                "steps",
+                steps.map_or(0, |steps| steps.direction.cues.len()).into(),
+            ),
             ("step", steps.map_or(0, |steps| steps.step).into()),
-            ("arrived", steps.is_some_and(Performance::has_arrived).into()),
+            (
+                "arrived",
+                steps.is_some_and(Performance::has_arrived).into(),
+            ),
             ("done", steps.is_some_and(|steps| steps.is_done).into()),
         ];
         drop(model);

@@ -201,7 +201,12 @@ impl Handle {
     #[wasm_bindgen(js_name = directLink)]
     pub fn direct_link(&self, line: &str) -> Result<String, JsError> {
         let start = self.shell.start.borrow().clone();
-        let outcome = self.shell.model.borrow_mut().direct_link(line, &start);
+        let subject = self.shell.host.get_attribute("subject").unwrap_or_default();
+        let outcome = self
+            .shell
+            .model
+            .borrow_mut()
+            .direct_link(line, &start, &subject);
         self.shell.changed();
         outcome.map_err(|complaint| JsError::new(&complaint.text))
     }

@@ -9,6 +9,7 @@ use yew::prelude::*;
 
 use crate::FULL;
 use crate::input::face::Parts;
+use crate::input::intent::Intent;
 use crate::page::app::App;
 use crate::page::pictures;
 use crate::page::shell::Shell;
@@ -25,7 +26,6 @@ use crate::panels::znodes::Znodes;
 use crate::run::action::Action;
 use crate::run::model::{Model, Performance};
 use crate::run::snapshot::Snapshot;
-use crate::input::intent::Intent;
 use crate::stage::{LogGrid, Stage};
 use crate::time::TimeDiagram;
 
@@ -41,7 +41,10 @@ impl App {
         // The pointer lights things up, too. Its light stays unless the step changes.
         let marked = cue.map(|cue| Rc::new(cue.about.clone()));
         if marked != self.marked || *self.desk.light == About::default() {
-            if let Some(light) = marked.clone().or(self.marked.as_ref().map(|_| Rc::default())) {
+            if let Some(light) = marked
+                .clone()
+                .or(self.marked.as_ref().map(|_| Rc::default()))
+            {
                 self.desk.light = light;
             }
             self.marked = marked;

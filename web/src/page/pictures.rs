@@ -4,15 +4,18 @@ use std::rc::Rc;
 
 use quorumscope_core::history::Player;
 use quorumscope_core::scene::Table;
-use quorumscope_core::view::{StorageView, board_of, revisions_of, storage_of};
+use quorumscope_core::view::form::Form;
+use quorumscope_core::view::{StorageView, View, board_of, revisions_of, storage_of};
 use yew::prelude::*;
 
 use crate::coordination::Coordination;
 use crate::fixed::Fixed;
+use crate::forms::{FormPicture, Picture, Source, sliders};
 use crate::input::face::Parts;
 use crate::page::app::App;
 use crate::page::experiments::{self, Experiments};
 use crate::pictures::{Board, Disks, History, HistoryScene, Revisions, RevisionsScene};
+use crate::run::model::Model;
 use crate::run::snapshot::Snapshot;
 use crate::said::offers;
 
@@ -24,9 +27,16 @@ pub(crate) struct Pictures {
     disks: Option<Fixed<StorageView>>,
     revisions: Option<Fixed<RevisionsScene>>,
     board: Option<Rc<[Table]>>,
+    form: Option<Rc<Picture>>,
+    source: Source,
 }
 
 impl Pictures {
+    /// Takes the form, if one is shown. Its messages move, so it is taken in every frame.
+    pub(crate) fn take_form(&mut self, form: Option<Form>, model: &Model, view: &View) {
+        self.form = form.map(|form| self.source.take(form, model, view));
+    }
+
     /// Takes the pictures among `parts`, and gives the snapshot their state line.
     pub(crate) fn take(&mut self, parts: Parts, player: &Player, snapshot: &mut Snapshot) {
         self.board = parts.board.then(|| board_of(player.world()).into());
@@ -65,10 +75,28 @@ pub(crate) fn with_board(app: &App, stage: Html) -> Html {
 
 /// The pictures' sections of a figure or of the laboratory, if any is shown.
 pub(crate) fn room(app: &App) -> Option<Html> {
-    match [experiments::room(app), pictures(app)] {
-        [None, None] => None,
-        [first, second] => Some(html! { <>{ first }{ second }</> }),
-    }
+    let rooms = [form(app), experiments::room(app), pictures(app)];
+    rooms
+        .iter()
+        .any(Option::is_some)
+        .then(|| rooms.into_iter().map(Option::unwrap_or_default).collect())
+}
+
+fn form(app: &App) -> Option<Html> {
+    let picture = app.pictures.form.clone()?;
+    let has_sliders = app
+        .desk
+        .face
+        .parts()
+        .is_some_and(|parts| parts.form == Some(Form::Overlap));
+    Some(html! {
+        <>
+            <section class="room-picture"><FormPicture {picture} lit={app.desk.light.clone()} on={app.on_intent.clone()} /></section>
+            if has_sliders {
+                { sliders(&app.parameters, &app.on) }
+            }
+        </>
+    })
 }
 
 fn pictures(app: &App) -> Option<Html> {

@@ -4,6 +4,7 @@ use std::rc::Rc;
 
 use quorumscope_core::experiments::has_load;
 use quorumscope_core::script::Setting;
+use quorumscope_core::view::form::Form;
 use quorumscope_core::view::{coordination_of, parameters_of, revisions_of};
 
 use crate::input::face::Parts;
@@ -19,7 +20,11 @@ use crate::said::offers;
 impl App {
     /// Decides which pictures are below the ring. `has_sweep` says whether the element has the attribute `sweep`.
     pub(super) fn arrange(&mut self, model: &Model, has_sweep: bool) {
-        self.tabs = Pane::tabs(&self.view, has_load(model.player().world()));
+        self.tabs = Pane::tabs(
+            &self.view,
+            has_load(model.player().world()),
+            Form::of(model.player().world()),
+        );
         let desk = &mut self.desk;
         let is_new = desk.scenario != Some(super::experiments::SCENARIO);
         let chosen = desk.pane.or((has_sweep && is_new).then_some(Pane::Sweep));
@@ -50,6 +55,10 @@ impl App {
             history: shows(Pane::History),
             disk: shows(Pane::Disks),
             revisions: shows(Pane::Revisions),
+            form: self.desk.panes.iter().find_map(|pane| match pane {
+                Pane::Form(form) => Some(*form),
+                _ => None,
+            }),
             board: self.view.scene.is_some() && self.beside.is_none(),
             ..Parts::default()
         })
@@ -71,19 +80,6 @@ impl App {
         if self.beside.is_some() {
             return;
         }
-        if self.parameters_of != Some(run) {
-            self.parameters_of = Some(run);
-            let settings = Setting::all(player.world().settings());
-            let valued = parameters_of(player.world())
-                .into_iter()
-                .filter_map(|parameter| {
-                    let setting = settings
-                        .iter()
-                        .find(|setting| setting.name() == parameter.setting)?;
-                    Some((parameter, setting.value().to_string()))
-                });
-            self.parameters = valued.collect();
-        }
         // A picture that the reader has chosen has a state line of its own.
         let parts = self.parts();
         let is_spoken_for = parts.history
@@ -102,6 +98,24 @@ impl App {
                 .as_ref()
                 .filter(|_| self.desk.tab == Tab::Inspect);
             headline::lead(&mut taken.state, &taken.episodes, &self.following, selected);
+        }
+    }
+
+    /// Reads the main parameters anew when another run or branch is shown.
+    pub(super) fn take_parameters(&mut self, model: &Model) {
+        let (player, run) = (model.player(), (model.number(), model.current_branch()));
+        if self.parameters_of != Some(run) {
+            self.parameters_of = Some(run);
+            let settings = Setting::all(player.world().settings());
+            let valued = parameters_of(player.world())
+                .into_iter()
+                .filter_map(|parameter| {
+                    let setting = settings
+                        .iter()
+                        .find(|setting| setting.name() == parameter.setting)?;
+                    Some((parameter, setting.value().to_string()))
+                });
+            self.parameters = valued.collect();
         }
     }
 

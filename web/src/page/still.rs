@@ -16,6 +16,7 @@ use yew::prelude::*;
 
 use crate::coordination::{Coordination, Scene};
 use crate::fixed::Fixed;
+use crate::forms::{FormPicture, Source};
 use crate::lettering;
 use crate::panels::parts::clock;
 use crate::pictures::{Disks, History, HistoryScene, Revisions, RevisionsScene};
@@ -23,6 +24,7 @@ use crate::run::model::Model;
 use crate::run::snapshot::{all_watches, foremost};
 use crate::stage::{LogGrid, LogWindow, Size, Stage, columns_of, end_of};
 use crate::time::{TimeDiagram, height_of};
+use quorumscope_core::view::form::Form;
 
 /// From lane to lane in a space-time diagram, in pixels.
 const PITCH: f64 = 27.0;
@@ -62,10 +64,7 @@ impl Still {
 
     /// The tree with a card for each client. It is higher than `height` if it needs to be.
     pub fn clients(&self, width: f64, height: f64) -> String {
-        let scene = Fixed::new(Scene {
-            cluster: self.view.clone(),
-            view: coordination_of(self.model.player().world()),
-        });
+        let scene = Fixed::new(Scene::of(self.model.player().world(), self.view.clone()));
         let (lit, on) = (Rc::default(), Callback::noop());
         drawn(
             html! { <Coordination {scene} {lit} {on} /> },
@@ -107,6 +106,16 @@ impl Still {
         let (lit, on) = (Rc::default(), Callback::noop());
         drawn(
             html! { <Revisions {scene} {lit} {on} /> },
+            Size { width, height },
+        )
+    }
+
+    /// One of the general forms.
+    pub fn form(&self, form: Form, width: f64, height: f64) -> String {
+        let picture = Source::default().take(form, &self.model, &self.view);
+        let (lit, on) = (Rc::default(), Callback::noop());
+        drawn(
+            html! { <FormPicture {picture} {lit} {on} /> },
             Size { width, height },
         )
     }

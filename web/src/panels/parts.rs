@@ -42,7 +42,7 @@ pub(super) fn touches(lit: &About, about: &About) -> bool {
 }
 
 /// What stands in the field that an event comes from.
-pub(super) fn typed(event: &impl AsRef<web_sys::Event>) -> String {
+pub(crate) fn typed(event: &impl AsRef<web_sys::Event>) -> String {
     use wasm_bindgen::JsCast;
     let target = event.as_ref().target();
     let Some(target) = target else {

@@ -3,6 +3,7 @@
 use std::rc::Rc;
 
 use quorumscope_core::ids::ClientId;
+use quorumscope_core::sorting::SharedSort;
 use quorumscope_core::time::Time;
 use quorumscope_core::view::{About, BarView, CopyView, HistoryView, Judgement, View};
 use yew::prelude::*;
@@ -136,7 +137,7 @@ impl Layout {
             .iter()
             .map(|it| view.operations[*it].client)
             .collect();
-        clients.sort();
+        clients.shared_sort();
         clients.dedup();
         let idle = cluster
             .clients
@@ -147,7 +148,7 @@ impl Layout {
             .map(|it| it.id)
             .collect();
         clients.extend(idle);
-        clients.sort();
+        clients.shared_sort();
         let (mut lanes, mut bottom) = (Vec::new(), top);
         for client in clients {
             let own = timeline

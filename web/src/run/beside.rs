@@ -11,6 +11,7 @@ use quorumscope_core::compare::{
 };
 use quorumscope_core::history::{BranchView, Player};
 use quorumscope_core::script::{self, Header, Names, Protocol};
+use quorumscope_core::sorting::SharedSort;
 use quorumscope_core::time::{Duration, Time};
 use quorumscope_core::view::{About, Episode, Scope, Sentence, Suggestion, View, state_of};
 use yew::Callback;
@@ -249,7 +250,7 @@ impl Beside {
     pub fn tapes(&self, own: Vec<Marked>) -> Vec<Marked> {
         let mut both = own;
         both.push(Marked::of(self.other.player()));
-        both.sort_by_key(|one| one.protocol);
+        both.shared_sort_by_key(|one| one.protocol);
         both
     }
 

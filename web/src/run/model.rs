@@ -4,6 +4,7 @@
 //! key and the host page's script take the same path, [`Model::run`].
 
 mod branches;
+mod companions;
 mod console;
 mod lesson;
 mod live;
@@ -71,6 +72,7 @@ pub struct Model {
     /// The run of a question, until the page has judged it.
     rehearsal: Option<Rehearsal>,
     performance: Option<Performance>,
+    companions: companions::Companions,
     /// How many lines have run since the start.
     pub(crate) acts: u32,
 }
@@ -120,19 +122,19 @@ impl Model {
     /// Opens a script with the settings of an element. When either is of no use, the default
     /// cluster runs and a notice says why.
     pub fn open(text: &str, attributes: &[Attribute]) -> Self {
-        let opened = settings::apply(text, attributes).and_then(|script| {
-            let player = Player::open(&script);
-            player
-                .map(|player| (player, script))
-                .map_err(|error| settings::listed("The script", &error))
-        });
-        match opened {
-            Ok((player, source)) => Self {
-                source,
-                ..Self::watching(player)
-            },
-            Err(notice) => Self::with_notice(notice),
-        }
+        Self::read(text, attributes).unwrap_or_else(Self::with_notice)
+    }
+
+    fn read(text: &str, attributes: &[Attribute]) -> Result<Self, Notice> {
+        let (first, companions) = companions::Companions::split(text)?;
+        let source = settings::apply(&first, attributes)?;
+        let player =
+            Player::open(&source).map_err(|error| settings::listed("The script", &error))?;
+        Ok(Self {
+            source,
+            companions,
+            ..Self::watching(player)
+        })
     }
 
     /// The default cluster, with a notice why it is that.
@@ -154,6 +156,7 @@ impl Model {
             remote: None,
             rehearsal: None,
             performance: None,
+            companions: companions::Companions::default(),
             acts: 0,
             player,
             playback: Playback::default(),
@@ -190,9 +193,9 @@ impl Model {
     pub fn adopt(&mut self, player: Player) {
         let known = (self.playback.clone(), self.number, self.is_compared);
         let source = std::mem::take(&mut self.source);
-        let disaster = self.disaster.take();
+        let kept = (self.disaster.take(), std::mem::take(&mut self.companions));
         *self = Self::watching(player);
-        self.disaster = disaster;
+        (self.disaster, self.companions) = kept;
         (self.playback, self.number, self.is_compared) = known;
         self.source = source;
         self.number += 1;
@@ -283,20 +286,13 @@ impl Model {
 
     /// Starts over with another script. When it is of no use, the run goes on untouched.
     pub fn load(&mut self, text: &str, attributes: &[Attribute]) -> Result<(), Notice> {
-        let opened = settings::apply(text, attributes).and_then(|script| {
-            let player = Player::open(&script);
-            player
-                .map(|player| (player, script))
-                .map_err(|error| settings::listed("The script", &error))
-        });
-        match opened {
-            Ok((player, source)) => {
+        match Self::read(text, attributes) {
+            Ok(model) => {
                 let known = (self.playback.clone(), self.number, self.is_compared);
-                *self = Self::watching(player);
+                *self = model;
                 (self.playback, self.number, self.is_compared) = known;
                 self.pause();
                 self.number += 1;
-                self.source = source;
                 Ok(())
             }
             Err(mut notice) => {

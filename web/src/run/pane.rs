@@ -1,8 +1,10 @@
 //! The pictures that share the laboratory's lower pane.
 
 use quorumscope_core::figure::MAX_SERVERS;
+use quorumscope_core::script::Protocol;
 use quorumscope_core::spec::Ability;
 use quorumscope_core::view::View;
+use quorumscope_core::view::form::Form;
 
 /// A picture below the ring.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -21,6 +23,8 @@ pub enum Pane {
     Disks,
     /// A plot of many runs. It takes the room of the whole stage.
     Sweep,
+    /// One of the general forms.
+    Form(Form),
 }
 
 impl Pane {
@@ -33,18 +37,30 @@ impl Pane {
             Self::History => "History",
             Self::Disks => "Disks",
             Self::Sweep => "Sweep",
+            Self::Form(Form::Flow) => "Flow",
+            Self::Form(Form::Sequence) => "Sequence",
+            Self::Form(Form::Arcs) => "Arcs",
+            Self::Form(Form::Overlap) => "Quorums",
+            Self::Form(Form::Slots) => "Large log",
+            Self::Form(_) => "Clients over time",
         }
     }
 
     /// The tabs that a system has. The first is shown until the reader chooses.
-    pub(crate) fn tabs(view: &View, has_load: bool) -> Vec<Self> {
+    pub(crate) fn tabs(view: &View, has_load: bool, form: Option<Form>) -> Vec<Self> {
+        // A system with a log opens on that. The others open on the form that fits them.
+        let own = Self::Form(form.unwrap_or(Form::Spans));
+        let has_slots = view.protocol.has(Ability::Slots) || view.protocol == Protocol::Zab;
         let tabs = [
+            (own, form.is_some() && view.scene.is_some()),
             (Self::Load, has_load),
             (Self::Log, view.scene.is_none()),
             (Self::Messages, view.servers.len() <= MAX_SERVERS.into()),
             (Self::Revisions, view.protocol.has(Ability::Revisions)),
             (Self::History, view.protocol.has(Ability::Clients)),
             (Self::Disks, view.scene.is_none()),
+            (Self::Form(Form::Slots), has_slots),
+            (own, form.is_some() && view.scene.is_none()),
         ];
         tabs.into_iter()
             .filter_map(|(pane, exists)| exists.then_some(pane))

@@ -1,6 +1,7 @@
 //! What the inspector says of a thing: its facts, and which of them the last event changed.
 
 use quorumscope_core::ids::ServerId;
+use quorumscope_core::sorting::SharedSort;
 use quorumscope_core::spec::Ability;
 use quorumscope_core::spec::Replication;
 use quorumscope_core::time::Duration;
@@ -82,7 +83,7 @@ pub fn changed_first(mut now: Vec<Fact>, before: &[Fact]) -> Vec<Fact> {
             .filter(|old| old.value != fact.value)
             .map(|old| old.value.clone());
     }
-    now.sort_by_key(|fact| fact.before.is_none());
+    now.shared_sort_by_key(|fact| fact.before.is_none());
     now
 }
 

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use quorumscope_core::ids::ClientId;
+use quorumscope_core::sorting::SharedSort;
 use quorumscope_core::zookeeper::{
     ErrorCode, Reply, Request, Response, SessionId, Stat, WatchEvent,
 };
@@ -84,7 +85,7 @@ fn stat(stat: &Stat) -> String {
 /// One path a line, each znode before its descendants.
 pub(crate) fn subtree(paths: &[Arc<str>]) -> String {
     let mut paths = paths.to_vec();
-    paths.sort_by(|one, other| one.split('/').cmp(other.split('/')));
+    paths.shared_sort_by(|one, other| one.split('/').cmp(other.split('/')));
     paths.join("\n")
 }
 

@@ -5,6 +5,7 @@
 use std::fmt::Write as _;
 
 use quorumscope_core::ids::{ClientId, Endpoint, ServerId};
+use quorumscope_core::sorting::SharedSort;
 use quorumscope_core::view::View;
 use yew::prelude::*;
 
@@ -51,10 +52,10 @@ impl Groups {
             groups.push(joined);
         }
         for group in &mut groups {
-            group.sort_unstable();
+            group.shared_sort();
         }
         // The largest first, of equals the one with the lowest server: what is left is cut off from it.
-        groups.sort_by_key(|group| (usize::MAX - group.len(), group.first().copied()));
+        groups.shared_sort_by_key(|group| (usize::MAX - group.len(), group.first().copied()));
         let clients = view.clients.iter();
         let clients =
             clients.filter_map(|client| Some((client.id, side(view, client.id, &groups)?)));
@@ -77,7 +78,7 @@ impl Groups {
             .find(|group| group.contains(&server))?;
         let others = self.servers.iter().filter(|other| *other != group);
         let mut others: Vec<_> = others.flatten().copied().collect();
-        others.sort_unstable();
+        others.shared_sort();
         Some((group.clone(), others))
     }
 

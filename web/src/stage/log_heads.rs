@@ -9,13 +9,13 @@ use crate::number::num;
 use crate::said::slots::{ballot_and_value, has_slots};
 
 /// What an entry does, without the ballot of Multi-Paxos.
-pub(super) fn operation<'a>(server: &ServerView, entry: &'a EntryView) -> &'a str {
+pub(crate) fn operation<'a>(server: &ServerView, entry: &'a EntryView) -> &'a str {
     let ballot = ballot_and_value(entry).filter(|_| has_slots(server));
     ballot.map_or(&entry.label, |(_, value)| value)
 }
 
 /// The operation of a column: that of a committed entry, or else of the highest term.
-pub(super) fn of_column(view: &View, index: u64) -> Option<&str> {
+pub(crate) fn of_column(view: &View, index: u64) -> Option<&str> {
     let entries = view.servers.iter().filter_map(|server| {
         let entry = server
             .log

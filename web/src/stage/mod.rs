@@ -22,7 +22,7 @@ mod legend;
 mod link;
 mod log_grid;
 mod log_hands;
-mod log_heads;
+pub(crate) mod log_heads;
 mod log_row;
 mod log_sheet;
 mod log_slots;
@@ -65,7 +65,7 @@ use crate::number::num;
 use crate::said::offers;
 
 pub(crate) use explain::thing as explained;
-pub(crate) use geometry::Size;
+pub(crate) use geometry::{Area, Point, Size};
 pub(crate) use hover::{Hover, use_hover};
 pub(crate) use message::family_class;
 pub(crate) use path::step_class;

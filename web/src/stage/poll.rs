@@ -4,6 +4,7 @@
 //! in the messages.
 
 use quorumscope_core::ids::ServerId;
+use quorumscope_core::sorting::SharedSort;
 use quorumscope_core::view::{ServerView, Vote, ZabView};
 use quorumscope_core::zab::{Phase, ServerState};
 
@@ -92,7 +93,7 @@ fn voters(server: &ServerView) -> Vec<ServerId> {
     let known = &server.configuration;
     let olds = known.outgoing.iter().flatten();
     let mut voters: Vec<_> = known.voters.iter().chain(olds).copied().collect();
-    voters.sort_unstable();
+    voters.shared_sort();
     voters.dedup();
     voters
 }

@@ -4,6 +4,7 @@ use std::rc::Rc;
 
 use quorumscope_core::ids::{Endpoint, ServerId};
 use quorumscope_core::scene::{Look, Pointer, Scene, Tone};
+use quorumscope_core::sorting::SharedSort;
 use quorumscope_core::view::View;
 use yew::prelude::*;
 
@@ -47,7 +48,7 @@ pub(super) fn sample(arrow: Pointer) -> Html {
 /// The arrows of a server in words: `successor is S3`, `fingers are S4 and S7`.
 fn pointers(scene: &Scene, id: ServerId) -> Vec<String> {
     let mut own: Vec<_> = scene.arrows.iter().filter(|it| it.from == id).collect();
-    own.sort_by_key(|it| (it.on_demand, it.name));
+    own.shared_sort_by_key(|it| (it.on_demand, it.name));
     let words = |alike: &[&Pointer]| {
         let targets: Vec<_> = alike.iter().map(|it| it.to).collect();
         let verb = if targets.len() == 1 { " is" } else { "s are" };

@@ -4,6 +4,7 @@ use std::fmt::Write;
 
 use quorumscope_core::ids::Endpoint;
 use quorumscope_core::script::Protocol;
+use quorumscope_core::sorting::SharedSort;
 use quorumscope_core::spec::Replication;
 use quorumscope_core::time::{Duration, Time};
 use quorumscope_core::view::{Past, State};
@@ -324,7 +325,7 @@ pub(crate) fn notes(chart: &Chart) -> Html {
             (chart.axis.x(commit.at), "committed", text)
         }))
         .collect();
-    notes.sort_by(|one, other| other.0.total_cmp(&one.0));
+    notes.shared_sort_by(|one, other| other.0.total_cmp(&one.0));
     let size = NOTE * chart.scale;
     let (_, foot) = chart.edges();
     let y = num(foot + 9.0 * chart.scale).to_string();

@@ -132,7 +132,12 @@ impl Player {
     }
 
     /// The story of some records of this branch.
-    pub(super) fn fold(&self, records: &mut dyn Iterator<Item = &Record>, least: Weight, rows: usize) -> Vec<RowView> {
+    pub(super) fn fold(
+        &self,
+        records: &mut dyn Iterator<Item = &Record>,
+        least: Weight,
+        rows: usize,
+    ) -> Vec<RowView> {
         annotated_story_of(records, least, rows, |record, line| {
             self.annotate(record, line);
         })

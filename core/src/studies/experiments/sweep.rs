@@ -255,7 +255,7 @@ impl Sweep {
             points[self.header_place(sample.run)].extend(sample.amount.map(|it| (it, sample.run)));
         }
         let summary = |mut amounts: Vec<(Amount, u64)>| {
-            amounts.sort_unstable();
+            amounts.shared_sort();
             let (median, median_run) = *amounts.get(amounts.len().checked_sub(1)? / 2)?;
             let sum: u128 = amounts.iter().map(|(it, _)| u128::from(it.0)).sum();
             Some(Summary {

@@ -5,6 +5,7 @@
 mod cache;
 mod check;
 mod client;
+mod flow;
 mod language;
 mod picture;
 mod rules;
@@ -20,6 +21,7 @@ use crate::sim::{Settings, World};
 use crate::spec::{Call, Limit, Manual, SettingSpec, Spec};
 use crate::systems::System;
 use crate::time::{Duration, Time};
+use crate::view::form::{Feeds, Form};
 use crate::view::{Parameter, Pictures};
 
 pub(crate) use check::CHECKS;
@@ -87,6 +89,11 @@ pub(crate) const PICTURES: Pictures = Pictures {
     inspect: picture::inspect,
     menu: picture::acts,
     parameters: &[Parameter::new("TTL", "ttl", &["200ms", "1s", "5s"])],
+    forms: Feeds {
+        favourite: Some(Form::Flow),
+        flow: flow::flow,
+        ..Feeds::DEFAULT
+    },
     ..Pictures::DEFAULT
 };
 

@@ -15,7 +15,7 @@ use crate::systems::Idea;
 use crate::time::Time;
 
 /// The page that the stage and the state line are about: the one that a client has asked for last.
-fn focus(world: &World) -> &str {
+pub(super) fn focus(world: &World) -> &str {
     let clients = world.clients_of::<Cdn>();
     let latest =
         clients.filter_map(|(_, it)| it.open().or(it.history.last().map(|it| &it.operation)));
@@ -24,12 +24,17 @@ fn focus(world: &World) -> &str {
         .map_or("news", |it| page(&it.call))
 }
 
-fn current_version(world: &World, page: &str) -> u64 {
+pub(super) fn current_version(world: &World, page: &str) -> u64 {
     let site = world.node(ORIGIN).and_then(|it| it.disk_of::<Cdn>());
     site.map_or(1, |it| it.version(page))
 }
 
-fn standing(world: &World, cache: &Cache, copy: &Cached, now: Time) -> (&'static str, Tone) {
+pub(super) fn standing(
+    world: &World,
+    cache: &Cache,
+    copy: &Cached,
+    now: Time,
+) -> (&'static str, Tone) {
     if !cache.is_fresh(copy, now) {
         ("expired", Tone::Quiet)
     } else if copy.content.version < current_version(world, &copy.content.page) {

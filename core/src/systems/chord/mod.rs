@@ -12,6 +12,7 @@
 //! | `fact`, `state_line`, `picture` | what the page shows |
 //! | `workload` | random runs |
 
+mod arcs;
 mod check;
 mod circle;
 mod client;
@@ -34,6 +35,7 @@ use crate::sim::{Settings, World};
 use crate::spec::{Call, Manual, Spec};
 use crate::systems::System;
 use crate::time::{Duration, Time};
+use crate::view::form::{Feeds, Form};
 use crate::view::{Parameter, Pictures};
 
 pub(crate) use check::CHECKS;
@@ -73,6 +75,11 @@ pub(crate) const PICTURES: Pictures = Pictures {
         Parameter::new("Successors", "successors", &["1", "2", "3", "5"]),
         Parameter::new("Fingers", "fingers", &["on", "off"]),
     ],
+    forms: Feeds {
+        favourite: Some(Form::Arcs),
+        arcs: arcs::arcs,
+        ..Feeds::DEFAULT
+    },
     ..Pictures::DEFAULT
 };
 

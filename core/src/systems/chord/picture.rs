@@ -18,7 +18,7 @@ const MARKED_KEYS: usize = 200;
 const SHOWN_OPERATIONS: usize = 5;
 
 /// The latest operations of all clients, the newest first.
-fn latest(world: &World, most: usize) -> Vec<(ClientId, &Job)> {
+pub(super) fn latest(world: &World, most: usize) -> Vec<(ClientId, &Job)> {
     let mut jobs = Vec::new();
     for (id, client) in world.clients_of::<Chord>() {
         let own = client
@@ -34,7 +34,7 @@ fn latest(world: &World, most: usize) -> Vec<(ClientId, &Job)> {
 }
 
 /// The servers that a lookup has passed, and the one that is asked now. A finished path ends at the server that named the owner.
-fn path(survey: &Survey<'_>, client: ClientId, job: &Job) -> Vec<ServerId> {
+pub(super) fn path(survey: &Survey<'_>, client: ClientId, job: &Job) -> Vec<ServerId> {
     let known = match &job.end {
         Some(_) => job.answer().map(|it| it.path.clone()),
         None => progress(survey, client, job).map(|(path, asked)| [path, &[asked]].concat()),
@@ -217,7 +217,7 @@ pub(super) fn board(world: &World) -> Vec<Table> {
     ]
 }
 
-fn per_cent(share: u64) -> String {
+pub(super) fn per_cent(share: u64) -> String {
     let tenths = (share * 1_000) >> BITS;
     format!("{}.{} %", tenths / 10, tenths % 10)
 }

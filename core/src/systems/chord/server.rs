@@ -13,6 +13,7 @@ use crate::raft::Index;
 use crate::random::Bits;
 use crate::server::ServerOutline;
 use crate::sim::host::{self, Boot, Context, ServerInput, Storage};
+use crate::sorting::SharedSort;
 use crate::systems::service::DiskWrite;
 use crate::time::{Duration, Time};
 
@@ -44,7 +45,7 @@ impl host::Server<Chord> for Server {
         if is_founder {
             let founders = (1..=config.founders()).map(ServerId::new);
             let mut ring: Vec<_> = founders.flat_map(peers).collect();
-            ring.sort_unstable();
+            ring.shared_sort();
             for pointers in nodes.iter_mut().map(|it| &mut it.pointers) {
                 let own = ring.partition_point(|it| *it < pointers.own);
                 let after = |steps| ring[(own + steps) % ring.len()];

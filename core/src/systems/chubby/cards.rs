@@ -111,7 +111,7 @@ impl Cell<'_> {
                 paths.extend(missing);
             }
         }
-        paths.sort_by(|one, other| one.as_str().split('/').cmp(other.as_str().split('/')));
+        paths.shared_sort_by(|one, other| one.as_str().split('/').cmp(other.as_str().split('/')));
         let shown = paths
             .iter()
             .filter(|it| database.node(it).is_some())

@@ -55,6 +55,7 @@ use crate::sim::{Node, Settings, World};
 use crate::spec::{Call, Manual, Spec};
 use crate::systems::{ServiceFact, System};
 use crate::time::{Duration, Time};
+use crate::view::form::{Feeds, Form};
 use crate::view::{Parameter, Pictures};
 
 pub(crate) use check::CHECKS;
@@ -104,6 +105,11 @@ pub(crate) const PICTURES: Pictures = Pictures {
             &["100ms", "500ms", "1s", "5s"],
         ),
     ],
+    forms: Feeds {
+        favourite: Some(Form::Spans),
+        standing: tokens::standing,
+        ..Feeds::DEFAULT
+    },
     ..Pictures::DEFAULT
 };
 

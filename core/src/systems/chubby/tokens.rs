@@ -1,11 +1,15 @@
 //! Sequencers as the file server gets and checks them (§2.4).
 
 use super::api::{Mode, Path, Response, Sequencer};
+use super::chosen_database;
+use super::client::Phase;
 use super::client_of;
 use super::language::Operation;
 use crate::file_server::Token;
 use crate::ids::ClientId;
+use crate::scene::Tone;
 use crate::sim::World;
+use crate::view::form::Phrase;
 
 pub(super) fn held(world: &World, client: ClientId) -> Vec<Token> {
     let held = client_of(world, client)
@@ -32,4 +36,23 @@ pub(super) fn check(token: &Token) -> Option<Operation> {
 pub(super) fn is_confirmed(world: &World, client: ClientId) -> bool {
     let answer = client_of(world, client).and_then(|it| it.last_answered()?.answer.as_ref());
     answer.is_some_and(|it| it.outcome == Ok(Response::Valid))
+}
+
+/// Whether a client holds a lock or waits for one, and whether its session is in danger.
+pub(super) fn standing(world: &World, id: ClientId) -> Option<Phrase> {
+    let client = client_of(world, id)?;
+    let is_delayed = |path: &Path| {
+        chosen_database(world)
+            .delays()
+            .any(|(delayed, _)| delayed == path)
+    };
+    let (words, tone) = match (client.phase(), client.awaited().next()) {
+        (Phase::Jeopardy { .. }, _) => ("in doubt: jeopardy", Tone::Warning),
+        (Phase::Expired, _) => ("its session has expired", Tone::Bad),
+        _ if client.held().next().is_some() => ("holds the lock", Tone::Good),
+        (_, Some(path)) if is_delayed(path) => ("waits: lock-delay", Tone::Quiet),
+        (_, Some(_)) => ("waits for its turn", Tone::Busy),
+        _ => return None,
+    };
+    Some((words.to_owned(), tone))
 }

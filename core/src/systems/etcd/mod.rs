@@ -48,6 +48,7 @@ use crate::sim::{AnyRaftCluster, Impossible, Node, RaftCluster, Settings, World}
 use crate::spec::{Ability, Call, Manual, Spec};
 use crate::systems::System;
 use crate::time::{Duration, Time};
+use crate::view::form::{Feeds, Form};
 use crate::view::{Parameter, Pictures};
 
 pub(crate) use check::CHECKS;
@@ -112,6 +113,11 @@ pub(crate) const PICTURES: Pictures = Pictures {
         "election-timeout",
         &["150ms..300ms", "300ms..600ms", "500ms..1s"],
     )],
+    forms: Feeds {
+        favourite: Some(Form::Spans),
+        standing: revisions::standing,
+        ..Feeds::DEFAULT
+    },
     ..Pictures::DEFAULT
 };
 

@@ -7,9 +7,12 @@ use crate::etcd::client::Client;
 use crate::etcd::store::Store;
 use crate::etcd::{Etcd, seconds};
 use crate::ids::ClientId;
+use crate::scene::Tone;
 use crate::sentence::{Sentence, Topic, Urgency, words};
 use crate::sim::World;
+use crate::sim::host::ClientState;
 use crate::sorting::SharedSort;
+use crate::view::form::Phrase;
 use crate::view::{
     CursorView, KeyView, LeaseView, NoteView, ReaderView, RevisionsView, TimerView, VersionView,
     leader_of,
@@ -208,4 +211,26 @@ fn state_line(clients: &[ReaderView], store: &Store, mut state: Vec<Sentence>) -
     });
     let behind = behind.map(|parts| Sentence::of_system(Urgency::Notable, parts));
     behind.into_iter().chain(state).collect()
+}
+
+/// Whether a client holds a lock or waits for one, or else what its watch has received.
+pub(super) fn standing(world: &World, id: ClientId) -> Option<Phrase> {
+    let client = super::client_of(world, id)?;
+    let is_connected = world.client_outline(id)?.state == ClientState::Connected;
+    let words = |text: &str, tone| Some((text.to_owned(), tone));
+    match client.locks().next().map(|(_, lock)| lock) {
+        Some(lock) if lock.is_held() && is_connected => return words("holds the lock", Tone::Good),
+        Some(lock) if lock.is_held() => return words("in doubt", Tone::Warning),
+        Some(lock) if lock.is_awaited() => return words("waits for its turn", Tone::Busy),
+        _ if !is_connected && client.records().next().is_some() => {
+            return words("disconnected", Tone::Warning);
+        }
+        _ => {}
+    }
+    let events = client.watchers().next()?.events.iter();
+    let values: Vec<_> = events.map(|event| shortened(&event.kv.value)).collect();
+    let latest = values
+        .get(values.len().saturating_sub(4)..)
+        .filter(|latest| !latest.is_empty())?;
+    words(&format!("events: {}", latest.join(", ")), Tone::Good)
 }

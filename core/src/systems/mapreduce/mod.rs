@@ -6,6 +6,7 @@
 mod check;
 mod client;
 mod files;
+mod flow;
 mod job;
 mod language;
 mod master;
@@ -28,6 +29,7 @@ use crate::sim::{Settings, World};
 use crate::spec::{Call, Limit, Manual, SettingSpec, Spec};
 use crate::systems::System;
 use crate::time::{Duration, Time};
+use crate::view::form::{Feeds, Form};
 use crate::view::{Parameter, Pictures};
 
 pub(crate) use check::CHECKS;
@@ -97,6 +99,21 @@ pub(crate) const PICTURES: Pictures = Pictures {
             &["200ms", "350ms", "1s"],
         ),
     ],
+    forms: Feeds {
+        favourite: Some(Form::Flow),
+        flow: flow::flow,
+        // The flow finds the attempts at a task by its name on an assignment.
+        caption: |kind, fields| {
+            Some(
+                fields
+                    .first()
+                    .filter(|_| kind == "Assign")
+                    .map_or(kind, |(_, task)| task)
+                    .to_owned(),
+            )
+        },
+        ..Feeds::DEFAULT
+    },
     ..Pictures::DEFAULT
 };
 

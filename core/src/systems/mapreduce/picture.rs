@@ -17,7 +17,7 @@ use crate::sim::World;
 use crate::sorting::SharedSort;
 use crate::systems::Idea;
 
-fn worker(world: &World, id: ServerId) -> Option<&Worker> {
+pub(super) fn worker(world: &World, id: ServerId) -> Option<&Worker> {
     kit::server_of::<MapReduce>(world, id)?.worker()
 }
 
@@ -30,7 +30,7 @@ pub(super) fn work(world: &World, id: ServerId) -> Option<&Work> {
 }
 
 /// The output of the job that has written last.
-fn directory(world: &World) -> Option<&Directory> {
+pub(super) fn directory(world: &World) -> Option<&Directory> {
     let directories = world.node(FILES)?.disk_of::<MapReduce>()?;
     match master(world).and_then(|it| it.job.as_ref()) {
         Some(job) => directories.of(job.ticket),
@@ -134,7 +134,7 @@ pub(super) fn scene(world: &World) -> Scene {
 }
 
 /// How far a worker has come with a task that the master has given it.
-fn activity(world: &World, id: ServerId, task: Task) -> (&'static str, u64) {
+pub(super) fn activity(world: &World, id: ServerId, task: Task) -> (&'static str, u64) {
     let (Some(node), Some(worker)) = (world.node(id), worker(world, id)) else {
         return ("is down", 0);
     };

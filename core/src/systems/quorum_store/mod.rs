@@ -9,6 +9,7 @@ mod coordinator;
 mod disk;
 mod history;
 mod language;
+mod overlap;
 mod picture;
 mod rules;
 mod server;
@@ -27,6 +28,7 @@ use crate::sim::{Settings, World};
 use crate::spec::{Call, Manual, Spec};
 use crate::systems::System;
 use crate::time::{Duration, Time};
+use crate::view::form::{Feeds, Form};
 use crate::view::{Parameter, Pictures};
 
 pub(crate) use check::CHECKS;
@@ -64,6 +66,19 @@ pub(crate) const PICTURES: Pictures = Pictures {
         Parameter::new("R", "read-quorum", &["1", "2", "3", "4", "5"]),
         Parameter::new("W", "write-quorum", &["1", "2", "3", "4", "5"]),
     ],
+    forms: Feeds {
+        favourite: Some(Form::Overlap),
+        overlap: overlap::overlap,
+        // The overlap tells by the name of a request whose reply a message is.
+        caption: |kind, fields| {
+            let request = fields.iter().find(|(name, _)| *name == "request");
+            Some(request.map_or_else(
+                || kind.to_owned(),
+                |(_, request)| format!("{request}: {kind}"),
+            ))
+        },
+        ..Feeds::DEFAULT
+    },
     ..Pictures::DEFAULT
 };
 

@@ -59,7 +59,7 @@ pub(super) fn holdings(world: &World, key: &Text) -> Vec<Holding> {
 }
 
 impl Holding {
-    fn tone(&self) -> Tone {
+    pub(super) fn tone(&self) -> Tone {
         match self {
             Self {
                 is_behind: true, ..

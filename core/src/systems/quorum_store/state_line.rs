@@ -9,6 +9,7 @@ use super::version::{Resolution, Versions};
 use crate::kit;
 use crate::sentence::{Part, Sentence, Urgency, join, verb, words};
 use crate::sim::{Node, World};
+use crate::sorting::SharedSort;
 use crate::time::Duration;
 
 /// Why the last operation has failed.
@@ -37,7 +38,7 @@ fn failure(world: &World, config: &Config) -> Option<Sentence> {
 fn skew(world: &World, config: &Config) -> Option<Sentence> {
     let offset = |node: &Node| node.clock().offset_us(world.now()) / 1_000;
     let mut offsets: Vec<_> = world.nodes().iter().map(offset).collect();
-    offsets.sort_unstable();
+    offsets.shared_sort();
     let leads = world
         .nodes()
         .iter()

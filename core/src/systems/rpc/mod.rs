@@ -19,6 +19,7 @@ use crate::sim::{Impossible, Settings, World};
 use crate::spec::{Call, Manual, SettingSpec, Spec};
 use crate::systems::System;
 use crate::time::{Duration, Time};
+use crate::view::form::{Feeds, Form};
 use crate::view::{Parameter, Pictures};
 
 pub(crate) use check::CHECKS;
@@ -78,6 +79,13 @@ pub(crate) const PICTURES: Pictures = Pictures {
         Parameter::new("Timeout", "call-timeout", &["20ms", "100ms", "400ms"]),
         Parameter::new("Attempts", "call-attempts", &["1", "2", "5"]),
     ],
+    forms: Feeds {
+        favourite: Some(Form::Sequence),
+        caption: picture::caption,
+        lanes: picture::lanes,
+        gauge: picture::gauge,
+        ..Feeds::DEFAULT
+    },
     ..Pictures::DEFAULT
 };
 

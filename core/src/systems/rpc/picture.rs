@@ -10,6 +10,7 @@ use crate::scene::{Cell, Look, Place, Scene, Table, Tone};
 use crate::sentence::{Sentence, Urgency, join, words};
 use crate::sim::World;
 use crate::systems::Idea;
+use crate::view::form::{Fields, Phrase};
 
 /// How many calls each table shows.
 const ROWS: usize = 5;
@@ -226,4 +227,36 @@ pub(super) fn inspect(world: &World, of: Endpoint) -> Vec<(&'static str, String)
             bound.collect()
         }
     }
+}
+
+/// The words on an arrow: a call with its procedure, and a result with its value.
+#[expect(clippy::unnecessary_wraps, reason = "the feed may leave a message out")]
+pub(super) fn caption(kind: &'static str, fields: &Fields) -> Option<String> {
+    Some(match (kind, fields) {
+        ("Call", [(_, call), (_, procedure), ..]) => format!("call {call}: {procedure}"),
+        ("Result", [_, (name, value)]) => format!("{name} {value}"),
+        ("Lookup", [(_, account)]) => format!("where is {account}?"),
+        ("Address", [_, (_, server)]) => format!("at {server}"),
+        ("Bound", [(name, number)]) => format!("{name} {number}"),
+        _ => kind.to_lowercase(),
+    })
+}
+
+/// The callers stand between the registry and the servers, so that no call crosses the registry.
+pub(super) fn lanes(world: &World) -> Vec<Endpoint> {
+    let callers = world.clients_of::<Rpc>().map(|(id, _)| Endpoint::from(id));
+    let servers = exporters(world).map(|(id, _)| id.into());
+    std::iter::once(REGISTRY.into())
+        .chain(callers)
+        .chain(servers)
+        .collect()
+}
+
+/// The balances, as the disks have them.
+#[expect(clippy::unnecessary_wraps, reason = "the feed may have no value")]
+pub(super) fn gauge(world: &World) -> Option<(&'static str, Phrase)> {
+    let balances: Vec<_> = exporters(world)
+        .map(|(id, _)| balance(world, id).to_string())
+        .collect();
+    Some(("balance", (balances.join(" · "), Tone::Plain)))
 }

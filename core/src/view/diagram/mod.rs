@@ -19,6 +19,7 @@ use imbl::Vector;
 use super::Family;
 use crate::ids::{Endpoint, MessageId, ServerId};
 use crate::sim::BodyKind;
+use crate::sorting::SharedSort;
 use crate::time::{Duration, Time};
 
 pub use leases::{LeaseBar, LeaseKind, LeaseOutcome};
@@ -221,7 +222,7 @@ impl Diagram {
         let mut changes: Vec<Time> = servers()
             .flat_map(|lane| lane.spans.iter().map(|span| span.from))
             .collect();
-        changes.sort_unstable();
+        changes.shared_sort();
         changes.dedup();
         let rank = |state: State| match state {
             State::Leads => 3,

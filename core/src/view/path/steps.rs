@@ -9,6 +9,7 @@ use crate::ids::{ClientId, Endpoint};
 use crate::sentence::{Topic, Urgency};
 use crate::server::ServerFact;
 use crate::sim::{Fact, Record, World};
+use crate::sorting::SharedSort;
 use crate::time::Duration;
 use crate::view::story::{List, sentence};
 use crate::view::{About, LineView, OperationView, line_of, state_of, story_of};
@@ -121,7 +122,7 @@ impl Teller<'_> {
         );
         let receivers: Vec<Endpoint> = sent.iter().map(|message| message.to).collect();
         let mut all = receivers.clone();
-        all.sort_unstable();
+        all.shared_sort();
         all.dedup();
         let all = List(&all).to_string();
         let mut notes = Vec::new();
@@ -234,7 +235,7 @@ impl Teller<'_> {
                 .unwrap_or_else(|| "the connection is closed".into())
         };
         let mut receivers: Vec<Endpoint> = lost.iter().map(|message| message.to).collect();
-        receivers.sort_unstable();
+        receivers.shared_sort();
         receivers.dedup();
         let receivers = List(&receivers);
         Some(match lost[..] {

@@ -9,6 +9,7 @@ use crate::ids::{Endpoint, ServerId};
 use crate::raft::{CampaignFact, RaftFact};
 use crate::server::ServerFact;
 use crate::sim::{Death, Fact, Record, WorldFact};
+use crate::sorting::SharedSort;
 use crate::zab::{Pair, ServerState, SyncPlan, ZabFact};
 use crate::zookeeper::Zxid;
 
@@ -111,7 +112,7 @@ impl Alike {
             (Self::ToMany { whom, .. }, Self::ToMany { whom: more, .. })
             | (Self::LostAtCuts { whom, .. }, Self::LostAtCuts { whom: more, .. }) => {
                 whom.extend(more.iter().copied());
-                whom.sort_unstable();
+                whom.shared_sort();
                 whom.dedup();
             }
             _ => {}

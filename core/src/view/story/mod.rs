@@ -21,6 +21,7 @@ use crate::explain::{Explain, Weight};
 use crate::ids::Endpoint;
 use crate::raft::RaftFact;
 use crate::sim::{Fact, Record, WorldFact};
+use crate::sorting::SharedSort;
 use crate::zab::ZabFact;
 
 pub(crate) use alike::List;
@@ -169,7 +170,7 @@ fn join(open: &mut VecDeque<Open>, record: &Record, alike: &Alike) -> bool {
     }
     if let Some(who) = record.who.filter(|who| !row.all.contains(who)) {
         row.all.push(who);
-        row.all.sort_unstable();
+        row.all.shared_sort();
         row.line.about.endpoints.push(who);
     }
     if let Some(told) = told {

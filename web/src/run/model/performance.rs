@@ -51,11 +51,21 @@ impl Performance {
     }
 
     /// The simulated time that the glide has reached. It stays before the step, whose instant may hold later moves, too.
-    #[expect(clippy::cast_precision_loss, reason = "a glide is far shorter than 2^52 microseconds")]
+    #[expect(
+        clippy::cast_precision_loss,
+        reason = "a glide is far shorter than 2^52 microseconds"
+    )]
     fn glide(&self) -> Time {
-        let span = self.cue().at.time().since(self.from).as_micros().saturating_sub(1) as f64;
+        let span = self
+            .cue()
+            .at
+            .time()
+            .since(self.from)
+            .as_micros()
+            .saturating_sub(1) as f64;
         let (slow, share) = (span.min(APPROACH.as_micros() as f64), self.progress / GLIDE);
-        let passed = (span - slow) * (share / RUSH).min(1.0) + slow * (share - RUSH).max(0.0) / (1.0 - RUSH);
+        let passed =
+            (span - slow) * (share / RUSH).min(1.0) + slow * (share - RUSH).max(0.0) / (1.0 - RUSH);
         self.from + Duration::from_micros(passed as u64)
     }
 }
@@ -63,7 +73,9 @@ impl Performance {
 impl Model {
     /// The steps that the figure shows, unless the reader has moved or changed the run since.
     pub(crate) fn performance(&self) -> Option<&Performance> {
-        self.performance.as_ref().filter(|performance| performance.at == self.player.position())
+        self.performance
+            .as_ref()
+            .filter(|performance| performance.at == self.player.position())
     }
 
     /// Runs the lines of a question at once, so that the page can judge it. [`Self::explain`] then shows how it came about.
@@ -71,7 +83,9 @@ impl Model {
         self.pause();
         let mut rehearsal = Rehearsal::new(&self.player);
         for line in lines {
-            rehearsal.run(&mut self.player, line).map_err(|error| error.to_string())?;
+            rehearsal
+                .run(&mut self.player, line)
+                .map_err(|error| error.to_string())?;
         }
         self.acts += 1;
         self.rehearsal = Some(rehearsal);
@@ -88,7 +102,12 @@ impl Model {
     }
 
     /// Like [`Self::follow_link`], but plays the consequences as steps.
-    pub(crate) fn direct_link(&mut self, line: &str, start: &str) -> Result<String, Complaint> {
+    pub(crate) fn direct_link(
+        &mut self,
+        line: &str,
+        start: &str,
+        subject: &str,
+    ) -> Result<String, Complaint> {
         let untouched = self.player.clone();
         let done = self.follow_link(line, start)?;
         if line.trim() == "again" || self.follows() || self.asks() {
@@ -98,7 +117,18 @@ impl Model {
         let mut rehearsal = Rehearsal::new(untouched.unwrap_or(&self.player));
         rehearsal.note(&self.player, &done);
         // The run stays where the act has left it, so that the reader's next act opens no branch.
-        self.perform(rehearsal.foresee(&self.player, untouched));
+        let mut direction = rehearsal.foresee(&self.player, untouched, subject);
+        if let Some(untouched) = untouched.filter(|_| crate::FULL && !self.companions().is_empty())
+        {
+            direction.compare(
+                self.name(),
+                [untouched, &self.player],
+                self.start_time(),
+                self.companions(),
+                subject,
+            );
+        }
+        self.perform(direction);
         Ok(done)
     }
 
@@ -132,7 +162,9 @@ impl Model {
     /// Prepares for time to run: it goes on with the steps, or after the last one without them.
     pub(super) fn resume_performance(&mut self) {
         let is_over = |performance: &&Performance| performance.is_done && performance.is_last();
-        let remaining = self.performance().filter(|performance| !is_over(performance));
+        let remaining = self
+            .performance()
+            .filter(|performance| !is_over(performance));
         self.performance = remaining.map(|performance| Performance {
             last_frame: None,
             ..performance.clone()
@@ -145,12 +177,16 @@ impl Model {
             return false;
         };
         let count = f64::from(performance.direction.cues.len() as u32);
-        let passed = performance.last_frame.replace(now).map_or(0.0, |last| now - last);
+        let passed = performance
+            .last_frame
+            .replace(now)
+            .map_or(0.0, |last| now - last);
         performance.progress += passed.min(MAX_FRAME_MS) / STEP_MS.min(TOTAL_MS / count);
         if performance.has_arrived() {
             self.player.go_to(performance.cue().at);
         } else if performance.glide() > self.player.now() {
-            self.player.advance(performance.glide().since(self.player.now()));
+            self.player
+                .advance(performance.glide().since(self.player.now()));
         }
         if performance.progress >= 1.0 && performance.is_last() {
             performance.is_done = true;
@@ -187,10 +223,20 @@ mod tests {
 
     #[test]
     fn a_question_plays_for_four_to_ten_seconds_and_stops_where_it_was_judged() {
-        for lines in [&["wait 1ms"][..], &["crash leader", "until leader", "client A create /a", "until client A idle"]] {
+        for lines in [
+            &["wait 1ms"][..],
+            &[
+                "crash leader",
+                "until leader",
+                "client A create /a",
+                "until client A idle",
+            ],
+        ] {
             let mut model = figure();
             let start = model.player().position();
-            model.rehearse(&lines.iter().map(ToString::to_string).collect::<Vec<_>>()).unwrap();
+            model
+                .rehearse(&lines.iter().map(ToString::to_string).collect::<Vec<_>>())
+                .unwrap();
             let judged = model.player().position();
             model.explain("leader", "");
             assert_eq!(model.player().position(), start);
@@ -203,7 +249,7 @@ mod tests {
     #[test]
     fn an_act_during_the_steps_of_a_link_ends_them_and_opens_no_branch() {
         let mut model = figure();
-        model.direct_link("crash leader", "").unwrap();
+        model.direct_link("crash leader", "", "").unwrap();
         for frame in 0..200 {
             model.frame(f64::from(frame) * 16.0, || 0.0);
         }
@@ -216,7 +262,7 @@ mod tests {
     #[test]
     fn after_the_last_step_play_lets_the_run_go_on() {
         let mut model = figure();
-        model.direct_link("crash leader", "").unwrap();
+        model.direct_link("crash leader", "", "").unwrap();
         model.go_to_step(9);
         model.go_to_step(0);
         model.play();

@@ -18,6 +18,9 @@ impl Model {
         }
         figure::show_what_waits(&mut self.player);
         self.origin = self.player.clone();
+        if crate::FULL {
+            self.open_companions(start);
+        }
     }
 }
 

@@ -4,6 +4,7 @@ use std::f64::consts::{PI, TAU};
 
 use quorumscope_core::ids::Endpoint;
 use quorumscope_core::scene::Place as Wish;
+use quorumscope_core::sorting::SharedSort;
 use quorumscope_core::view::MAX_MESH;
 
 use super::labels::{Anchor, LINE, Label, Words};
@@ -151,7 +152,7 @@ impl Layout {
             _ => 0,
         };
         let mut order: Vec<_> = (0..wishes.len()).collect();
-        order.sort_by_key(tier);
+        order.shared_sort_by_key(tier);
         let most = (width / (2.0 * IN_TIER.0 + 8.0)) as usize;
         let tiers = order.chunk_by(|a, b| tier(a) == tier(b));
         let rows: Vec<_> = tiers
@@ -186,7 +187,7 @@ impl Layout {
                 spots.push((*position, spot));
             }
         }
-        spots.sort_by_key(|(position, _)| *position);
+        spots.shared_sort_by_key(|(position, _)| *position);
         self.servers = spots.into_iter().map(|(_, spot)| spot).collect();
         let seat = |(place, seat): (usize, &Seat)| Place {
             client: seat.client,
@@ -222,7 +223,7 @@ fn distance(area: Area, point: Point) -> f64 {
 /// Moves bearings apart until neighbours have this gap. Their order round the circle stays.
 fn spread(exact: &[f64], gap: f64) -> Vec<f64> {
     let mut order: Vec<_> = (0..exact.len()).collect();
-    order.sort_by(|a, b| exact[*a].total_cmp(&exact[*b]));
+    order.shared_sort_by(|a, b| exact[*a].total_cmp(&exact[*b]));
     let mut bearings = exact.to_vec();
     for _ in 0..exact.len().pow(2) {
         for (place, one) in order.iter().enumerate() {

@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 use std::f64::consts::TAU;
 
-use quorumscope_core::ids::{ClientId, ServerId};
+use quorumscope_core::ids::{ClientId, Endpoint, ServerId};
 use quorumscope_core::view::{ClientView, View};
 
 use super::shapes::{Area, Point, Segment};
@@ -40,9 +40,10 @@ impl Homes {
             if let Some(server) = client.server {
                 self.0.insert(client.id, server);
             }
+            let home = self.0.get(&client.id).copied().or(far);
             Seat {
                 client: client.id,
-                server: self.0.get(&client.id).copied().or(far),
+                server: own_side(view, client.id, home).or(home),
             }
         };
         // The file server chooses first and has no server, so it stays in its corner.
@@ -54,6 +55,21 @@ impl Homes {
         let others = view.clients.iter().filter(|it| Some(it.id) != client);
         corner.into_iter().chain(others.map(seat)).collect()
     }
+}
+
+/// A server that a client can reach, if a partition lies between that server and the client's `home`, or if it has none.
+fn own_side(view: &View, client: ClientId, home: Option<ServerId>) -> Option<ServerId> {
+    let is_cut = |one: Endpoint, other: ServerId| {
+        let mut cuts = view
+            .links
+            .iter()
+            .filter(|link| link.cut_from_a && link.cut_from_b);
+        cuts.any(|link| [(link.a, link.b), (link.b, link.a)].contains(&(one, other.into())))
+    };
+    let mut servers = view.servers.iter().map(|server| server.id);
+    let lost = home.or_else(|| servers.clone().find(|id| is_cut(client.into(), *id)));
+    let lost = lost.filter(|lost| is_cut(client.into(), *lost))?;
+    servers.find(|id| !is_cut(client.into(), *id) && is_cut(lost.into(), *id))
 }
 
 /// What a square pixel of overlap costs against a degree of turning away.

@@ -23,7 +23,11 @@ fn deed(fact: &WorldFact) -> Option<Deed> {
 
 /// Whether an act stops or starts a process or a link.
 pub(super) fn is_fault(fact: &WorldFact) -> bool {
-    deed(fact).is_some() && !matches!(fact, WorldFact::TimerSet { .. }) || matches!(fact, WorldFact::HealedAll | WorldFact::Cut { .. } | WorldFact::Partitioned { .. })
+    deed(fact).is_some() && !matches!(fact, WorldFact::TimerSet { .. })
+        || matches!(
+            fact,
+            WorldFact::HealedAll | WorldFact::Cut { .. } | WorldFact::Partitioned { .. }
+        )
 }
 
 /// The clause for one act. `told` is the story's.
@@ -31,14 +35,18 @@ fn clause(fact: Option<&WorldFact>, told: &str) -> String {
     let passive = |verb: &str, rest: &str| Some(format!("{} {rest}", told.strip_prefix(verb)?));
     let own = match fact {
         Some(WorldFact::HealedAll) => Some("the network heals".to_owned()),
-        Some(WorldFact::Cut { .. }) => passive("you cut ", "is cut").map(|link| format!("the link {link}")),
+        Some(WorldFact::Cut { .. }) => {
+            passive("you cut ", "is cut").map(|link| format!("the link {link}"))
+        }
         Some(WorldFact::Partitioned { groups }) => {
             let groups: Vec<_> = groups.iter().map(|group| List(group).to_string()).collect();
             Some(format!("the network separates {}", groups.join(" from ")))
         }
         Some(WorldFact::MessageDropped { .. }) => passive("you dropped ", "is lost"),
         Some(WorldFact::MessageReleased { .. }) => passive("you released ", "moves on"),
-        Some(WorldFact::Requested { who, .. }) => told.split_once(" to ").map(|(_, task)| format!("{who} is asked to {task}")),
+        Some(WorldFact::Requested { who, .. }) => told
+            .split_once(" to ")
+            .map(|(_, task)| format!("{who} is asked to {task}")),
         _ => None,
     };
     own.unwrap_or_else(|| told.to_owned())
@@ -52,7 +60,11 @@ pub(super) fn tell(acts: &[(Option<WorldFact>, String)]) -> String {
     let mut clauses: Vec<String> = alike
         .map(|acts| match deed_of(&acts[0]) {
             Some((_, one, many)) => {
-                let all: Vec<_> = acts.iter().filter_map(deed_of).map(|(who, ..)| who).collect();
+                let all: Vec<_> = acts
+                    .iter()
+                    .filter_map(deed_of)
+                    .map(|(who, ..)| who)
+                    .collect();
                 format!("{} {}", List(&all), if all.len() == 1 { one } else { many })
             }
             None => clause(acts[0].0.as_ref(), &acts[0].1),

@@ -26,6 +26,8 @@ pub const MAX_CUES: usize = 6;
 const HORIZON: Duration = Duration::from_secs(3);
 /// and through how many moves, which bounds the work under a load.
 const MAX_MOVES: u64 = 5_000;
+/// How long the run goes on after the last consequence, so that the picture shows its effect.
+const AFTERMATH: Duration = Duration::from_millis(30);
 /// The most cards of a script that one line passes over.
 const MAX_CARDS: usize = 1_000;
 
@@ -128,7 +130,8 @@ impl Rehearsal {
             return;
         }
         let request = rest.split_once(' ').filter(|_| word == "client");
-        let request = request.filter(|(_, call)| !["kill", "pause", "resume"].contains(call));
+        let request = request
+            .filter(|(_, call)| !["kill", "pause", "resume", "release-upload"].contains(call));
         self.acts.push(Act {
             event: player.world().event(),
             time: player.now(),
@@ -150,7 +153,13 @@ impl Rehearsal {
         if cues.is_empty() {
             let decided = replay.clone().last_became_true(evidence, end);
             let decided = decided.unwrap_or(player.world().event());
-            for row in choice::choose(rows, &records, decided, &marked, &format!("{evidence} {reason}")) {
+            for row in choice::choose(
+                rows,
+                &records,
+                decided,
+                &marked,
+                &format!("{evidence} {reason}"),
+            ) {
                 while replay.world().event() < row.event && replay.step() {}
                 cues.push(Cue {
                     at: replay.position(),
@@ -185,8 +194,9 @@ impl Rehearsal {
     }
 
     /// The steps that follow from an act. `acted` is the run just after it, and `untouched` the same run without it.
+    /// `subject` names the servers and clients that the figure is about, if any.
     /// Both are left where they are: a copy looks ahead, and the run reaches the same places when it is played.
-    pub fn foresee(self, acted: &Player, untouched: Option<&Player>) -> Direction {
+    pub fn foresee(self, acted: &Player, untouched: Option<&Player>, subject: &str) -> Direction {
         let ahead = |player: &Player| {
             let mut player = player.clone();
             let (until, last) = (player.now() + HORIZON, player.cursor().moves + MAX_MOVES);
@@ -199,17 +209,22 @@ impl Rehearsal {
         };
         let usual = untouched.map(|player| ahead(player).1).unwrap_or_default();
         let (mut future, rows) = ahead(acted);
-        let last = choice::last_consequence(&rows, &usual);
+        let last = choice::last_consequence(&rows, &usual, &Part::named_in(subject));
         future.go_to(acted.position());
         while last.is_some_and(|event| future.world().event() < event) && future.step() {}
-        self.explain(&future, "", "")
+        if last.is_some() && future.violations() == acted.violations() {
+            future.advance(AFTERMATH);
+        }
+        self.explain(&future, subject, "")
     }
 
     /// The acts, the key moments in their plain words, and the smaller steps between them.
     fn rows(&self, player: &Player, records: &[Record]) -> Vec<Row> {
         // The story can say whose session ends only if it has heard of its beginning.
         let earlier = player.branch().journal.until(self.event);
-        let mut heard: Vec<_> = earlier.filter(|record| matches!(record.fact, Fact::Client(ClientFact::Connected { .. }))).collect();
+        let mut heard: Vec<_> = earlier
+            .filter(|record| matches!(record.fact, Fact::Client(ClientFact::Connected { .. })))
+            .collect();
         heard.reverse();
         heard.extend(records);
         let mut rows = Row::of_acts(&self.acts, records);
@@ -286,14 +301,24 @@ impl Player {
     /// The present as a step: the answer that a client of `subject` still lacks, or else a sentence of the state line.
     fn state_cue(&self, subject: &About) -> Cue {
         let clients = self.view(&Scope::default()).clients;
-        let mut named = clients.iter().filter(|client| subject.endpoints.contains(&client.id.into()));
+        let mut named = clients
+            .iter()
+            .filter(|client| subject.endpoints.contains(&client.id.into()));
         let unanswered = named.find_map(|client| {
-            let open = client.operations.iter().find(|operation| operation.answered.is_none())?;
-            Some(format!("{} still has no answer to `{}`.", client.id, open.text))
+            let open = client
+                .operations
+                .iter()
+                .find(|operation| operation.answered.is_none())?;
+            Some(format!(
+                "{} still has no answer to `{}`.",
+                client.id, open.text
+            ))
         });
         let mut state = state_of(self.world());
         Sentence::lead_with(&mut state, subject);
-        let mut texts = unanswered.into_iter().chain(state.iter().map(ToString::to_string));
+        let mut texts = unanswered
+            .into_iter()
+            .chain(state.iter().map(ToString::to_string));
         let text = texts.next().unwrap_or_default();
         Cue {
             at: self.position(),

@@ -9,16 +9,24 @@ impl Player {
     pub fn why_unreachable(&self, goal: &Condition) -> Option<String> {
         match goal {
             Condition::All(parts) => parts.iter().find_map(|part| self.why_unreachable(part)),
-            Condition::Any(parts) => parts.iter().try_fold(String::new(), |_, part| self.why_unreachable(part)),
+            Condition::Any(parts) => parts
+                .iter()
+                .try_fold(String::new(), |_, part| self.why_unreachable(part)),
             Condition::For(inner, _) => self.why_unreachable(inner),
             Condition::Not(inner) => match **inner {
-                Condition::Is(Fact::Violated(name)) if self.holds(inner) => {
-                    Some(format!("The property {name} is violated, and that cannot be undone."))
-                }
+                Condition::Is(Fact::Violated(name)) if self.holds(inner) => Some(format!(
+                    "The property {name} is violated, and that cannot be undone."
+                )),
                 _ => None,
             },
             Condition::Is(fact) => {
-                let &Fact::Count { server, counter, comparison, value } = fact else {
+                let &Fact::Count {
+                    server,
+                    counter,
+                    comparison,
+                    value,
+                } = fact
+                else {
                     return None;
                 };
                 let name = match counter {
@@ -31,8 +39,18 @@ impl Player {
                     Comparison::Below => Comparison::AtLeast,
                     _ => return None,
                 };
-                let is_past = self.holds(&Fact::Count { server, counter, comparison, value }.into());
-                is_past.then(|| format!("The {name} of {server} is too high now, and it never goes back."))
+                let is_past = self.holds(
+                    &Fact::Count {
+                        server,
+                        counter,
+                        comparison,
+                        value,
+                    }
+                    .into(),
+                );
+                is_past.then(|| {
+                    format!("The {name} of {server} is too high now, and it never goes back.")
+                })
             }
         }
     }

@@ -7,6 +7,7 @@ use crate::quorum::Quorum;
 use crate::script::Percent;
 use crate::sentence::{Part, words};
 use crate::sim::World;
+use crate::sorting::SharedSort;
 use crate::time::Duration;
 use crate::view::state::ground::Ground;
 
@@ -35,7 +36,7 @@ fn late_round_trip(ground: Ground<'_>, proposer: &dyn AnyReplica) -> Option<(Dur
             }
         })
         .collect();
-    round_trips.sort_unstable();
+    round_trips.shared_sort();
     let needed = Quorum::Majority.least(proposer.members().voters().len());
     let round_trip = *round_trips.get(needed.checked_sub(1)?)?;
     (needed > 1 && round_trip >= lease).then_some((round_trip, lease))

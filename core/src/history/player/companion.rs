@@ -1,0 +1,112 @@
+//! A further run of a figure. It follows the figure's clock, and repeats what the reader does to the first run.
+
+use super::{Player, Rehearsal};
+use crate::history::{Cue, Direction, figure};
+use crate::time::Time;
+
+/// A run beside the first run of a figure.
+#[derive(Clone, Debug)]
+pub struct Companion {
+    name: String,
+    player: Player,
+    /// Its own time at which the reader meets it.
+    start: Time,
+    /// How many commands of the first run it has dealt with.
+    known: usize,
+}
+
+impl Companion {
+    /// Opens a script, and runs it up to the figure's `start`.
+    pub fn open(name: &str, script: &str, start: &str) -> Result<Self, String> {
+        let mut player = Player::open(script).map_err(|errors| errors.to_string())?;
+        figure::reach(&mut player, script, start)?;
+        let (name, start) = (name.to_owned(), player.now());
+        Ok(Self {
+            name,
+            player,
+            start,
+            known: 0,
+        })
+    }
+
+    /// Its name in the picture.
+    pub fn name(&self) -> &str {
+        &self.name
+    }
+
+    /// The run.
+    pub const fn player(&self) -> &Player {
+        &self.player
+    }
+
+    /// Its own time at which the reader meets it.
+    pub const fn start(&self) -> Time {
+        self.start
+    }
+
+    /// Goes as far past its start as `first` is past `met`. It follows one branch: for another, begin with a fresh copy.
+    pub fn follow(&mut self, first: &Player, met: Time) {
+        for (place, timed) in first.commands().iter().enumerate().skip(self.known) {
+            if first.branch().deeds[place].is_readers {
+                self.go_to(timed.at, met);
+                // A command that means nothing under this protocol leaves the run as it is.
+                let _ = self
+                    .player
+                    .run(&first.asked(place).unwrap_or(&timed.command).to_string());
+            }
+            self.known = place + 1;
+        }
+        self.go_to(first.now(), met);
+    }
+
+    fn go_to(&mut self, time: Time, met: Time) {
+        let own =
+            (self.start + time.since(met)) - met.since(time).min(self.start.since(Time::ZERO));
+        if own < self.player.now() {
+            self.player.seek(own);
+        } else if own > self.player.now() {
+            self.player.advance(own.since(self.player.now()));
+        }
+    }
+}
+
+impl Direction {
+    /// Turns the steps of an act into a comparison: the act, and then how each run ends up. `untouched` and `acted` are the
+    /// first run before and after the act, and `name` is its name.
+    pub fn compare(
+        &mut self,
+        name: &str,
+        [untouched, acted]: [&Player; 2],
+        met: Time,
+        companions: &[Companion],
+        subject: &str,
+    ) {
+        let named = |name: &str, cue: &Cue| Cue {
+            text: format!("{name}: {}", cue.text),
+            ..cue.clone()
+        };
+        let mut ends = Vec::from_iter(self.cues.last().map(|cue| named(name, cue)));
+        for mut companion in companions.iter().cloned() {
+            companion.follow(untouched, met);
+            let before = companion.player.clone();
+            companion.follow(acted, met);
+            let own = Rehearsal::new(&before).foresee(&companion.player, Some(&before), subject);
+            let Some(last) = own.cues.last() else {
+                continue;
+            };
+            let mut first = acted.clone();
+            first.advance(last.at.time().since(companion.player.now()));
+            let at = first.position();
+            let place = ends.partition_point(|cue: &Cue| cue.at <= at);
+            ends.insert(
+                place,
+                Cue {
+                    at,
+                    ..named(&companion.name, last)
+                },
+            );
+        }
+        self.cues.truncate(1);
+        self.cues.append(&mut ends);
+    }
+}

@@ -1,0 +1,198 @@
+//! The copies of one key, with the servers that confirmed the latest writes and those that answered the latest read.
+
+use super::QuorumStore;
+use super::config::Config;
+use super::history::observe;
+use super::language::key;
+use super::picture::{Holding, focus, holdings};
+use crate::ids::{ClientId, Endpoint, ServerId};
+use crate::scene::Tone;
+use crate::sim::World;
+use crate::sorting::SharedSort;
+use crate::time::Time;
+use crate::view::Judgement;
+use crate::view::form::{Bracket, Card, Entry, Happening, Overlap};
+
+/// The coordinator of a client's request, and the other servers whose replies it had when it answered.
+fn repliers(
+    entries: &[Entry],
+    client: ClientId,
+    began: Time,
+    reply: &str,
+) -> Option<(ServerId, Vec<ServerId>)> {
+    let (mut coordinator, mut flying, mut arrived) = (None, Vec::new(), Vec::new());
+    for entry in entries.iter().filter(|entry| entry.time >= began) {
+        match &entry.what {
+            Happening::Sent {
+                ends: (from, Endpoint::Server(to)),
+                ..
+            } if *from == client.into() => {
+                coordinator = coordinator.or(Some(*to));
+            }
+            Happening::Sent { ends: (_, to), .. }
+                if *to == client.into() && coordinator.is_some() =>
+            {
+                break;
+            }
+            Happening::Sent {
+                id,
+                ends: (Endpoint::Server(from), _),
+                kind,
+                caption: (caption, _),
+                ..
+            } if *kind == reply
+                && coordinator.is_some()
+                && caption.starts_with(&client.to_string()) =>
+            {
+                flying.push((*id, *from));
+            }
+            Happening::Arrived(id) => {
+                let reply = flying
+                    .iter()
+                    .find(|(own, from)| own == id && !arrived.contains(from));
+                arrived.extend(reply.map(|(_, from)| *from));
+            }
+            _ => {}
+        }
+    }
+    Some((coordinator?, arrived))
+}
+
+fn card(world: &World, config: &Config, holding: &Holding) -> Card {
+    let mut note = match holding.hint_for {
+        Some(replica) => format!("stands in for {replica}"),
+        None if !holding.is_replica => "no replica".to_owned(),
+        None if holding.is_behind => "behind".to_owned(),
+        None => String::new(),
+    };
+    if let Some(node) = world
+        .node(holding.server)
+        .filter(|_| config.last_writer_wins)
+    {
+        note = format!(
+            "clock: {}",
+            node.clock().read(world.now()).wall.as_micros() / 1_000
+        );
+    }
+    let chip = |version: &super::version::Version| {
+        let hue = version.ticket.client.position() as u8 + 1;
+        let stamp = config
+            .last_writer_wins
+            .then(|| (format!("@{}", version.timestamp), hue));
+        std::iter::once((
+            version.value.as_deref().unwrap_or("(deleted)").to_owned(),
+            hue,
+        ))
+        .chain(stamp)
+    };
+    Card {
+        chips: holding.versions.0.iter().flat_map(chip).collect(),
+        ..Card::of(
+            holding.server,
+            0,
+            holding.server.to_string(),
+            (note, holding.tone()),
+        )
+    }
+}
+
+pub(super) fn overlap(world: &World, entries: &[Entry]) -> Overlap {
+    let (config, focus) = (Config::of(world.settings()), focus(world));
+    let (holdings, (observed, _)) = (holdings(world, &focus), observe(world));
+    let mut operations = Vec::new();
+    for (_, client) in world.clients_of::<QuorumStore>() {
+        operations.extend(
+            client
+                .history
+                .latest(3)
+                .map(|done| (&done.operation, Some(&done.result))),
+        );
+        operations.extend(client.open().map(|open| (open, None)));
+    }
+    operations.retain(|(operation, _)| key(&operation.call) == &*focus);
+    operations.shared_sort_by_key(|(operation, _)| operation.ticket.began);
+    let mut brackets: Vec<Bracket> = Vec::new();
+    for (operation, result) in operations.into_iter().rev() {
+        let (ticket, is_read) = (operation.ticket, operation.call.name() == "get");
+        // Two writes can conflict, and a read matters only if no write came after it.
+        let is_shown = if is_read {
+            brackets.is_empty()
+        } else {
+            brackets.iter().filter(|other| !other.is_read).count() < 2
+        };
+        let replies = repliers(
+            entries,
+            ticket.client,
+            ticket.began,
+            if is_read { "Copy" } else { "Stored" },
+        );
+        let Some((coordinator, mut members)) = replies.filter(|_| is_shown) else {
+            continue;
+        };
+        let needed = if is_read { config.r } else { config.w };
+        // The coordinator's own copy needs no message.
+        if matches!(result, Some(Ok(_))) && members.len() < needed || members.is_empty() {
+            members.push(coordinator);
+        }
+        let is_stale = observed.iter().any(|seen| {
+            (seen.bar.client, seen.bar.number) == (ticket.client, ticket.number)
+                && matches!(seen.bar.judgement, Judgement::Stale | Judgement::Violation)
+        });
+        let phrase = match result {
+            None => (
+                format!("{}: waits for {needed}", operation.label),
+                Tone::Busy,
+            ),
+            Some(Err(error)) => (format!("{}: {error}", operation.label), Tone::Bad),
+            Some(Ok(answer)) if is_stale => (format!("read {answer}: stale"), Tone::Warning),
+            Some(Ok(answer)) if is_read => (format!("read {answer}"), Tone::Good),
+            Some(Ok(answer)) => {
+                let own = answer
+                    .versions
+                    .0
+                    .iter()
+                    .find(|version| version.ticket == ticket);
+                let mut stored = holdings
+                    .iter()
+                    .flat_map(|holding| holding.versions.0.iter());
+                match own.filter(|_| config.last_writer_wins) {
+                    Some(own)
+                        if stored.any(|other| {
+                            other.timestamp > own.timestamp && other.ticket.began < ticket.began
+                        }) =>
+                    {
+                        (
+                            format!("wrote {own} @{}: confirmed, but lost", own.timestamp),
+                            Tone::Warning,
+                        )
+                    }
+                    Some(own) => (format!("wrote {own} @{}", own.timestamp), Tone::Good),
+                    None => (format!("wrote {}", answer.versions), Tone::Good),
+                }
+            }
+        };
+        brackets.insert(
+            0,
+            Bracket {
+                who: ticket.client.into(),
+                members,
+                phrase,
+                is_read,
+            },
+        );
+    }
+    let (sum, n) = (format!("R + W = {} + {}", config.r, config.w), config.n);
+    let rule = match config.r + config.w > n {
+        true if config.sloppy => format!("{sum} > {n}, but sloppy quorums need not meet."),
+        true => format!("{sum} > {n}, so every read meets every write."),
+        false => format!("{sum} ≤ {n}, so a read can miss a write."),
+    };
+    Overlap {
+        cards: holdings
+            .iter()
+            .map(|holding| card(world, &config, holding))
+            .collect(),
+        brackets,
+        rule,
+    }
+}

@@ -1,0 +1,298 @@
+//! What has happened in a run, in the few words that a sequence or a time axis has room for.
+
+use super::{Bracket, Feeds, Fields, Phrase, majorities, standing};
+use crate::explain::{Explain, Weight};
+use crate::file_server;
+use crate::ids::{ClientId, Endpoint, MessageId};
+use crate::scene::Tone;
+use crate::sim::{Fact, Record, World, WorldFact};
+use crate::sorting::SharedSort;
+use crate::time::Time;
+use crate::view::build::kind;
+use crate::view::{Family, Scope, View, details_of_message};
+
+/// The most entries that are kept. Then the older half goes.
+const MAX_ENTRIES: usize = 4_000;
+
+/// Something that a form shows.
+#[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub enum Happening {
+    /// A message sets out.
+    #[non_exhaustive]
+    Sent {
+        /// Its name.
+        id: MessageId,
+        /// Its sender and its receiver.
+        ends: (Endpoint, Endpoint),
+        /// Its kind, in the protocol's words.
+        kind: &'static str,
+        /// The words on its arrow. A refusal has the tone of a warning.
+        caption: Phrase,
+        /// Whether it answers another.
+        is_reply: bool,
+    },
+    /// It arrives.
+    Arrived(MessageId),
+    /// It is lost.
+    Lost(MessageId),
+    /// A server or client does something that matters.
+    Note(Endpoint, String),
+    /// Something is done to the run, and to whom if it concerns one server or client. The tone tells harm from repair.
+    Act(Option<Endpoint>, Phrase),
+    /// The value beside a sequence, with its name, has changed.
+    Gauge(&'static str, Phrase),
+    /// A majority has stored an entry, or elected a leader.
+    Majority(Bracket),
+    /// A client holds, waits for or knows something else now.
+    Standing(ClientId, Phrase),
+}
+
+/// A happening, and when it was.
+#[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub struct Entry {
+    /// The move of the run that it belongs to. Entries of one move happen together.
+    pub moves: u64,
+    /// Its simulated time.
+    pub time: Time,
+    /// What has happened.
+    pub what: Happening,
+}
+
+/// The entries of a stretch of a run.
+#[derive(Clone, Debug, Default)]
+pub struct Chronicle {
+    entries: Vec<Entry>,
+    /// The messages with an entry that are still on their way.
+    flying: Vec<MessageId>,
+    next: Option<MessageId>,
+    /// The present gauge and standings.
+    levels: Vec<Happening>,
+}
+
+impl Chronicle {
+    /// The entries up to a move.
+    pub(crate) fn until(&self, moves: u64) -> &[Entry] {
+        &self.entries[..self.entries.partition_point(|entry| entry.moves <= moves)]
+    }
+
+    /// Whether the entries of a move have been dropped.
+    pub(crate) fn begins_after(&self, moves: u64) -> bool {
+        self.entries
+            .first()
+            .is_some_and(|first| first.moves > moves)
+    }
+
+    /// Takes in what a move has done, and what was told of it.
+    pub(crate) fn take(&mut self, moves: u64, world: &World, told: &[Record]) {
+        if self.entries.len() > MAX_ENTRIES {
+            self.entries.drain(..MAX_ENTRIES / 2);
+            self.levels.clear();
+        }
+        let (feeds, network) = (Feeds::of(world), world.network());
+        let mut add = |what| {
+            self.entries.push(Entry {
+                moves,
+                time: world.now(),
+                what,
+            })
+        };
+        self.flying.retain(|id| {
+            let flies = network.message(*id).is_some();
+            if !flies {
+                let is_dead = network.deaths().any(|dead| dead.message.id == *id);
+                let has_arrived = !is_dead && world.arrived().is_some_and(|tag| tag.id == *id);
+                add(if has_arrived {
+                    Happening::Arrived(*id)
+                } else {
+                    Happening::Lost(*id)
+                });
+            }
+            flies
+        });
+        told.iter()
+            .filter_map(|record| news(world, record))
+            .for_each(&mut add);
+        told.iter()
+            .filter_map(majorities::bracket)
+            .map(Happening::Majority)
+            .for_each(&mut add);
+        if !told.is_empty() || self.next.is_none() {
+            let gauge = (feeds.gauge)(world).map(|(name, value)| Happening::Gauge(name, value));
+            let standings = standing::all(world)
+                .into_iter()
+                .map(|(client, phrase)| Happening::Standing(client, phrase));
+            let levels: Vec<_> = standings.chain(gauge).chain(states(world)).collect();
+            levels
+                .iter()
+                .filter(|level| !self.levels.contains(level))
+                .cloned()
+                .for_each(&mut add);
+            self.levels = levels;
+        }
+        let mut sent: Vec<_> = network
+            .flying()
+            .filter(|message| Some(message.id) >= self.next)
+            .collect();
+        sent.shared_sort_by_key(|message| message.id);
+        self.next = Some(network.next_message());
+        for message in sent {
+            let (id, name, about) = (message.id, message.body.kind().name(), kind(&message.body));
+            // Beside a file server, the lock service's own messages would bury the uploads.
+            if about.family == Family::Beat
+                || message.from == message.to
+                || world.file_server().is_some() && !name.starts_with("Upload")
+            {
+                continue;
+            }
+            let Some(mut caption) =
+                (feeds.caption)(name, &details_of_message(world, id).unwrap_or_default())
+            else {
+                continue;
+            };
+            let is_refusal = about.positive == Some(false);
+            match name {
+                "UploadReply" | "Vote" if is_refusal => caption = "refused".to_owned(),
+                "UploadReply" => caption = "stored".to_owned(),
+                "Vote" => caption = "votes yes".to_owned(),
+                _ => {}
+            }
+            self.flying.push(id);
+            add(Happening::Sent {
+                id,
+                ends: (message.from, message.to),
+                kind: name,
+                caption: (
+                    caption,
+                    if is_refusal {
+                        Tone::Warning
+                    } else {
+                        Tone::Plain
+                    },
+                ),
+                is_reply: about.reply,
+            });
+        }
+    }
+}
+
+/// What each server of a small system is now, such as `prepared`.
+fn states(world: &World) -> Vec<Happening> {
+    if world.settings().protocol.system().is_none() {
+        return Vec::new();
+    }
+    let servers = View::of(
+        world,
+        &Scope {
+            log: (1, 0),
+            details: false,
+        },
+    )
+    .servers
+    .into_iter();
+    let notable = servers.filter(|server| server.up && server.role != "idle");
+    notable
+        .map(|server| Happening::Note(server.id.into(), server.role.to_owned()))
+        .collect()
+}
+
+/// A fault, or a key moment that no arrow shows.
+fn news(world: &World, record: &Record) -> Option<Happening> {
+    let act = |who: Option<Endpoint>, words: &str, tone| {
+        Some(Happening::Act(who, (words.to_owned(), tone)))
+    };
+    match &record.fact {
+        Fact::World(fact) => match *fact {
+            WorldFact::Crashed { server, .. } => act(Some(server.into()), "crashes", Tone::Bad),
+            WorldFact::Restarted { server } => act(Some(server.into()), "restarts", Tone::Good),
+            WorldFact::ClientKilled { client } => act(Some(client.into()), "dies", Tone::Bad),
+            WorldFact::Paused { who } => act(Some(who), "is paused", Tone::Bad),
+            WorldFact::Resumed { who, .. } => act(Some(who), "wakes up", Tone::Good),
+            WorldFact::Isolated { end } => act(Some(end), "is cut off", Tone::Bad),
+            WorldFact::Rejoined { end } => act(Some(end), "is connected again", Tone::Good),
+            WorldFact::HealedAll | WorldFact::Healed { .. } => {
+                act(None, "the network heals", Tone::Good)
+            }
+            WorldFact::Cut { from, to, .. } => act(
+                None,
+                &format!("the link from {from} to {to} is cut"),
+                Tone::Bad,
+            ),
+            WorldFact::Partitioned { ref groups } => {
+                let smallest = groups.iter().min_by_key(|group| group.len())?;
+                act(
+                    None,
+                    &format!("a partition cuts off {}", crate::view::List(smallest)),
+                    Tone::Bad,
+                )
+            }
+            _ => None,
+        },
+        fact => {
+            let who = record.who?;
+            let is_told = match world.file_server() {
+                Some(_) => who == file_server::ID.into() && fact.what().contains(" token "),
+                // An arrow tells a client's news, and a change of state that of a small system.
+                None => {
+                    fact.weight() == Weight::Turn
+                        && matches!(who, Endpoint::Server(_))
+                        && world.settings().protocol.system().is_none()
+                }
+            };
+            is_told.then(|| {
+                Happening::Note(
+                    who,
+                    fact.what()
+                        .split(": ")
+                        .next()
+                        .unwrap_or_default()
+                        .replace('`', ""),
+                )
+            })
+        }
+    }
+}
+
+/// The kind of a message with its first two fields.
+#[expect(
+    clippy::unnecessary_wraps,
+    reason = "a service's own caption may leave a message out"
+)]
+pub(super) fn caption(kind: &'static str, fields: &Fields) -> Option<String> {
+    let kind = kind.trim_start_matches("Paxos");
+    Some(match fields {
+        [("token", token), _, ("data", data)] => format!("{data}, token {token}"),
+        [(_, first), ("accepted before", before)] => format!("{kind} {first}: has {before}"),
+        [(_, first), (_, second), ..] => format!("{kind} {first}, {second}"),
+        [(_, first)] => format!("{kind} {first}"),
+        [] => kind.to_owned(),
+    })
+}
+
+/// The clients, then the file server if there is one, or else the servers.
+pub(super) fn lanes(world: &World) -> Vec<Endpoint> {
+    let clients = standing::clients(world).into_iter().map(Endpoint::from);
+    match world.file_server() {
+        Some(_) => clients.chain([file_server::ID.into()]).collect(),
+        None => clients
+            .chain(world.nodes().iter().map(|node| node.id().into()))
+            .collect(),
+    }
+}
+
+/// The contents of the file server's file.
+pub(super) fn file(world: &World) -> Option<(&'static str, Phrase)> {
+    let contents = match world.file_server()?.files.last() {
+        Some(file) => (
+            file.current.quoted(),
+            if file.is_damaged() {
+                Tone::Bad
+            } else {
+                Tone::Plain
+            },
+        ),
+        None => ("empty".to_owned(), Tone::Quiet),
+    };
+    Some(("file", contents))
+}

@@ -1,0 +1,73 @@
+//! Why two majorities of a Raft cluster meet: the servers that stored an entry, and those that elected the next leader.
+
+use super::{Bracket, Card, Entry, Happening, Overlap};
+use crate::ids::ServerId;
+use crate::raft::RaftFact;
+use crate::scene::Tone;
+use crate::sim::{Fact, Record, World};
+use crate::view::{Scope, View};
+
+/// The majority behind a commit or an election.
+pub(super) fn bracket(record: &Record) -> Option<Bracket> {
+    let who = record.who?;
+    let (members, text, is_read) = match &record.fact {
+        Fact::Raft(RaftFact::Committed {
+            through, holders, ..
+        }) => (holders, format!("these stored entry {through}"), false),
+        Fact::Raft(RaftFact::BecameLeader { term, votes, .. }) => {
+            (votes, format!("these elected {who} in term {term}"), true)
+        }
+        _ => return None,
+    };
+    Some(Bracket {
+        who,
+        members: members.clone(),
+        phrase: (text, Tone::Good),
+        is_read,
+    })
+}
+
+pub(super) fn of(world: &World, entries: &[Entry]) -> Overlap {
+    let majorities = entries.iter().rev().filter_map(|entry| match &entry.what {
+        Happening::Majority(bracket) => Some(bracket),
+        _ => None,
+    });
+    // The latest election, with the last commit before it. Until there is such a pair, the latest commit stands alone.
+    let mut earlier = majorities.clone().skip_while(|bracket| !bracket.is_read);
+    let brackets = match (earlier.next(), earlier.find(|bracket| !bracket.is_read)) {
+        (Some(election), Some(commit)) => vec![commit.clone(), election.clone()],
+        _ => majorities.take(1).cloned().collect(),
+    };
+    let is_shared = |id: ServerId| {
+        brackets
+            .iter()
+            .filter(|bracket| bracket.members.contains(&id))
+            .count()
+            == 2
+    };
+    let servers = View::of(
+        world,
+        &Scope {
+            log: (1, 0),
+            details: false,
+        },
+    )
+    .servers;
+    let cards = servers.iter().map(|server| {
+        let phrase = if is_shared(server.id) {
+            (format!("{}, in both", server.role), Tone::Good)
+        } else {
+            (server.role.to_owned(), Tone::Plain)
+        };
+        Card::of(server.id, 0, server.id.to_string(), phrase)
+    });
+    let majority = servers.len() / 2 + 1;
+    Overlap {
+        cards: cards.collect(),
+        rule: format!(
+            "{majority} + {majority} > {}, so any two majorities share a server.",
+            servers.len()
+        ),
+        brackets,
+    }
+}

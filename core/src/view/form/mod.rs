@@ -1,0 +1,257 @@
+//! The general forms of picture, as plain data: a flow, a sequence, arcs on a circle, an overlap, and the standing of a client.
+//!
+//! A service feeds them from its own folder through [`Feeds`]. The page lays them out without knowing the service.
+
+mod chronicle;
+mod majorities;
+mod standing;
+
+use super::Pictures;
+use crate::ids::{ClientId, Endpoint, ServerId};
+use crate::scene::Tone;
+use crate::sim::{InFlight, World};
+use crate::time::Duration;
+
+pub use chronicle::{Chronicle, Entry, Happening};
+
+/// A form of picture.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub enum Form {
+    /// Data that moves through stages, from left to right.
+    Flow,
+    /// Messages between lifelines, from top to bottom.
+    Sequence,
+    /// The owners of a circle of numbers.
+    Arcs,
+    /// Two quorums among the same servers.
+    Overlap,
+    /// The end of the logs, large.
+    Slots,
+    /// What each client holds and waits for, on a time axis.
+    Spans,
+}
+
+impl Form {
+    /// Each form with its word in the setting `show`.
+    pub const WORDS: &[(&str, Self)] = &[
+        ("flow", Self::Flow),
+        ("sequence", Self::Sequence),
+        ("arcs", Self::Arcs),
+        ("overlap", Self::Overlap),
+        ("slots", Self::Slots),
+        ("spans", Self::Spans),
+    ];
+
+    /// The form that tells most about the system that runs, if one tells more than its ring.
+    pub fn of(world: &World) -> Option<Self> {
+        let is_sequence =
+            world.file_server().is_some() || world.settings().protocol.system().is_some();
+        Feeds::of(world)
+            .favourite
+            .or(is_sequence.then_some(Self::Sequence))
+    }
+}
+
+/// A short text and its colour.
+pub type Phrase = (String, Tone);
+/// The named fields of a message.
+pub(crate) type Fields = [(&'static str, String)];
+
+/// The functions with which a service feeds the forms.
+pub(crate) struct Feeds {
+    /// The form that the laboratory offers.
+    pub(crate) favourite: Option<Form>,
+    pub(crate) flow: fn(&World, &[Entry]) -> Flow,
+    pub(crate) arcs: fn(&World) -> Arcs,
+    pub(crate) overlap: fn(&World, &[Entry]) -> Overlap,
+    /// The words on a message's arrow, from its kind and its fields. Without them, the message is left out.
+    pub(crate) caption: fn(&'static str, &Fields) -> Option<String>,
+    /// The lifelines of a sequence, from left to right.
+    pub(crate) lanes: fn(&World) -> Vec<Endpoint>,
+    /// The name and the value of what stands beside a sequence.
+    pub(crate) gauge: fn(&World) -> Option<(&'static str, Phrase)>,
+    /// What a client holds, waits for or was told, if it takes part in a lock or a watch.
+    pub(crate) standing: fn(&World, ClientId) -> Option<Phrase>,
+}
+
+impl Feeds {
+    /// The feeds of a replicated log with ZooKeeper's clients.
+    pub(crate) const DEFAULT: Self = Self {
+        favourite: None,
+        flow: |_, _| Flow::default(),
+        arcs: |_| Arcs::default(),
+        overlap: majorities::of,
+        caption: chronicle::caption,
+        lanes: chronicle::lanes,
+        gauge: chronicle::file,
+        standing: standing::of_zookeeper,
+    };
+
+    fn of(world: &World) -> &'static Self {
+        &Pictures::of(world).forms
+    }
+}
+
+/// A box in a flow or an overlap.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+#[non_exhaustive]
+pub struct Card {
+    /// Its column in a flow.
+    pub stage: usize,
+    /// The server or client whose menu it opens.
+    pub about: Option<Endpoint>,
+    /// Its heading.
+    pub title: String,
+    /// The data in it. Chips with the same hue, counted from 1, belong together.
+    pub chips: Vec<(String, u8)>,
+    /// What it does or lacks.
+    pub note: String,
+    /// The colour of its frame and its note.
+    pub tone: Tone,
+    /// How full its bar is, in per cent, if it has one.
+    pub progress: Option<u8>,
+}
+
+impl Card {
+    pub(crate) fn of(
+        about: impl Into<Endpoint>,
+        stage: usize,
+        title: String,
+        (note, tone): Phrase,
+    ) -> Self {
+        let about = Some(about.into());
+        Self {
+            stage,
+            about,
+            title,
+            note,
+            tone,
+            ..Self::default()
+        }
+    }
+}
+
+/// A way between two cards of a flow.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+#[non_exhaustive]
+pub struct Edge {
+    /// The places of its cards, the left one first.
+    pub ends: (usize, usize),
+    /// The hue of the chips that take it, or 0.
+    pub hue: u8,
+    /// Whether data has taken it.
+    pub is_used: bool,
+    /// The link that it stands for, which the reader can cut.
+    pub link: Option<(Endpoint, Endpoint)>,
+    /// How long a message takes, if that is the point.
+    pub distance: Option<Duration>,
+    /// What is on its way, each with its place in per cent from the left.
+    pub cargo: Vec<(String, u8)>,
+}
+
+/// Data that moves through stages.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+#[non_exhaustive]
+pub struct Flow {
+    /// The headings of its columns.
+    pub stages: &'static [&'static str],
+    /// Within a stage, from top to bottom.
+    pub cards: Vec<Card>,
+    /// The ways between the cards.
+    pub edges: Vec<Edge>,
+    /// Servers and clients that have no card, each with a few words.
+    pub aside: Vec<(Endpoint, Phrase)>,
+}
+
+/// A place on a circle of 65,536 numbers.
+#[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub struct Stop {
+    /// Its number.
+    pub at: u16,
+    /// The server that is there, or that holds the key.
+    pub server: ServerId,
+    /// The name of a key, or the state of a server that is no member.
+    pub label: String,
+}
+
+/// The owners of a circle of numbers.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+#[non_exhaustive]
+pub struct Arcs {
+    /// In the order of their numbers. Each owns the arc that ends at it, and a server may have several.
+    pub nodes: Vec<Stop>,
+    /// The servers that are outside the ring.
+    pub absent: Vec<Stop>,
+    /// The keys.
+    pub keys: Vec<Stop>,
+    /// The numbers that the latest lookup has passed.
+    pub path: Vec<u16>,
+    /// The owner that it has found.
+    pub owner: Option<u16>,
+    /// The fingers of its first node.
+    pub fingers: Vec<u16>,
+    /// The heading of the list beside the circle.
+    pub title: String,
+    /// That list: a text, its server, and whether it is marked.
+    pub rows: Vec<(String, ServerId, bool)>,
+}
+
+/// Some servers that have taken part in one request or one decision.
+#[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub struct Bracket {
+    /// Whose it is.
+    pub who: Endpoint,
+    /// The servers.
+    pub members: Vec<ServerId>,
+    /// What they did.
+    pub phrase: Phrase,
+    /// Whether it reads or votes. Such a bracket stands below the servers, and one that writes above them.
+    pub is_read: bool,
+}
+
+/// Quorums among the same servers.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+#[non_exhaustive]
+pub struct Overlap {
+    /// One for each server, S1 first.
+    pub cards: Vec<Card>,
+    /// The oldest first.
+    pub brackets: Vec<Bracket>,
+    /// What the sizes of the quorums promise.
+    pub rule: String,
+}
+
+/// How far a message has come, in per cent.
+pub(crate) fn progress_of(world: &World, message: &InFlight) -> u8 {
+    let (passed, whole) = (
+        world.now().since(message.sent),
+        message.arrives.since(message.sent),
+    );
+    match message.held {
+        true => 50,
+        false => (passed.as_micros() * 100 / whole.as_micros().max(1)).min(100) as u8,
+    }
+}
+
+/// The flow of a service. It has no cards if the service feeds none. `entries` tell what has happened so far.
+pub fn flow_of(world: &World, entries: &[Entry]) -> Flow {
+    (Feeds::of(world).flow)(world, entries)
+}
+
+/// The circle of a service. It has no nodes if the service feeds none.
+pub fn arcs_of(world: &World) -> Arcs {
+    (Feeds::of(world).arcs)(world)
+}
+
+/// The latest quorums of a service, or the latest majorities of a Raft cluster.
+pub fn overlap_of(world: &World, entries: &[Entry]) -> Overlap {
+    (Feeds::of(world).overlap)(world, entries)
+}
+
+/// The lifelines of a sequence, from left to right.
+pub fn lanes_of(world: &World) -> Vec<Endpoint> {
+    (Feeds::of(world).lanes)(world)
+}

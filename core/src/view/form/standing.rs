@@ -1,0 +1,76 @@
+//! What each client holds, waits for or knows, in a few words.
+
+use super::{Feeds, Phrase};
+use crate::client::recipes::Progress;
+use crate::file_server;
+use crate::ids::ClientId;
+use crate::scene::Tone;
+use crate::sim::World;
+use crate::view::{ClientView, client, service};
+
+/// The clients of any system. The file server is none.
+pub(super) fn clients(world: &World) -> Vec<ClientId> {
+    let mut clients: Vec<_> = world.clients().map(|(id, _)| id).collect();
+    clients.extend(world.service_clients().map(|(id, _)| id));
+    clients.extend(world.system_clients().map(|(id, _)| id));
+    clients.retain(|id| *id != file_server::ID || world.file_server().is_none());
+    clients
+}
+
+pub(super) fn all(world: &World) -> Vec<(ClientId, Phrase)> {
+    let mut views: Vec<_> = world
+        .clients()
+        .map(|(id, node)| client::client(world, id, node))
+        .collect();
+    views.extend(service::clients(world));
+    let known = clients(world);
+    views.retain(|view| known.contains(&view.id));
+    views
+        .iter()
+        .map(|view| (view.id, standing(world, view)))
+        .collect()
+}
+
+fn standing(world: &World, client: &ClientView) -> Phrase {
+    let open = client
+        .operations
+        .iter()
+        .find(|operation| operation.answered.is_none());
+    let last = client
+        .operations
+        .iter()
+        .max_by_key(|operation| operation.number);
+    match ((Feeds::of(world).standing)(world, client.id), open) {
+        _ if client.state == "killed" => ("is dead".to_owned(), Tone::Bad),
+        // A holder's own request is the news while it lasts.
+        (Some((_, Tone::Good)) | None, Some(open)) => (format!("waits: {}", open.text), Tone::Busy),
+        (Some(own), _) => own,
+        (None, None) => {
+            let answer =
+                last.and_then(|last| Some(format!("{} → {}", last.text, last.outcome.as_ref()?)));
+            (answer.unwrap_or_default(), Tone::Plain)
+        }
+    }
+}
+
+/// The progress of a client's recipe, or else its watches.
+pub(super) fn of_zookeeper(world: &World, id: ClientId) -> Option<Phrase> {
+    let process = world.client(id)?.process();
+    let words = |text: &str, tone| Some((text.to_owned(), tone));
+    if let Some(recipe) = process.recipes().last() {
+        return match recipe.progress() {
+            Progress::Holds => words(recipe.call().kind.held(), Tone::Good),
+            Progress::Unsure if recipe.had_it() => words("in doubt", Tone::Warning),
+            Progress::Unsure | Progress::Running => words("waits for its turn", Tone::Busy),
+            Progress::Failed(_) => words("has lost its place", Tone::Bad),
+            Progress::Done => None,
+        };
+    }
+    match process.notices().last() {
+        _ if process.connection().is_none() && process.session().is_some() => {
+            words("disconnected", Tone::Warning)
+        }
+        Some(notice) => words(&format!("event: {}", notice.event), Tone::Good),
+        None => None,
+    }
+}

@@ -1,0 +1,99 @@
+//! The general forms of picture. Each lays out the plain data of [`quorumscope_core::view::form`] with the same [`Pen`].
+#![allow(
+    clippy::cast_precision_loss,
+    reason = "what is lost of a time or a count is far less than a pixel"
+)]
+
+mod arcs;
+mod cards;
+mod pen;
+mod sequence;
+mod slots;
+mod source;
+mod spans;
+
+use std::rc::Rc;
+
+use quorumscope_core::view::{About, Parameter};
+use yew::prelude::*;
+
+use self::pen::Pen;
+use self::source::Data;
+pub(crate) use self::source::{Picture, Source};
+use crate::input::intent::Intent;
+use crate::number::num;
+use crate::panels::parts::typed;
+use crate::run::action::Action;
+use crate::stage::{Size, use_size};
+
+/// The size of a picture that was never laid out.
+const DEFAULT_SIZE: Size = Size {
+    width: 760.0,
+    height: 400.0,
+};
+/// A form is laid out for at least this size, and shrinks to a smaller room,
+const LEAST: Size = Size {
+    width: 370.0,
+    height: 250.0,
+};
+/// and for at most this one, so that its words grow on a projector.
+const MOST: Size = Size {
+    width: 860.0,
+    height: 460.0,
+};
+
+#[derive(Properties, PartialEq)]
+pub(crate) struct Props {
+    pub(crate) picture: Rc<Picture>,
+    pub(crate) lit: Rc<About>,
+    pub(crate) on: Callback<Intent>,
+}
+
+#[function_component]
+pub(crate) fn FormPicture(props: &Props) -> Html {
+    let host = use_node_ref();
+    let size = use_size(&host, DEFAULT_SIZE);
+    html! { <div class="co-host" ref={host}><div>{ for size.map(|size| draw(props, size)) }</div></div> }
+}
+
+fn draw(props: &Props, room: Size) -> Html {
+    let ratio = |size: Size| (room.width / size.width).min(room.height / size.height);
+    let scale = ratio(MOST).max(1.0).min(ratio(LEAST));
+    let size = Size {
+        width: room.width / scale,
+        height: room.height / scale,
+    };
+    let mut pen = Pen::new(props, size);
+    let name = match &props.picture.data {
+        Data::Flow(flow) => cards::flow(&mut pen, flow),
+        Data::Overlap(overlap) => cards::overlap(&mut pen, overlap),
+        Data::Arcs(circle) => arcs::draw(&mut pen, circle),
+        Data::Sequence(sequence) => sequence::draw(&mut pen, sequence),
+        Data::Slots(logs) => slots::draw(&mut pen, logs),
+        Data::Spans(axis) => spans::draw(&mut pen, axis),
+    };
+    // A form that needs more height scrolls.
+    let height = pen.size.height;
+    html! {
+        <svg class="picture form" role="group" aria-label={name} height={num((height * scale).floor()).to_string()}
+            viewBox={format!("0 0 {} {}", num(size.width), num(height))}>{ for pen.shapes }</svg>
+    }
+}
+
+/// A slider for each parameter whose values are the numbers from 1 on. It repeats the run with the new value.
+pub(crate) fn sliders(parameters: &[(Parameter, String)], on: &Callback<Action>) -> Html {
+    let counts = parameters
+        .iter()
+        .filter(|(parameter, _)| parameter.values.starts_with(&["1", "2"]));
+    let slider = |(parameter, value): &(Parameter, String)| {
+        let setting = parameter.setting;
+        let onchange = on.reform(move |event: Event| Action::Set(setting, typed(&event)));
+        html! {
+            <label>
+                { format!("{} = {value}", parameter.label) }
+                <input type="range" name={setting} min="1" max={parameter.values.len().to_string()} value={value.clone()} {onchange} />
+            </label>
+        }
+    };
+    html! { <div class="sliders">{ for counts.map(slider) }</div> }
+}
