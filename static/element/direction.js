@@ -4,7 +4,7 @@
 const calm = matchMedia("(prefers-reduced-motion: reduce)");
 
 // The width of a still picture, in pixels.
-const WIDTH = 240;
+const WIDTH = 310;
 
 /**
  * @param {string} name
@@ -17,11 +17,12 @@ const made = (name, properties) => Object.assign(document.createElement(name), p
 export class Director {
   /** @type {HTMLElement[]} */
   #stills = [];
-  #row = made("ol", { className: "stills", tabIndex: 0, ariaLabel: "The steps" });
+  #row = made("ol", { className: "stills", ariaLabel: "The steps" });
   /** @type {AbortController | undefined} */
   #watching;
   /** @type {Progress | undefined} */
   #progress;
+  #isPrinting = false;
   #figure;
   #goTo;
 
@@ -44,6 +45,8 @@ export class Director {
     const ended = new Promise((end) => {
       signal.addEventListener("abort", () => end(false));
       const look = (/** @type {Event} */ event) => {
+        // On paper the figure shows its start, and the steps stand below it.
+        if (this.#isPrinting) return;
         const progress = (this.#progress = /** @type {CustomEvent<Progress>} */ (event).detail);
         if (progress.steps === 0) return this.stop();
         // The event comes just before the figure is drawn.
@@ -74,7 +77,7 @@ export class Director {
     this.#watching?.abort();
     this.#watching = this.#progress = undefined;
     this.#stills = [];
-    this.#row.remove();
+    this.print(this.#isPrinting);
   }
 
   /**
@@ -82,9 +85,11 @@ export class Director {
    * @param {boolean} isPrinting
    */
   print(isPrinting) {
+    this.#isPrinting = isPrinting;
     this.#row.replaceChildren(...this.#stills.filter(Boolean));
     if (this.#stills.length > 0 && (isPrinting || calm.matches)) this.#figure.shadowRoot?.querySelector(".run")?.after(this.#row);
     else this.#row.remove();
+    this.#figure.toggleAttribute("data-stills", this.#row.isConnected);
   }
 
   // A picture that has changed its size is drawn again in the next frame. A hidden page has no frames.

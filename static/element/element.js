@@ -111,7 +111,7 @@ export class QuorumScope extends HTMLElement {
     this.#lay();
     this.#dye();
     const onHash = () => this.#openFragment();
-    const printing = ({ type }) => [this.#handle, this.#director].forEach((part) => part?.print(type === "beforeprint"));
+    const printing = ({ type }) => [this.#director, this.#handle].forEach((part) => part?.print(type === "beforeprint"));
     const events = [...(this.#isPage ? [["hashchange", onHash]] : []), ["beforeprint", printing], ["afterprint", printing]];
     for (const [name, on] of events) addEventListener(name, on);
     this.#stops.push(

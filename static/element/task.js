@@ -35,13 +35,14 @@ export function coach(figure, hints, { goal, signal, onHint, onLost }) {
     if (hasBegun) holding.forEach(give);
     const isNear = figure.holds(goal);
     const reason = isNear ? undefined : (holding.find(({ isLost }) => isLost)?.text ?? figure.whyUnreachable(goal));
+    const next = [...waiting].find(({ condition }) => !condition);
+    if (reason !== lost && reason && next) give(next);
     if (reason !== lost) onLost((lost = reason));
 
     const { acts = act.count } = /** @type {CustomEvent<{ acts?: number }>} */ (event).detail ?? {};
     if (acts !== act.count) act = { count: acts, simulated: figure.time, real: performance.now(), isJudged: acts === 0 };
     if (act.isJudged || isNear || lost || figure.time - act.simulated < MISS.simulated || performance.now() - act.real < MISS.real) return;
     act.isJudged = true;
-    const next = [...waiting].find(({ condition }) => !condition);
     if (next) give(next);
     else if (!hasMissed && hints.every(({ condition }) => condition)) onHint(FALLBACK);
     hasMissed = true;

@@ -7,6 +7,7 @@ use quorumscope_core::figure::{self, ALL_PARTS};
 use quorumscope_core::history::Player;
 use quorumscope_core::script::limits::MAX_SCRIPT_BYTES;
 use quorumscope_core::script::{self, Errors, Names, Protocol, nearest};
+use quorumscope_core::view::{About, Part};
 
 use super::condition::{sentence, told};
 use crate::document::passage::Passage;
@@ -173,9 +174,13 @@ fn first_run(script: &Passage, figure: &Figure, mistakes: &mut Vec<Mistake>) -> 
         let what = "Only `slots` and `spans` draw several runs. Add one of them to `show`.";
         mistakes.push(Mistake::new(figure.at, what));
     }
-    for (_, source) in runs.iter().take(figure::MAX_RUNS).skip(1) {
+    for (name, source) in runs.iter().take(figure::MAX_RUNS).skip(1) {
         if run_script(source, script, 0, figure.at, mistakes).is_some() {
-            meet(figure, source, mistakes);
+            let mut own = Vec::new();
+            meet(figure, source, &mut own);
+            mistakes.extend(own.into_iter().map(|Mistake { at, what }| {
+                Mistake::new(at, format!("In the run “{name}”: {what}"))
+            }));
         }
     }
     let mut first = Passage::new("", script.start());
@@ -285,6 +290,9 @@ fn setting_mistake(setting: &Attribute, protocol: &str) -> Option<Mistake> {
             _ if words == "max" => None,
             _ => wrong("The speed is a multiple of real time such as 0.1, or `max`."),
         },
+        "subject" if Part::named_in(words) == About::default() => {
+            wrong("The subject is a server, a client or a path: `subject B`.")
+        }
         "theme" if !matches!(words, "light" | "dark") => wrong("The theme is `light` or `dark`."),
         name if settings::header(name) => header_mistake(name, value, protocol),
         name if shown().any(|it| it == name) || EVERYWHERE.contains(&name) => None,

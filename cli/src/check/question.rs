@@ -44,7 +44,7 @@ impl Judged {
         }
         if cues.len() > MAX_CUES {
             notes.push(format!(
-                "warning: {} steps are too many to read. Keep at most {MAX_CUES} lines `run say`.",
+                "warning: {} steps are too many to read. Leave out some lines `run say`: at most {MAX_CUES} steps, with the result.",
                 cues.len()
             ));
         }

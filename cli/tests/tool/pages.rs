@@ -351,3 +351,30 @@ fn lines_that_would_never_run_get_a_warning_at_their_place() {
         assert_eq!(said.matches("warning").count(), 1, "{said}");
     }
 }
+
+#[test]
+fn the_check_prints_the_steps_of_a_question_and_warns_if_there_is_nothing_to_watch() {
+    let block = |lines: &str| {
+        format!(
+            "```quorumscope\nstart until S1 leader\nask \"Well?\"\nchoice \"Yes\" if leader\nchoice \"No\" if not leader\n{lines}\ntimeout S1\n```\n"
+        )
+    };
+    let said = |name, lines| check(&[page("steps", name, &block(lines)).to_str().unwrap()]);
+    let (watched, _) = said("watched.md", "run crash S1\nuntil leader\n");
+    assert!(
+        watched.contains("1. S1 crashes.") && !watched.contains("warning"),
+        "{watched}"
+    );
+    let (still, code) = said("still.md", "");
+    assert!(
+        still.contains("warning: this question has nothing to watch"),
+        "{still}"
+    );
+    assert_eq!(code, Some(0));
+}
+
+#[test]
+fn a_mistake_in_a_further_run_has_its_own_line() {
+    let text = "```quorumscope\nshow slots\n\n--- Raft\nuntil leader\n--- Zab\nprotocol zab\ncrash S9\n```\n";
+    assert_wrong(&page("runs", "runs.md", text), &[("8:7", "S9")]);
+}

@@ -85,7 +85,13 @@ pub fn runs(text: &str) -> Vec<(String, String)> {
                 .for_each(|(_, script)| script.push_str(line));
             continue;
         };
-        runs.pop_if(|(name, script)| name.is_empty() && script.trim().is_empty());
+        runs.pop_if(|(name, script)| {
+            name.is_empty()
+                && script
+                    .lines()
+                    .map(str::trim)
+                    .all(|line| line.is_empty() || line.starts_with('#'))
+        });
         runs.push((
             name.trim_matches(['-', ' ', '\t']).to_owned(),
             "\n".repeat(place + 1),

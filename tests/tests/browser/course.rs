@@ -35,17 +35,23 @@ pub(crate) fn open(browser: &Browser, chapter: &str) {
     );
 }
 
-/// Answers a question with its first choice, and says how each was judged.
+/// Answers a question with its first choice, skips to the result, and says how each was judged.
 pub(crate) const ANSWER: &str = "
     const question = $$('quorum-question')[arguments[0]];
     const inside = selector => [...question.shadowRoot.querySelectorAll(selector)];
     inside('li button')[0].click();
-    while (inside('.result')[0].textContent === 'Watch the figure.') await new Promise(done => setTimeout(done, 50));
-    return { text: question.question.text, said: inside('.result')[0].textContent, judged: inside('li').map(one => one.className) };
+    const isWatching = () => inside('.result')[0].textContent === 'Watch the figure.';
+    const steps = () => question.figure.shadowRoot.querySelectorAll('.cues button').length;
+    const pause = () => new Promise(done => setTimeout(done, 50));
+    while (isWatching() && steps() === 0) await pause();
+    const stepsBeforeVerdict = isWatching() ? steps() : 0;
+    inside('.skip')[0]?.click();
+    while (isWatching()) await pause();
+    return { stepsBeforeVerdict, text: question.question.text, said: inside('.result')[0].textContent, judged: inside('li').map(one => one.className) };
 ";
 
 #[test]
-fn every_figure_runs_and_every_question_has_one_right_answer() {
+fn every_figure_runs_and_every_question_has_steps_and_then_one_right_answer() {
     let site = Site::dist();
     let browser = Browser::start(&site);
     for chapter in chapters() {
@@ -64,6 +70,8 @@ fn every_figure_runs_and_every_question_has_one_right_answer() {
                 .iter()
                 .filter(|one| one.as_str().unwrap().contains("right"));
             assert_eq!(right.count(), 1, "{chapter}: {verdict:#}");
+            let steps = verdict["stepsBeforeVerdict"].as_u64().unwrap();
+            assert!((2..=6).contains(&steps), "{chapter}: {verdict:#}");
         }
     }
 }
@@ -98,6 +106,11 @@ fn each_task_can_be_solved() {
         let lines = lines.as_array().filter(|lines| !lines.is_empty());
         for line in lines.unwrap_or_else(|| panic!("the task of {chapter} has no solution")) {
             browser.eval(&format!("{figure}.act({line})"));
+            assert_eq!(
+                browser.eval("$('quorum-question >>> .lost')?.textContent ?? null"),
+                json!(null),
+                "{chapter}"
+            );
         }
         let idle: Value = browser.eval(&format!("{figure}.advance(150)"));
         assert!(idle.is_number(), "{chapter}: {idle}");

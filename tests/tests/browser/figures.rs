@@ -12,7 +12,11 @@ const FRAMES: u32 = 240;
 const ROUNDS: usize = 3;
 
 /// Addresses, and the milliseconds of script that a frame may take there.
-const FRAME_BUDGETS: [(&str, f64); 15] = [
+const FRAME_BUDGETS: [(&str, f64); 19] = [
+    ("embed.html?show=slots", 1.5),
+    ("embed.html?show=spans", 1.5),
+    ("embed.html?show=overlap&protocol=quorum-store", 1.5),
+    ("embed.html?show=arcs&protocol=chord&servers=32", 1.5),
     ("embed.html?show=ring", 1.5),
     ("embed.html?show=clients", 1.5),
     ("embed.html?show=history", 1.5),

@@ -13,6 +13,7 @@ mod controls;
 mod coordination;
 mod course;
 mod diagram;
+mod direction;
 mod disaster;
 mod embedded;
 mod etcd;

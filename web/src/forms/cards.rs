@@ -261,15 +261,18 @@ fn bracket(
     let (from, to) = legs
         .clone()
         .fold((f64::MAX, 0.0), |(from, to), x| (x.min(from), x.max(to)));
-    if from > to {
-        return;
-    }
-    pen.line(
-        "fo-line fo-thick",
-        colour,
-        Point::new(from - 16.0, y),
-        Point::new(to + 16.0, y),
-    );
+    // A request without a reply has only its words.
+    let (from, to) = if from > to {
+        (pen.size.width / 2.0, pen.size.width / 2.0)
+    } else {
+        pen.line(
+            "fo-line fo-thick",
+            colour,
+            Point::new(from - 16.0, y),
+            Point::new(to + 16.0, y),
+        );
+        (from, to)
+    };
     for x in legs {
         pen.line(
             "fo-line fo-thick",
@@ -306,6 +309,9 @@ fn bracket(
 }
 
 pub(super) fn overlap(pen: &mut Pen<'_>, overlap: &Overlap) -> &'static str {
+    if overlap.cards.is_empty() {
+        pen.nothing("This system has no quorums to draw.");
+    }
     let (left, wide) = pen.centred(150.0 * overlap.cards.len() as f64);
     let pitch = wide / overlap.cards.len().max(1) as f64;
     let middle = |place: usize| left + pitch * (place as f64 + 0.5);

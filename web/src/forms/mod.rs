@@ -85,9 +85,22 @@ pub(crate) fn sliders(parameters: &[(Parameter, String)], on: &Callback<Action>)
     let counts = parameters
         .iter()
         .filter(|(parameter, _)| parameter.values.starts_with(&["1", "2"]));
-    let slider = |(parameter, value): &(Parameter, String)| {
+    // The first parameter counts the copies, and no quorum can be larger. A slider stops at that limit.
+    let values: Vec<u8> = counts
+        .clone()
+        .filter_map(|(_, value)| value.parse().ok())
+        .collect();
+    let slider = |(place, (parameter, value)): (usize, &(Parameter, String))| {
         let setting = parameter.setting;
-        let onchange = on.reform(move |event: Event| Action::Set(setting, typed(&event)));
+        let (least, most) = match values.split_first() {
+            Some((copies, _)) if place > 0 => (1, *copies),
+            Some((_, quorums)) => (quorums.iter().copied().max().unwrap_or(1), u8::MAX),
+            None => (1, u8::MAX),
+        };
+        let onchange = on.reform(move |event: Event| {
+            let wanted: u8 = typed(&event).parse().unwrap_or(least);
+            Action::Set(setting, wanted.min(most).max(least).to_string())
+        });
         html! {
             <label>
                 { format!("{} = {value}", parameter.label) }
@@ -95,5 +108,5 @@ pub(crate) fn sliders(parameters: &[(Parameter, String)], on: &Callback<Action>)
             </label>
         }
     };
-    html! { <div class="sliders">{ for counts.map(slider) }</div> }
+    html! { <div class="sliders">{ for counts.enumerate().map(slider) }</div> }
 }

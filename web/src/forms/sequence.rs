@@ -57,7 +57,7 @@ impl Sequence {
                 view.file_server.is_some()
                     && matches!(tone, Tone::Good | Tone::Warning | Tone::Quiet)
             }
-            Happening::Majority(_) => false,
+            Happening::Majority(_) | Happening::Remark(..) => false,
             _ => true,
         };
         let mut entries: Vec<_> = entries
@@ -219,9 +219,14 @@ fn arrow(
     let end = sequence.entries.iter().position(ends_at);
     let is_lost = end.is_some_and(|end| matches!(sequence.entries[end].what, Happening::Lost(_)));
     let flying = sequence.flying.iter().find(|(own, ..)| own == id);
-    let share = flying.map_or(if is_lost { 0.6 } else { 1.0 }, |(_, share, _)| {
-        f64::from(*share) / 100.0
-    });
+    let share = flying.map_or(
+        if is_lost && pen.state(ends.1) != "down" {
+            0.6
+        } else {
+            1.0
+        },
+        |(_, share, _)| f64::from(*share) / 100.0,
+    );
     let to = Point::new(
         from.x + (x - from.x) * share,
         heights[end.unwrap_or(sequence.entries.len())],
@@ -293,6 +298,7 @@ fn arrow(
     }
     if flying.is_some() {
         pen.disc("fo-halo", "", to, 14.0);
+        pen.line("fo-reach", "", from, to);
         pen.button(first, Target::Message(*id));
     }
     None
@@ -416,7 +422,7 @@ pub(super) fn draw(pen: &mut Pen<'_>, sequence: &Sequence) -> &'static str {
                 pen.text(
                     "fo-middle fo-bold fo-toned fo-over",
                     tone_class(*tone),
-                    Point::new(edge.midpoint(right), y),
+                    Point::new(edge.midpoint(right), y - 8.0),
                     text,
                     wide,
                 );

@@ -1,18 +1,19 @@
 //! The end of the logs, large: a row for each server and a column for each place, with one grid for each run.
 
 use quorumscope_core::ids::ServerId;
-use quorumscope_core::view::form::{Entry, Happening};
+use quorumscope_core::view::form::{Entry, Happening, Phrase};
 use quorumscope_core::view::{EntryView, Family, ServerView, View};
 
-use super::pen::{HEAD, LINE, Pen, target, way};
+use super::pen::{HEAD, LINE, Pen, target, way, width};
 use super::source::states;
 use crate::maths::clamp;
 use crate::said::slots::{ballot_and_value, has_slots};
-use crate::stage::{Point, log_heads, term_class};
+use crate::stage::{Point, log_heads, term_class, tone_class};
 
 /// The width of the names at the left, and of the gutter in which messages fly.
 const NAMES: f64 = 54.0;
 const GUTTER: f64 = 22.0;
+const REMARK: f64 = 150.0;
 /// The messages with which a Zab leader says how it brings a follower up to date.
 const SYNCS: [&str; 3] = ["DIFF", "TRUNC", "SNAP"];
 
@@ -32,6 +33,8 @@ struct Row {
     state: &'static str,
     /// How the leader has brought the server up to date.
     sync: Option<&'static str>,
+    /// What it has decided lately about another's log.
+    remark: Option<Phrase>,
     /// The last place that only its snapshot holds.
     base: u64,
     cells: Vec<(u64, Cell)>,
@@ -73,6 +76,10 @@ fn cell(view: &View, server: &ServerView, entry: &EntryView) -> Cell {
 
 /// How far a place has come in the whole cluster.
 fn progress(view: &View, index: u64) -> &'static str {
+    // The records of a small system are each server's own, and servers that are all down know of no commit.
+    if view.protocol.system().is_some() || view.servers.iter().all(|server| !server.up) {
+        return "";
+    }
     let entries = || {
         view.servers
             .iter()
@@ -94,6 +101,15 @@ fn progress(view: &View, index: u64) -> &'static str {
         _ if entries().next().is_none() => "",
         _ => "open",
     }
+}
+
+/// A server's latest remark.
+fn remark(entries: &[Entry], server: ServerId) -> Option<Phrase> {
+    let mut own = entries.iter().rev().filter_map(|entry| match &entry.what {
+        Happening::Remark(who, phrase) if *who == server => Some(phrase),
+        _ => None,
+    });
+    own.next().cloned()
 }
 
 impl Logs {
@@ -136,8 +152,15 @@ impl Logs {
             state: states
                 .iter()
                 .find(|(end, _)| *end == server.id.into())
-                .map_or(server.role, |(_, state)| state),
+                .map_or(server.role, |(_, state)| {
+                    if *state == "leader" && has_slots(server) {
+                        "master"
+                    } else {
+                        state
+                    }
+                }),
             sync: sync(server.id),
+            remark: remark(entries, server.id),
             base: server.snapshot.base,
             cells: server
                 .log
@@ -219,7 +242,8 @@ fn draw_cell(pen: &mut Pen<'_>, cell: &Cell, area: [f64; 4]) {
 }
 
 fn grid(pen: &mut Pen<'_>, logs: &Logs, [left, top, wide, high]: [f64; 4], is_first: bool) {
-    let room = wide - NAMES - GUTTER;
+    // A wide grid keeps a column free for remarks. A narrow one has them only where a row ends early.
+    let room = wide - NAMES - GUTTER - if wide > 600.0 { REMARK } else { 0.0 };
     let count = clamp((room / 84.0).floor(), 3.0, Logs::COLUMNS as f64);
     let columns = &logs.columns[logs.columns.len().saturating_sub(count as usize)..];
     let (pitch, cells) = ((room / count).min(116.0), left + NAMES + GUTTER);
@@ -312,7 +336,7 @@ fn grid(pen: &mut Pen<'_>, logs: &Logs, [left, top, wide, high]: [f64; 4], is_fi
         );
         let (word, colour) = match (own.state, own.sync) {
             (state, _) if is_faulty => (state, "tone-bad"),
-            ("leader", _) => ("leader", "tone-good"),
+            (state @ ("leader" | "master"), _) => (state, "tone-good"),
             (_, Some(way)) => (way, "fo-accent fo-bold"),
             (state, None) => (state, "tone-quiet"),
         };
@@ -347,6 +371,22 @@ fn grid(pen: &mut Pen<'_>, logs: &Logs, [left, top, wide, high]: [f64; 4], is_fi
                 Point::new(cells + area(0, compacted)[2] / 2.0, at.y),
                 "snapshot",
                 pitch * compacted as f64,
+            );
+        }
+        let filled = columns
+            .iter()
+            .rposition(|(index, ..)| own.cells.iter().any(|(own, _)| own == index));
+        let free = cells + pitch * filled.map_or(compacted, |column| column + 1) as f64;
+        if let Some((text, tone)) = own.remark.as_ref().filter(|_| left + wide - free > 130.0) {
+            let room = left + wide - free - 4.0;
+            let raise = if width(text) > room { LINE / 2.0 } else { 0.0 };
+            pen.lines(
+                "fo-toned fo-over",
+                tone_class(*tone),
+                Point::new(free + 2.0, at.y - raise),
+                text,
+                room,
+                2,
             );
         }
         for (column, (index, ..)) in columns.iter().enumerate() {

@@ -4,6 +4,7 @@ use std::rc::Rc;
 
 use quorumscope_core::history::{Chronicler, Companion, Player};
 use quorumscope_core::ids::Endpoint;
+use quorumscope_core::time::Duration;
 use quorumscope_core::view::form::{Arcs, Flow, Form, Overlap, arcs_of, flow_of, overlap_of};
 use quorumscope_core::view::{Scope, View};
 
@@ -11,6 +12,9 @@ use super::sequence::Sequence;
 use super::slots::Logs;
 use super::spans::Axis;
 use crate::run::model::Model;
+
+/// A large log tells what has happened from so long before the start on.
+const RECENT: Duration = Duration::from_millis(10);
 
 #[derive(PartialEq)]
 pub(super) enum Data {
@@ -124,7 +128,7 @@ impl Source {
                     Logs::of(
                         name,
                         &end_of_logs(player),
-                        &entries[entries.partition_point(|entry| entry.time < start)..],
+                        &entries[entries.partition_point(|entry| entry.time + RECENT < start)..],
                     )
                 });
                 Data::Slots(logs.collect())

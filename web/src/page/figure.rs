@@ -170,6 +170,27 @@ struct StepsProps {
     on: Callback<Intent>,
 }
 
+/// The subject and the verb of a step's sentence: `S2 refuses`, `S1 and S3 vote`, `A is paused`.
+fn label(sentence: &str) -> String {
+    const LEADING_ON: [&str; 14] = [
+        "and", "is", "are", "has", "does", "not", "gets", "still", "cannot", "the", "a", "network",
+        "link", "becomes",
+    ];
+    let mut words = Vec::new();
+    for word in sentence.split(' ') {
+        words.push(word);
+        if word.ends_with(':')
+            || word.starts_with(char::is_lowercase) && !LEADING_ON.contains(&word)
+        {
+            break;
+        }
+    }
+    words
+        .join(" ")
+        .trim_end_matches(['.', ',', ':'])
+        .replace('`', "")
+}
+
 /// The numbered steps, in place of the tape.
 #[function_component]
 fn Steps(props: &StepsProps) -> Html {
@@ -177,11 +198,22 @@ fn Steps(props: &StepsProps) -> Html {
         html! {
             <button type="button" class={(place < props.step).then_some("past")} aria-current={(place == props.step).then_some("step")}
                 title={cue.text.clone()} onclick={props.on.reform(move |_: MouseEvent| Intent::Step(place))}>
-                <b>{ place + 1 }</b>{ " " }<span>{ cue.text.replace('`', "") }</span>
+                <b>{ place + 1 }</b>{ " " }<span>{ label(&cue.text) }</span>
             </button>
         }
     });
-    html! { <div class="cues" role="group" aria-label="Steps">{ for cues }</div> }
+    // The figure leaves its keys to a control that has the focus, so the steps handle their own.
+    let (step, on) = (props.step, props.on.clone());
+    let onkeydown = move |event: KeyboardEvent| {
+        let next = match event.key().as_str() {
+            "ArrowRight" => step + 1,
+            "ArrowLeft" => step.saturating_sub(1),
+            _ => return,
+        };
+        event.prevent_default();
+        on.emit(Intent::Step(next));
+    };
+    html! { <div class="cues" role="group" aria-label="Steps" {onkeydown}>{ for cues }</div> }
 }
 
 /// Back to where it began.

@@ -9,7 +9,7 @@ export type Settings = Record<HEADER[number] | SHOWN[number], string | number | 
 /** The events under their short names, which do not bubble. Times are simulated milliseconds. */
 export interface QuorumEventMap {
   ready: CustomEvent<unknown>;
-  change: CustomEvent<{ time: number; playing: boolean; run: number; disaster?: boolean }>;
+  change: CustomEvent<{ time: number; playing: boolean; run: number; disaster?: boolean; acts?: number; steps?: number; step?: number; arrived?: boolean; done?: boolean }>;
   violation: CustomEvent<{ time: number; invariant: string; what: string }>;
   error: CustomEvent<{ message: string }>;
 }
@@ -33,8 +33,14 @@ export interface QuorumScope extends HTMLElement, Settings {
   readonly started: Promise<QuorumScope>;
   /** Runs a line of the command language, such as `crash leader`, and returns what was done. */
   run(line: string): string;
-  /** Does what a link with `data-quorum` says, and plays. */
-  act(line: string): Promise<string | undefined>;
+  /** Does what a link with `data-quorum` says, and plays: evenly, or as numbered steps. */
+  act(line: string, options?: { steps?: boolean }): Promise<string | undefined>;
+  /** Runs lines at once, then replays them as steps. Resolves with whether the reader saw the last one. */
+  direct(lines: string[]): Promise<boolean>;
+  /** Goes to the last step. */
+  skip(): Promise<void>;
+  /** Why a condition can never hold again in this run, if that is known. */
+  whyUnreachable(condition: string): string | undefined;
   /** Whether a condition of the command language, such as `S1 leader`, holds at this instant. */
   holds(condition: string): boolean;
   /** Highlights the servers that a line is about. An empty line removes the highlight. */

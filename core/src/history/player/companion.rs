@@ -3,6 +3,7 @@
 use super::{Player, Rehearsal};
 use crate::history::{Cue, Direction, figure};
 use crate::time::Time;
+use crate::view::form::standings_of;
 
 /// A run beside the first run of a figure.
 #[derive(Clone, Debug)]
@@ -81,11 +82,21 @@ impl Direction {
         companions: &[Companion],
         subject: &str,
     ) {
-        let named = |name: &str, cue: &Cue| Cue {
-            text: format!("{name}: {}", cue.text),
-            ..cue.clone()
+        // The second line says how every client stands, because a run in which nothing changes has no news.
+        let named = |name: &str, cue: &Cue, run: &Player| {
+            let mut run = run.clone();
+            run.go_to(cue.at);
+            let standings = standings_of(run.world())
+                .into_iter()
+                .map(|(client, (words, _))| format!("{client}: {words}."));
+            let why = Some(standings.collect::<Vec<_>>().join(" "));
+            Cue {
+                text: format!("{name}: {}", cue.text),
+                why,
+                ..cue.clone()
+            }
         };
-        let mut ends = Vec::from_iter(self.cues.last().map(|cue| named(name, cue)));
+        let mut ends = Vec::from_iter(self.cues.last().map(|cue| named(name, cue, acted)));
         for mut companion in companions.iter().cloned() {
             companion.follow(untouched, met);
             let before = companion.player.clone();
@@ -102,7 +113,7 @@ impl Direction {
                 place,
                 Cue {
                     at,
-                    ..named(&companion.name, last)
+                    ..named(&companion.name, last, &companion.player)
                 },
             );
         }

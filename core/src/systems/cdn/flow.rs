@@ -41,9 +41,14 @@ fn cache_card(world: &World, page: &str, id: ServerId) -> Card {
         );
     } else if let Some(copy) = cache.copies.get(page) {
         let ((word, tone), age) = (standing(world, cache, copy, now), copy.age(now));
+        let word = word.trim_start_matches("fresh, but ");
         // Tens of milliseconds can be read while they count up.
         (card.note, card.tone) = (
-            format!("{} ms old: {word}", age.as_millis() / 10 * 10),
+            format!(
+                "{} of {} ms old, {word}",
+                age.as_millis() / 10 * 10,
+                cache.ttl.as_millis()
+            ),
             tone,
         );
         card.chips = version(copy.content.version);

@@ -1,10 +1,10 @@
 //! Sequencers as the file server gets and checks them (§2.4).
 
 use super::api::{Mode, Path, Response, Sequencer};
-use super::chosen_database;
 use super::client::Phase;
 use super::client_of;
 use super::language::Operation;
+use super::{chosen_database, master};
 use crate::file_server::Token;
 use crate::ids::ClientId;
 use crate::scene::Tone;
@@ -46,12 +46,27 @@ pub(super) fn standing(world: &World, id: ClientId) -> Option<Phrase> {
             .delays()
             .any(|(delayed, _)| delayed == path)
     };
+    let mut writes = master(world)
+        .into_iter()
+        .flat_map(|(.., master)| master.waiting_writes());
+    if let Some(write) =
+        writes.find(|write| write.call.is_some_and(|call| call.session.client == id))
+    {
+        let cacher = write.waits_for.first()?.client;
+        return Some((format!("its write waits for {cacher}'s cache"), Tone::Plain));
+    }
     let (words, tone) = match (client.phase(), client.awaited().next()) {
+        (Phase::Jeopardy { .. }, None) if client.current().is_some() => {
+            ("jeopardy: its call waits", Tone::Warning)
+        }
         (Phase::Jeopardy { .. }, _) => ("in doubt: jeopardy", Tone::Warning),
         (Phase::Expired, _) => ("its session has expired", Tone::Bad),
         _ if client.held().next().is_some() => ("holds the lock", Tone::Good),
         (_, Some(path)) if is_delayed(path) => ("waits: lock-delay", Tone::Quiet),
         (_, Some(_)) => ("waits for its turn", Tone::Busy),
+        _ if client.current().is_none() => {
+            return Some((format!("caches {}", client.cache().next()?.0), Tone::Plain));
+        }
         _ => return None,
     };
     Some((words.to_owned(), tone))

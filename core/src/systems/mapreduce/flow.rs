@@ -28,26 +28,41 @@ fn chips(counts: &Counts, reduce: usize) -> impl Iterator<Item = (String, u8)> {
         })
 }
 
-/// The workers that the present job has given a task, in that order.
-fn attempts(entries: &[Entry], job: &Job, task: Task) -> Vec<ServerId> {
-    let (caption, mut workers) = (task.to_string(), Vec::new());
+/// A worker that was given a task, and whether it has crashed since.
+type Attempt = (ServerId, bool);
+
+/// The attempts of the present job at a task, in their order.
+fn attempts(entries: &[Entry], job: &Job, task: Task) -> Vec<Attempt> {
+    let (caption, mut attempts) = (task.to_string(), Vec::new());
     for entry in entries
         .iter()
         .filter(|entry| entry.time >= job.ticket.began)
     {
-        if let Happening::Sent {
-            ends: (_, Endpoint::Server(worker)),
-            caption: (own, _),
-            ..
-        } = &entry.what
-            && *own == caption
-            && !workers.contains(worker)
-        {
-            workers.push(*worker);
+        match &entry.what {
+            // The master repeats an assignment until it is acknowledged.
+            Happening::Sent {
+                ends: (_, Endpoint::Server(worker)),
+                caption: (own, _),
+                ..
+            } if *own == caption && !attempts.contains(&(*worker, false)) => {
+                attempts.push((*worker, false));
+            }
+            Happening::Act(Some(Endpoint::Server(id)), (words, _))
+                if words == "crashes"
+                    && job.took.is_none_or(|took| entry.time < job.began + took) =>
+            {
+                attempts
+                    .iter_mut()
+                    .for_each(|(worker, has_crashed)| *has_crashed |= worker == id);
+            }
+            _ => {}
         }
     }
-    workers.extend(job.done_by(task).filter(|worker| !workers.contains(worker)));
-    workers
+    // The chronicle of a long run may have lost the assignment.
+    let is_new = |done: &ServerId| attempts.iter().all(|(worker, _)| worker != done);
+    let unheard = job.done_by(task).filter(is_new);
+    attempts.extend(unheard.map(|worker| (worker, false)));
+    attempts
 }
 
 /// What has become of one worker's attempt at a task.
@@ -56,7 +71,7 @@ fn attempt(
     master: &Master,
     job: &Job,
     task: Task,
-    id: ServerId,
+    (id, has_crashed): Attempt,
 ) -> (Phrase, Option<u8>) {
     let is_running = work(world, id).is_some_and(|work| work.assignment.task == task)
         || master
@@ -64,9 +79,8 @@ fn attempt(
             .any(|(worker, run)| worker == id && run.task == task);
     let is_map = matches!(task, Task::Map(_));
     let (note, tone) = match job.done_by(task) {
-        Some(done) if done == id && (!is_map || worker(world, id).is_some()) => {
-            ("done", Tone::Good)
-        }
+        _ if has_crashed => ("lost in the crash", Tone::Bad),
+        Some(done) if done == id => ("done", Tone::Good),
         _ if worker(world, id).is_none() => ("lost in the crash", Tone::Bad),
         Some(_) if is_running => ("too slow", Tone::Warning),
         None if is_running => {
@@ -80,7 +94,6 @@ fn attempt(
             );
             return ((note, Tone::Busy), Some(share as u8));
         }
-        Some(_) if is_map => ("too slow", Tone::Warning),
         _ => ("given up", Tone::Quiet),
     };
     ((note.to_owned(), tone), None)
@@ -119,8 +132,8 @@ pub(super) fn flow(world: &World, entries: &[Entry]) -> Flow {
     else {
         return flow;
     };
-    let card = |task, stage, id: Option<ServerId>, is_again| {
-        let Some(id) = id else {
+    let card = |task, stage, own: Option<Attempt>, is_again| {
+        let Some((id, has_crashed)) = own else {
             return Card {
                 stage,
                 title: format!("{task}"),
@@ -129,7 +142,7 @@ pub(super) fn flow(world: &World, entries: &[Entry]) -> Flow {
                 ..Card::default()
             };
         };
-        let (phrase, progress) = attempt(world, master, job, task, id);
+        let (phrase, progress) = attempt(world, master, job, task, (id, has_crashed));
         let again = if is_again { " again" } else { "" };
         Card {
             progress,
@@ -171,7 +184,7 @@ pub(super) fn flow(world: &World, entries: &[Entry]) -> Flow {
         });
         flow.cards.push(Card {
             chips: chips(&fetched, place).collect(),
-            ..card(task, 2, id, false)
+            ..card(task, 2, id.map(|id| (id, false)), false)
         });
         let title = format!("file {}", place + 1);
         flow.cards.push(Card {
@@ -188,8 +201,8 @@ pub(super) fn flow(world: &World, entries: &[Entry]) -> Flow {
         });
         let workers = attempts(entries, job, task);
         for turn in 0..workers.len().max(1) {
-            let (id, place) = (workers.get(turn).copied(), flow.cards.len());
-            let mut own = card(task, 1, id, turn > 0);
+            let (id, place) = (workers.get(turn).map(|(id, _)| *id), flow.cards.len());
+            let mut own = card(task, 1, workers.get(turn).copied(), turn > 0);
             flow.edges.push(Edge {
                 ends: (input, place),
                 is_used: id.is_some(),

@@ -5,21 +5,17 @@ use super::config::Config;
 use super::history::observe;
 use super::language::key;
 use super::picture::{Holding, focus, holdings};
-use crate::ids::{ClientId, Endpoint, ServerId};
+use crate::ids::{Endpoint, ServerId};
+use crate::kit::Ticket;
 use crate::scene::Tone;
 use crate::sim::World;
 use crate::sorting::SharedSort;
-use crate::time::Time;
 use crate::view::Judgement;
 use crate::view::form::{Bracket, Card, Entry, Happening, Overlap};
 
 /// The coordinator of a client's request, and the other servers whose replies it had when it answered.
-fn repliers(
-    entries: &[Entry],
-    client: ClientId,
-    began: Time,
-    reply: &str,
-) -> Option<(ServerId, Vec<ServerId>)> {
+fn repliers(entries: &[Entry], ticket: Ticket, reply: &str) -> Option<(ServerId, Vec<ServerId>)> {
+    let (Ticket { client, began, .. }, own) = (ticket, format!("{ticket}: {reply}"));
     let (mut coordinator, mut flying, mut arrived) = (None, Vec::new(), Vec::new());
     for entry in entries.iter().filter(|entry| entry.time >= began) {
         match &entry.what {
@@ -37,13 +33,9 @@ fn repliers(
             Happening::Sent {
                 id,
                 ends: (Endpoint::Server(from), _),
-                kind,
                 caption: (caption, _),
                 ..
-            } if *kind == reply
-                && coordinator.is_some()
-                && caption.starts_with(&client.to_string()) =>
-            {
+            } if *caption == own => {
                 flying.push((*id, *from));
             }
             Happening::Arrived(id) => {
@@ -120,18 +112,25 @@ pub(super) fn overlap(world: &World, entries: &[Entry]) -> Overlap {
         } else {
             brackets.iter().filter(|other| !other.is_read).count() < 2
         };
-        let replies = repliers(
-            entries,
-            ticket.client,
-            ticket.began,
-            if is_read { "Copy" } else { "Stored" },
-        );
+        let replies = repliers(entries, ticket, if is_read { "Copy" } else { "Stored" });
         let Some((coordinator, mut members)) = replies.filter(|_| is_shown) else {
             continue;
         };
         let needed = if is_read { config.r } else { config.w };
         // The coordinator's own copy needs no message.
-        if matches!(result, Some(Ok(_))) && members.len() < needed || members.is_empty() {
+        let own = &holdings[coordinator.position()];
+        let has_replied = match result {
+            Some(Ok(_)) => members.len() < needed,
+            _ => {
+                is_read && own.is_replica
+                    || own
+                        .versions
+                        .0
+                        .iter()
+                        .any(|version| version.ticket == ticket)
+            }
+        };
+        if has_replied {
             members.push(coordinator);
         }
         let is_stale = observed.iter().any(|seen| {
@@ -194,5 +193,44 @@ pub(super) fn overlap(world: &World, entries: &[Entry]) -> Overlap {
             .collect(),
         brackets,
         rule,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::history::{Chronicler, Player};
+
+    /// The servers of the last bracket after these lines.
+    fn members(lines: &str) -> Vec<u16> {
+        let mut player = Player::open("protocol quorum-store\n").unwrap();
+        for line in lines.split("; ") {
+            player.run(line).unwrap();
+        }
+        let mut brackets = overlap(player.world(), Chronicler::default().follow(&player)).brackets;
+        brackets
+            .pop()
+            .unwrap()
+            .members
+            .iter()
+            .map(|server| server.number())
+            .collect()
+    }
+
+    #[test]
+    fn a_bracket_has_exactly_the_servers_that_have_replied_to_its_own_request() {
+        let late = "client A open S1; link S1 -> S4 latency 40ms; client A put cart tea; until client A idle; \
+                    link S1 -> S4 latency 5s; link S1 S3 latency 30ms; client A put cart milk; until client A idle";
+        assert_eq!(members(late), [2, 3]);
+        assert_eq!(
+            members(
+                "client A open S1; isolate S2; isolate S3; isolate S4; client A get cart; wait 600ms"
+            ),
+            [0; 0]
+        );
+        assert_eq!(
+            members("client A open S2; cut S2 S3; cut S2 S4; client A put cart tea; wait 60ms"),
+            [2]
+        );
     }
 }

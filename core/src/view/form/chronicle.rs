@@ -1,18 +1,20 @@
 //! What has happened in a run, in the few words that a sequence or a time axis has room for.
 
-use super::{Bracket, Feeds, Fields, Phrase, majorities, standing};
+use super::{Bracket, Feeds, Fields, Phrase, majorities, remarks, standing};
 use crate::explain::{Explain, Weight};
 use crate::file_server;
-use crate::ids::{ClientId, Endpoint, MessageId};
+use crate::ids::{ClientId, Endpoint, MessageId, ServerId};
 use crate::scene::Tone;
 use crate::sim::{Fact, Record, World, WorldFact};
 use crate::sorting::SharedSort;
 use crate::time::Time;
 use crate::view::build::kind;
-use crate::view::{Family, Scope, View, details_of_message};
+use crate::view::{Family, Scope, ServerView, View, details_of_message};
 
 /// The most entries that are kept. Then the older half goes.
 const MAX_ENTRIES: usize = 4_000;
+/// The most clients with a lifeline, so that there is room for servers.
+const MAX_CLIENTS: usize = 4;
 
 /// Something that a form shows.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -42,6 +44,8 @@ pub enum Happening {
     Act(Option<Endpoint>, Phrase),
     /// The value beside a sequence, with its name, has changed.
     Gauge(&'static str, Phrase),
+    /// A server has judged another's log.
+    Remark(ServerId, Phrase),
     /// A majority has stored an entry, or elected a leader.
     Majority(Bracket),
     /// A client holds, waits for or knows something else now.
@@ -62,7 +66,7 @@ pub struct Entry {
 
 /// The entries of a stretch of a run.
 #[derive(Clone, Debug, Default)]
-pub struct Chronicle {
+pub(crate) struct Chronicle {
     entries: Vec<Entry>,
     /// The messages with an entry that are still on their way.
     flying: Vec<MessageId>,
@@ -117,6 +121,9 @@ impl Chronicle {
         told.iter()
             .filter_map(majorities::bracket)
             .map(Happening::Majority)
+            .for_each(&mut add);
+        told.iter()
+            .filter_map(|record| remarks::of(world, record))
             .for_each(&mut add);
         if !told.is_empty() || self.next.is_none() {
             let gauge = (feeds.gauge)(world).map(|(name, value)| Happening::Gauge(name, value));
@@ -192,8 +199,16 @@ fn states(world: &World) -> Vec<Happening> {
     .servers
     .into_iter();
     let notable = servers.filter(|server| server.up && server.role != "idle");
+    // That a server is blocked is the point of such a run, so that word comes with its meaning.
+    let words = |server: &ServerView| match &server.system {
+        Some(system) if server.role == "blocked" => format!(
+            "blocked: {}",
+            system.meaning.rsplit(", and ").next().unwrap_or_default()
+        ),
+        _ => server.role.to_owned(),
+    };
     notable
-        .map(|server| Happening::Note(server.id.into(), server.role.to_owned()))
+        .map(|server| Happening::Note(server.id.into(), words(&server)))
         .collect()
 }
 
@@ -272,7 +287,10 @@ pub(super) fn caption(kind: &'static str, fields: &Fields) -> Option<String> {
 
 /// The clients, then the file server if there is one, or else the servers.
 pub(super) fn lanes(world: &World) -> Vec<Endpoint> {
-    let clients = standing::clients(world).into_iter().map(Endpoint::from);
+    let clients = standing::clients(world)
+        .into_iter()
+        .take(MAX_CLIENTS)
+        .map(Endpoint::from);
     match world.file_server() {
         Some(_) => clients.chain([file_server::ID.into()]).collect(),
         None => clients

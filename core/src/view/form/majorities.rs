@@ -28,6 +28,16 @@ pub(super) fn bracket(record: &Record) -> Option<Bracket> {
 }
 
 pub(super) fn of(world: &World, entries: &[Entry]) -> Overlap {
+    if world
+        .nodes()
+        .iter()
+        .all(|node| world.replica(node.id()).is_none())
+        && entries
+            .iter()
+            .all(|entry| !matches!(entry.what, Happening::Majority(_)))
+    {
+        return Overlap::default();
+    }
     let majorities = entries.iter().rev().filter_map(|entry| match &entry.what {
         Happening::Majority(bracket) => Some(bracket),
         _ => None,
@@ -61,13 +71,14 @@ pub(super) fn of(world: &World, entries: &[Entry]) -> Overlap {
         };
         Card::of(server.id, 0, server.id.to_string(), phrase)
     });
-    let majority = servers.len() / 2 + 1;
+    let newest = servers
+        .iter()
+        .max_by_key(|server| server.configuration.index);
+    let voters = newest.map_or(0, |server| server.configuration.voters.len());
+    let majority = voters / 2 + 1;
     Overlap {
         cards: cards.collect(),
-        rule: format!(
-            "{majority} + {majority} > {}, so any two majorities share a server.",
-            servers.len()
-        ),
+        rule: format!("{majority} + {majority} > {voters}, so any two majorities share a server."),
         brackets,
     }
 }

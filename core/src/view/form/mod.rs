@@ -4,6 +4,7 @@
 
 mod chronicle;
 mod majorities;
+mod remarks;
 mod standing;
 
 use super::Pictures;
@@ -12,7 +13,9 @@ use crate::scene::Tone;
 use crate::sim::{InFlight, World};
 use crate::time::Duration;
 
-pub use chronicle::{Chronicle, Entry, Happening};
+pub(crate) use chronicle::Chronicle;
+pub use chronicle::{Entry, Happening};
+pub(crate) use standing::all as standings_of;
 
 /// A form of picture.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

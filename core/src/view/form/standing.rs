@@ -17,7 +17,7 @@ pub(super) fn clients(world: &World) -> Vec<ClientId> {
     clients
 }
 
-pub(super) fn all(world: &World) -> Vec<(ClientId, Phrase)> {
+pub(crate) fn all(world: &World) -> Vec<(ClientId, Phrase)> {
     let mut views: Vec<_> = world
         .clients()
         .map(|(id, node)| client::client(world, id, node))
@@ -43,7 +43,8 @@ fn standing(world: &World, client: &ClientView) -> Phrase {
     match ((Feeds::of(world).standing)(world, client.id), open) {
         _ if client.state == "killed" => ("is dead".to_owned(), Tone::Bad),
         // A holder's own request is the news while it lasts.
-        (Some((_, Tone::Good)) | None, Some(open)) => (format!("waits: {}", open.text), Tone::Busy),
+        (Some((_, Tone::Good)), Some(open)) => (open.text.clone(), Tone::Good),
+        (None, Some(open)) => (format!("waits: {}", open.text), Tone::Busy),
         (Some(own), _) => own,
         (None, None) => {
             let answer =

@@ -108,6 +108,12 @@ const PAGE: &str = r#"<!doctype html>
           client A compact 3
         </script>
       </quorum-scope>
+      <quorum-scope show="flow" protocol="mapreduce" start="until mapped = 3" height="480"><script type="text/plain">client A count --maps 3</script></quorum-scope>
+      <quorum-scope show="sequence" protocol="rpc" start="until message Result"><script type="text/plain">client A deposit alice 1</script></quorum-scope>
+      <quorum-scope show="arcs" protocol="chord" start="until settled"></quorum-scope>
+      <quorum-scope show="overlap" protocol="quorum-store" start="100ms" height="460"><script type="text/plain">client A put cart tea</script></quorum-scope>
+      <quorum-scope show="slots" start="until leader committed 1"></quorum-scope>
+      <quorum-scope show="spans" start="1s"><script type="text/plain">client A recipe lock /lock</script></quorum-scope>
     </main>
   </body>
 </html>"#;
@@ -217,6 +223,7 @@ fn axe_finds_no_violation_in_figures_of_any_size_light_or_dark() {
             course.wait_until(&format!(
                 "$('quorum-scope >>> .scope').dataset.theme === '{dark}'"
             ));
+            course.execute("const last = $$('quorum-scope').at(-1); await last.act('crash S5', { steps: true }); await new Promise(requestAnimationFrame); await last.skip()", &[]);
             let found = course.execute(JUDGE, &[]);
             assert_eq!(found, json!([]), "{screen:?} {scheme:?}");
         }

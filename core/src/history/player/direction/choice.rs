@@ -190,7 +190,14 @@ pub(super) fn last_consequence(rows: &[Row], usual: &[Row], subject: &About) -> 
             last = Some(row);
         }
     }
-    last.map(|row| row.event)
+    // An act without a key moment still has first steps, such as an entry that is appended and never committed.
+    let mut steps = rows
+        .iter()
+        .filter(|row| !row.is_act && usual.iter().all(|other| other.text != row.text));
+    let first = steps.clone().next();
+    let burst =
+        steps.rfind(|row| first.is_some_and(|first| row.time.since(first.time) < LAST_MOMENT));
+    last.or(burst).map(|row| row.event)
 }
 
 /// The first letters of the longer words, which `refuses` and `refused` share.

@@ -149,7 +149,7 @@ impl Rehearsal {
         let mut replay = player.clone();
         replay.go_to(self.start);
         let before = replay.state_cue(&marked);
-        let mut cues = self.named;
+        let (is_named, mut cues) = (!self.named.is_empty(), self.named);
         if cues.is_empty() {
             let decided = replay.clone().last_became_true(evidence, end);
             let decided = decided.unwrap_or(player.world().event());
@@ -170,7 +170,9 @@ impl Rehearsal {
             }
         }
         // If time has passed since the last news, the evidence is the state itself: something has not happened.
-        let is_over = |cue: &Cue| end.time.since(cue.at.time) < LAST_MOMENT;
+        // An author's sentence may describe a state, so it stays at its own place.
+        let is_over =
+            |cue: &Cue| cue.at == end || !is_named && end.time.since(cue.at.time) < LAST_MOMENT;
         if cues.len() < 2 || !is_eventful || !cues.last().is_some_and(is_over) {
             cues.push(player.state_cue(&marked));
         }
@@ -212,10 +214,17 @@ impl Rehearsal {
         let last = choice::last_consequence(&rows, &usual, &Part::named_in(subject));
         future.go_to(acted.position());
         while last.is_some_and(|event| future.world().event() < event) && future.step() {}
-        if last.is_some() && future.violations() == acted.violations() {
+        if future.violations() == acted.violations() {
             future.advance(AFTERMATH);
         }
-        self.explain(&future, subject, "")
+        // A request is about the client that has sent it.
+        let request = self
+            .acts
+            .iter()
+            .find_map(|act| act.request.clone())
+            .unwrap_or_default();
+        let client = request.split(' ').next().unwrap_or_default();
+        self.explain(&future, &format!("{subject} {client}"), "")
     }
 
     /// The acts, the key moments in their plain words, and the smaller steps between them.
