@@ -84,17 +84,8 @@ fn label(
     }
 }
 
-pub(super) fn draw(pen: &mut Pen<'_>, arcs: &Arcs) -> &'static str {
-    if arcs.nodes.is_empty() {
-        pen.nothing("No server is on the circle.");
-    }
-    let (left, wide) = pen.centred(pen.size.height + LIST + 40.0);
-    let room = if wide > 520.0 { wide - LIST } else { wide };
-    let radius = (room / 2.0 - MARGIN).min(pen.size.height / 2.0 - 30.0);
-    let circle = Circle {
-        centre: Point::new(left + room / 2.0, pen.size.height / 2.0),
-        radius,
-    };
+/// The arc of each node.
+fn ranges(pen: &mut Pen<'_>, circle: Circle, arcs: &Arcs) {
     for (place, node) in arcs.nodes.iter().enumerate() {
         // An arc cannot end where it begins, so a single node's begins one number later.
         let from = arcs.nodes[(place + arcs.nodes.len() - 1) % arcs.nodes.len()]
@@ -112,9 +103,13 @@ pub(super) fn draw(pen: &mut Pen<'_>, arcs: &Arcs) -> &'static str {
         pen.path(
             kind,
             colour,
-            format!("{start}A{0} {0} 0 {is_long} 1{end}", num(radius)),
+            format!("{start}A{0} {0} 0 {is_long} 1{end}", num(circle.radius)),
         );
     }
+}
+
+/// The fingers and the hops of a lookup. Returns the places of the hops' numbers.
+fn lookup(pen: &mut Pen<'_>, circle: Circle, arcs: &Arcs) -> Vec<Area> {
     for finger in &arcs.fingers {
         pen.path(
             "fo-line fo-faint",
@@ -160,28 +155,37 @@ pub(super) fn draw(pen: &mut Pen<'_>, arcs: &Arcs) -> &'static str {
             taken.push(Area::around(middle, 20.0, 20.0));
         }
     }
-    for Stop {
-        at,
-        server,
-        label: name,
-        ..
-    } in &arcs.keys
-    {
-        pen.line(
-            "fo-line fo-thick",
-            "tone-plain",
-            circle.at(*at, -13.0),
-            circle.at(*at, 7.0),
+    taken
+}
+
+/// The list beside the circle, whose heading is at `at`.
+fn list(pen: &mut Pen<'_>, arcs: &Arcs, mut at: Point) {
+    pen.text("fo-bold", "", at, &arcs.title, LIST);
+    for (text, server, is_marked) in &arcs.rows {
+        at.y += ROW;
+        if *is_marked {
+            pen.rect(
+                "fo-box",
+                "fo-accent",
+                [at.x - 6.0, at.y - 11.0, LIST - 6.0, 22.0],
+                5.0,
+            );
+        }
+        let (kind, colour) = paint(*server);
+        pen.line(kind, colour, at, at + Point::new(11.0, 0.0));
+        pen.text(
+            "fo-bold",
+            "",
+            at + Point::new(17.0, 0.0),
+            &server.to_string(),
+            40.0,
         );
-        label(
-            pen,
-            circle,
-            &mut taken,
-            (*at, -17.0),
-            ("fo-middle fo-over", ""),
-            &format!("{name}: {server}"),
-        );
+        pen.text("", "", at + Point::new(50.0, 0.0), text, LIST - 50.0);
     }
+}
+
+/// The nodes with their names. Those of a lookup come first, so that their names find room.
+fn nodes(pen: &mut Pen<'_>, circle: Circle, arcs: &Arcs, mut taken: Vec<Area>, wide: f64) {
     let is_visited = |node: &&Stop| arcs.path.contains(&node.at) || arcs.owner == Some(node.at);
     let others = arcs.nodes.iter().filter(|node| !is_visited(node));
     for node in arcs
@@ -242,33 +246,50 @@ pub(super) fn draw(pen: &mut Pen<'_>, arcs: &Arcs) -> &'static str {
         }
         pen.button(first, Target::Server(node.server));
     }
+}
+
+pub(super) fn draw(pen: &mut Pen<'_>, arcs: &Arcs) -> &'static str {
+    if arcs.nodes.is_empty() {
+        pen.nothing("No server is on the circle.");
+    }
+    let (left, wide) = pen.centred(pen.size.height + LIST + 40.0);
+    let room = if wide > 520.0 { wide - LIST } else { wide };
+    let radius = (room / 2.0 - MARGIN).min(pen.size.height / 2.0 - 30.0);
+    let circle = Circle {
+        centre: Point::new(left + room / 2.0, pen.size.height / 2.0),
+        radius,
+    };
+    ranges(pen, circle, arcs);
+    let mut taken = lookup(pen, circle, arcs);
+    for Stop {
+        at,
+        server,
+        label: name,
+        ..
+    } in &arcs.keys
+    {
+        pen.line(
+            "fo-line fo-thick",
+            "tone-plain",
+            circle.at(*at, -13.0),
+            circle.at(*at, 7.0),
+        );
+        label(
+            pen,
+            circle,
+            &mut taken,
+            (*at, -17.0),
+            ("fo-middle fo-over", ""),
+            &format!("{name}: {server}"),
+        );
+    }
+    nodes(pen, circle, arcs, taken, wide);
     if room < wide {
-        let mut at = Point::new(
+        let at = Point::new(
             left + room + 10.0,
             (circle.centre.y - ROW * arcs.rows.len() as f64 / 2.0).max(10.0),
         );
-        pen.text("fo-bold", "", at, &arcs.title, LIST);
-        for (text, server, is_marked) in &arcs.rows {
-            at.y += ROW;
-            if *is_marked {
-                pen.rect(
-                    "fo-box",
-                    "fo-accent",
-                    [at.x - 6.0, at.y - 11.0, LIST - 6.0, 22.0],
-                    5.0,
-                );
-            }
-            let (kind, colour) = paint(*server);
-            pen.line(kind, colour, at, at + Point::new(11.0, 0.0));
-            pen.text(
-                "fo-bold",
-                "",
-                at + Point::new(17.0, 0.0),
-                &server.to_string(),
-                40.0,
-            );
-            pen.text("", "", at + Point::new(50.0, 0.0), text, LIST - 50.0);
-        }
+        list(pen, arcs, at);
     }
     "Circle of numbers"
 }

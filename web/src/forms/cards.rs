@@ -300,9 +300,10 @@ fn bracket(
         );
     }
     pen.head(at, bracket.who);
-    let (kind, x, room) = match right >= left.min(1.1 * width(text)) {
-        true => ("fo-bold fo-toned", at.x + HEAD + 6.0, right / 1.1),
-        false => ("fo-end fo-bold fo-toned", at.x - HEAD - 6.0, left / 1.1),
+    let (kind, x, room) = if right >= left.min(1.1 * width(text)) {
+        ("fo-bold fo-toned", at.x + HEAD + 6.0, right / 1.1)
+    } else {
+        ("fo-end fo-bold fo-toned", at.x - HEAD - 6.0, left / 1.1)
     };
     let raise = if width(text) > room { LINE / 2.0 } else { 0.0 };
     pen.lines(kind, colour, Point::new(x, at.y - raise), text, room, 2);

@@ -304,39 +304,13 @@ fn arrow(
     None
 }
 
-pub(super) fn draw(pen: &mut Pen<'_>, sequence: &Sequence) -> &'static str {
-    let entries = &sequence.entries[..];
-    let gauge = entries.iter().rev().find_map(|entry| match &entry.what {
-        Happening::Gauge(name, _) => Some(*name),
-        _ => None,
-    });
-    let (edge, wide) = pen.centred(820.0);
-    let is_wide = wide > 560.0;
-    let right = edge + wide - gauge.map_or(0.0, |_| if is_wide { 80.0 } else { 54.0 });
-    let (before, after) = match (is_wide, gauge) {
-        (true, None) => (170.0, 170.0),
-        (true, Some(_)) => (40.0, 170.0),
-        (false, _) => (30.0, 26.0),
-    };
-    let gaps = (sequence.lanes.len().max(2) - 1) as f64;
-    let lanes = Lanes {
-        all: &sequence.lanes,
-        left: edge + before,
-        pitch: (right - edge - before - after) / gaps,
-        right,
-    };
-    let mut heights = heights(entries, &lanes);
-    // A short sequence is stretched a little. A long one loses its beginning.
-    let (room, needed) = (pen.size.height - TOP - 18.0, heights[entries.len()]);
-    let stretch = (room / needed).clamp(0.92, 1.3);
-    for y in &mut heights {
-        *y = TOP + 4.0 + *y * stretch - (needed * stretch - room).max(0.0);
-    }
-    for (end, role) in &sequence.lanes {
+/// The lifelines with their heads. A line is broken while its owner is down, paused or cut off.
+fn lifelines(pen: &mut Pen<'_>, lanes: &Lanes<'_>, entries: &[Entry], heights: &[f64]) {
+    for (end, role) in lanes.all {
         let x = lanes.x(*end).unwrap_or_default();
         let acts = entries
             .iter()
-            .zip(&heights)
+            .zip(heights)
             .filter_map(|(entry, y)| match &entry.what {
                 Happening::Act(Some(who), (_, tone)) if who == end => {
                     Some((y.max(TOP), *tone == Tone::Bad))
@@ -367,17 +341,17 @@ pub(super) fn draw(pen: &mut Pen<'_>, sequence: &Sequence) -> &'static str {
             lanes.pitch,
         );
     }
-    let column = right.midpoint(edge + wide);
-    pen.text(
-        "fo-middle fo-small",
-        "",
-        Point::new(column, HEAD + 6.0),
-        gauge.unwrap_or_default(),
-        80.0,
-    );
-    for place in 0..entries.len() {
-        arrow(pen, sequence, &lanes, place, &heights);
-    }
+}
+
+/// All words but those on arrows: waits, notes, acts, and the gauge, which stands between `lanes.right` and `edge + wide`.
+fn words(
+    pen: &mut Pen<'_>,
+    lanes: &Lanes<'_>,
+    entries: &[Entry],
+    heights: &[f64],
+    (edge, wide): (f64, f64),
+) {
+    let (right, column) = (lanes.right, lanes.right.midpoint(edge + wide));
     let mut last: Option<(Time, f64)> = None;
     for (place, (entry, y)) in entries.iter().zip(heights.iter().copied()).enumerate() {
         if let Some((time, above)) =
@@ -398,7 +372,7 @@ pub(super) fn draw(pen: &mut Pen<'_>, sequence: &Sequence) -> &'static str {
         match &entry.what {
             Happening::Gauge(_, (value, tone)) => {
                 // Of the values from before the top of the picture, the last one stays there.
-                let mut later = entries.iter().zip(&heights).skip(place + 1);
+                let mut later = entries.iter().zip(heights).skip(place + 1);
                 if !later.any(|(entry, next)| {
                     matches!(entry.what, Happening::Gauge(..)) && *next < y.max(TOP) + LINE
                 }) {
@@ -451,5 +425,48 @@ pub(super) fn draw(pen: &mut Pen<'_>, sequence: &Sequence) -> &'static str {
             }
         }
     }
+}
+
+pub(super) fn draw(pen: &mut Pen<'_>, sequence: &Sequence) -> &'static str {
+    let entries = &sequence.entries[..];
+    let gauge = entries.iter().rev().find_map(|entry| match &entry.what {
+        Happening::Gauge(name, _) => Some(*name),
+        _ => None,
+    });
+    let (edge, wide) = pen.centred(820.0);
+    let is_wide = wide > 560.0;
+    let right = edge + wide - gauge.map_or(0.0, |_| if is_wide { 80.0 } else { 54.0 });
+    let (before, after) = match (is_wide, gauge) {
+        (true, None) => (170.0, 170.0),
+        (true, Some(_)) => (40.0, 170.0),
+        (false, _) => (30.0, 26.0),
+    };
+    let gaps = (sequence.lanes.len().max(2) - 1) as f64;
+    let lanes = Lanes {
+        all: &sequence.lanes,
+        left: edge + before,
+        pitch: (right - edge - before - after) / gaps,
+        right,
+    };
+    let mut heights = heights(entries, &lanes);
+    // A short sequence is stretched a little. A long one loses its beginning.
+    let (room, needed) = (pen.size.height - TOP - 18.0, heights[entries.len()]);
+    let stretch = (room / needed).clamp(0.92, 1.3);
+    for y in &mut heights {
+        *y = TOP + 4.0 + *y * stretch - (needed * stretch - room).max(0.0);
+    }
+    lifelines(pen, &lanes, entries, &heights);
+    let column = right.midpoint(edge + wide);
+    pen.text(
+        "fo-middle fo-small",
+        "",
+        Point::new(column, HEAD + 6.0),
+        gauge.unwrap_or_default(),
+        80.0,
+    );
+    for place in 0..entries.len() {
+        arrow(pen, sequence, &lanes, place, &heights);
+    }
+    words(pen, &lanes, entries, &heights, (edge, wide));
     "Sequence of messages"
 }

@@ -40,12 +40,14 @@ struct Row {
     cells: Vec<(u64, Cell)>,
 }
 
+/// A place, its operation, and how far it has come.
+type Column = (u64, String, &'static str);
+
 /// The logs of one run.
 #[derive(PartialEq)]
 pub(super) struct Logs {
     name: String,
-    /// The place, its operation, and how far it has come.
-    columns: Vec<(u64, String, &'static str)>,
+    columns: Vec<Column>,
     rows: Vec<Row>,
     /// The messages between servers: their rows, their place in per cent, and whether they say no.
     flying: Vec<(usize, usize, u8, bool)>,
@@ -241,32 +243,13 @@ fn draw_cell(pen: &mut Pen<'_>, cell: &Cell, area: [f64; 4]) {
     );
 }
 
-fn grid(pen: &mut Pen<'_>, logs: &Logs, [left, top, wide, high]: [f64; 4], is_first: bool) {
-    // A wide grid keeps a column free for remarks. A narrow one has them only where a row ends early.
-    let room = wide - NAMES - GUTTER - if wide > 600.0 { REMARK } else { 0.0 };
-    let count = clamp((room / 84.0).floor(), 3.0, Logs::COLUMNS as f64);
-    let columns = &logs.columns[logs.columns.len().saturating_sub(count as usize)..];
-    let (pitch, cells) = ((room / count).min(116.0), left + NAMES + GUTTER);
-    let named = if logs.name.is_empty() {
-        0.0
-    } else {
-        LINE + 4.0
-    };
-    let row = clamp(
-        (high - named - 3.0 * LINE - 24.0) / logs.rows.len() as f64,
-        30.0,
-        72.0,
-    );
-    let first = top + named + 2.0 * LINE + 8.0;
-    let bottom = first + row * logs.rows.len() as f64;
-    pen.size.height = pen.size.height.max(bottom + LINE + 2.0);
-    pen.text(
-        "fo-large",
-        "",
-        Point::new(cells, top + 9.0),
-        &logs.name,
-        room,
-    );
+/// The head and the foot of each column. The rows reach from `first` to `bottom`.
+fn headings(
+    pen: &mut Pen<'_>,
+    columns: &[Column],
+    [cells, pitch, first, bottom]: [f64; 4],
+    is_first: bool,
+) {
     for (place, (index, operation, progress)) in columns.iter().enumerate() {
         let x = cells + pitch * place as f64;
         if is_first
@@ -314,43 +297,101 @@ fn grid(pen: &mut Pen<'_>, logs: &Logs, [left, top, wide, high]: [f64; 4], is_fi
             pitch,
         );
     }
+}
+
+/// The name of a server, with its state below.
+fn name(pen: &mut Pen<'_>, own: &Row, at: Point, is_first: bool) {
+    let shapes = pen.shapes.len();
+    let is_faulty = ["down", "paused", "cut off"].contains(&own.state);
+    pen.rect(
+        "fo-halo",
+        "",
+        [at.x - 26.0, at.y - HEAD - 3.0, 52.0, 2.0 * HEAD + 6.0],
+        8.0,
+    );
+    pen.text(
+        "fo-middle fo-large",
+        "",
+        at - Point::new(0.0, 7.0),
+        &own.server.to_string(),
+        NAMES,
+    );
+    let (word, colour) = match (own.state, own.sync) {
+        (state, _) if is_faulty => (state, "tone-bad"),
+        (state @ ("leader" | "master"), _) => (state, "tone-good"),
+        (_, Some(way)) => (way, "fo-accent fo-bold"),
+        (state, None) => (state, "tone-quiet"),
+    };
+    pen.text(
+        "fo-middle fo-tiny fo-toned",
+        colour,
+        at + Point::new(0.0, 8.0),
+        word,
+        NAMES + 16.0,
+    );
+    // Acts go to every run, so the first run's names are the only buttons.
+    if is_first {
+        pen.button(shapes, target(own.server.into()));
+    }
+}
+
+/// The messages between the rows, in the gutter at `left`.
+fn messages(pen: &mut Pen<'_>, logs: &Logs, left: f64, middle: &dyn Fn(usize) -> f64) {
+    for (from, to, share, is_refusal) in &logs.flying {
+        let (x, colour) = (
+            left + GUTTER - 4.0,
+            if *is_refusal { "tone-bad" } else { "tone-busy" },
+        );
+        let (from, to, share) = (
+            Point::new(x, middle(*from)),
+            Point::new(x, middle(*to)),
+            f64::from(*share) / 100.0,
+        );
+        let control = Point::new(x - 26.0, from.y.midpoint(to.y));
+        pen.path("fo-line fo-faint", colour, way("MQ ", &[from, control, to]));
+        pen.tip(colour, control, to);
+        pen.disc(
+            "fo-solid",
+            colour,
+            from * ((1.0 - share) * (1.0 - share))
+                + control * (2.0 * share * (1.0 - share))
+                + to * (share * share),
+            4.0,
+        );
+    }
+}
+
+fn grid(pen: &mut Pen<'_>, logs: &Logs, [left, top, wide, high]: [f64; 4], is_first: bool) {
+    // A wide grid keeps a column free for remarks. A narrow one has them only where a row ends early.
+    let room = wide - NAMES - GUTTER - if wide > 600.0 { REMARK } else { 0.0 };
+    let count = clamp((room / 84.0).floor(), 3.0, Logs::COLUMNS as f64);
+    let columns = &logs.columns[logs.columns.len().saturating_sub(count as usize)..];
+    let (pitch, cells) = ((room / count).min(116.0), left + NAMES + GUTTER);
+    let named = if logs.name.is_empty() {
+        0.0
+    } else {
+        LINE + 4.0
+    };
+    let row = clamp(
+        (high - named - 3.0 * LINE - 24.0) / logs.rows.len() as f64,
+        30.0,
+        72.0,
+    );
+    let first = top + named + 2.0 * LINE + 8.0;
+    let bottom = first + row * logs.rows.len() as f64;
+    pen.size.height = pen.size.height.max(bottom + LINE + 2.0);
+    pen.text(
+        "fo-large",
+        "",
+        Point::new(cells, top + 9.0),
+        &logs.name,
+        room,
+    );
+    headings(pen, columns, [cells, pitch, first, bottom], is_first);
     let middle = |place: usize| first + row * (place as f64 + 0.5) - 3.0;
     for (place, own) in logs.rows.iter().enumerate() {
-        let (shapes, at) = (
-            pen.shapes.len(),
-            Point::new(left + GUTTER + NAMES / 2.0 - 4.0, middle(place)),
-        );
-        let is_faulty = ["down", "paused", "cut off"].contains(&own.state);
-        pen.rect(
-            "fo-halo",
-            "",
-            [at.x - 26.0, at.y - HEAD - 3.0, 52.0, 2.0 * HEAD + 6.0],
-            8.0,
-        );
-        pen.text(
-            "fo-middle fo-large",
-            "",
-            at - Point::new(0.0, 7.0),
-            &own.server.to_string(),
-            NAMES,
-        );
-        let (word, colour) = match (own.state, own.sync) {
-            (state, _) if is_faulty => (state, "tone-bad"),
-            (state @ ("leader" | "master"), _) => (state, "tone-good"),
-            (_, Some(way)) => (way, "fo-accent fo-bold"),
-            (state, None) => (state, "tone-quiet"),
-        };
-        pen.text(
-            "fo-middle fo-tiny fo-toned",
-            colour,
-            at + Point::new(0.0, 8.0),
-            word,
-            NAMES + 16.0,
-        );
-        // Acts go to every run, so the first run's names are the only buttons.
-        if is_first {
-            pen.button(shapes, target(own.server.into()));
-        }
+        let at = Point::new(left + GUTTER + NAMES / 2.0 - 4.0, middle(place));
+        name(pen, own, at, is_first);
         let area = |column: usize, count: usize| {
             [
                 cells + pitch * column as f64,
@@ -395,28 +436,7 @@ fn grid(pen: &mut Pen<'_>, logs: &Logs, [left, top, wide, high]: [f64; 4], is_fi
             }
         }
     }
-    for (from, to, share, is_refusal) in &logs.flying {
-        let (x, colour) = (
-            left + GUTTER - 4.0,
-            if *is_refusal { "tone-bad" } else { "tone-busy" },
-        );
-        let (from, to, share) = (
-            Point::new(x, middle(*from)),
-            Point::new(x, middle(*to)),
-            f64::from(*share) / 100.0,
-        );
-        let control = Point::new(x - 26.0, from.y.midpoint(to.y));
-        pen.path("fo-line fo-faint", colour, way("MQ ", &[from, control, to]));
-        pen.tip(colour, control, to);
-        pen.disc(
-            "fo-solid",
-            colour,
-            from * ((1.0 - share) * (1.0 - share))
-                + control * (2.0 * share * (1.0 - share))
-                + to * (share * share),
-            4.0,
-        );
-    }
+    messages(pen, logs, left, &middle);
 }
 
 pub(super) fn draw(pen: &mut Pen<'_>, runs: &[Logs]) -> &'static str {
@@ -427,9 +447,10 @@ pub(super) fn draw(pen: &mut Pen<'_>, runs: &[Logs]) -> &'static str {
     }
     for (place, logs) in runs.iter().enumerate() {
         let stacked = (high / count).max(80.0 + 30.0 * logs.rows.len() as f64);
-        let area = match wide / count < 290.0 {
-            true => [left, 4.0 + stacked * place as f64, wide, stacked],
-            false => [left + wide / count * place as f64, 4.0, wide / count, high],
+        let area = if wide / count < 290.0 {
+            [left, 4.0 + stacked * place as f64, wide, stacked]
+        } else {
+            [left + wide / count * place as f64, 4.0, wide / count, high]
         };
         grid(pen, logs, area, place == 0);
     }

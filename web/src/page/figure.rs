@@ -197,23 +197,12 @@ fn Steps(props: &StepsProps) -> Html {
     let cues = props.direction.cues.iter().enumerate().map(|(place, cue)| {
         html! {
             <button type="button" class={(place < props.step).then_some("past")} aria-current={(place == props.step).then_some("step")}
-                title={cue.text.clone()} onclick={props.on.reform(move |_: MouseEvent| Intent::Step(place))}>
+                data-step={place.to_string()} title={cue.text.clone()} onclick={props.on.reform(move |_: MouseEvent| Intent::Step(place))}>
                 <b>{ place + 1 }</b>{ " " }<span>{ label(&cue.text) }</span>
             </button>
         }
     });
-    // The figure leaves its keys to a control that has the focus, so the steps handle their own.
-    let (step, on) = (props.step, props.on.clone());
-    let onkeydown = move |event: KeyboardEvent| {
-        let next = match event.key().as_str() {
-            "ArrowRight" => step + 1,
-            "ArrowLeft" => step.saturating_sub(1),
-            _ => return,
-        };
-        event.prevent_default();
-        on.emit(Intent::Step(next));
-    };
-    html! { <div class="cues" role="group" aria-label="Steps" {onkeydown}>{ for cues }</div> }
+    html! { <div class="cues" role="group" aria-label="Steps">{ for cues }</div> }
 }
 
 /// Back to where it began.

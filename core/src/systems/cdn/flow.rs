@@ -89,7 +89,7 @@ pub(super) fn flow(world: &World, entries: &[Entry]) -> Flow {
         let mut card = Card::of(id, 3, id.to_string(), (String::new(), Tone::Quiet));
         match (client.open(), client.history.last()) {
             (Some(open), _) => {
-                (card.note, card.tone) = (format!("waits: {}", open.label), Tone::Busy)
+                (card.note, card.tone) = (format!("waits: {}", open.label), Tone::Busy);
             }
             (None, Some(last)) => match &last.result {
                 Ok(content) => {

@@ -7,6 +7,7 @@ use super::master::Master;
 use super::picture::{activity, directory, work, worker};
 use super::wire::Task;
 use super::words::{self, Counts};
+use super::worker::Work;
 use super::{FILES, FIRST_WORKER, MASTER};
 use crate::ids::{Endpoint, ServerId};
 use crate::kit::{self, brief};
@@ -51,9 +52,9 @@ fn attempts(entries: &[Entry], job: &Job, task: Task) -> Vec<Attempt> {
                 if words == "crashes"
                     && job.took.is_none_or(|took| entry.time < job.began + took) =>
             {
-                attempts
-                    .iter_mut()
-                    .for_each(|(worker, has_crashed)| *has_crashed |= worker == id);
+                for (worker, has_crashed) in &mut attempts {
+                    *has_crashed |= worker == id;
+                }
             }
             _ => {}
         }
@@ -114,42 +115,42 @@ fn cargo(
     Vec::from_iter(found.map(|message| (words.to_owned(), progress_of(world, message))))
 }
 
-pub(super) fn flow(world: &World, entries: &[Entry]) -> Flow {
-    let role = |id| match id {
-        MASTER => "master",
-        FILES => "files",
-        _ => "",
-    };
-    let servers = kit::servers_from(MASTER, world.servers().min(FIRST_WORKER.number() + 6));
-    let mut flow = Flow {
-        stages: &["input", "map", "reduce", "output"],
-        aside: servers
-            .map(|id| (id.into(), (role(id).to_owned(), Tone::Quiet)))
-            .collect(),
-        ..Flow::default()
-    };
-    let Some((master, job)) = master(world).and_then(|master| Some((master, master.job.as_ref()?)))
-    else {
-        return flow;
-    };
-    let card = |task, stage, own: Option<Attempt>, is_again| {
-        let Some((id, has_crashed)) = own else {
-            return Card {
-                stage,
-                title: format!("{task}"),
-                note: "waits".to_owned(),
-                tone: Tone::Quiet,
-                ..Card::default()
-            };
+/// The card of one attempt at a task, or of a task that no worker has yet.
+fn task_card(
+    world: &World,
+    (master, job): (&Master, &Job),
+    task: Task,
+    own: Option<Attempt>,
+    is_again: bool,
+) -> Card {
+    let stage = if matches!(task, Task::Map(_)) { 1 } else { 2 };
+    let Some((id, has_crashed)) = own else {
+        return Card {
+            stage,
+            title: format!("{task}"),
+            note: "waits".to_owned(),
+            tone: Tone::Quiet,
+            ..Card::default()
         };
-        let (phrase, progress) = attempt(world, master, job, task, (id, has_crashed));
-        let again = if is_again { " again" } else { "" };
-        Card {
-            progress,
-            ..Card::of(id, stage, format!("{task}{again} · {id}"), phrase)
-        }
     };
-    // The reduces come first among the cards, so that the edges of the maps know their places.
+    let (phrase, progress) = attempt(world, master, job, task, (id, has_crashed));
+    let again = if is_again { " again" } else { "" };
+    Card {
+        progress,
+        ..Card::of(id, stage, format!("{task}{again} · {id}"), phrase)
+    }
+}
+
+/// The worker of a reduce, its work in progress, and whether the reduce is done.
+type Reducer<'a> = (Option<ServerId>, Option<&'a Work>, bool);
+
+/// Adds each reduce with its output file.
+fn add_reduces<'a>(
+    flow: &mut Flow,
+    world: &'a World,
+    master: &Master,
+    job: &Job,
+) -> Vec<Reducer<'a>> {
     let mut reducers = Vec::new();
     for (place, task) in job.reduces().enumerate() {
         let running = master
@@ -184,7 +185,7 @@ pub(super) fn flow(world: &World, entries: &[Entry]) -> Flow {
         });
         flow.cards.push(Card {
             chips: chips(&fetched, place).collect(),
-            ..card(task, 2, id.map(|id| (id, false)), false)
+            ..task_card(world, (master, job), task, id.map(|id| (id, false)), false)
         });
         let title = format!("file {}", place + 1);
         flow.cards.push(Card {
@@ -193,6 +194,29 @@ pub(super) fn flow(world: &World, entries: &[Entry]) -> Flow {
         });
         reducers.push((id, own, job.done_by(task).is_some()));
     }
+    reducers
+}
+
+pub(super) fn flow(world: &World, entries: &[Entry]) -> Flow {
+    let role = |id| match id {
+        MASTER => "master",
+        FILES => "files",
+        _ => "",
+    };
+    let servers = kit::servers_from(MASTER, world.servers().min(FIRST_WORKER.number() + 6));
+    let mut flow = Flow {
+        stages: &["input", "map", "reduce", "output"],
+        aside: servers
+            .map(|id| (id.into(), (role(id).to_owned(), Tone::Quiet)))
+            .collect(),
+        ..Flow::default()
+    };
+    let Some((master, job)) = master(world).and_then(|master| Some((master, master.job.as_ref()?)))
+    else {
+        return flow;
+    };
+    // The reduces come first among the cards, so that the edges of the maps know their places.
+    let reducers = add_reduces(&mut flow, world, master, job);
     for (map, split) in job.splits.iter().enumerate() {
         let (task, input) = (Task::Map(map as u8), flow.cards.len());
         flow.cards.push(Card {
@@ -202,7 +226,13 @@ pub(super) fn flow(world: &World, entries: &[Entry]) -> Flow {
         let workers = attempts(entries, job, task);
         for turn in 0..workers.len().max(1) {
             let (id, place) = (workers.get(turn).map(|(id, _)| *id), flow.cards.len());
-            let mut own = card(task, 1, workers.get(turn).copied(), turn > 0);
+            let mut own = task_card(
+                world,
+                (master, job),
+                task,
+                workers.get(turn).copied(),
+                turn > 0,
+            );
             flow.edges.push(Edge {
                 ends: (input, place),
                 is_used: id.is_some(),

@@ -5,13 +5,14 @@ use super::config::Config;
 use super::history::observe;
 use super::language::key;
 use super::picture::{Holding, focus, holdings};
+use super::version::{Version, Versions};
 use crate::ids::{Endpoint, ServerId};
 use crate::kit::Ticket;
 use crate::scene::Tone;
 use crate::sim::World;
 use crate::sorting::SharedSort;
 use crate::view::Judgement;
-use crate::view::form::{Bracket, Card, Entry, Happening, Overlap};
+use crate::view::form::{Bracket, Card, Entry, Happening, Overlap, Phrase};
 
 /// The coordinator of a client's request, and the other servers whose replies it had when it answered.
 fn repliers(entries: &[Entry], ticket: Ticket, reply: &str) -> Option<(ServerId, Vec<ServerId>)> {
@@ -66,7 +67,7 @@ fn card(world: &World, config: &Config, holding: &Holding) -> Card {
             node.clock().read(world.now()).wall.as_micros() / 1_000
         );
     }
-    let chip = |version: &super::version::Version| {
+    let chip = |version: &Version| {
         let hue = version.ticket.client.position() as u8 + 1;
         let stamp = config
             .last_writer_wins
@@ -85,6 +86,23 @@ fn card(world: &World, config: &Config, holding: &Holding) -> Card {
             holding.server.to_string(),
             (note, holding.tone()),
         )
+    }
+}
+
+/// What a confirmed write has stored. Under last writer wins, an earlier write with a later timestamp has replaced it at once.
+fn written(versions: &Versions, ticket: Ticket, holdings: &[Holding], config: &Config) -> Phrase {
+    let own = versions.0.iter().find(|version| version.ticket == ticket);
+    let Some(own) = own.filter(|_| config.last_writer_wins) else {
+        return (format!("wrote {versions}"), Tone::Good);
+    };
+    let mut stored = holdings
+        .iter()
+        .flat_map(|holding| holding.versions.0.iter());
+    let words = format!("wrote {own} @{}", own.timestamp);
+    if stored.any(|other| other.timestamp > own.timestamp && other.ticket.began < ticket.began) {
+        (words + ": confirmed, but lost", Tone::Warning)
+    } else {
+        (words, Tone::Good)
     }
 }
 
@@ -145,30 +163,7 @@ pub(super) fn overlap(world: &World, entries: &[Entry]) -> Overlap {
             Some(Err(error)) => (format!("{}: {error}", operation.label), Tone::Bad),
             Some(Ok(answer)) if is_stale => (format!("read {answer}: stale"), Tone::Warning),
             Some(Ok(answer)) if is_read => (format!("read {answer}"), Tone::Good),
-            Some(Ok(answer)) => {
-                let own = answer
-                    .versions
-                    .0
-                    .iter()
-                    .find(|version| version.ticket == ticket);
-                let mut stored = holdings
-                    .iter()
-                    .flat_map(|holding| holding.versions.0.iter());
-                match own.filter(|_| config.last_writer_wins) {
-                    Some(own)
-                        if stored.any(|other| {
-                            other.timestamp > own.timestamp && other.ticket.began < ticket.began
-                        }) =>
-                    {
-                        (
-                            format!("wrote {own} @{}: confirmed, but lost", own.timestamp),
-                            Tone::Warning,
-                        )
-                    }
-                    Some(own) => (format!("wrote {own} @{}", own.timestamp), Tone::Good),
-                    None => (format!("wrote {}", answer.versions), Tone::Good),
-                }
-            }
+            Some(Ok(answer)) => written(&answer.versions, ticket, &holdings, &config),
         };
         brackets.insert(
             0,

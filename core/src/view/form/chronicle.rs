@@ -100,7 +100,7 @@ impl Chronicle {
                 moves,
                 time: world.now(),
                 what,
-            })
+            });
         };
         self.flying.retain(|id| {
             let flies = network.message(*id).is_some();
@@ -115,16 +115,13 @@ impl Chronicle {
             }
             flies
         });
-        told.iter()
-            .filter_map(|record| news(world, record))
-            .for_each(&mut add);
-        told.iter()
-            .filter_map(majorities::bracket)
-            .map(Happening::Majority)
-            .for_each(&mut add);
-        told.iter()
-            .filter_map(|record| remarks::of(world, record))
-            .for_each(&mut add);
+        for record in told {
+            let majority = majorities::bracket(record).map(Happening::Majority);
+            [news(world, record), majority, remarks::of(world, record)]
+                .into_iter()
+                .flatten()
+                .for_each(&mut add);
+        }
         if !told.is_empty() || self.next.is_none() {
             let gauge = (feeds.gauge)(world).map(|(name, value)| Happening::Gauge(name, value));
             let standings = standing::all(world)
@@ -153,18 +150,19 @@ impl Chronicle {
             {
                 continue;
             }
-            let Some(mut caption) =
+            let Some(caption) =
                 (feeds.caption)(name, &details_of_message(world, id).unwrap_or_default())
             else {
                 continue;
             };
             let is_refusal = about.positive == Some(false);
-            match name {
-                "UploadReply" | "Vote" if is_refusal => caption = "refused".to_owned(),
-                "UploadReply" => caption = "stored".to_owned(),
-                "Vote" => caption = "votes yes".to_owned(),
-                _ => {}
-            }
+            // These replies have no field that tells their answer.
+            let caption = match name {
+                "UploadReply" | "Vote" if is_refusal => "refused".to_owned(),
+                "UploadReply" => "stored".to_owned(),
+                "Vote" => "votes yes".to_owned(),
+                _ => caption,
+            };
             self.flying.push(id);
             add(Happening::Sent {
                 id,

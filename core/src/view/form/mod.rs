@@ -233,10 +233,10 @@ pub(crate) fn progress_of(world: &World, message: &InFlight) -> u8 {
         world.now().since(message.sent),
         message.arrives.since(message.sent),
     );
-    match message.held {
-        true => 50,
-        false => (passed.as_micros() * 100 / whole.as_micros().max(1)).min(100) as u8,
+    if message.held {
+        return 50;
     }
+    (passed.as_micros() * 100 / whole.as_micros().max(1)).min(100) as u8
 }
 
 /// The flow of a service. It has no cards if the service feeds none. `entries` tell what has happened so far.
