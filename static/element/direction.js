@@ -12,7 +12,7 @@ const WIDTH = 310;
  */
 const made = (name, properties) => Object.assign(document.createElement(name), properties);
 
-/** @typedef {{ run: number, step: number, steps: number, arrived: boolean, done: boolean }} Progress */
+/** @typedef {{ run: number, step: number, steps?: number, arrived: boolean, done: boolean }} Progress */
 
 export class Director {
   /** @type {HTMLElement[]} */
@@ -48,7 +48,7 @@ export class Director {
         // On paper the figure shows its start, and the steps stand below it.
         if (this.#isPrinting) return;
         const progress = (this.#progress = /** @type {CustomEvent<Progress>} */ (event).detail);
-        if (progress.steps === 0) return this.stop();
+        if (!progress.steps) return this.stop();
         // The event comes just before the figure is drawn.
         if (progress.arrived && !this.#stills[progress.step]) setTimeout(() => this.#progress?.step === progress.step && this.#keep(progress.step));
         if (progress.done) end(true);

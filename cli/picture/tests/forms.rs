@@ -148,7 +148,9 @@ fn only_a_replicated_log_has_commits_and_a_comment_is_no_run() {
         "300ms",
     );
     assert!(
-        picture.contains("abort") && !picture.contains("|committed") && !picture.contains("S5"),
+        picture.contains("abort")
+            && !picture.contains("|committed")
+            && picture.matches("|S1|").count() == 1,
         "{picture}"
     );
 }

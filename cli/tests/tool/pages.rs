@@ -348,7 +348,9 @@ fn lines_that_would_never_run_get_a_warning_at_their_place() {
         let file = page("never-run", "page.md", &text);
         let (said, code) = check(&[file.to_str().unwrap()]);
         assert!(said.contains(warning) && code == Some(0), "{said}");
-        assert_eq!(said.matches("warning").count(), 1, "{said}");
+        // These short questions also have nothing to watch, which has a test of its own.
+        let others = said.replace("warning: this question has nothing to watch", "");
+        assert_eq!(others.matches("warning").count(), 1, "{said}");
     }
 }
 

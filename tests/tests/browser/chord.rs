@@ -14,7 +14,7 @@ fn chord_has_a_circle_and_tables_and_nothing_of_a_leader() {
         page.eval("$$('.room-logs, .crown, [data-pointer*=finger]').length"),
         0
     );
-    assert_eq!(page.eval("$('.lower .tabs').textContent"), "History");
+    assert_eq!(page.eval("$('.lower .tabs').textContent"), "ArcsHistory");
 
     page.run("client A open S1");
     page.open_menu("[data-client=A]");

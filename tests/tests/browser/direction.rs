@@ -135,8 +135,9 @@ hint "Click S1." after 600s
 #[test]
 fn a_slider_repeats_the_run_and_a_card_opens_its_servers_menu() {
     let page = Course::with(
-        r#"<quorum-scope show="overlap" protocol="quorum-store" start="until client A idle" height="460">
-        <script type="text/plain">client A put cart milk</script></quorum-scope>"#,
+        r#"<quorum-scope show="overlap" start="until client A idle" height="460">
+        <script type="text/plain">protocol quorum-store
+        client A put cart milk</script></quorum-scope>"#,
     );
     page.eval("$('input[name=read-quorum]').focus()");
     page.press("ArrowLeft");

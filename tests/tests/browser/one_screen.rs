@@ -36,6 +36,8 @@ const PROBLEMS: &str = "
     for (const choice of choices.toSorted((a, b) => b.because.length - a.because.length).slice(0, 2)) {
         question.begin();
         choice.item.querySelector('button').click();
+        await until(() => inside(question, '.skip').length && inside(figure, '.cues').length, 100);
+        await figure.skip();
         await check('.right');
     }
     return problems;

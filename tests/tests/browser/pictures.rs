@@ -66,5 +66,5 @@ fn a_small_system_has_disks_and_no_znodes() {
     page.run("request S1 commit");
     page.advance(40);
     page.wait_until("$('[data-machine=S2] .pi-loss').textContent.includes('prepared T1')");
-    assert_eq!(page.text(".lower .tabs"), "LogMessagesDisks");
+    assert_eq!(page.text(".lower .tabs"), "LogMessagesDisksSequence");
 }

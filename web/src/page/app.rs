@@ -27,7 +27,7 @@ use crate::run::action::Action;
 use crate::run::beside::{self, Beside};
 use crate::run::desk::{Desk, Theme};
 use crate::run::following::Following;
-use crate::run::model::{Model, Performance};
+use crate::run::model::Model;
 use crate::run::narrator::Narrator;
 use crate::run::pane::Pane;
 use crate::run::scribe::Scribe;
@@ -431,23 +431,23 @@ impl App {
         let model = shell.model.borrow();
         let (playing, run, steps) = (model.playback.playing, model.number(), model.performance());
         let time = JsValue::from_f64(millis(self.view.time));
-        let detail = [
+        let mut detail = vec![
             ("time", time.clone()),
             ("playing", playing.into()),
             ("run", run.into()),
             ("disaster", model.disaster.is_some().into()),
-            ("acts", model.acts.into()),
-            (
-                "steps",
-                steps.map_or(0, |steps| steps.direction.cues.len()).into(),
-            ),
-            ("step", steps.map_or(0, |steps| steps.step).into()),
-            (
-                "arrived",
-                steps.is_some_and(Performance::has_arrived).into(),
-            ),
-            ("done", steps.is_some_and(|steps| steps.is_done).into()),
         ];
+        if model.acts > 0 {
+            detail.push(("acts", model.acts.into()));
+        }
+        if let Some(steps) = steps {
+            detail.extend([
+                ("steps", steps.direction.cues.len().into()),
+                ("step", steps.step.into()),
+                ("arrived", steps.has_arrived().into()),
+                ("done", steps.is_done.into()),
+            ]);
+        }
         drop(model);
         shell.emit("quorum-change", &detail);
         for violation in self.view.violations.iter().rev().take(fresh_violations) {

@@ -1,7 +1,6 @@
 //! The pictures that share the laboratory's lower pane.
 
 use quorumscope_core::figure::MAX_SERVERS;
-use quorumscope_core::script::Protocol;
 use quorumscope_core::spec::Ability;
 use quorumscope_core::view::View;
 use quorumscope_core::view::form::Form;
@@ -50,7 +49,7 @@ impl Pane {
     pub(crate) fn tabs(view: &View, has_load: bool, form: Option<Form>) -> Vec<Self> {
         // A system with a log opens on that. The others open on the form that fits them.
         let own = Self::Form(form.unwrap_or(Form::Spans));
-        let has_slots = view.protocol.has(Ability::Slots) || view.protocol == Protocol::Zab;
+        let has_slots = view.protocol.has(Ability::Slots) || view.protocol.has(Ability::Epochs);
         let tabs = [
             (own, form.is_some() && view.scene.is_some()),
             (Self::Load, has_load),

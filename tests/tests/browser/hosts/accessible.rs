@@ -108,10 +108,13 @@ const PAGE: &str = r#"<!doctype html>
           client A compact 3
         </script>
       </quorum-scope>
-      <quorum-scope show="flow" protocol="mapreduce" start="until mapped = 3" height="480"><script type="text/plain">client A count --maps 3</script></quorum-scope>
-      <quorum-scope show="sequence" protocol="rpc" start="until message Result"><script type="text/plain">client A deposit alice 1</script></quorum-scope>
+      <quorum-scope show="flow" start="until mapped = 3" height="480"><script type="text/plain">protocol mapreduce
+        client A count --maps 3</script></quorum-scope>
+      <quorum-scope show="sequence" start="until message Result"><script type="text/plain">protocol rpc
+        client A deposit alice 1</script></quorum-scope>
       <quorum-scope show="arcs" protocol="chord" start="until settled"></quorum-scope>
-      <quorum-scope show="overlap" protocol="quorum-store" start="100ms" height="460"><script type="text/plain">client A put cart tea</script></quorum-scope>
+      <quorum-scope show="overlap" start="100ms" height="460"><script type="text/plain">protocol quorum-store
+        client A put cart tea</script></quorum-scope>
       <quorum-scope show="slots" start="until leader committed 1"></quorum-scope>
       <quorum-scope show="spans" start="1s"><script type="text/plain">client A recipe lock /lock</script></quorum-scope>
     </main>

@@ -186,16 +186,13 @@ fn a_term_that_is_past_puts_a_goal_out_of_reach_unless_there_is_another_way() {
 
 #[test]
 fn a_write_that_is_never_committed_is_followed_until_it_is_appended() {
-    let script = "timeout S1\nuntil leader\nclient A open S1\nuntil client A idle\npartition S1 A | S2 S3 S4 S5\nuntil S1 leader and (S2 leader or S3 leader or S4 leader or S5 leader)\n";
+    let script = "timeout S1\nuntil leader\nclient A open S1 timeout 4s\nuntil client A idle\npartition S1 A | S2 S3 S4 S5\nuntil S1 leader and (S2 leader or S3 leader or S4 leader or S5 leader)\n";
     let untouched = met(script, "1s");
     let (mut acted, mut rehearsal) = (untouched.clone(), Rehearsal::new(&untouched));
     let done = acted.run("client A create /old").unwrap();
     rehearsal.note(&acted, &done);
     let direction = rehearsal.foresee(&acted, Some(&untouched), "");
-    assert!(
-        texts(&direction)
-            .iter()
-            .any(|step| step.starts_with("S1 appends")),
-        "{direction:#?}"
-    );
+    acted.go_to(direction.cues.last().unwrap().at);
+    let length = |player: &Player| player.view(&Scope::default()).servers[0].last;
+    assert_eq!(length(&acted), length(&untouched) + 1, "{direction:#?}");
 }
