@@ -6,8 +6,8 @@ use yew::prelude::*;
 
 use super::Props;
 use super::source::Picture;
-use crate::coordination::menu_button;
 use crate::coordination::text::{elide, wrap};
+use crate::coordination::{menu_button, title};
 use crate::input::intent::{Intent, Target};
 use crate::lettering;
 use crate::number::num;
@@ -161,10 +161,12 @@ impl<'a> Pen<'a> {
 
     /// Makes the shapes from `first` on one button, which opens the menu of `target`.
     pub(super) fn button(&mut self, first: usize, target: Target) {
-        let content = self.shapes.drain(first..).collect();
         // Only servers and clients are marked: `menu_button` would take a message for lit whenever nothing is.
-        let class =
-            classes!(matches!(target, Target::Server(_) | Target::Client(_)).then_some("fo-actor"));
+        let is_actor = matches!(target, Target::Server(_) | Target::Client(_));
+        let content = std::iter::once(title(&target.name()))
+            .chain(self.shapes.drain(first..))
+            .collect();
+        let class = classes!(is_actor.then_some("fo-actor"));
         self.shapes
             .push(menu_button(self.lit, self.on, target, class, content));
     }
