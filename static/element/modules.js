@@ -18,7 +18,7 @@ const MAX_LINK = 8000;
 const GRACE = 50;
 
 /** @param {string} script */
-export const scriptNeedsFull = (script) => script.split(/[\n\r\u2028\u2029]/).map((line) => normalize(line)).some((line) => line.trim().startsWith("---") || LOAD.test(line) || OTHER_PROTOCOL.test(line) || FILE_SERVER.test(line) || PROGRAM.test(line));
+export const scriptNeedsFull = (script) => script.split(/[\n\r\u2028\u2029]/).map((line) => normalize(line)).some((line) => line.trim().startsWith("-") || LOAD.test(line) || OTHER_PROTOCOL.test(line) || FILE_SERVER.test(line) || PROGRAM.test(line));
 
 const pageNeedsFull = () => document.querySelector('[data-quorum="find disaster"]') !== null;
 

@@ -74,12 +74,15 @@ pub struct Notice {
 /// The most runs of a figure.
 pub const MAX_RUNS: usize = 4;
 
-/// The runs of a figure, each with its name. A line `--- NAME` begins one. The lines of the other runs are left empty, so that
+/// The runs of a figure, each with its name. A line `--- NAME` begins one, also with the dash that an editor makes of it. The lines of the other runs are left empty, so that
 /// an error names the line that the author sees.
 pub fn runs(text: &str) -> Vec<(String, String)> {
     let mut runs = vec![(String::new(), String::new())];
     for (place, line) in text.split_inclusive('\n').enumerate() {
-        let Some(name) = line.trim().strip_prefix("---") else {
+        let Some(name) = ["---", "—", "–"]
+            .into_iter()
+            .find_map(|dashes| line.trim().strip_prefix(dashes))
+        else {
             runs.last_mut()
                 .into_iter()
                 .for_each(|(_, script)| script.push_str(line));
@@ -93,7 +96,7 @@ pub fn runs(text: &str) -> Vec<(String, String)> {
                     .all(|line| line.is_empty() || line.starts_with('#'))
         });
         runs.push((
-            name.trim_matches(['-', ' ', '\t']).to_owned(),
+            name.trim_matches(['-', '–', '—', ' ', '\t']).to_owned(),
             "\n".repeat(place + 1),
         ));
     }
@@ -291,6 +294,22 @@ mod tests {
             notice.errors[0].contains("found \"many\""),
             "{:?}",
             notice.errors
+        );
+    }
+
+    #[test]
+    fn each_run_keeps_its_line_numbers_whatever_dash_begins_it() {
+        let runs = runs("# Two.\n--- Raft\nservers 3\r\n— Zab —\r\nprotocol zab");
+        let runs: Vec<_> = runs
+            .iter()
+            .map(|(name, script)| (&name[..], &script[..]))
+            .collect();
+        assert_eq!(
+            runs,
+            [
+                ("Raft", "\n\nservers 3\r\n"),
+                ("Zab", "\n\n\n\nprotocol zab")
+            ]
         );
     }
 

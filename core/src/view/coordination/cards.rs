@@ -2,10 +2,11 @@
 
 use super::beliefs::beliefs;
 use super::requests::{failure, is_handled, trigger};
-use super::{CardView, ClientWatchView, EventView, SessionStatus, WatchStatus};
+use super::{CardView, ClientWatchView, EventView, SessionStatus, StatementView, WatchStatus};
 use crate::client::recipes::{Kind, Progress};
 use crate::client::{Client, State};
 use crate::ids::{ClientId, ServerId};
+use crate::scene::Tone;
 use crate::sim::{Body, ClientNode, Node, World};
 use crate::sorted::SortedMap;
 use crate::time::Duration;
@@ -69,6 +70,16 @@ pub(super) fn card(
         card.failure = failure(client);
         card.watches = watches(world, node);
         card.waits_for = waits_for(world, service, client, &card.watches);
+        // A watch that has fired leaves no line. A recipe sets its next watch by itself, so only other clients need to be told.
+        let is_used_up = !card.inbox.is_empty() && client.watched_paths().next().is_none();
+        if is_used_up && client.recipes().next().is_none() {
+            card.statements.push(StatementView {
+                topic: "watch",
+                text: "used up, so no event will come".to_owned(),
+                tone: Tone::Warning,
+                timer: None,
+            });
+        }
         if node.is_paused() {
             card.state = "paused";
         }
