@@ -91,6 +91,9 @@ fn with_reduced_motion_the_steps_are_still_pictures() {
         page.eval("$$('.cues button').length")
     );
     assert_eq!(page.ask("figure.playing"), false);
+    // The pictures take no room from the live figure.
+    page.see("quorum-question >>> .right");
+    assert_eq!(page.eval("$('.run').offsetHeight"), 340);
 }
 
 #[test]

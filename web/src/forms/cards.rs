@@ -39,7 +39,7 @@ fn card(pen: &mut Pen<'_>, card: &Card, area: [f64; 4]) {
     let ([left, top, wide, high], first) = (area, pen.shapes.len());
     let state = card.about.map_or("", |end| pen.state(end));
     let (note, tone) = match state {
-        "down" if card.tone != Tone::Bad => ("crashed", Tone::Bad),
+        "down" if card.tone != Tone::Bad && card.note != "done" => ("crashed", Tone::Bad),
         "paused" | "cut off" => (state, Tone::Bad),
         _ => (card.note.as_str(), card.tone),
     };

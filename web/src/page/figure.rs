@@ -172,9 +172,9 @@ struct StepsProps {
 
 /// The subject and the verb of a step's sentence: `S2 refuses`, `S1 and S3 vote`, `A is paused`.
 fn label(sentence: &str) -> String {
-    const LEADING_ON: [&str; 16] = [
-        "steps", "puts", "and", "is", "are", "has", "does", "not", "gets", "still", "cannot",
-        "the", "a", "network", "link", "becomes",
+    const LEADING_ON: [&str; 20] = [
+        "will", "no", "cut", "with", "steps", "puts", "and", "is", "are", "has", "does", "not",
+        "gets", "still", "cannot", "the", "a", "network", "link", "becomes",
     ];
     let mut words = Vec::new();
     for word in sentence.split(' ') {

@@ -136,9 +136,21 @@ pub(crate) fn named(servers: &[ServerId]) -> String {
 /// A line round each group that is cut off.
 pub(crate) fn lines(groups: &Groups, layout: &Layout) -> Html {
     let line = |group: &Vec<ServerId>| {
+        let is_own = |client: ClientId| {
+            groups
+                .clients
+                .iter()
+                .any(|(own, side)| *own == client && groups.servers[*side] == *group)
+        };
+        let clients: Vec<_> = layout
+            .clients
+            .iter()
+            .filter(|place| is_own(place.client))
+            .map(|place| place.at)
+            .collect();
         let mut d = String::new();
         for part in group.chunks(if layout.is_arranged() { 1 } else { group.len() }) {
-            let curve = layout.parting(part)?;
+            let curve = layout.parting_with(part, &clients)?;
             let _ = write!(d, "M{}", pair(curve.from));
             for [one, two, to] in &curve.arcs {
                 let _ = write!(d, "C{} {} {}", pair(*one), pair(*two), pair(*to));

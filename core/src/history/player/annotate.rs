@@ -17,6 +17,19 @@ impl Player {
     }
 
     pub(super) fn annotate(&self, record: &Record, line: &mut LineView) {
+        let keeps_ephemerals = !self
+            .world()
+            .settings()
+            .service_rules
+            .close_deletes_ephemerals;
+        if keeps_ephemerals
+            && matches!(record.fact, Fact::Server(ServerFact::SessionExpired { .. }))
+        {
+            line.text = line.text.replace(
+                "and its ephemeral znodes are deleted",
+                "but its ephemeral znodes stay",
+            );
+        }
         let (Fact::Client(fact), Some(Endpoint::Client(client))) = (&record.fact, record.who)
         else {
             return;

@@ -2,6 +2,7 @@
 
 use super::{Player, Rehearsal};
 use crate::history::{Cue, Direction, figure};
+use crate::sentence::About;
 use crate::time::Time;
 use crate::view::form::standings_of;
 
@@ -93,6 +94,8 @@ impl Direction {
             Cue {
                 text: format!("{name}: {}", cue.text),
                 why,
+                // The picture marks only in the first run, which this step may not be about.
+                about: About::default(),
                 ..cue.clone()
             }
         };
@@ -118,6 +121,18 @@ impl Direction {
             );
         }
         self.cues.truncate(1);
+        // `crash leader` strikes another server in each run.
+        let command = acted
+            .commands()
+            .len()
+            .checked_sub(1)
+            .and_then(|place| acted.asked(place));
+        if let (Some(first), Some(command)) = (
+            self.cues.first_mut(),
+            command.filter(|command| command.to_string().contains("leader")),
+        ) {
+            first.text = format!("Every run gets `{command}`.");
+        }
         self.cues.append(&mut ends);
     }
 }

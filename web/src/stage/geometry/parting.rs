@@ -13,6 +13,9 @@ const CLEAR: f64 = 1.65;
 /// How far beyond the ring an open line begins and ends, in radii of a server.
 const BEYOND: f64 = 0.6;
 
+/// How far a line keeps from the centre of a client, in pixels.
+const AROUND: f64 = 28.0;
+
 /// A smooth line through some points.
 #[derive(Clone, PartialEq, Debug)]
 pub(crate) struct Curve {
@@ -27,6 +30,11 @@ impl Layout {
     /// a line across the ring; others by one that goes round them, through the middle. Where a service
     /// has arranged its servers, the line goes round the first of the group alone.
     pub(crate) fn parting(&self, group: &[ServerId]) -> Option<Curve> {
+        self.parting_with(group, &[])
+    }
+
+    /// The same line with the group's clients, which stand at `clients`, on the group's side.
+    pub(crate) fn parting_with(&self, group: &[ServerId], clients: &[Point]) -> Option<Curve> {
         if self.is_arranged() {
             let at = self.spot_of(*group.first()?)?.at;
             let point = |step| at + Point::towards(TAU * f64::from(step) / 8.0) * (self.node + 4.0);
@@ -41,13 +49,49 @@ impl Layout {
         let mut firsts = (0..servers).filter(|at| within(*at) && !within(at + servers - 1));
         let first = firsts.next()?;
         if firsts.next().is_some() {
-            return Some(self.loop_round(&within));
+            return Some(self.loop_round(&within, clients));
         }
         // The line bends round the smaller side.
         if 2 * count > servers {
             return Some(self.across(first + count, servers - count));
         }
-        Some(self.across(first, count))
+        // The line leaves the ring through the gaps beside the group. It goes on round a client that stands beyond a gap.
+        let mut curve = self.across(first, count);
+        let (start, end) = (curve.from, curve.arcs[0][2]);
+        let astray = clients
+            .iter()
+            .filter(|client| !within(self.nearest(**client, &|_| true)));
+        let farthest = |own: Point, other: Point| {
+            let near = astray
+                .clone()
+                .filter(|client| (**client - own).length() < (**client - other).length());
+            near.max_by_key(|client| (**client - own).length() as u32)
+                .copied()
+        };
+        if let Some(client) = farthest(start, end) {
+            let [one, two, to] = self.tail(start, client, -1.0);
+            curve.arcs.insert(0, [two, one, start]);
+            curve.from = to;
+        }
+        curve
+            .arcs
+            .extend(farthest(end, start).map(|client| self.tail(end, client, 1.0)));
+        Some(curve)
+    }
+
+    /// An arc from a gap that passes inside a client and ends beyond it, clockwise if `way` is 1.
+    fn tail(&self, gap: Point, client: Point, way: f64) -> [Point; 3] {
+        let bearing = (client - self.centre).bearing();
+        let (out, along) = (
+            Point::towards(bearing),
+            Point::towards(bearing + way * TAU / 4.0),
+        );
+        let beside = client + (along - out) * (1.3 * AROUND);
+        [
+            (gap + beside) * 0.5,
+            beside,
+            client + along * (1.3 * AROUND),
+        ]
     }
 
     /// A line across the ring that has `count` servers from `first` on one side.
@@ -77,8 +121,17 @@ impl Layout {
         }
     }
 
+    /// The position of the nearest of some servers.
+    fn nearest(&self, point: Point, among: &dyn Fn(usize) -> bool) -> usize {
+        let distance = |position: &usize| (self.servers[*position].at - point).length() as u32;
+        (0..self.servers.len())
+            .filter(|position| among(*position))
+            .min_by_key(distance)
+            .unwrap_or(0)
+    }
+
     /// A closed line that has the servers of the group inside and the others outside.
-    fn loop_round(&self, within: &impl Fn(usize) -> bool) -> Curve {
+    fn loop_round(&self, within: &impl Fn(usize) -> bool, clients: &[Point]) -> Curve {
         let servers = self.servers.len();
         let step = TAU / servers as f64;
         let clear = CLEAR * self.node;
@@ -91,7 +144,32 @@ impl Layout {
             } else {
                 (self.ring - clear).max(self.ring * 0.2)
             };
-            points.push(self.centre + Point::towards(bearing) * far);
+            let own = clients
+                .iter()
+                .filter(|client| inside && self.nearest(**client, within) == position);
+            // The line bulges round the server's clients. Their places count along the ring, and outwards.
+            let (out, along) = (Point::towards(bearing), Point::towards(bearing + TAU / 4.0));
+            let project = |axis: Point, client: &Point| {
+                (client.x - self.centre.x) * axis.x + (client.y - self.centre.y) * axis.y
+            };
+            let reach = |axis: Point, least: f64| {
+                own.clone()
+                    .map(|client| project(axis, client) + AROUND)
+                    .fold(least, f64::max)
+            };
+            if own.clone().next().is_none() {
+                points.push(self.centre + out * far);
+            } else {
+                let (before, after) = (
+                    along * -reach(along * -1.0, clear),
+                    along * reach(along, clear),
+                );
+                let (near, far) = (out * -reach(out * -1.0, -self.ring), out * reach(out, far));
+                points.extend(
+                    [near + before, far + before, far + after, near + after]
+                        .map(|corner| self.centre + corner),
+                );
+            }
             if inside != within(position + 1) {
                 points.push(self.centre + Point::towards(bearing + step / 2.0) * self.ring);
             }

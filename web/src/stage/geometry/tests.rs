@@ -154,6 +154,21 @@ fn the_line_of_a_partition_keeps_clear_of_every_server() {
 }
 
 #[test]
+fn a_line_round_servers_that_are_no_neighbours_takes_their_clients_in() {
+    for size in sizes() {
+        let layout = Layout::new(size, 5, &seats(3, |client| Some([0, 0, 2][client])));
+        let clients: Vec<_> = layout.clients.iter().map(|place| place.at).collect();
+        let group = [ServerId::new(1), ServerId::new(3)];
+        let outline: Vec<_> = points(&layout.parting_with(&group, &clients).unwrap()).collect();
+        assert!(
+            clients.iter().all(|client| inside(&outline, *client)),
+            "{size:?}"
+        );
+        assert_eq!(layout.caught(&outline), group, "{size:?}");
+    }
+}
+
+#[test]
 fn a_partition_has_its_group_on_one_side() {
     let layout = Layout::new(sizes().next().unwrap(), 5, &[]);
     let server = ServerId::new;

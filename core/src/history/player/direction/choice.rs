@@ -17,6 +17,8 @@ pub(super) const MAX_ROWS: usize = 400;
 pub(super) const LAST_MOMENT: Duration = Duration::from_millis(40);
 /// After so long without news, the consequences of an act are over.
 const SETTLED: Duration = Duration::from_millis(450);
+/// Steps belong together if at most so much lies between them: a little more than from one heartbeat to the next.
+const BURST: Duration = Duration::from_millis(70);
 /// A row with fewer points is shown only if there would be fewer than three steps.
 const WORTHWHILE: i32 = 4;
 /// What a server declines to do is rarely a cause of anything, and often the point of a question.
@@ -167,37 +169,44 @@ impl Row {
     }
 }
 
-/// The event of the last key moment that an act brings about: one that the run without the act lacks, and that repeats no earlier one.
-/// If `subject` has such a moment, its last one counts, however long it takes.
-pub(super) fn last_consequence(rows: &[Row], usual: &[Row], subject: &About) -> Option<EventId> {
-    let is_new = |row: &Row| row.is_turn && usual.iter().all(|other| other.text != row.text);
+/// The event of an act's last consequence. `rows` are those that the run would lack without the act.
+///
+/// That is the last key moment that repeats no earlier one and follows no lull, with the smaller steps just after it. If `subject` has
+/// key moments, its last one counts, however long it takes.
+pub(super) fn last_consequence(rows: &[Row], subject: &About) -> Option<EventId> {
+    let turns = rows.iter().filter(|row| row.is_turn);
     let is_own = |row: &&Row| {
         row.about
             .endpoints
             .first()
             .is_some_and(|who| subject.endpoints.contains(who))
     };
-    if let Some(own) = rows.iter().filter(|row| is_new(row)).rfind(is_own) {
+    if let Some(own) = turns.clone().rfind(is_own) {
         return Some(own.event);
     }
     let (mut last, mut seen): (Option<&Row>, Vec<String>) = (None, Vec::new());
-    for row in rows.iter().filter(|row| row.is_turn) {
+    for row in turns {
         if last.is_some_and(|last| row.time.since(last.time) > SETTLED) {
             break;
         }
-        if !seen.contains(&row.kind()) && is_new(row) {
+        if !seen.contains(&row.kind()) {
             seen.push(row.kind());
             last = Some(row);
         }
     }
     // An act without a key moment still has first steps, such as an entry that is appended and never committed.
-    let mut steps = rows
-        .iter()
-        .filter(|row| !row.is_act && usual.iter().all(|other| other.text != row.text));
-    let first = steps.clone().next();
-    let burst =
-        steps.rfind(|row| first.is_some_and(|first| row.time.since(first.time) < LAST_MOMENT));
-    last.or(burst).map(|row| row.event)
+    let anchor = last.or(rows.iter().find(|row| !row.is_act))?;
+    let mut end = anchor;
+    for row in rows.iter().filter(|row| row.event > anchor.event) {
+        if row.time.since(end.time) > BURST || row.time.since(anchor.time) > SETTLED {
+            break;
+        }
+        if !seen.contains(&row.kind()) {
+            seen.push(row.kind());
+            end = row;
+        }
+    }
+    Some(end.event)
 }
 
 /// The first letters of the longer words, which `refuses` and `refused` share.

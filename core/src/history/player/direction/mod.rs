@@ -89,6 +89,8 @@ pub struct Rehearsal {
     /// The steps that the author has named with `say`.
     named: Vec<Cue>,
     acts: Vec<Act>,
+    /// What the story would also tell without the act of a link.
+    usual: Vec<String>,
 }
 
 impl Rehearsal {
@@ -99,6 +101,7 @@ impl Rehearsal {
             event: player.world().event(),
             named: Vec::new(),
             acts: Vec::new(),
+            usual: Vec::new(),
         }
     }
 
@@ -198,20 +201,26 @@ impl Rehearsal {
     /// The steps that follow from an act. `acted` is the run just after it, and `untouched` the same run without it.
     /// `subject` names the servers and clients that the figure is about, if any.
     /// Both are left where they are: a copy looks ahead, and the run reaches the same places when it is played.
-    pub fn foresee(self, acted: &Player, untouched: Option<&Player>, subject: &str) -> Direction {
-        let ahead = |player: &Player| {
+    pub fn foresee(
+        mut self,
+        acted: &Player,
+        untouched: Option<&Player>,
+        subject: &str,
+    ) -> Direction {
+        let ahead = |rehearsal: &Self, player: &Player| {
             let mut player = player.clone();
             let (until, last) = (player.now() + HORIZON, player.cursor().moves + MAX_MOVES);
             while player.cursor().moves < last
                 && player.violations() == acted.violations()
                 && player.move_on(until)
             {}
-            let rows = self.rows(&player, &player.records_after(self.event));
+            let rows = rehearsal.rows(&player, &player.records_after(rehearsal.event));
             (player, rows)
         };
-        let usual = untouched.map(|player| ahead(player).1).unwrap_or_default();
-        let (mut future, rows) = ahead(acted);
-        let last = choice::last_consequence(&rows, &usual, &Part::named_in(subject));
+        let usual = untouched.map(|player| ahead(&self, player).1);
+        self.usual = usual.into_iter().flatten().map(|row| row.text).collect();
+        let (mut future, rows) = ahead(&self, acted);
+        let last = choice::last_consequence(&rows, &Part::named_in(subject));
         future.go_to(acted.position());
         while last.is_some_and(|event| future.world().event() < event) && future.step() {}
         if future.violations() == acted.violations() {
@@ -242,6 +251,7 @@ impl Rehearsal {
             let own = story.into_iter().filter(|row| row.line.weight == weight);
             rows.extend(own.filter_map(|row| Row::of_story(row, records)));
         }
+        rows.retain(|row| row.is_act || !self.usual.contains(&row.text));
         rows.shared_sort_by_key(|row| row.event);
         rows
     }

@@ -188,11 +188,44 @@ fn a_term_that_is_past_puts_a_goal_out_of_reach_unless_there_is_another_way() {
 fn a_write_that_is_never_committed_is_followed_until_it_is_appended() {
     let script = "timeout S1\nuntil leader\nclient A open S1 timeout 4s\nuntil client A idle\npartition S1 A | S2 S3 S4 S5\nuntil S1 leader and (S2 leader or S3 leader or S4 leader or S5 leader)\n";
     let untouched = met(script, "1s");
-    let (mut acted, mut rehearsal) = (untouched.clone(), Rehearsal::new(&untouched));
-    let done = acted.run("client A create /old").unwrap();
-    rehearsal.note(&acted, &done);
-    let direction = rehearsal.foresee(&acted, Some(&untouched), "");
-    acted.go_to(direction.cues.last().unwrap().at);
+    let (acted, direction) = after_link(&untouched, "client A create /old");
     let length = |player: &Player| player.view(&Scope::default()).servers[0].last;
     assert_eq!(length(&acted), length(&untouched) + 1, "{direction:#?}");
+}
+
+/// The run at the last step of a link, and the steps.
+fn after_link(untouched: &Player, line: &str) -> (Player, Direction) {
+    let (mut acted, mut rehearsal) = (untouched.clone(), Rehearsal::new(untouched));
+    let done = acted.run(line).unwrap();
+    rehearsal.note(&acted, &done);
+    let direction = rehearsal.foresee(&acted, Some(untouched), "");
+    acted.go_to(direction.cues.last().unwrap().at);
+    (acted, direction)
+}
+
+#[test]
+fn a_server_that_comes_back_is_followed_until_it_has_caught_up() {
+    let script =
+        "timeout S1\nuntil leader committed 1 and caught up\ncrash S5\nclient A create /a\n";
+    let (end, direction) = after_link(
+        &met(script, "until znode /a and client A idle"),
+        "restart all",
+    );
+    let servers = end.view(&Scope::default()).servers;
+    assert_eq!(servers[4].last, servers[0].last, "{direction:#?}");
+}
+
+#[test]
+fn without_its_rule_the_end_of_a_session_deletes_nothing() {
+    let script = "off close_deletes_ephemerals\nuntil leader\nclient A create /a ephemeral\n";
+    let (_, direction) = after_link(
+        &met(script, "until znode /a and client A idle"),
+        "client A kill",
+    );
+    assert!(
+        texts(&direction)
+            .iter()
+            .any(|step| step.ends_with("but its ephemeral znodes stay.")),
+        "{direction:#?}"
+    );
 }
