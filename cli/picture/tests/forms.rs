@@ -3,9 +3,9 @@
 use quorumscope_core::script::Protocol;
 use quorumscope_core::view::form::Form;
 use quorumscope_picture::{Colours, Paper, draw, open, parts};
-use roxmltree::{Document, Node};
+use roxmltree::Document;
 
-/// The words of a picture, with a bar between two texts.
+/// The visible words of a picture, with a bar between two texts.
 fn words(show: &str, script: &str, start: &str) -> String {
     let paper = Paper {
         width: 860.0,
@@ -24,7 +24,7 @@ fn words(show: &str, script: &str, start: &str) -> String {
     let tree = Document::parse(&picture).unwrap();
     let texts = tree
         .descendants()
-        .filter(Node::is_text)
+        .filter(|node| node.has_tag_name("text"))
         .filter_map(|node| node.text());
     texts.collect::<Vec<_>>().join("|")
 }
