@@ -1,6 +1,6 @@
 //! The general forms of picture, as plain data: a flow, a sequence, arcs on a circle, an overlap, and the standing of a client.
 //!
-//! A service feeds them from its own folder through [`Feeds`]. The page lays them out without knowing the service.
+//! A service feeds them from its own folder through `Feeds`. The page lays them out without knowing the service.
 
 mod chronicle;
 mod majorities;
