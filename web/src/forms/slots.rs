@@ -33,7 +33,7 @@ struct Row {
     state: &'static str,
     /// How the leader has brought the server up to date.
     sync: Option<&'static str>,
-    /// What it has decided lately about another's log.
+    /// The server's latest verdict on another server's log.
     remark: Option<Phrase>,
     /// The last place that only its snapshot holds.
     base: u64,

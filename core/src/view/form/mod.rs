@@ -104,11 +104,11 @@ pub struct Card {
     pub stage: usize,
     /// The server or client whose menu it opens.
     pub about: Option<Endpoint>,
-    /// Its heading.
+    /// The card's heading.
     pub title: String,
     /// The data in it. Chips with the same hue, counted from 1, belong together.
     pub chips: Vec<(String, u8)>,
-    /// What it does or lacks.
+    /// The state of the card's task or server.
     pub note: String,
     /// The colour of its frame and its note.
     pub tone: Tone,
@@ -149,7 +149,7 @@ pub struct Edge {
     pub link: Option<(Endpoint, Endpoint)>,
     /// How long a message takes, if that is the point.
     pub distance: Option<Duration>,
-    /// What is on its way, each with its place in per cent from the left.
+    /// The data on this way, each with its place in per cent from the left.
     pub cargo: Vec<(String, u8)>,
 }
 
@@ -159,7 +159,7 @@ pub struct Edge {
 pub struct Flow {
     /// The headings of its columns.
     pub stages: &'static [&'static str],
-    /// Within a stage, from top to bottom.
+    /// The cards. Those of one stage stand from top to bottom.
     pub cards: Vec<Card>,
     /// The ways between the cards.
     pub edges: Vec<Edge>,
@@ -171,7 +171,7 @@ pub struct Flow {
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub struct Stop {
-    /// Its number.
+    /// The place's number on the circle.
     pub at: u16,
     /// The server that is there, or that holds the key.
     pub server: ServerId,
@@ -183,11 +183,11 @@ pub struct Stop {
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 #[non_exhaustive]
 pub struct Arcs {
-    /// In the order of their numbers. Each owns the arc that ends at it, and a server may have several.
+    /// The nodes, in the order of their numbers. Each owns the arc that ends at it, and a server may have several.
     pub nodes: Vec<Stop>,
     /// The servers that are outside the ring.
     pub absent: Vec<Stop>,
-    /// The keys.
+    /// The stored keys, and the key of the latest lookup.
     pub keys: Vec<Stop>,
     /// The numbers that the latest lookup has passed.
     pub path: Vec<u16>,
@@ -197,7 +197,7 @@ pub struct Arcs {
     pub fingers: Vec<u16>,
     /// The heading of the list beside the circle.
     pub title: String,
-    /// That list: a text, its server, and whether it is marked.
+    /// The rows of the list: a text, its server, and whether the row is marked.
     pub rows: Vec<(String, ServerId, bool)>,
 }
 
@@ -205,11 +205,11 @@ pub struct Arcs {
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub struct Bracket {
-    /// Whose it is.
+    /// The client that sent the request, or the leader that counted the majority.
     pub who: Endpoint,
-    /// The servers.
+    /// The servers that have replied or voted.
     pub members: Vec<ServerId>,
-    /// What they did.
+    /// The outcome of the request or decision.
     pub phrase: Phrase,
     /// Whether it reads or votes. Such a bracket stands below the servers, and one that writes above them.
     pub is_read: bool,
@@ -219,9 +219,9 @@ pub struct Bracket {
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 #[non_exhaustive]
 pub struct Overlap {
-    /// One for each server, S1 first.
+    /// One card for each server, S1 first.
     pub cards: Vec<Card>,
-    /// The oldest first.
+    /// The quorums, the oldest first.
     pub brackets: Vec<Bracket>,
     /// What the sizes of the quorums promise.
     pub rule: String,

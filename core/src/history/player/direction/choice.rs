@@ -44,7 +44,7 @@ pub(super) struct Row {
     pub(super) text: String,
     pub(super) why: Option<String>,
     pub(super) about: About,
-    /// What it is worth whatever the question. Acts of the reader or the question are always shown.
+    /// The row's points before the question is known. Acts of the reader or the question are always shown.
     worth: i32,
     pub(super) is_act: bool,
     is_turn: bool,
