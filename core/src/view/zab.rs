@@ -4,8 +4,6 @@
 //! epochs that any log of the world knows are laid end to end: the same zxid has the same place at
 //! every server.
 
-use std::collections::BTreeMap;
-
 use super::build::{Kind, Scope, configuration};
 use super::{
     BallotView, ClockView, DiskView, EntryView, LearnerView, PeerView, ProposalView, ServerView,
@@ -16,23 +14,24 @@ use crate::quorum::{Quorum, is_weighted_majority};
 use crate::raft::{Configuration, Index};
 use crate::server::{PeerMessage, Server, ServerRole, Timer, ZabTxn};
 use crate::sim::{Body, Node, Packet, World};
+use crate::sorted::SortedMap;
 use crate::zab::{
     self, Durable, Message, Pair, Replica, ServerState, SyncMode, ToLeader, ToLearner, TxnLog,
 };
 use crate::zookeeper::Zxid;
 
 /// Where each epoch's transactions begin in the count: how many come before them.
-struct Places(BTreeMap<u32, u64>);
+struct Places(SortedMap<u32, u64>);
 
 impl Places {
     fn of(world: &World) -> Self {
-        let mut lengths: BTreeMap<u32, u32> = BTreeMap::new();
+        let mut lengths: SortedMap<u32, u32> = SortedMap::new();
         let logs = world
             .nodes()
             .iter()
             .filter_map(|node| log_of(world, node.id()));
         for end in logs.flat_map(TxnLog::ends_of_epochs) {
-            let length = lengths.entry(end.epoch()).or_default();
+            let length = lengths.get_or_default(end.epoch());
             *length = (*length).max(end.counter());
         }
         let mut before = 0;
@@ -46,14 +45,11 @@ impl Places {
 
     /// The place of a transaction, or of the last before the start of an epoch.
     fn at(&self, zxid: Zxid) -> u64 {
-        let epochs = self.0.range(..=zxid.epoch()).next_back();
-        match epochs {
-            Some((epoch, before)) if *epoch == zxid.epoch() => before + u64::from(zxid.counter()),
-            _ => {
-                let later = self.0.range(zxid.epoch()..).next();
-                later.map_or(0, |(_, before)| *before)
-            }
+        if let Some(before) = self.0.get(&zxid.epoch()) {
+            return before + u64::from(zxid.counter());
         }
+        let later = self.0.iter().find(|(epoch, _)| **epoch > zxid.epoch());
+        later.map_or(0, |(_, before)| *before)
     }
 }
 
@@ -242,7 +238,7 @@ fn ballots(world: &World, replica: &Replica<ZabTxn>) -> Vec<BallotView> {
     if replica.state() != ServerState::Looking {
         return Vec::new();
     }
-    let received: BTreeMap<_, _> = replica.ballots().collect();
+    let received: SortedMap<_, _> = replica.ballots().collect();
     let own = replica.vote();
     let voters = replica.membership().voters().into_iter();
     voters

@@ -122,7 +122,7 @@ impl<T: Payload> Replica<T> {
         let Some(leading) = self.leading_mut() else {
             return;
         };
-        for (to, learner) in &mut leading.learners {
+        for (to, learner) in leading.learners.iter_mut() {
             if learner.observes || !learner.is_forwarded_to() {
                 continue;
             }

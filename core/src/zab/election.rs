@@ -13,6 +13,7 @@ use super::log::Payload;
 use super::message::{Channel, Message, Notification};
 use super::role::{Looking, Standing};
 use crate::ids::ServerId;
+use crate::sorted::SortedMap;
 
 /// What a server knows of elections, whatever it is doing.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
@@ -205,7 +206,7 @@ impl<T: Payload> Replica<T> {
 
 /// Whose ballots support `ballot`.
 pub(super) fn supporters(
-    ballots: &BTreeMap<ServerId, Ballot>,
+    ballots: &SortedMap<ServerId, Ballot>,
     ballot: Ballot,
 ) -> BTreeSet<ServerId> {
     let support = ballots.iter().filter(|(_, b)| b.supports(&ballot));

@@ -12,6 +12,7 @@ use super::log::{Entry, Payload};
 use super::message::ToLearner;
 use super::message_kind::MessageKind;
 use crate::ids::{ServerId, SessionId, Zxid};
+use crate::sorted::SortedMap;
 use crate::time::{Duration, Time};
 
 /// How far a server has come in the protocol (`ZabState`; the paper's phases, with the election
@@ -53,9 +54,9 @@ pub(super) enum Standing<T: Payload> {
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub(super) struct Looking {
     /// Votes of this round (`recvset`).
-    pub(super) received: BTreeMap<ServerId, Ballot>,
+    pub(super) received: SortedMap<ServerId, Ballot>,
     /// Votes of servers that have a leader, whatever their round (`outofelection`).
-    pub(super) settled: BTreeMap<ServerId, Ballot>,
+    pub(super) settled: SortedMap<ServerId, Ballot>,
     /// How long it waits in silence before it sends its vote again.
     pub(super) patience: Duration,
     /// It has a quorum and waits whether a better vote comes.
@@ -154,7 +155,7 @@ pub(super) struct Leading<T: Payload> {
     pub(super) synced: BTreeSet<ServerId>,
     /// Voters that look for another leader while this one waits for an epoch.
     pub(super) looking: BTreeSet<ServerId>,
-    pub(super) learners: BTreeMap<ServerId, Learner>,
+    pub(super) learners: SortedMap<ServerId, Learner>,
     pub(super) outstanding: VecDeque<Proposal<T>>,
     /// Committed, and not yet applied to the leader's own state.
     pub(super) to_be_applied: VecDeque<Entry<T>>,
@@ -163,7 +164,7 @@ pub(super) struct Leading<T: Payload> {
     /// A committed reconfiguration made another server leader.
     pub(super) may_commit: bool,
     /// Syncs that wait for the commit of a transaction.
-    pub(super) pending_syncs: BTreeMap<Zxid, Vec<(ServerId, u64)>>,
+    pub(super) pending_syncs: SortedMap<Zxid, Vec<(ServerId, u64)>>,
     pub(super) tick: u64,
     /// Half a tick has passed since the last whole one.
     pub(super) half: bool,

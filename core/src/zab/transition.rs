@@ -12,6 +12,7 @@ use super::log::database::Database;
 use super::message::Channel;
 use super::role::{Attempt, LeaderStage, Leading, LearnerStage, Learning, Standing, SyncMode};
 use crate::ids::{ServerId, Zxid};
+use crate::sorted::SortedMap;
 
 impl<T: Payload> Replica<T> {
     /// Whatever it was doing, it stops and looks for a leader; or turns to the one that a
@@ -99,13 +100,13 @@ impl<T: Payload> Replica<T> {
             electing: BTreeSet::new(),
             synced: BTreeSet::new(),
             looking: BTreeSet::new(),
-            learners: BTreeMap::new(),
+            learners: SortedMap::new(),
             outstanding: VecDeque::new(),
             to_be_applied: VecDeque::new(),
             last_proposed: Zxid::ZERO,
             last_committed: Zxid::ZERO,
             may_commit: true,
-            pending_syncs: BTreeMap::new(),
+            pending_syncs: SortedMap::new(),
             tick: 0,
             half: false,
         });

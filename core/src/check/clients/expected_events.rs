@@ -2,12 +2,11 @@
 
 use std::sync::Arc;
 
-use imbl::OrdMap;
-
 use crate::check::clients::notices::Heard;
 use crate::check::{Clash, Invariant, Property};
 use crate::explain::Rule;
 use crate::ids::ClientId;
+use crate::sorted::SortedMap;
 use crate::zookeeper::EventKind;
 
 /// The client knows which of its watches wait, with one exception.
@@ -18,7 +17,7 @@ use crate::zookeeper::EventKind;
 #[derive(Clone, Debug, Default)]
 pub(in crate::check) struct ExpectedEvents {
     /// The creations and deletions that clients learned of on reconnecting, until the znode's next event.
-    missed: OrdMap<(ClientId, Arc<str>), EventKind>,
+    missed: SortedMap<(ClientId, Arc<str>), EventKind>,
 }
 
 impl ExpectedEvents {

@@ -1,19 +1,18 @@
 //! A client's operations are carried out and answered in the order in which it asked.
 
-use imbl::OrdMap;
-
 use crate::check::clients::history::{Call, History, Told};
 use crate::check::clients::linearizable_writes::{told_at, told_of};
 use crate::check::{Clash, Invariant, Property};
 use crate::explain::Rule;
 use crate::ids::ClientId;
+use crate::sorted::SortedMap;
 use crate::zookeeper::Request;
 
 /// The last operation of each client's present process that was answered, and its last write.
 #[derive(Clone, Debug, Default)]
 pub(in crate::check) struct FifoClientOrder {
-    answered: OrdMap<ClientId, Told>,
-    written: OrdMap<ClientId, Told>,
+    answered: SortedMap<ClientId, Told>,
+    written: SortedMap<ClientId, Told>,
 }
 
 impl Invariant for FifoClientOrder {

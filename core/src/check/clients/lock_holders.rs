@@ -2,12 +2,11 @@
 
 use std::sync::Arc;
 
-use imbl::OrdMap;
-
 use super::recipes::{Part, Scene};
 use crate::check::{Clash, Invariant, Property};
 use crate::client::recipes::Kind;
 use crate::explain::Rule;
+use crate::sorted::SortedMap;
 use crate::zookeeper::{Zxid, path};
 
 /// How many digits a sequential znode's name ends with.
@@ -17,7 +16,7 @@ const DIGITS: usize = 10;
 /// it still holds the lock. Its znode is gone, and the protected resource can detect its stale token.
 #[derive(Clone, Debug, Default)]
 pub(in crate::check) struct LockHolders {
-    tokens: OrdMap<(Arc<str>, Queueing), Zxid>,
+    tokens: SortedMap<(Arc<str>, Queueing), Zxid>,
 }
 
 /// Recipes that grant something to one client at a time.

@@ -1,17 +1,16 @@
 //! What a client sees never goes back.
 
-use imbl::OrdMap;
-
 use crate::check::clients::history::{Call, History, Told};
 use crate::check::clients::linearizable_writes::{told_at, told_of};
 use crate::check::{Clash, Invariant, Property};
 use crate::explain::Rule;
 use crate::ids::ClientId;
+use crate::sorted::SortedMap;
 
 /// The newest state that each client's present process was told of.
 #[derive(Clone, Debug, Default)]
 pub(in crate::check) struct MonotonicReads {
-    seen: OrdMap<ClientId, Told>,
+    seen: SortedMap<ClientId, Told>,
 }
 
 impl Invariant for MonotonicReads {

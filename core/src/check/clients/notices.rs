@@ -1,10 +1,9 @@
 //! The events of watches that clients were told of, as they come.
 
-use imbl::OrdMap;
-
 use crate::client::Notice;
 use crate::ids::{ClientId, ServerId};
 use crate::sim::World;
+use crate::sorted::SortedMap;
 
 /// An event that a client was told of.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -20,7 +19,7 @@ pub(in crate::check) struct Heard {
 /// The number of the last event that each client was told of.
 #[derive(Clone, Debug, Default)]
 pub(in crate::check) struct Notices {
-    last: OrdMap<ClientId, u64>,
+    last: SortedMap<ClientId, u64>,
 }
 
 impl Notices {

@@ -2,20 +2,19 @@
 
 use std::sync::Arc;
 
-use imbl::OrdMap;
-
 use super::recipes::Scene;
 use crate::check::{Clash, Invariant, Property};
 use crate::client::recipes::Kind;
 use crate::explain::Rule;
 use crate::ids::{ClientId, ServerId};
+use crate::sorted::SortedMap;
 use crate::zookeeper::Zxid;
 
 /// What was learnt first of each choice, and by whom. A choice whose znode was deleted and made
 /// anew is another.
 #[derive(Clone, Debug, Default)]
 pub(in crate::check) struct OneDecision {
-    learnt: OrdMap<(Arc<str>, Zxid), (ClientId, ServerId, String)>,
+    learnt: SortedMap<(Arc<str>, Zxid), (ClientId, ServerId, String)>,
 }
 
 impl Invariant for OneDecision {
@@ -40,8 +39,9 @@ impl Invariant for OneDecision {
             };
             let (client, server) = (part.client, part.server);
             let choice = (call.path.clone(), place.stat().czxid);
-            let first = self.learnt.entry(choice);
-            let first = first.or_insert_with(|| (client, server, value.clone()));
+            let first = self
+                .learnt
+                .get_or_insert_with(choice, || (client, server, value.clone()));
             if first.2 != value {
                 let (other, its_server, known) = first.clone();
                 let path = &call.path;

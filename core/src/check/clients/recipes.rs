@@ -2,20 +2,19 @@
 
 use std::sync::Arc;
 
-use imbl::OrdMap;
-
 use super::history::History;
 use crate::client::recipes::{Progress, Running};
 use crate::ids::{ClientId, ServerId};
 use crate::server::Server;
 use crate::sim::World;
+use crate::sorted::SortedMap;
 use crate::zookeeper::{DataTree, Service, Zxid};
 
 /// The recipes of every client as they were last seen. While there are none, nothing is kept.
 #[derive(Clone, Debug, Default)]
 pub(in crate::check) struct Recipes {
     latest: Option<Service>,
-    known: OrdMap<ClientId, Arc<[Running]>>,
+    known: SortedMap<ClientId, Arc<[Running]>>,
 }
 
 /// A recipe of a client.

@@ -4,20 +4,19 @@
 //! slept through the election of the next: then the client misses what that one has committed
 //! (ZOOKEEPER-1675). That is no violation, unless a sync is set to be committed by a quorum.
 
-use imbl::OrdMap;
-
 use crate::check::clients::history::{Call, History, Told};
 use crate::check::clients::linearizable_writes::{told_at, told_of};
 use crate::check::{Clash, Invariant, Property};
 use crate::explain::Rule;
 use crate::ids::ClientId;
+use crate::sorted::SortedMap;
 use crate::zookeeper::Request;
 
 /// For each client's present process: its latest sync that had anything to bring up, and the
 /// newest state that anyone had been told of before that was asked for.
 #[derive(Clone, Debug, Default)]
 pub(in crate::check) struct SyncThenRead {
-    synced: OrdMap<ClientId, Synced>,
+    synced: SortedMap<ClientId, Synced>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -1,14 +1,13 @@
 //! The latest things that a server or client did, for the invariants to read.
 
+use std::collections::VecDeque;
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
-
-use imbl::Vector;
 
 /// A reader keeps up by looking after every event.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) struct Journal<T> {
-    latest: Vector<Arc<T>>,
+    latest: Arc<VecDeque<Arc<T>>>,
     forgotten: u64,
 }
 
@@ -18,15 +17,16 @@ impl<T> Journal<T> {
     /// A journal that has forgotten its first entries.
     pub(super) fn after(forgotten: u64) -> Self {
         Self {
-            latest: Vector::new(),
+            latest: Arc::default(),
             forgotten,
         }
     }
 
     pub(super) fn push(&mut self, entry: T) {
-        self.latest.push_back(Arc::new(entry));
-        if self.latest.len() > Self::CAPACITY {
-            self.latest.pop_front();
+        let latest = Arc::make_mut(&mut self.latest);
+        latest.push_back(Arc::new(entry));
+        if latest.len() > Self::CAPACITY {
+            latest.pop_front();
             self.forgotten += 1;
         }
     }

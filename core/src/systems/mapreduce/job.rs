@@ -1,12 +1,12 @@
 //! What the master knows of a job: which tasks are done, and where their output is.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::wire::{Assignment, Attempt, Message, Sources, Submission, Task};
 use super::words::split;
 use crate::ids::ServerId;
 use crate::kit::Ticket;
+use crate::sorted::SortedMap;
 use crate::time::{Duration, Time};
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -16,11 +16,11 @@ pub(super) struct Job {
     /// Begins with one entry for each map, in order.
     pub(super) sources: Sources,
     /// The maps that a worker repeats for itself, because it cannot fetch their output, and whether each is done.
-    pub(super) repeats: BTreeMap<(ServerId, u8), bool>,
+    pub(super) repeats: SortedMap<(ServerId, u8), bool>,
     /// The worker that has finished each reduce.
     pub(super) reducers: Vec<Option<ServerId>>,
     /// How often each task has been given to a worker.
-    pub(super) attempts: BTreeMap<Task, u64>,
+    pub(super) attempts: SortedMap<Task, u64>,
     pub(super) began: Time,
     pub(super) took: Option<Duration>,
 }
@@ -31,9 +31,9 @@ impl Job {
             ticket: submission.ticket,
             splits: split(&submission.text, submission.maps),
             sources: (0..submission.maps).map(|map| (map, None)).collect(),
-            repeats: BTreeMap::new(),
+            repeats: SortedMap::new(),
             reducers: vec![None; submission.reduces.into()],
-            attempts: BTreeMap::new(),
+            attempts: SortedMap::new(),
             began: now,
             took: None,
         }
@@ -50,8 +50,8 @@ impl Job {
 
     /// The next map that the worker has to repeat for itself.
     pub(super) fn next_repeat(&self, worker: ServerId) -> Option<Task> {
-        let mut own = self.repeats.range((worker, 0)..=(worker, u8::MAX));
-        let ((_, map), _) = own.find(|(_, is_done)| !**is_done)?;
+        let mut repeats = self.repeats.iter();
+        let ((_, map), _) = repeats.find(|((own, _), is_done)| *own == worker && !**is_done)?;
         Some(Task::Map(*map))
     }
 

@@ -403,7 +403,7 @@ impl Master {
         };
         self.known(worker).run = Some(run);
         if let Some(job) = &mut self.job {
-            *job.attempts.entry(task).or_default() += 1;
+            *job.attempts.get_or_default(task) += 1;
             cx.send(worker, job.assignment(worker, run.attempt, task));
         }
     }

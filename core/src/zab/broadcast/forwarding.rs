@@ -148,8 +148,8 @@ impl<T: Payload> Replica<T> {
         if leading.outstanding.is_empty() && leading.to_be_applied.is_empty() {
             self.send_synced(origin, tag, out);
         } else {
-            let waiting = leading.pending_syncs.entry(leading.last_proposed);
-            waiting.or_default().push((origin, tag));
+            let waiting = leading.pending_syncs.get_or_default(leading.last_proposed);
+            waiting.push((origin, tag));
         }
     }
 

@@ -1,10 +1,9 @@
 //! Fast Leader Election: what a notification does, in every state of its receiver.
 
-use std::collections::BTreeMap;
-
 use super::supporters;
 use super::vote::{Ballot, ServerState, Vote};
 use crate::ids::ServerId;
+use crate::sorted::SortedMap;
 use crate::zab::Replica;
 use crate::zab::fact::{ElectionEnd, IgnoreReason, LookingReason, ZabFact};
 use crate::zab::io::{Timer, Turn};
@@ -227,7 +226,7 @@ impl<T: Payload> Replica<T> {
     }
 
     /// A quorum supports the ballot, and its leader is one.
-    fn agrees(&self, ballots: &BTreeMap<ServerId, Ballot>, ballot: Ballot) -> bool {
+    fn agrees(&self, ballots: &SortedMap<ServerId, Ballot>, ballot: Ballot) -> bool {
         self.membership
             .has_all_quorums(&supporters(ballots, ballot))
             && self.leader_says_so(ballots, ballot)
@@ -235,7 +234,7 @@ impl<T: Payload> Replica<T> {
 
     /// A quorum may follow a leader that has since given up: only its own word that it leads
     /// counts. This server itself leads only in its own round (`checkLeader`).
-    fn leader_says_so(&self, ballots: &BTreeMap<ServerId, Ballot>, ballot: Ballot) -> bool {
+    fn leader_says_so(&self, ballots: &SortedMap<ServerId, Ballot>, ballot: Ballot) -> bool {
         let leader = ballot.vote.leader;
         if leader == self.id {
             return ballot.round == self.election.round;

@@ -42,7 +42,7 @@ impl Checker {
             possible: Vec::new(),
             is_executed: false,
         };
-        for state in self.earlier.iter().chain([&self.model]) {
+        for state in self.earlier.iter().map(AsRef::as_ref).chain([&self.model]) {
             pending.consider(state);
         }
         self.pending
@@ -51,8 +51,8 @@ impl Checker {
 
     /// The model has changed while calls wait.
     pub(super) fn extend_pending(&mut self) {
-        for key in self.pending.keys().copied().collect::<Vec<_>>() {
-            self.pending[&key].consider(&self.model);
+        for pending in self.pending.values_mut() {
+            pending.consider(&self.model);
         }
     }
 

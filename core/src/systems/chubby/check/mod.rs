@@ -6,7 +6,8 @@
 mod answers;
 mod locks;
 
-use imbl::{OrdMap, Vector};
+use std::collections::VecDeque;
+use std::sync::Arc;
 
 use super::api::{Path, Response, SessionId};
 use super::client::Observation;
@@ -18,6 +19,7 @@ use crate::explain::{Clash, Property, properties};
 use crate::ids::{ClientId, ServerId};
 use crate::raft::Index;
 use crate::sim::World;
+use crate::sorted::SortedMap;
 use crate::time::Time;
 
 use answers::Pending;
@@ -103,16 +105,16 @@ struct Checker {
     paxos: paxos::Checker<Chubby>,
     model: Database,
     /// The states before the model that a new call may still see: no client has seen a later one.
-    earlier: Vector<Database>,
+    earlier: VecDeque<Arc<Database>>,
     /// The server that executed the model's last command first.
     author: Option<ServerId>,
     /// For each client, its incarnation and how much of its journal has been read.
-    read: OrdMap<ClientId, (u64, u64)>,
-    pending: OrdMap<(ClientId, u64), Pending>,
+    read: SortedMap<ClientId, (u64, u64)>,
+    pending: SortedMap<(ClientId, u64), Pending>,
     /// The last call of each client that has taken effect or was refused. An acquire does not count.
-    settled: OrdMap<ClientId, (SessionId, u64)>,
+    settled: SortedMap<ClientId, (SessionId, u64)>,
     /// When each lock-delay may end at the earliest.
-    delays: OrdMap<(Path, SessionId), Time>,
+    delays: SortedMap<(Path, SessionId), Time>,
 }
 
 type Verdict = Result<(), Box<(Property, Clash)>>;
@@ -197,7 +199,7 @@ impl Checker {
         if let Command::Collect(path) = command {
             note(self.check_collection(world, path, by), world, violations);
         }
-        self.earlier.push_back(self.model.clone());
+        self.earlier.push_back(Arc::new(self.model.clone()));
         if self.earlier.len() > MAX_UNSEEN {
             self.earlier.pop_front();
         }

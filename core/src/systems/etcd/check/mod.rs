@@ -19,6 +19,7 @@ use crate::explain::{Clash, Property, properties};
 use crate::ids::{ClientId, ServerId};
 use crate::raft::{Content, Index};
 use crate::sim::World;
+use crate::sorted::SortedMap;
 
 use calls::Call;
 use leases::Life;
@@ -90,7 +91,7 @@ struct Checker {
     /// The changes of each revision, from 2 on. Compaction does not touch them.
     revisions: Vector<Change>,
     /// For each client, its incarnation and how much of its journal has been read.
-    read: OrdMap<ClientId, (u64, u64)>,
+    read: SortedMap<ClientId, (u64, u64)>,
     /// The writes that may still be committed or answered.
     writes: OrdMap<CallId, Call>,
     /// The other calls without an answer.
@@ -99,7 +100,7 @@ struct Checker {
     committed: OrdMap<CallId, Index>,
     /// The highest revision that an answer has shown.
     newest_seen: Option<(Revision, Witness)>,
-    cursors: OrdMap<(ClientId, u64), Cursor>,
+    cursors: SortedMap<(ClientId, u64), Cursor>,
     leases: OrdMap<LeaseId, Life>,
 }
 

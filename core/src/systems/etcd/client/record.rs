@@ -1,9 +1,9 @@
 //! What a client reports: answers for its application, and a journal for invariants.
 
+use std::collections::VecDeque;
 use std::fmt;
+use std::hash::{Hash, Hasher};
 use std::sync::Arc;
-
-use imbl::Vector;
 
 use super::Fence;
 use crate::etcd::api::{
@@ -161,19 +161,30 @@ pub(crate) enum Observation {
 }
 
 /// A client's latest observations. A reader keeps up by looking after every event.
-#[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub(crate) struct Journal {
-    latest: Vector<Arc<Observation>>,
+    latest: Arc<VecDeque<Arc<Observation>>>,
     forgotten: u64,
+}
+
+/// Stored digests do not cover the length, which `VecDeque` would hash.
+impl Hash for Journal {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        for observation in self.latest.iter() {
+            observation.hash(state);
+        }
+        self.forgotten.hash(state);
+    }
 }
 
 impl Journal {
     const CAPACITY: usize = 512;
 
     pub(super) fn push(&mut self, observation: Observation) {
-        self.latest.push_back(Arc::new(observation));
-        if self.latest.len() > Self::CAPACITY {
-            self.latest.pop_front();
+        let latest = Arc::make_mut(&mut self.latest);
+        latest.push_back(Arc::new(observation));
+        if latest.len() > Self::CAPACITY {
+            latest.pop_front();
             self.forgotten += 1;
         }
     }
