@@ -43,7 +43,7 @@ impl<T> Hash for Unhashed<T> {
 }
 
 /// State that only some faults need. Digests leave out its default value, so runs without those faults keep theirs.
-#[derive(Clone, PartialEq, Eq, Debug, Default)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub(crate) struct HashedIfSet<T>(pub(crate) T);
 
 impl<T: Hash + Default + PartialEq> Hash for HashedIfSet<T> {

@@ -74,6 +74,11 @@ pub trait Explain {
         None
     }
 
+    /// A few words for a lifeline in a sequence, if no arrow and no change of state shows the fact.
+    fn note(&self) -> Option<String> {
+        None
+    }
+
     /// How much a reader who steps through a run cares.
     fn weight(&self) -> Weight;
 }

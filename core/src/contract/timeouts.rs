@@ -1,4 +1,4 @@
-//! The timeouts of all small systems. `script/ast/setting.rs` gives each its name in the language.
+//! The timeouts and other settings of all small systems. `script/ast/setting.rs` gives each its name in the language.
 
 use std::hash::{Hash, Hasher};
 
@@ -30,6 +30,12 @@ defaults! {
         pub token_hold: Duration = Duration::from_millis(40),
         /// Token ring: a server's wait for the token to come round.
         pub token_resend: Duration = Duration::from_millis(200),
+        /// Primary and backup: whether a ticket bears the time of its sale.
+        pub ticket_time: bool = false,
+        /// Primary and backup: whether a ticket has a price, which each timer interrupt raises.
+        pub ticket_price: bool = false,
+        /// Primary and backup: whether the primary sends its clock readings and interrupts to the backup.
+        pub log_nondeterminism: bool = true,
     }
 }
 
@@ -50,9 +56,15 @@ impl Hash for Timeouts {
             max_backoff,
             token_hold,
             token_resend,
+            ticket_time,
+            ticket_price,
+            log_nondeterminism,
         } = self;
         (vote, decision, decision_resend).hash(state);
         (heartbeat, failover, client_retry).hash(state);
         (ballot, max_backoff, token_hold, token_resend).hash(state);
+        if *ticket_time || *ticket_price {
+            (ticket_time, ticket_price, log_nondeterminism).hash(state);
+        }
     }
 }

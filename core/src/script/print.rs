@@ -13,6 +13,7 @@ use super::parse::lexer::{Path, Quoted};
 use super::{ClientState, Counter, ServerState};
 use crate::contract::gated;
 use crate::raft::Transition;
+use crate::sim::Lie;
 use crate::zookeeper::ErrorCode;
 
 impl Header {
@@ -210,6 +211,8 @@ impl Display for Command {
                 option(f, " ", ends.map(|(from, to)| format!("{from} -> {to}")))
             }
             Self::DropNone => f.write_str("drop none"),
+            Self::Lie { server, lie } => write!(f, "lie {server} {}", name_of(&Lie::WORDS, *lie)),
+            Self::CopyZnode { server, path } => write!(f, "snapshot {server} copy {}", Path(path)),
             Self::Load { rate } => write!(f, "load {rate}"),
             Self::ClientLatency { client, latency } => {
                 let (latency, normal) = (*latency, Quality::default());
@@ -394,6 +397,10 @@ impl Display for Fact {
                 option(f, " ", event.map(|event| name_of(&EVENTS, event)))
             }
             Self::Holds { client, path } => write!(f, "client {client} holds {}", Path(path)),
+            Self::Caches { client, path, data } => {
+                write!(f, "client {client} caches {}", Path(path))?;
+                option(f, " = ", data.as_deref().map(Quoted))
+            }
             Self::Read { client, path, data } => {
                 write!(f, "client {client} read {} = {}", Path(path), Quoted(data))
             }

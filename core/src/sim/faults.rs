@@ -315,7 +315,9 @@ impl World {
             return Err(Impossible::MayHoldUncommitted(server));
         }
         self.begin_act();
-        self.snapshot_server(server);
+        if !(cfg!(feature = "zab") && self.complete_fuzzy(server)) {
+            self.snapshot_server(server);
+        }
         Ok(())
     }
 

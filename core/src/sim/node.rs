@@ -5,14 +5,18 @@ pub(super) mod disk;
 
 use std::collections::VecDeque;
 use std::hash::{Hash, Hasher};
+use std::sync::Arc;
 
+use super::lies::Lie;
 use super::network::in_flight::InFlight;
 use super::node::clock::Clock;
 use super::node::disk::Disk;
 use super::process::{AnyProcess, Process};
 use super::queue::Alarm;
 use super::settings::Settings;
+use super::zookeeper::fuzzy::FuzzySnapshot;
 use crate::contract::Running;
+use crate::digest::HashedIfSet;
 use crate::ids::{EventId, ServerId};
 use crate::random::{Random, Stream};
 use crate::server::{Durable, Input, Protocol, Server, Timer};
@@ -95,6 +99,9 @@ pub struct Node {
     /// Under Zab: the configuration that it reads when it starts, if it has one of its own.
     pub(super) file: Option<zab::Configuration>,
     pub(super) backlog: VecDeque<(Waiting, Option<EventId>)>,
+    pub(super) lie: HashedIfSet<Lie>,
+    /// Under Zab: the latest snapshot that the reader has copied znode by znode.
+    pub(super) fuzzy: HashedIfSet<Option<Arc<FuzzySnapshot>>>,
 }
 
 /// What a server that stands still has not taken in.
@@ -132,6 +139,8 @@ impl Node {
             priority: 0,
             file: None,
             backlog: VecDeque::new(),
+            lie: HashedIfSet::default(),
+            fuzzy: HashedIfSet::default(),
         }
     }
 

@@ -8,6 +8,7 @@ use std::sync::Arc;
 use super::clients::ClientMachine;
 use super::commit::Commit;
 use super::fact::{Fact, Record, WorldFact};
+use super::lies::Lie;
 use super::network::Network;
 use super::network::client_wires::Wire;
 use super::network::in_flight::{Body, Death, Fate, InFlight, Parcel, Tag};
@@ -125,7 +126,9 @@ impl World {
         for server in given.iter().filter(|it| it.committed > 0) {
             world.recall_commit(server);
         }
-        if world.settings.protocol.has(Ability::Campaigns) {
+        // Given replicas of Multi-Paxos all wait for a lease to end. Early timers would make them all stand at that instant.
+        let has_slots = !given.is_empty() && world.settings.protocol.has(Ability::Slots);
+        if world.settings.protocol.has(Ability::Campaigns) && !has_slots {
             world.hasten_first_timers();
         }
         world.start_load();
@@ -391,7 +394,10 @@ impl World {
         if self.network.has_bandwidth {
             process.enable_pacing();
         }
-        process.step(clocks, random, input, &mut outputs);
+        match node.lie.0 {
+            Lie::None => process.step(clocks, random, input, &mut outputs),
+            lie => lie.step(process, clocks, random, input, &mut outputs),
+        }
         self.touched = Some(Touched {
             server: id,
             log_from: None,

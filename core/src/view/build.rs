@@ -88,6 +88,7 @@ impl View {
                 Vec::new()
             },
             file_server: super::file_server::view(world),
+            liars: world.liars().map(|(liar, _)| liar).collect(),
             invariants: Vec::new(),
             violations: Vec::new(),
             diverged: false,

@@ -146,7 +146,7 @@ fn recipe(running: &Running) -> RecipeView {
     let progress = running.progress();
     RecipeView {
         text: call.to_string(),
-        kind: call.kind.name(),
+        kind: call.name(),
         path: call.path.to_string(),
         state: match progress {
             Progress::Running => "running",
@@ -159,7 +159,7 @@ fn recipe(running: &Running) -> RecipeView {
             Progress::Failed(code) => Some(code.name()),
             _ => None,
         },
-        held: call.kind.held(),
+        held: call.held(),
         steps: running.steps(),
         step: running.step(),
         own: running.own().map(|own| own.to_string()),

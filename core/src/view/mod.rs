@@ -126,6 +126,9 @@ pub struct View {
     /// The file server that locks protect, if the run has one.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub file_server: Option<FileServerView>,
+    /// The servers that lie.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub liars: Vec<ServerId>,
     /// The invariants that watch the run.
     pub invariants: Vec<InvariantView>,
     /// What was violated so far; a run halts at the first that its script does not expect.

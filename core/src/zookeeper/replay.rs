@@ -1,10 +1,8 @@
 //! Transactions installed again, on states that hold some of their effects already.
 
+use super::Update;
 use super::fixture::{PASSWORD, Rig, TIMEOUT, create_as, delete, set};
-use super::{
-    Change, CreateMode, DataTree, Ending, Pending, Request, Service, SessionId, Txn, TxnHeader,
-};
-use super::{Update, service};
+use super::{Change, CreateMode, Ending, Pending, Request, Service, SessionId, Txn, TxnHeader};
 use crate::digest::Digest;
 use crate::random::{Bits, Random, Stream};
 
@@ -137,10 +135,12 @@ fn a_replay_over_a_snapshot_of_many_moments_ends_in_the_state_that_never_failed(
         let begun = below(&mut random, STEPS);
         let ended = begun + below(&mut random, STEPS + 1 - begun);
         let mut moment = || begun + below(&mut random, ended + 1 - begun);
-        let sessions = run.states[moment()].clone();
-        let trees: Vec<&DataTree> = run.states.iter().map(Service::tree).collect();
-        let tree = DataTree::fuzzy(&trees, |_| moment());
-        let mut state = service::fuzzy(sessions, tree, run.states[begun].last_zxid());
+        let sessions = &run.states[moment()];
+        let znodes = run.states.iter().flat_map(|state| state.tree().iter());
+        let paths: std::collections::BTreeSet<_> = znodes.map(|(path, _)| path.clone()).collect();
+        let copy = |path| (path, run.states[moment()].clone());
+        let copies: Vec<_> = paths.into_iter().map(copy).collect();
+        let mut state = sessions.fuzzy(&run.states[begun], &copies);
         replay(&mut state, &run.txns[begun..]);
         assert_same(&state, &run.states[STEPS], seed);
     }

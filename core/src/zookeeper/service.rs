@@ -1,5 +1,7 @@
 //! The replicated state of the service and the two steps that change it.
 
+use std::sync::Arc;
+
 use super::digested::DigestedMap;
 use super::reconfig::CONFIGURED;
 use super::tree::Birth;
@@ -62,6 +64,17 @@ impl Service {
             rules,
             deleted_acls: DeletedAcls::default(),
         }
+    }
+
+    /// A fuzzy snapshot that began in the state `first` and ends in this one. Each of `copies` is a znode, with the
+    /// state in which it was copied.
+    pub(crate) fn fuzzy(&self, first: &Self, copies: &[(Arc<str>, Self)]) -> Self {
+        let mut snapshot = self.clone();
+        snapshot.last_zxid = first.last_zxid;
+        for (path, state) in copies {
+            snapshot.tree.copy_znode(path, &state.tree);
+        }
+        snapshot
     }
 
     /// The ensemble's membership.
@@ -351,17 +364,6 @@ impl Service {
     fn stat(&self, path: &str) -> Result<Stat, ErrorCode> {
         let node = self.tree.get(path).ok_or(ErrorCode::NoNode)?;
         Ok(node.stat())
-    }
-}
-
-/// The state that a recovering server starts from: the parts of a snapshot that was taken while
-/// transactions went on.
-#[cfg(test)]
-pub(super) fn fuzzy(sessions: Service, tree: DataTree, last_zxid: Zxid) -> Service {
-    Service {
-        tree,
-        last_zxid,
-        ..sessions
     }
 }
 

@@ -365,6 +365,15 @@ impl DataTree {
         }
     }
 
+    /// Replaces one znode by what another tree has there, and leaves its parent and children alone.
+    pub(super) fn copy_znode(&mut self, path: &Arc<str>, from: &Self) {
+        self.remove(path);
+        if let Some(node) = from.get(path) {
+            self.enlist(path, node.owner);
+            self.nodes.insert(path.clone(), node.clone());
+        }
+    }
+
     /// Enters the znode at `path` among its parent's children.
     fn link(&mut self, path: &str) {
         if let Some(parent) = path::parent(path) {
@@ -380,28 +389,6 @@ impl DataTree {
     /// The tree as it would be after so many more creates below `path`.
     pub(super) fn set_creates(&mut self, path: &str, creates: Version) {
         self.nodes.update(path, |node| node.creates = creates);
-    }
-
-    /// What a snapshot holds that was taken while transactions went on: `moment` says for each
-    /// path, in order, in which of the states it was written.
-    pub(super) fn fuzzy(states: &[&Self], mut moment: impl FnMut(&str) -> usize) -> Self {
-        let mut tree = Self {
-            nodes: DigestedMap::new(),
-            ephemerals: Ephemerals::default(),
-            mortals: Mortals::default(),
-        };
-        let paths: std::collections::BTreeSet<_> = states
-            .iter()
-            .flat_map(|state| state.iter().map(|(path, _)| path.clone()))
-            .collect();
-        for path in paths {
-            let Some(node) = states[moment(&path)].get(&path) else {
-                continue;
-            };
-            tree.enlist(&path, node.owner);
-            tree.nodes.insert(path, node.clone());
-        }
-        tree
     }
 }
 

@@ -11,6 +11,7 @@ mod etcd_real;
 mod fuzz;
 mod impossible;
 mod layers;
+mod liars_and_fuzzy_snapshots;
 mod paxos_explore;
 mod paxos_fuzz;
 mod protocol_pages;

@@ -25,12 +25,15 @@ fn service_view(protocol: &str) -> Value {
 fn the_tables_list_every_field_of_the_view_and_no_other() {
     let at_start =
         |header| serde_json::to_value(Player::open(header).unwrap().whole_view()).unwrap();
+    let mut liar = Player::open("").unwrap();
+    liar.run("lie S1 votes").unwrap();
     let views = [
         service_view("raft"),
         service_view("zab"),
         at_start("protocol 2pc"),
         at_start("protocol chord"),
         at_start("set file-server on"),
+        serde_json::to_value(liar.whole_view()).unwrap(),
     ];
     // A heading is the path of what its table describes, such as `servers[].zab`. The first table is about the root.
     let tables: Vec<_> = PAGE.split("\n## ").collect();

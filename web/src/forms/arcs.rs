@@ -222,11 +222,12 @@ fn nodes(pen: &mut Pen<'_>, circle: Circle, arcs: &Arcs, mut taken: Vec<Area>, w
             } else {
                 String::new()
             };
-            let text = format!(
-                "{} {}",
-                node.server,
-                if state.is_empty() { &number } else { state }
-            );
+            let text = match (arcs.shift, state) {
+                (0, "") => format!("{} {number}", node.server),
+                (0, state) => format!("{} {state}", node.server),
+                (shift, "") if wide > 520.0 => format!("N{} ({})", node.at >> shift, node.server),
+                (shift, state) => format!("N{} {state}", node.at >> shift),
+            };
             let style = (
                 "fo-middle fo-bold fo-toned",
                 if state.is_empty() {
@@ -252,9 +253,16 @@ pub(super) fn draw(pen: &mut Pen<'_>, arcs: &Arcs) -> &'static str {
     if arcs.nodes.is_empty() {
         pen.nothing("No server is on the circle.");
     }
-    let (left, wide) = pen.centred(pen.size.height + LIST + 40.0);
+    let (left, wide) =
+        pen.centred(pen.size.height + LIST + if arcs.shift > 0 { 120.0 } else { 40.0 });
     let room = if wide > 520.0 { wide - LIST } else { wide };
-    let radius = (room / 2.0 - MARGIN).min(pen.size.height / 2.0 - 30.0);
+    // A name with a number is twice as wide.
+    let margin = if arcs.shift > 0 && room < wide {
+        2.0 * MARGIN
+    } else {
+        MARGIN
+    };
+    let radius = (room / 2.0 - margin).min(pen.size.height / 2.0 - 30.0);
     let circle = Circle {
         centre: Point::new(left + room / 2.0, pen.size.height / 2.0),
         radius,
@@ -280,7 +288,7 @@ pub(super) fn draw(pen: &mut Pen<'_>, arcs: &Arcs) -> &'static str {
             &mut taken,
             (*at, -17.0),
             ("fo-middle fo-over", ""),
-            &format!("{name}: {server}"),
+            &key_label(arcs, name, *server),
         );
     }
     nodes(pen, circle, arcs, taken, wide);
@@ -292,4 +300,15 @@ pub(super) fn draw(pen: &mut Pen<'_>, arcs: &Arcs) -> &'static str {
         list(pen, arcs, at);
     }
     "Circle of numbers"
+}
+
+/// A key with its owner. On a given ring, both go by their numbers.
+fn key_label(arcs: &Arcs, name: &str, server: ServerId) -> String {
+    let owner = arcs.nodes.iter().find(|node| node.server == server);
+    let Some(owner) = owner.filter(|_| arcs.shift > 0) else {
+        return format!("{name}: {server}");
+    };
+    let is_number = name.starts_with(|first: char| first.is_ascii_digit());
+    let word = if is_number { "key " } else { "" };
+    format!("{word}{name}: N{}", owner.at >> arcs.shift)
 }

@@ -31,6 +31,7 @@ struct Cell {
 struct Row {
     server: ServerId,
     state: &'static str,
+    lies: bool,
     /// How the leader has brought the server up to date.
     sync: Option<&'static str>,
     /// The server's latest verdict on another server's log.
@@ -151,6 +152,7 @@ impl Logs {
         };
         let row = |server: &ServerView| Row {
             server: server.id,
+            lies: view.liars.contains(&server.id),
             state: states
                 .iter()
                 .find(|(end, _)| *end == server.id.into())
@@ -318,6 +320,7 @@ fn name(pen: &mut Pen<'_>, own: &Row, at: Point, is_first: bool) {
     );
     let (word, colour) = match (own.state, own.sync) {
         (state, _) if is_faulty => (state, "tone-bad"),
+        _ if own.lies => ("lies", "tone-bad"),
         (state @ ("leader" | "master"), _) => (state, "tone-good"),
         (_, Some(way)) => (way, "fo-accent fo-bold"),
         (state, None) => (state, "tone-quiet"),

@@ -310,7 +310,12 @@ fn for_client(view: &View, client: &ClientView) -> Vec<Offer> {
     let alive = client.recipes.iter().filter(|one| facts::is_alive(one));
     offers.extend(alive.map(|recipe| {
         let line = format!("client {id} release {}", recipe.path);
-        gentle(&format!("Release {}", recipe.path), line)
+        let verb = if recipe.kind == "cache" {
+            "Stop caching"
+        } else {
+            "Release"
+        };
+        gentle(&format!("{verb} {}", recipe.path), line)
     }));
     for (row, recipes) in RECIPES {
         let group = match row {

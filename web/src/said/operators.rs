@@ -1,10 +1,11 @@
 //! What an operator may ask of a server beyond breaking it: leadership and membership.
 
+use quorumscope_core::spec::Ability;
 use quorumscope_core::view::{ServerView, View};
 
 use crate::input::settings::MAX_SERVERS;
 use crate::said::members::{self, Members, Part};
-use crate::said::offers::{self, Offer, gentle};
+use crate::said::offers::{self, Offer, gentle, harmful};
 
 /// What may be asked of `server` or of the cluster by way of it, by what it is about. Not all of it is
 /// possible now.
@@ -31,7 +32,23 @@ pub fn offers(view: &View, server: &ServerView) -> Vec<Offer> {
         .into_iter()
         .chain(of_leader.map(|offer| offer.in_group("Leadership")))
         .chain(of_members.map(|offer| offer.in_group(MEMBERS)))
+        .chain(lies(view, server))
         .collect()
+}
+
+fn lies(view: &View, server: &ServerView) -> Vec<Offer> {
+    let id = server.id;
+    let mut offers = Vec::new();
+    if view.liars.contains(&id) {
+        offers.push(gentle("Stop lying", format!("lie {id} none")));
+    } else if view.protocol.has(Ability::Lies) && server.up {
+        let lies = [
+            harmful("Vote for every candidate", format!("lie {id} votes")),
+            harmful("Confirm without storing", format!("lie {id} acks")),
+        ];
+        offers.extend(lies.map(|offer| offer.in_group("Make it lie")));
+    }
+    offers
 }
 
 /// What a change of the members is called where it is offered.

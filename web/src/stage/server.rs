@@ -33,6 +33,7 @@ pub(crate) struct Face {
     id: ServerId,
     up: bool,
     paused: bool,
+    lies: bool,
     role: &'static str,
     term: u64,
     leader: Option<ServerId>,
@@ -69,6 +70,7 @@ impl Face {
             id: server.id,
             up: server.up,
             paused: server.paused,
+            lies: view.liars.contains(&server.id),
             role: server.role,
             term: server.term,
             leader,
@@ -114,6 +116,9 @@ impl Face {
     fn says(&self, words: Words) -> Cow<'static, str> {
         if !self.up {
             return "crashed".into();
+        }
+        if self.lies {
+            return format!("{}, lies", self.role).into();
         }
         if let Some((part, _)) = &self.system {
             // What it is, as long as it does nothing; there is no room for both.
@@ -163,6 +168,9 @@ impl Face {
         }
         if self.paused {
             parts.push("paused".to_owned());
+        }
+        if self.lies {
+            parts.push("lies".to_owned());
         }
         if self.disk_full {
             parts.push("disk full".to_owned());

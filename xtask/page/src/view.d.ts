@@ -17,6 +17,8 @@ export type View = {
   violations: Violation[];
   /** Present if a recording from another release has ended in a state that its digest does not confirm. */
   diverged?: true;
+  /** The servers that lie. */
+  liars?: string[];
   state: Sentence[];
   suggestions?: { label: string; line: string }[];
 };

@@ -10,6 +10,7 @@ use crate::ids::{ClientId, ServerId};
 use crate::raft::{Content, Index};
 use crate::server::ZabTxn;
 use crate::sim::World;
+use crate::sorted::SortedMap;
 use crate::zookeeper::{
     Command, ErrorCode, Request, Seat, Service, Session, SessionId, Txn, Update, Xid, Zxid,
 };
@@ -28,7 +29,7 @@ pub(in crate::check) struct MovedSessions {
 /// heard of the move still answers the reads of one, while the other writes elsewhere.
 #[derive(Clone, Debug, Default)]
 struct Progress {
-    answered: OrdMap<ClientId, Xid>,
+    answered: SortedMap<ClientId, Xid>,
     carried_out: Xid,
 }
 
@@ -88,7 +89,7 @@ impl Invariant for MovedSessions {
         }
         if let (Some(xid), Some(known)) = (node.xid_of(call.id.number), node.process().session()) {
             let progress = self.sessions.entry(known.session).or_default();
-            let answered = progress.answered.entry(call.id.client).or_default();
+            let answered = progress.answered.get_or_default(call.id.client);
             *answered = xid.max(*answered);
         }
         Ok(())

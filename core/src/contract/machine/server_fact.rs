@@ -57,6 +57,18 @@ pub enum ServerFact {
         /// The session that the client came with.
         session: SessionId,
     },
+    /// A server that lies has granted a vote which it had to refuse.
+    VotedFalsely {
+        /// The candidate that gets the vote.
+        candidate: ServerId,
+        /// The candidate that has its vote in this term already.
+        earlier: Option<ServerId>,
+    },
+    /// A server that lies has acknowledged entries which it has not stored.
+    ConfirmedFalsely {
+        /// The last of them.
+        through: u64,
+    },
 }
 
 /// Why a server closes a client connection.
@@ -111,6 +123,16 @@ impl Explain for ServerFact {
             Self::GlobalSessionRefused { session } => {
                 format!("refuses to resume session {session}")
             }
+            Self::VotedFalsely {
+                candidate,
+                earlier: Some(earlier),
+            } => format!("votes for {candidate}, although it has voted for {earlier}"),
+            Self::VotedFalsely { candidate, .. } => {
+                format!("votes for {candidate}, although it has to refuse")
+            }
+            Self::ConfirmedFalsely { through } => {
+                format!("confirms entry {through} without storing it")
+            }
         }
     }
 
@@ -122,6 +144,7 @@ impl Explain for ServerFact {
             Self::Revalidated { is_alive: true, .. } => {
                 "the session is alive, and its client has connected there".into()
             }
+            Self::VotedFalsely { .. } | Self::ConfirmedFalsely { .. } => "it lies".into(),
             Self::Revalidated { .. } => "the session no longer exists".into(),
             Self::SessionExpired { .. } => "its expiry is committed".into(),
             Self::Sweeps { .. } => "it is an empty container, or its time to live is over".into(),
@@ -192,13 +215,20 @@ impl Explain for ServerFact {
                 text: "A read-only server does not resume a session that the ensemble has opened",
                 source: "ZooKeeper, ReadOnlyZooKeeperServer.validateSession",
             },
+            Self::VotedFalsely { .. } | Self::ConfirmedFalsely { .. } => Rule {
+                text: "Raft assumes that a server fails only by stopping",
+                source: "Raft §2",
+            },
             Self::ClosedConnection { .. } => return None,
         })
     }
 
     fn weight(&self) -> Weight {
         match self {
-            Self::SessionExpired { .. } | Self::SessionSilent { .. } => Weight::Turn,
+            Self::SessionExpired { .. }
+            | Self::SessionSilent { .. }
+            | Self::VotedFalsely { .. }
+            | Self::ConfirmedFalsely { .. } => Weight::Turn,
             Self::ClosedConnection { .. }
             | Self::Revalidated { .. }
             | Self::EventWithheld { .. }

@@ -4,6 +4,7 @@
 //! they run. A new protocol then gets the commands, conditions and faults that fit its abilities.
 
 mod call;
+pub(crate) mod fuzzy;
 pub(crate) mod load;
 mod setting;
 
@@ -103,6 +104,10 @@ pub enum Ability {
     SessionLeases,
     /// An operator can hand the leadership over, and give servers priorities.
     Transfers,
+    /// A server can be made to lie about its votes and its log.
+    Lies,
+    /// The servers lie on a circle of numbers, and a script can give their places.
+    NumberedRing,
 }
 
 use Ability::{
@@ -184,6 +189,7 @@ impl Spec {
             ClientConnections,
             ReadIndex,
             Znodes,
+            Ability::Lies,
         ],
         rules: zookeeper::Rules::list(),
         settings: load::SETTINGS,

@@ -12,7 +12,7 @@ use crate::ids::{ClientId, Endpoint, MessageId, ServerId};
 use crate::raft::Transition;
 use crate::script::parse::error::Impossible;
 use crate::server::Protocol;
-use crate::sim::BodyKind;
+use crate::sim::{BodyKind, Lie};
 use crate::spec::Call;
 use crate::time::Duration;
 
@@ -301,6 +301,20 @@ pub enum Command {
     Load {
         /// New requests a second. At 0, the clients also stop retrying.
         rate: u32,
+    },
+    /// Under Raft: makes a server lie, or tell the truth again.
+    Lie {
+        /// The liar.
+        server: ServerRef,
+        /// What it lies about.
+        lie: Lie,
+    },
+    /// Under Zab: copies one znode into a server's fuzzy snapshot, which [`Command::Snapshot`] completes.
+    CopyZnode {
+        /// The server that takes the snapshot.
+        server: ServerRef,
+        /// The znode.
+        path: String,
     },
 }
 

@@ -164,6 +164,15 @@ pub enum Fact {
     },
     /// `chosen red`: the disks of a majority show that they accepted a value in one ballot; this value, if it is said.
     Chosen(Option<&'static str>),
+    /// `client A caches /app = "x"`: the client's recipe `cache` has a copy of the znode, with these data if they are said.
+    Caches {
+        /// The client.
+        client: ClientId,
+        /// The path.
+        path: String,
+        /// The data of the copy, if they matter.
+        data: Option<String>,
+    },
 }
 
 /// A state of a server.

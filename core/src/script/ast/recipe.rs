@@ -24,8 +24,11 @@ pub struct Recipe {
 /// `lock /locks/printer`, after the word `recipe`.
 pub(in crate::script) fn recipe(c: &mut Cursor<'_>) -> Parsed<Recipe> {
     let kinds = Kind::ALL.map(|kind| (kind.name(), kind));
-    let Some(kind) = c.one_of(&kinds) else {
-        return c.unexpected();
+    let (cache, of_cache, mark) = Call::CACHE;
+    let (kind, mark) = match c.one_of(&kinds) {
+        Some(kind) => (kind, None),
+        None if c.word(cache) => (of_cache, mark),
+        None => return c.unexpected(),
     };
     let path = c.path()?;
     let data = if kind.takes_data() {
@@ -41,7 +44,7 @@ pub(in crate::script) fn recipe(c: &mut Cursor<'_>) -> Parsed<Recipe> {
         Some(number) if c.word(number.word) => {
             Some(c.count(number.what, number.least.into(), number.most.into())? as u32)
         }
-        _ => None,
+        _ => mark,
     };
     Ok(Recipe {
         kind,
@@ -53,7 +56,7 @@ pub(in crate::script) fn recipe(c: &mut Cursor<'_>) -> Parsed<Recipe> {
 
 impl Display for Recipe {
     fn fmt(&self, f: &mut Formatter<'_>) -> Result {
-        write!(f, "{} {}", self.kind.name(), Path(&self.path))?;
+        write!(f, "{} {}", Call::from(self).name(), Path(&self.path))?;
         option(f, " ", self.data.as_deref().map(Quoted))?;
         match (self.kind.number(), self.number) {
             (Some(number), Some(count)) => write!(f, " {} {count}", number.word),

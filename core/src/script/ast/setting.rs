@@ -47,6 +47,7 @@ macro_rules! settings {
         $kind:ident $(($($bound:expr),+))? in $($field:ident).+, $text:literal;)*) => {
         /// One setting and its value.
         #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+        #[expect(clippy::large_enum_variant, reason = "a setting is `Copy`, so a given state cannot be boxed")]
         pub enum Setting {
             $(#[doc = concat!($text, ".")] $variant($kind),)*
             /// The state that one server starts from. It is written as a `given` line, without `set`.
@@ -103,6 +104,8 @@ macro_rules! settings {
                         given::Kind::Raft => &[Whose::Raft],
                         given::Kind::Zab => &[Whose::Zab],
                         given::Kind::Paxos => &[Whose::System(System::PaxosOne)],
+                        given::Kind::MultiPaxos => &[Whose::Only(Ability::Slots)],
+                        given::Kind::Ring => &[Whose::Only(Ability::NumberedRing)],
                     },
                     Self::Service(_) => &[Whose::Service],
                 }
@@ -240,6 +243,12 @@ settings! {
         "Whether there is a file server that refuses a token below the highest that it has seen: on or off";
     FileServerAsks "file-server-asks" under Sequencers: Switch in file_server.asks,
         "Whether there is a file server that asks the cell about each sequencer: on or off";
+    TicketTime "ticket-time" under System(PrimaryBackup): Switch in timeouts.ticket_time,
+        "Whether a ticket bears the time of its sale, which a copy reads from its clock: on or off";
+    TicketPrice "ticket-price" under System(PrimaryBackup): Switch in timeouts.ticket_price,
+        "Whether a ticket has a price, which a timer interrupt raises every primary-heartbeat: on or off";
+    LogNondeterminism "log-nondeterminism" under System(PrimaryBackup): Switch in timeouts.log_nondeterminism,
+        "Whether the backup takes clock readings and interrupts from the primary's log: on or off";
 }
 
 #[derive(Clone, Copy)]
@@ -268,6 +277,8 @@ enum Whose {
     Locks,
     /// The service whose sessions have leases. Only its tokens can be checked.
     Sequencers,
+    /// The one protocol that has this ability.
+    Only(Ability),
 }
 
 const fn known(whose: &[Whose]) -> Known {
@@ -279,9 +290,10 @@ const fn known(whose: &[Whose]) -> Known {
             ..,
         ] => Known::ToService,
         [Whose::System(system), ..] => Known::Under(Protocol::Of(*system)),
-        [Whose::Sequencers, ..] => {
+        [Whose::Sequencers, ..] => known(&[Whose::Only(Ability::SessionLeases)]),
+        [Whose::Only(ability), ..] => {
             let mut position = 0;
-            while !Protocol::NAMES[position].1.has(Ability::SessionLeases) {
+            while !Protocol::NAMES[position].1.has(*ability) {
                 position += 1;
             }
             Known::Under(Protocol::NAMES[position].1)

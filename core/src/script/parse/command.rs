@@ -2,21 +2,22 @@
 
 use super::client::{client, read, tool_line};
 use super::condition::{message_ends, message_kind};
-use super::cursor::{Cursor, Parsed};
-use super::error::Impossible;
+use super::cursor::{Cursor, Parsed, needed};
+use super::error::{Impossible, Problem};
 use crate::contract::System;
 use crate::raft::Transition;
 use crate::script::ast::command::{Command, Disk, EndpointRef, Quality, ServerRef, Timers};
 use crate::script::ast::value::{self, Span};
 use crate::script::limits::MAX_TIME;
 use crate::server::Protocol;
+use crate::sim::Lie;
 use crate::spec::Ability;
 use crate::time::Duration;
 
 type Parse = fn(&mut Cursor<'_>) -> Parsed<Command>;
 
 /// Every command, by its first word, but for what is done to a message.
-const COMMANDS: [(&str, Parse); 31] = [
+const COMMANDS: [(&str, Parse); 32] = [
     ("crash", crash),
     ("restart", restart),
     ("pause", |c| {
@@ -34,11 +35,8 @@ const COMMANDS: [(&str, Parse); 31] = [
             server: c.server()?,
         })
     }),
-    ("snapshot", |c| {
-        Ok(Command::Snapshot {
-            server: c.server()?,
-        })
-    }),
+    ("snapshot", snapshot),
+    ("lie", lie),
     ("transfer", |c| {
         let from = c.server()?;
         c.need_word("->")?;
@@ -130,6 +128,7 @@ fn needs(word: &str) -> Option<Ability> {
     Some(match word {
         "timeout" | "spread" | "align" => Ability::Campaigns,
         "transfer" | "forget" | "priority" => Ability::Transfers,
+        "lie" => Ability::Lies,
         "leave" => Ability::JointConsensus,
         "configure" => Ability::ConfigurationFiles,
         "snapshot" => Ability::Snapshots,
@@ -172,13 +171,31 @@ fn request(c: &mut Cursor<'_>) -> Parsed<Command> {
 
 fn load(c: &mut Cursor<'_>) -> Parsed<Command> {
     if !cfg!(feature = "experiments") {
-        return c.refuse_last(super::error::Problem::because(
-            "add `set load 0` to the script",
-        ));
+        return c.refuse_last(Problem::because("add `set load 0` to the script"));
     }
     let most = crate::spec::load::MAX_LOAD.into();
     let rate = c.count("a number of requests a second", 0, most)? as u32;
     Ok(Command::Load { rate })
+}
+
+fn snapshot(c: &mut Cursor<'_>) -> Parsed<Command> {
+    let server = c.server()?;
+    if c.one_able(&[("copy", ())], |_| Ability::Epochs)?.is_none() {
+        return Ok(Command::Snapshot { server });
+    }
+    let path = c.path()?;
+    Ok(Command::CopyZnode { server, path })
+}
+
+fn lie(c: &mut Cursor<'_>) -> Parsed<Command> {
+    if !c.names().allows(Ability::Znodes) {
+        return c.refuse_last(Problem::because(
+            "a server can lie only under `protocol raft`",
+        ));
+    }
+    let server = c.server()?;
+    let lie = needed(c.one_of(&Lie::WORDS))?;
+    Ok(Command::Lie { server, lie })
 }
 
 fn crash(c: &mut Cursor<'_>) -> Parsed<Command> {

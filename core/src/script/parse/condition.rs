@@ -13,7 +13,7 @@ use crate::script::ast::condition::{
 use crate::script::limits::{MAX_BRACKETS, MAX_TIME};
 use crate::script::{EndpointRef, Protocol, ServerRef};
 use crate::sim::BodyKind;
-use crate::spec::Ability;
+use crate::spec::{Ability, fuzzy};
 use crate::systems::paxos_one::Value;
 use crate::time::Duration;
 
@@ -124,6 +124,11 @@ fn fact(c: &mut Cursor<'_>) -> Parsed<Fact> {
     }
     let conditions = if files::begins(files::CONDITIONS, c.first_word()) {
         files::CONDITIONS
+    } else if files::begins(fuzzy::CONDITIONS, c.first_word()) {
+        if !c.names().allows(Ability::Epochs) {
+            return c.refuse_here(Problem::because("only `protocol zab` has fuzzy snapshots"));
+        }
+        fuzzy::CONDITIONS
     } else {
         c.names().spec().conditions
     };
@@ -253,6 +258,11 @@ fn about_client(c: &mut Cursor<'_>) -> Parsed<Fact> {
     if c.word("holds") {
         let path = c.path()?;
         return Ok(Fact::Holds { client, path });
+    }
+    if c.word("caches") {
+        let path = c.path()?;
+        let data = if c.word("=") { Some(c.data()?) } else { None };
+        return Ok(Fact::Caches { client, path, data });
     }
     if c.word("read") {
         let path = c.path()?;

@@ -3,12 +3,12 @@
 use super::cursor::{Cursor, Parsed, needed};
 use super::error::{Error, Problem};
 use super::expected::Expected;
-use crate::contract::Named;
+use crate::contract::{Named, gated};
 use crate::ids::ServerId;
 use crate::script::ast::value;
 use crate::script::names::Names;
 use crate::sim::Given;
-use crate::sim::given::{Flaw, Kind, Part};
+use crate::sim::given::{Flaw, Kind, MAX_SLOTS, Part, Word};
 use crate::spec::Ability;
 use crate::systems::paxos_one::{Ballot, Value};
 
@@ -46,9 +46,12 @@ fn refuse<T>(c: &Cursor<'_>, places: &Places, flaw: &Flaw) -> Parsed<T> {
 fn read(c: &mut Cursor<'_>) -> Parsed<(Vec<Given>, Places)> {
     let Some(kind) = Kind::of(c.names().protocol.unwrap_or_default()) else {
         return c.refuse_last(Problem::because(
-            "these servers cannot start from a given state; only those of Raft, Zab and paxos-one can",
+            "these servers cannot start from a given state; only those of Raft, Zab, paxos-one, chubby and chord can",
         ));
     };
+    if kind == Kind::Ring {
+        return gated!("chord", ring(c));
+    }
     let mut places = vec![(Part::Server, c.position())];
     let mut servers = vec![needed(server(c)?)?];
     while let Some(server) = server(c)? {
@@ -71,8 +74,13 @@ fn read(c: &mut Cursor<'_>) -> Parsed<(Vec<Given>, Places)> {
             ("log", Part::Entry(0)),
         ],
         Kind::Paxos => &[("promised", Part::Promised), ("accepted", Part::Accepted)],
+        Kind::MultiPaxos | Kind::Ring => &[("promised", Part::Promised), ("slot", Part::Entry(0))],
     };
     while let Some(part) = c.one_of(parts) {
+        if (kind, part) == (Kind::MultiPaxos, Part::Entry(0)) {
+            gated!("chubby", slot(c, &mut given, &mut places)?);
+            continue;
+        }
         if places.iter().any(|(known, _)| *known == part) {
             return c.refuse_last(Problem::because(match part {
                 Part::Vote => "a server has only one vote in a term",
@@ -110,7 +118,7 @@ fn read_part(c: &mut Cursor<'_>, part: Part, given: &mut Given, places: &mut Pla
         }
         Part::Promised => given.promised = Some(ballot(c)?),
         Part::Accepted => given.accepted = Some((ballot(c)?, needed(paxos_value(c))?)),
-        Part::Entry(_) | Part::Server => log(c, given, places)?,
+        Part::Entry(_) | Part::Server => list(c, given, places)?,
     }
     Ok(())
 }
@@ -118,7 +126,7 @@ fn read_part(c: &mut Cursor<'_>, part: Part, given: &mut Given, places: &mut Pla
 const fn term_name(kind: Kind) -> &'static str {
     match kind {
         Kind::Zab => "an epoch",
-        Kind::Raft | Kind::Paxos => "a term",
+        _ => "a term",
     }
 }
 
@@ -130,27 +138,71 @@ fn server(c: &mut Cursor<'_>) -> Parsed<Option<ServerId>> {
     }
 }
 
-/// `1 1 2`. Commas and square brackets are allowed, because logs are often written as `[1, 1, 2]`.
-fn log(c: &mut Cursor<'_>, given: &mut Given, places: &mut Places) -> Parsed<()> {
-    let what = term_name(given.kind);
-    let terms = |word: &str| {
+/// `1 1 2`: the terms of a log, or the nodes of a ring. Commas and square brackets are allowed, as in `[1, 1, 2]`.
+fn list(c: &mut Cursor<'_>, given: &mut Given, places: &mut Places) -> Parsed<()> {
+    let is_ring = given.kind == Kind::Ring;
+    let (what, least, most) = if is_ring {
+        ("the number of a node", 0, (1 << given.bits()) - 1)
+    } else {
+        (term_name(given.kind), 1, Given::MAX_TERM.into())
+    };
+    let numbers = |word: &str| {
         let numbers = word.split([',', '[', ']']).filter(|it| !it.is_empty());
         numbers
-            .map(|it| value::count(what, it, 1, Given::MAX_TERM.into()))
+            .map(|it| value::count(what, it, least, most))
             .collect::<Result<Option<Vec<_>>, _>>()
     };
-    while let Some(terms) = c.read_word(Expected::Count(what), terms)? {
-        for term in terms {
+    while let Some(numbers) = c.read_word(Expected::Count(what), numbers)? {
+        for number in numbers {
             places.push((Part::Entry(given.log().len()), c.position() - 1));
-            if !given.append(term as u16) {
-                return c.refuse_last(Problem::TooMuch {
-                    what: "a given log",
-                    limit: Given::MAX_ENTRIES,
-                    unit: "entries",
-                });
+            let (fits, what, unit) = if is_ring {
+                (given.add_node(number as u16), "a given ring", "nodes")
+            } else {
+                (given.append(number as u16), "a given log", "entries")
+            };
+            if !fits {
+                let limit = Given::MAX_ENTRIES;
+                return c.refuse_last(Problem::TooMuch { what, limit, unit });
             }
         }
     }
+    Ok(())
+}
+
+/// `bits 6 nodes 1 8 14`.
+fn ring(c: &mut Cursor<'_>) -> Parsed<(Vec<Given>, Places)> {
+    let mut places = vec![(Part::Server, c.position())];
+    let mut ring = Given::blank(Kind::Ring, ServerId::new(1));
+    c.need_word("bits")?;
+    ring.term = Some(c.count("a number of bits", 2, Given::MAX_BITS.into())? as u16);
+    c.need_word("nodes")?;
+    list(c, &mut ring, &mut places)?;
+    Ok((vec![ring], places))
+}
+
+/// `2 1.S1 add`, after the word `slot`.
+fn slot(c: &mut Cursor<'_>, given: &mut Given, places: &mut Places) -> Parsed<()> {
+    let place = c.count("a slot", 1, MAX_SLOTS as u64)? as usize - 1;
+    if given.slots.0[place].is_some() {
+        return c.refuse_last(Problem::because("a server has only one value in a slot"));
+    }
+    places.push((Part::Entry(place), c.position()));
+    let ballot = ballot(c)?;
+    let value = c.read_word(Expected::Count("a value such as red or no-op"), |word| {
+        let is_plain = word
+            .chars()
+            .all(|letter| letter.is_alphanumeric() || letter == '-');
+        match Word::new(if word == "noop" { "no-op" } else { word }) {
+            _ if !is_plain || matches!(word, "slot" | "promised") => Ok(None),
+            None => Err(Problem::TooMuch {
+                what: "a given value",
+                limit: Word::MAX_BYTES,
+                unit: "bytes",
+            }),
+            value => Ok(value),
+        }
+    });
+    given.slots.0[place] = Some((ballot, needed(value?)?));
     Ok(())
 }
 

@@ -52,6 +52,8 @@ impl Command {
             | Self::Wipe { server }
             | Self::ForgetLeader { server }
             | Self::Priority { server, .. }
+            | Self::Lie { server, .. }
+            | Self::CopyZnode { server, .. }
             | Self::Disk { server, .. }
             | Self::Clock { server, .. } => vec![server],
             Self::Link { from, to, .. } | Self::Transfer { from, to } => vec![from, to],

@@ -17,7 +17,8 @@ use crate::script::limits::{MAX_ERRORS, MAX_LINE, MAX_SCRIPT_BYTES, MAX_STEPS, M
 use crate::script::names::Names;
 use crate::script::words::forms::{FORMS, Group};
 use crate::server::Protocol;
-use crate::sim::{self, given::Flaw};
+use crate::sim;
+use crate::sim::given::{Flaw, Kind};
 use crate::sorted::SortedMap;
 use crate::sorting::SharedSort;
 use crate::time::{Duration, Time};
@@ -276,7 +277,7 @@ impl Reader {
     /// The header line that causes a fault of the settings.
     fn line_of(&self, fault: &sim::SettingsError) -> u32 {
         let subject = match cause(&self.header, fault) {
-            Some(setting) => HeaderLine::Set(setting).subject(),
+            Some(setting) => HeaderLine::Set(Box::new(setting)).subject(),
             None => "servers".to_owned(),
         };
         self.given.get(&subject).copied().unwrap_or(1)
@@ -356,7 +357,11 @@ impl Reader {
     fn header_line(&mut self, line: u32, read: HeaderLine) {
         if let HeaderLine::Given(servers) = read {
             for given in servers {
-                self.header_line(line, HeaderLine::Set(Setting::Given(given)));
+                if given.kind == Kind::Ring && !self.given.contains_key("servers") {
+                    self.header.servers = given.nodes().len() as u16;
+                    self.names.servers = Some(self.header.servers);
+                }
+                self.header_line(line, HeaderLine::Set(Box::new(Setting::Given(given))));
             }
             return;
         }
@@ -395,7 +400,7 @@ impl Reader {
             }
             HeaderLine::Seed(seed) => self.header.seed = seed,
             HeaderLine::Behaviour(behaviour) => self.header.behaviour = Some(behaviour),
-            HeaderLine::Set(setting) => self.header.settings.push(setting),
+            HeaderLine::Set(setting) => self.header.settings.push(*setting),
             HeaderLine::Off(rule) => self.header.rules_off.push(rule),
         }
     }

@@ -23,7 +23,7 @@ pub(in crate::script) enum HeaderLine {
     Servers(u16),
     Seed(u64),
     Behaviour(u32),
-    Set(Setting),
+    Set(Box<Setting>),
     Off(String),
     Given(Vec<Given>),
 }
@@ -49,7 +49,9 @@ impl HeaderLine {
             Self::Servers(_) => "servers".to_owned(),
             Self::Seed(_) => "seed".to_owned(),
             Self::Behaviour(_) => "behaviour".to_owned(),
-            Self::Set(Setting::Given(given)) => format!("given {}", given.server),
+            Self::Set(setting) if let Setting::Given(given) = **setting => {
+                format!("given {}", given.server)
+            }
             Self::Given(_) => "given".to_owned(),
             Self::Set(setting) => format!("set {}", setting.name()),
             Self::Off(rule) => format!("off {rule}"),
@@ -75,7 +77,7 @@ pub(in crate::script) fn header_line(c: &mut Cursor<'_>) -> Parsed<Option<Header
         let behaviour = c.count("a behaviour number", 0, u32::MAX.into())?;
         HeaderLine::Behaviour(behaviour as u32)
     } else if !is_set_of_znode(c) && c.word("set") {
-        HeaderLine::Set(Setting::parse(c)?)
+        HeaderLine::Set(Box::new(Setting::parse(c)?))
     } else if c.word("off") {
         HeaderLine::Off(c.rule()?)
     } else if c.word("given") {

@@ -149,6 +149,12 @@ pub fn execute(world: &mut World, command: &Command) -> Result<Command, Refused>
             world.drop_kind(Filter { kind, ends }, *lasting)?;
         }
         Command::DropNone => world.drop_none(),
+        Command::Lie { server, lie } => world.set_lie(id(*server), *lie)?,
+        Command::CopyZnode { server, path } => {
+            Request::exists(path).validate()?;
+            world.check_ability(Ability::Epochs, "a fuzzy snapshot")?;
+            gated!("zab", world.copy_znode(id(*server), path)?);
+        }
         Command::Load { rate } => world.set_load(*rate)?,
         Command::ClientLatency { client, latency } => {
             world.set_client_latency(*client, latency.map(|it| (it.least(), it.most())))?;

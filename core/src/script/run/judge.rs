@@ -3,7 +3,7 @@
 use super::stored;
 use crate::check::Monitor;
 use crate::client::State;
-use crate::client::recipes::Progress;
+use crate::client::recipes::{Progress, Running};
 use crate::file_server::language as files;
 use crate::ids::{ClientId, Endpoint, ServerId};
 use crate::raft::Configuration;
@@ -12,6 +12,7 @@ use crate::script::ast::condition::{ClientState, Condition, Counter, Fact, Serve
 use crate::server::{ServerOutline, ServerRole};
 use crate::sim::ground::leader_of;
 use crate::sim::{Node, World};
+use crate::spec::fuzzy;
 use crate::time::{Duration, Time};
 use crate::zookeeper::{Data, ErrorCode, Response, Zxid};
 
@@ -146,6 +147,9 @@ fn is_so(fact: &Fact, seen: Seen<'_>) -> bool {
             .and_then(|id| world.outline(id))
             .is_some_and(|server| comparison.compares(count(world, &server, *counter), *value)),
         Fact::Service { call, .. } if files::owns(call) => world.file_server_is(call),
+        Fact::Service { call, .. } if fuzzy::owns(call) => {
+            cfg!(feature = "zab") && world.fuzzy_holds(call)
+        }
         Fact::Service { call, .. } if world.load().is_some() => world.load_holds(call),
         Fact::Service { client, call } => {
             let service = world.settings().protocol.service();
@@ -170,6 +174,7 @@ fn is_so(fact: &Fact, seen: Seen<'_>) -> bool {
         | Fact::At { .. }
         | Fact::Notified { .. }
         | Fact::Holds { .. }
+        | Fact::Caches { .. }
         | Fact::Answered { .. }
         | Fact::Read { .. }
         | Fact::Znode { .. }
@@ -202,6 +207,16 @@ fn is_so_beside(fact: &Fact, world: &World) -> bool {
             })
         }),
         Fact::Holds { client, path } => holds_what(world, *client, path),
+        Fact::Caches { client, path, data } => {
+            let running = world.client(*client).filter(|node| !node.is_killed());
+            let recipes = running
+                .into_iter()
+                .flat_map(|node| node.process().recipes());
+            let mut copies = recipes
+                .filter(|recipe| *recipe.call().path == *path)
+                .filter_map(Running::cached);
+            copies.any(|copy| data.as_ref().is_none_or(|data| *data == copy))
+        }
         Fact::Answered { client, error } => {
             let last = world.client(*client).and_then(|node| {
                 node.process()

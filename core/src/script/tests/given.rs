@@ -67,6 +67,10 @@ fn a_state_that_cannot_arise_is_refused_at_its_place_with_the_reason() {
         "protocol paxos-one; servers 3; given",
     );
     let raft = "protocol raft; servers 3; given";
+    let (chubby, chord) = (
+        "protocol chubby; servers 3; given",
+        "protocol chord; seed 2; given",
+    );
     #[rustfmt::skip]
     let cases = [
         (raft, "S1 log 1 3 2", (3, 18), "never decrease"),
@@ -102,6 +106,21 @@ fn a_state_that_cannot_arise_is_refused_at_its_place_with_the_reason() {
         (paxos, "S1 accepted 2.S1 red; given S2 S3 promised 1.S1", (3, 19), "only 1 of 3"),
         (paxos, "S1 S2 accepted 1.S1 red; given S3 accepted 2.S3 blue", (4, 19), "red is chosen"),
         (paxos, "S1 promised 1.S4", (3, 19), "there is no S4"),
+        (chubby, "S1 promised 1.S1 slot 2 2.S1 add", (3, 19), "promised only 1.S1"),
+        (chubby, "S1 slot 1 1.S1 add; given S2 slot 1 1.S1 sub", (4, 17), "only one value"),
+        (chubby, "S1 S2 slot 2 1.S1 add; given S3 slot 2 2.S3 sub", (4, 17), "add is chosen"),
+        (chubby, "S1 S2 slot 1 2.S3 add; given S3 promised 1.S1", (3, 20), "promises its own ballot first"),
+        (chubby, "S1 slot 1 1.S1 a; given S2 slot 1 2.S2 b; given S3 promised 1.S1", (4, 17), "had to adopt a"),
+        (chubby, "S1 slot 5 1.S1 add", (3, 17), "set alpha 5"),
+        (chubby, "S1 slot 1 1.S1 add slot 1 1.S1 add", (3, 31), "only one value in a slot"),
+        (chubby, "S1 slot 13 1.S1 add", (3, 15), "from 1 to 12"),
+        (chubby, "S1 slot 1 1.S1 subtraction", (3, 22), "at most 8 bytes"),
+        (chord, "bits 3 nodes 1 4 8", (3, 24), "from 0 to 7"),
+        (chord, "bits 3 nodes 1 4 1", (3, 24), "two nodes have the number 1"),
+        (chord, "bits 3 nodes 1 4", (3, 20), "at least 3 nodes"),
+        (chord, "bits 16 nodes 1 4 6", (3, 12), "from 2 to 15"),
+        (chord, "bits 3 nodes 0 1 3; servers 4", (3, 20), "these are 3 nodes, but there are 4 servers"),
+        (chord, "bits 3 nodes 0 1 3; set virtual-nodes 2", (3, 20), "one given number"),
     ];
     for (header, lines, place, reason) in cases {
         let errors = read(&format!("{header} {lines}").replace("; ", "\n")).expect_err(lines);

@@ -23,6 +23,12 @@ impl World {
                 }
                 Kind::Zab => gated!("zab", zab_writes(given)),
                 Kind::Paxos => gated!("small-systems", paxos_writes(given, servers)),
+                Kind::MultiPaxos => {
+                    let paxos = self.settings.protocol.paxos();
+                    paxos.map_or_else(Vec::new, |paxos| paxos.given_writes(given))
+                }
+                // Chord has no disks. Its servers read their numbers from the settings.
+                Kind::Ring => Vec::new(),
             };
             for write in &writes {
                 self.nodes[given.server.position()].disk.preload(write);

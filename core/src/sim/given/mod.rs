@@ -7,6 +7,8 @@ mod boot;
 mod logs;
 mod paxos;
 mod raft;
+mod ring;
+mod slots;
 mod zab;
 
 use std::fmt;
@@ -14,10 +16,13 @@ use std::hash::{Hash, Hasher};
 
 use super::Settings;
 use crate::contract::{System, gated};
+use crate::digest::HashedIfSet;
 use crate::ids::ServerId;
 use crate::machine::Protocol;
 use crate::spec::Ability;
 use crate::systems::paxos_one::{Ballot, Value};
+
+pub(crate) use slots::{MAX_SLOTS, Word};
 
 /// What one server starts with. `Display` writes the `given` line that says so.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -31,8 +36,10 @@ pub struct Given {
     pub(crate) accepted_epoch: Option<u16>,
     pub(crate) promised: Option<Ballot>,
     pub(crate) accepted: Option<(Ballot, Value)>,
-    /// The terms of the entries, and then zeros. An array keeps a `Setting` `Copy`.
+    /// The terms of the entries, and then zeros. An array keeps a `Setting` `Copy`. `ring` keeps Chord's nodes here.
     log: [u16; Self::MAX_ENTRIES],
+    /// Under Multi-Paxos: what the server has accepted in each slot, from slot 1 on.
+    pub(crate) slots: HashedIfSet<[Option<(Ballot, Word)>; MAX_SLOTS]>,
 }
 
 /// The protocol whose state a line describes.
@@ -41,6 +48,9 @@ pub(crate) enum Kind {
     Raft,
     Zab,
     Paxos,
+    MultiPaxos,
+    /// The whole ring of Chord, which is kept as the state of S1.
+    Ring,
 }
 
 /// The `given` lines of a run, at most one for each server.
@@ -57,7 +67,7 @@ pub(crate) enum Part {
     AcceptedEpoch,
     Promised,
     Accepted,
-    /// The entry at this position, from 0.
+    /// The entry, slot or node at this position, from 0.
     Entry(usize),
 }
 
@@ -76,6 +86,10 @@ impl Kind {
             Some(Self::Raft)
         } else if protocol.has(Ability::Epochs) {
             Some(Self::Zab)
+        } else if protocol.has(Ability::Slots) {
+            Some(Self::MultiPaxos)
+        } else if protocol.has(Ability::NumberedRing) {
+            Some(Self::Ring)
         } else {
             (protocol.system() == Some(System::PaxosOne)).then_some(Self::Paxos)
         }
@@ -85,7 +99,7 @@ impl Kind {
     pub(crate) const fn words(self) -> (&'static str, &'static str) {
         match self {
             Self::Zab => ("epoch", "transaction"),
-            Self::Raft | Self::Paxos => ("term", "entry"),
+            _ => ("term", "entry"),
         }
     }
 }
@@ -108,6 +122,7 @@ impl Given {
             promised: None,
             accepted: None,
             log: [0; Self::MAX_ENTRIES],
+            slots: HashedIfSet([None; MAX_SLOTS]),
         }
     }
 
@@ -166,6 +181,9 @@ impl Given {
 
     /// Refuses a line that contradicts itself.
     pub(crate) fn check(&self) -> Result<(), Flaw> {
+        if self.kind == Kind::Ring {
+            return gated!("chord", ring::check_one(self));
+        }
         logs::check_one(self)?;
         paxos::check_one(self)
     }
@@ -189,12 +207,15 @@ impl GivenState {
             if Kind::of(settings.protocol) != Some(given.kind) {
                 return given.refuse(Part::Server, "this state is of another protocol".into());
             }
-            for (part, named) in [
+            let proposers = given
+                .accepted_values()
+                .map(|(part, ballot, _)| (part, Some(ballot.by)));
+            let others = [
                 (Part::Server, Some(given.server)),
                 (Part::Vote, given.vote),
                 (Part::Promised, given.promised.map(|ballot| ballot.by)),
-                (Part::Accepted, given.accepted.map(|(ballot, _)| ballot.by)),
-            ] {
+            ];
+            for (part, named) in others.into_iter().chain(proposers) {
                 if let Some(named) = named.filter(|it| it.number() > count) {
                     let reason = format!(
                         "there is no {named}, because the cluster has {count} servers. Say `servers {}` in the header",
@@ -205,8 +226,12 @@ impl GivenState {
             }
             servers[given.server.position()] = *given;
         }
-        logs::check_pairs(&servers)?;
+        if kind != Kind::Ring {
+            logs::check_pairs(&servers)?;
+        }
         match kind {
+            Kind::Ring => gated!("chord", ring::check_settings(first, settings)?),
+            Kind::MultiPaxos => gated!("chubby", slots::complete(&mut servers, settings)?),
             Kind::Raft => raft::complete(&mut servers)?,
             Kind::Zab => gated!("zab", zab::complete(&mut servers, settings.observers)?),
             Kind::Paxos => gated!("small-systems", paxos::complete(&mut servers)?),
@@ -226,6 +251,10 @@ impl Hash for GivenState {
 
 impl fmt::Display for Given {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if self.kind == Kind::Ring {
+            write!(f, "given bits {} nodes", self.bits())?;
+            return self.nodes().try_for_each(|number| write!(f, " {number}"));
+        }
         write!(f, "given {}", self.server)?;
         let mut part = |word: &str, value: Option<&dyn fmt::Display>| match value {
             Some(value) => write!(f, " {word} {value}"),
@@ -242,6 +271,9 @@ impl fmt::Display for Given {
         part("promised", self.promised.as_ref().map(|it| it as _))?;
         if let Some((ballot, value)) = self.accepted {
             write!(f, " accepted {ballot} {}", value.word())?;
+        }
+        for (slot, ballot, value) in self.accepted_slots() {
+            write!(f, " slot {slot} {ballot} {value}")?;
         }
         if !self.log().is_empty() {
             f.write_str(" log")?;

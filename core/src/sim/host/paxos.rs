@@ -1,16 +1,17 @@
 //! How a service runs on Multi-Paxos, and how checks, views and faults reach its replicas.
 
 use std::fmt::{Debug, Display};
+use std::sync::Arc;
 
 use super::{Context, Service, Storage, Value};
-use crate::contract::{Log, ServiceDisk, ServiceFact};
+use crate::contract::{Log, Record, ServiceDisk, ServiceFact, ServiceWrite};
 use crate::ids::ServerId;
-use crate::machine::{Durable, Operator, Protocol, Timer, Token};
+use crate::machine::{Durable, Operator, Protocol, Timer, Token, Write};
 use crate::paxos::{self, AnyLog, AnyReplica, Ballot, Configuration, Payload, Role, Slot};
 use crate::raft::{Reconfiguration, ReconfigureError};
 use crate::rules::Switches;
 use crate::server::{ServerOutline, ServerRole};
-use crate::sim::{Node, Settings, World};
+use crate::sim::{Given, Node, Settings, World};
 use crate::spec::SettingSpec;
 use crate::time::Duration;
 
@@ -77,6 +78,8 @@ pub(crate) trait PaxosCluster: Copy + Default + Debug + Sync + 'static {
     fn replica(node: &Node) -> Option<&paxos::Replica<Self::Command>>;
     fn disk(node: &Node) -> Option<&paxos::Durable<Self::Command>>;
     fn fact(fact: &ServiceFact) -> Option<&paxos::Fact>;
+    /// A command that changes nothing, and whose label is this value of a `given` line.
+    fn given_command(value: &str) -> Self::Command;
 
     fn chosen(world: &World) -> paxos::Chosen<'_, Self::Command> {
         let disks: Vec<_> = world.nodes().iter().filter_map(Self::disk).collect();
@@ -108,6 +111,8 @@ pub(crate) trait AnyPaxosCluster: Sync {
     fn chosen_members(&self, world: &World) -> Configuration;
     /// The empty disk that replaces a lost one.
     fn replacement(&self, node: &Node) -> Option<Durable>;
+    /// The writes that leave a given promise and given slots on a disk.
+    fn given_writes(&self, given: &Given) -> Vec<Write>;
 }
 
 impl<C: PaxosCluster> AnyPaxosCluster for C {
@@ -145,6 +150,29 @@ impl<C: PaxosCluster> AnyPaxosCluster for C {
     fn replacement(&self, node: &Node) -> Option<Durable> {
         let disk = ServiceDisk::new(C::disk(node)?.replacement());
         Some(Durable::System(Log::Service(disk)))
+    }
+
+    fn given_writes(&self, given: &Given) -> Vec<Write> {
+        let promise = given
+            .promised
+            .map(|ballot| paxos::Write::Promise(Ballot::new(ballot.round.into(), ballot.by)));
+        let accepted = given.accepted_slots().map(|(slot, ballot, value)| {
+            let value = match value {
+                "no-op" => paxos::Value::Noop,
+                value => paxos::Value::Command {
+                    epoch: 0,
+                    command: C::given_command(value),
+                },
+            };
+            paxos::Write::Accept {
+                ballot: Ballot::new(ballot.round.into(), ballot.by),
+                first: Slot::new(slot as u64),
+                values: [Arc::new(value)].into(),
+                chosen: Slot::ZERO,
+            }
+        });
+        let write = |write| Write::System(Record::Service(ServiceWrite::new(write)));
+        accepted.chain(promise).map(write).collect()
     }
 }
 

@@ -3,7 +3,7 @@
 use super::rules::{COLLAPSE_MISSES, EXPIRE_COPIES, SHARE_NOTHING_PRIVATE};
 use super::server::Context;
 use super::wire::{Content, Message, Page, Request, RequestId};
-use super::{EDGE_HEARTBEAT, MAPPER, ORIGIN, PARENT, REQUEST_TIMEOUT, Rules, TTL};
+use super::{EDGE_HEARTBEAT, MAPPER, ORIGIN, PARENT, REQUEST_TIMEOUT, Rules, STALE_IF_ERROR, TTL};
 use crate::ids::ServerId;
 use crate::kit::{DEADLINE, Note, TICK};
 use crate::sim::host::Boot;
@@ -24,6 +24,7 @@ pub(crate) struct Cache {
     id: ServerId,
     rules: Rules,
     pub(super) ttl: Duration,
+    stale_if_error: Duration,
     heartbeat: Duration,
     pub(super) copies: SortedMap<Page, Cached>,
     pub(super) fetches: Vec<Fetch>,
@@ -65,6 +66,7 @@ impl Cache {
             id: boot.id,
             rules,
             ttl: boot.settings.service.duration(&TTL),
+            stale_if_error: boot.settings.service.duration(&STALE_IF_ERROR),
             heartbeat: boot.settings.service.duration(&EDGE_HEARTBEAT),
             copies: SortedMap::new(),
             fetches: Vec::new(),
@@ -98,7 +100,45 @@ impl Cache {
         match message {
             Message::Get(request) => self.on_request(request, cx),
             Message::Content(id, content, age) => self.on_content(id, content, age, cx),
+            Message::Purge(ticket, number, page) => {
+                self.purge(&page, cx);
+                cx.send_datagram(ticket.client, Message::Purged(ticket, number, page));
+            }
             _ => {}
+        }
+    }
+
+    fn purge(&mut self, page: &Page, cx: &mut Context<'_>) {
+        if let Some(copy) = self.copies.remove(page) {
+            cx.tell(Note::turn(format!("drops {}", copy.content)).because("it is purged"));
+        }
+        // The answer to an open fetch may be the old version, so the cache asks again under a new name.
+        let mut waiters = Vec::new();
+        for fetches in [&mut self.fetches, &mut self.overdue] {
+            let own = fetches.extract_if(.., |fetch| fetch.request.page == *page);
+            waiters.extend(own.flat_map(|fetch| fetch.waiters));
+        }
+        if !waiters.is_empty() {
+            self.start_fetch(waiters, cx);
+        }
+    }
+
+    /// Gives the waiters of an unanswered fetch an expired copy, if `stale-if-error` allows it (RFC 5861 §4).
+    ///
+    /// The parent does not do this, because an edge would refuse a copy that is too old.
+    fn serve_expired(&self, fetch: &mut Fetch, cx: &mut Context<'_>) {
+        let is_allowed = self.stale_if_error > Duration::ZERO && self.id != PARENT;
+        let is_usable =
+            |copy: &&Cached| is_allowed && copy.age(cx.now) < self.ttl + self.stale_if_error;
+        if let Some(copy) = self.copies.get(&fetch.request.page).filter(is_usable) {
+            for (request, _) in fetch.waiters.drain(..) {
+                let note = Note::turn(format!("gives {} its expired copy", request.asker));
+                cx.tell(note.because(format!(
+                    "{} has not answered, and stale-if-error allows it",
+                    fetch.from
+                )));
+                self.serve(&request, copy, cx);
+            }
         }
     }
 
@@ -200,9 +240,11 @@ impl Cache {
             )));
         }
         let is_overdue = |fetch: &mut Fetch| fetch.due <= now && fetch.attempts >= ATTEMPTS;
-        for fetch in self.fetches.extract_if(.., is_overdue) {
+        let overdue: Vec<_> = self.fetches.extract_if(.., is_overdue).collect();
+        for mut fetch in overdue {
             let arrivals = fetch.waiters.iter().map(|(_, arrived)| *arrived);
             let due = now.max(arrivals.max().unwrap_or(now) + REQUEST_TIMEOUT);
+            self.serve_expired(&mut fetch, cx);
             self.overdue.push(Fetch { due, ..fetch });
         }
         for fetch in self.fetches.iter_mut().filter(|it| it.due <= now) {

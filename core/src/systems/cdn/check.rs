@@ -4,7 +4,7 @@ use imbl::OrdMap;
 
 use super::client::Browser;
 use super::wire::{Content, Page, is_private};
-use super::{Cdn, TTL};
+use super::{Cdn, STALE_IF_ERROR, TTL};
 use crate::check::services::Service;
 use crate::explain::{Property, properties};
 use crate::ids::{ClientId, ServerId};
@@ -20,6 +20,8 @@ properties! {
         "a cache has at most one open fetch for each public page", "Fastly, Request collapsing";
     PRIVATE_PAGES "private_pages" "Private pages"
         "a private page reaches only the client that it was made for", "Fastly, Request collapsing";
+    PURGED_CONTENT "purged_content" "Purged content"
+        "a request that begins after a purge has succeeded gets no version older than one seen before that purge", "Fastly, Purging";
 }
 
 pub(crate) const CHECKS: Service = Service {
@@ -36,9 +38,49 @@ pub(crate) const CHECKS: Service = Service {
     checker: || Box::<Checker<Sightings>>::default(),
 };
 
-/// The first sighting of each version that was then the highest: when, by which client, and from which server.
+/// For versions of pages: a time, a client, and the server that it asked.
 #[derive(Clone, Debug, Default)]
-struct Sightings(OrdMap<(Page, u64), (Time, ClientId, ServerId)>);
+struct Moments(OrdMap<(Page, u64), (Time, ClientId, ServerId)>);
+
+impl Moments {
+    /// Keeps the end of an operation, unless the version has an earlier moment.
+    fn add(&mut self, page: &Page, version: u64, finished: &Finished<Content>) {
+        let moment = (
+            finished.ended,
+            finished.operation.ticket.client,
+            finished.server,
+        );
+        self.0.entry((page.clone(), version)).or_insert(moment);
+    }
+
+    /// The next higher version, with its moment.
+    fn newer(&self, page: &Page, version: u64) -> Option<(u64, (Time, ClientId, ServerId))> {
+        let ((found, version), moment) = self.0.get_next(&(page.clone(), version + 1))?;
+        (found == page).then_some((*version, *moment))
+    }
+
+    /// The highest version whose moment is no later than `time`.
+    fn highest(&self, page: &Page, time: Time) -> Option<u64> {
+        let mut version = u64::MAX;
+        while let Some(((found, lower), (seen, ..))) = self.0.get_prev(&(page.clone(), version))
+            && found == page
+        {
+            if *seen <= time {
+                return Some(*lower);
+            }
+            version = lower - 1;
+        }
+        None
+    }
+}
+
+#[derive(Clone, Debug, Default)]
+struct Sightings {
+    /// The first sighting of each version that was then the highest.
+    answers: Moments,
+    /// The end of the first purge that began after such a sighting.
+    purges: Moments,
+}
 
 impl Judge for Sightings {
     type Stub = Browser;
@@ -70,6 +112,11 @@ impl Judge for Sightings {
     ) -> Option<Finding> {
         let (ticket, server, page) = (finished.operation.ticket, finished.server, &content.page);
         let client = ticket.client;
+        if content.version == 0 {
+            let version = self.answers.highest(page, ticket.began)?;
+            self.purges.add(page, version, finished);
+            return None;
+        }
         let served = || (server, format!("gave {content} to {client}"));
         if let Some(owner) = content.owner.filter(|it| *it != client) {
             let facts = [
@@ -82,21 +129,25 @@ impl Judge for Sightings {
                 facts,
             ));
         }
-        let newer = self.0.get_next(&(page.clone(), content.version + 1));
-        let Some(((_, version), &(seen, witness, source))) =
-            newer.filter(|((it, _), _)| it == page)
+        if let Some((version, (ended, purger, last))) = self.purges.newer(page, content.version)
+            && ended < ticket.began
+        {
+            let what = format!(
+                "{client} got {content}, although {purger} purged it after version {version} was seen"
+            );
+            let facts = [(last, format!("confirmed the purge at {ended}")), served()];
+            return Some(Finding::new(PURGED_CONTENT, what, facts));
+        }
+        let Some((version, (seen, witness, source))) = self.answers.newer(page, content.version)
         else {
-            self.0.entry((page.clone(), content.version)).or_insert((
-                finished.ended,
-                client,
-                server,
-            ));
+            self.answers.add(page, content.version, finished);
             return None;
         };
         // Caches measure the age with their own clocks, which may be 1% slow.
-        let ttl = world.settings().service.duration(&TTL);
+        let [ttl, grace] =
+            [&TTL, &STALE_IF_ERROR].map(|spec| world.settings().service.duration(spec));
         let delay = ticket.began.since(seen);
-        (delay > ttl.fraction(102, 100)).then(|| {
+        (delay > (ttl + grace).fraction(102, 100)).then(|| {
             let what = format!(
                 "{client} got {content}, although it asked {} ms after {witness} saw version {version}, and the TTL is {ttl}",
                 delay.as_millis()

@@ -1,8 +1,9 @@
 //! A client: it asks the mapper for an edge, and that edge for a page. It publishes at the origin.
 
 use super::language::page;
+use super::purge::Purge;
 use super::wire::{Content, Message, Request, RequestId};
-use super::{Cdn, FIRST_EDGE, MAPPER, MAPPING_TTL, ORIGIN, REQUEST_TIMEOUT, Rules};
+use super::{CNAME, Cdn, FIRST_EDGE, MAPPER, MAPPING_TTL, ORIGIN, REQUEST_TIMEOUT, Rules};
 use crate::ids::ServerId;
 use crate::kit::{Note, Operation, Reaction, Stub};
 use crate::rules::Switches;
@@ -24,6 +25,11 @@ pub(crate) struct Browser {
     pub(super) mapping: Option<(ServerId, Time)>,
     /// The number of the latest read, and how often it has been sent to each edge.
     attempts: (u64, SortedMap<ServerId, u32>),
+    /// A real alias lasts for hours, so a client asks for it only once.
+    knows_alias: bool,
+    last_edge: ServerId,
+    /// The number of the latest purge, and how far it has come.
+    purge: Option<(u64, Purge)>,
 }
 
 const fn id(operation: &Operation) -> RequestId {
@@ -43,6 +49,9 @@ impl Stub for Browser {
             near: named.unwrap_or(edges[start.id.position() % edges.len()]),
             mapping: None,
             attempts: (0, SortedMap::new()),
+            knows_alias: !start.settings.service.switch(&CNAME),
+            last_edge: edges[edges.len() - 1],
+            purge: None,
         }
     }
 
@@ -54,6 +63,18 @@ impl Stub for Browser {
         let (page, user) = (page(&operation.call).into(), operation.ticket.client);
         if operation.call.name() == "publish" {
             return (ORIGIN, Message::Publish(operation.ticket, page));
+        }
+        if operation.call.name() == "purge" {
+            let ticket = operation.ticket;
+            self.purge.take_if(|(number, _)| *number != ticket.number);
+            let (_, purge) = self
+                .purge
+                .get_or_insert((ticket.number, Purge::new(self.last_edge)));
+            let (cache, number) = purge.ask();
+            return (cache, Message::Purge(ticket, number, page));
+        }
+        if !self.knows_alias {
+            return (ORIGIN, Message::NameQuery);
         }
         self.mapping
             .take_if(|(_, expires)| *expires <= now && self.rules.mappings_expire);
@@ -101,6 +122,27 @@ impl Stub for Browser {
             }
             Message::Published(ticket, content) if ticket == operation.ticket => {
                 Reaction::Finish(Ok(content))
+            }
+            Message::Cname if !self.knows_alias && operation.call.name() == "get" => {
+                self.knows_alias = true;
+                let note = Note::turn("asks the CDN's mapper next");
+                cx.tell(note.because("the site's name is an alias for a name in the CDN"));
+                Reaction::Proceed
+            }
+            Message::Purged(ticket, number, page) if ticket == operation.ticket => {
+                match self
+                    .purge
+                    .as_mut()
+                    .and_then(|(_, purge)| purge.confirm(number))
+                {
+                    None => Reaction::Ignore,
+                    Some(false) => Reaction::Proceed,
+                    Some(true) => Reaction::Finish(Ok(Content {
+                        page,
+                        version: 0,
+                        owner: None,
+                    })),
+                }
             }
             _ => Reaction::Ignore,
         }

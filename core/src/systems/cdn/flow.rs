@@ -4,7 +4,7 @@ use super::client::Browser;
 use super::language::{caches, origin_fetches};
 use super::picture::{current_version, focus, standing};
 use super::{Cdn, FIRST_EDGE, MAPPER, ORIGIN, PARENT, Rules};
-use crate::ids::{Endpoint, ServerId};
+use crate::ids::{ClientId, Endpoint, ServerId};
 use crate::kit;
 use crate::rules::Switches;
 use crate::scene::Tone;
@@ -86,33 +86,8 @@ pub(super) fn flow(world: &World, entries: &[Entry]) -> Flow {
         let Some(client) = kit::client_of::<Browser>(world, id) else {
             continue;
         };
-        let mut card = Card::of(id, 3, id.to_string(), (String::new(), Tone::Quiet));
-        match (client.open(), client.history.last()) {
-            (Some(open), _) => {
-                (card.note, card.tone) = (format!("waits: {}", open.label), Tone::Busy);
-            }
-            (None, Some(last)) => match &last.result {
-                Ok(content) => {
-                    let is_old = content.version < current_version(world, &content.page);
-                    let did = if last.server == ORIGIN {
-                        "published it"
-                    } else if is_old {
-                        "got an old page"
-                    } else {
-                        "got the page"
-                    };
-                    (card.note, card.tone) = (
-                        did.to_owned(),
-                        if is_old { Tone::Warning } else { Tone::Good },
-                    );
-                    card.chips = version(content.version);
-                }
-                Err(error) => (card.note, card.tone) = ((*error).to_owned(), Tone::Bad),
-            },
-            (None, None) => {}
-        }
-        cards.push(card);
-        if client.server != ORIGIN {
+        cards.push(client_card(world, id, client));
+        if client.server != ORIGIN && (client.stub.mapping.is_some() || client.history.len() == 0) {
             links.push((
                 client
                     .stub
@@ -158,4 +133,36 @@ pub(super) fn flow(world: &World, entries: &[Entry]) -> Flow {
         cards,
         aside: vec![(MAPPER.into(), ("mapper".to_owned(), Tone::Quiet))],
     }
+}
+
+fn client_card(world: &World, id: ClientId, client: &kit::Requester<Browser>) -> Card {
+    let mut card = Card::of(id, 3, id.to_string(), (String::new(), Tone::Quiet));
+    match (client.open(), client.history.last()) {
+        (Some(open), _) => {
+            (card.note, card.tone) = (format!("waits: {}", open.label), Tone::Busy);
+        }
+        (None, Some(last)) => match &last.result {
+            Ok(content) if content.version == 0 => {
+                (card.note, card.tone) = ("purged it".to_owned(), Tone::Good);
+            }
+            Ok(content) => {
+                let is_old = content.version < current_version(world, &content.page);
+                let did = if last.server == ORIGIN {
+                    "published it"
+                } else if is_old {
+                    "got an old page"
+                } else {
+                    "got the page"
+                };
+                (card.note, card.tone) = (
+                    did.to_owned(),
+                    if is_old { Tone::Warning } else { Tone::Good },
+                );
+                card.chips = version(content.version);
+            }
+            Err(error) => (card.note, card.tone) = ((*error).to_owned(), Tone::Bad),
+        },
+        (None, None) => {}
+    }
+    card
 }

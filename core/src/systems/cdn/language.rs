@@ -16,6 +16,7 @@ const PAGE: Param = Param::required("PAGE", Type::Text);
 pub(super) const OPERATIONS: &[Signature] = &[
     Signature::new("get", &[PAGE], "Reads a page from an edge. A page whose name begins with my/ is private.", "get news").checked(check_page),
     Signature::new("publish", &[PAGE], "Stores the next version of a page at the origin.", "publish news").checked(check_page),
+    Signature::new("purge", &[PAGE], "Makes the parent and then every edge drop its copy of a page.", "purge news").checked(check_page),
 ];
 
 #[rustfmt::skip]

@@ -8,6 +8,7 @@ mod client;
 mod flow;
 mod language;
 mod picture;
+mod purge;
 mod rules;
 mod server;
 mod wire;
@@ -62,6 +63,24 @@ const EDGE_TIMEOUT: SettingSpec = SettingSpec::duration(
     "After how long a silence the mapper avoids an edge",
 );
 
+const CNAME: SettingSpec = SettingSpec::switch(
+    "cname",
+    false,
+    "Whether a client first asks the site's own name server, which refers it to the mapper",
+);
+const EDGE_CAPACITY: SettingSpec = SettingSpec::count(
+    "edge-capacity",
+    0,
+    (0, 26),
+    "How many clients the mapper sends to one edge while another has room; 0 for any number",
+);
+const STALE_IF_ERROR: SettingSpec = SettingSpec::duration(
+    "stale-if-error",
+    Duration::ZERO,
+    (Duration::ZERO, UP_TO_A_MINUTE.1),
+    "How long past its TTL an edge serves a copy if its fetch gets no answer",
+);
+
 const IS_ON: bool = cfg!(feature = "cdn");
 
 pub(crate) const SPEC: Spec = Spec {
@@ -73,7 +92,18 @@ pub(crate) const SPEC: Spec = Spec {
     operations: table(IS_ON, language::OPERATIONS),
     client_conditions: table(IS_ON, language::CLIENT_CONDITIONS),
     conditions: table(IS_ON, language::CONDITIONS),
-    settings: table(IS_ON, &[&TTL, &MAPPING_TTL, &EDGE_HEARTBEAT, &EDGE_TIMEOUT]),
+    settings: table(
+        IS_ON,
+        &[
+            &TTL,
+            &MAPPING_TTL,
+            &EDGE_HEARTBEAT,
+            &EDGE_TIMEOUT,
+            &CNAME,
+            &EDGE_CAPACITY,
+            &STALE_IF_ERROR,
+        ],
+    ),
     rules: table(IS_ON, Rules::list()),
     usual_servers: 6,
     timers: 2,
@@ -92,6 +122,17 @@ pub(crate) const PICTURES: Pictures = Pictures {
     forms: Feeds {
         favourite: Some(Form::Flow),
         flow: flow::flow,
+        caption: |kind, fields| {
+            let (_, value) = fields.first()?;
+            Some(match kind {
+                "NameQuery" => format!("{value}?"),
+                "Resolve" => format!("{}?", wire::CDN_NAME),
+                "Mapping" => format!("edge {value}"),
+                "Content" | "Published" => value.split(" of ").next()?.to_owned(),
+                "Cname" => "CNAME".to_owned(),
+                _ => format!("{} {value}", kind.to_lowercase()),
+            })
+        },
         ..Feeds::DEFAULT
     },
     ..Pictures::DEFAULT

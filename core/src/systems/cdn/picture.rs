@@ -68,6 +68,16 @@ pub(super) fn state_line(world: &World) -> Vec<Sentence> {
             continue;
         };
         let (from, waiters) = (fetch.from, fetch.waiters.len());
+        if waiters == 0 {
+            let parts = words![
+                id,
+                " has served its expired copy, because ",
+                from,
+                " does not answer."
+            ];
+            sentences.push(Sentence::of_system(Urgency::Deciding, parts));
+            continue;
+        }
         let waits = words![
             id,
             " waits for ",
@@ -93,6 +103,8 @@ pub(super) fn state_line(world: &World) -> Vec<Sentence> {
     sentences.extend(kit::tell_clients::<Browser>(world, |client, operation| {
         let page = page(&operation.call);
         Some(match client.server {
+            _ if operation.call.name() == "purge" => format!("to drop {page}"),
+            ORIGIN if operation.call.name() == "get" => "to resolve the site's name".to_owned(),
             MAPPER => "to name an edge".to_owned(),
             ORIGIN => format!("to store a new version of {page}"),
             _ => format!("to send {page}"),
@@ -167,6 +179,7 @@ pub(super) fn acts(world: &World, on: Endpoint) -> Vec<Idea> {
                 ask(client, "read news", "get news"),
                 ask(client, "read a private page", "get my/inbox"),
                 publish(client),
+                ask(client, "purge news", "purge news"),
             ];
             let near = kit::client_of::<Browser>(world, client).map(|it| it.stub.near);
             let others =

@@ -5,7 +5,7 @@ use imbl::OrdMap;
 use super::cache::Cache;
 use super::rules::MAP_TO_LIVE_EDGES;
 use super::wire::{Content, Message, Page, is_private};
-use super::{Cdn, EDGE_TIMEOUT, FIRST_EDGE, MAPPER, ORIGIN, Rules};
+use super::{Cdn, EDGE_CAPACITY, EDGE_TIMEOUT, FIRST_EDGE, MAPPER, MAPPING_TTL, ORIGIN, Rules};
 use crate::ids::{ClientId, ServerId};
 use crate::kit::{self, Mirror, Note, Record, TICK, Ticket};
 use crate::rules::Switches;
@@ -21,7 +21,7 @@ pub(super) type Context<'a> = host::Context<'a, Cdn>;
 pub(crate) struct Site {
     versions: OrdMap<Page, u64>,
     /// Each client's last publication and the version that it made, so that a repeated message makes no other.
-    published: OrdMap<ClientId, (Ticket, u64)>,
+    published: SortedMap<ClientId, (Ticket, u64)>,
 }
 
 impl Site {
@@ -78,6 +78,9 @@ impl host::Server<Cdn> for Server {
                 heard: kit::servers_from(FIRST_EDGE, boot.settings.servers)
                     .map(|edge| (edge, (cx.now, Vec::new())))
                     .collect(),
+                capacity: boot.settings.service.count(&EDGE_CAPACITY) as usize,
+                mapping_ttl: boot.settings.service.duration(&MAPPING_TTL),
+                mapped: SortedMap::new(),
             }),
             _ => Self::Cache(Cache::boot(&boot, rules, cx)),
         }
@@ -153,6 +156,10 @@ impl Origin {
             } => {
                 self.disk.write(Record((ticket, page)), cx);
             }
+            ServerInput::Request {
+                connection,
+                request: Message::NameQuery,
+            } => cx.send_datagram(kit::sender(connection), Message::Cname),
             ServerInput::Stored(token) => {
                 while let Some(Record((ticket, page))) = self.disk.confirm(token) {
                     let (last, version) = self.disk.stored.published[&ticket.client];
@@ -180,6 +187,10 @@ pub(crate) struct Mapper {
     timeout: Duration,
     /// The last heartbeat of each edge, and the clients that it named.
     heard: SortedMap<ServerId, (Time, Vec<ClientId>)>,
+    capacity: usize,
+    mapping_ttl: Duration,
+    /// The edge that each client was sent to, and until when. That is all the mapper knows of the load.
+    mapped: SortedMap<ClientId, (ServerId, Time)>,
 }
 
 impl Mapper {
@@ -197,7 +208,7 @@ impl Mapper {
     /// A mapper that hears no edge may be cut off itself. It then names the nearest one, as Amazon's Route 53 does when
     /// all health checks fail.
     fn resolve(
-        &self,
+        &mut self,
         client: ClientId,
         near: ServerId,
         unanswered: &[ServerId],
@@ -210,10 +221,16 @@ impl Mapper {
                 && unanswered.contains(&edge)
                 && !self.heard[&edge].1.contains(&client)
         };
+        let is_full = |edge| {
+            let others = self.mapped.iter().filter(|(other, _)| **other != client);
+            let load = others.filter(|(_, (own, until))| *own == edge && cx.now < *until);
+            self.capacity > 0 && load.count() >= self.capacity
+        };
         let rank = |edge: &ServerId| {
             (
                 is_out_of_reach(*edge),
                 is_silent(*edge),
+                is_full(*edge),
                 edge.number().abs_diff(near.number()),
             )
         };
@@ -227,13 +244,19 @@ impl Mapper {
         } else if edge != near {
             let fault = if is_silent(near) {
                 "is silent".into()
-            } else {
+            } else if is_out_of_reach(near) {
                 format!("does not answer {client}")
+            } else {
+                "is full".into()
             };
             cx.tell(
                 note.because(format!("the nearest edge, {near}, {fault}"))
                     .by(MAP_TO_LIVE_EDGES),
             );
+        }
+        if self.capacity > 0 {
+            self.mapped
+                .insert(client, (edge, cx.now + self.mapping_ttl));
         }
         cx.send_datagram(client, Message::Mapping(edge));
     }

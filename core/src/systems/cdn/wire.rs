@@ -11,6 +11,10 @@ use crate::time::{Duration, Time};
 
 pub(super) type Page = Arc<str>;
 
+/// The site's own name, and the name in the CDN that it is an alias of.
+const SITE_NAME: &str = "news.example";
+pub(super) const CDN_NAME: &str = "cdn.example";
+
 /// Whether the origin makes this page anew for each client. Caches learn that only from its answer.
 pub(super) fn is_private(page: &str) -> bool {
     page.starts_with("my/")
@@ -41,6 +45,7 @@ impl Request {
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(crate) struct Content {
     pub(super) page: Page,
+    /// 0 is the answer to a purge.
     pub(super) version: u64,
     /// The client that a private page was made for.
     pub(super) owner: Option<ClientId>,
@@ -48,6 +53,9 @@ pub(crate) struct Content {
 
 impl fmt::Display for Content {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if self.version == 0 {
+            return write!(f, "no cache has an old copy of {}", self.page);
+        }
         write!(f, "version {} of {}", self.version, self.page)?;
         self.owner.map_or(Ok(()), |owner| write!(f, " for {owner}"))
     }
@@ -65,6 +73,11 @@ pub(crate) enum Message {
     Content(RequestId, Content, Duration),
     Publish(Ticket, Page),
     Published(Ticket, Content),
+    NameQuery,
+    Cname,
+    /// With the number of this message among those of its operation.
+    Purge(Ticket, u32, Page),
+    Purged(Ticket, u32, Page),
 }
 
 message_kinds! {
@@ -86,6 +99,14 @@ message_kinds! {
         Publish = asks("Publish", "P", Family::Client, Purpose::Client), "F gives T a new version.";
         /// The origin has stored the change.
         Published = answers("Published", Family::Client, Purpose::Client), "F tells T that it is stored.";
+        /// A client asks the site's name server.
+        NameQuery = asks("NameQuery", "N", Family::Vote, Purpose::Client), "F asks T for the address of the site.";
+        /// The name server answers with an alias.
+        Cname = answers("Cname", Family::Vote, Purpose::Client), "F tells T that the site's name is an alias for a name in the CDN.";
+        /// A client has a cache drop a page.
+        Purge = asks("Purge", "X", Family::Client, Purpose::Client), "F tells T to drop its copy of a page.";
+        /// The cache has dropped it.
+        Purged = answers("Purged", Family::Client, Purpose::Client), "F tells T that it has no old copy.";
     }
 }
 
@@ -103,6 +124,10 @@ impl host::Message for Message {
             Self::Content(..) => MessageKind::Content,
             Self::Publish(..) => MessageKind::Publish,
             Self::Published(..) => MessageKind::Published,
+            Self::NameQuery => MessageKind::NameQuery,
+            Self::Cname => MessageKind::Cname,
+            Self::Purge(..) => MessageKind::Purge,
+            Self::Purged(..) => MessageKind::Purged,
         })
     }
 
@@ -115,14 +140,22 @@ impl host::Message for Message {
             Self::Content(_, content, age) => {
                 vec![("content", content.to_string()), ("age", age.to_string())]
             }
-            Self::Publish(_, page) => vec![("page", page.to_string())],
+            Self::NameQuery => vec![("name", SITE_NAME.into())],
+            Self::Cname => vec![("alias for", CDN_NAME.into())],
+            Self::Publish(_, page) | Self::Purge(.., page) | Self::Purged(.., page) => {
+                vec![("page", page.to_string())]
+            }
             Self::Published(_, content) => vec![("content", content.to_string())],
         }
     }
 
     fn says_yes(&self) -> Option<bool> {
         match self {
-            Self::Mapping(_) | Self::Content(..) | Self::Published(..) => Some(true),
+            Self::Mapping(_)
+            | Self::Content(..)
+            | Self::Published(..)
+            | Self::Cname
+            | Self::Purged(..) => Some(true),
             _ => None,
         }
     }

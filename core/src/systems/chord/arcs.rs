@@ -1,6 +1,7 @@
 //! The ring as arcs on a circle: who owns which numbers, and the way of the latest lookup.
 
-use super::circle::number_of;
+use super::circle::Key;
+use super::node::Node;
 use super::picture::{latest, path, per_cent};
 use super::survey::{Survey, nodes_of};
 use crate::ids::ServerId;
@@ -18,7 +19,11 @@ pub(super) fn arcs(world: &World) -> Arcs {
         server,
         label: label.to_owned(),
     };
-    let mut arcs = Arcs::default();
+    let key_stop = |key: &Key, server| stop(key.position.number(), server, &key.to_string());
+    let mut arcs = Arcs {
+        shift: survey.config.shift(),
+        ..Arcs::default()
+    };
     for node in &survey.members {
         arcs.nodes
             .push(stop(node.position().number(), node.server(), ""));
@@ -27,7 +32,7 @@ pub(super) fn arcs(world: &World) -> Arcs {
             node.store
                 .keys()
                 .take(room)
-                .map(|key| stop(key.position.number(), node.server(), &key.to_string())),
+                .map(|key| key_stop(key, node.server())),
         );
     }
     for id in world.nodes().iter().map(crate::sim::Node::id) {
@@ -38,10 +43,10 @@ pub(super) fn arcs(world: &World) -> Arcs {
                 "down"
             };
             arcs.absent
-                .push(stop(number_of(survey.config.seed, id, 0), id, state));
+                .push(stop(survey.config.place(id, 0), id, state));
         }
     }
-    let number = |id: ServerId| number_of(survey.config.seed, id, 0);
+    let number = |id: ServerId| survey.config.place(id, 0);
     // A lookup's path stays until the ring changes under it. A `put` is about its key, and its path would distract.
     let lookup = latest(world, 1).pop().filter(|(_, job)| {
         job.end.is_none() || job.request.operation.to_string().starts_with("lookup")
@@ -66,25 +71,41 @@ pub(super) fn arcs(world: &World) -> Arcs {
         .owner(key.position)
         .filter(|_| arcs.keys.iter().all(|own| own.at != key.position.number()))
     {
-        arcs.keys
-            .push(stop(key.position.number(), owner.server, &key.to_string()));
+        arcs.keys.push(key_stop(key, owner.server));
     }
     if let Some(first) = servers.first().and_then(|id| nodes_of(world, *id).first()) {
-        arcs.title = format!("Fingers of {}", first.server());
-        // Of the fingers that name one node, the farthest stands for all.
-        for (index, finger) in first.fingers.iter().enumerate().rev() {
-            if let Some(finger) =
-                finger.filter(|finger| !arcs.fingers.contains(&finger.position.number()))
-            {
-                let start = first.position().finger_start(index).number();
-                let text = format!("{} + {} = {start}", first.position().number(), 1 << index);
-                arcs.rows.insert(
-                    0,
-                    (text, finger.server, servers.get(1) == Some(&finger.server)),
-                );
-                arcs.fingers.push(finger.position.number());
-            }
-        }
+        list_fingers(&mut arcs, first, servers.get(1).copied());
     }
     arcs
+}
+
+/// Lists the fingers of a node beside the circle, and marks the one that names `next`.
+fn list_fingers(arcs: &mut Arcs, node: &Node, mut next: Option<ServerId>) {
+    let (own, is_given) = (node.pointers.own, arcs.shift > 0);
+    arcs.title = if is_given {
+        format!("Fingers of N{}", own.number())
+    } else {
+        format!("Fingers of {}", own.server)
+    };
+    let fingers: Vec<_> = node.shown_fingers().collect();
+    for (index, finger) in fingers.into_iter().enumerate().rev() {
+        // A blackboard has the whole table. Elsewhere, the farthest of the fingers that name one node stands for all.
+        let is_new = |place| is_given || !arcs.fingers.contains(&place);
+        let Some(finger) = finger.filter(|finger| is_new(finger.position.number())) else {
+            continue;
+        };
+        let start = own.position.finger_start(index + usize::from(arcs.shift));
+        let mut text = format!(
+            "{} + {} = {}",
+            own.number(),
+            1 << index,
+            start.number() >> arcs.shift
+        );
+        if is_given {
+            text = format!("{text} → N{}", finger.number());
+        }
+        let is_marked = next.take_if(|next| *next == finger.server).is_some();
+        arcs.rows.insert(0, (text, finger.server, is_marked));
+        arcs.fingers.push(finger.position.number());
+    }
 }

@@ -16,6 +16,7 @@ use crate::explain::{Clash, Property, properties};
 use crate::ids::{ClientId, ServerId};
 use crate::raft::Index;
 use crate::sim::{self, World};
+use crate::sorted::SortedMap;
 use crate::time::Time;
 
 properties! {
@@ -60,7 +61,7 @@ pub(crate) const CHECKS: Service = Service {
 #[derive(Clone, Debug, Default)]
 struct Checker {
     /// The nodes of each server at the last look.
-    seen: OrdMap<ServerId, Vec<Seen>>,
+    seen: SortedMap<ServerId, Vec<Seen>>,
     had_principals: bool,
     /// Since when all neighbours have been right.
     consistent_since: Option<Time>,
@@ -69,7 +70,7 @@ struct Checker {
     /// The highest stamp of each key that a crashed server held.
     destroyed: OrdMap<Key, u64>,
     /// The incarnation of each client, and the number of its last operation that was judged.
-    judged: OrdMap<ClientId, (u64, u64)>,
+    judged: SortedMap<ClientId, (u64, u64)>,
 }
 
 type Seen = (Pointers, OrdMap<Key, Entry>);

@@ -5,10 +5,12 @@ use std::sync::Arc;
 
 use sha1_smol::Sha1;
 
+use super::settings::Config;
 use crate::ids::ServerId;
 use crate::time::Time;
 
-/// The circle has 2 to the power of this many numbers.
+/// The circle has 2 to the power of this many numbers. A given ring with fewer bits uses the upper ones, and a *shift*
+/// counts the others. Its short fingers all name the successor, so the protocol needs no other case.
 pub(super) const BITS: usize = 16;
 const BELOW: u32 = 64 - BITS as u32;
 /// The lowest bits of a node's position are free, so that padding never lands on a node.
@@ -55,14 +57,25 @@ impl Position {
 pub(crate) struct Peer {
     pub(super) position: Position,
     pub(super) server: ServerId,
+    pub(super) shift: u8,
 }
 
 impl Peer {
     /// The virtual node with this index on a server that booted at `boot`.
-    pub(super) fn new(seed: u64, server: ServerId, index: u16, boot: Time) -> Self {
+    pub(super) fn new(config: &Config, server: ServerId, index: u16, boot: Time) -> Self {
         let life = (boot.as_micros() << PADDING_BITS) & ((1 << BELOW) - 1);
-        let position = Position(Position::of(number_of(seed, server, index)).0 | life);
-        Self { position, server }
+        let position = Position(Position::of(config.place(server, index)).0 | life);
+        let shift = config.shift();
+        Self {
+            position,
+            server,
+            shift,
+        }
+    }
+
+    /// The number that a reader sees.
+    pub(super) const fn number(self) -> u16 {
+        self.position.number() >> self.shift
     }
 
     /// The entry that fills a successor list after this one. It is no node (Zave 2016).
@@ -94,6 +107,7 @@ pub(super) fn number_of(seed: u64, server: ServerId, index: u16) -> u16 {
 pub(crate) struct Key {
     pub(super) position: Position,
     name: Arc<str>,
+    shift: u8,
 }
 
 impl Key {
@@ -102,7 +116,27 @@ impl Key {
         Self {
             position: Position::of(u16::from_be_bytes([hash[0], hash[1]])),
             name: name.into(),
+            shift: 0,
         }
+    }
+
+    /// The same key on a circle with this shift. On a given ring, a number such as `54` or `K54` is its own hash.
+    pub(super) fn shifted(self, shift: u8) -> Self {
+        let number = match self.name.trim_start_matches(['K', 'k', 'N']).parse::<u64>() {
+            Ok(number) if shift > 0 => number as u16,
+            _ => self.position.number() >> shift,
+        };
+        let position = Position::of(number << shift);
+        Self {
+            position,
+            shift,
+            ..self
+        }
+    }
+
+    /// The number that a reader sees.
+    pub(super) const fn number(&self) -> u16 {
+        self.position.number() >> self.shift
     }
 
     /// A bound below all keys that lie after a point.
@@ -110,6 +144,7 @@ impl Key {
         Self {
             position: Position(point.0.wrapping_add(1)),
             name: "".into(),
+            shift: 0,
         }
     }
 }

@@ -1,9 +1,10 @@
 //! A client: it sends one operation at a time to any server, and repeats it after a failure.
 
-use imbl::Vector;
+use std::collections::VecDeque;
 
 use super::Chord;
 use super::fact::{Fact, count};
+use super::settings::Config;
 use super::wire::{Answer, Failure, Operation, Request, Verb};
 use crate::ids::{ClientId, ConnectionId, ServerId};
 use crate::sim::host::{
@@ -63,8 +64,9 @@ pub(crate) struct Client {
     is_sent: bool,
     failures: u32,
     issued: u64,
-    pub(super) waiting: Vector<Job>,
-    pub(super) finished: Vector<Job>,
+    shift: u8,
+    pub(super) waiting: VecDeque<Job>,
+    pub(super) finished: VecDeque<Job>,
 }
 
 impl host::Client<Chord> for Client {
@@ -81,8 +83,9 @@ impl host::Client<Chord> for Client {
             is_sent: false,
             failures: 0,
             issued: 0,
-            waiting: Vector::new(),
-            finished: Vector::new(),
+            shift: Config::of(start.settings).shift(),
+            waiting: VecDeque::new(),
+            finished: VecDeque::new(),
         };
         client.proceed(cx);
         client
@@ -149,7 +152,8 @@ impl host::Client<Chord> for Client {
 }
 
 impl Client {
-    fn issue(&mut self, operation: Operation, cx: &mut Context<'_>) {
+    fn issue(&mut self, mut operation: Operation, cx: &mut Context<'_>) {
+        operation.key = operation.key.shifted(self.shift);
         self.issued += 1;
         let number = self.issued;
         self.waiting.push_back(Job {

@@ -65,10 +65,10 @@ impl Explain for Fact {
             } if *is_old_dead => format!("{old} does not answer"),
             Self::Rectified { new, old, .. } => format!("{new} is closer than {old}"),
             Self::Asked(next, key) => {
-                let number = key.position.number();
+                let number = key.number();
                 format!("{next} is the next known node on the way to {number}")
             }
-            Self::Stored(key) => format!("{} lies on its arc", key.position.number()),
+            Self::Stored(key) => format!("{} lies on its arc", key.number()),
             Self::HandedOver(_, to) => format!("its arc now begins after {to}"),
             Self::Retries(failure) => failure.text().into(),
             Self::Finished(job) => job.outcome()?.err()?,

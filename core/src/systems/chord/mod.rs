@@ -32,7 +32,7 @@ mod workload;
 use crate::ids::ClientId;
 use crate::sim::host::{Dice, RandomRun, Service};
 use crate::sim::{Settings, World};
-use crate::spec::{Call, Manual, Spec};
+use crate::spec::{Ability, Call, Manual, Spec};
 use crate::systems::System;
 use crate::time::{Duration, Time};
 use crate::view::form::{Feeds, Form};
@@ -58,6 +58,11 @@ pub(crate) const SPEC: Spec = Spec {
     conditions: table(language::CONDITIONS),
     settings: table(settings::ALL),
     rules: table(Rules::list()),
+    abilities: &[
+        Ability::Clients,
+        Ability::ClientConnections,
+        Ability::NumberedRing,
+    ],
     usual_servers: 8,
     timers: 1,
     client_timers: 1,

@@ -1,7 +1,7 @@
 //! The circle with its nodes, keys and pointers, the tables beside it, and the inspector's rows.
 
 use super::Chord;
-use super::circle::{BITS, Peer, number_of};
+use super::circle::{BITS, Peer};
 use super::client::Job;
 use super::node::Node;
 use super::state_line::progress;
@@ -62,7 +62,7 @@ pub(super) fn scene(world: &World) -> Scene {
         let number = |it: &Node| it.position().number();
         let first = nodes
             .first()
-            .map_or_else(|| number_of(survey.config.seed, id, 0), number);
+            .map_or_else(|| survey.config.place(id, 0), number);
         let place = Place::Circle(first);
         scene.servers.push(if survey.joining.contains(&id) {
             Look::new(place, "joining", "It is looking for its place in the ring")
@@ -161,7 +161,7 @@ pub(super) fn board(world: &World) -> Vec<Table> {
         let operation = &job.request.operation;
         vec![
             Cell::new(format!("{client}: {operation}")).about(client),
-            Cell::new(operation.key.position.number().to_string()),
+            Cell::new(operation.key.number().to_string()),
             Cell::new(names.join(" → ")),
             match job.outcome() {
                 Some(Ok(text)) => Cell::new(text),
@@ -186,7 +186,7 @@ pub(super) fn board(world: &World) -> Vec<Table> {
         let (before, share) = (pointers.predecessor, shares[own.server.position()]);
         vec![
             Cell::of(own.server),
-            Cell::new(own.position.number().to_string()),
+            Cell::new(own.number().to_string()),
             Cell::new(list(&[before])).tone(tone_of(
                 &survey,
                 before,
@@ -232,15 +232,14 @@ pub(super) fn inspect(world: &World, of: Endpoint) -> Vec<(&'static str, String)
     };
     let numbers: Vec<_> = nodes
         .iter()
-        .map(|it| it.position().number().to_string())
+        .map(|it| it.pointers.own.number().to_string())
         .collect();
     let mut rows = vec![("number", numbers.join(", "))];
     if node.is_member() {
-        let mut fingers: Vec<_> = node.fingers.iter().enumerate().collect();
-        fingers.dedup_by_key(|(_, it)| **it);
-        let finger = |(index, it): (usize, &Option<Peer>)| {
-            Some(format!("+{}: {}", 1 << index, (*it)?.server))
-        };
+        let mut fingers: Vec<_> = node.shown_fingers().enumerate().collect();
+        fingers.dedup_by_key(|(_, it)| *it);
+        let finger =
+            |(index, it): (usize, Option<Peer>)| Some(format!("+{}: {}", 1 << index, it?.server));
         let fingers: Vec<_> = fingers.into_iter().filter_map(finger).collect();
         let keys = nodes.iter().flat_map(|it| it.store.keys()).take(NAMED_KEYS);
         let mut keys: Vec<_> = keys.map(ToString::to_string).collect();

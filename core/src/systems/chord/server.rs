@@ -27,9 +27,8 @@ pub(crate) struct Server {
 impl host::Server<Chord> for Server {
     fn boot(boot: Boot<'_>, _: &NoDisk, cx: &mut Context<'_, Chord>) -> Self {
         let (config, now) = (Config::of(boot.settings), cx.now);
-        let peers = |server| {
-            (0..config.virtual_nodes).map(move |it| Peer::new(config.seed, server, it, now))
-        };
+        let peers =
+            |server| (0..config.virtual_nodes).map(move |it| Peer::new(&config, server, it, now));
         let is_first_boot = now == Time::ZERO;
         let place_in_line = boot.id.number().saturating_sub(config.founders());
         let is_founder = is_first_boot && place_in_line == 0;
@@ -51,6 +50,9 @@ impl host::Server<Chord> for Server {
                 let after = |steps| ring[(own + steps) % ring.len()];
                 pointers.predecessor = ring[(own + ring.len() - 1) % ring.len()];
                 pointers.successors = (1..=config.successors).map(after).collect();
+            }
+            if config.given.is_some() && config.fingers {
+                nodes[0].learn_fingers(&ring);
             }
         }
         let mut server = Self {

@@ -1,7 +1,9 @@
 //! What can be set, and what can be switched off.
 
+use super::circle::{BITS, number_of};
+use crate::ids::ServerId;
 use crate::rules::{Switches, rules};
-use crate::sim::Settings;
+use crate::sim::{Given, Settings};
 use crate::spec::SettingSpec;
 use crate::time::Duration;
 
@@ -78,7 +80,9 @@ pub(super) const ALL: &[&SettingSpec] = &[
 /// The configuration file that all servers share.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Config {
-    pub(super) seed: u64,
+    seed: u64,
+    /// The line that gives the nodes their numbers.
+    pub(super) given: Option<Given>,
     pub(super) rules: Rules,
     /// The length of a successor list, r in the papers.
     pub(super) successors: usize,
@@ -94,16 +98,39 @@ impl Config {
     pub(super) fn of(settings: &Settings) -> Self {
         let count = |spec| settings.service.count(spec) as u16;
         let successors = count(&SUCCESSORS).min(settings.servers - 1).max(1);
+        let given = settings.given.0.first().copied();
+        // A given ring is whole from the start, unless the script lets some nodes join it.
+        let founders = match given {
+            Some(_) if !settings.service.is_set(&FOUNDERS) => settings.servers,
+            _ => count(&FOUNDERS),
+        };
         Self {
             seed: settings.seed,
+            given,
             rules: Rules::without(&settings.system_rules_off),
             successors: successors.into(),
-            contacts: count(&FOUNDERS).max(successors + 1).min(settings.servers),
+            contacts: founders.max(successors + 1).min(settings.servers),
             virtual_nodes: count(&VIRTUAL_NODES),
             fingers: settings.service.switch(&FINGERS),
             period: settings.service.duration(&PERIOD),
             timeout: settings.service.duration(&TIMEOUT),
         }
+    }
+
+    /// How many of the circle's bits a given ring leaves unused.
+    pub(super) fn shift(&self) -> u8 {
+        self.given.map_or(0, |ring| BITS as u8 - ring.bits() as u8)
+    }
+
+    /// The place of a server's virtual node on the full circle.
+    pub(super) fn place(&self, server: ServerId, index: u16) -> u16 {
+        let given = self
+            .given
+            .and_then(|ring| ring.nodes().nth(server.position()));
+        given.map_or_else(
+            || number_of(self.seed, server, index),
+            |number| number << self.shift(),
+        )
     }
 
     /// The servers from S1 to this one form the first ring.

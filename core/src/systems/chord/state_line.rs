@@ -139,7 +139,8 @@ pub(super) fn progress<'a>(
 #[rustfmt::skip]
 fn of_job(world: &World, survey: &Survey<'_>, id: ClientId, client: &Client, job: &Job) -> Sentence {
     let operation = &job.request.operation;
-    let key = format!("“{}” (number {})", operation.key, operation.key.position.number());
+    let (name, number) = (operation.key.to_string(), operation.key.number().to_string());
+    let key = if name == number { format!("key {number}") } else { format!("“{name}” (number {number})") };
     let (urgency, parts) = match (&job.end, progress(survey, id, job)) {
         (Some((_, Ok(answer))), _) => {
             let owner = answer.owner.server;
@@ -179,7 +180,7 @@ fn of_job(world: &World, survey: &Survey<'_>, id: ClientId, client: &Client, job
 /// A key that no running server holds, if there is one among the examples.
 pub(super) fn unused_key(survey: &Survey<'_>) -> Option<&'static str> {
     FRUITS.into_iter().find(|name| {
-        let key = super::circle::Key::new(name);
+        let key = super::circle::Key::new(name).shifted(survey.config.shift());
         survey.members.iter().all(|it| !it.store.contains_key(&key))
     })
 }

@@ -200,7 +200,9 @@ impl Message for Packet {
 
     fn fields(&self) -> Fields {
         match &self.body {
-            Body::Find { target, .. } => vec![("number", target.number().to_string())],
+            Body::Find { target, .. } => {
+                vec![("number", (target.number() >> self.from.shift).to_string())]
+            }
             Body::Route { route, .. } => match route {
                 Route::Found(peers) => vec![("owner", list(&peers[..1]))],
                 Route::Closer(peers) => vec![("closer nodes", list(peers))],

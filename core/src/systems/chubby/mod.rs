@@ -203,6 +203,10 @@ impl PaxosCluster for Chubby {
         node.server_of::<Self>().map(Server::replica)
     }
 
+    fn given_command(value: &str) -> Command {
+        Command::Given(value.into())
+    }
+
     fn disk(node: &Node) -> Option<&paxos::Durable<Command>> {
         node.disk_of::<Self>()
     }

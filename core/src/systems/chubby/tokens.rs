@@ -61,11 +61,22 @@ pub(super) fn standing(world: &World, id: ClientId) -> Option<Phrase> {
         }
         (Phase::Jeopardy { .. }, _) => ("in doubt: jeopardy", Tone::Warning),
         (Phase::Expired, _) => ("its session has expired", Tone::Bad),
+        _ if client.held().any(|lock| lock.mode == Mode::Shared) => ("shares the lock", Tone::Good),
         _ if client.held().next().is_some() => ("holds the lock", Tone::Good),
         (_, Some(path)) if is_delayed(path) => ("waits: lock-delay", Tone::Quiet),
         (_, Some(_)) => ("waits for its turn", Tone::Busy),
         _ if client.current().is_none() => {
-            return Some((format!("caches {}", client.cache().next()?.0), Tone::Plain));
+            let Some((path, copy)) = client.cache().next() else {
+                // Without these words, the old answer to its last read would look like a stale copy.
+                let answer = client.last_answered()?.answer.as_ref()?;
+                let has_read = matches!(answer.outcome, Ok(Response::Node(_)));
+                return has_read.then(|| ("has no copy".to_owned(), Tone::Quiet));
+            };
+            let words = match copy.node.as_deref().map(|node| &*node.contents.text) {
+                None | Some("") => format!("caches {path}"),
+                Some(text) => format!("caches {:?}", crate::kit::brief(text)),
+            };
+            return Some((words, Tone::Plain));
         }
         _ => return None,
     };

@@ -3,8 +3,8 @@
 use imbl::OrdSet;
 
 use super::fact::Fact;
-use super::{COPIES, Message, Request, Server, State, Timer};
-use crate::digest::Unhashed;
+use super::{COPIES, Message, Reading, Request, Server, State, Timer};
+use crate::digest::{HashedIfSet, Unhashed};
 use crate::ids::ServerId;
 use crate::systems::{Input, Outline, Stance, Turn};
 
@@ -17,6 +17,8 @@ pub struct Client {
     tickets: Vec<(u32, ServerId)>,
     /// The numbers of its tickets, as an index for the invariants.
     numbers: Unhashed<OrdSet<u32>>,
+    /// The time and the price on its last ticket.
+    pub(super) reading: HashedIfSet<Option<Reading>>,
 }
 
 impl Client {
@@ -25,6 +27,7 @@ impl Client {
             wants: 0,
             tickets: Vec::new(),
             numbers: Unhashed::default(),
+            reading: HashedIfSet::default(),
         }
     }
 
@@ -45,7 +48,6 @@ impl Client {
         self.tickets.len() as u32 + u32::from(self.is_waiting())
     }
 
-    #[expect(clippy::needless_pass_by_value, reason = "an input is taken in once")]
     pub(super) fn step(&mut self, input: Input<Server>, turn: &mut Turn<'_, Server>) {
         match input {
             Input::Request(Request::Buy) => {
@@ -54,15 +56,22 @@ impl Client {
                     self.buy(turn);
                 }
             }
-            Input::Message {
-                from,
-                message: Message::Ticket { order, ticket },
-            } if order == self.order() && self.is_waiting() => {
+            Input::Message { from, message } => {
+                let (Message::Ticket { order, ticket }, readings) = message.split() else {
+                    return;
+                };
+                if order != self.order() || !self.is_waiting() {
+                    return;
+                }
+                self.reading.0 = readings.first().copied();
                 self.wants -= 1;
                 self.tickets.push((ticket, from));
                 self.numbers.0.insert(ticket);
                 turn.tell(Fact::Got { ticket });
-                turn.done(format!("ticket {ticket}"));
+                turn.done(match self.reading.0 {
+                    Some(reading) => format!("ticket {ticket}: {reading}"),
+                    None => format!("ticket {ticket}"),
+                });
                 if self.is_waiting() {
                     self.buy(turn);
                 } else {

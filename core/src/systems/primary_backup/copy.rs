@@ -1,7 +1,9 @@
 //! A copy of the service: the primary, the backup, or one that has to find out.
 
 use super::fact::Fact;
-use super::{COPIES, DISK, Message, Order, Owner, Record, Rules, Server, State, Timer};
+use super::reading::Readings;
+use super::{COPIES, DISK, Message, Order, Owner, Reading, Record, Rules, Server, State, Timer};
+use crate::digest::HashedIfSet;
 use crate::ids::ServerId;
 use crate::systems::{Input, Outline, Stance, Start, Turn};
 
@@ -16,6 +18,7 @@ pub struct Copy {
     inputs: Vec<Order>,
     /// How often it has started.
     start: usize,
+    readings: HashedIfSet<Readings>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -52,6 +55,7 @@ impl Copy {
             view: 0,
             inputs: Vec::new(),
             start: start.records.len() + 1,
+            readings: HashedIfSet::default(),
         };
         turn.write(Record::Started);
         if !is_first {
@@ -96,6 +100,13 @@ impl Copy {
         self.inputs.len()
     }
 
+    /// The time and price that it has for a ticket, if it has sold that ticket for this request.
+    pub(super) fn reading(&self, ticket: u32, order: Order) -> Option<Reading> {
+        let place = ticket as usize - 1;
+        let reading = self.readings.0.all.get(place).copied();
+        reading.filter(|_| self.inputs.get(place) == Some(&order))
+    }
+
     pub(super) const fn state(&self) -> State {
         match self.part {
             Part::Primary { .. } => State::Primary,
@@ -119,13 +130,14 @@ impl Copy {
     }
 
     fn hear(&mut self, from: ServerId, message: Message, turn: &mut Turn<'_, Server>) {
+        let (message, readings) = message.split();
         match message {
             Message::Inputs {
                 view,
                 after,
                 orders,
             } if view == self.view && self.part == Part::Backup => {
-                self.follow(from, after, &orders, turn);
+                self.follow(from, after, &orders, &readings, turn);
             }
             Message::Ack { view, inputs } if view == self.view => self.count(inputs, turn),
             Message::Owner(view, owner) => self.hear_verdict(view, owner, turn),
@@ -138,6 +150,10 @@ impl Copy {
                 && start == self.start =>
             {
                 (self.part, self.view, self.inputs) = (Part::Backup, view, orders);
+                self.readings = HashedIfSet::default();
+                for reading in readings {
+                    self.readings.0.replay(reading);
+                }
                 let inputs = self.inputs.len();
                 turn.tell(Fact::HasState { inputs });
                 turn.send(from, Message::Ack { view, inputs });
@@ -157,7 +173,7 @@ impl Copy {
     /// A client that asks again gets the ticket that it has bought already.
     fn sell(&mut self, order: Order, turn: &mut Turn<'_, Server>) {
         if !self.inputs.contains(&order) {
-            self.inputs.push(order);
+            self.execute(order, None, turn);
             let waits = self.rules.output_rule && self.part != Part::Alone;
             turn.tell(Fact::TakesOrder {
                 client: order.0,
@@ -177,6 +193,22 @@ impl Copy {
         }
     }
 
+    /// Sells the next ticket. `logged` is what the primary has read for it.
+    fn execute(&mut self, order: Order, logged: Option<Reading>, turn: &mut Turn<'_, Server>) {
+        self.inputs.push(order);
+        let reading = match logged {
+            Some(reading) => Some(self.readings.0.replay(reading)),
+            None => self.readings.0.read(turn.now, &turn.timeouts),
+        };
+        if let Some(reading) = reading {
+            turn.tell(Fact::Computes {
+                ticket: self.inputs.len() as u32,
+                reading,
+                is_logged: logged.is_some(),
+            });
+        }
+    }
+
     fn give(&self, place: usize, turn: &mut Turn<'_, Server>) {
         let (client, order) = self.inputs[place];
         let ticket = place as u32 + 1;
@@ -189,7 +221,8 @@ impl Copy {
                 alone,
             },
         });
-        turn.send(client, Message::Ticket { order, ticket });
+        let reading = self.readings.0.all.get(place..=place).unwrap_or_default();
+        turn.send(client, Message::Ticket { order, ticket }.with(reading));
     }
 
     /// What the backup has not acknowledged.
@@ -200,7 +233,12 @@ impl Copy {
                 after: acked,
                 orders: self.inputs[acked..].to_vec(),
             };
-            turn.send(self.other(), message);
+            let logged = if turn.timeouts.log_nondeterminism {
+                self.readings.0.since(acked)
+            } else {
+                &[]
+            };
+            turn.send(self.other(), message.with(logged));
         }
     }
 
@@ -210,12 +248,15 @@ impl Copy {
         from: ServerId,
         after: usize,
         orders: &[Order],
+        readings: &[Reading],
         turn: &mut Turn<'_, Server>,
     ) {
         turn.set(Timer::Patience, turn.timeouts.failover);
         let known = self.inputs.len();
         if after <= known && after + orders.len() > known {
-            self.inputs.extend(&orders[known - after..]);
+            for (place, order) in orders.iter().enumerate().skip(known - after) {
+                self.execute(*order, readings.get(place).copied(), turn);
+            }
             let inputs = self.inputs.len();
             turn.tell(Fact::Follows { inputs });
         }
@@ -238,6 +279,13 @@ impl Copy {
     }
 
     fn beat(&mut self, turn: &mut Turn<'_, Server>) {
+        // A backup that replays the primary's interrupts must ignore its own.
+        let is_own_timer =
+            self.serves() || self.part == Part::Backup && !turn.timeouts.log_nondeterminism;
+        if turn.timeouts.ticket_price && is_own_timer {
+            let price = self.readings.0.interrupt();
+            turn.tell(Fact::Interrupted { price });
+        }
         match self.part {
             Part::Primary { .. } => self.send_inputs(turn),
             Part::Joining(_) => turn.send(self.other(), Message::Join(self.start)),
@@ -273,6 +321,7 @@ impl Copy {
                     turn.tell(Fact::Halts { owner: owner.0 });
                     self.view = 0;
                     self.inputs.clear();
+                    self.readings = HashedIfSet::default();
                     self.join(view, owner.0, turn);
                 } else {
                     turn.tell(Fact::GoesOnAnyway { owner: owner.0 });
@@ -318,7 +367,7 @@ impl Copy {
             start,
             orders: self.inputs.clone(),
         };
-        turn.send(from, state);
+        turn.send(from, state.with(&self.readings.0.all));
     }
 
     pub(super) fn volatile(&self) -> Vec<String> {

@@ -1,5 +1,7 @@
 //! What happens in a server, and how the story tells it.
 
+use super::Reading;
+use super::invariants::SAME_RESULTS;
 use super::rules::{LOSER_HALTS, OUTPUT_RULE, TEST_AND_SET};
 use crate::explain::{Explain, Rule, Weight};
 use crate::ids::{ClientId, ServerId};
@@ -63,6 +65,14 @@ pub enum Fact {
         client: ClientId,
         ticket: u32,
     },
+    Computes {
+        ticket: u32,
+        reading: Reading,
+        is_logged: bool,
+    },
+    Interrupted {
+        price: u32,
+    },
 }
 
 impl Explain for Fact {
@@ -97,6 +107,10 @@ impl Explain for Fact {
                 format!("sends {to} its whole state, up to input {inputs}")
             }
             Self::HasState { .. } => "is the backup now".into(),
+            Self::Computes {
+                ticket, reading, ..
+            } => format!("computes ticket {ticket}: {reading}"),
+            Self::Interrupted { price } => format!("raises the price to {price} €"),
         }
     }
 
@@ -128,8 +142,23 @@ impl Explain for Fact {
             }
             Self::Joins { .. } => "its memory is empty after the restart".into(),
             Self::HasState { inputs } => format!("it has the whole state, up to input {inputs}"),
+            Self::Computes {
+                is_logged: true, ..
+            } => "it takes these values from the primary's log".into(),
+            Self::Computes { .. } => "it goes by its own clock and timer".into(),
+            Self::Interrupted { .. } => "its timer interrupts it".into(),
             _ => return None,
         })
+    }
+
+    fn note(&self) -> Option<String> {
+        match self {
+            Self::Computes {
+                ticket, reading, ..
+            } => Some(format!("#{ticket}: {reading}").replace(" €", "\u{a0}€")),
+            Self::Interrupted { .. } => Some("interrupt".into()),
+            _ => None,
+        }
     }
 
     fn rule(&self) -> Option<Rule> {
@@ -137,13 +166,14 @@ impl Explain for Fact {
             Self::TakesOrder { .. } | Self::GivesTicket { .. } => OUTPUT_RULE.rule(),
             Self::Misses { .. } | Self::Granted { .. } | Self::Denied { .. } => TEST_AND_SET.rule(),
             Self::Halts { .. } => LOSER_HALTS.rule(),
+            Self::Computes { .. } => SAME_RESULTS.rule,
             _ => return None,
         })
     }
 
     fn weight(&self) -> Weight {
         match self {
-            Self::Follows { .. } | Self::Got { .. } => Weight::Step,
+            Self::Follows { .. } | Self::Got { .. } | Self::Interrupted { .. } => Weight::Step,
             _ => Weight::Turn,
         }
     }

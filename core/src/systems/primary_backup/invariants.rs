@@ -2,7 +2,7 @@
 
 use super::client::Client;
 use super::{DISK, Record, Server};
-use crate::explain::{Clash, Property, Rule};
+use crate::explain::{Clash, Property, Rule, property};
 use crate::ids::{ClientId, ServerId};
 use crate::sorted::SortedMap;
 use crate::systems::{Cluster, Invariant};
@@ -11,7 +11,14 @@ use crate::systems::{Cluster, Invariant};
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Memory;
 
-pub(super) const ALL: [Invariant<Server>; 2] = [
+pub(super) const SAME_RESULTS: Property = property(
+    "same_results",
+    "Same results",
+    "both copies have the time and the price that a client has on its ticket",
+    "Scales, Nelson and Venkitachalam 2010, §2.1 (deterministic replay)",
+);
+
+pub(super) const ALL: [Invariant<Server>; 3] = [
     Invariant {
         property: Property {
             name: "answers_remembered",
@@ -33,6 +40,10 @@ pub(super) const ALL: [Invariant<Server>; 2] = [
             },
         },
         check: ticket_once,
+    },
+    Invariant {
+        property: SAME_RESULTS,
+        check: same_results,
     },
 ];
 
@@ -77,14 +88,49 @@ fn tickets(cluster: &Cluster<'_, Server>) -> impl Iterator<Item = Sold> {
     })
 }
 
-fn answers_remembered(cluster: &Cluster<'_, Server>, _: &mut Memory) -> Result<(), Clash> {
-    // A copy of an earlier view may not have noticed that it is not the one that counts.
+/// The view that counts. A copy of an earlier one may not have noticed that it has been replaced.
+fn latest_view(cluster: &Cluster<'_, Server>) -> u32 {
     let latest = cluster.seat(DISK).into_iter().flat_map(|seat| seat.records);
     let latest = latest.rev().find_map(|record| match record {
         Record::Owner(view, _) => Some(*view),
         Record::Started => None,
     });
-    let latest = latest.unwrap_or(1);
+    latest.unwrap_or(1)
+}
+
+/// The first copy that disagrees with a client about that client's last ticket.
+pub(super) fn same_results(cluster: &Cluster<'_, Server>, _: &mut Memory) -> Result<(), Clash> {
+    for (to, program) in &cluster.clients {
+        let Server::Client(client) = program else {
+            continue;
+        };
+        let Some((sold, &(ticket, by))) = client.reading.0.zip(client.tickets().last()) else {
+            continue;
+        };
+        for seat in &cluster.seats {
+            if let Some(Server::Copy(copy)) = seat.program
+                && let Some(own) = copy.reading(ticket, (*to, client.tickets().len() as u32))
+                && own != sold
+                && copy.view() >= latest_view(cluster)
+            {
+                return Err(Clash {
+                    what: format!(
+                        "{to}'s ticket {ticket} says {sold}, but {} has computed {own}",
+                        seat.id
+                    ),
+                    facts: [
+                        (by, format!("gave {to} {sold}")),
+                        (seat.id, format!("has {own}")),
+                    ],
+                });
+            }
+        }
+    }
+    Ok(())
+}
+
+fn answers_remembered(cluster: &Cluster<'_, Server>, _: &mut Memory) -> Result<(), Clash> {
+    let latest = latest_view(cluster);
     let mut copies = cluster.seats.iter().filter_map(|seat| match seat.program? {
         Server::Copy(copy) if copy.serves() && copy.view() >= latest => {
             Some((copy.tickets(), seat.id))

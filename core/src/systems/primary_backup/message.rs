@@ -1,6 +1,6 @@
 //! What the servers say to each other.
 
-use super::{Order, Owner};
+use super::{Order, Owner, Reading};
 use crate::message_kinds::message_kinds;
 use crate::systems::Speech;
 
@@ -49,6 +49,24 @@ pub enum Message {
         /// Every input, in order.
         orders: Vec<Order>,
     },
+    /// A ticket, inputs or a state, with the reading of each ticket in it.
+    WithReadings(Box<Self>, Vec<Reading>),
+}
+
+impl Message {
+    pub(super) fn with(self, readings: &[Reading]) -> Self {
+        match readings {
+            [] => self,
+            _ => Self::WithReadings(Box::new(self), readings.to_vec()),
+        }
+    }
+
+    pub(super) fn split(self) -> (Self, Vec<Reading>) {
+        match self {
+            Self::WithReadings(message, readings) => (*message, readings),
+            message => (message, Vec::new()),
+        }
+    }
 }
 
 message_kinds! {
@@ -102,12 +120,14 @@ impl Speech for Message {
             Self::Owner(..) => MessageKind::Owner,
             Self::Join(_) => MessageKind::Join,
             Self::State { .. } => MessageKind::State,
+            Self::WithReadings(message, _) => message.kind(),
         }
     }
 
     fn says_yes(&self) -> Option<bool> {
         match self {
             Self::Ack { .. } | Self::Ticket { .. } => Some(true),
+            Self::WithReadings(message, _) => message.says_yes(),
             _ => None,
         }
     }
@@ -120,6 +140,7 @@ impl Speech for Message {
             | Self::Owner(view, _)
             | Self::State { view, .. } => (*view).into(),
             Self::Buy(_) | Self::Ticket { .. } | Self::Join(_) | Self::Query => 0,
+            Self::WithReadings(message, _) => message.number(),
         }
     }
 
@@ -151,6 +172,11 @@ impl Speech for Message {
             Self::State {
                 view: of, orders, ..
             } => vec![("inputs", orders.len().to_string()), view(of)],
+            Self::WithReadings(message, readings) => {
+                let mut fields = message.fields();
+                fields.insert(1, ("reading", readings[readings.len() - 1].to_string()));
+                fields
+            }
         }
     }
 }

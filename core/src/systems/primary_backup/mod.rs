@@ -9,6 +9,7 @@
 //! | file | what it is |
 //! |---|---|
 //! | `copy`, `shared_disk`, `client` | the three parts |
+//! | `reading` | the clock and the interrupts, which make the program nondeterministic |
 //! | `message`, `record`, `fact`, `rules`, `invariants` | the tables and words of the system |
 //! | `state_line` | what there is to say of a cluster, and what to try next |
 
@@ -17,6 +18,7 @@ mod copy;
 mod fact;
 mod invariants;
 mod message;
+mod reading;
 mod record;
 mod rules;
 mod shared_disk;
@@ -35,6 +37,7 @@ use copy::Copy;
 pub use fact::Fact;
 pub use invariants::Memory;
 pub use message::{Message, MessageKind};
+pub use reading::Reading;
 pub use record::Record;
 pub use rules::Rules;
 use shared_disk::SharedDisk;

@@ -1,6 +1,7 @@
 //! What there is to say of the two copies, and what to try next.
 
-use super::{COPIES, DISK, Server, State, has_crashed};
+use super::invariants::same_results;
+use super::{COPIES, DISK, Memory, Server, State, has_crashed};
 use crate::ids::{ClientId, ServerId};
 use crate::sentence::{Sentence, Urgency, verb, words};
 use crate::sorting::SharedSort;
@@ -17,6 +18,12 @@ fn state(cluster: &Servers<'_>, id: ServerId) -> Option<State> {
 
 pub(super) fn tell(cluster: &Servers<'_>) -> Vec<Sentence> {
     let mut sentences = vec![copies(cluster)];
+    // “Follows it in everything” is no longer true then.
+    if let Err(clash) = same_results(cluster, &mut Memory) {
+        sentences.retain(|sentence| sentence.urgency != Urgency::Calm);
+        let parts = words!["The copies have diverged: ", clash.what, "."];
+        sentences.push(Sentence::of_system(Urgency::Stuck, parts));
+    }
     sentences.extend(waiting(cluster));
     sentences.extend(disk(cluster));
     sentences.shared_sort_by_key(|sentence| sentence.urgency);

@@ -6,12 +6,13 @@ use super::QuorumStore;
 use super::client::{Answer, Session};
 use super::config::Config;
 use super::language::key;
-use super::version::{Resolution, Text, Version, Versions};
+use super::version::{Text, Version, Versions};
 use crate::check::services::Service;
 use crate::explain::{Property, properties};
 use crate::ids::ServerId;
 use crate::kit::{self, Checker, Finding, Finished, Judge};
 use crate::sim::World;
+use crate::sorted::SortedMap;
 use crate::time::Time;
 
 properties! {
@@ -52,14 +53,14 @@ pub(crate) const CHECKS: Service = Service {
     checker: || Box::<Checker<Invariants>>::default(),
 };
 
-/// For each key and moment, the merge of the answers that clients had by then, and the last server that gave one.
+/// For each key, size of the quorum and moment, the merge of the answers that clients had by then, and the last server that gave one.
 #[derive(Clone, Debug, Default)]
-struct Answers(OrdMap<(Text, Time), (Versions, ServerId)>);
+struct Answers(OrdMap<(Text, usize, Time), (Versions, ServerId)>);
 
 impl Answers {
-    fn at(&self, key: &Text, time: Time) -> Option<&(Versions, ServerId)> {
-        let ((found, _), answers) = self.0.get_prev(&(key.clone(), time))?;
-        (found == key).then_some(answers)
+    fn at(&self, key: &Text, quorum: usize, time: Time) -> Option<&(Versions, ServerId)> {
+        let ((found, size, _), answers) = self.0.get_prev(&(key.clone(), quorum, time))?;
+        (found == key && *size == quorum).then_some(answers)
     }
 
     fn add(
@@ -67,16 +68,22 @@ impl Answers {
         key: &Text,
         finished: &Finished<Answer>,
         versions: &Versions,
-        by: Resolution,
+        config: &Config,
     ) {
+        let (by, quorum) = (
+            config.promised_resolution(),
+            config.quorum(&finished.operation.call),
+        );
         let mut merged = self
-            .at(key, finished.ended)
+            .at(key, quorum, finished.ended)
             .map(|it| it.0.clone())
             .unwrap_or_default();
         if merged.lacks(versions, by).is_some() {
             merged.merge(versions, by);
-            self.0
-                .insert((key.clone(), finished.ended), (merged, finished.server));
+            self.0.insert(
+                (key.clone(), quorum, finished.ended),
+                (merged, finished.server),
+            );
         }
     }
 }
@@ -86,6 +93,8 @@ struct Invariants {
     copies: OrdMap<(ServerId, Text), Versions>,
     writes: Answers,
     reads: Answers,
+    /// If tombstones are purged: the merge of all that any replica has stored.
+    tombstones: SortedMap<Text, Versions>,
 }
 
 /// Whether the client that a version names has written it. A client's earlier lives leave no record.
@@ -108,18 +117,29 @@ impl Judge for Invariants {
 
     fn look_at(&mut self, world: &World, id: ServerId) -> Option<Finding> {
         let server = kit::server_of::<QuorumStore>(world, id)?;
-        let by = Config::of(world.settings()).promised_resolution();
+        let config = Config::of(world.settings());
+        let (by, may_purge) = (
+            config.promised_resolution(),
+            config.tombstone_grace.is_some(),
+        );
         server.changed.iter().find_map(|key| {
             let now = Some(server.disk.stored.copy(key, id)).filter(|it| !it.0.is_empty())?;
+            if may_purge && now.has_tombstone(u64::MAX) {
+                self.tombstones.get_or_default(key.clone()).merge(&now.tombstones(), by);
+            }
             let before = self.copies.insert((id, key.clone()), now.clone())?;
-            let lost = now.lacks(&before, by)?;
+            let lost = now.misses(&before, by, self.tombstones.get(key))?;
             let facts = [
                 (id, format!("had {}", before.of(key))),
                 (id, format!("has {}", now.of(key))),
             ];
             Some(Finding::new(
                 VERSIONS_RISE,
-                format!("{id} has dropped {lost} for {now}, which does not replace it"),
+                if may_purge && lost.value.is_none() {
+                    format!("{now} is back on {id}, which had stored its deletion and then purged the tombstone")
+                } else {
+                    format!("{id} has dropped {lost} for {now}, which does not replace it")
+                },
                 facts,
             ))
         })
@@ -141,10 +161,10 @@ impl Judge for Invariants {
             finished.operation.ticket,
         );
         if !answer.is_read {
-            self.writes.add(&key, finished, found, by);
+            self.writes.add(&key, finished, found, &config);
             return None;
         }
-        self.reads.add(&key, finished, found, by);
+        self.reads.add(&key, finished, found, &config);
         let read = || {
             (
                 finished.server,
@@ -158,26 +178,18 @@ impl Judge for Invariants {
             );
             return Some(Finding::new(WRITTEN_VALUES, what, [read(), read()]));
         }
+        let own = config.quorum(&finished.operation.call);
+        let met = (1..=config.n).filter(|other| config.meet(own, *other));
         let promises = [
-            (
-                WRITES_ARE_READ,
-                config.reads_meet_writes(),
-                &self.writes,
-                "was confirmed",
-            ),
-            (
-                READS_NEVER_GO_BACK,
-                config.reads_meet_reads(),
-                &self.reads,
-                "was read",
-            ),
+            (WRITES_ARE_READ, &self.writes, "was confirmed"),
+            (READS_NEVER_GO_BACK, &self.reads, "was read"),
         ];
         promises
             .into_iter()
-            .filter(|it| it.1)
-            .find_map(|(property, _, answers, verb)| {
-                let (earlier, server) = answers.at(&key, ticket.began)?;
-                let missed = found.lacks(earlier, by)?;
+            .flat_map(|promise| met.clone().map(move |quorum| (promise, quorum)))
+            .find_map(|((property, answers, verb), quorum)| {
+                let (earlier, server) = answers.at(&key, quorum, ticket.began)?;
+                let missed = found.misses(earlier, by, self.tombstones.get(&key))?;
                 let what = format!(
                     "{} read {}, although {missed} {verb} before the read began",
                     ticket.client,

@@ -19,6 +19,7 @@ use crate::time::{Duration, Time};
 pub(crate) struct Session {
     pub(super) coordinator: ServerId,
     timeout: Duration,
+    config: Config,
     /// Dynamo's context: the client's next write of a key replaces these versions.
     contexts: OrdMap<Text, Arc<VectorClock>>,
 }
@@ -50,6 +51,7 @@ impl Stub for Session {
                 .unwrap_or(start.servers[start.id.position() % start.servers.len()]),
             // The coordinator's refusal must have the time to arrive.
             timeout: Config::of(start.settings).timeout + start.settings.client_latency.1 * 4,
+            config: Config::of(start.settings),
             contexts: OrdMap::new(),
         }
     }
@@ -60,8 +62,9 @@ impl Stub for Session {
 
     fn request(&mut self, operation: &Operation, _: Time) -> (ServerId, Message) {
         let (key, ticket) = (Text::from(key(&operation.call)), operation.ticket);
+        let quorum = self.config.quorum(&operation.call);
         if operation.call.name() == "get" {
-            return (self.coordinator, Message::Get(ticket, key));
+            return (self.coordinator, Message::Get(ticket, key, quorum));
         }
         let clock = self.contexts.entry(key.clone()).or_default();
         Arc::make_mut(clock).insert((ticket.client, ticket.life), ticket.number);
@@ -72,7 +75,7 @@ impl Stub for Session {
             timestamp: 0,
             coordinator: self.coordinator,
         };
-        (self.coordinator, Message::Put(key, version))
+        (self.coordinator, Message::Put(key, version, quorum))
     }
 
     fn receive(

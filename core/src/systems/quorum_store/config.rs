@@ -6,7 +6,7 @@ use crate::ids::ServerId;
 use crate::kit::UP_TO_A_MINUTE;
 use crate::rules::Switches;
 use crate::sim::Settings;
-use crate::spec::{Limit, SettingSpec};
+use crate::spec::{Call, Limit, SettingSpec};
 use crate::time::Duration;
 
 pub(super) const MAX_SERVERS: u16 = 13;
@@ -52,6 +52,13 @@ const ANTI_ENTROPY: SettingSpec = SettingSpec::duration(
     "How often a server sends its copies to the other replicas, and hands hints back",
 );
 
+const TOMBSTONE_GRACE: SettingSpec = SettingSpec::duration(
+    "tombstone-grace",
+    Duration::ZERO,
+    (Duration::ZERO, UP_TO_A_MINUTE.1),
+    "How long a replica keeps a tombstone; 0ms for ever",
+);
+
 pub(super) const SETTINGS: &[&SettingSpec] = &[
     &REPLICAS,
     &READ_QUORUM,
@@ -60,6 +67,7 @@ pub(super) const SETTINGS: &[&SettingSpec] = &[
     &LAST_WRITER_WINS,
     &QUORUM_TIMEOUT,
     &ANTI_ENTROPY,
+    &TOMBSTONE_GRACE,
 ];
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -72,6 +80,8 @@ pub(crate) struct Config {
     pub(super) last_writer_wins: bool,
     pub(super) timeout: Duration,
     pub(super) anti_entropy: Duration,
+    /// How long a tombstone is kept, unless that is for ever.
+    pub(super) tombstone_grace: Option<Duration>,
     pub(super) rules: Rules,
 }
 
@@ -87,6 +97,8 @@ impl Config {
             last_writer_wins: own.switch(&LAST_WRITER_WINS),
             timeout: own.duration(&QUORUM_TIMEOUT),
             anti_entropy: own.duration(&ANTI_ENTROPY),
+            tombstone_grace: Some(own.duration(&TOMBSTONE_GRACE))
+                .filter(|grace| *grace > Duration::ZERO),
             rules: Rules::without(&settings.system_rules_off),
         }
     }
@@ -124,13 +136,15 @@ impl Config {
         }
     }
 
-    /// Whether every read quorum shares a server with every write quorum.
-    pub(super) const fn reads_meet_writes(&self) -> bool {
-        !self.sloppy && self.r + self.w > self.n
+    /// The R or W of one request.
+    pub(super) fn quorum(&self, call: &Call) -> usize {
+        let usual = if call.name() == "get" { self.r } else { self.w };
+        let own = call.integer("--r").or(call.integer("--w"));
+        own.map_or(usual, |own| own as usize)
     }
 
-    /// Whether every two read quorums share a server.
-    pub(super) const fn reads_meet_reads(&self) -> bool {
-        !self.sloppy && 2 * self.r > self.n
+    /// Whether any two quorums of these sizes share a server.
+    pub(super) const fn meet(&self, one: usize, other: usize) -> bool {
+        !self.sloppy && one + other > self.n
     }
 }

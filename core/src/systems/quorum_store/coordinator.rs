@@ -122,10 +122,10 @@ impl Coordinator {
     ) {
         let config = self.config;
         let (ticket, key, phase, needed, versions) = match request {
-            Message::Get(ticket, key) => (ticket, key, Phase::Read, config.r, Vec::new()),
-            Message::Put(key, mut version) => {
+            Message::Get(ticket, key, r) => (ticket, key, Phase::Read, r, Vec::new()),
+            Message::Put(key, mut version, w) => {
                 version.timestamp = cx.wall.as_micros() / 1_000;
-                (version.ticket, key, Phase::Write, config.w, vec![version])
+                (version.ticket, key, Phase::Write, w, vec![version])
             }
             _ => return,
         };

@@ -30,6 +30,8 @@ pub(crate) enum Change {
     },
     /// Drops a hint, unless it has changed since it was handed back.
     Drop(CopyId, Versions),
+    /// Drops the tombstones of a copy that are older than this time of day, in milliseconds.
+    Purge(CopyId, u64),
 }
 
 impl Hash for Disk {
@@ -71,7 +73,12 @@ impl Storage for Disk {
                 let own = self.copies.entry(id.clone()).or_default();
                 own.merge(versions, config.resolution());
                 if !config.rules.keep_tombstones {
-                    own.drop_tombstones();
+                    own.drop_tombstones(u64::MAX);
+                }
+            }
+            Change::Purge(id, before) => {
+                if let Some(own) = self.copies.get_mut(id) {
+                    own.drop_tombstones(*before);
                 }
             }
             Change::Drop(id, versions) => {

@@ -44,6 +44,8 @@ impl Entry<'_> {
                 .versions
                 .0
                 .iter()
+                // A read that finds nothing agrees with a deletion, whose tombstone may have been purged.
+                .filter(|new| new.value.is_some() || !own.versions.0.is_empty())
                 .any(|new| own.versions.0.iter().all(|old| is_before(old, new)))
     }
 }
@@ -84,16 +86,21 @@ pub(super) fn observe(world: &World) -> (Vec<Observed>, bool) {
 }
 
 /// The verdict on a read that misses an earlier operation, and its reason.
-fn verdict(config: &Config, found: &Versions, missed: &Entry<'_>) -> (Judgement, &'static str) {
-    let (is_promised, property, exception) = if missed.is_read() {
+fn verdict(
+    config: &Config,
+    read: &Entry<'_>,
+    found: &Versions,
+    missed: &Entry<'_>,
+) -> (Judgement, &'static str) {
+    let [own, other] = [read, missed].map(|entry| config.quorum(&entry.operation.call));
+    let is_promised = config.meet(own, other);
+    let (property, exception) = if missed.is_read() {
         (
-            config.reads_meet_reads(),
             READS_NEVER_GO_BACK,
             "2R is not above N, so two reads may ask different servers",
         )
     } else {
         (
-            config.reads_meet_writes(),
             WRITES_ARE_READ,
             "R + W is not above N, so a read can reach only servers that lack the write",
         )
@@ -131,9 +138,12 @@ fn observed(world: &World, entry: &Entry<'_>, all: &[&Entry<'_>]) -> Observed {
         .rposition(|it| !it.is_read() && is_missed(it))
         .or(all.iter().rposition(is_missed));
     let (judgement, rule) = match (answer, misses) {
-        (Some(answer), Some(missed)) => {
-            verdict(&Config::of(world.settings()), &answer.versions, all[missed])
-        }
+        (Some(answer), Some(missed)) => verdict(
+            &Config::of(world.settings()),
+            entry,
+            &answer.versions,
+            all[missed],
+        ),
         (Some(answer), _) if answer.versions.0.len() > 1 => (Judgement::Answered, ""),
         (Some(_), _) => (Judgement::Linearizable, ""),
         _ if entry.finished.is_some() || world.is_client_killed(ticket.client) => {

@@ -2,28 +2,31 @@
 
 use super::QuorumStore;
 use super::client::Session;
-use super::config::Config;
+use super::config::{Config, MAX_SERVERS};
 use super::disk::Disk;
 use super::version::Text;
 use crate::ids::{ClientId, ServerId};
 use crate::kit::{self, NUMBER, SIGN, compares};
 use crate::sim::World;
-use crate::spec::{Call, Param, Signature, Type};
+use crate::spec::{Call, Mistake, Param, Signature, Type};
 
 const KEY: Param = Param::required("KEY", Type::Text);
 const VALUE: Param = Param::required("VALUE", Type::Text);
+const R: Param = Param::option("--r", Type::Integer);
+const W: Param = Param::option("--w", Type::Integer);
 
 #[rustfmt::skip]
 pub(super) const OPERATIONS: &[Signature] = &[
-    Signature::new("get", &[KEY], "Reads all versions of a key that R servers know.", "get cart").checked(kit::check_lengths),
-    Signature::new("put", &[KEY, VALUE], "Writes a version that replaces those that the client has seen.", "put cart milk").checked(kit::check_lengths),
-    Signature::new("delete", &[KEY], "Writes a version without a value.", "delete cart").checked(kit::check_lengths),
+    Signature::new("get", &[KEY, R], "Reads all versions of a key that R servers know.", "get cart").checked(check_request),
+    Signature::new("put", &[KEY, VALUE, W], "Writes a version that replaces those that the client has seen.", "put cart milk").checked(check_request),
+    Signature::new("delete", &[KEY, W], "Writes a version without a value.", "delete cart").checked(check_request),
 ];
 
 #[rustfmt::skip]
 pub(super) const CONDITIONS: &[Signature] = &[
     Signature::new("copy", &[KEY, VALUE, Param::option("on", Type::Server)], "Some disk, or this one, has the value in a copy or a hint.", "copy cart milk on S2"),
     Signature::new("hints", &[SIGN, NUMBER], "The stand-ins keep so many hints.", "hints = 0"),
+    Signature::new("tombstones", &[SIGN, NUMBER], "All disks together keep so many tombstones.", "tombstones = 0"),
     Signature::new("converged", &[], "All replicas of each key have the same versions, and no hint is left.", "converged"),
 ];
 
@@ -33,6 +36,15 @@ pub(super) const CLIENT_CONDITIONS: &[Signature] = &[
     Signature::new("got", &[VALUE], "The client's last operation was a read that returned this value, perhaps among others.", "got milk"),
     Signature::new("values", &[SIGN, NUMBER], "The client's last operation was a read that returned so many values.", "values = 2"),
 ];
+
+fn check_request(call: &Call) -> Result<(), Mistake> {
+    match call.integer(R.name).or(call.integer(W.name)) {
+        Some(size) if !(1..=MAX_SERVERS.into()).contains(&size) => {
+            Err(Mistake::at(&size.to_string(), "a quorum from 1 to 13"))
+        }
+        _ => kit::check_lengths(call),
+    }
+}
 
 pub(super) fn key(call: &Call) -> &str {
     call.text("KEY").unwrap_or_default()
@@ -82,6 +94,14 @@ pub(super) fn holds(world: &World, client: Option<ClientId>, call: &Call) -> boo
         "got" => read.is_some_and(|it| it.versions.values().any(is_meant)),
         "values" => read.is_some_and(|it| compares(call, it.versions.values().count() as u64)),
         "hints" => compares(call, hints(world).count() as u64),
+        "tombstones" => {
+            let copies = disks(world).flat_map(|(_, disk)| disk.copies.values());
+            let versions = copies.flat_map(|copy| copy.0.iter());
+            compares(
+                call,
+                versions.filter(|version| version.value.is_none()).count() as u64,
+            )
+        }
         "converged" => is_converged(world),
         _ => disks(world).any(|(id, disk)| {
             call.server("on").is_none_or(|it| it == id)

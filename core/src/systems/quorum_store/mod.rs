@@ -245,7 +245,7 @@ impl Service for QuorumStore {
                     "until client Z idle",
                     "expect client Z answered ok",
                     // With R + W ≤ N, only a write that has spread is sure to be read.
-                    if config.reads_meet_writes() {
+                    if config.meet(config.r, config.w) {
                         "wait 1ms"
                     } else {
                         "wait 500ms"

@@ -122,6 +122,8 @@ pub(super) fn overlap(world: &World, entries: &[Entry]) -> Overlap {
     operations.retain(|(operation, _)| key(&operation.call) == &*focus);
     operations.shared_sort_by_key(|(operation, _)| operation.ticket.began);
     let mut brackets: Vec<Bracket> = Vec::new();
+    // The rule speaks of the latest read and write, which may have their own quorums.
+    let (mut r, mut w) = (None, None);
     for (operation, result) in operations.into_iter().rev() {
         let (ticket, is_read) = (operation.ticket, operation.call.name() == "get");
         // Two writes can conflict, and a read matters only if no write came after it.
@@ -134,7 +136,8 @@ pub(super) fn overlap(world: &World, entries: &[Entry]) -> Overlap {
         let Some((coordinator, mut members)) = replies.filter(|_| is_shown) else {
             continue;
         };
-        let needed = if is_read { config.r } else { config.w };
+        let needed = config.quorum(&operation.call);
+        (if is_read { &mut r } else { &mut w }).get_or_insert(needed);
         // The coordinator's own copy needs no message.
         let own = &holdings[coordinator.position()];
         let has_replied = match result {
@@ -175,8 +178,12 @@ pub(super) fn overlap(world: &World, entries: &[Entry]) -> Overlap {
             },
         );
     }
-    let (sum, n) = (format!("R + W = {} + {}", config.r, config.w), config.n);
-    let rule = match config.r + config.w > n {
+    let (r, w) = (r.unwrap_or(config.r), w.unwrap_or(config.w));
+    let (sum, n) = (format!("R + W = {r} + {w}"), config.n);
+    let rule = match r + w > n {
+        true if (r, w) != (config.r, config.w) && !config.sloppy => {
+            format!("{sum} > {n}, so such a read meets such a write.")
+        }
         true if config.sloppy => format!("{sum} > {n}, but sloppy quorums need not meet."),
         true => format!("{sum} > {n}, so every read meets every write."),
         false => format!("{sum} ≤ {n}, so a read can miss a write."),

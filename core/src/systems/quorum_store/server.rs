@@ -200,13 +200,20 @@ impl Server {
             .copies
             .range((start, Bound::Unbounded))
             .peekable();
+        // By the time of day, as with Cassandra's `gc_grace_seconds`.
+        let horizon = self.config.tombstone_grace.map_or(0, |grace| {
+            cx.wall.as_micros().saturating_sub(grace.as_micros()) / 1_000
+        });
+        let mut expired = Vec::new();
         let mut comparisons = SortedMap::<_, Vec<_>>::new();
         for _ in 0..COPIES_PER_ROUND {
             let Some((id @ (key, replica), versions)) = rest.next() else {
                 break;
             };
             self.cursor = rest.peek().map(|_| id.clone());
-            if *replica != self.id && self.config.rules.hand_back_hints {
+            if versions.has_tombstone(horizon) {
+                expired.push(id.clone());
+            } else if *replica != self.id && self.config.rules.hand_back_hints {
                 outbox.push_back((*replica, Message::Handoff(key.clone(), versions.clone())));
             } else if *replica == self.id && self.config.rules.compare_in_background {
                 for other in self.config.replicas(key).filter(|it| *it != self.id) {
@@ -215,6 +222,11 @@ impl Server {
                         .push((key.clone(), versions.clone()));
                 }
             }
+        }
+        for id in expired {
+            let note = Note::turn(format!("purges its tombstone of {}", id.0));
+            cx.tell(note.because("the tombstone is older than tombstone-grace"));
+            self.disk.write(Record(Change::Purge(id, horizon)), cx);
         }
         outbox.extend(
             comparisons

@@ -83,8 +83,43 @@ impl Versions {
         }
     }
 
-    pub(super) fn drop_tombstones(&mut self) {
-        let kept = self.0.iter().filter(|it| it.value.is_some());
+    /// Like [`Self::lacks`], where the tombstones of `purged` may be gone. They and what they deleted count as missing
+    /// only if an older value is back.
+    pub(super) fn misses<'a>(
+        &self,
+        other: &'a Self,
+        by: Resolution,
+        purged: Option<&Self>,
+    ) -> Option<&'a Version> {
+        other.0.iter().find(|version| {
+            let is_back = |own: &Version| own.value.is_some() && by.covers(version, own);
+            let is_deleted = purged.is_some_and(|purged| purged.covers(version, by));
+            !self.covers(version, by) && (!is_deleted || self.0.iter().any(is_back))
+        })
+    }
+
+    pub(super) fn tombstones(&self) -> Self {
+        Self(
+            self.0
+                .iter()
+                .filter(|version| version.value.is_none())
+                .cloned()
+                .collect(),
+        )
+    }
+
+    pub(super) fn has_tombstone(&self, before: u64) -> bool {
+        self.0
+            .iter()
+            .any(|version| version.value.is_none() && version.timestamp < before)
+    }
+
+    /// Drops the tombstones that are older than a time of day.
+    pub(super) fn drop_tombstones(&mut self, before: u64) {
+        let kept = self
+            .0
+            .iter()
+            .filter(|it| it.value.is_some() || it.timestamp >= before);
         self.0 = kept.cloned().collect();
     }
 

@@ -11,8 +11,10 @@ pub(super) type CopyId = (Text, ServerId);
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(crate) enum Message {
-    Get(Ticket, Text),
-    Put(Text, Version),
+    /// With its R.
+    Get(Ticket, Text, usize),
+    /// With its W.
+    Put(Text, Version, usize),
     /// What a read has found or a write has stored. `None` if there was no quorum.
     Result(Ticket, Option<Versions>),
     Read(Ticket, Text),
@@ -72,8 +74,8 @@ impl host::Message for Message {
         let versions = |versions: &Versions| ("versions", versions.to_string());
         let request = |ticket: &Ticket| ("request", ticket.to_string());
         match self {
-            Self::Get(ticket, it) | Self::Read(ticket, it) => vec![key(it), request(ticket)],
-            Self::Put(it, version) => vec![
+            Self::Get(ticket, it, _) | Self::Read(ticket, it) => vec![key(it), request(ticket)],
+            Self::Put(it, version, _) => vec![
                 key(it),
                 ("version", version.to_string()),
                 request(&version.ticket),

@@ -73,6 +73,7 @@ pub(crate) struct Chronicle {
     next: Option<MessageId>,
     /// The present gauge and standings.
     levels: Vec<Happening>,
+    last_ack: Option<String>,
 }
 
 impl Chronicle {
@@ -122,7 +123,11 @@ impl Chronicle {
                 .flatten()
                 .for_each(&mut add);
         }
-        if !told.is_empty() || self.next.is_none() {
+        // A client's acknowledgement may end a wait without a word in the story.
+        let is_from_client = world
+            .arrived()
+            .is_some_and(|tag| matches!(tag.from, Endpoint::Client(_)));
+        if !told.is_empty() || is_from_client || self.next.is_none() {
             let gauge = (feeds.gauge)(world).map(|(name, value)| Happening::Gauge(name, value));
             let standings = standing::all(world)
                 .into_iter()
@@ -163,6 +168,12 @@ impl Chronicle {
                 "Vote" => "votes yes".to_owned(),
                 _ => caption,
             };
+            // A backup acknowledges each heartbeat with the same words.
+            if name == "InputsAck"
+                && self.last_ack.replace(caption.clone()).as_ref() == Some(&caption)
+            {
+                continue;
+            }
             self.flying.push(id);
             add(Happening::Sent {
                 id,
@@ -242,6 +253,9 @@ fn news(world: &World, record: &Record) -> Option<Happening> {
             }
             _ => None,
         },
+        Fact::System(fact) if let Some(note) = fact.explain().note() => {
+            Some(Happening::Note(record.who?, note))
+        }
         fact => {
             let who = record.who?;
             let is_told = match world.file_server() {
@@ -268,14 +282,16 @@ fn news(world: &World, record: &Record) -> Option<Happening> {
 }
 
 /// The kind of a message with its first two fields.
-#[expect(
-    clippy::unnecessary_wraps,
-    reason = "a service's own caption may leave a message out"
-)]
 pub(super) fn caption(kind: &'static str, fields: &Fields) -> Option<String> {
     let kind = kind.trim_start_matches("Paxos");
     Some(match fields {
         [("token", token), _, ("data", data)] => format!("{data}, token {token}"),
+        [("inputs", _), ("after", _), ..] => "request".to_owned(),
+        [("inputs", _), ("reading", reading), ("after", _), ..] => {
+            format!("log: {reading}")
+        }
+        [("inputs", count), _] if kind == "InputsAck" && count == "0" => return None,
+        [("inputs", count), _] if kind == "InputsAck" => format!("has {count}"),
         [(_, first), ("accepted before", before)] => format!("{kind} {first}: has {before}"),
         [(_, first), (_, second), ..] => format!("{kind} {first}, {second}"),
         [(_, first)] => format!("{kind} {first}"),

@@ -4,7 +4,7 @@ use super::{Bracket, Card, Entry, Happening, Overlap};
 use crate::ids::ServerId;
 use crate::raft::RaftFact;
 use crate::scene::Tone;
-use crate::sim::{Fact, Record, World};
+use crate::sim::{Fact, Lie, Record, World};
 use crate::view::{Scope, View};
 
 /// The majority behind a commit or an election.
@@ -44,7 +44,25 @@ pub(super) fn of(world: &World, entries: &[Entry]) -> Overlap {
     });
     // The latest election, with the last commit before it. Until there is such a pair, the latest commit stands alone.
     let mut earlier = majorities.clone().skip_while(|bracket| !bracket.is_read);
-    let brackets = match (earlier.next(), earlier.find(|bracket| !bracket.is_read)) {
+    let lie_of = |id| {
+        world
+            .liars()
+            .find(|(liar, _)| *liar == id)
+            .map(|(_, lie)| lie)
+    };
+    // Where a server votes twice, the majorities that matter are those of two elections.
+    let has_double_votes = world.liars().any(|(_, lie)| lie == Lie::Votes);
+    let brackets = match (
+        earlier.next(),
+        earlier.find(|bracket| bracket.is_read == has_double_votes),
+    ) {
+        (Some(second), Some(first)) if has_double_votes => {
+            let first = Bracket {
+                is_read: false,
+                ..first.clone()
+            };
+            vec![first, second.clone()]
+        }
         (Some(election), Some(commit)) => vec![commit.clone(), election.clone()],
         _ => majorities.take(1).cloned().collect(),
     };
@@ -64,11 +82,18 @@ pub(super) fn of(world: &World, entries: &[Entry]) -> Overlap {
     )
     .servers;
     let cards = servers.iter().map(|server| {
-        let phrase = if is_shared(server.id) {
-            (format!("{}, in both", server.role), Tone::Good)
-        } else {
-            (server.role.to_owned(), Tone::Plain)
+        let (state, tone) = match lie_of(server.id) {
+            Some(Lie::Votes) => ("lies: votes twice", Tone::Bad),
+            Some(_) => ("lies: stores nothing", Tone::Bad),
+            None if is_shared(server.id) => (server.role, Tone::Good),
+            None => (server.role, Tone::Plain),
         };
+        let shared = if is_shared(server.id) {
+            ", in both"
+        } else {
+            ""
+        };
+        let phrase = (format!("{state}{shared}"), tone);
         Card::of(server.id, 0, server.id.to_string(), phrase)
     });
     let newest = servers
@@ -76,9 +101,15 @@ pub(super) fn of(world: &World, entries: &[Entry]) -> Overlap {
         .max_by_key(|server| server.configuration.index);
     let voters = newest.map_or(0, |server| server.configuration.voters.len());
     let majority = voters / 2 + 1;
+    let rule = match world.liars().next() {
+        Some(_) => "Two majorities share a server, but that may be a liar.".to_owned(),
+        None => {
+            format!("{majority} + {majority} > {voters}, so any two majorities share a server.")
+        }
+    };
     Overlap {
         cards: cards.collect(),
-        rule: format!("{majority} + {majority} > {voters}, so any two majorities share a server."),
+        rule,
         brackets,
     }
 }

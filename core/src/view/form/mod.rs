@@ -3,6 +3,7 @@
 //! A service feeds them from its own folder through `Feeds`. The page lays them out without knowing the service.
 
 mod chronicle;
+pub(super) mod fuzzy;
 mod majorities;
 mod remarks;
 mod standing;
@@ -52,6 +53,7 @@ impl Form {
             world.file_server().is_some() || world.settings().protocol.system().is_some();
         Feeds::of(world)
             .favourite
+            .or(world.fuzzy_snapshot().map(|_| Self::Flow))
             .or(is_sequence.then_some(Self::Sequence))
     }
 }
@@ -82,7 +84,7 @@ impl Feeds {
     /// The feeds of a replicated log with ZooKeeper's clients.
     pub(crate) const DEFAULT: Self = Self {
         favourite: None,
-        flow: |_, _| Flow::default(),
+        flow: fuzzy::flow,
         arcs: |_| Arcs::default(),
         overlap: majorities::of,
         caption: chronicle::caption,
@@ -195,6 +197,8 @@ pub struct Arcs {
     pub owner: Option<u16>,
     /// The fingers of its first node.
     pub fingers: Vec<u16>,
+    /// If above 0, the nodes are known by their numbers, which are their places without so many lower bits.
+    pub shift: u8,
     /// The heading of the list beside the circle.
     pub title: String,
     /// The rows of the list: a text, its server, and whether the row is marked.

@@ -1,12 +1,22 @@
 //! What a Raft server has just decided about another's log, in a few words beside its own.
 
 use super::Happening;
+use crate::explain::Explain;
 use crate::ids::{Endpoint, ServerId};
 use crate::raft::{RaftFact, VoteRefusal};
 use crate::scene::Tone;
+use crate::server::ServerFact;
 use crate::sim::{Fact, Record, World};
 
 pub(super) fn of(world: &World, record: &Record) -> Option<Happening> {
+    if let (Fact::Server(fact), Some(Endpoint::Server(liar))) = (&record.fact, record.who)
+        && matches!(
+            fact,
+            ServerFact::VotedFalsely { .. } | ServerFact::ConfirmedFalsely { .. }
+        )
+    {
+        return Some(Happening::Remark(liar, (fact.what(), Tone::Bad)));
+    }
     let (Fact::Raft(fact), Some(Endpoint::Server(server))) = (&record.fact, record.who) else {
         return None;
     };

@@ -1,12 +1,14 @@
 //! What each client holds, waits for or knows, in a few words.
 
 use super::{Feeds, Phrase};
-use crate::client::recipes::Progress;
+use crate::client::recipes::{Progress, Running};
 use crate::file_server;
 use crate::ids::ClientId;
 use crate::scene::Tone;
 use crate::sim::World;
+use crate::view::coordination::quoted;
 use crate::view::{ClientView, client, service};
+use crate::zookeeper::Data;
 
 /// The clients of any system. The file server is none.
 pub(super) fn clients(world: &World) -> Vec<ClientId> {
@@ -54,11 +56,34 @@ fn standing(world: &World, client: &ClientView) -> Phrase {
     }
 }
 
+/// The copy in a cache, and whether any server has applied a later change.
+fn cache(world: &World, recipe: &Running) -> Option<Phrase> {
+    let copy = Data::from(&*recipe.cached()?);
+    let services = world
+        .nodes()
+        .iter()
+        .filter_map(|node| Some(node.server()?.service()));
+    let is_stale = services
+        .max_by_key(|service| service.last_zxid())
+        .is_some_and(|newest| {
+            let znode = newest.tree().get(&recipe.call().path);
+            znode.is_none_or(|znode| znode.data().map_or(&[][..], Data::bytes) != copy.bytes())
+        });
+    Some(if is_stale {
+        (format!("stale: {}", quoted(&copy)), Tone::Warning)
+    } else {
+        (format!("caches {}", quoted(&copy)), Tone::Plain)
+    })
+}
+
 /// The progress of a client's recipe, or else its watches.
 pub(super) fn of_zookeeper(world: &World, id: ClientId) -> Option<Phrase> {
     let process = world.client(id)?.process();
     let words = |text: &str, tone| Some((text.to_owned(), tone));
     if let Some(recipe) = process.recipes().last() {
+        if recipe.call().is_cache() {
+            return cache(world, recipe);
+        }
         return match recipe.progress() {
             Progress::Holds => words(recipe.call().kind.held(), Tone::Good),
             Progress::Unsure if recipe.had_it() => words("in doubt", Tone::Warning),

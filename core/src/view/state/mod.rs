@@ -14,6 +14,7 @@ mod commit;
 mod election;
 mod ground;
 mod leadership;
+mod lies;
 mod locks;
 mod members;
 mod paxos;
@@ -78,8 +79,11 @@ fn of_processes(world: &World) -> Vec<Sentence> {
     if protocol.service().is_some() && !protocol.runs_raft() {
         return own;
     }
+    if let lies @ [_, ..] = &lies::tell(world)[..] {
+        return lies.to_vec();
+    }
     let ground = Ground { world };
-    let mut sentences = Vec::new();
+    let mut sentences = Vec::from_iter(super::form::fuzzy::sentence(world));
     for tell in [
         leadership::tell,
         members::tell,

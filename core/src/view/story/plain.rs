@@ -169,10 +169,14 @@ fn of_client(fact: &ClientFact, client: ClientId) -> Option<Told> {
 }
 
 fn recipe(client: ClientId, call: &Call, progress: Progress) -> Option<Told> {
-    let (path, name) = (call.path.escape_default(), call.kind.name());
+    let (path, name) = (call.path.escape_default(), call.name());
     let mut why = None;
     let news = match progress {
         Progress::Running => return None,
+        Progress::Holds if call.is_cache() => format!("{client} has a new copy of {path}"),
+        Progress::Unsure if call.is_cache() => {
+            format!("{client} has lost its connection, and keeps its copy of {path}")
+        }
         Progress::Holds => match call.kind.held() {
             lock @ "holds the lock" => format!("{client} {lock} {path}"),
             held => format!("{client} {held} at {path}"),

@@ -58,12 +58,31 @@ impl<T: Payload> Replica<T> {
     /// Writes the state as it is now under the label that it was given before, and forgets what
     /// is too old to be needed.
     pub(in crate::zab) fn take_snapshot(&mut self, zxid: Zxid, turn: &mut Turn<'_, T>) {
-        let through = self.database.last();
+        let state = self.database.state().clone();
+        self.write_snapshot(Snapshot { zxid, state }, turn);
+    }
+
+    /// Whether a snapshot that began at `zxid` would still be the newest.
+    pub(crate) fn may_write_fuzzy(&self, zxid: Zxid) -> bool {
+        let newest = self.disk.image().snapshots.last();
+        self.snapshot_after.is_some() && newest.is_none_or(|newest| newest.zxid <= zxid)
+    }
+
+    /// Writes a snapshot that was copied piece by piece, behind all transactions whose effects it may hold.
+    pub(crate) fn write_fuzzy(
+        &mut self,
+        snapshot: Snapshot<T>,
+        now: Time,
+        random: Bits,
+        out: &mut Vec<Output<T>>,
+    ) {
+        self.disk.write_queue(out);
+        self.write_snapshot(snapshot, &mut Turn { now, random, out });
+    }
+
+    fn write_snapshot(&mut self, snapshot: Snapshot<T>, turn: &mut Turn<'_, T>) {
+        let (zxid, through) = (snapshot.zxid, self.database.last());
         turn.tell(ZabFact::SnapshotTaken { zxid, through });
-        let snapshot = Snapshot {
-            zxid,
-            state: self.database.state().clone(),
-        };
         let write = Write::Snapshot {
             snapshot,
             replaces: false,

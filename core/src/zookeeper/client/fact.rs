@@ -120,7 +120,7 @@ impl Explain for ClientFact {
                 progress,
             } => match progress {
                 Progress::Running => format!("{call}: {step}"),
-                Progress::Holds => format!("{call}: {}", call.kind.held()),
+                Progress::Holds => format!("{call}: {}", call.held()),
                 Progress::Unsure => {
                     format!("{call}: has lost its connection, and maybe what it held")
                 }

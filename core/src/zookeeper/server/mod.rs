@@ -223,6 +223,21 @@ impl Server {
         Ok(())
     }
 
+    /// Under Zab: writes a snapshot that was copied znode by znode.
+    pub(crate) fn write_fuzzy(
+        &mut self,
+        snapshot: crate::zab::Snapshot<ZabTxn>,
+        clocks: Clocks,
+        random: Bits,
+        out: &mut Vec<Output>,
+    ) {
+        self.clocks = clocks;
+        if let ByProtocol::Zab(side) = &mut self.protocol {
+            side.write_fuzzy(snapshot, clocks.elapsed, random);
+        }
+        self.follow_replica(clocks.elapsed, random, out);
+    }
+
     /// Under Raft: applies the entries that a given state says are committed.
     pub(crate) fn recall_commit(&mut self, through: crate::raft::Index, out: &mut Vec<Output>) {
         if let ByProtocol::Raft(side) = &mut self.protocol {

@@ -119,6 +119,15 @@ impl Node {
         self.look_up(self.position().finger_start(index), Goal::Finger(index), io);
     }
 
+    /// Sets all fingers from a sorted list of the whole ring, as a blackboard exercise assumes.
+    pub(in crate::systems::chord) fn learn_fingers(&mut self, ring: &[Peer]) {
+        for index in 0..BITS {
+            let start = self.position().finger_start(index);
+            let owner = ring.partition_point(|peer| peer.position < start);
+            self.fingers[index] = Some(ring[owner % ring.len()]);
+        }
+    }
+
     /// The owner of one finger's start also owns all later starts up to itself (§4.4).
     fn set_fingers(&mut self, first: usize, owner: Peer) {
         let own = self.position();

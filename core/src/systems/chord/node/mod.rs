@@ -125,6 +125,13 @@ impl Node {
         self.pointers.successors[0]
     }
 
+    /// The finger table that a reader sees, with one finger for each bit of the ring.
+    pub(super) fn shown_fingers(&self) -> impl Iterator<Item = Option<Peer>> {
+        self.fingers[self.pointers.own.shift.into()..]
+            .iter()
+            .copied()
+    }
+
     pub(super) fn next_deadline(&self) -> Time {
         let deadlines = self.calls.values().map(|it| it.deadline);
         deadlines.fold(self.next_round, Time::min)

@@ -16,6 +16,7 @@ use super::api::{
 use crate::digest::Digest;
 use crate::ids::ClientId;
 use crate::paxos::Payload;
+use crate::sorted::SortedMap;
 use crate::time::Duration;
 
 /// A value in the log.
@@ -30,6 +31,8 @@ pub(crate) enum Command {
     EndDelay(Path, SessionId),
     /// Masters may grant leases up to this long. A new master assumes that the old one did.
     AllowLease(Duration),
+    /// The value of a `given` line. It changes nothing.
+    Given(Arc<str>),
 }
 
 /// What a command has done.
@@ -74,7 +77,7 @@ pub(crate) struct Database {
     delays: OrdMap<(Path, SessionId), Delay>,
     sessions: OrdMap<SessionId, Session>,
     /// Each client's latest session. No earlier one can be opened again.
-    latest: OrdMap<ClientId, SessionId>,
+    latest: SortedMap<ClientId, SessionId>,
     lease: Duration,
     instances: u64,
     /// The highest lock generation of a deleted node. New nodes begin there, so that no old sequencer fits them.
@@ -95,7 +98,7 @@ impl Default for Database {
             locks: OrdMap::new(),
             delays: OrdMap::new(),
             sessions: OrdMap::new(),
-            latest: OrdMap::new(),
+            latest: SortedMap::new(),
             lease: Duration::ZERO,
             instances: 0,
             retired_generation: 0,
@@ -197,7 +200,7 @@ impl Database {
             Command::CloseSession(id) => self.end_session(*id, false, &mut changes),
             Command::ExpireSession(id) => self.end_session(*id, rules.lock_delay, &mut changes),
             Command::Collect(path) if self.is_collectable(path) => self.delete(path, &mut changes),
-            Command::Collect(_) => {}
+            Command::Collect(_) | Command::Given(_) => {}
             Command::EndDelay(path, session) => {
                 self.delays.remove(&(path.clone(), *session));
             }
@@ -391,6 +394,7 @@ impl fmt::Display for Command {
             Self::Call(call) => write!(f, "{} by {}", call.request, call.session.client),
             Self::Collect(path) => write!(f, "delete the ephemeral {path}"),
             Self::EndDelay(path, _) => write!(f, "end the lock-delay of {path}"),
+            Self::Given(value) => f.write_str(value),
             Self::AllowLease(lease) => write!(f, "allow leases of {lease}"),
         }
     }

@@ -8,8 +8,10 @@ use crate::chubby::database::Database;
 use crate::chubby::error::OUTCOMES;
 use crate::chubby::master::Master;
 use crate::chubby::{Chubby, client_of, master, newest};
-use crate::ids::ClientId;
+use crate::ids::{ClientId, ServerId};
 use crate::kit::{NUMBER, compares};
+use crate::paxos::Slot;
+use crate::quorum::Quorum;
 use crate::sim::World;
 use crate::spec::{Call, Mistake, Param, Signature, Type};
 
@@ -37,6 +39,7 @@ pub(crate) static CONDITIONS: &[Signature] = &[
     row("failing-over", &[], "A new master waits for sessions to acknowledge the fail-over.", "failing-over"),
     row("write-waits", &[PATH, Param::option("on", Type::Text)], "A change of the node waits for an invalidation, at this client if one is given.", "write-waits /config on B"),
     row("epoch", &[SIGN, NUMBER], "The master has this epoch.", "epoch >= 2"),
+    row("slot", &[NUMBER, Param::required("IS", Type::Choice(&["="])), Param::required("VALUE", Type::Text), ON], "This value is chosen for the slot, or is what the named server has accepted there.", "slot 2 = no-op"),
 ];
 
 #[rustfmt::skip]
@@ -102,8 +105,34 @@ pub(crate) fn holds(world: &World, of: Option<ClientId>, call: &Call) -> bool {
                 .any(|it| *it.path == path && it.waits_for.into_iter().any(is_named))
         }),
         "epoch" => of_master(&|it| compares(call, it.epoch())),
+        "slot" => has_slot(world, call),
         other => unreachable!("`{other}` is not in the table of conditions"),
     }
+}
+
+fn has_slot(world: &World, call: &Call) -> bool {
+    let slot = Slot::new(call.integer("NUMBER").unwrap_or(0) as u64);
+    // The ballot in which a server has the value. Its disk counts, so that a crash changes nothing.
+    let ballot_at = |id: ServerId| {
+        let log = world.paxos_disk(id)?.log;
+        let (_, label) = log.describe(slot)?;
+        log.ballot(slot)
+            .filter(|_| call.text("VALUE") == Some(&label.to_string()))
+    };
+    if let Some(id) = call.server("on") {
+        return ballot_at(id).is_some();
+    }
+    let servers = || world.nodes().iter().map(crate::sim::Node::id);
+    servers().any(|id| {
+        let (ballot, Some(members)) = (ballot_at(id), world.configuration_of(id)) else {
+            return false;
+        };
+        let is_known = world
+            .paxos_replica(id)
+            .is_some_and(|own| own.is_chosen(slot));
+        ballot.is_some()
+            && (is_known || members.is_quorum(Quorum::Majority, |voter| ballot_at(voter) == ballot))
+    })
 }
 
 fn of_client(client: &Client, call: &Call, path: &Path) -> bool {

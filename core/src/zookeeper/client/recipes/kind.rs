@@ -233,10 +233,38 @@ impl Kind {
     }
 }
 
+impl Call {
+    /// The word, the kind and the number of the recipe `cache`. [`Kind`] is public and cannot gain a variant, so a
+    /// cache is a configuration with a number.
+    pub(crate) const CACHE: (&str, Kind, Option<u32>) = ("cache", Kind::Configuration, Some(1));
+
+    pub(crate) fn is_cache(&self) -> bool {
+        (self.kind, self.number) == (Self::CACHE.1, Self::CACHE.2)
+    }
+
+    /// The recipe, as the command language writes it.
+    pub(crate) fn name(&self) -> &'static str {
+        if self.is_cache() {
+            Self::CACHE.0
+        } else {
+            self.kind.name()
+        }
+    }
+
+    /// See [`Kind::held`]. A cache does not know whether it is up to date.
+    pub(crate) fn held(&self) -> &'static str {
+        if self.is_cache() {
+            "has a copy"
+        } else {
+            self.kind.held()
+        }
+    }
+}
+
 impl fmt::Display for Call {
     /// As the command language writes it.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{} {}", self.kind.name(), self.path.escape_default())?;
+        write!(f, "{} {}", self.name(), self.path.escape_default())?;
         if let Some(text) = self.data.as_ref().and_then(Data::text) {
             write!(f, " \"{}\"", text.escape_default())?;
         }

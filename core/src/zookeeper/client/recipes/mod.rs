@@ -15,6 +15,7 @@
 
 mod ask;
 mod barrier;
+mod cache;
 mod configuration;
 mod consensus;
 mod double_barrier;
@@ -43,6 +44,7 @@ use std::sync::Arc;
 use crate::zookeeper::{CreateMode, Data, ErrorCode, Reply, Request, WatchEvent, Zxid, path};
 
 use barrier::Barrier;
+use cache::Cache;
 use configuration::Configuration;
 use consensus::Consensus;
 use double_barrier::DoubleBarrier;
@@ -190,6 +192,7 @@ enum Recipe {
     Site(Site),
     Publisher(Publisher),
     Reader(Reader),
+    Cache(Cache),
 }
 
 /// Does the same whichever recipe it is.
@@ -209,6 +212,7 @@ macro_rules! whichever {
             Recipe::Site($it) => $what,
             Recipe::Publisher($it) => $what,
             Recipe::Reader($it) => $what,
+            Recipe::Cache($it) => $what,
         }
     };
 }
@@ -253,6 +257,7 @@ impl Recipe {
             Kind::Consume => Self::Consumer(Consumer::new(false)),
             Kind::ConsumeUrgent => Self::Consumer(Consumer::new(true)),
             Kind::Group => Self::Group(Group::new()),
+            Kind::Configuration if call.is_cache() => Self::Cache(Cache(Configuration::new())),
             Kind::Configuration => Self::Configuration(Configuration::new()),
             Kind::Consensus => Self::Consensus(Consensus::new(data)),
             Kind::Coordinate => Self::Coordinator(Coordinator::new(number)),
@@ -453,6 +458,12 @@ impl Running {
     /// What it has found out so far, in order: members, elements, votes.
     pub fn found(&self) -> Vec<String> {
         whichever!(&self.recipe, it => it.found())
+    }
+
+    /// The copy that it has of its znode, if it is a cache that runs.
+    pub(crate) fn cached(&self) -> Option<String> {
+        let is_running = self.call.is_cache() && self.ended.is_none();
+        self.found().pop().filter(|_| is_running)
     }
 
     /// What it may have taken or not: the answer was lost.

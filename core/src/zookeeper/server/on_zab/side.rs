@@ -119,6 +119,16 @@ impl ZabSide {
         self.replica.snapshot_now(now, random, &mut self.scratch.0);
     }
 
+    pub(in crate::zookeeper::server) fn write_fuzzy(
+        &mut self,
+        snapshot: zab::Snapshot<ZabTxn>,
+        now: Time,
+        random: Bits,
+    ) {
+        self.replica
+            .write_fuzzy(snapshot, now, random, &mut self.scratch.0);
+    }
+
     /// Sends a wish on its way to the leader, which may be this server; whether it is on its way.
     pub(in crate::zookeeper::server) fn request(
         &mut self,
