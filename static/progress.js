@@ -41,8 +41,12 @@
     });
   } else {
     for (const [name, { answered, asked }] of Object.entries(known().all)) {
-      const entry = document.querySelector(`li[data-chapter="${CSS.escape(name)}"] small`);
-      if (entry) entry.textContent += answered >= asked ? " · ✓ done" : ` · ${answered} of ${asked} questions answered`;
+      const words = answered >= asked ? "✓ done" : `${answered} of ${asked} questions answered`;
+      for (const entry of document.querySelectorAll(`li[data-chapter="${CSS.escape(name)}"]`)) {
+        // A card has no room for the words, and shows a mark instead.
+        entry.dataset.progress = answered >= asked ? "✓" : `${answered}/${asked}`;
+        entry.querySelector("small")?.append(` · ${words}`);
+      }
     }
   }
 })();

@@ -17,12 +17,13 @@ export const HEADER = [
   "task-time", "worker-ping", "worker-timeout",
   "vote-timeout", "decision-timeout", "decision-resend", "primary-heartbeat", "failover-timeout", "client-retry",
   "ballot-timeout", "max-backoff", "token-hold", "token-resend", "file-server", "file-server-compares", "file-server-asks",
+  "ticket-time", "ticket-price", "log-nondeterminism", "cname", "edge-capacity", "stale-if-error", "tombstone-grace",
 ];
 
 // The other words that begin a line of a script.
 export const LINES = [
   "quorumscope", "behaviour", "set", "off", "given", "at", "wait", "until", "expect", "end", "title", "say", "pause", "ask",
-  "add", "configure", "leave", "crash", "restart", "resume", "timeout", "snapshot", "transfer", "forget", "priority",
+  "add", "configure", "leave", "crash", "restart", "resume", "timeout", "snapshot", "transfer", "forget", "priority", "lie",
   "reconfigure", "spread", "align", "disk", "wipe", "clock", "cut", "isolate", "partition", "heal", "link", "network",
   "drop", "hold", "release", "delay", "deliver", "raft", "zab", "request", "client", "read",
   "create", "delete", "deleteall", "get", "ls", "stat", "load", "program",

@@ -9,15 +9,17 @@ use pulldown_cmark::{CodeBlockKind, Event, Options, Parser, Tag, TagEnd, html};
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
 use std::fs;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use crate::chapter::{self, Head};
 use crate::edition::{archive, edition, editions};
 use crate::figures::{self, Block, Draw, escaped};
 use crate::glossary::{Piece, Reader};
-use crate::{Files, chapter_files, links};
+use crate::plan::{self, Placement, Read, Route};
+use crate::search::{self, Section};
+use crate::{Files, chapter_files, links, map};
 
-/// Where the list of chapters stands on the first page.
+/// Where the map stands on the first page.
 const LIST: &str = "<!-- chapters -->";
 
 /// The examination. Its file has no number and comes after those of the chapters.
@@ -30,6 +32,7 @@ pub(crate) const OPTIONS: Options = Options::ENABLE_TABLES.union(Options::ENABLE
 const CHAPTER_FILES: &str = r#"<script defer src="numbers.js"></script>
     <script type="module" src="quorum-scope.js"></script>
     <script defer src="progress.js"></script>
+    <script defer src="route.js"></script>
     <script type="module" src="present.js"></script>"#;
 
 /// What the page of the examination loads.
@@ -40,10 +43,13 @@ const EXAMINATION_FILES: &str = r#"<link rel="stylesheet" href="examination.css"
 
 /// One chapter.
 pub(crate) struct Chapter {
-    /// The name of its file, without the ending.
-    name: String,
+    file: PathBuf,
+    /// The name of its file, without the number and the ending.
+    pub(crate) name: String,
     /// Its head, as HTML.
-    head: Head,
+    pub(crate) head: Head,
+    pub(crate) placement: Placement,
+    pub(crate) sections: Vec<Section>,
     /// Its text, as HTML, with [`PLACE`] for each of its blocks.
     body: String,
     /// Its figures and questions.
@@ -57,7 +63,7 @@ pub(crate) struct Chapter {
 /// Where a figure or a question stands in a text.
 pub(crate) const PLACE: &str = "<!-- block -->\n";
 
-/// The pages of the chapters in `folder`, the files that they link to, and the page `index` with their list.
+/// The pages of the chapters in `folder`, the files that they link to, and the page `index` with their map.
 pub fn build(folder: &Path, index: &str, draw: Draw<'_>) -> Result<Files> {
     ensure!(
         index.contains(LIST),
@@ -67,35 +73,56 @@ pub fn build(folder: &Path, index: &str, draw: Draw<'_>) -> Result<Files> {
         .iter()
         .map(|file| Chapter::parse(file, &fs::read_to_string(file)?))
         .collect::<Result<Vec<_>>>()?;
-    let mut files = pages(&mut chapters, folder, draw)?;
-    let index = index.replace("<!-- release -->", env!("CARGO_PKG_VERSION"));
-    let index = index.replace(LIST, &list(&chapters));
-    files.insert("index.html".to_owned(), index.into_bytes());
+    let read = |path: &Path| Ok(fs::read_to_string(path)?);
+    let (mut files, map) = pages(&mut chapters, folder, &read, draw)?;
+    let first = chapters.first().map_or("index", |chapter| &chapter.name);
+    let start = format!("<a class=\"button\" href=\"{first}.html\">Start the course</a>");
+    let examination = format!("<a href=\"{EXAMINATION}.html\">examination</a>");
+    let index = index
+        .replace("<!-- release -->", env!("CARGO_PKG_VERSION"))
+        .replace("<!-- start -->", &start)
+        .replace("<!-- examination -->", &examination);
+    files.insert(
+        "index.html".to_owned(),
+        index.replace(LIST, &map).into_bytes(),
+    );
     Ok(files)
 }
 
-/// The page of each chapter, and the files in `folder` that they link to.
-pub(crate) fn pages(chapters: &mut [Chapter], folder: &Path, draw: Draw<'_>) -> Result<Files> {
-    fill(chapters, draw)?;
+/// The page of each chapter, the files in `folder` that they link to, and the index of the search. The second value
+/// is the map for the first page.
+pub(crate) fn pages(
+    chapters: &mut [Chapter],
+    folder: &Path,
+    read: Read<'_>,
+    draw: Draw<'_>,
+) -> Result<(Files, String)> {
+    let routes = plan::routes(folder, read, chapters)?;
+    let covers = fill(chapters, draw)?;
     let mut files = Files::new();
+    files.insert(
+        search::INDEX.to_owned(),
+        search::index(chapters).into_bytes(),
+    );
     for (place, chapter) in chapters.iter().enumerate() {
         let page = match chapter.name.as_str() {
             EXAMINATION => chapter.examination()?,
-            _ => chapter.page(place, chapters),
+            _ => chapter.page(place, chapters, &routes)?,
         };
         files.insert(format!("{}.html", chapter.name), page.into_bytes());
         links::attach(&chapter.linked, folder, &mut files)?;
     }
-    Ok(files)
+    Ok((files, map::html(chapters, &routes, &covers)))
 }
 
-/// Puts the blocks of all chapters into their places.
-fn fill(chapters: &mut [Chapter], draw: Draw<'_>) -> Result<()> {
-    let blocks = chapters.iter_mut();
-    let blocks: Vec<_> = blocks
-        .flat_map(|one| std::mem::take(&mut one.blocks))
-        .collect();
-    let mut blocks = figures::html(&blocks, draw)?.into_iter();
+/// Puts the blocks of all chapters into their places, and returns the picture of each part.
+fn fill(chapters: &mut [Chapter], draw: Draw<'_>) -> Result<Vec<String>> {
+    let blocks: Vec<_> = chapters.iter().flat_map(|one| &one.blocks).collect();
+    let covers = map::parts(chapters)
+        .map(cover)
+        .collect::<Result<Vec<_>>>()?;
+    let [blocks, covers] = figures::html(&blocks, &covers, draw)?;
+    let mut blocks = blocks.into_iter();
     for chapter in chapters {
         let mut pieces = chapter.body.split(PLACE);
         let mut body = pieces.next().unwrap_or_default().to_owned();
@@ -105,7 +132,22 @@ fn fill(chapters: &mut [Chapter], draw: Draw<'_>) -> Result<()> {
         }
         chapter.body = body;
     }
-    Ok(())
+    Ok(covers)
+}
+
+/// The figure that a chapter of a part names as its cover, or else the part's first.
+fn cover(part: &[Chapter]) -> Result<Option<&Block>> {
+    for chapter in part {
+        if let Some(id) = &chapter.placement.cover {
+            let figure = chapter.blocks.iter().find(|block| block.option("id") == id);
+            let place = chapter.place_of("cover");
+            return figure
+                .map(Some)
+                .with_context(|| format!("{place}: this chapter has no figure `{id}`"));
+        }
+    }
+    let mut blocks = part.iter().flat_map(|chapter| &chapter.blocks);
+    Ok(blocks.find(|block| block.is_figure()))
 }
 
 impl Chapter {
@@ -121,7 +163,10 @@ impl Chapter {
         })?;
         let name = file.file_stem().unwrap_or_default().to_string_lossy();
         let mut chapter = Self {
+            file: file.to_owned(),
             name: chapter::address(&name).to_owned(),
+            placement: Placement::read(&text[..length]),
+            sections: Vec::new(),
             head: Head {
                 title: escaped(&head.title),
                 part: escaped(&head.part),
@@ -140,7 +185,14 @@ impl Chapter {
             // Its script makes the figures, each with a seed of its own.
             events.collect()
         } else {
-            without_blocks(events, &mut chapter.blocks).collect()
+            let mut text: Vec<_> = without_blocks(events, &mut chapter.blocks).collect();
+            let figures: Vec<_> = chapter
+                .blocks
+                .iter()
+                .map(|block| block.option("id"))
+                .collect();
+            chapter.sections = search::sections(&mut text, &figures);
+            text
         };
         // The glossary explains the words of Raft and ZooKeeper. Other systems use some of them in another sense.
         let runs = body
@@ -158,8 +210,32 @@ impl Chapter {
         Ok(chapter)
     }
 
+    /// The file and the line of a word of the head, for an error.
+    fn place_of(&self, word: &str) -> String {
+        let line = self.source.lines().position(|line| line.starts_with(word));
+        format!("{}:{}", self.file.display(), line.unwrap_or(0) + 1)
+    }
+
+    /// The line that names the chapters which this one builds on.
+    fn prerequisites(&self, all: &[Self]) -> Result<String> {
+        let link = |name: &String| {
+            let place = plan::find(all, name).with_context(|| self.place_of("needs"))?;
+            Ok(format!(
+                "<a href=\"{name}.html\">{}</a>",
+                all[place].head.title
+            ))
+        };
+        let links = self.placement.needs.iter().map(link);
+        Ok(match links.collect::<Result<Vec<_>>>()?.join(" · ") {
+            links if !links.is_empty() => format!("<p class=\"part needs\">Builds on: {links}</p>"),
+            // In a course that never says what a chapter needs, silence means nothing.
+            _ if all.iter().all(|other| other.placement.needs.is_empty()) => String::new(),
+            _ => "<p class=\"part needs\">Builds on no other chapter.</p>".to_owned(),
+        })
+    }
+
     /// The whole page; `place` is its place among `all`.
-    fn page(&self, place: usize, all: &[Self]) -> String {
+    fn page(&self, place: usize, all: &[Self], routes: &[Route]) -> Result<String> {
         let Self { head, body, .. } = self;
         let Head {
             title,
@@ -167,33 +243,39 @@ impl Chapter {
             minutes,
             ..
         } = head;
-        let before = place.checked_sub(1).map(|place| &all[place]);
-        let back = before.map_or_else(
-            || "<a href=\"index.html\">← All chapters</a>".to_owned(),
-            |one| format!("<a href=\"{}.html\">← {}</a>", one.name, one.head.title),
-        );
-        let next = all.get(place + 1).map_or_else(
-            || "<a href=\"laboratory.html\"><b>Go on in the laboratory</b> →</a>".to_owned(),
-            |one| {
-                format!(
-                    "<a href=\"{}.html\"><b>Next: {}</b> →</a>",
-                    one.name, one.head.title
-                )
-            },
-        );
-        let number = place + 1;
         let count = all.iter().filter(|one| one.name != EXAMINATION).count();
+        let position = |route, name: &str, place: usize, count| {
+            let (attributes, number) = (plan::route_attributes(route), place + 1);
+            format!(
+                "<p class=\"part\"{attributes}>{name} · {number} of {count} · {minutes} minutes</p>\n"
+            )
+        };
+        let mut positions = position(None, part, place, count);
+        let mut turns = plan::turn(None, all[..place].last(), all.get(place + 1));
+        for route in routes {
+            if let Some(stop) = route.chapters.iter().position(|own| *own == place) {
+                positions += &position(Some(route), &route.heading(), stop, route.chapters.len());
+                let [before, after] = [route.chapters[..stop].last(), route.chapters.get(stop + 1)];
+                turns += &plan::turn(
+                    Some(route),
+                    before.map(|own| &all[*own]),
+                    after.map(|own| &all[*own]),
+                );
+            }
+        }
+        let needs = self.prerequisites(all)?;
         let main = format!(
             r#"<main>
-      <p class="part">{part} · {number} of {count} · {minutes} minutes</p>
+      {positions}
       <h1>{title}</h1>
+      {needs}
       <noscript><p class="part">The figures run on JavaScript, which is switched off here. You see a still picture of each.</p></noscript>
       {body}
-      <nav class="turn">{back}{next}</nav>
+      {turns}
     </main>"#
         );
         let body = format!("<body class=\"text\" data-chapter=\"{}\">", self.name);
-        whole(title, CHAPTER_FILES, &body, &main)
+        Ok(whole(title, CHAPTER_FILES, &body, &main))
     }
 
     /// The introduction of an examination, and its questions.
@@ -319,33 +401,6 @@ fn piece(piece: Piece<'_>) -> Event<'static> {
             Event::InlineHtml(word.into())
         }
     }
-}
-
-/// The chapters by part, each with its length and the question that it answers.
-pub(crate) fn list(chapters: &[Chapter]) -> String {
-    let mut list = String::new();
-    for part in chapters.chunk_by(|one, next| one.head.part == next.head.part) {
-        let _ = write!(
-            list,
-            "<h2>{}</h2>\n<ol class=\"chapters\">\n",
-            part[0].head.part
-        );
-        for chapter in part {
-            let Chapter { name, head, .. } = chapter;
-            let Head {
-                title,
-                minutes,
-                question,
-                ..
-            } = head;
-            let _ = writeln!(
-                list,
-                "<li data-chapter=\"{name}\"><a href=\"{name}.html\">{title}</a> <small>{minutes} minutes</small><p>{question}</p></li>"
-            );
-        }
-        list.push_str("</ol>\n");
-    }
-    list
 }
 
 #[cfg(test)]

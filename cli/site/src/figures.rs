@@ -17,6 +17,9 @@ const BAR: f64 = 36.0;
 /// What it has above: its state line.
 const STATE: f64 = 74.0;
 
+/// The height of a part's picture on the map, which is as wide as a figure on a phone.
+const COVER: f64 = 250.0;
+
 /// A fenced block `quorumscope`, taken apart as the element does it.
 #[derive(Default)]
 pub(crate) struct Block {
@@ -76,7 +79,7 @@ impl Block {
         block
     }
 
-    fn option(&self, name: &str) -> &str {
+    pub(crate) fn option(&self, name: &str) -> &str {
         let mut options = self.options.iter();
         let found = options.find(|(option, _)| option == name);
         let value = found.map_or("", |(_, value)| value);
@@ -203,15 +206,31 @@ pub(crate) fn escaped(text: &str) -> String {
     text.replace('>', "&gt;")
 }
 
-/// The blocks as they stand in their pages.
-pub(crate) fn html(blocks: &[Block], draw: Draw<'_>) -> Result<Vec<String>> {
-    let wanted: Vec<_> = blocks.iter().flat_map(Block::wanted).collect();
+/// The blocks as they stand in their pages, and a small picture of each of `covers`.
+pub(crate) fn html(
+    blocks: &[&Block],
+    covers: &[Option<&Block>],
+    draw: Draw<'_>,
+) -> Result<[Vec<String>; 2]> {
+    let mut wanted: Vec<_> = blocks.iter().flat_map(|block| block.wanted()).collect();
+    let small = covers.iter().flatten().map(|block| Wanted {
+        height: COVER,
+        ..block.wanted().swap_remove(0)
+    });
+    wanted.extend(small);
     let mut pictures = draw(&wanted)?.into_iter();
     let each = blocks.iter().map(|block| {
         let drawn = pictures.by_ref().take(block.wanted().len()).flatten();
         block.html(&drawn.collect::<Vec<_>>())
     });
-    Ok(each.collect())
+    let each = each.collect();
+    let covers = covers.iter().map(|block| {
+        let picture = block.and_then(|_| pictures.next()?);
+        picture.map_or_else(String::new, |picture| {
+            crate::colours::lower_svg(&picture.svgs[1])
+        })
+    });
+    Ok([each, covers.collect()])
 }
 
 #[cfg(test)]

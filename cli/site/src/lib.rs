@@ -17,7 +17,10 @@ mod course;
 mod exercises;
 mod figures;
 mod links;
+mod map;
 mod own;
+mod plan;
+mod search;
 
 use std::collections::BTreeMap;
 use std::fs;

@@ -18,9 +18,11 @@ const INTRODUCTION: &str = "index.md";
 const SHARED_PAGES: [&str; 4] = ["embed", "example", "laboratory", "live"];
 
 /// What the first page loads.
-const INDEX_FILES: &str = r#"<script src="forward.js"></script>
+const INDEX_FILES: &str = r#"<link rel="stylesheet" href="map.css">
+    <script src="forward.js"></script>
     <script type="module" src="quorum-scope.js"></script>
-    <script defer src="progress.js"></script>"#;
+    <script defer src="progress.js"></script>
+    <script defer src="search.js"></script>"#;
 
 /// Whether a file of the built page belongs into every site. The others belong to this project's course.
 pub fn is_shared(path: &str) -> bool {
@@ -54,7 +56,7 @@ pub fn chapter_files(folder: &Path) -> Result<Vec<PathBuf>> {
     Ok(files.into_iter().map(|(_, path)| path).collect())
 }
 
-/// The pages of the chapters in `folder`, a first page that lists them, and the files that they link to.
+/// The pages of the chapters in `folder`, a first page with their map, and the files that they link to.
 /// `read` gives the text of a file.
 pub fn build_own(
     folder: &Path,
@@ -71,7 +73,7 @@ pub fn build_own(
     check_names(&paths)?;
     let chapters = paths.iter().map(|path| Chapter::parse(path, &read(path)?));
     let mut chapters = chapters.collect::<Result<Vec<_>>>()?;
-    let mut files = course::pages(&mut chapters, folder, draw)?;
+    let (mut files, map) = course::pages(&mut chapters, folder, &read, draw)?;
 
     let path = folder.join(INTRODUCTION);
     let text = if path.exists() {
@@ -83,8 +85,13 @@ pub fn build_own(
     let mut main = String::from("<main>\n");
     let events = Parser::new_ext(&text, OPTIONS).inspect(|event| links::note(event, &mut linked));
     html::push_html(&mut main, events);
-    main.extend([&course::list(&chapters), "</main>"]);
-    let page = course::whole(&title(&text), INDEX_FILES, "<body class=\"text\">", &main);
+    main.extend([&map, "</main>"]);
+    let page = course::whole(
+        &title(&text),
+        INDEX_FILES,
+        "<body class=\"text home\">",
+        &main,
+    );
     files.insert("index.html".to_owned(), page.into_bytes());
     links::attach(&linked, folder, &mut files)?;
     Ok(files)

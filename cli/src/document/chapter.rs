@@ -51,9 +51,11 @@ pub fn read(text: &str) -> (Result<Head, Vec<Wrong>>, usize) {
                     head.minutes = 1;
                 }
             },
+            // The builder of the site reads these: see `site/src/plan.rs`.
+            "short" | "needs" | "cover" => {}
             other => {
                 let what = format!(
-                    "The head of a chapter has title, part, minutes and question, found `{other}`."
+                    "The head of a chapter has title, part, minutes and question, and may have short, needs and cover, found `{other}`."
                 );
                 wrong.push((start, what));
             }

@@ -76,8 +76,7 @@ fn a_site_has_the_lecturers_chapters_and_linked_files_and_nothing_private() {
     let names = fs::read_dir(folder.join("site")).unwrap();
     let mut names: Vec<_> = names.map(|it| it.unwrap().file_name()).collect();
     names.sort();
-    let expected =
-        "img index.html laboratory.html locks.html present.js quorum-scope.js votes.html";
+    let expected = "img index.html laboratory.html locks.html present.js quorum-scope.js search-index.js votes.html";
     assert_eq!(names.join(" ".as_ref()), expected);
     let read = |name: &str| fs::read_to_string(folder.join("site").join(name)).unwrap();
     assert_eq!(read("img/map.svg"), "<svg/>");
@@ -124,6 +123,99 @@ fn a_mistake_is_named_and_only_one_that_loses_a_page_stops_the_build() {
         assert!(said.contains(words), "{said}");
         assert_eq!(code, Some(expected), "{said}");
         assert_eq!(folder.join("site").exists(), expected == 1, "{said}");
+    }
+}
+
+/// A chapter with more lines in its head.
+fn placed(title: &str, lines: &str, text: &str) -> String {
+    chapter(title, text).replace("minutes: 2", &format!("minutes: 2\n{lines}"))
+}
+
+#[test]
+fn a_course_has_routes_prerequisites_and_a_search_index() {
+    let votes = placed(
+        "Votes",
+        "short: <V>\ncover: four",
+        &format!("{FIGURE}\n## Four\n\n## Four\n\n`</script>`"),
+    );
+    let locks = placed("Locks", "needs: 1-votes.md, logs", "Text");
+    let routes = "\u{feff}# A comment\r\n\r\nquick | to see <locks> | locks.html, votes\r\n";
+    let files = [
+        ("1-votes.md", &*votes),
+        ("2-logs.md", &chapter("Logs", "")),
+        ("3-locks.md", &locks),
+        ("_routes.txt", routes),
+    ];
+    let folder = folder("map", &files);
+    let (said, code) = build(&folder);
+    assert_eq!(code, Some(0), "{said}");
+    for (page, part) in [
+        ("index.html", ">&lt;V&gt;</a>"),
+        (
+            "index.html",
+            "<h2>See &lt;locks&gt;</h2> <small>2 chapters, 4 minutes</small>",
+        ),
+        (
+            "locks.html",
+            r#"Builds on: <a href="votes.html">Votes</a> · <a href="logs.html">Logs</a>"#,
+        ),
+        (
+            "locks.html",
+            r#"<a href="votes.html?route=quick"><b>Next: Votes</b>"#,
+        ),
+        (
+            "index.html",
+            r#"also build on: <a href="logs.html">Logs</a></p>"#,
+        ),
+        ("votes.html", "Builds on no other chapter."),
+        // The figure has the id `four` already.
+        ("votes.html", r#"<h2 id="on-four">"#),
+        ("votes.html", r#"<h2 id="on-on-four">"#),
+        ("search-index.js", r#""anchor":"on-on-four""#),
+    ] {
+        let text = fs::read_to_string(folder.join("site").join(page)).unwrap();
+        assert!(text.contains(part), "{part} in {text}");
+    }
+}
+
+#[test]
+fn a_map_that_names_what_does_not_exist_is_refused_at_its_line() {
+    for (head, routes, words) in [
+        (
+            "needs: vote",
+            "",
+            "1-votes.md:5: there is no chapter `vote`",
+        ),
+        (
+            "cover: five",
+            "",
+            "1-votes.md:5: this chapter has no figure `five`",
+        ),
+        (
+            "",
+            "a | A | votes\nb | B | logs",
+            "_routes.txt:2: there is no chapter `logs`",
+        ),
+        (
+            "",
+            "a | A | votes\na | B | votes",
+            "_routes.txt:2: two routes are called `a`",
+        ),
+        (
+            "",
+            "a | A | votes, votes",
+            "_routes.txt:1: the route has `votes` twice",
+        ),
+        ("", "a\"b | A | votes", "only letters, digits and `-`"),
+        ("", "a | votes", "a route is written"),
+    ] {
+        let files = [
+            ("1-votes.md", &*placed("Votes", head, FIGURE)),
+            ("_routes.txt", routes),
+        ];
+        let (said, code) = build(&folder("wrong-map", &files));
+        assert!(said.contains(words), "{said}");
+        assert_eq!(code, Some(2), "{said}");
     }
 }
 

@@ -63,7 +63,7 @@ fn every_chapter_of_the_course_holds() {
     let (said, code) = check(&chapters);
     assert_eq!(code, Some(0), "{said}");
     assert!(!said.contains("before its script has finished"), "{said}");
-    assert!(said.contains("01-elections.md:31:1: right is “"), "{said}");
+    assert!(said.contains("01-elections.md:32:1: right is “"), "{said}");
 }
 
 #[test]

@@ -304,7 +304,7 @@ fn the_check_reads_blocks_as_the_page_does() {
     let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../course");
     for file in std::fs::read_dir(folder).unwrap() {
         let file = file.unwrap().path();
-        if file.is_dir() {
+        if file.extension().is_none_or(|ending| ending != "md") {
             continue;
         }
         let text = std::fs::read_to_string(&file).unwrap();

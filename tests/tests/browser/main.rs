@@ -32,6 +32,7 @@ mod lesson;
 mod live;
 mod loading;
 mod log;
+mod map;
 mod multi_paxos;
 mod one_screen;
 mod packages;

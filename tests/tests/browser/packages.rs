@@ -24,7 +24,7 @@ fn crash_leader(browser: &Browser) {
 
 /// Takes what the page logged; it must only be about files that do not load.
 #[track_caller]
-fn allow_files_that_do_not_load(browser: &Browser) {
+pub(crate) fn allow_files_that_do_not_load(browser: &Browser) {
     for error in browser.errors() {
         let allowed = [
             "ERR_FAILED",

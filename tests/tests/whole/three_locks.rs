@@ -6,7 +6,7 @@ use quorumscope_core::history::Player;
 use quorumscope_core::time::Duration;
 use quorumscope_core::view::{OperationView, Scope};
 
-const CHAPTER: &str = include_str!("../../../course/25-three-locks.md");
+const CHAPTER: &str = include_str!("../../../course/26-three-locks.md");
 /// The figure of each service, with its words for writing and reading.
 const SERVICES: [(&str, &str, &str); 3] = [
     ("zookeeper", "set", "get"),

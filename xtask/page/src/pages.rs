@@ -13,16 +13,18 @@ const POLICY: &str = "default-src 'self'; script-src 'self' 'wasm-unsafe-eval'";
 const BUNDLED: [&str; 4] = ["element", "css", "quorum-scope.css", element::PANELS];
 
 /// Scripts that pages load without `type="module"`, because browsers load no modules from a disk.
-const CLASSIC_SCRIPTS: [&str; 5] = [
+const CLASSIC_SCRIPTS: [&str; 7] = [
     "disk.js",
     "forward.js",
     "frame.js",
     "numbers.js",
     "progress.js",
+    "route.js",
+    "search.js",
 ];
 
 /// The style sheets that pages link to.
-const SHEETS: [&str; 3] = ["site.css", "chapter.css", "examination.css"];
+const SHEETS: [&str; 4] = ["site.css", "map.css", "chapter.css", "examination.css"];
 
 /// Puts the pages, the scenarios and whatever else is in `static/` into a new folder, and the still pictures of
 /// the chapters if it `draws`.
@@ -55,7 +57,7 @@ pub(crate) fn complete(folder: &Path) -> Result<()> {
     add_course(folder, false)
 }
 
-/// Writes the chapters beside the first page, and their list into it. Only a build that `draws` waits for new pictures.
+/// Writes the chapters beside the first page, and their map into it. Only a build that `draws` waits for new pictures.
 fn add_course(folder: &Path, draws: bool) -> Result<()> {
     let index = fs::read_to_string(folder.join("index.html"))?;
     let draw = if draws { stills::draw } else { stills::cached };
