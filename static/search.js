@@ -41,7 +41,7 @@
    * @param {Chapter[]} chapters
    */
   function patternsOf(query, chapters) {
-    const terms = query.match(/[\p{L}\p{N}]+/gu)?.slice(0, MAX_TERMS) ?? [];
+    const terms = query.replace(/['’]s\b/gi, "").match(/[\p{L}\p{N}]+/gu)?.slice(0, MAX_TERMS) ?? [];
     const phrase = patternOf(terms.join(""));
     const hasPhrase = (/** @type {Section} */ { heading, text }) => `${heading}. ${text}`.search(phrase) >= 0;
     return terms.length > 1 && chapters.some(({ sections }) => sections.some(hasPhrase)) ? [phrase] : terms.map(patternOf);

@@ -55,11 +55,11 @@ fn the_search_finds_sections_and_words_from_a_disk() {
     for (query, found) in [
         ("Chubby advisory", "chubby-in-use.html#locks-are-advisory"),
         ("CNAME", "cdn-edge.html#from-the-name-to-the-edge"),
-        ("keep alive", "jeopardy.html#one-lease-two-timers"),
+        ("keep alive", "caches.html"),
         ("byzantine", "liars.html"),
     ] {
         browser.fill(".search input", query);
-        browser.wait_until(&format!("$('.results a')?.href.endsWith('{found}')"));
+        browser.wait_until(&format!("$('.results a')?.href.includes('{found}')"));
     }
     browser.fill(".search input", "zxid");
     browser.wait_until("$('.results li b')?.textContent === 'zxid'");

@@ -122,7 +122,11 @@ impl Key {
 
     /// The same key on a circle with this shift. On a given ring, a number such as `54` or `K54` is its own hash.
     pub(super) fn shifted(self, shift: u8) -> Self {
-        let number = match self.name.trim_start_matches(['K', 'k', 'N']).parse::<u64>() {
+        let number = match self
+            .name
+            .trim_start_matches(['K', 'k', 'N', 'n'])
+            .parse::<u64>()
+        {
             Ok(number) if shift > 0 => number as u16,
             _ => self.position.number() >> shift,
         };

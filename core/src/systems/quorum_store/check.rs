@@ -127,7 +127,12 @@ impl Judge for Invariants {
             if may_purge && now.has_tombstone(u64::MAX) {
                 self.tombstones.get_or_default(key.clone()).merge(&now.tombstones(), by);
             }
-            let before = self.copies.insert((id, key.clone()), now.clone())?;
+            // A purged tombstone stays in this record, so that its value is noticed even beside a later one.
+            let mut record = now.clone();
+            if may_purge && let Some(before) = self.copies.get(&(id, key.clone())) {
+                record.merge(&before.tombstones(), by);
+            }
+            let before = self.copies.insert((id, key.clone()), record)?;
             let lost = now.misses(&before, by, self.tombstones.get(key))?;
             let facts = [
                 (id, format!("had {}", before.of(key))),
@@ -136,7 +141,8 @@ impl Judge for Invariants {
             Some(Finding::new(
                 VERSIONS_RISE,
                 if may_purge && lost.value.is_none() {
-                    format!("{now} is back on {id}, which had stored its deletion and then purged the tombstone")
+                    let back = now.0.iter().find(|own| own.value.is_some() && by.covers(lost, own)).unwrap_or(lost);
+                    format!("{back} is back on {id}, which had stored its deletion and then purged the tombstone")
                 } else {
                     format!("{id} has dropped {lost} for {now}, which does not replace it")
                 },

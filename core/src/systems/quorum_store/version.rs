@@ -38,7 +38,7 @@ pub(crate) enum Resolution {
 }
 
 impl Resolution {
-    fn covers(self, one: &Version, other: &Version) -> bool {
+    pub(super) fn covers(self, one: &Version, other: &Version) -> bool {
         match self {
             Self::VectorClocks => {
                 let seen = one.clock.get(&(other.ticket.client, other.ticket.life));
