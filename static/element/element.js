@@ -2,6 +2,7 @@
 // docs/embedding.md. Everything that it draws is in its shadow root, so that the styles of the page
 // and its own never meet.
 
+import { printedAddress } from "./address.js";
 import { contentOf, parsed } from "./content.js";
 import { fetchText } from "./decode.js";
 import { Director } from "./direction.js";
@@ -563,7 +564,7 @@ export class QuorumScope extends HTMLElement {
     this.#scope.dataset.show = this.getAttribute("show") ?? "";
     const text = this.getAttribute("caption") ?? "";
     this.#caption.firstChild.textContent = text;
-    this.#address.textContent = location.host && `Try it at ${location.host}${location.pathname}${this.id && `#${this.id}`}`;
+    this.#address.textContent = printedAddress(this.id);
     this.#caption.hidden = !text && !this.querySelector(":scope > [slot=caption]");
   }
 

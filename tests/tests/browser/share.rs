@@ -142,6 +142,43 @@ fn eventful(page: &Page, leader: &str) {
 }
 
 #[track_caller]
+#[test]
+fn a_sweep_is_shared_with_its_script_and_its_words() {
+    let page = Page::at("laboratory.html?paused");
+    page.pick("more-menu", "Sweep a setting");
+    let shown = "[$('.room-sweep input').value, $('.room-sweep textarea').value]";
+    page.execute(
+        "Object.assign($('.room-sweep textarea'), { value: 'until leader' }).dispatchEvent(new InputEvent('input', { bubbles: true }))",
+        &[],
+    );
+    page.next_frame();
+    let sweep = page.eval(shown);
+    let words = sweep[0].as_str().unwrap();
+    assert!(copied(&page, "Markdown").contains(&format!("sweep {words}\n")));
+    let friend = page.friend();
+    friend.open(&copied_link(&page));
+    friend.see(".room-sweep input");
+    assert_eq!(friend.eval(shown), sweep);
+}
+
+#[test]
+fn each_picture_on_the_screen_can_be_saved() {
+    let (page, _) = Page::led();
+    page.eval("void (URL.createObjectURL = blob => (window.saved = blob, 'javascript:void 0'), HTMLAnchorElement.prototype.click = () => {})");
+    page.push("Share");
+    for (name, text) in [("Cluster", "leader"), ("Logs", "no-op")] {
+        page.click(&format!("[data-picture={name}]"));
+        let svg = page.eval("await saved.text()");
+        assert!(svg.as_str().unwrap().contains(text), "{name}: {svg}");
+    }
+}
+
+#[test]
+fn a_handout_has_no_address_of_this_computer() {
+    let page = Page::at("index.html");
+    assert_eq!(page.eval("$('.address').textContent"), "");
+}
+
 fn copied_link(page: &Page) -> String {
     copied(page, "Link")
 }

@@ -6,7 +6,11 @@ use web_sys::{Blob, BlobPropertyBag, Element, HtmlAnchorElement, Node, Url, XmlS
 use yew::NodeRef;
 
 /// The properties that give the drawing its look.
-const LOOK: [&str; 13] = [
+const LOOK: [&str; 17] = [
+    "display",
+    "visibility",
+    "paint-order",
+    "stroke-linejoin",
     "fill",
     "fill-opacity",
     "stroke",
@@ -22,19 +26,64 @@ const LOOK: [&str; 13] = [
     "dominant-baseline",
 ];
 
+/// The sections of the laboratory that hold a picture.
+const ROOMS: &str =
+    ".room-stage, .room-clients, .room-picture, .room-logs, .room-time, .room-sweep";
+
 /// Saves the drawing that a selector finds under `root` as a file.
 pub fn download(root: &NodeRef, drawing: &str) {
+    let found = root
+        .cast::<Element>()
+        .and_then(|root| root.query_selector(drawing).ok()?);
     // Without a drawing, or where files cannot be made, there is nothing to save.
-    let _ = root.cast::<Element>().map(|root| save(&root, drawing));
+    let _ = found.as_ref().map(save);
 }
 
-fn save(root: &Element, drawing: &str) -> Result<(), JsValue> {
-    let Some(drawing) = root.query_selector(drawing)? else {
-        return Ok(());
+/// The pictures that the reader sees under `root`, each with its name.
+pub(crate) fn shown(root: &NodeRef) -> Vec<(String, Element)> {
+    let all = |parent: &Element, selector| {
+        let found = parent.query_selector_all(selector).into_iter();
+        found
+            .flat_map(|list| (0..list.length()).filter_map(move |index| list.item(index)))
+            .map(JsCast::unchecked_into::<Element>)
     };
+    let mut pictures = Vec::new();
+    for room in root
+        .cast::<Element>()
+        .iter()
+        .flat_map(|root| all(root, ROOMS))
+    {
+        // A room also has icons and a legend.
+        let largest = all(&room, "svg").max_by_key(Element::client_width);
+        let name = room
+            .get_attribute("aria-label")
+            .unwrap_or_else(|| "Picture".to_owned());
+        pictures.extend(
+            largest
+                .filter(|svg| svg.client_width() > 0)
+                .map(|svg| (name, svg)),
+        );
+    }
+    pictures
+}
+
+/// Offers a drawing as a file.
+pub(crate) fn save(drawing: &Element) -> Result<(), JsValue> {
     let copy: Element = drawing.clone_node_with_deep(true)?.unchecked_into();
     copy.set_attribute("xmlns", "http://www.w3.org/2000/svg")?;
-    dress(&drawing, &copy)?;
+    copy.set_attribute("width", &drawing.client_width().to_string())?;
+    copy.set_attribute("height", &drawing.client_height().to_string())?;
+    dress(drawing, &copy)?;
+    // The light letters of the dark theme need its paper.
+    if let Some(scope) = drawing.closest(".scope")?
+        && let Some(style) = crate::browser::frames::window().get_computed_style(&scope)?
+    {
+        let paper = style.get_property_value("background-color")?;
+        let rect = format!(
+            "<rect x=\"-100%\" y=\"-100%\" width=\"300%\" height=\"300%\" fill=\"{paper}\"/>"
+        );
+        copy.insert_adjacent_html("afterbegin", &rect)?;
+    }
     let text = XmlSerializer::new()?.serialize_to_string(copy.unchecked_ref::<Node>())?;
     let options = BlobPropertyBag::new();
     options.set_type("image/svg+xml");
@@ -59,16 +108,11 @@ fn dress(from: &Element, onto: &Element) -> Result<(), JsValue> {
         let Some(style) = window.get_computed_style(&source)? else {
             continue;
         };
-        let look: Vec<String> = LOOK
-            .iter()
-            .filter_map(|name| {
-                style
-                    .get_property_value(name)
-                    .ok()
-                    .map(|value| format!("{name}:{value}"))
-            })
-            .collect();
-        copy.set_attribute("style", &look.join(";"))?;
+        // A content policy may forbid the attribute `style`, and programs for slides read plain attributes better.
+        copy.remove_attribute("style")?;
+        for name in LOOK {
+            copy.set_attribute(name, &style.get_property_value(name)?)?;
+        }
     }
     Ok(())
 }

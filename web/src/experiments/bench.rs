@@ -108,6 +108,13 @@ impl SharedBench {
         bench.clone().downcast().expect("only a bench is put here")
     }
 
+    /// The script and the words of the sweep.
+    pub(crate) fn texts(&self) -> (String, String) {
+        let bench = self.bench();
+        let bench = bench.borrow();
+        (bench.script.clone(), bench.words.clone())
+    }
+
     /// Follows the element: `words` is its attribute `sweep`, and `source` the script of its run.
     pub(crate) fn follow(&mut self, words: Option<&str>, source: &str, is_figure: bool) {
         self.is_of_figure = is_figure && words.is_some();

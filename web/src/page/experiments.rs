@@ -27,6 +27,11 @@ pub(crate) struct Experiments {
 }
 
 impl Experiments {
+    /// The script and the words of the sweep, if the reader looks at one.
+    pub(super) fn shown_sweep(&self) -> Option<(String, String)> {
+        self.shows_sweep.then(|| self.bench.texts())
+    }
+
     /// Takes the picture of the load and the sweep, where they are shown. `words` are those of the attribute `sweep`.
     pub(super) fn take(
         &mut self,

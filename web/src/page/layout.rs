@@ -188,8 +188,13 @@ fn dialog(app: &App, shell: &Shell) -> Html {
             html! { <Help system={app.view.protocol.system()} {on} /> }
         }
         Some(Dialog::Share) => {
-            let (script, fragment) = app.snapshot.shared.clone().unwrap_or_default();
-            html! { <Share {script} {fragment} branches={app.snapshot.branches.clone()} beside={shell.model.borrow().is_compared()} root={app.root.clone()} folder={shell.folder()} now={app.snapshot.now} {on} /> }
+            let (mut script, mut fragment) = app.snapshot.shared.clone().unwrap_or_default();
+            let sweep = app.pictures.experiments.shown_sweep().map(|(own, words)| {
+                fragment = format!("#run={}", quorumscope_core::script::link::encode(&own)).into();
+                script = own.into();
+                AttrValue::from(words)
+            });
+            html! { <Share {script} {fragment} {sweep} branches={app.snapshot.branches.clone()} beside={shell.model.borrow().is_compared()} root={app.root.clone()} folder={shell.folder()} now={app.snapshot.now} {on} /> }
         }
         Some(Dialog::Scenarios) => scenarios::dialog(app.desk.scenario, app.view.protocol, &on),
         Some(Dialog::Members(draft)) => members::dialog(

@@ -25,6 +25,9 @@ pub struct ShareProps {
     pub branches: Vec<BranchView>,
     /// Whether both protocols are watched side by side.
     pub beside: bool,
+    /// The words of the sweep, if the script is that of a sweep.
+    #[prop_or_default]
+    pub sweep: Option<AttrValue>,
     /// The element's root, for the picture.
     pub root: NodeRef,
     /// What the reader wants.
@@ -34,24 +37,37 @@ pub struct ShareProps {
 /// The ways to pass the run on.
 #[function_component]
 pub fn Share(props: &ShareProps) -> Html {
-    let download = {
-        let root = props.root.clone();
-        move |_: MouseEvent| picture::download(&root, ".room-stage svg")
+    let pictures = picture::shown(&props.root).into_iter().map(|(name, drawing)| {
+        // Where files cannot be made, there is nothing to do.
+        let onclick = move |_: MouseEvent| drop(picture::save(&drawing));
+        html! { <button type="button" data-picture={name.clone()} {onclick}>{ format!("Save “{name}” as SVG") }</button> }
+    });
+    let (of_link, of_script) = match &props.sweep {
+        Some(_) => (
+            "It holds the sweep: its script and its words. Everyone who opens it can run it.",
+            "The script of the sweep, for the command line: quorumscope sweep FILE WORDS.",
+        ),
+        None => (
+            "It holds the whole run. Everyone who opens it sees exactly what you see now.",
+            "The run as text, for the command line: quorumscope run FILE.",
+        ),
     };
     html! {
         <Modal title="Share" on={props.on.clone()}>
             if is_of_this_machine(&props.folder) {
                 <p class="local"><b>{ "Only this computer can open these addresses. " }</b>{ "They begin with " }<code>{ &props.folder }</code>{ ". To share with others, put the page on a web host and open it there." }</p>
             }
-            { way("Link", "It holds the whole run. Everyone who opens it sees exactly what you see now.", link(props)) }
+            { way("Link", of_link, link(props)) }
             { way("Figure", "Paste it into the HTML of your own page.", figure(props)) }
             { way("Markdown", "Paste it into the Markdown of your course. The site has to load quorum-scope.js.", block(props)) }
             { way("Frame", "For Moodle, Canvas and other pages that accept no script.", frame(props)) }
-            <p>{ format!("The figure begins at the instant that you see now, because it says “start {}”. Leave that out, and it begins when the servers start.", props.now) }</p>
-            { way("Script", "The run as text, for the command line: quorumscope run FILE.", props.script.clone()) }
+            if props.sweep.is_none() {
+                <p>{ format!("The figure begins at the instant that you see now, because it says “start {}”. Leave that out, and it begins when the servers start.", props.now) }</p>
+            }
+            { way("Script", of_script, script(props)) }
             <section>
                 <h3>{ "Picture" }</h3>
-                <button type="button" onclick={download}>{ "Save the ring as SVG" }</button>
+                <p class="pictures">{ for pictures }</p>
             </section>
             <Branches branches={props.branches.clone()} on={props.on.clone()} />
         </Modal>
@@ -73,8 +89,29 @@ fn way(name: &'static str, purpose: &'static str, text: AttrValue) -> Html {
 
 /// The address of the laboratory with this run.
 fn link(props: &ShareProps) -> AttrValue {
-    let query = if props.beside { "?compare" } else { "" };
+    let query = query(props, "?compare");
     format!("{}laboratory.html{query}{}", props.folder, props.fragment).into()
+}
+
+/// The query of an address: the sweep, or `beside` if two runs are compared.
+fn query(props: &ShareProps, beside: &str) -> String {
+    match &props.sweep {
+        Some(words) => format!(
+            "?sweep={}",
+            String::from(js_sys::encode_uri_component(words))
+        ),
+        None if props.beside => beside.to_owned(),
+        None => String::new(),
+    }
+}
+
+/// The script, with the words of a sweep in a comment.
+fn script(props: &ShareProps) -> AttrValue {
+    let of_sweep = |words| format!("# quorumscope sweep FILE {words}\n{}", props.script).into();
+    props
+        .sweep
+        .as_ref()
+        .map_or_else(|| props.script.clone(), of_sweep)
 }
 
 /// What a course page holds to show this run as it is now. The empty line keeps the script whole in
@@ -88,13 +125,16 @@ fn figure(props: &ShareProps) -> AttrValue {
     } = props;
     // Data may hold the tag that would end the script; an escape of the language stands for its slash.
     let script = script.trim_end().replace("</", "<\\u{2f}");
-    let compare = if props.beside {
-        " show=\"laboratory\" compare"
-    } else {
-        ""
+    let attributes = match &props.sweep {
+        Some(words) => format!(
+            "sweep=\"{}\" height=\"480\"",
+            words.replace('&', "&amp;").replace('"', "&quot;")
+        ),
+        None if props.beside => format!("show=\"laboratory\" compare start=\"{now}\""),
+        None => format!("start=\"{now}\""),
     };
     format!(
-        "<script type=\"module\" src=\"{folder}quorum-scope.js\"></script>\n<quorum-scope{compare} start=\"{now}\">\n\n<script type=\"text/plain\">\n{script}\n</script>\n</quorum-scope>\n"
+        "<script type=\"module\" src=\"{folder}quorum-scope.js\"></script>\n<quorum-scope {attributes}>\n\n<script type=\"text/plain\">\n{script}\n</script>\n</quorum-scope>\n"
     )
     .into()
 }
@@ -104,13 +144,12 @@ fn block(props: &ShareProps) -> AttrValue {
     let script = props.script.trim_end();
     let longest = script.split(|letter| letter != '`').map(str::len).max();
     let fence = "`".repeat(longest.unwrap_or(0).max(2) + 1);
-    let show = if props.beside {
-        "show laboratory\ncompare\n"
-    } else {
-        ""
+    let head = match &props.sweep {
+        Some(words) => format!("sweep {words}\nheight 480"),
+        None if props.beside => format!("show laboratory\ncompare\nstart {}", props.now),
+        None => format!("start {}", props.now),
     };
-    let now = props.now;
-    format!("{fence}quorumscope\n{show}start {now}\n\n{script}\n{fence}\n").into()
+    format!("{fence}quorumscope\n{head}\n\n{script}\n{fence}\n").into()
 }
 
 /// Whether an address means something else, or nothing, on another computer.
@@ -131,11 +170,7 @@ fn is_of_this_machine(address: &str) -> bool {
 
 /// The same as a frame.
 fn frame(props: &ShareProps) -> AttrValue {
-    let query = if props.beside {
-        "?show=laboratory&amp;compare"
-    } else {
-        ""
-    };
+    let query = query(props, "?show=laboratory&amp;compare");
     format!(
         "<iframe src=\"{}embed.html{query}{}\" title=\"A cluster that you can try out\" width=\"100%\" height=\"520\" frameborder=\"0\" allow=\"fullscreen; clipboard-write\"></iframe>\n",
         props.folder, props.fragment
