@@ -1,5 +1,5 @@
 //! Lists the files of the built page, if `QUORUMSCOPE_PAGE` names its folder, so that they become part of the program.
-//! `cargo xtask program` sets the variable.
+//! `cargo xtask program` sets the variable. The chapters of the course are always part of it.
 
 use std::fmt::Write as _;
 use std::path::Path;
@@ -13,7 +13,12 @@ fn main() -> io::Result<()> {
         list(Path::new(&folder), "", &mut entries)?;
     }
     let out = env::var_os("OUT_DIR").ok_or(io::ErrorKind::NotFound)?;
-    fs::write(Path::new(&out).join("page.rs"), format!("&[{entries}]"))
+    fs::write(Path::new(&out).join("page.rs"), format!("&[{entries}]"))?;
+
+    println!("cargo::rerun-if-changed=../course");
+    let mut entries = String::new();
+    list(Path::new("../course"), "", &mut entries)?;
+    fs::write(Path::new(&out).join("course.rs"), format!("&[{entries}]"))
 }
 
 fn list(folder: &Path, prefix: &str, entries: &mut String) -> io::Result<()> {

@@ -1,10 +1,12 @@
 // The examination: ten questions, drawn by the number in the address. The answers are judged at the end. The
 // link to hand in holds the answers and not the score, so that `quorumscope grade` can judge them again.
+// A lecturer's assignment works in the same way, with its own questions and seeds.
 
 /* global Attempt */
 
 const FRAGMENT = "#hand-in=";
-const { QUESTIONS } = Attempt;
+const { ASSIGNMENT, QUESTIONS } = Attempt;
+const NOUN = ASSIGNMENT ? "number" : "examination";
 const SEEDS = 32;
 // The units of time that a script is written with, in milliseconds.
 const UNITS = { s: 1000, ms: 1, us: 0.001 };
@@ -12,18 +14,33 @@ const UNITS = { s: 1000, ms: 1, us: 0.001 };
 const REPLAY_LIMIT = 3_600_000;
 const MAX_STOPS = 32;
 const FIRST_BEHAVIOUR = 9;
+// The same as in `cli/src/assignment/hand_in.rs`.
+const SAMPLES = 10;
 
 const main = document.querySelector("main");
 const { edition } = main.dataset;
 const editions = new Map([...main.querySelectorAll("template")].map((template) => [template.dataset.edition, template]));
 
-// Each question of an edition, with the link to its chapter and its right choice for each seed.
+/** @typedef {{ chapter: HTMLAnchorElement | null, content: Element[], variants: { seed: number | null, right: number[] }[] }} Question */
+
+/**
+ * Each question of an edition, with the link to its chapter and its right choices for each seed.
+ * @param {HTMLTemplateElement} template
+ * @returns {Question[]}
+ */
 function questionsOf({ content, dataset }) {
-  const keys = dataset.key.split(",");
+  if (ASSIGNMENT) {
+    return [...content.children].map((section) => ({
+      chapter: section.querySelector(":scope > header a"),
+      content: [...section.children].slice(1),
+      variants: JSON.parse(section.getAttribute("data-variants") ?? ""),
+    }));
+  }
+  const keys = (dataset.key ?? "").split(",");
   return [...content.querySelectorAll("h2")].map((heading, index) => ({
     chapter: heading.querySelector("a"),
-    block: heading.nextElementSibling,
-    key: [...(keys[index] ?? "")].map(Number),
+    content: heading.nextElementSibling ? [heading.nextElementSibling] : [],
+    variants: Array.from({ length: SEEDS }, (_, place) => ({ seed: place + 1, right: [...(keys[index]?.[place] ?? "")].map(Number) })),
   }));
 }
 
@@ -32,7 +49,7 @@ function draw(pool, number) {
   let state = number % 2147483647;
   const below = (limit) => (state = (state * 48271) % 2147483647) % limit;
   const left = [...pool.keys()];
-  const drawn = Array.from({ length: QUESTIONS }, () => ({ question: left.splice(below(left.length), 1)[0], seed: 1 + below(SEEDS) }));
+  const drawn = Array.from({ length: QUESTIONS }, () => ({ question: left.splice(below(left.length), 1)[0], seed: 1 + below(pool[0].variants.length) }));
   return drawn.sort((one, next) => one.question - next.question);
 }
 
@@ -89,6 +106,8 @@ async function open() {
     isOwn = false;
     const handedIn = Attempt.parse(await unpack(code).catch(() => null));
     if (!handedIn) throw new Error("It is damaged or cut off.");
+    if (handedIn.assignment !== ASSIGNMENT) throw new Error("It belongs to another assignment or examination.");
+    if (ASSIGNMENT && handedIn.edition !== edition) throw new Error("It is for another version of this assignment.");
     if (!editions.has(handedIn.edition)) throw new Error("It comes from another release, with an edition of the examination that this page does not have.");
     return new Attempt({ ...handedIn, isDone: true });
   }
@@ -98,7 +117,7 @@ async function open() {
   const reopened = matching.find((one) => one.slot === slot);
   const opened = reopened ?? matching.find((one) => !one.sheet.isClosed) ?? new Attempt(begin(number ?? unusedNumber()));
   if (location.hash && number === undefined) {
-    notify(`The address ended in ${location.hash}, but an examination needs a number of up to 15 digits, such as #4711. This is examination ${opened.sheet.number} instead.`);
+    notify(`The address ended in ${location.hash}, but ${ASSIGNMENT ? "an assignment" : "an examination"} needs a number of up to 15 digits, such as #4711. This is ${NOUN} ${opened.sheet.number} instead.`);
   }
   if (!reopened) history.replaceState(null, "", `#${opened.sheet.number}`);
   return opened;
@@ -118,7 +137,7 @@ function otherAttempts() {
     item.append("This browser also keeps ", ...content, " ", button("Delete", remove));
   };
   for (const { slot, answered, sheet: other } of attempts.filter((one) => one.answered && one.slot !== attempt.slot)) {
-    const text = `${answered} ${answered === 1 ? "answer" : "answers"} to examination ${other.number}`;
+    const text = `${answered} ${answered === 1 ? "answer" : "answers"} to ${NOUN} ${other.number}`;
     if (editions.has(other.edition)) add(slot, made("a", text, { href: `#${other.number}/${slot}` }), other.isDone ? " (finished)." : ".");
     else add(slot, `${text} from another edition, which this page cannot open.`);
   }
@@ -128,6 +147,8 @@ function otherAttempts() {
 
 // The header and the commands of a recording, without the lines that depend on the release.
 const steps = (recording) => recording.split(/\r?\n/).filter((line) => line && !/^(behaviour|expect|end)( |$)/.test(line));
+/** @param {string} [time] Such as `1.5s`. Anything else gives NaN. */
+const milliseconds = (time = "") => parseFloat(time) * UNITS[/[a-z]+$/.exec(time)?.[0]];
 const untimed = (line) => line.replace(/^at \S+ /, "");
 
 // One question with its figure, which its elements make out of the block.
@@ -141,20 +162,20 @@ class Asked {
   constructor(question, seed, place) {
     this.place = place;
     this.chapter = question.chapter;
-    this.rightChoice = question.key[seed - 1];
+    ({ seed: this.seed, right: this.rightChoices } = question.variants[seed - 1]);
     this.name = `Question ${place + 1}`;
     this.heading = made("h2", this.name, { tabIndex: -1 });
     this.section = made("section", "", { className: "exercise" });
-    const block = question.block.cloneNode(true);
-    const code = block.querySelector("code");
-    code.textContent = code.textContent.replace(/^seed 1$/m, `seed ${seed}`);
-    this.section.append(this.heading, block);
+    this.section.append(this.heading, ...question.content.map((element) => element.cloneNode(true)));
+    const code = this.section.querySelector(ASSIGNMENT ? "[data-asked] code" : "code");
+    if (!ASSIGNMENT) code.textContent = code.textContent.replace(/^seed 1$/m, `seed ${seed}`);
+    else if (this.seed !== null) code.prepend(`seed ${this.seed}\n`);
     this.section.addEventListener("quorum-chosen", (event) => {
       if (this.isOpen) return;
       event.preventDefault();
       this.#take(event.detail.place);
     });
-    this.section.addEventListener("quorum-answered", () => this.isTask && this.#take(this.figure.script));
+    this.section.addEventListener("quorum-answered", () => this.isTask && this.#takeRecording());
   }
 
   get answer() {
@@ -163,6 +184,20 @@ class Asked {
 
   get isTask() {
     return this.element.question.kind === "task";
+  }
+
+  // A student can rewind a figure to before its start, and `grade` would not count that.
+  #takeRecording() {
+    if (!ASSIGNMENT || sheet.isDone || this.answer !== null || this.#continuesStart(this.figure.script)) this.#take(this.figure.script);
+    else this.element.after(made("p", "This solution does not count, because it does not continue from the start of the task. Start the figure again with ↻.", { role: "alert" }));
+  }
+
+  /** @param {string} recording */
+  #continuesStart(recording) {
+    const [setup, recorded] = [this.begun, recording].map(steps);
+    const own = recorded.slice(setup.length).map((line) => milliseconds(/^at (\S+)/.exec(line)?.[1]));
+    const start = milliseconds(/^end (\S+)/m.exec(this.begun)?.[1]);
+    return setup.every((line, index) => line === recorded[index]) && own.length > 0 && own.every((time) => time >= start);
   }
 
   #take(answer) {
@@ -208,21 +243,27 @@ class Asked {
   // Resolves with whether the recording reaches the goal of the task, or with nothing if it cannot be read.
   async #replay(recording) {
     const { figure } = this;
-    const [, end, unit] = /^end ([\d.]+)([a-z]+)/m.exec(recording) ?? [];
-    if (!UNITS[unit]) return undefined;
+    const end = milliseconds(/^end (\S+)/m.exec(recording)?.[1]);
+    if (Number.isNaN(end)) return undefined;
     try {
       figure.load(recording);
     } catch {
       return undefined;
     }
     figure.pause();
-    const limit = Math.min(end * UNITS[unit], REPLAY_LIMIT);
-    let isSolved = false;
-    for (let stops = 0; stops < MAX_STOPS; stops++) {
-      // A microsecond more makes up for the fractions that a number loses.
-      await figure.advance(limit - figure.time + 0.001);
-      isSolved ||= figure.holds(this.element.question.until);
-      if (figure.time + 0.0005 >= limit) break;
+    const [goal, span] = this.element.goal;
+    const limit = Math.min(end, REPLAY_LIMIT);
+    let isSolved = true;
+    for (let left = span > 0 ? SAMPLES : 0; left >= 0; left--) {
+      const instant = limit - (span * left) / SAMPLES;
+      let holds = false;
+      for (let stops = 0; stops < MAX_STOPS; stops++) {
+        // A microsecond more makes up for the fractions that a number loses.
+        await figure.advance(Math.max(instant - figure.time, 0) + 0.001);
+        holds ||= figure.holds(goal);
+        if (figure.time + 0.0005 >= instant) break;
+      }
+      isSolved &&= holds;
     }
     return isSolved;
   }
@@ -230,6 +271,7 @@ class Asked {
   // The same as `judge` in `cli/src/examination/task.rs`.
   async #judgeTask() {
     if (typeof this.answer !== "string") return false;
+    if (ASSIGNMENT) return this.#continuesStart(this.answer) && Boolean(await this.#replay(this.answer));
     const [setup, recorded] = [this.begun, this.answer].map(steps);
     const own = recorded.slice(setup.length);
     if (own.length === 0 || !own.every((line) => line.startsWith("at "))) return false;
@@ -245,27 +287,26 @@ class Asked {
   // The key of the edition decides. The cluster supplies the reasons as long as it agrees with the key.
   async #judgeChoice() {
     const { figure, element } = this;
-    const { runs, until, choices } = element.question;
+    const { choices } = element.question;
     if (this.answer === null) element.choose();
     let simulated = -1;
     try {
-      for (const line of runs) figure.run(line);
-      if (until) figure.run(`until ${until}`);
+      for (const line of element.lines) if (!line.startsWith("say ")) figure.run(line);
       simulated = choices.findIndex(({ condition }) => figure.holds(condition));
     } catch (error) {
-      if (this.rightChoice === undefined) throw error;
+      if (this.rightChoices.length === 0) throw error;
     }
-    const right = this.rightChoice ?? simulated;
-    if (right === simulated) {
+    const rights = this.rightChoices.length > 0 ? this.rightChoices : [simulated];
+    if (rights.includes(simulated)) {
       element.judge(this.answer);
       this.reason = element.shadowRoot.querySelector(".right em")?.textContent ?? "";
     } else {
-      this.reason = `The right answer is “${choices[right].text}”.`;
-      this.note = `${this.name} comes from an earlier edition, and its cluster runs differently now. The score stays the same.`;
+      this.reason = `The right answer is “${choices[rights[0]].text}”.`;
+      if (!ASSIGNMENT) this.note = `${this.name} comes from an earlier edition, and its cluster runs differently now. The score stays the same.`;
     }
     await this.#again();
     figure.inert = false;
-    return this.answer === right;
+    return rights.includes(this.answer);
   }
 
   async judge() {
@@ -334,17 +375,17 @@ async function showResult() {
   const list = made("ul");
   for (const one of mistakes) {
     const item = made("li");
-    const chapter = one.chapter.cloneNode(true);
     const show = button("Show me", () => one.show());
     show.ariaLabel = `Show me ${one.name.toLowerCase()}`;
-    item.append(made("b", one.name), `: ${one.reason ?? "You did not solve this task. The figure shows a solution."}`, made("br"), show, " or read ", chapter);
+    item.append(made("b", one.name), `: ${one.reason ?? `You did not solve this task.${one.element.question.runs.length > 0 ? " The figure shows a solution." : ""}`}`, made("br"), show);
+    if (one.chapter) item.append(" or read ", one.chapter.cloneNode(true));
     list.append(item);
   }
   for (const { note } of all) if (note) list.append(made("li", note));
-  foot.replaceChildren(made("h2", `${QUESTIONS - mistakes.length} of ${QUESTIONS} are right`, { tabIndex: -1 }), list, isOwn ? handIn() : whose(), button("Take another examination", another));
+  foot.replaceChildren(made("h2", `${QUESTIONS - mistakes.length} of ${QUESTIONS} are right`, { tabIndex: -1 }), list, isOwn ? handIn() : whose(), button(ASSIGNMENT ? "Start again with another number" : "Take another examination", another));
 }
 
-const whose = () => made("p", `These are the answers of ${sheet.name || "somebody without a name"} to examination ${sheet.number}.`);
+const whose = () => made("p", `These are the answers of ${sheet.name || "somebody without a name"} to ${NOUN} ${sheet.number}.`);
 
 function another() {
   keep(() => (sheet.isClosed = true));
@@ -372,6 +413,7 @@ function handIn() {
     event.preventDefault();
     keep(() => (sheet.name = name.value.trim()));
     const answers = { edition: sheet.edition, number: sheet.number, name: sheet.name, answers: sheet.answers };
+    if (ASSIGNMENT) Object.assign(answers, { assignment: ASSIGNMENT, seeds: all.map(({ seed }) => seed) });
     const [, behaviour] = /^behaviour (\d+)$/m.exec(all[0].begun);
     const code = await pack(JSON.stringify({ ...answers, behaviour: Number(behaviour) }));
     link.value = `${location.href.split("#")[0]}${FRAGMENT}${code}`;
@@ -399,10 +441,10 @@ async function start() {
   keep();
   const pool = questionsOf(editions.get(sheet.edition));
   all = draw(pool, sheet.number).map(({ question, seed }, place) => new Asked(pool[question], seed, place));
-  main.querySelector(".part").append(` · examination ${sheet.number}`);
+  main.querySelector(".part:not([hidden])").append(` · ${NOUN} ${sheet.number}`);
   const sections = all.map(({ section }) => section);
   // A teacher who opens a student's link looks for the result first.
-  main.append(...(isOwn ? [otherAttempts(), ...sections, foot] : [foot, ...sections]));
+  main.append(...(isOwn ? [otherAttempts(), ...sections, foot] : [foot, ...sections]), ...main.querySelectorAll(".turn"));
   alive = Promise.all(all.map((one) => one.live()));
   refresh();
   addEventListener("storage", () => {

@@ -15,7 +15,9 @@
 
 // eslint-disable-next-line no-unused-vars -- examination.js uses this class.
 class Attempt {
-  static QUESTIONS = 10;
+  // A lecturer's assignment has its name, and says how many questions each student gets.
+  static ASSIGNMENT = document.querySelector("main")?.dataset.assignment;
+  static QUESTIONS = Number(document.querySelector("main")?.dataset.questions ?? 10);
 
   /**
    * @param {Sheet} sheet
@@ -36,7 +38,9 @@ class Attempt {
     try {
       const sheet = JSON.parse(json ?? "");
       const { edition, number, name, answers } = /** @type {Sheet} */ (sheet);
-      const hasAnswers = answers.length === Attempt.QUESTIONS && answers.every((one) => one === null || typeof one === "string" || isCount(one));
+      // Another version of an assignment may have more or fewer questions.
+      const hasLength = answers.length === Attempt.QUESTIONS || (Attempt.ASSIGNMENT && edition !== document.querySelector("main")?.dataset.edition);
+      const hasAnswers = hasLength && answers.every((one) => one === null || typeof one === "string" || isCount(one));
       return hasAnswers && typeof edition === "string" && typeof name === "string" && isCount(number) ? sheet : undefined;
     } catch {
       return undefined;
@@ -68,6 +72,8 @@ class Attempt {
 
   /** @param {number} slot */
   static #key(slot) {
+    // Courses on one host may have assignments of the same name, so the folder counts, too.
+    if (Attempt.ASSIGNMENT) return `quorumscope-assignment:${location.pathname.replace(/[^/]*$/, "")}${Attempt.ASSIGNMENT}:${slot}`;
     return slot === 1 ? "quorumscope-examination" : `quorumscope-examination-${slot}`;
   }
 

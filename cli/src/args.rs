@@ -1,5 +1,6 @@
 //! The command line.
 
+use std::num::NonZero;
 use std::ops::Range;
 use std::path::PathBuf;
 
@@ -31,11 +32,15 @@ pub(crate) enum Task {
     Serve(crate::serve::Serve),
     /// Serves the course or your own chapters, or writes them as a site.
     Course(crate::course::Course),
+    /// Writes a new course folder with a working example.
+    New(crate::scaffold::New),
+    /// Lists the built-in chapters, or writes one out for editing.
+    Chapter(crate::scaffold::Chapter),
     /// Checks scripts and the pages of a course, and says everything that is wrong with them.
     Check(Check),
     /// Runs a script under both protocols and says in what they differ.
     Compare(Compare),
-    /// Draws what a figure shows as SVG, for papers, slides and handouts.
+    /// Draws what a figure shows as SVG, PNG or PDF, for papers, slides and handouts.
     Picture(Picture),
     /// Prints a link that opens the page with a script.
     Link(Link),
@@ -49,7 +54,7 @@ pub(crate) enum Task {
     Shrink(Shrink),
     /// Adds up the results of `fuzz`, one for each share of the seeds.
     Merge(Merge),
-    /// Judges the examinations of a class from the links that were handed in.
+    /// Judges the examinations or assignments of a class from the links that were handed in.
     Grade(Grade),
     /// Lists the rules that can be switched off.
     Rules(Rules),
@@ -77,7 +82,7 @@ pub(crate) struct Run {
 
 #[derive(ClapArgs, Debug)]
 pub(crate) struct Check {
-    /// Scripts, and pages with figures in Markdown (.md) or HTML (.html); - is a script on the standard input.
+    /// Scripts, pages with figures in Markdown (.md) or HTML (.html), and course folders; - is a script on the standard input.
     #[arg(required = true, value_name = "FILE")]
     pub(crate) files: Vec<String>,
     /// Write to this file how each figure and script ran.
@@ -100,25 +105,38 @@ pub(crate) struct Compare {
 #[derive(ClapArgs, Debug)]
 #[cfg_attr(not(feature = "picture"), allow(dead_code, reason = "nothing draws"))]
 pub(crate) struct Picture {
-    /// The script; - is the standard input.
+    /// The script; - is the standard input. With --figure, a chapter's file or the name of a built-in chapter.
     pub(crate) file: String,
+    /// Draw the figure with this id, as its chapter shows it.
+    #[arg(long, value_name = "ID")]
+    pub(crate) figure: Option<String>,
+    /// Draw the steps of the figure's question: as the pages of one PDF, or as numbered files.
+    #[arg(long, requires = "figure", requires = "output", conflicts_with = "at")]
+    pub(crate) steps: bool,
+    /// Which of the figure's questions has the steps, from 1.
+    #[arg(long, value_name = "NUMBER", requires = "steps", default_value = "1")]
+    pub(crate) question: NonZero<usize>,
+    /// Draw the steps of this command instead, as a link in the chapter plays them: "crash leader".
+    #[arg(
+        long,
+        value_name = "LINE",
+        requires = "steps",
+        conflicts_with = "question"
+    )]
+    pub(crate) act: Option<String>,
     /// The instant that is drawn: a time such as 350ms, or the first moment of a condition such as "S2
     /// candidate". Without it, the beginning.
     #[arg(long, value_name = "CONDITION|TIME", value_parser = moment, default_value = "")]
     pub(crate) at: String,
     /// The parts that are drawn: state, ring, clients, history, disk, revisions, board, time, log, tree and story.
-    #[arg(
-        long,
-        value_name = "PARTS",
-        value_delimiter = ',',
-        default_value = "ring,log"
-    )]
+    /// Without it, those of the figure, or else ring,log.
+    #[arg(long, value_name = "PARTS", value_delimiter = ',')]
     pub(crate) show: Vec<String>,
     /// Draw for a dark page.
     #[arg(long)]
     pub(crate) dark: bool,
-    /// The file to write, instead of the standard output.
-    #[arg(short, long, value_name = "OUT.svg")]
+    /// The file to write, instead of the standard output. Its ending chooses the format: .svg, .png or .pdf.
+    #[arg(short, long, value_name = "OUT")]
     pub(crate) output: Option<PathBuf>,
 }
 
@@ -139,8 +157,14 @@ pub(crate) struct Unlink {
 
 #[derive(ClapArgs, Debug)]
 pub(crate) struct Grade {
-    /// The links, as a list, CSV or HTML; - is the standard input.
+    /// The links: a list, CSV or HTML, or a folder or zip archive with a file for each student; - is the standard input.
     pub(crate) file: String,
+    /// Your course folder, for links to its assignments.
+    #[arg(long, value_name = "FOLDER")]
+    pub(crate) course: Option<PathBuf>,
+    /// Print how the class did in each question, instead of each student's result.
+    #[arg(long, conflicts_with = "keep_columns")]
+    pub(crate) questions: bool,
     /// Print the results as CSV.
     #[arg(long)]
     pub(crate) csv: bool,

@@ -6,10 +6,12 @@ use std::sync::{Mutex, PoisonError};
 use std::time::SystemTime;
 
 use quorumscope_gateway::control::Server;
-use quorumscope_site::{self as site, Files, Picture, Wanted};
+use quorumscope_site::{self as site, Contents, Draw, Files, Picture, Wanted};
 
 use crate::args::Check;
+use crate::assignment::Assignment;
 use crate::page::{self, Page};
+use crate::scaffold::BUILT_IN;
 use crate::source::{self, MAX_FILE_BYTES};
 use crate::{Verdict, check, print_line};
 
@@ -28,17 +30,10 @@ pub(crate) struct Course {
     page: Option<PathBuf>,
 }
 
-pub(crate) fn course(task: &Course) -> Verdict {
-    run(task).unwrap_or_else(|error| {
-        eprintln!("{error}");
-        Verdict::Unusable
-    })
-}
-
-fn run(task: &Course) -> Result<Verdict, String> {
+pub(crate) fn course(task: &Course) -> Result<Verdict, String> {
     let mut page = page::load(task.page.as_deref())?.ok_or(page::MISSING)?;
     if task.folder.is_some() {
-        page.retain(|path, _| site::is_shared(path));
+        page.retain(|path, _| site::is_shared(path) || site::is_for_assignments(path));
         if !cfg!(feature = "picture") {
             eprintln!(
                 "This build cannot draw, so figures get no still pictures for paper. Build it with `--features picture`."
@@ -49,13 +44,17 @@ fn run(task: &Course) -> Result<Verdict, String> {
     let Some(output) = &task.output else {
         return serve(page, own, task.port);
     };
+    if own.as_ref().is_some_and(|own| !own.has_assignments) {
+        page.retain(|path, _| site::is_shared(path));
+    }
     let verdict = own.as_ref().map_or(Verdict::Held, |own| own.verdict);
     let files = page::files(&page).chain(own.into_iter().flat_map(|own| own.files));
     site::write(&files.collect(), output).map_err(|error| format!("{error:#}"))?;
-    print_line(&format!(
-        "The site is in {}. Open its index.html, or copy the folder to any web host.",
-        output.display()
-    ));
+    let advice = match verdict {
+        Verdict::Held => "Open its index.html, or copy the folder to any web host.",
+        _ => "It has the mistakes that are listed above.",
+    };
+    print_line(&format!("The site is in {}. {advice}", output.display()));
     Ok(verdict)
 }
 
@@ -87,29 +86,29 @@ struct Own {
     files: Files,
     /// What `check` has found.
     verdict: Verdict,
+    has_assignments: bool,
     stamps: Vec<Option<SystemTime>>,
 }
 
 impl Own {
     /// Checks and builds the chapters. A figure with a mistake does not stop the build, because its page shows the mistake.
     fn build(folder: &Path) -> Result<Self, String> {
-        let chapters = site::chapter_files(folder).map_err(|error| format!("{error:#}"))?;
+        let mut contents = contents(folder)?;
         let verdict = check::check(&Check {
-            files: chapters.iter().map(|it| it.display().to_string()).collect(),
+            files: pages(&contents),
             save: None,
             against: None,
         });
-        let read = |path: &Path| {
-            let text = source::read_path(path, MAX_FILE_BYTES);
-            text.map_err(|error| format!("{}: {error}", path.display()))
-        };
-        let files = site::build_own(folder, &read, &|wanted| Ok(draw(wanted)));
-        let files = files.map_err(|error| format!("{error:#}"))?;
+        let files = build(&mut contents, &|wanted| Ok(draw(wanted)))?;
         Ok(Self {
             folder: folder.to_owned(),
             stamps: stamps(folder, &files),
             files,
             verdict,
+            has_assignments: contents
+                .chapters
+                .iter()
+                .any(|source| source.assignment.is_some()),
         })
     }
 
@@ -120,6 +119,53 @@ impl Own {
         }
         Ok(())
     }
+}
+
+fn read(path: &Path) -> Result<String, String> {
+    let text = source::read_path(path, MAX_FILE_BYTES);
+    text.map_err(|error| format!("{}: {error}", path.display()))
+}
+
+/// The own and built-in chapters of the course in a folder.
+pub(crate) fn contents(folder: &Path) -> Result<Contents, String> {
+    Contents::read(folder, &read, BUILT_IN).map_err(|error| format!("{error:#}"))
+}
+
+/// The lecturer's own files that become pages. A note names each chapter that the list leaves out.
+pub(crate) fn pages(contents: &Contents) -> Vec<String> {
+    for source in contents
+        .left_out
+        .iter()
+        .filter(|source| !source.is_built_in)
+    {
+        eprintln!(
+            "{}: note: this chapter gets no page, because _chapters.txt does not list it",
+            source.file.display()
+        );
+    }
+    let own = contents
+        .chapters
+        .iter()
+        .filter(|source| !source.is_built_in);
+    let introduction = Some(contents.folder.join(site::INTRODUCTION)).filter(|file| file.exists());
+    let files = own.map(|source| source.file.clone()).chain(introduction);
+    files.map(|file| file.display().to_string()).collect()
+}
+
+/// Prepares the assignments of a course, and builds its pages.
+pub(crate) fn build(contents: &mut Contents, draw: Draw<'_>) -> Result<Files, String> {
+    for assignment in Assignment::all(contents)? {
+        for note in &assignment.notes {
+            eprintln!("{note}");
+        }
+        let mut chapters = contents.chapters.iter_mut();
+        if let Some(source) = chapters.find(|source| source.name == assignment.name) {
+            source.assignment = Some(assignment.page);
+        }
+    }
+    contents
+        .build(&read, draw)
+        .map_err(|error| format!("{error:#}"))
 }
 
 /// When each source of a site was last changed.

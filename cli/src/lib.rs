@@ -4,6 +4,7 @@
 //! core says. What a command finds is its [`Verdict`], which is also the exit code.
 
 mod args;
+mod assignment;
 mod bench;
 mod check;
 mod compare;
@@ -20,6 +21,7 @@ mod page;
 mod picture;
 mod rules;
 mod run;
+mod scaffold;
 mod serve;
 mod shrink;
 mod source;
@@ -57,7 +59,9 @@ pub fn main() -> ExitCode {
     let verdict = match Args::parse().task {
         Task::Run(task) => run::run(&task),
         Task::Serve(task) => serve::serve(&task),
-        Task::Course(task) => course::course(&task),
+        Task::Course(task) => or_unusable(course::course(&task)),
+        Task::New(task) => or_unusable(scaffold::new(&task)),
+        Task::Chapter(task) => or_unusable(scaffold::chapter(&task)),
         Task::Check(task) => check::check(&task),
         Task::Compare(task) => compare::compare(&task),
         Task::Picture(task) => picture::picture(&task),
@@ -68,11 +72,19 @@ pub fn main() -> ExitCode {
         Task::Shrink(task) => shrink::shrink(&task),
         Task::Merge(task) => fuzz::merge(&task),
         Task::Rules(task) => rules::rules(&task),
-        Task::Grade(task) => grade::grade(&task),
+        Task::Grade(task) => or_unusable(grade::grade(&task)),
         Task::Bench(task) => bench::bench(&task),
         Task::Conform(task) => conform::conform(&task),
     };
     verdict.into()
+}
+
+/// The verdict of a command. Its error goes to the standard error.
+fn or_unusable(outcome: Result<Verdict, String>) -> Verdict {
+    outcome.unwrap_or_else(|error| {
+        eprintln!("{error}");
+        Verdict::Unusable
+    })
 }
 
 /// Prints a line on the standard output. Errors are ignored, because the reader may have closed the pipe.

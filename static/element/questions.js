@@ -171,6 +171,16 @@ export class QuorumQuestion extends HTMLElement {
     return [`ask ${written(said)} ${answers.join(" ")}`, ...runs, until && `until ${until}`].filter(Boolean).join("\n");
   }
 
+  /** The lines that lead a question to its verdict. */
+  get lines() {
+    return linesOf(this.question);
+  }
+
+  /** The condition of a task, and for how many milliseconds it must hold. */
+  get goal() {
+    return lasting(this.question.until);
+  }
+
   begin() {
     this.#attempt?.abort();
     this.#attempt = new AbortController();

@@ -85,6 +85,11 @@ fn of_digits(digits: &str) -> Colour {
 }
 
 impl Colour {
+    /// How much it covers, from 0 to 1.
+    pub(crate) const fn alpha(self) -> f64 {
+        self.0[3]
+    }
+
     /// As an attribute has it.
     pub(crate) fn written(self) -> String {
         let Self([red, green, blue, covers]) = self;

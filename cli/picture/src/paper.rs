@@ -23,6 +23,8 @@ const EDGE: f64 = 16.0;
 const GAP: f64 = 8.0;
 /// As many sentences say what the state is.
 const SENTENCES: usize = 2;
+/// The room of a step's sentences. It is fixed, so that the picture does not jump from slide to slide.
+const HEADLINE: f64 = 76.0;
 /// As many rows has a story.
 const ROWS: usize = 8;
 /// What the time of a row takes of its width.
@@ -97,7 +99,9 @@ pub fn draw(still: &Still, parts: Parts, paper: Paper) -> String {
     };
     let width = paper.width;
     let inner = width - 2.0 * EDGE;
-    let state = if parts.clients {
+    let state = if let Some(headline) = still.headline() {
+        headline.to_vec()
+    } else if parts.clients {
         still.state_of_clients()
     } else if parts.history {
         still.state_of_history()
@@ -110,6 +114,9 @@ pub fn draw(still: &Still, parts: Parts, paper: Paper) -> String {
     };
     if parts.state {
         sheet.state(&state);
+        if still.headline().is_some() {
+            sheet.y = sheet.y.max(HEADLINE);
+        }
     }
     // What stands below the ring is made first: the ring has the room that is left.
     let mut below = Vec::new();

@@ -177,10 +177,18 @@ impl Pen {
     }
 
     fn look(&self, style: &Style) -> Look {
+        let known = |name: &str| style.get(name).map(String::as_str);
+        let alpha = known("fill").map_or(1.0, |fill| {
+            colour::read(fill, self.colours == Colours::Dark, &known).alpha()
+        });
         let look = LOOK.map(|(name, initial)| {
             let value = style.get(name).map_or(initial, String::as_str);
             let value = match name {
                 "fill" | "stroke" if value != initial => self.paint(value, style),
+                // A colour that is mixed with `transparent` has no place for that in `#rrggbb`.
+                "fill-opacity" if value == initial && (0.01..0.99).contains(&alpha) => {
+                    format!("{alpha:.2}")
+                }
                 "font-family" if value.contains("mono") => "monospace".to_owned(),
                 "font-family" => "sans-serif".to_owned(),
                 _ => value.trim_end_matches("px").to_owned(),

@@ -5,28 +5,25 @@
 //! is written like a chapter, and its page draws questions from it.
 
 use anyhow::{Context, Result, anyhow, ensure};
-use pulldown_cmark::{CodeBlockKind, Event, Options, Parser, Tag, TagEnd, html};
-use std::collections::BTreeSet;
+use pulldown_cmark::{Event, Tag, TagEnd, html};
 use std::fmt::Write as _;
 use std::fs;
 use std::path::{Path, PathBuf};
 
 use crate::chapter::{self, Head};
+use crate::contents::{Contents, Source};
 use crate::edition::{archive, edition, editions};
 use crate::figures::{self, Block, Draw, escaped};
 use crate::glossary::{Piece, Reader};
 use crate::plan::{self, Placement, Read, Route};
 use crate::search::{self, Section};
-use crate::{Files, chapter_files, links, map};
+use crate::{Files, map, markdown};
 
 /// Where the map stands on the first page.
 const LIST: &str = "<!-- chapters -->";
 
 /// The examination. Its file has no number and comes after those of the chapters.
 pub(crate) const EXAMINATION: &str = "examination";
-
-/// The extensions of Markdown that a chapter may use.
-pub(crate) const OPTIONS: Options = Options::ENABLE_TABLES.union(Options::ENABLE_SMART_PUNCTUATION);
 
 /// What the page of a chapter loads.
 const CHAPTER_FILES: &str = r#"<script defer src="numbers.js"></script>
@@ -56,8 +53,8 @@ pub(crate) struct Chapter {
     blocks: Vec<Block>,
     /// The text of its file.
     source: String,
-    /// The paths that it links to.
-    linked: BTreeSet<String>,
+    /// Whether it is this project's examination, which belongs to no part.
+    pub(crate) is_examination: bool,
 }
 
 /// Where a figure or a question stands in a text.
@@ -69,13 +66,11 @@ pub fn build(folder: &Path, index: &str, draw: Draw<'_>) -> Result<Files> {
         index.contains(LIST),
         "index.html has no place for the chapters: {LIST}"
     );
-    let mut chapters = chapter_files(folder)?
-        .iter()
-        .map(|file| Chapter::parse(file, &fs::read_to_string(file)?))
-        .collect::<Result<Vec<_>>>()?;
-    let read = |path: &Path| Ok(fs::read_to_string(path)?);
-    let (mut files, map) = pages(&mut chapters, folder, &read, draw)?;
-    let first = chapters.first().map_or("index", |chapter| &chapter.name);
+    let read = |path: &Path| fs::read_to_string(path).map_err(|error| error.to_string());
+    let mut contents = Contents::read(folder, &read, &[])?;
+    contents.has_examination = true;
+    let (mut files, map) = pages(&contents, &|path| Ok(fs::read_to_string(path)?), draw)?;
+    let first = &contents.chapters[0].name;
     let start = format!("<a class=\"button\" href=\"{first}.html\">Start the course</a>");
     let examination = format!("<a href=\"{EXAMINATION}.html\">examination</a>");
     let index = index
@@ -89,30 +84,37 @@ pub fn build(folder: &Path, index: &str, draw: Draw<'_>) -> Result<Files> {
     Ok(files)
 }
 
-/// The page of each chapter, the files in `folder` that they link to, and the index of the search. The second value
-/// is the map for the first page.
+/// The page of each chapter, the files that they link to, and the index of the search. The second value is the map
+/// for the first page.
 pub(crate) fn pages(
-    chapters: &mut [Chapter],
-    folder: &Path,
+    contents: &Contents,
     read: Read<'_>,
     draw: Draw<'_>,
 ) -> Result<(Files, String)> {
-    let routes = plan::routes(folder, read, chapters)?;
-    let covers = fill(chapters, draw)?;
+    let routes = plan::routes(contents, read)?;
+    let chapters = contents
+        .chapters
+        .iter()
+        .map(|source| Chapter::parse(source, contents, read));
+    let mut chapters = chapters.collect::<Result<Vec<_>>>()?;
+    let covers = fill(&mut chapters, draw)?;
     let mut files = Files::new();
     files.insert(
         search::INDEX.to_owned(),
-        search::index(chapters).into_bytes(),
+        search::index(&chapters).into_bytes(),
     );
     for (place, chapter) in chapters.iter().enumerate() {
-        let page = match chapter.name.as_str() {
-            EXAMINATION => chapter.examination()?,
-            _ => chapter.page(place, chapters, &routes)?,
+        let page = if chapter.is_examination {
+            chapter.examination()?
+        } else {
+            chapter.page(place, &chapters, &routes, contents)
         };
         files.insert(format!("{}.html", chapter.name), page.into_bytes());
-        links::attach(&chapter.linked, folder, &mut files)?;
     }
-    Ok((files, map::html(chapters, &routes, &covers)))
+    for source in &contents.chapters {
+        contents.attach(&source.text, source.is_built_in, &mut files)?;
+    }
+    Ok((files, map::html(&chapters, &routes, &covers)))
 }
 
 /// Puts the blocks of all chapters into their places, and returns the picture of each part.
@@ -140,7 +142,7 @@ fn cover(part: &[Chapter]) -> Result<Option<&Block>> {
     for chapter in part {
         if let Some(id) = &chapter.placement.cover {
             let figure = chapter.blocks.iter().find(|block| block.option("id") == id);
-            let place = chapter.place_of("cover");
+            let place = place_of(&chapter.file, &chapter.source, "cover");
             return figure
                 .map(Some)
                 .with_context(|| format!("{place}: this chapter has no figure `{id}`"));
@@ -151,7 +153,10 @@ fn cover(part: &[Chapter]) -> Result<Option<&Block>> {
 }
 
 impl Chapter {
-    pub(crate) fn parse(file: &Path, text: &str) -> Result<Self> {
+    fn parse(source: &Source, contents: &Contents, read: Read<'_>) -> Result<Self> {
+        let Source {
+            name, file, text, ..
+        } = source;
         let (head, length) = chapter::read(text);
         let head = head.map_err(|wrong| {
             let shown = file.display();
@@ -161,39 +166,50 @@ impl Chapter {
             });
             anyhow!(wrong.collect::<Vec<_>>().join("\n"))
         })?;
-        let name = file.file_stem().unwrap_or_default().to_string_lossy();
         let mut chapter = Self {
-            file: file.to_owned(),
-            name: chapter::address(&name).to_owned(),
-            placement: Placement::read(&text[..length]),
+            file: file.clone(),
+            name: name.clone(),
+            placement: Placement::read(text, contents)
+                .with_context(|| place_of(file, text, "needs"))?,
             sections: Vec::new(),
             head: Head {
                 title: escaped(&head.title),
-                part: escaped(&head.part),
+                part: escaped(source.part.as_ref().unwrap_or(&head.part)),
                 question: escaped(&head.question),
                 ..head
             },
             body: String::new(),
             blocks: Vec::new(),
-            source: text.to_owned(),
-            linked: BTreeSet::new(),
+            source: text.clone(),
+            is_examination: contents.has_examination && name == EXAMINATION,
         };
-        let body = &text[length..];
-        let events = Parser::new_ext(body, OPTIONS);
-        let events = events.inspect(|event| links::note(event, &mut chapter.linked));
-        let text: Vec<_> = if chapter.name == EXAMINATION {
-            // Its script makes the figures, each with a seed of its own.
-            events.collect()
-        } else {
-            let mut text: Vec<_> = without_blocks(events, &mut chapter.blocks).collect();
-            let figures: Vec<_> = chapter
-                .blocks
-                .iter()
-                .map(|block| block.option("id"))
-                .collect();
-            chapter.sections = search::sections(&mut text, &figures);
-            text
-        };
+        if chapter.is_examination {
+            chapter.body = examination_html(text);
+            return Ok(chapter);
+        }
+        let body = source
+            .assignment
+            .as_ref()
+            .map_or(&text[length..], |assignment| &assignment.introduction);
+        let events = plan::relink(markdown::events(body, ""), contents);
+        let mut text: Vec<_> = without_blocks(events.into_iter(), &mut chapter.blocks).collect();
+        for block in chapter
+            .blocks
+            .iter_mut()
+            .filter(|block| !block.option("src").is_empty())
+        {
+            // `check` names a script that cannot be read.
+            if let Ok(script) = read(&contents.folder.join(block.option("src"))) {
+                *block = block.with_script(&script);
+            }
+        }
+        let figures: Vec<_> = chapter
+            .blocks
+            .iter()
+            .map(|block| block.option("id"))
+            .collect();
+        markdown::name_headings(&mut text, &figures);
+        chapter.sections = search::sections(&text);
         // The glossary explains the words of Raft and ZooKeeper. Other systems use some of them in another sense.
         let runs = body
             .lines()
@@ -210,32 +226,28 @@ impl Chapter {
         Ok(chapter)
     }
 
-    /// The file and the line of a word of the head, for an error.
-    fn place_of(&self, word: &str) -> String {
-        let line = self.source.lines().position(|line| line.starts_with(word));
-        format!("{}:{}", self.file.display(), line.unwrap_or(0) + 1)
-    }
-
     /// The line that names the chapters which this one builds on.
-    fn prerequisites(&self, all: &[Self]) -> Result<String> {
-        let link = |name: &String| {
-            let place = plan::find(all, name).with_context(|| self.place_of("needs"))?;
-            Ok(format!(
-                "<a href=\"{name}.html\">{}</a>",
-                all[place].head.title
-            ))
+    fn prerequisites(&self, all: &[Self], contents: &Contents) -> String {
+        let link = |name: &String| match all.iter().find(|other| other.name == *name) {
+            Some(other) => format!("<a href=\"{name}.html\">{}</a>", other.head.title),
+            None => contents.find(name).map(Source::title).unwrap_or_default(),
         };
-        let links = self.placement.needs.iter().map(link);
-        Ok(match links.collect::<Result<Vec<_>>>()?.join(" · ") {
-            links if !links.is_empty() => format!("<p class=\"part needs\">Builds on: {links}</p>"),
-            // In a course that never says what a chapter needs, silence means nothing.
-            _ if all.iter().all(|other| other.placement.needs.is_empty()) => String::new(),
-            _ => "<p class=\"part needs\">Builds on no other chapter.</p>".to_owned(),
-        })
+        let links: Vec<_> = self.placement.needs.iter().map(link).collect();
+        if !links.is_empty() {
+            format!(
+                "<p class=\"part needs\">Builds on: {}</p>",
+                links.join(" · ")
+            )
+        } else if contents.has_examination {
+            "<p class=\"part needs\">Builds on no other chapter.</p>".to_owned()
+        } else {
+            // In a lecturer's chapter, a missing line means nothing.
+            String::new()
+        }
     }
 
     /// The whole page; `place` is its place among `all`.
-    fn page(&self, place: usize, all: &[Self], routes: &[Route]) -> Result<String> {
+    fn page(&self, place: usize, all: &[Self], routes: &[Route], contents: &Contents) -> String {
         let Self { head, body, .. } = self;
         let Head {
             title,
@@ -243,7 +255,7 @@ impl Chapter {
             minutes,
             ..
         } = head;
-        let count = all.iter().filter(|one| one.name != EXAMINATION).count();
+        let count = all.iter().filter(|one| !one.is_examination).count();
         let position = |route, name: &str, place: usize, count| {
             let (attributes, number) = (plan::route_attributes(route), place + 1);
             format!(
@@ -263,37 +275,44 @@ impl Chapter {
                 );
             }
         }
-        let needs = self.prerequisites(all)?;
+        let needs = self.prerequisites(all, contents);
+        let top = format!("{positions}<h1>{title}</h1>\n{needs}");
+        if let Some(assignment) = &contents.chapters[place].assignment {
+            let (name, version, draw) = (&self.name, &assignment.version, assignment.draw);
+            let main = format!(
+                r#"<main data-assignment="{name}" data-edition="{version}" data-questions="{draw}">
+      {top}
+      {body}
+      <noscript><p>This assignment needs JavaScript.</p></noscript>
+      {}
+      {turns}
+    </main>"#,
+                assignment.template(contents)
+            );
+            let files =
+                format!("<script defer src=\"route.js\"></script>\n    {EXAMINATION_FILES}");
+            return whole(title, &files, "<body class=\"text\">", &main);
+        }
         let main = format!(
             r#"<main>
-      {positions}
-      <h1>{title}</h1>
-      {needs}
+      {top}
       <noscript><p class="part">The figures run on JavaScript, which is switched off here. You see a still picture of each.</p></noscript>
       {body}
       {turns}
     </main>"#
         );
         let body = format!("<body class=\"text\" data-chapter=\"{}\">", self.name);
-        Ok(whole(title, CHAPTER_FILES, &body, &main))
-    }
-
-    /// The introduction of an examination, and its questions.
-    fn split_questions(&self) -> Result<(&str, &str)> {
-        let start = self.body.find("<h2>");
-        Ok(self
-            .body
-            .split_at(start.context("the examination has no questions")?))
+        whole(title, CHAPTER_FILES, &body, &main)
     }
 
     /// The page of the examination. Its script draws the questions from templates, one for each edition.
     fn examination(&self) -> Result<String> {
         let Head { title, minutes, .. } = &self.head;
-        let (words, _) = self.split_questions()?;
+        let (words, _) = split_questions(&self.body)?;
         let mut templates = String::new();
         for edition in editions(&self.source, archive()) {
-            let chapter = Self::parse(Path::new(EXAMINATION), &edition.text())?;
-            let (_, questions) = chapter.split_questions()?;
+            let html = examination_html(&edition.text());
+            let (_, questions) = split_questions(&html)?;
             let (id, key) = (edition.id, edition.key.join(","));
             write!(
                 templates,
@@ -317,6 +336,32 @@ impl Chapter {
             &main,
         ))
     }
+}
+
+/// The file and the line of a field of the head, for an error.
+fn place_of(file: &Path, text: &str, field: &str) -> String {
+    let at = chapter::field(text, field).map_or(0, |field| field.at);
+    format!(
+        "{}:{}",
+        file.display(),
+        text[..at].matches('\n').count() + 1
+    )
+}
+
+/// The text of an examination. Its blocks stay code, because its script makes the figures, each with a seed of its own.
+fn examination_html(text: &str) -> String {
+    let events = markdown::events(&text[chapter::read(text).1..], "");
+    let mut html = String::new();
+    html::push_html(&mut html, explained(events.into_iter()));
+    html
+}
+
+/// The introduction of an examination, and its questions.
+fn split_questions(html: &str) -> Result<(&str, &str)> {
+    let start = html
+        .find("<h2>")
+        .context("the examination has no questions")?;
+    Ok(html.split_at(start))
 }
 
 /// A page with its head and the links at its top.
@@ -351,9 +396,7 @@ fn without_blocks<'a>(
 ) -> impl Iterator<Item = Event<'a>> {
     let mut within: Option<String> = None;
     text.filter_map(move |event| match (&event, &mut within) {
-        (Event::Start(Tag::CodeBlock(CodeBlockKind::Fenced(name))), _)
-            if name.trim_matches(['{', '.', '}']) == "quorumscope" =>
-        {
+        (Event::Start(Tag::CodeBlock(kind)), _) if figures::is_figure(kind) => {
             within = Some(String::new());
             None
         }
@@ -411,7 +454,7 @@ mod tests {
     fn words_are_explained_in_running_text_only_and_once() {
         let text = "# A leader\n\nThe [leader](x.html) leads. Each leader has `leader` & \"term\".";
         let mut page = String::new();
-        html::push_html(&mut page, explained(Parser::new(text)));
+        html::push_html(&mut page, explained(pulldown_cmark::Parser::new(text)));
         assert!(page.starts_with("<h1>A leader</h1>"), "{page}");
         assert!(
             page.contains("<a href=\"x.html\">leader</a> <dfn "),
@@ -424,8 +467,12 @@ mod tests {
     #[test]
     fn a_changed_examination_keeps_the_earlier_edition_in_its_page() {
         let text = archive()[0].text().replace("servers 7", "servers 9");
-        let chapter = Chapter::parse(Path::new(EXAMINATION), &text).unwrap();
-        let page = chapter.examination().unwrap();
+        let folder = std::env::temp_dir().join(format!("examination-{}", std::process::id()));
+        fs::create_dir_all(&folder).unwrap();
+        fs::write(folder.join("examination.md"), &text).unwrap();
+        let files = build(&folder, LIST, &|_| Ok(Vec::new())).unwrap();
+        fs::remove_dir_all(&folder).unwrap();
+        let page = String::from_utf8_lossy(&files["examination.html"]);
         let templates: Vec<_> = page.split("<template data-edition=\"").collect();
         assert!(templates[1].starts_with(&edition(&text)) && templates[1].contains("servers 9"));
         assert!(templates[2].starts_with("3d3f709c\" data-key=\"0021"));

@@ -2,13 +2,14 @@
 //! blocks interactive. Readers see them when JavaScript is off or when they print the page.
 
 use anyhow::Result;
+use pulldown_cmark::CodeBlockKind;
 use serde::{Deserialize, Serialize};
 use std::fmt::Write as _;
 
 /// The options of a figure that a block may begin with.
-const OPTIONS: [&str; 12] = [
-    "subject", "sweep", "id", "show", "height", "start", "caption", "speed", "autoplay", "paused",
-    "theme", "compare",
+const OPTIONS: [&str; 13] = [
+    "src", "subject", "sweep", "id", "show", "height", "start", "caption", "speed", "autoplay",
+    "paused", "theme", "compare",
 ];
 /// The words that begin a line of a question or task, once it has begun.
 const QUESTION: [&str; 6] = ["choice", "in", "run", "until", "hint", "lost"];
@@ -55,7 +56,21 @@ pub struct Picture {
 /// Draws pictures in the order in which they are wanted. A figure without a picture is empty until it runs.
 pub type Draw<'a> = &'a dyn Fn(&[Wanted]) -> Result<Vec<Option<Picture>>>;
 
+/// Whether a code block is a figure or a question.
+pub(crate) fn is_figure(kind: &CodeBlockKind<'_>) -> bool {
+    matches!(kind, CodeBlockKind::Fenced(name) if name.trim_matches(['{', '.', '}']) == "quorumscope")
+}
+
 impl Block {
+    /// The same block with this script in place of its `src`, because a page on a disk cannot fetch a file.
+    pub(crate) fn with_script(&self, script: &str) -> Self {
+        let head = self.text.lines().take_while(|line| !line.trim().is_empty());
+        let head =
+            head.filter(|line| line.trim_start().split([' ', ':', '=']).next() != Some("src"));
+        let head: Vec<_> = head.collect();
+        Self::read(&format!("{}\n\n{script}", head.join("\n")))
+    }
+
     pub(crate) fn read(text: &str) -> Self {
         let mut block = Self {
             text: text.to_owned(),
@@ -64,6 +79,8 @@ impl Block {
         let mut lines = text.lines();
         for line in lines.by_ref().take_while(|line| !line.trim().is_empty()) {
             let (word, value) = line.trim().split_once(' ').unwrap_or((line.trim(), ""));
+            // `height: 300` is as good as `height 300`.
+            let word = word.trim_end_matches(':');
             let pair = || (word.to_owned(), value.trim().to_owned());
             let asks = ["ask", "task"].contains(&word);
             if asks || (!block.question.is_empty() && QUESTION.contains(&word)) {

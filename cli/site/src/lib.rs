@@ -1,9 +1,13 @@
 //! Turns chapters in Markdown into the pages of a course. `cargo xtask` builds this project's course with it, and
 //! `quorumscope course` builds a lecturer's.
 
-// These three files are compiled a second time here, because their packages take minutes to compile.
+// These four files are compiled a second time here, because their packages take minutes to compile.
 #[path = "../../src/document/chapter.rs"]
-#[expect(unreachable_pub, reason = "it is public in the command-line tool")]
+#[expect(
+    unreachable_pub,
+    dead_code,
+    reason = "the command-line tool exports it, and uses all of it"
+)]
 mod chapter;
 #[path = "../../src/examination/edition.rs"]
 #[expect(unreachable_pub, reason = "it is public in the command-line tool")]
@@ -11,13 +15,18 @@ mod edition;
 #[path = "../../../core/src/view/glossary.rs"]
 #[expect(unreachable_pub, reason = "it is public in the core")]
 mod glossary;
+#[path = "../../src/document/head.rs"]
+mod head;
 
+mod assignment;
 mod colours;
+mod contents;
 mod course;
 mod exercises;
 mod figures;
 mod links;
 mod map;
+mod markdown;
 mod own;
 mod plan;
 mod search;
@@ -28,10 +37,17 @@ use std::path::Path;
 
 use anyhow::{Context, Result};
 
+pub use assignment::{Assignment, Exercise, Variant};
 pub use colours::lower_css;
+pub use contents::{
+    BuiltIn, Contents, INTRODUCTION, LIST, Source, addresses, built_in_chapters, chapter_files,
+    is_chapter,
+};
 pub use course::build;
 pub use figures::{Draw, Picture, Wanted};
-pub use own::{build_own, chapter_files, is_shared};
+pub use links::missing_files;
+pub use markdown::unreadable_formulas;
+pub use own::{build_own, is_for_assignments, is_shared};
 
 /// The files of a site by their paths, which have `/` between their parts.
 pub type Files = BTreeMap<String, Vec<u8>>;

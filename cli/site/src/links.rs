@@ -1,65 +1,198 @@
-//! The links of a chapter to files.
+//! The files that a page links to or shows.
 //!
-//! A site gets only the files that its chapters link to. A lecturer's folder may also hold solutions and marks.
+//! A site gets only those. A lecturer's folder may also hold solutions and marks.
 
 use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
 
 use anyhow::{Context, Result};
+use html5gum::{Token, Tokenizer};
 use percent_encoding::percent_decode_str;
 use pulldown_cmark::{Event, Tag};
 
-use crate::Files;
+use crate::figures::Block;
+use crate::{Files, markdown};
 
-/// Notes the paths that an event links to.
-pub(crate) fn note(event: &Event<'_>, paths: &mut BTreeSet<String>) {
-    match event {
-        Event::Start(Tag::Link { dest_url, .. } | Tag::Image { dest_url, .. }) => {
-            paths.extend(path_of(dest_url));
-        }
-        Event::Html(html) | Event::InlineHtml(html) => {
-            let values = ["src=\"", "href=\""].map(|attribute| html.split(attribute).skip(1));
-            let values = values.into_iter().flatten();
-            paths.extend(values.filter_map(|rest| path_of(rest.split('"').next()?)));
-        }
-        _ => {}
-    }
+/// An address in a page.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
+struct Reference {
+    /// From the course's folder. It begins with `..` if it leaves the folder.
+    path: String,
+    /// Whether the page shows or loads it. A link may also lead to a page that is built.
+    is_needed: bool,
+    /// The byte of the Markdown text that leads to it.
+    at: usize,
 }
 
-/// The path that an address names, if it stays within the chapters' folder.
-fn path_of(address: &str) -> Option<String> {
-    let path = address.split(['?', '#']).next()?.trim_start_matches("./");
-    let path = percent_decode_str(path).decode_utf8().ok()?;
-    let is_within =
-        !path.contains([':', '\\']) && path.split('/').all(|part| !matches!(part, "" | ".."));
-    is_within.then(|| path.into_owned())
-}
-
-/// Adds those of the paths that are files in `folder`. The others name pages of the site, or `check` reports them.
-pub(crate) fn attach(paths: &BTreeSet<String>, folder: &Path, files: &mut Files) -> Result<()> {
-    for name in paths {
-        let path = folder.join(name);
-        if path.is_file() && !files.contains_key(name) {
+/// Adds the files in `folder` that a Markdown text refers to, directly or by way of HTML and CSS.
+pub(crate) fn attach(text: &str, folder: &Path, files: &mut Files) -> Result<()> {
+    for Reference { path: name, .. } in reachable(text, folder) {
+        let path = folder.join(&name);
+        if is_within(&name) && path.is_file() && !files.contains_key(&name) {
             let bytes = fs::read(&path).with_context(|| path.display().to_string())?;
-            files.insert(name.clone(), bytes);
+            files.insert(name, bytes);
         }
     }
     Ok(())
 }
 
+/// The paths that a Markdown text refers to.
+pub(crate) fn paths(text: &str) -> impl Iterator<Item = String> {
+    of_markdown(text)
+        .into_iter()
+        .map(|reference| reference.path)
+}
+
+/// Each file that a Markdown text in `folder` needs and its site would lack: the byte that leads to it, and why.
+pub fn missing_files(text: &str, folder: &Path) -> Vec<(usize, String)> {
+    let needed = reachable(text, folder)
+        .into_iter()
+        .filter(|reference| reference.is_needed);
+    let missing = needed.filter_map(|Reference { path, at, .. }| {
+        let what = if !is_within(&path) {
+            format!("The file `{path}` lies outside the course's folder, so the site would lack it. Copy it into the folder.")
+        } else if folder.join(&path).is_file() || crate::own::is_element(&path) {
+            return None;
+        } else {
+            format!("There is no file `{path}` here. Correct its name, or add the file.")
+        };
+        Some((at, what))
+    });
+    missing.collect()
+}
+
+fn is_within(path: &str) -> bool {
+    !path.starts_with("../") && !path.contains([':', '\\'])
+}
+
+fn reachable(text: &str, folder: &Path) -> BTreeSet<Reference> {
+    let (mut open, mut found, mut opened) = (of_markdown(text), BTreeSet::new(), BTreeSet::new());
+    while let Some(reference) = open.pop() {
+        let Reference { path, at, .. } = &reference;
+        let (parent, name) = path.rsplit_once('/').unwrap_or(("", path));
+        let addresses_in = match name.rsplit('.').next().map(str::to_lowercase).as_deref() {
+            Some("html" | "htm") => Some(in_html as fn(&str) -> _),
+            Some("css") => Some(in_css as fn(&str) -> _),
+            _ => None,
+        };
+        if let Some(addresses_in) = addresses_in
+            && is_within(path)
+            && opened.insert(path.clone())
+            && let Ok(bytes) = fs::read(folder.join(path))
+        {
+            open.extend(resolved(
+                addresses_in(&String::from_utf8_lossy(&bytes)),
+                parent,
+                *at,
+            ));
+        }
+        found.insert(reference);
+    }
+    found
+}
+
+fn of_markdown(text: &str) -> Vec<Reference> {
+    let mut references = Vec::new();
+    for (event, range) in markdown::parse(text) {
+        let addresses = match &event {
+            Event::Start(Tag::Link { dest_url, .. }) => vec![(dest_url.to_string(), false)],
+            Event::Start(Tag::Image { dest_url, .. }) => vec![(dest_url.to_string(), true)],
+            // A tag may span several lines, and each of them is an event.
+            Event::Start(Tag::HtmlBlock) => in_html(&text[range.clone()]),
+            Event::InlineHtml(html) => in_html(html),
+            Event::Start(Tag::CodeBlock(kind)) if crate::figures::is_figure(kind) => {
+                let lines = text[range.clone()].split_once('\n').unwrap_or_default().1;
+                vec![(Block::read(lines).option("src").to_owned(), false)]
+            }
+            _ => Vec::new(),
+        };
+        references.extend(resolved(addresses, "", range.start));
+    }
+    references
+}
+
+/// Each address in HTML, and whether the page needs it.
+fn in_html(html: &str) -> Vec<(String, bool)> {
+    let mut addresses = Vec::new();
+    for token in Tokenizer::new(html) {
+        let Ok(Token::StartTag(tag)) = token else {
+            continue;
+        };
+        for (name, value) in &tag.attributes {
+            let value = String::from_utf8_lossy(&value.value).into_owned();
+            // `check` follows links, frames and the scripts of figures itself.
+            let is_needed = !matches!(&tag.name[..], b"a" | b"iframe" | b"quorum-scope");
+            match &name[..] {
+                b"href" | b"src" | b"poster" | b"data" => addresses.push((value, is_needed)),
+                b"srcset" if !value.contains("data:") => {
+                    let sources = value
+                        .split(',')
+                        .filter_map(|source| source.split_whitespace().next());
+                    addresses.extend(sources.map(|source| (source.to_owned(), true)));
+                }
+                b"style" => addresses.extend(in_css(&value)),
+                _ => {}
+            }
+        }
+    }
+    addresses
+}
+
+fn in_css(css: &str) -> Vec<(String, bool)> {
+    let addresses = css
+        .split("url(")
+        .skip(1)
+        .filter_map(|rest| rest.split(')').next());
+    addresses
+        .map(|address| (address.trim().trim_matches(['"', '\'']).to_owned(), true))
+        .collect()
+}
+
+/// The paths of those addresses that are relative. They stand in a file in the folder `parent`.
+fn resolved(
+    addresses: Vec<(String, bool)>,
+    parent: &str,
+    at: usize,
+) -> impl Iterator<Item = Reference> {
+    addresses
+        .into_iter()
+        .filter_map(move |(address, is_needed)| {
+            let address = address.split(['?', '#']).next()?;
+            // One letter before the colon is a drive of Windows, which no reader has.
+            let scheme = address.split_once(':').map(|(scheme, _)| scheme);
+            let is_remote = scheme.is_some_and(|scheme| {
+                scheme.len() > 1 && scheme != "file" && !scheme.contains(['/', ' '])
+            });
+            if address.is_empty() || address.starts_with('/') || is_remote {
+                return None;
+            }
+            let decoded = percent_decode_str(address).decode_utf8_lossy();
+            let mut parts = Vec::new();
+            for part in parent.split('/').chain(decoded.split('/')) {
+                match part {
+                    "" | "." => {}
+                    ".." if parts.last().is_some_and(|last| *last != "..") => drop(parts.pop()),
+                    _ => parts.push(part),
+                }
+            }
+            Some(Reference {
+                path: parts.join("/"),
+                is_needed,
+                at,
+            })
+        })
+}
+
 #[cfg(test)]
 mod tests {
-    use pulldown_cmark::Parser;
-
     use super::*;
 
     #[test]
     fn only_files_within_the_folder_are_noted() {
-        let text = "![b](./img/my%20map.png) <img src=\"c.svg\"> [d](../marks.csv) \
-                    [e](/top.txt) [f](https://example.org/x.md) [g](<#five: crash S1>) [h](%2e%2e/marks.csv)";
-        let mut paths = BTreeSet::new();
-        Parser::new(text).for_each(|event| note(&event, &mut paths));
-        assert_eq!(Vec::from_iter(paths), ["c.svg", "img/my map.png"]);
+        let text = "![b](./img/my%20map.png) <img src='c.svg'> [d](../marks.csv) \
+                    [e](/top.txt) [f](https://example.org/x.md) [g](<#five: crash S1>) [h](a/%2e%2e/%2e%2e/marks.csv)";
+        let within: Vec<_> = paths(text).filter(|path| is_within(path)).collect();
+        assert_eq!(within, ["img/my map.png", "c.svg"]);
     }
 }

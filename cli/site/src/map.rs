@@ -4,13 +4,13 @@
 
 use std::fmt::Write as _;
 
-use crate::course::{Chapter, EXAMINATION};
+use crate::course::Chapter;
 use crate::plan::Route;
 
 /// The chapters of each part. The examination belongs to none.
 pub(crate) fn parts(chapters: &[Chapter]) -> impl Iterator<Item = &[Chapter]> {
     let parts = chapters.chunk_by(|one, next| one.head.part == next.head.part);
-    parts.filter(|part| part[0].name != EXAMINATION)
+    parts.filter(|part| !part[0].is_examination)
 }
 
 /// `covers` has the picture of each part, as SVG.
@@ -119,7 +119,7 @@ fn panel<'a>(
     start: &str,
     list: &str,
 ) -> String {
-    let chapters = chapters.filter(|chapter| chapter.name != EXAMINATION);
+    let chapters = chapters.filter(|chapter| !chapter.is_examination);
     let (count, minutes) = chapters.fold((0, 0), |(count, minutes), chapter| {
         (count + 1, minutes + u64::from(chapter.head.minutes))
     });

@@ -1,21 +1,17 @@
 //! A lecturer's own course: its first page, and the files that it shares with this project's course.
 
-use std::collections::{BTreeMap, BTreeSet};
-use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
-use anyhow::{Context, Result, bail, ensure};
-use pulldown_cmark::{Event, Parser, TagEnd, html};
+use anyhow::Result;
+use pulldown_cmark::{Event, TagEnd, html};
 
-use crate::course::{self, Chapter, EXAMINATION, OPTIONS};
+use crate::contents::{Contents, INTRODUCTION};
+use crate::course::{self, EXAMINATION};
 use crate::figures::{Draw, escaped};
-use crate::{Files, chapter, links};
-
-/// The optional file with the course's title and introduction.
-const INTRODUCTION: &str = "index.md";
+use crate::{Files, chapter, links, markdown, plan};
 
 /// The pages that every site has, without their ending.
-const SHARED_PAGES: [&str; 4] = ["embed", "example", "laboratory", "live"];
+pub(crate) const SHARED_PAGES: [&str; 4] = ["embed", "example", "laboratory", "live"];
 
 /// What the first page loads.
 const INDEX_FILES: &str = r#"<link rel="stylesheet" href="map.css">
@@ -33,27 +29,14 @@ pub fn is_shared(path: &str) -> bool {
     }
 }
 
-/// The chapters in a folder, in the order of their numbers and then of their names.
-pub fn chapter_files(folder: &Path) -> Result<Vec<PathBuf>> {
-    let unreadable = || format!("{} cannot be read as a folder", folder.display());
-    let mut files = Vec::new();
-    for entry in fs::read_dir(folder).with_context(unreadable)? {
-        let path = entry.with_context(unreadable)?.path();
-        let name = path.file_name().unwrap_or_default().to_string_lossy();
-        let name = name.to_lowercase();
-        let is_chapter = path
-            .extension()
-            .is_some_and(|it| it.eq_ignore_ascii_case("md"))
-            && !name.starts_with(['.', '_'])
-            && ![INTRODUCTION, "readme.md"].contains(&&*name);
-        if is_chapter {
-            let digits = name.split(|letter: char| !letter.is_ascii_digit()).next();
-            let number = digits.and_then(|digits| digits.parse().ok());
-            files.push((number.unwrap_or(u64::MAX), path));
-        }
-    }
-    files.sort();
-    Ok(files.into_iter().map(|(_, path)| path).collect())
+/// Whether a file of the built page is one that the page of an assignment loads.
+pub fn is_for_assignments(path: &str) -> bool {
+    path.starts_with(EXAMINATION) && path != "examination.html"
+}
+
+/// Whether a path is a script of the element, which a lecturer's own HTML may load.
+pub(crate) fn is_element(path: &str) -> bool {
+    matches!(path, "quorum-scope.js" | "quorum-scope.single.js")
 }
 
 /// The pages of the chapters in `folder`, a first page with their map, and the files that they link to.
@@ -63,69 +46,80 @@ pub fn build_own(
     read: &dyn Fn(&Path) -> Result<String, String>,
     draw: Draw<'_>,
 ) -> Result<Files> {
-    let read = |path: &Path| read(path).map_err(anyhow::Error::msg);
-    let paths = chapter_files(folder)?;
-    ensure!(
-        !paths.is_empty(),
-        "{} has no chapters. A chapter is a Markdown file such as 01-elections.md.",
-        folder.display()
-    );
-    check_names(&paths)?;
-    let chapters = paths.iter().map(|path| Chapter::parse(path, &read(path)?));
-    let mut chapters = chapters.collect::<Result<Vec<_>>>()?;
-    let (mut files, map) = course::pages(&mut chapters, folder, &read, draw)?;
-
-    let path = folder.join(INTRODUCTION);
-    let text = if path.exists() {
-        read(&path)?
-    } else {
-        "# Course".to_owned()
-    };
-    let mut linked = BTreeSet::new();
-    let mut main = String::from("<main>\n");
-    let events = Parser::new_ext(&text, OPTIONS).inspect(|event| links::note(event, &mut linked));
-    html::push_html(&mut main, events);
-    main.extend([&map, "</main>"]);
-    let page = course::whole(
-        &title(&text),
-        INDEX_FILES,
-        "<body class=\"text home\">",
-        &main,
-    );
-    files.insert("index.html".to_owned(), page.into_bytes());
-    links::attach(&linked, folder, &mut files)?;
-    Ok(files)
+    Contents::read(folder, read, &[])?.build(read, draw)
 }
 
-/// Refuses chapters whose pages would replace another page. Some file systems ignore case.
-fn check_names(paths: &[PathBuf]) -> Result<()> {
-    let mut taken = BTreeMap::new();
-    for path in paths {
-        let stem = path.file_stem().unwrap_or_default().to_string_lossy();
-        let name = chapter::address(&stem).to_lowercase();
-        let shown = path.display();
-        ensure!(
-            !name.is_empty() && !name.contains(['#', '?', '%', '"', '&']),
-            "{shown}: the name after the number becomes the page's address, so it must not be empty or hold any of # ? % \" &. Rename the chapter like 01-elections.md."
-        );
-        if SHARED_PAGES.contains(&&*name) || ["index", EXAMINATION].contains(&&*name) {
-            bail!("{shown}: QuorumScope has its own page {name}.html. Rename the chapter.");
+impl Contents {
+    /// Like [`build_own`], for chapters that have been read.
+    pub fn build(
+        &self,
+        read: &dyn Fn(&Path) -> Result<String, String>,
+        draw: Draw<'_>,
+    ) -> Result<Files> {
+        let read = |path: &Path| read(path).map_err(anyhow::Error::msg);
+        let (mut files, map) = course::pages(self, &read, draw)?;
+        let path = self.folder.join(INTRODUCTION);
+        let whole = if path.exists() {
+            read(&path)?
+        } else {
+            "# Course".to_owned()
+        };
+        // Other site generators give the first page a head, too.
+        let text = &whole[chapter::read(&whole).1..];
+        let mut events = plan::relink(markdown::events(text, ""), self);
+        markdown::name_headings(&mut events, &["map", "everything"]);
+        let mut main = String::from("<main>\n");
+        let named = chapter::field(&whole, "title").map(|title| escaped(&title.text()));
+        if let Some(title) = named
+            .as_ref()
+            .filter(|_| !text.trim_start().starts_with("# "))
+        {
+            main.extend(["<h1>", title, "</h1>\n"]);
         }
-        if let Some(other) = taken.insert(name.clone(), path) {
-            let other = other.display();
-            bail!("{shown}: {other} becomes the page {name}.html, too. Rename one of them.");
-        }
+        let title = named.unwrap_or_else(|| title(&events));
+        html::push_html(&mut main, events.into_iter());
+        main.extend([&map, "</main>"]);
+        let page = course::whole(&title, INDEX_FILES, "<body class=\"text home\">", &main);
+        files.insert("index.html".to_owned(), page.into_bytes());
+        self.attach(text, false, &mut files)?;
+        Ok(files)
     }
-    Ok(())
+
+    /// Adds the files that a text refers to. A link to a chapter's file leads to its page, so that file stays private.
+    pub(crate) fn attach(&self, text: &str, is_built_in: bool, files: &mut Files) -> Result<()> {
+        if !is_built_in {
+            links::attach(text, &self.folder, files)?;
+        }
+        // A built-in chapter that was written out for editing still links to the built-in files.
+        for path in links::paths(text) {
+            if let Some((_, bytes)) = self
+                .built_in
+                .iter()
+                .find(|(name, _)| *name == path && name.contains('/'))
+            {
+                files.entry(path).or_insert_with(|| bytes.to_vec());
+            }
+        }
+        for source in self.chapters.iter().chain(&self.left_out) {
+            files.remove(
+                &*source
+                    .file
+                    .file_name()
+                    .unwrap_or_default()
+                    .to_string_lossy(),
+            );
+        }
+        Ok(())
+    }
 }
 
 /// The first heading or paragraph of a text, as HTML without markup.
-fn title(text: &str) -> String {
+fn title(events: &[Event<'_>]) -> String {
     let is_end =
         |event: &Event| matches!(event, Event::End(TagEnd::Heading(_) | TagEnd::Paragraph));
-    let first = Parser::new_ext(text, OPTIONS).take_while(|event| !is_end(event));
+    let first = events.iter().take_while(|event| !is_end(event));
     let words = first.filter_map(|event| match event {
-        Event::Text(text) | Event::Code(text) => Some(escaped(&text)),
+        Event::Text(text) | Event::Code(text) => Some(escaped(text)),
         _ => None,
     });
     words.collect()

@@ -3,10 +3,14 @@
 use std::path::Path;
 
 use anyhow::{Context, Result, bail, ensure};
+use percent_encoding::percent_decode_str;
+use pulldown_cmark::{Event, Tag, TagEnd};
 
 use crate::chapter;
+use crate::contents::{Contents, Source};
 use crate::course::Chapter;
 use crate::figures::escaped;
+use crate::head::Field;
 
 /// The optional file with a course's routes.
 const ROUTES: &str = "_routes.txt";
@@ -26,29 +30,50 @@ pub(crate) struct Placement {
 }
 
 impl Placement {
-    pub(crate) fn read(head: &str) -> Self {
-        let mut placement = Self::default();
-        for (word, value) in head.lines().filter_map(|line| line.split_once(':')) {
-            let given = Some(value.trim()).filter(|value| !value.is_empty());
-            match word {
-                "short" => placement.short = given.map(escaped),
-                "needs" => placement.needs = names(value),
-                "cover" => placement.cover = given.map(str::to_owned),
-                _ => {}
-            }
-        }
-        placement
+    /// Reads the head of a chapter. The error is about its line `needs`.
+    pub(crate) fn read(text: &str, contents: &Contents) -> Result<Self> {
+        let value =
+            |name| Some(chapter::field(text, name)?.text()).filter(|value| !value.is_empty());
+        let needs = chapter::field(text, "needs");
+        let needs = needs.iter().flat_map(Field::items);
+        Ok(Self {
+            short: value("short").as_deref().map(escaped),
+            needs: needs
+                .map(|word| Ok(contents.find(word)?.name.clone()))
+                .collect::<Result<_>>()?,
+            cover: value("cover"),
+        })
     }
 }
 
-/// The chapters in a list with commas. Each may be named by its address or by its file.
-fn names(list: &str) -> Vec<String> {
-    let name = |word: &str| {
-        let stem = word.trim_end_matches(".md").trim_end_matches(".html");
-        chapter::address(stem).to_owned()
-    };
-    let words = list.split(',').map(str::trim);
-    words.filter(|word| !word.is_empty()).map(name).collect()
+/// Makes a link to a chapter's file lead to its page, and a link to a chapter that is left out plain text.
+pub(crate) fn relink<'a>(events: Vec<Event<'a>>, contents: &Contents) -> Vec<Event<'a>> {
+    let mut is_dropped = false;
+    let kept = events.into_iter().filter_map(|mut event| {
+        match &mut event {
+            Event::Start(Tag::Link { dest_url, .. }) => {
+                let (page, rest) =
+                    dest_url.split_at(dest_url.find(['?', '#']).unwrap_or(dest_url.len()));
+                let page = percent_decode_str(page.trim_start_matches("./")).decode_utf8_lossy();
+                let is_file =
+                    |source: &Source| source.file.file_name().is_some_and(|name| *name == *page);
+                let is_meant = |source: &&Source| {
+                    is_file(source) || page.strip_suffix(".html") == Some(&source.name)
+                };
+                if let Some(source) = contents.chapters.iter().find(is_meant) {
+                    *dest_url = format!("{}.html{rest}", source.name).into();
+                } else if let Some(source) = contents.left_out.iter().find(is_meant) {
+                    // A lecturer's own HTML file may have the name of a built-in chapter.
+                    is_dropped = is_file(source) || !contents.folder.join(&*page).is_file();
+                    return (!is_dropped).then_some(event);
+                }
+            }
+            Event::End(TagEnd::Link) if std::mem::take(&mut is_dropped) => return None,
+            _ => {}
+        }
+        Some(event)
+    });
+    kept.collect()
 }
 
 /// Some chapters in the order in which "Next" leads through them.
@@ -62,14 +87,18 @@ pub(crate) struct Route {
 }
 
 /// The place of a chapter in the course.
-pub(crate) fn find(chapters: &[Chapter], name: &str) -> Result<usize> {
-    let place = chapters.iter().position(|chapter| chapter.name == name);
-    place.with_context(|| format!("there is no chapter `{name}`"))
+fn find(contents: &Contents, word: &str) -> Result<usize> {
+    let name = &contents.find(word)?.name;
+    let place = contents
+        .chapters
+        .iter()
+        .position(|chapter| chapter.name == *name);
+    place.with_context(|| format!("`{name}` is no chapter of this course. Add it to _chapters.txt"))
 }
 
-/// The routes of the course in `folder`.
-pub(crate) fn routes(folder: &Path, read: Read<'_>, chapters: &[Chapter]) -> Result<Vec<Route>> {
-    let path = folder.join(ROUTES);
+/// The routes of a course.
+pub(crate) fn routes(contents: &Contents, read: Read<'_>) -> Result<Vec<Route>> {
+    let path = contents.folder.join(ROUTES);
     let mut routes: Vec<Route> = Vec::new();
     if !path.exists() {
         return Ok(routes);
@@ -81,14 +110,14 @@ pub(crate) fn routes(folder: &Path, read: Read<'_>, chapters: &[Chapter]) -> Res
             .map(str::trim),
     ) {
         if !line.is_empty() && !line.starts_with('#') {
-            let route = route(line, &routes, chapters);
+            let route = route(line, &routes, contents);
             routes.push(route.with_context(|| format!("{}:{number}", path.display()))?);
         }
     }
     Ok(routes)
 }
 
-fn route(line: &str, earlier: &[Route], chapters: &[Chapter]) -> Result<Route> {
+fn route(line: &str, earlier: &[Route], contents: &Contents) -> Result<Route> {
     let [name, title, list] = line.split('|').map(str::trim).collect::<Vec<_>>()[..] else {
         bail!("a route is written `name | title | chapter, chapter, …`");
     };
@@ -104,8 +133,12 @@ fn route(line: &str, earlier: &[Route], chapters: &[Chapter]) -> Result<Route> {
         "two routes are called `{name}`"
     );
     let mut places = Vec::new();
-    for name in names(list) {
-        let place = find(chapters, &name)?;
+    for name in list
+        .split(',')
+        .map(str::trim)
+        .filter(|name| !name.is_empty())
+    {
+        let place = find(contents, name)?;
         ensure!(!places.contains(&place), "the route has `{name}` twice");
         places.push(place);
     }

@@ -3,7 +3,7 @@
 use pulldown_cmark::{Event, HeadingLevel, Tag, TagEnd};
 use serde_json::json;
 
-use crate::course::{Chapter, EXAMINATION};
+use crate::course::Chapter;
 use crate::glossary::glossary;
 
 /// The index is a script, because a page on a disk cannot fetch a file.
@@ -17,44 +17,25 @@ pub(crate) struct Section {
     text: String,
 }
 
-/// Cuts a chapter into sections, and gives each heading an anchor. `taken` are the names of its figures.
-pub(crate) fn sections(events: &mut [Event<'_>], taken: &[&str]) -> Vec<Section> {
+/// Cuts a chapter into sections at its headings of the second level.
+pub(crate) fn sections(events: &[Event<'_>]) -> Vec<Section> {
     let mut sections = Vec::new();
     let mut section = Section::default();
-    let mut heading = None;
-    for place in 0..events.len() {
-        match &events[place] {
+    let mut is_in_heading = false;
+    for event in events {
+        match event {
             Event::Start(Tag::Heading {
                 level: HeadingLevel::H2,
+                id,
                 ..
             }) => {
                 sections.push(std::mem::take(&mut section));
-                heading = Some(place);
+                section.anchor = id.as_ref().map(ToString::to_string).unwrap_or_default();
+                is_in_heading = true;
             }
-            Event::Text(text) | Event::Code(text) if heading.is_some() => section.heading += text,
+            Event::Text(text) | Event::Code(text) if is_in_heading => section.heading += text,
             Event::Text(text) | Event::Code(text) => section.text += text,
-            Event::End(TagEnd::Heading(_)) if let Some(start) = heading.take() => {
-                let words = section
-                    .heading
-                    .split(|letter: char| !letter.is_alphanumeric());
-                let words: Vec<_> = words.filter(|word| !word.is_empty()).collect();
-                section.anchor = words.join("-").to_lowercase();
-                let is_used = |anchor: &str| {
-                    sections
-                        .iter()
-                        .any(|other: &Section| other.anchor == anchor)
-                };
-                // The element names figures without an id `fig-1`, `fig-2` and so on.
-                while is_used(&section.anchor)
-                    || taken.contains(&&*section.anchor)
-                    || section.anchor.starts_with("fig-")
-                {
-                    section.anchor.insert_str(0, "on-");
-                }
-                if let Event::Start(Tag::Heading { id, .. }) = &mut events[start] {
-                    *id = Some(section.anchor.clone().into());
-                }
-            }
+            Event::End(TagEnd::Heading(_)) if is_in_heading => is_in_heading = false,
             Event::End(
                 TagEnd::Paragraph | TagEnd::Item | TagEnd::TableCell | TagEnd::Heading(_),
             )
@@ -69,9 +50,7 @@ pub(crate) fn sections(events: &mut [Event<'_>], taken: &[&str]) -> Vec<Section>
 
 /// The script with all sections and the glossary.
 pub(crate) fn index(chapters: &[Chapter]) -> String {
-    let chapters = chapters
-        .iter()
-        .filter(|chapter| chapter.name != EXAMINATION);
+    let chapters = chapters.iter().filter(|chapter| !chapter.is_examination);
     let chapters = chapters.map(|chapter| {
         let head = &chapter.head;
         let sections = chapter.sections.iter();

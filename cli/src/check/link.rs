@@ -6,12 +6,14 @@ use quorumscope_core::history::{Player, RunError};
 use quorumscope_core::script::{Names, Protocol, parse_line_with};
 use quorumscope_core::script::{nearest, parse_line};
 use quorumscope_core::time::Duration;
+use quorumscope_site as site;
 
 use super::condition::{self, sentence};
 use super::question::told;
 use crate::document::passage::Passage;
 use crate::document::typography::normalize;
 use crate::document::{Document, Format, Link, Mistake, chapter};
+use crate::scaffold::BUILT_IN;
 use crate::source::{Decoded, MAX_FILE_BYTES};
 
 /// How long a figure may have to play until a link can be carried out, in simulated time, and how often it is tried.
@@ -238,8 +240,8 @@ pub(super) fn lead(
     }
     let at = target.start();
     if page.is_empty() {
-        let is_known = name.is_empty() || has_name(document, name, is_chapter);
-        return (!is_known).then(|| Mistake::new(at, no_name(name, document, is_chapter)));
+        let is_known = name.is_empty() || has_name(document, name);
+        return (!is_known).then(|| Mistake::new(at, no_name(name, document)));
     }
     let file = match file_of(page, folder, is_chapter) {
         Ok(file) => file?,
@@ -257,9 +259,9 @@ pub(super) fn lead(
     let format = super::format_of(file.to_str()?).filter(|_| !name.is_empty())?;
     let text = Decoded::from_path(&file, MAX_FILE_BYTES).ok()?.text;
     let other = Document::read(&text, 0, format);
-    let is_known = has_name(&other, name, is_chapter);
+    let is_known = has_name(&other, name);
     (!is_known).then(|| {
-        let what = no_name(name, &other, is_chapter);
+        let what = no_name(name, &other);
         Mistake::new(at, format!("In `{page}`: {what}"))
     })
 }
@@ -272,75 +274,85 @@ fn file_of(
     is_chapter: bool,
 ) -> Result<Option<std::path::PathBuf>, Option<String>> {
     let file = folder.join(page);
-    // A course gets the files within its folder that a chapter links to.
-    let is_attached = file.is_file()
-        && super::format_of(page) != Some(Format::Markdown)
-        && page.split('/').all(|part| part != "..");
-    if is_attached || (file.exists() && !is_chapter) {
+    if is_chapter {
+        return file_in_course(page.trim_start_matches("./"), folder);
+    }
+    if file.exists() {
         return Ok(Some(file));
     }
-    // A site makes `votes.html` of `votes.md`, and the course of `01-votes.md`.
-    let stem = Path::new(page)
-        .file_stem()
-        .unwrap_or_default()
-        .to_string_lossy()
-        .into_owned();
-    let parent = file.parent().unwrap_or(folder);
-    let beside = std::fs::read_dir(parent)
+    // A site makes `votes.html` of `votes.md`.
+    let beside = std::fs::read_dir(file.parent().unwrap_or(folder))
         .into_iter()
-        .flatten()
-        .filter_map(|entry| Some(entry.ok()?.path()));
+        .flatten();
     let mut pages: Vec<_> = beside
+        .filter_map(|entry| Some(entry.ok()?.path()))
         .filter(|file| file.to_str().and_then(super::format_of) == Some(Format::Markdown))
         .collect();
     pages.sort();
-    let address = |file: &Path| {
-        let name = file
-            .file_stem()
-            .unwrap_or_default()
-            .to_string_lossy()
-            .into_owned();
-        if is_chapter {
-            chapter::address(&name).to_owned()
-        } else {
-            name
-        }
-    };
-    if is_html(page) {
-        if let Some(made) = pages.iter().find(|file| address(file) == stem) {
-            return Ok(Some(made.clone()));
-        }
-        if is_chapter && BUILT.contains(&page) {
-            return Ok(None);
-        }
+    if is_html(page)
+        && let Some(made) = pages
+            .iter()
+            .find(|made| made.file_stem() == file.file_stem())
+    {
+        return Ok(Some(made.clone()));
     }
-    let ending = if is_chapter { "html" } else { "md" };
-    let known: Vec<_> = pages
-        .iter()
-        .map(|file| format!("{}.{ending}", address(file)))
-        .collect();
-    let bare = format!("{}.{ending}", chapter::address(&stem));
+    let name = |file: &Path| format!("{}.md", file.file_stem().unwrap_or_default().display());
+    let known: Vec<_> = pages.iter().map(|file| name(file)).collect();
+    let bare = chapter::address(&name(&file)).to_owned();
     Err(known
-        .iter()
-        .find(|name| **name == bare)
-        .cloned()
+        .contains(&bare)
+        .then_some(bare)
         .or_else(|| nearest(page, known)))
 }
 
-/// Whether a part of a page has this name. Headings of chapters have none.
-fn has_name(document: &Document, name: &str, is_chapter: bool) -> bool {
-    document.figure_for(0, Some(name)).is_some()
-        || document.names.iter().any(|known| known.text() == name)
-        || (!is_chapter && document.headings.iter().any(|known| known == name))
+/// The same in a course, where a link names a chapter by its address or by its file.
+fn file_in_course(page: &str, folder: &Path) -> Result<Option<std::path::PathBuf>, Option<String>> {
+    let own = site::addresses(folder).unwrap_or_default();
+    let file = folder.join(page);
+    let named = own
+        .iter()
+        .find(|(name, own)| page.strip_suffix(".html") == Some(name) || *own == file);
+    if let Some((_, own)) = named {
+        return Ok(Some(own.clone()));
+    }
+    // A course gets the files within its folder that a chapter links to.
+    let is_within = page.split('/').all(|part| part != "..");
+    if file.is_file() && is_within && super::format_of(page) != Some(Format::Markdown) {
+        return Ok(Some(file));
+    }
+    // A link to a built-in chapter that the course leaves out becomes plain text.
+    let built_in = site::built_in_chapters(BUILT_IN).map(|(name, ..)| format!("{name}.html"));
+    let known: Vec<_> = own
+        .iter()
+        .map(|(name, _)| format!("{name}.html"))
+        .chain(built_in)
+        .collect();
+    let is_attached = page.contains('/') && BUILT_IN.iter().any(|(name, _)| *name == page);
+    if is_attached || BUILT.contains(&page) || known.iter().any(|name| name == page) {
+        return Ok(None);
+    }
+    let stem = file.file_stem().unwrap_or_default().to_string_lossy();
+    let bare = format!("{}.html", chapter::address(&stem));
+    Err(known
+        .contains(&bare)
+        .then_some(bare)
+        .or_else(|| nearest(page, known)))
 }
 
-fn no_name(name: &str, document: &Document, is_chapter: bool) -> String {
+/// Whether a part of a page has this name.
+fn has_name(document: &Document, name: &str) -> bool {
+    document.figure_for(0, Some(name)).is_some()
+        || document.names.iter().any(|known| known.text() == name)
+        || document.headings.iter().any(|known| known == name)
+}
+
+fn no_name(name: &str, document: &Document) -> String {
     if name.contains(' ') {
         return format!(
             "`#{name}` is no place on this page. If the link should do something, put a colon behind the name of its figure: `#fig-1: crash leader`."
         );
     }
-    let headings = document.headings.iter().filter(|_| !is_chapter).cloned();
+    let headings = document.headings.iter().cloned();
     let known = document
         .names
         .iter()

@@ -9,16 +9,18 @@ mod page;
 mod question;
 #[cfg(test)]
 mod task_tests;
+mod trial;
 
 use std::path::Path;
 
 use changes::{Ran, Record};
+pub(crate) use trial::Trial;
 
 use crate::args::Check;
 use crate::document::Format;
 use crate::run::{complaints, release_notice, run_to_end, verdict};
 use crate::source::{self, MAX_FILE_BYTES, Source};
-use crate::{Verdict, print_line};
+use crate::{Verdict, course, print_line};
 
 /// What was found in a file.
 struct Found {
@@ -44,9 +46,7 @@ pub(crate) fn check(task: &Check) -> Verdict {
     };
     let mut record = Record::new();
     let mut worst = Verdict::Held;
-    for file in &task.files {
-        let mut found =
-            format_of(file).map_or_else(|| check_script(file), |how| check_page(file, how));
+    for (file, mut found) in task.files.iter().flat_map(|file| check_path(file)) {
         for (place, name, ran) in std::mem::take(&mut found.ran) {
             let differs = saved
                 .as_ref()
@@ -80,8 +80,32 @@ pub(crate) fn check(task: &Check) -> Verdict {
     worst
 }
 
+/// Checks a file, or each page of a course folder and then the whole, one after the other.
+fn check_path(path: &str) -> Box<dyn Iterator<Item = (String, Found)> + '_> {
+    let check_file = |file: String| {
+        let found =
+            format_of(&file).map_or_else(|| check_script(&file), |how| check_page(&file, how));
+        (file, found)
+    };
+    if !Path::new(path).is_dir() {
+        return Box::new(std::iter::once(check_file(path.to_owned())));
+    }
+    let contents = course::contents(Path::new(path));
+    let pages = contents.as_ref().map(course::pages).unwrap_or_default();
+    let whole = std::iter::once_with(move || {
+        let built =
+            contents.and_then(|mut contents| course::build(&mut contents, &|_| Ok(Vec::new())));
+        let mut found = unreadable(built.as_ref().err().map_or("", String::as_str));
+        if built.is_ok() {
+            found.verdict = Verdict::Held;
+        }
+        (path.to_owned(), found)
+    });
+    Box::new(pages.into_iter().map(check_file).chain(whole))
+}
+
 /// How a file is written, by its ending; none for a script.
-fn format_of(file: &str) -> Option<Format> {
+pub(crate) fn format_of(file: &str) -> Option<Format> {
     let ending = Path::new(file).extension()?.to_str()?;
     match ending.to_ascii_lowercase().as_str() {
         "md" | "markdown" | "mdown" | "mkd" | "mdx" | "qmd" | "rmd" => Some(Format::Markdown),
@@ -182,7 +206,7 @@ fn check_page(file: &str, format: Format) -> Found {
 }
 
 /// Line and column of a byte of a text, both from 1, the column in characters. A byte-order mark is none.
-fn place_of(text: &str, at: usize) -> (usize, usize) {
+pub(crate) fn place_of(text: &str, at: usize) -> (usize, usize) {
     let before = &text[..text.floor_char_boundary(at)];
     let start = before.rfind('\n').map_or(0, |end| end + 1);
     let letters = before[start..].chars().filter(|c| *c != '\u{feff}');

@@ -5,8 +5,10 @@ use std::path::Path;
 
 use quorumscope_core::history::Player;
 use quorumscope_core::script::nearest;
+use quorumscope_site as site;
 
 use super::changes::Ran;
+use super::condition::sentence;
 use super::figure::{self, Remarks, Runs};
 use super::link::{self, Moments};
 use super::number;
@@ -32,21 +34,45 @@ pub(super) fn check(file: &Path, text: &str, format: Format) -> Checked {
         Some(folder) if !folder.as_os_str().is_empty() => folder,
         _ => Path::new("."),
     };
-    let is_chapter = format == Format::Markdown && is_of_a_course(folder, text);
-    let mut mistakes = Vec::new();
+    // The first page is built like a chapter, but needs no head. Other files beside the chapters are not built.
+    let is_first_page = file
+        .file_name()
+        .is_some_and(|name| name == site::INTRODUCTION);
+    let is_chapter = format == Format::Markdown
+        && (has_head(text) || ((is_first_page || site::is_chapter(file)) && is_course(folder)));
+    let (mut mistakes, mut warnings) = (Vec::new(), Vec::new());
     let mut from = 0;
     if is_chapter {
-        let (head, length) = chapter::read(text);
-        let wrong = head.err().unwrap_or_default().into_iter();
-        mistakes.extend(wrong.map(|(at, what)| Mistake::new(at, what)));
-        from = length;
+        let head;
+        (head, from) = chapter::read(text);
+        let placed = |(at, what)| Mistake::new(at, what);
+        if !is_first_page {
+            mistakes.extend(head.err().unwrap_or_default().into_iter().map(placed));
+            warnings.extend(chapter::typing_mistakes(text).into_iter().map(placed));
+        }
+        let missing = site::missing_files(&text[from..], folder).into_iter();
+        mistakes.extend(missing.map(|(at, what)| Mistake::new(from + at, what)));
+        warnings.extend(
+            site::unreadable_formulas(&text[from..])
+                .into_iter()
+                .map(|(at, why)| {
+                    Mistake::new(
+                        from + at,
+                        format!(
+                            "warning: this formula stays text. {} For a dollar sign, write \\$.",
+                            sentence(&why)
+                        ),
+                    )
+                }),
+        );
     }
     let (document, ignored) = Document::read_with_warnings(&text[from..], from, format);
+    warnings.extend(ignored);
     mistakes.extend(document.mistakes.iter().cloned());
     mistakes.extend(repeated_names(&document, text));
     let mut runs = Vec::new();
     let mut remarks = Remarks {
-        warnings: ignored,
+        warnings,
         ..Remarks::default()
     };
     for figure in &document.figures {
@@ -161,28 +187,19 @@ fn record(
     ran.collect()
 }
 
-/// Whether a page is a chapter of a course that `cargo xtask` builds: it or a page beside it has a chapter's head.
-fn is_of_a_course(folder: &Path, text: &str) -> bool {
-    let has_head = |text: &str| {
-        let (_, length) = chapter::read(text);
-        let mut lines = text[..length].lines();
-        lines.any(|line| {
-            ["part:", "minutes:", "question:"]
-                .iter()
-                .any(|word| line.starts_with(word))
-        })
-    };
-    let beside = || {
-        std::fs::read_dir(folder)
-            .into_iter()
-            .flatten()
-            .filter_map(|entry| Some(entry.ok()?.path()))
-    };
-    has_head(text)
-        || beside()
-            .filter(|file| file.extension().is_some_and(|ending| ending == "md"))
-            .filter_map(|file| Decoded::from_path(&file, MAX_FILE_BYTES).ok())
-            .any(|page| has_head(&page.text))
+/// Whether a text begins with the head of a chapter. Other site generators have heads with a title, too.
+fn has_head(text: &str) -> bool {
+    let mut fields = chapter::fields(text).into_iter();
+    fields.any(|field| matches!(&*field.name, "part" | "minutes" | "question"))
+}
+
+/// Whether a folder lists chapters, or has a page with a chapter's head.
+fn is_course(folder: &Path) -> bool {
+    let files = site::chapter_files(folder).unwrap_or_default();
+    let mut pages = files
+        .iter()
+        .filter_map(|file| Decoded::from_path(file, MAX_FILE_BYTES).ok());
+    folder.join(site::LIST).exists() || pages.any(|page| has_head(&page.text))
 }
 
 /// Links and questions find the first of two elements with the same name only.

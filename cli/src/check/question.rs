@@ -21,6 +21,8 @@ pub(super) struct Judged {
     pub(super) at: usize,
     /// Which answer that is.
     pub(super) right: String,
+    /// The indexes of the right choices.
+    pub(super) choices: Vec<usize>,
     /// The run when the answer was judged.
     pub(super) run: Player,
     /// The steps that the figure plays before the verdict.
@@ -120,13 +122,13 @@ pub(super) fn judge(
             return None;
         }
     }
-    let right = conditions.iter().map(|condition| run.holds(condition));
-    let right = question
-        .choices
+    let choices: Vec<_> = (0..conditions.len())
+        .filter(|index| run.holds(&conditions[*index]))
+        .collect();
+    let right: Vec<_> = choices
         .iter()
-        .zip(right)
-        .filter(|(_, right)| *right);
-    let right: Vec<_> = right.map(|(choice, _)| choice).collect();
+        .map(|index| &question.choices[*index])
+        .collect();
     let Some(first) = right.first() else {
         let what = format!(
             "No answer is right: none of the conditions holds at {}, when the question is judged.",
@@ -140,6 +142,7 @@ pub(super) fn judge(
     Some(Judged {
         at: question.at,
         right: right.iter().map(quoted).collect::<Vec<_>>().join(" and "),
+        choices,
         direction: rehearsal.explain(&run, evidence, first.because.text()),
         run,
     })

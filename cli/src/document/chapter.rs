@@ -1,7 +1,16 @@
 //! The head of a chapter of the course: its title, part, length and question, between two lines `---`.
 //!
-//! The program that builds the course compiles this file, too, so that both read heads alike. It uses nothing but
-//! the standard library.
+//! The program that builds the course compiles this file, too, so that both read heads and name pages alike.
+
+use std::ops::Range;
+
+use super::head::{self, Field};
+
+/// The fields that mean something here. All others are ignored.
+const FIELDS: [&str; 11] = [
+    "title", "part", "minutes", "question", "short", "needs", "cover", "hand-in", "from", "draw",
+    "seeds",
+];
 
 /// What a chapter says of itself.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
@@ -21,44 +30,35 @@ pub type Wrong = (usize, String);
 
 /// Reads the head of a chapter. The second value is the byte at which the text of the chapter begins.
 pub fn read(text: &str) -> (Result<Head, Vec<Wrong>>, usize) {
-    let Some(length) = length(text) else {
+    let Some((lines, length)) = extent(text) else {
         let what = "A chapter begins with its head: a line `---`, then `title: …`, `part: …`, `minutes: …` and `question: …`, then a line `---`.";
         return (Err(vec![(0, what.to_owned())]), 0);
     };
+    let (fields, unreadable) = head::fields(&text[lines.clone()], lines.start);
+    let what = "This line of the head is no YAML. Write `name: value`.";
+    let mut wrong: Vec<_> = unreadable
+        .into_iter()
+        .map(|at| (at, what.to_owned()))
+        .collect();
     let mut head = Head::default();
-    let mut wrong = Vec::new();
-    let mut at = 0;
-    for line in text[..length].split_inclusive('\n') {
-        let start = at;
-        at += line.len();
-        let line = line.trim_start_matches('\u{feff}').trim_end();
-        if line == "---" || line.is_empty() {
-            continue;
-        }
-        let (word, value) = line.split_once(':').unwrap_or((line, ""));
-        let value = value.trim();
-        match word {
-            "title" => value.clone_into(&mut head.title),
-            "part" => value.clone_into(&mut head.part),
-            "question" => value.clone_into(&mut head.question),
+    for field in fields {
+        let value = field.text();
+        match &*field.name {
+            "title" => head.title = value,
+            "part" => head.part = value,
+            "question" => head.question = value,
             "minutes" => match value.parse() {
                 Ok(minutes) if minutes > 0 => head.minutes = minutes,
                 _ => {
                     let what =
                         format!("The minutes are a whole number such as 7, found `{value}`.");
-                    wrong.push((start + line.len() - value.len(), what));
+                    let column = text[field.at..length].find(&value).unwrap_or(0);
+                    wrong.push((field.at + column, what));
                     // Without a number, the minutes would be reported as missing, too.
                     head.minutes = 1;
                 }
             },
-            // The builder of the site reads these: see `site/src/plan.rs`.
-            "short" | "needs" | "cover" => {}
-            other => {
-                let what = format!(
-                    "The head of a chapter has title, part, minutes and question, and may have short, needs and cover, found `{other}`."
-                );
-                wrong.push((start, what));
-            }
+            _ => {}
         }
     }
     for (name, is_missing) in [
@@ -82,21 +82,64 @@ pub fn read(text: &str) -> (Result<Head, Vec<Wrong>>, usize) {
     (read, length)
 }
 
-/// The length of the head with both of its lines `---`, if the text begins with one.
-fn length(text: &str) -> Option<usize> {
+/// The last field of this name in the head of a text.
+pub(crate) fn field(text: &str, name: &str) -> Option<Field> {
+    fields(text).into_iter().rfind(|field| field.name == name)
+}
+
+/// All fields in the head of a text.
+pub(crate) fn fields(text: &str) -> Vec<Field> {
+    let read = |(lines, _): (Range<usize>, _)| head::fields(&text[lines.clone()], lines.start).0;
+    extent(text).map(read).unwrap_or_default()
+}
+
+/// A note for each ignored field whose name resembles one that the head lacks.
+pub(crate) fn typing_mistakes(text: &str) -> Vec<Wrong> {
+    let fields = fields(text);
+    let lacks = |name: &&str| fields.iter().all(|field| field.name != *name);
+    let missing: Vec<_> = FIELDS.into_iter().filter(lacks).collect();
+    let ignored = fields
+        .iter()
+        .filter(|field| !FIELDS.contains(&&*field.name));
+    let notes = ignored.filter_map(|Field { name, at, .. }| {
+        let distance = |known: &str| strsim::osa_distance(&name.trim().to_lowercase(), known);
+        let meant = missing
+            .iter()
+            .find(|known| distance(known) <= 1 + known.len() / 7)?;
+        Some((
+            *at,
+            format!("warning: the field `{name}` is ignored. Did you mean `{meant}`?"),
+        ))
+    });
+    notes.collect()
+}
+
+/// The lines between the two `---`, and the length of the head with both, if the text begins with one.
+fn extent(text: &str) -> Option<(Range<usize>, usize)> {
     let mut lines = text.split_inclusive('\n');
     let first = lines.next()?;
     if first.trim_start_matches('\u{feff}').trim_end() != "---" {
         return None;
     }
-    let mut length = first.len();
+    let mut end = first.len();
     for line in lines {
-        length += line.len();
-        if line.trim_end() == "---" {
-            return Some(length);
+        // Pandoc also closes a head with three dots.
+        if matches!(line.trim_end(), "---" | "...") {
+            return Some((first.len()..end, end + line.len()));
         }
+        end += line.len();
     }
     None
+}
+
+/// The name of a heading in addresses, as on GitHub: small letters, digits and hyphens.
+pub(crate) fn anchor(heading: &str) -> String {
+    let letters = heading.trim().chars().filter_map(|letter| match letter {
+        ' ' => Some('-'),
+        '-' | '_' => Some(letter),
+        _ => letter.is_alphanumeric().then_some(letter),
+    });
+    letters.collect::<String>().to_lowercase()
 }
 
 /// The address of a chapter, by the name of its file without the ending: the number in front gives the order, and
@@ -118,7 +161,7 @@ mod tests {
         assert_eq!(&text[length..], "Text");
         let (head, _) = read("---\ntitle: Votes\nminuts: 7\nminutes: many\n---\n");
         let places: Vec<_> = head.unwrap_err().into_iter().map(|(at, _)| at).collect();
-        assert_eq!(places, [17, 36, 0, 0]);
+        assert_eq!(places, [36, 0, 0]);
         assert_eq!(read("# Votes").1, 0);
         assert_eq!(address("07-watches"), "watches");
     }

@@ -19,6 +19,8 @@ pub(super) fn to_html(text: &str, from: usize, mistakes: &mut Vec<Mistake>) -> P
         names: HashMap::new(),
     };
     let options = Options::ENABLE_TABLES
+        | Options::ENABLE_FOOTNOTES
+        | Options::ENABLE_STRIKETHROUGH
         | Options::ENABLE_HEADING_ATTRIBUTES
         | Options::ENABLE_YAML_STYLE_METADATA_BLOCKS;
     let mut in_head = false;
@@ -160,13 +162,7 @@ impl Writer<'_> {
 
     /// The name of a heading in addresses: small letters, digits and hyphens, with a number where it comes again.
     fn name_of(&mut self, words: &str) -> String {
-        let letters = words.trim().chars().filter_map(|letter| match letter {
-            ' ' => Some('-'),
-            '-' | '_' => Some(letter),
-            _ if letter.is_alphanumeric() => Some(letter),
-            _ => None,
-        });
-        let name = letters.collect::<String>().to_lowercase();
+        let name = super::chapter::anchor(words);
         let seen = self.names.entry(name.clone()).or_default();
         *seen += 1;
         match *seen {

@@ -5,6 +5,7 @@
 
 pub mod block;
 pub mod chapter;
+pub(crate) mod head;
 mod html;
 mod markdown;
 pub mod passage;

@@ -6,6 +6,7 @@ use quorumscope_core::script::link::decode;
 use serde::{Deserialize, Serialize};
 
 use super::{Drawn, EDITIONS, Edition, Mark, QUESTIONS, Situation, draw_from, find_links};
+use crate::document::question::Question;
 
 /// The questions that were judged before. Many readers of a class have the same ones.
 pub type Situations = HashMap<Drawn, Situation>;
@@ -70,6 +71,27 @@ impl HandIn {
             },
         );
         marks.collect()
+    }
+
+    /// The index of each question among all of its edition.
+    pub(crate) fn drawn(&self) -> impl Iterator<Item = usize> {
+        draw_from(self.archived(), self.number)
+            .into_iter()
+            .map(|drawn| drawn.question)
+    }
+
+    /// All questions of its edition.
+    pub(crate) fn questions(&self) -> Vec<Question> {
+        let questions = self.archived().document(1).questions;
+        questions
+            .into_iter()
+            .map(|(question, _)| question)
+            .collect()
+    }
+
+    fn archived(&self) -> &'static Edition {
+        let edition = EDITIONS.iter().find(|edition| edition.id == self.edition);
+        edition.unwrap_or(&EDITIONS[0])
     }
 
     pub(crate) fn read(code: &str, editions: &[Edition]) -> Result<Self, String> {

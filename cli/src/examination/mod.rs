@@ -11,12 +11,13 @@ mod task;
 use std::sync::LazyLock;
 
 use edition::Edition;
+pub(crate) use edition::checksum;
 pub use edition::edition;
 pub(crate) use hand_in::wrong_questions;
 pub use hand_in::{Answer, HandIn, Situations};
 pub(crate) use links::{Link, find_links};
 pub use situation::Situation;
-pub(crate) use task::Mark;
+pub(crate) use task::{MAX_STOPS, Mark, REPLAY_LIMIT, steps};
 
 /// All questions, each with its figure.
 const TEXT: &str = include_str!("../../../course/examination.md");
@@ -47,8 +48,12 @@ pub fn draw(number: u64) -> Vec<Drawn> {
     draw_from(&EDITIONS[0], number)
 }
 
-/// Links of every edition depend on this drawing, so it never changes.
 fn draw_from(edition: &Edition, number: u64) -> Vec<Drawn> {
+    draw_some(edition.count(), QUESTIONS, SEEDS, number)
+}
+
+/// Draws `count` of `all` questions, each with a seed from 1 to `seeds`. Stored links depend on this, so it never changes.
+pub(crate) fn draw_some(all: usize, count: usize, seeds: u64, number: u64) -> Vec<Drawn> {
     const FACTOR: u64 = 48_271;
     const MODULUS: u64 = 2_147_483_647;
     let mut state = number % MODULUS;
@@ -56,10 +61,10 @@ fn draw_from(edition: &Edition, number: u64) -> Vec<Drawn> {
         state = state * FACTOR % MODULUS;
         state % limit
     };
-    let mut left: Vec<_> = (0..edition.count()).collect();
-    let drawn = (0..QUESTIONS).map(|_| Drawn {
+    let mut left: Vec<_> = (0..all).collect();
+    let drawn = (0..count).map(|_| Drawn {
         question: left.remove(below(left.len() as u64) as usize),
-        seed: 1 + below(SEEDS),
+        seed: 1 + below(seeds),
     });
     let mut drawn: Vec<_> = drawn.collect();
     drawn.sort_unstable();

@@ -5,10 +5,10 @@ use quorumscope_core::time::Time;
 use quorumscope_core::view::Scope;
 
 /// A recording is replayed up to this simulated time: one hour.
-const REPLAY_LIMIT: Time = Time::from_millis(3_600_000);
+pub(crate) const REPLAY_LIMIT: Time = Time::from_millis(3_600_000);
 
 /// A replay stops at each violation, and is resumed at most so often.
-const MAX_STOPS: usize = 32;
+pub(crate) const MAX_STOPS: usize = 32;
 
 /// The behaviour of the first release that had an examination.
 const FIRST_BEHAVIOUR: u32 = 9;
@@ -60,7 +60,7 @@ pub(super) fn judge(setup: &str, recording: &str, goal: impl Fn(&mut Player) -> 
 }
 
 /// The header and the commands of a recording, without the lines that depend on the release.
-fn steps(recording: &str) -> Vec<&str> {
+pub(crate) fn steps(recording: &str) -> Vec<&str> {
     let is_step = |line: &&str| {
         let keyword = line.split(' ').next();
         !line.is_empty() && !matches!(keyword, Some("behaviour" | "expect" | "end"))

@@ -1,15 +1,20 @@
 //! `quorumscope grade`: judges the answers of a whole class.
 
+mod files;
+mod judge;
+mod questions;
 mod report;
 mod rows;
 
 use std::collections::{HashMap, HashSet};
-
-use quorumscope_core::history::release_of;
+use std::path::Path;
+use std::rc::Rc;
 
 use crate::args::Grade;
-use crate::examination::{EDITIONS, HandIn, Mark, Situations, find_links, wrong_questions};
-use crate::{Verdict, print_line, source};
+use crate::assignment::Assignment;
+use crate::examination::find_links;
+use crate::{Verdict, course, print_line, source};
+use judge::{HandIn, Judge, Score};
 use rows::{Row, Table};
 
 /// A message quotes so many characters of a row.
@@ -18,9 +23,9 @@ const EXCERPT: usize = 60;
 /// The result of a reader.
 struct Graded {
     name: String,
-    number: u64,
-    /// The numbers of the questions without a right answer, from 1.
-    wrong: Vec<usize>,
+    score: Rc<Score>,
+    /// Whether an earlier row has the same link.
+    is_repeated: bool,
 }
 
 /// What became of one link, or of a row without a link.
@@ -31,17 +36,13 @@ struct Entry<'a> {
     notes: Vec<String>,
 }
 
-pub(crate) fn grade(task: &Grade) -> Verdict {
-    grade_file(task).unwrap_or_else(|error| {
-        eprintln!("{error}");
-        Verdict::Unusable
-    })
-}
-
-fn grade_file(task: &Grade) -> Result<Verdict, String> {
-    let (file, text) = source::read_with_limit(&task.file, source::MAX_FILE_BYTES)?;
-    let table = Table::parse(&text);
-    let header = find_header(&table, task.header).map_err(|error| format!("{file}: {error}"))?;
+pub(crate) fn grade(task: &Grade) -> Result<Verdict, String> {
+    let assignments = task
+        .course
+        .as_deref()
+        .map(|folder| Assignment::all(&course::contents(folder)?));
+    let judge = Judge::new(assignments.transpose()?);
+    let (file, table, header) = read(task)?;
     for row in &table.rows[..header.unwrap_or(0)] {
         eprintln!(
             "{file}:{}: skipped as a title above the header: {}",
@@ -55,13 +56,16 @@ fn grade_file(task: &Grade) -> Result<Verdict, String> {
     let students = rows
         .iter()
         .filter(|row| header.is_none_or(|header| header.cells != row.cells));
-    let mut grader = Grader::default();
+    let mut grader = Grader {
+        judge,
+        seen: HashMap::new(),
+    };
     let entries: Vec<_> = students
         .flat_map(|row| grader.grade_row(row, table.delimiter))
         .collect();
     for Entry { row, notes, .. } in &entries {
         for note in notes {
-            eprintln!("{file}:{}: {note}", row.line);
+            eprintln!("{file}:{}: {note}", row.place());
         }
     }
     if rows.iter().all(|row| row.codes.is_empty()) {
@@ -72,22 +76,54 @@ fn grade_file(task: &Grade) -> Result<Verdict, String> {
     if header.is_none() && task.header.is_none() && rows[0].codes.is_empty() {
         eprintln!("{file}: if the file has a header row, give its line with `--header LINE`");
     }
-    let graded: Vec<_> = entries
-        .iter()
-        .filter_map(|entry| entry.graded.as_ref())
-        .collect();
-    print_line(&if task.keep_columns {
-        report::gradebook(header, &entries, table.delimiter)
-    } else if task.csv {
-        report::csv(&graded).join("\n")
-    } else {
-        report::table(&entries).join("\n")
-    });
-    Ok(if graded.len() == entries.len() {
+    print_line(&results(task, header, &entries, table.delimiter));
+    let is_done = |entry: &Entry<'_>| entry.graded.is_some() || entry.row.describes_columns();
+    Ok(if entries.iter().all(is_done) {
         Verdict::Held
     } else {
         Verdict::Unusable
     })
+}
+
+/// The name of the input, its rows, and the index of its header.
+fn read(task: &Grade) -> Result<(&str, Table, Option<usize>), String> {
+    let path = Path::new(&task.file);
+    if files::is_export(path) {
+        let table = files::read(path).map_err(|error| format!("{}: {error}", task.file))?;
+        return Ok((&task.file, table, Some(0)));
+    }
+    let (file, text) = source::read_with_limit(&task.file, source::MAX_FILE_BYTES)?;
+    let table = Table::parse(&text);
+    let header = find_header(&table, task.header).map_err(|error| format!("{file}: {error}"))?;
+    Ok((file, table, header))
+}
+
+/// The results in the form that the options ask for.
+fn results(task: &Grade, header: Option<&Row>, entries: &[Entry<'_>], delimiter: u8) -> String {
+    let graded = entries.iter().filter_map(|entry| entry.graded.as_ref());
+    let scores: Vec<_> = graded
+        .filter(|graded| !graded.is_repeated)
+        .map(|graded| &*graded.score)
+        .collect();
+    let heading = if task.course.is_some() {
+        "assignment"
+    } else {
+        "examination"
+    };
+    let lines = match (task.questions, task.csv) {
+        _ if task.keep_columns => return report::gradebook(header, entries, delimiter, heading),
+        (true, true) => questions::csv(&scores),
+        (true, false) => questions::table(&scores),
+        (false, true) => report::csv(entries, heading),
+        (false, false) if task.course.is_some() => [
+            report::table(entries, heading),
+            vec![String::new()],
+            questions::table(&scores),
+        ]
+        .concat(),
+        (false, false) => report::table(entries, heading),
+    };
+    lines.join("\n")
 }
 
 /// The index of the header row. `line` is the value of `--header`.
@@ -104,12 +140,10 @@ fn find_header(table: &Table, line: Option<usize>) -> Result<Option<usize>, Stri
     }
 }
 
-#[derive(Default)]
 struct Grader {
-    /// Many students of a class have the same questions.
-    situations: Situations,
-    /// Each hand-in so far, with its first line and its marks.
-    seen: HashMap<HandIn, (usize, Vec<Mark>)>,
+    judge: Judge,
+    /// Each hand-in so far, with its first place and its score.
+    seen: HashMap<HandIn, (String, Result<Rc<Score>, String>)>,
 }
 
 impl Grader {
@@ -120,6 +154,13 @@ impl Grader {
             graded: None,
             notes: vec![reason],
         };
+        if row.describes_columns() {
+            return vec![Entry {
+                row,
+                graded: None,
+                notes: Vec::new(),
+            }];
+        }
         let hand_ins = hand_ins(row);
         let count = hand_ins.len();
         let mut entries = Vec::new();
@@ -136,6 +177,12 @@ impl Grader {
         if row.has_open_quote {
             let reason = "a quotation mark is not closed, so this row includes the next lines. Close or remove it";
             entries.push(failed(reason.to_owned()));
+        } else if let Some(error) = &row.error {
+            entries.push(failed(format!("not read: {error}")));
+        } else if count == 0 && row.is_file {
+            entries.push(failed(
+                "no answers, because this file has no link with `#hand-in=`".to_owned(),
+            ));
         } else if count == 0 {
             entries.push(failed(format!(
                 "no answers, because this row has no link with `#hand-in=`: {}",
@@ -146,41 +193,32 @@ impl Grader {
     }
 
     fn grade_link<'a>(&mut self, hand_in: HandIn, row: &'a Row, delimiter: u8) -> Entry<'a> {
-        let (mut name, number) = (plain(&hand_in.name), hand_in.number);
+        let mut name = hand_in.name();
         if name.is_empty() {
             name = without_links(row, delimiter);
         }
         let mut notes = Vec::new();
-        let (_, marks) = self
+        let place = format!(
+            "{} {}",
+            if row.is_file { "in" } else { "on line" },
+            row.place()
+        );
+        let (_, score) = self
             .seen
             .entry(hand_in)
-            .and_modify(|(line, _)| notes.push(format!("the same link as on line {line}")))
-            .or_insert_with_key(|hand_in| {
-                (row.line, hand_in.marks(&EDITIONS, &mut self.situations))
-            });
-        notes.extend((1..).zip(marks.iter()).filter_map(|(question, mark)| {
-            let outcome = match mark {
-                Mark::Right | Mark::Wrong => return None,
-                Mark::Credited(behaviour) => format!(
-                    "{} ran it differently. It counts as right",
-                    release_of(*behaviour)
-                ),
-                Mark::Unreadable => "its recording is damaged. It counts as wrong".to_owned(),
-            };
-            Some(format!(
-                "question {question} could not be replayed, because {outcome}"
-            ))
-        }));
-        let wrong = wrong_questions(marks);
-        Entry {
-            row,
-            graded: Some(Graded {
-                name,
-                number,
-                wrong,
-            }),
-            notes,
+            .and_modify(|(first, _)| notes.push(format!("the same link as {first}")))
+            .or_insert_with_key(|hand_in| (place, self.judge.score(hand_in).map(Rc::new)));
+        let is_repeated = !notes.is_empty();
+        match score {
+            Ok(score) => notes.extend(score.notes.iter().cloned()),
+            Err(reason) => notes.push(format!("{name}: {reason}")),
         }
+        let graded = score.clone().ok().map(|score| Graded {
+            name,
+            score,
+            is_repeated,
+        });
+        Entry { row, graded, notes }
     }
 }
 
@@ -188,7 +226,7 @@ impl Grader {
 fn hand_ins(row: &Row) -> Vec<Result<HandIn, String>> {
     let mut seen = HashSet::new();
     let hand_ins = row.codes.iter().enumerate().filter_map(|(index, code)| {
-        let hand_in = HandIn::read(code, &EDITIONS);
+        let hand_in = HandIn::read(code);
         let mut neighbours = row.codes[index.saturating_sub(1)..].iter().take(3);
         let is_label =
             hand_in.is_err() && neighbours.any(|other| other != code && other.starts_with(code));

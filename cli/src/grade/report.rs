@@ -1,10 +1,9 @@
-//! The three forms in which `grade` prints its results.
+//! The three forms in which `grade` prints the result of each student.
 
 use std::collections::HashMap;
 
+use super::Entry;
 use super::rows::Row;
-use super::{Entry, Graded};
-use crate::examination::QUESTIONS;
 
 /// The columns that `--keep-columns` adds.
 const ADDED: [&str; 6] = [
@@ -21,50 +20,81 @@ fn listed(wrong: &[usize], between: &str) -> String {
     numbers.join(between)
 }
 
-/// The results for a terminal. Rows with the same name also get their line.
-pub(super) fn table(entries: &[Entry<'_>]) -> Vec<String> {
+/// The results for a terminal. Rows with the same name also get their line, and the rows of an export their file.
+pub(super) fn table(entries: &[Entry<'_>], heading: &str) -> Vec<String> {
     let graded = entries
         .iter()
-        .filter_map(|entry| Some((entry.row.line, entry.graded.as_ref()?)));
+        .filter_map(|entry| Some((entry.row, entry.graded.as_ref()?)));
     let mut counts = HashMap::new();
     for (_, one) in graded.clone() {
         *counts.entry(&one.name).or_insert(0) += 1;
     }
     let all: Vec<_> = graded
-        .map(|(line, one)| match counts[&one.name] {
-            1 => (one.name.clone(), one),
-            _ => (format!("{} (line {line})", one.name), one),
+        .map(|(row, one)| match counts[&one.name] {
+            // A student can type any name, but the platform has named the file.
+            _ if row.is_file && one.name != row.place() => {
+                (format!("{} ({})", one.name, row.place()), &one.score)
+            }
+            count if count == 1 || row.is_file => (one.name.clone(), &one.score),
+            _ => (format!("{} (line {})", one.name, row.line), &one.score),
         })
         .collect();
     let width = all.iter().map(|(name, _)| name.chars().count()).max();
     let width = width.unwrap_or_default().max("name".len());
-    let head = format!("{:width$}  examination  right     wrong", "name");
-    let rows = all.iter().map(|(name, one)| {
-        let right = format!("{} of {QUESTIONS}", QUESTIONS - one.wrong.len());
-        let wrong = listed(&one.wrong, ", ");
-        let row = format!("{name:width$}  {:<11}  {right:<8}  {wrong}", one.number);
+    let labels = all
+        .iter()
+        .map(|(_, score)| score.label.chars().count())
+        .filter(|_| heading != ADDED[2]);
+    let label_width = labels.fold(heading.len(), usize::max);
+    let head = format!("{:width$}  {heading:label_width$}  right     wrong", "name");
+    let rows = all.iter().map(|(name, score)| {
+        let right = format!("{} of {}", score.right(), score.marks.len());
+        let wrong = listed(&score.wrong(), ", ");
+        let row = format!(
+            "{name:width$}  {:label_width$}  {right:<8}  {wrong}",
+            score.label
+        );
         row.trim_end().to_owned()
     });
     std::iter::once(head).chain(rows).collect()
 }
 
-pub(super) fn csv(all: &[&Graded]) -> Vec<String> {
-    let rows = all.iter().map(|one| {
-        let name = escape_formula(&one.name).replace('"', "\"\"");
-        let right = QUESTIONS - one.wrong.len();
-        format!(
-            "\"{name}\",{},{right},{}",
-            one.number,
-            listed(&one.wrong, " ")
-        )
+/// The same as CSV. The rows of an export have their file in a last column.
+pub(super) fn csv(entries: &[Entry<'_>], heading: &str) -> Vec<String> {
+    let quoted = |text: &str| format!("\"{}\"", escape_formula(text).replace('"', "\"\""));
+    let has_files = entries.iter().any(|entry| entry.row.is_file);
+    let rows = entries.iter().filter_map(|Entry { row, graded, .. }| {
+        let (name, score) = graded
+            .as_ref()
+            .map(|graded| (&graded.name, &graded.score))?;
+        let is_number = score.label.bytes().all(|byte| byte.is_ascii_digit());
+        let label = if is_number {
+            score.label.clone()
+        } else {
+            quoted(&score.label)
+        };
+        let mut cells = vec![
+            quoted(name),
+            label,
+            score.right().to_string(),
+            listed(&score.wrong(), " "),
+        ];
+        cells.extend(has_files.then(|| quoted(&row.place())));
+        Some(cells.join(","))
     });
-    std::iter::once("name,examination,right,wrong".to_owned())
+    let file = if has_files { ",file" } else { "" };
+    std::iter::once(format!("name,{heading},right,wrong{file}"))
         .chain(rows)
         .collect()
 }
 
 /// The rows of the input with their results, as CSV.
-pub(super) fn gradebook(header: Option<&Row>, entries: &[Entry<'_>], delimiter: u8) -> String {
+pub(super) fn gradebook(
+    header: Option<&Row>,
+    entries: &[Entry<'_>],
+    delimiter: u8,
+    heading: &str,
+) -> String {
     const IN_MEMORY: &str = "rows of one width can be written to memory";
     let rows = entries.iter().map(|entry| entry.row).chain(header);
     let width = rows.map(|row| row.cells.len()).max().unwrap_or_default();
@@ -92,7 +122,7 @@ pub(super) fn gradebook(header: Option<&Row>, entries: &[Entry<'_>], delimiter: 
     headings.extend((headings.len() + 1..=width).map(|column| format!("column {column}")));
     // An import finds its columns by their headings, so no added heading may repeat one of the input.
     let added = ADDED.map(|name| {
-        let mut name = name.to_owned();
+        let mut name = name.replace(ADDED[2], heading);
         while headings.iter().any(|it| it.eq_ignore_ascii_case(&name)) {
             name.push_str(" (new)");
         }
@@ -100,13 +130,27 @@ pub(super) fn gradebook(header: Option<&Row>, entries: &[Entry<'_>], delimiter: 
     });
     write(headings, added);
     for Entry { row, graded, notes } in entries {
+        if row.describes_columns() {
+            // Canvas imports a new column with the points that this row gives it.
+            let mut added = <[String; 6]>::default();
+            let most = entries
+                .iter()
+                .filter_map(|entry| Some(entry.graded.as_ref()?.score.marks.len()))
+                .max();
+            added[3] = most
+                .filter(|_| row.is_points_possible())
+                .map(|most| most.to_string())
+                .unwrap_or_default();
+            write(row.cells.clone(), added);
+            continue;
+        }
         let [name, number, right, wrong] = graded.as_ref().map_or_else(Default::default, |one| {
-            let right = QUESTIONS - one.wrong.len();
+            let score = &one.score;
             [
                 one.name.clone(),
-                one.number.to_string(),
-                right.to_string(),
-                listed(&one.wrong, " "),
+                score.label.clone(),
+                score.right().to_string(),
+                listed(&score.wrong(), " "),
             ]
         });
         write(
@@ -131,7 +175,7 @@ pub(super) fn gradebook(header: Option<&Row>, entries: &[Entry<'_>], delimiter: 
 }
 
 /// Keeps a spreadsheet from taking a text for a formula.
-fn escape_formula(text: &str) -> String {
+pub(super) fn escape_formula(text: &str) -> String {
     if text.trim_start().starts_with(['=', '+', '-', '@']) {
         format!("'{text}")
     } else {

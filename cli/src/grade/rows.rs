@@ -30,6 +30,10 @@ pub(super) struct Row {
     pub(super) codes: Vec<String>,
     /// Whether a stray quotation mark has pulled later lines into the row.
     pub(super) has_open_quote: bool,
+    /// Whether the row stands for a whole file, whose name is its one cell.
+    pub(super) is_file: bool,
+    /// Why that file cannot be read.
+    pub(super) error: Option<String>,
     /// The byte of the file at which the row begins.
     start: usize,
 }
@@ -84,6 +88,44 @@ impl Table {
 }
 
 impl Row {
+    /// The row of a file, with the codes of its links.
+    pub(super) fn of_file(name: String, codes: Result<Vec<String>, String>) -> Self {
+        Self {
+            cells: vec![name],
+            is_file: true,
+            error: codes.as_ref().err().cloned(),
+            codes: codes.unwrap_or_default(),
+            ..Self::default()
+        }
+    }
+
+    /// Its line, or the name of its file.
+    pub(super) fn place(&self) -> String {
+        if self.is_file {
+            super::plain(&self.cells[0])
+        } else {
+            self.line.to_string()
+        }
+    }
+
+    /// Whether this is Canvas's row with the highest score of each column.
+    pub(super) fn is_points_possible(&self) -> bool {
+        self.codes.is_empty()
+            && self
+                .filled()
+                .next()
+                .is_some_and(|cell| cell.eq_ignore_ascii_case("Points Possible"))
+    }
+
+    /// Whether this is one of the rows that Canvas puts between the header and the students.
+    pub(super) fn describes_columns(&self) -> bool {
+        let is_policy = self.codes.is_empty()
+            && self
+                .filled()
+                .all(|cell| matches!(cell, "Manual Posting" | "Muted"));
+        is_policy || self.is_points_possible()
+    }
+
     fn filled(&self) -> impl Iterator<Item = &str> {
         let cells = self.cells.iter().map(|cell| cell.trim());
         cells.filter(|cell| !cell.is_empty())

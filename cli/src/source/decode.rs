@@ -56,7 +56,7 @@ impl Decoded {
     }
 
     /// Reads a stream, and stops at the first byte beyond `limit`.
-    pub(super) fn from_reader(reader: impl Read, limit: usize) -> Result<Self, ReadError> {
+    pub(crate) fn from_reader(reader: impl Read, limit: usize) -> Result<Self, ReadError> {
         let mut bytes = Vec::new();
         reader.take(limit as u64 + 1).read_to_end(&mut bytes)?;
         if bytes.len() > limit {

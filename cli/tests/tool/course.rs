@@ -6,15 +6,15 @@ use std::net::TcpStream;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 
-const FIGURE: &str = "```quorumscope\nid four\nshow ring\n\nservers 3\n```\n\n\
+pub(crate) const FIGURE: &str = "```quorumscope\nid four\nshow ring\n\nservers 3\n```\n\n\
                       Up to [300](<#four: election-timeout 150ms..{150..600}ms>) ms.\n";
 
-fn chapter(title: &str, text: &str) -> String {
+pub(crate) fn chapter(title: &str, text: &str) -> String {
     format!("---\ntitle: {title}\npart: Mine\nminutes: 2\nquestion: Why?\n---\n\n{text}\n")
 }
 
 /// A folder with `files` in `lectures/`, and a stand-in for the built page in `page/`.
-fn folder(name: &str, files: &[(&str, &str)]) -> PathBuf {
+pub(crate) fn folder(name: &str, files: &[(&str, &str)]) -> PathBuf {
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("course-{name}"));
     let _ = fs::remove_dir_all(&folder);
     let page = [
@@ -45,7 +45,7 @@ fn course(folder: &Path) -> Command {
 }
 
 /// What a build into `site/` says, and its exit code.
-fn build(folder: &Path) -> (String, Option<i32>) {
+pub(crate) fn build(folder: &Path) -> (String, Option<i32>) {
     let run = course(folder).args(["--output", "site"]).output().unwrap();
     let said = [run.stdout, run.stderr].concat();
     (String::from_utf8(said).unwrap(), run.status.code())
@@ -96,7 +96,6 @@ fn a_site_has_the_lecturers_chapters_and_linked_files_and_nothing_private() {
 
 #[test]
 fn a_mistake_is_named_and_only_one_that_loses_a_page_stops_the_build() {
-    let good = chapter("Votes", "Text");
     let wrong_figure = chapter("Votes", &FIGURE.replace("servers 3", "severs 3"));
     for (files, words, expected) in [
         (&[("notes.txt", "")][..], "lectures has no chapters", 2),
@@ -105,17 +104,6 @@ fn a_mistake_is_named_and_only_one_that_loses_a_page_stops_the_build() {
             "1-a.md:1: A chapter begins with its head",
             2,
         ),
-        (
-            &[("1-a.md", &good), ("2-A.md", &good)],
-            "becomes the page a.html, too",
-            2,
-        ),
-        (
-            &[("1-laboratory.md", &good)],
-            "has its own page laboratory.html",
-            2,
-        ),
-        (&[("01.md", &good)], "must not be empty", 2),
         (&[("1-a.md", &wrong_figure)], "1-a.md:12:1:", 1),
     ] {
         let folder = folder("wrong", files);
@@ -127,7 +115,7 @@ fn a_mistake_is_named_and_only_one_that_loses_a_page_stops_the_build() {
 }
 
 /// A chapter with more lines in its head.
-fn placed(title: &str, lines: &str, text: &str) -> String {
+pub(crate) fn placed(title: &str, lines: &str, text: &str) -> String {
     chapter(title, text).replace("minutes: 2", &format!("minutes: 2\n{lines}"))
 }
 
@@ -167,11 +155,10 @@ fn a_course_has_routes_prerequisites_and_a_search_index() {
             "index.html",
             r#"also build on: <a href="logs.html">Logs</a></p>"#,
         ),
-        ("votes.html", "Builds on no other chapter."),
         // The figure has the id `four` already.
         ("votes.html", r#"<h2 id="on-four">"#),
-        ("votes.html", r#"<h2 id="on-on-four">"#),
-        ("search-index.js", r#""anchor":"on-on-four""#),
+        ("votes.html", r#"<h2 id="four-1">"#),
+        ("search-index.js", r#""anchor":"four-1""#),
     ] {
         let text = fs::read_to_string(folder.join("site").join(page)).unwrap();
         assert!(text.contains(part), "{part} in {text}");

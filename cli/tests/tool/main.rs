@@ -4,8 +4,12 @@ mod commands;
 mod course;
 mod files;
 mod grade;
+mod homework;
 mod lecture;
+mod own_course;
 mod pages;
 mod released;
 mod serve;
+#[cfg(feature = "picture")]
+mod slides;
 mod sweep;

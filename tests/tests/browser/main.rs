@@ -3,6 +3,7 @@
 //! `cargo xtask test --only browser` runs these; they need `dist/`, Chromium and its driver.
 
 mod api;
+mod assignments;
 mod bad_input;
 mod chord;
 mod clipboard;

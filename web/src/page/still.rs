@@ -9,8 +9,8 @@ use std::task::{Context, Poll, Waker};
 use quorumscope_core::explain::Weight;
 use quorumscope_core::history::Tracer;
 use quorumscope_core::view::{
-    Scope, View, WatchView, ZnodeView, clients_first, coordination_of, revisions_of, state_of,
-    storage_of, tree_of,
+    About, Scope, View, WatchView, ZnodeView, clients_first, coordination_of, revisions_of,
+    state_of, storage_of, tree_of,
 };
 use yew::prelude::*;
 
@@ -33,13 +33,82 @@ const PITCH: f64 = 27.0;
 pub struct Still {
     model: Model,
     view: Rc<View>,
+    /// What the current step is about.
+    lit: Rc<About>,
+    /// What stands in place of the state line.
+    headline: Option<Vec<String>>,
 }
 
 impl Still {
     /// The figure of `model`, where it stands.
     pub fn new(model: Model) -> Self {
         let view = Rc::new(model.player().view(&Scope::default()));
-        Self { model, view }
+        Self {
+            model,
+            view,
+            lit: Rc::default(),
+            headline: None,
+        }
+    }
+
+    /// The sentences that replace the state line: those of the current step, or of [`Self::set_headline`].
+    pub fn headline(&self) -> Option<&[String]> {
+        self.headline.as_deref()
+    }
+
+    /// Puts a text in place of the state line.
+    pub fn set_headline(&mut self, text: &str) {
+        self.headline = Some(vec![text.to_owned()]);
+    }
+
+    /// Runs the lines of a question, and returns the number of its steps. They lead to the first of the `outcomes`
+    /// that comes true, each a condition with its reason.
+    pub fn direct(&mut self, lines: &[String], outcomes: &[(&str, &str)]) -> Result<usize, String> {
+        self.model.rehearse(lines)?;
+        let holds = |condition| {
+            self.model
+                .player()
+                .clone()
+                .run(&format!("expect {condition}"))
+                .is_ok()
+        };
+        let outcome = outcomes.iter().find(|(condition, _)| holds(condition));
+        let (evidence, reason) = outcome.copied().unwrap_or_default();
+        self.model.explain(evidence, reason);
+        Ok(self.steps())
+    }
+
+    /// The same for the line of an acting link. `start` and `subject` are the figure's settings.
+    pub fn direct_link(&mut self, line: &str, start: &str, subject: &str) -> Result<usize, String> {
+        self.model
+            .direct_link(line, start, subject)
+            .map_err(|complaint| complaint.text)?;
+        Ok(self.steps())
+    }
+
+    fn steps(&self) -> usize {
+        self.model
+            .performance()
+            .map_or(0, |performance| performance.direction.cues.len())
+    }
+
+    /// Goes to one of those steps, counted from 0.
+    pub fn go_to_step(&mut self, step: usize) {
+        self.model.go_to_step(step);
+        self.view = Rc::new(self.model.player().view(&Scope::default()));
+        if let Some(cue) = self
+            .model
+            .performance()
+            .map(|performance| performance.cue().clone())
+        {
+            self.lit = Rc::new(cue.about);
+            self.headline = Some(
+                [format!("{}. {}", step + 1, cue.text)]
+                    .into_iter()
+                    .chain(cue.why)
+                    .collect(),
+            );
+        }
     }
 
     /// What the cluster is and what it waits for, the most important first; beside a tree, the clients.
@@ -53,7 +122,7 @@ impl Still {
 
     /// The servers, with all that flies between them.
     pub fn ring(&self, width: f64, height: f64) -> String {
-        ring_of(&self.view, width, height)
+        ring_of(&self.view, self.lit.clone(), Size { width, height })
     }
 
     /// The state line above the picture of the clients.
@@ -65,7 +134,7 @@ impl Still {
     /// The tree with a card for each client. It is higher than `height` if it needs to be.
     pub fn clients(&self, width: f64, height: f64) -> String {
         let scene = Fixed::new(Scene::of(self.model.player().world(), self.view.clone()));
-        let (lit, on) = (Rc::default(), Callback::noop());
+        let (lit, on) = (self.lit.clone(), Callback::noop());
         drawn(
             html! { <Coordination {scene} {lit} {on} /> },
             Size { width, height },
@@ -84,7 +153,7 @@ impl Still {
             cluster: self.view.clone(),
             view: self.model.player().history_view(&self.view),
         });
-        let (lit, on) = (Rc::default(), Callback::noop());
+        let (lit, on) = (self.lit.clone(), Callback::noop());
         drawn(
             html! { <History {scene} {copies} {lit} {on} /> },
             Size { width, height },
@@ -103,7 +172,7 @@ impl Still {
             cluster: self.view.clone(),
             view: revisions_of(self.model.player().world()),
         });
-        let (lit, on) = (Rc::default(), Callback::noop());
+        let (lit, on) = (self.lit.clone(), Callback::noop());
         drawn(
             html! { <Revisions {scene} {lit} {on} /> },
             Size { width, height },
@@ -113,7 +182,7 @@ impl Still {
     /// One of the general forms.
     pub fn form(&self, form: Form, width: f64, height: f64) -> String {
         let picture = Source::default().take(form, &self.model, &self.view);
-        let (lit, on) = (Rc::default(), Callback::noop());
+        let (lit, on) = (self.lit.clone(), Callback::noop());
         drawn(
             html! { <FormPicture {picture} {lit} {on} /> },
             Size { width, height },
@@ -125,7 +194,7 @@ impl Still {
         use crate::experiments::Load;
         let world = self.model.player().world();
         let view = Fixed::new(quorumscope_core::experiments::load_of(world));
-        let (lit, on) = (Rc::default(), Callback::noop());
+        let (lit, on) = (self.lit.clone(), Callback::noop());
         drawn(html! { <Load {view} {lit} {on} /> }, Size { width, height })
     }
 
@@ -138,7 +207,7 @@ impl Still {
     /// The memory and the disk of each server.
     pub fn disks(&self, width: f64, height: f64) -> String {
         let view = Fixed::new(storage_of(self.model.player().world()));
-        let (lit, on) = (Rc::default(), Callback::noop());
+        let (lit, on) = (self.lit.clone(), Callback::noop());
         drawn(
             html! { <Disks {view} {lit} {on} /> },
             Size { width, height },
@@ -159,7 +228,7 @@ impl Still {
             details: false,
         };
         let view = Rc::new(self.model.player().view(&scope));
-        let (lit, on, on_scroll) = (Rc::default(), Callback::noop(), Callback::noop());
+        let (lit, on, on_scroll) = (self.lit.clone(), Callback::noop(), Callback::noop());
         let part = html! {
             <LogGrid {view} selected={None} {lit} menus=true {on} first={window.first} count={window.count} follow=true {on_scroll} />
         };
@@ -174,7 +243,7 @@ impl Still {
         let height = height_of(width, &diagram, PITCH);
         let (diagram, lit, on) = (
             Fixed::new(Rc::new(diagram)),
-            Rc::default(),
+            self.lit.clone(),
             Callback::noop(),
         );
         let runs = self.view.protocol;
@@ -202,10 +271,10 @@ impl Still {
 }
 
 /// The ring of a cluster.
-pub(crate) fn ring_of(view: &Rc<View>, width: f64, height: f64) -> String {
-    let (view, lit, on) = (view.clone(), Rc::default(), Callback::noop());
+pub(crate) fn ring_of(view: &Rc<View>, lit: Rc<About>, size: Size) -> String {
+    let (view, on) = (view.clone(), Callback::noop());
     let part = html! { <Stage {view} selected={None} {lit} playing=false menus=true {on} /> };
-    drawn(part, Size { width, height })
+    drawn(part, size)
 }
 
 /// How wide a text of this font size is, or a little less.

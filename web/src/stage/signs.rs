@@ -329,6 +329,7 @@ mod tests {
 
     use super::*;
     use crate::page::still::ring_of;
+    use crate::stage::Size;
 
     /// What is on the ring and tells nothing by itself: groups, the parts of marks, colours, and what is written
     /// out in words beside its thing.
@@ -416,7 +417,17 @@ mod tests {
                         continue;
                     }
                     let view = Rc::new(player.view(&Scope::default()));
-                    let (markup, shown) = (ring_of(&view, 900.0, 480.0), shown(&view));
+                    let (markup, shown) = (
+                        ring_of(
+                            &view,
+                            Rc::default(),
+                            Size {
+                                width: 900.0,
+                                height: 480.0,
+                            },
+                        ),
+                        shown(&view),
+                    );
                     for class in classes(&markup) {
                         if PLAIN.split_whitespace().any(|plain| plain == class) {
                             continue;

@@ -1,0 +1,270 @@
+//! Takes the questions out of a chapter. Each gets its own copy of its figure, so that no answer affects another.
+
+use std::ops::Range;
+use std::path::Path;
+
+use pulldown_cmark::{Event, Parser, Tag, TagEnd};
+use quorumscope_core::script::limits::MAX_SCRIPT_BYTES;
+use quorumscope_site::{Exercise, Source};
+
+use super::place;
+use crate::document::passage::Passage;
+use crate::document::question::Question;
+use crate::document::{Document, Figure, Format, block, chapter, settings};
+use crate::source::read_path;
+
+/// A question that stands alone.
+pub(super) struct Extracted {
+    /// Its file and line.
+    pub(super) place: String,
+    pub(super) exercise: Exercise,
+    /// The setting `seed` of its figure.
+    pub(super) seed: Option<u64>,
+    /// All of it that a score depends on.
+    pub(super) structure: String,
+}
+
+/// A question where it stands in its chapter.
+struct Located {
+    extracted: Extracted,
+    is_task: bool,
+    /// The id of its figure.
+    id: String,
+    /// The bytes of its block, and of its figure's.
+    blocks: [Range<usize>; 2],
+}
+
+/// The questions of another chapter, or those about one of its figures. They come without the chapter's prose.
+pub(super) fn borrow(
+    source: &Source,
+    figure: Option<&str>,
+    folder: &Path,
+) -> Result<Vec<Extracted>, String> {
+    let wanted = locate(source, folder)?
+        .into_iter()
+        .filter(|located| figure.is_none_or(|id| id == located.id));
+    let borrowed = wanted.map(|mut located| {
+        let rest = &source.text[located.blocks[0].end..];
+        let exercise = &mut located.extracted.exercise;
+        exercise.chapter = Some(source.name.clone());
+        if located.is_task {
+            exercise.after = relink(&rest[..tools_length(rest)], &located.id);
+        }
+        located.extracted
+    });
+    Ok(borrowed.collect())
+}
+
+/// The introduction of an assignment, and its own questions. Each has the prose since the question before it.
+pub(super) fn own(source: &Source, folder: &Path) -> Result<(String, Vec<Extracted>), String> {
+    let (text, all) = (&source.text, locate(source, folder)?);
+    let start = chapter::read(text).1;
+    let blocks: Vec<_> = all
+        .iter()
+        .flat_map(|located| located.blocks.clone())
+        .collect();
+    let prose = |range: Range<usize>| -> String {
+        let letters = text[range.clone()].char_indices();
+        let is_prose = |(at, _): &(usize, char)| {
+            !blocks
+                .iter()
+                .any(|block| block.contains(&(range.start + at)))
+        };
+        letters.filter(is_prose).map(|(_, letter)| letter).collect()
+    };
+    // The first question's prose begins at its heading.
+    let first = blocks.iter().map(|block| block.start).min();
+    let mut from = first.map_or(text.len(), |first| {
+        text[start..first]
+            .rfind("\n## ")
+            .map_or(first, |at| start + at)
+    });
+    let (introduction, count) = (text[start..from].to_owned(), all.len());
+    let mut questions = Vec::new();
+    for (
+        number,
+        Located {
+            mut extracted,
+            id,
+            blocks: [block, _],
+            ..
+        },
+    ) in (1..).zip(all)
+    {
+        let rest = &text[block.end..];
+        let end = block.end
+            + if number == count {
+                rest.len()
+            } else {
+                tools_length(rest)
+            };
+        extracted.exercise.before = relink(&prose(from..block.start), &id);
+        extracted.exercise.after = relink(&prose(block.end..end), &id);
+        questions.push(extracted);
+        from = end;
+    }
+    Ok((introduction, questions))
+}
+
+/// The length of the paragraphs after a task that help to solve it: those with acting links, or that say what to click.
+fn tools_length(text: &str) -> usize {
+    let is_tool = |paragraph: &&str| {
+        paragraph.trim().is_empty()
+            || !paragraph.contains("```")
+                && (paragraph.contains("](<#") || paragraph.trim_start().starts_with("Click "))
+    };
+    text.split_inclusive("\n\n")
+        .take_while(is_tool)
+        .map(str::len)
+        .sum()
+}
+
+/// Makes the acting links of a figure act on the nearest figure, which is the question's copy.
+fn relink(text: &str, id: &str) -> String {
+    text.replace(&format!("#{id}:"), "#:")
+}
+
+fn locate(source: &Source, folder: &Path) -> Result<Vec<Located>, String> {
+    let start = chapter::read(&source.text).1;
+    let document = Document::read(&source.text[start..], start, Format::Markdown);
+    let blocks = code_blocks(&source.text, start);
+    let block_at = |at| blocks.iter().find(|(range, _)| range.contains(&at));
+    let located = document.questions.iter().map(|(question, own)| {
+        let place = place(source, question.at);
+        let index = own.or_else(|| {
+            document.figure_for(question.at, question.figure.as_ref().map(Passage::text))
+        });
+        let (Some(index), Some((range, lines))) = (index, block_at(question.at)) else {
+            return Err(format!(
+                "{place}: this question cannot be handed in. It needs a fenced block and a figure."
+            ));
+        };
+        let figure = &document.figures[index];
+        let script = match figure.setting("src") {
+            Some(src) => read_path(&folder.join(src.text()), MAX_SCRIPT_BYTES)
+                .map_err(|error| format!("{place}: {}: {error}", src.text()))?,
+            None => figure.script.text().trim().to_owned(),
+        };
+        let exercise = Exercise {
+            chapter: None,
+            before: String::new(),
+            block: merge(figure, lines, &script),
+            after: String::new(),
+            variants: Vec::new(),
+        };
+        Ok(Located {
+            extracted: Extracted {
+                place,
+                exercise,
+                seed: figure
+                    .setting("seed")
+                    .and_then(|seed| seed.text().parse().ok()),
+                structure: structure(figure, question, &script),
+            },
+            is_task: question.is_task,
+            id: figure
+                .setting("id")
+                .map_or_else(|| format!("fig-{}", index + 1), |id| id.text().to_owned()),
+            blocks: [
+                range.clone(),
+                block_at(figure.at)
+                    .map_or(range, |(range, _)| range)
+                    .clone(),
+            ],
+        })
+    });
+    located.collect()
+}
+
+/// The bytes and the lines of each code block from the byte `start` on.
+fn code_blocks(text: &str, start: usize) -> Vec<(Range<usize>, String)> {
+    let mut blocks: Vec<(_, String)> = Vec::new();
+    let mut is_inside = false;
+    for (event, range) in Parser::new(&text[start..]).into_offset_iter() {
+        match (event, blocks.last_mut()) {
+            (Event::Start(Tag::CodeBlock(_)), _) => {
+                blocks.push((start + range.start..start + range.end, String::new()));
+                is_inside = true;
+            }
+            (Event::End(TagEnd::CodeBlock), _) => is_inside = false,
+            (Event::Text(more), Some((_, lines))) if is_inside => *lines += &more,
+            _ => {}
+        }
+    }
+    blocks
+}
+
+/// One block with the settings and the script of a figure, and the question of the block `asking`.
+fn merge(figure: &Figure, asking: &str, script: &str) -> String {
+    const LEFT_OUT: [&str; 5] = ["id", "seed", "src", "autoplay", "paused"];
+    let kept = figure
+        .settings
+        .iter()
+        .filter(|setting| !LEFT_OUT.contains(&&*setting.name));
+    let mut lines: Vec<_> = kept
+        .map(|setting| match (&*setting.name, setting.value.text()) {
+            ("caption", caption) => format!("caption \"{}\"", caption.replace('"', "\\\"")),
+            (name, value) => format!("{name} {value}"),
+        })
+        .collect();
+    // Settings of the header count as options only before an option of the figure.
+    lines.push("paused".to_owned());
+    let question = block::read(&Passage::new(asking, 0)).question;
+    let question = question.iter().filter(|line| line.word != "in");
+    lines.extend(question.map(|line| format!("{} {}", line.word, line.value.text())));
+    format!("{}\n\n{script}\n", lines.join("\n"))
+}
+
+/// The settings, lines and conditions of a question, without their wording, layout and comments.
+fn structure(figure: &Figure, question: &Question, script: &str) -> String {
+    let kept = figure
+        .settings
+        .iter()
+        .filter(|setting| setting.name == "start" || settings::header(&setting.name));
+    let mut settings: Vec<_> = kept
+        .map(|setting| format!("{} {}", setting.name, setting.value.text()))
+        .collect();
+    settings.sort();
+    let choices = question
+        .choices
+        .iter()
+        .filter_map(|choice| choice.condition.as_ref());
+    let sections: [Vec<&str>; 5] = [
+        settings.iter().map(String::as_str).collect(),
+        script.lines().collect(),
+        // A task's `run` lines are only a sample solution.
+        question
+            .runs
+            .iter()
+            .filter(|_| !question.is_task)
+            .map(Passage::text)
+            .collect(),
+        question.until.iter().map(Passage::text).collect(),
+        choices.map(Passage::text).collect(),
+    ];
+    let sections = sections.map(|lines| {
+        lines
+            .into_iter()
+            .filter_map(significant)
+            .collect::<Vec<_>>()
+            .join("\n")
+    });
+    sections.join("\n--\n")
+}
+
+/// The words of a line before its comment, unless it only speaks to the reader or names a run.
+fn significant(line: &str) -> Option<String> {
+    let mut is_quoted = false;
+    let words = line.split_whitespace().take_while(|word| {
+        let is_comment = !is_quoted && word.starts_with('#');
+        is_quoted ^= word.replace("\\\"", "").matches('"').count() % 2 == 1;
+        !is_comment
+    });
+    let words: Vec<_> = words.collect();
+    match words[..] {
+        [] | ["say" | "title", ..] => None,
+        ["---", ..] => Some("---".to_owned()),
+        ["pause", text, ..] if text.starts_with('"') => Some("pause".to_owned()),
+        _ => Some(words.join(" ")),
+    }
+}

@@ -1,0 +1,141 @@
+//! Reads the folder or zip archive that a learning platform exports. Each file becomes a row.
+//!
+//! An archive is read in memory, so nothing in it can write to the disk.
+
+use std::fs::{self, File};
+use std::io::Read;
+use std::path::Path;
+
+use zip::ZipArchive;
+
+use super::rows::{Row, Table};
+use crate::examination::find_links;
+use crate::source::{Decoded, MAX_FILE_BYTES};
+
+/// The size limit of one student's file, in bytes.
+const MAX_BYTES: usize = 4 << 20;
+
+/// The most files of one export.
+const MAX_FILES: usize = 100_000;
+
+/// Whether a path is a folder, or an archive by its ending.
+pub(super) fn is_export(path: &Path) -> bool {
+    path.is_dir()
+        || path
+            .extension()
+            .is_some_and(|ending| ending.eq_ignore_ascii_case("zip"))
+}
+
+/// The files of an export in the order of their names, below a header.
+pub(super) fn read(path: &Path) -> Result<Table, String> {
+    let mut export = Export {
+        rows: Vec::new(),
+        budget: MAX_FILE_BYTES,
+    };
+    if path.is_dir() {
+        export.folder(path)
+    } else {
+        export.archive(path)
+    }?;
+    export
+        .rows
+        .sort_by(|one, other| one.cells.cmp(&other.cells));
+    export
+        .rows
+        .insert(0, Row::of_file("file".to_owned(), Ok(Vec::new())));
+    for (line, row) in (1..).zip(&mut export.rows) {
+        row.line = line;
+    }
+    Ok(Table {
+        delimiter: b',',
+        rows: export.rows,
+    })
+}
+
+struct Export {
+    rows: Vec<Row>,
+    /// How many more bytes may be read. A small archive can hold many large files.
+    budget: usize,
+}
+
+impl Export {
+    fn folder(&mut self, root: &Path) -> Result<(), String> {
+        let mut folders = vec![root.to_owned()];
+        while let Some(folder) = folders.pop() {
+            let entries =
+                fs::read_dir(&folder).map_err(|error| format!("{}: {error}", folder.display()))?;
+            for entry in entries.flatten() {
+                let path = entry.path();
+                let name = path
+                    .strip_prefix(root)
+                    .unwrap_or(&path)
+                    .to_string_lossy()
+                    .replace('\\', "/");
+                // A link may lead in a circle, and a pipe would block.
+                match entry.file_type() {
+                    _ if is_litter(&name) => {}
+                    Ok(kind) if kind.is_dir() => folders.push(path),
+                    _ if !path.is_file() => {
+                        self.add(name, Err::<File, _>("it is no regular file".to_owned()))?;
+                    }
+                    _ => self.add(name, File::open(&path).map_err(|error| error.to_string()))?,
+                }
+            }
+        }
+        Ok(())
+    }
+
+    fn archive(&mut self, path: &Path) -> Result<(), String> {
+        let file = File::open(path).map_err(|error| error.to_string())?;
+        let mut archive = ZipArchive::new(std::io::BufReader::new(file))
+            .map_err(|error| format!("this archive cannot be read: {error}"))?;
+        for index in 0..archive.len() {
+            let name = archive
+                .name_for_index(index)
+                .and_then(Result::ok)
+                .map_or_else(
+                    || format!("file {}", index + 1),
+                    |name| name.replace('\\', "/"),
+                );
+            if !name.ends_with('/') && !is_litter(&name) {
+                self.add(
+                    name,
+                    archive.by_index(index).map_err(|error| error.to_string()),
+                )?;
+            }
+        }
+        Ok(())
+    }
+
+    fn add(&mut self, name: String, file: Result<impl Read, String>) -> Result<(), String> {
+        if self.rows.len() == MAX_FILES {
+            return Err(format!("an export has at most {MAX_FILES} files"));
+        }
+        let codes = file.and_then(|file| {
+            if self.budget == 0 {
+                return Err(format!(
+                    "the files before it have used up the limit of {} MiB",
+                    MAX_FILE_BYTES >> 20
+                ));
+            }
+            let mut file = file.take(u64::MAX);
+            let decoded = Decoded::from_reader(&mut file, MAX_BYTES);
+            self.budget = self
+                .budget
+                .saturating_sub((u64::MAX - file.limit()) as usize);
+            let links = find_links(&decoded.map_err(|error| error.to_string())?.text);
+            Ok(links.into_iter().map(|link| link.code).collect())
+        });
+        self.rows.push(Row::of_file(name, codes));
+        Ok(())
+    }
+}
+
+/// Whether an operating system has added a file by itself.
+fn is_litter(name: &str) -> bool {
+    let is_added = |part: &str| {
+        ["__MACOSX", ".DS_Store", "Thumbs.db", "desktop.ini"].contains(&part)
+            || part.starts_with("._")
+    };
+    name.split('/').any(is_added)
+}

@@ -1,0 +1,171 @@
+//! Judges one link, to the examination or to an assignment of the lecturer's course.
+
+use std::collections::HashMap;
+use std::rc::Rc;
+
+use quorumscope_core::history::{BEHAVIOUR, release_of};
+use quorumscope_core::script::link::decode;
+
+use super::plain;
+use crate::assignment::{self, Assignment};
+use crate::document::question::Question;
+use crate::examination::{self, Answer, EDITIONS, Mark, Situations, wrong_questions};
+
+/// What a link holds.
+#[derive(Clone, PartialEq, Eq, Hash)]
+pub(super) enum HandIn {
+    Examination(examination::HandIn),
+    Assignment(assignment::HandIn),
+}
+
+impl HandIn {
+    pub(super) fn read(code: &str) -> Result<Self, String> {
+        let of_assignment = decode(code)
+            .ok()
+            .and_then(|json| serde_json::from_str(&json).ok());
+        match of_assignment {
+            Some(hand_in) => Ok(Self::Assignment(hand_in)),
+            None => examination::HandIn::read(code, &EDITIONS).map(Self::Examination),
+        }
+    }
+
+    /// The name that the student has typed.
+    pub(super) fn name(&self) -> String {
+        plain(match self {
+            Self::Examination(hand_in) => &hand_in.name,
+            Self::Assignment(hand_in) => &hand_in.name,
+        })
+    }
+}
+
+/// All questions of an assignment, or of an edition of the examination.
+pub(super) struct Paper {
+    pub(super) name: String,
+    pub(super) questions: Vec<Question>,
+}
+
+/// The score of one link.
+pub(super) struct Score {
+    /// The number of the examination, or an assignment's name with its number.
+    pub(super) label: String,
+    pub(super) paper: Rc<Paper>,
+    /// For each of the student's questions: its index in the paper, and the answer.
+    pub(super) answers: Vec<(usize, Option<Answer>)>,
+    pub(super) marks: Vec<Mark>,
+    /// What the teacher should know about it.
+    pub(super) notes: Vec<String>,
+}
+
+impl Score {
+    /// The numbers of the questions without a right answer, from 1.
+    pub(super) fn wrong(&self) -> Vec<usize> {
+        wrong_questions(&self.marks)
+    }
+
+    pub(super) fn right(&self) -> usize {
+        self.marks.len() - self.wrong().len()
+    }
+}
+
+#[derive(Default)]
+pub(super) struct Judge {
+    /// Those of the folder that `--course` names.
+    assignments: Option<Vec<Assignment>>,
+    /// Many students of a class have the same questions.
+    situations: Situations,
+    papers: HashMap<String, Rc<Paper>>,
+}
+
+impl Judge {
+    pub(super) fn new(assignments: Option<Vec<Assignment>>) -> Self {
+        Self {
+            assignments,
+            ..Self::default()
+        }
+    }
+
+    /// The error says why a link has no score.
+    pub(super) fn score(&mut self, hand_in: &HandIn) -> Result<Score, String> {
+        let mut score = match hand_in {
+            HandIn::Examination(hand_in) => self.examination(hand_in),
+            HandIn::Assignment(hand_in) => self.assignment(hand_in)?,
+        };
+        score
+            .notes
+            .extend((1..).zip(&score.marks).filter_map(|(question, mark)| {
+                let outcome = match mark {
+                    Mark::Right | Mark::Wrong => return None,
+                    Mark::Credited(behaviour) => format!(
+                        "{} ran it differently. It counts as right",
+                        release_of(*behaviour)
+                    ),
+                    Mark::Unreadable => "its recording is damaged. It counts as wrong".to_owned(),
+                };
+                Some(format!(
+                    "question {question} could not be replayed, because {outcome}"
+                ))
+            }));
+        Ok(score)
+    }
+
+    fn examination(&mut self, hand_in: &examination::HandIn) -> Score {
+        let name = format!("examination, edition {}", hand_in.edition);
+        let paper = self.papers.entry(name.clone());
+        let paper = paper.or_insert_with(|| {
+            Rc::new(Paper {
+                name,
+                questions: hand_in.questions(),
+            })
+        });
+        Score {
+            label: hand_in.number.to_string(),
+            paper: paper.clone(),
+            answers: hand_in.drawn().zip(hand_in.answers.clone()).collect(),
+            marks: hand_in.marks(&EDITIONS, &mut self.situations),
+            notes: Vec::new(),
+        }
+    }
+
+    fn assignment(&mut self, hand_in: &assignment::HandIn) -> Result<Score, String> {
+        let name = plain(&hand_in.assignment);
+        let Some(all) = &self.assignments else {
+            return Err(format!(
+                "the link is for the assignment {name}. Name your course folder with `--course FOLDER`"
+            ));
+        };
+        let Some(assignment) = all.iter().find(|own| own.name == hand_in.assignment) else {
+            return Err(format!(
+                "not scored, because the course has no assignment {name}"
+            ));
+        };
+        let (indexes, marks): (Vec<_>, Vec<_>) = hand_in.marks(assignment)?.into_iter().unzip();
+        let paper = self.papers.entry(name.clone()).or_insert_with(|| {
+            let indexes = 0..assignment.page.questions.len();
+            let questions = indexes.map(|index| assignment.trial(index, 0).question.clone());
+            Rc::new(Paper {
+                name: name.clone(),
+                questions: questions.collect(),
+            })
+        });
+        let mut notes = Vec::new();
+        if hand_in.behaviour != BEHAVIOUR {
+            notes.push(format!(
+                "{} built its page, and may have run its questions differently",
+                release_of(hand_in.behaviour)
+            ));
+        }
+        // The page stores a recording only when its task is solved.
+        for (number, (answer, mark)) in (1..).zip(hand_in.answers.iter().zip(&marks)) {
+            if matches!((answer, mark), (Some(Answer::Acts(_)), Mark::Wrong)) {
+                notes.push(format!("question {number} counts as wrong, because its recording does not reach the goal from the assigned start"));
+            }
+        }
+        Ok(Score {
+            label: format!("{name}#{}", hand_in.number),
+            paper: paper.clone(),
+            answers: indexes.into_iter().zip(hand_in.answers.clone()).collect(),
+            marks,
+            notes,
+        })
+    }
+}

@@ -1,0 +1,327 @@
+//! `quorumscope grade` on a lecturer's assignment, and on the exports of learning platforms.
+
+use std::fs::{self, File};
+use std::io::Write;
+use std::path::{Path, PathBuf};
+
+use quorumscope_core::history::{BEHAVIOUR, Player};
+use quorumscope_core::script::link::encode;
+use serde_json::{Value, json};
+use zip::ZipWriter;
+use zip::write::SimpleFileOptions;
+
+use crate::course::{build, folder, placed};
+use crate::own_course::tool;
+
+const SCRIPT: &str = "servers 3\ntimeout S1\nuntil S1 committed 1 and caught up\n";
+
+const QUESTIONS: &str = r#"Welcome.
+
+## Crashes
+
+```quorumscope
+id three
+show ring
+start 200ms
+caption "Three servers."
+
+servers 3
+timeout S1
+until S1 committed 1 and caught up
+```
+
+```quorumscope
+ask "S2 crashes. Who leads?"
+choice "Nobody" if no leader because "Two of three are a majority."
+choice "S3" if S3 leader because "S1 is still there."
+choice "S1" if S1 leader because "It has a majority."
+run crash S2
+run say "S2 crashes."
+run wait 500ms
+```
+
+```quorumscope
+task "Keep S3 down for a second."
+until S3 crashed for 1s because "It was down."
+run crash S3
+```
+"#;
+
+/// A course with one assignment, and the version that its page has.
+fn course(name: &str, head: &str, text: &str) -> (PathBuf, String) {
+    let folder = folder(
+        name,
+        &[(
+            "week.md",
+            &placed("Week", &format!("hand-in: true\n{head}"), text),
+        )],
+    );
+    let (said, code) = build(&folder);
+    assert_eq!(code, Some(0), "{said}");
+    let page = fs::read_to_string(folder.join("site/week.html")).unwrap();
+    let version = page.split("data-edition=\"").nth(1).unwrap()[..8].to_owned();
+    (folder, version)
+}
+
+/// The recording of a run that is at `start`, and then gets these lines.
+fn recording(script: &str, start: &str, lines: &str) -> String {
+    let mut run = Player::open(script).unwrap();
+    quorumscope_core::figure::reach(&mut run, script, start).unwrap();
+    for line in lines.split("; ") {
+        run.run(line).unwrap();
+    }
+    run.script()
+}
+
+fn link(version: &str, name: &str, answers: &Value) -> String {
+    let hand_in = json!({
+        "assignment": "week", "edition": version, "behaviour": BEHAVIOUR, "number": 7, "name": name, "seeds": [null, null], "answers": answers,
+    });
+    format!(
+        "https://course.example/week.html#hand-in={}",
+        encode(&hand_in.to_string())
+    )
+}
+
+fn grade(folder: &Path, links: &str, options: &str) -> (String, i32) {
+    fs::write(folder.join("class.txt"), links).unwrap();
+    tool(
+        folder,
+        format!("grade class.txt --course lectures {options}").trim(),
+    )
+}
+
+#[test]
+fn a_task_counts_only_if_it_is_solved_from_the_assigned_start() {
+    let (folder, version) = course("start", "", QUESTIONS);
+    let solved = recording(SCRIPT, "200ms", "crash S3; wait 1s");
+    let digest = &solved[solved.find("digest").unwrap()..];
+    let cases = [
+        (solved.clone(), 2),
+        (recording(SCRIPT, "200ms", "crash S3; wait 900ms"), 1),
+        (
+            recording(
+                SCRIPT,
+                "200ms",
+                "crash S3; wait 500ms; restart S3; wait 200ms; crash S3; wait 500ms",
+            ),
+            1,
+        ),
+        (recording(SCRIPT, "150ms", "crash S3; wait 2s"), 1),
+        (
+            recording(&format!("seed 9\n{SCRIPT}"), "200ms", "crash S3; wait 1s"),
+            1,
+        ),
+        (
+            recording(
+                &SCRIPT.replace("servers 3", "servers 5"),
+                "200ms",
+                "crash S3; wait 1s",
+            ),
+            1,
+        ),
+        // The examination gives credit for a recording that another release seems to have made.
+        (
+            solved
+                .replace("crash S3", "crash S2")
+                .replace(&format!("behaviour {BEHAVIOUR}"), "behaviour 9")
+                .replace(digest, "digest 0123456789abcdef"),
+            1,
+        ),
+        ("no script".to_owned(), 1),
+    ];
+    for (recording, right) in cases {
+        let (said, code) = grade(
+            &folder,
+            &link(&version, "A", &json!([2, recording])),
+            "--csv",
+        );
+        assert!(
+            said.contains(&format!("\"A\",\"week#7\",{right},")),
+            "{recording}\n{said}"
+        );
+        assert_eq!(
+            (code, said.contains("question 2")),
+            (0, right == 1),
+            "{said}"
+        );
+    }
+}
+
+#[test]
+fn rewording_keeps_the_version_and_another_version_is_named_but_not_scored() {
+    let (_, version) = course("version", "", QUESTIONS);
+    for (old, new, is_same) in [
+        ("Who leads?", "Which server leads?", true),
+        ("\"Nobody\"", "\"None\"", true),
+        ("It was down.", "Well done.", true),
+        ("say \"S2 crashes.\"", "say \"Look.\"", true),
+        ("show ring", "show ring log\nheight 500", true),
+        ("timeout S1", "timeout S1 # first\n# A comment", true),
+        ("## Crashes", "## Faults\n\nMore words.", true),
+        ("servers 3", "servers 3\nseed 4", false),
+        ("show ring", "seed 4\nshow ring", false),
+        ("start 200ms", "start 300ms", false),
+        ("for 1s", "for 2s", false),
+        ("run wait 500ms", "run wait 600ms", false),
+        (
+            "choice \"Nobody\" if no leader",
+            "choice \"S2\" if S2 leader\nchoice \"Nobody\" if no leader",
+            false,
+        ),
+    ] {
+        assert!(QUESTIONS.contains(old), "{old}");
+        let (folder, _) = course("version", "", &QUESTIONS.replace(old, new));
+        let (said, code) = grade(
+            &folder,
+            &link(&version, "Student One", &json!([2, null])),
+            "--csv",
+        );
+        let expected = if is_same {
+            ("\"week#7\",1,2", 0)
+        } else {
+            (
+                "Student One: not scored, because the link is for version",
+                2,
+            )
+        };
+        assert!(
+            said.contains(expected.0) && code == expected.1,
+            "{new}: {said}"
+        );
+    }
+}
+
+#[test]
+fn a_number_draws_the_questions_and_their_seeds() {
+    let (folder, version) = course("seeds", "draw: 1\nseeds: 8", QUESTIONS);
+    let page = fs::read_to_string(folder.join("site/week.html")).unwrap();
+    assert!(
+        page.contains("{\"seed\":7,\"right\":[2]}") && page.contains("data-questions=\"1\""),
+        "{page}"
+    );
+    let (said, code) = grade(&folder, &link(&version, "A", &json!([2, null])), "");
+    assert!(
+        said.contains("does not have the questions and seeds of number 7. It was edited"),
+        "{said}"
+    );
+    assert_eq!(code, 2);
+    assert!(
+        tool(&folder, "grade class.txt")
+            .0
+            .contains("Name your course folder with `--course FOLDER`")
+    );
+    for (head, words) in [
+        ("draw: 3", "week.md:6: `draw` is a number from 1 to 2"),
+        (
+            "from: writes#nothing",
+            "no question or task about a figure `nothing`",
+        ),
+    ] {
+        fs::write(
+            folder.join("lectures/week.md"),
+            placed("Week", &format!("hand-in: true\n{head}"), QUESTIONS),
+        )
+        .unwrap();
+        let (said, code) = build(&folder);
+        assert!(said.contains(words) && code == Some(2), "{said}");
+    }
+}
+
+#[test]
+fn the_report_counts_each_link_once_and_names_the_most_common_wrong_answer() {
+    let (folder, version) = course("report", "", QUESTIONS);
+    let choices = [
+        ("A", json!(2)),
+        ("B", json!(1)),
+        ("C", json!(1)),
+        ("D", json!(0)),
+        ("D", json!(0)),
+        ("E", json!(null)),
+        ("F", json!(99)),
+    ];
+    let links = choices
+        .map(|(name, choice)| link(&version, name, &json!([choice, null])))
+        .join("\n");
+    let (said, _) = grade(&folder, &links, "");
+    assert!(
+        said.contains("1 of 6 right; 1 without an answer; most common wrong answer: “S3” (2)"),
+        "{said}"
+    );
+    let (said, _) = grade(&folder, &links, "--questions --csv");
+    assert!(
+        said.contains("\"week\",2,\"Keep S3 down for a second.\",6,0,6,\"\",0"),
+        "{said}"
+    );
+}
+
+#[test]
+fn the_rows_that_canvas_adds_are_no_students_and_stay_in_the_gradebook() {
+    let (folder, version) = course("canvas", "", QUESTIONS);
+    let link = link(&version, "A", &json!([2, null]));
+    let export = format!(
+        "Student,ID,Section,Link\n,,,Manual Posting\n    Points Possible,,,10\n\"One, Student\",1,A,{link}\n"
+    );
+    let (said, code) = grade(&folder, &export, "--keep-columns");
+    assert!(
+        said.contains("Points Possible,,,10,,,,2,,\n") && said.ends_with(",4,A,week#7,1,2,\n"),
+        "{said}"
+    );
+    assert_eq!(code, 0);
+}
+
+#[test]
+fn an_export_names_each_file_that_it_cannot_use_and_grades_the_others() {
+    let (folder, version) = course("export", "", QUESTIONS);
+    let page = |name| {
+        format!(
+            "<p><a href=\"{0}\">{0}</a></p>",
+            link(&version, name, &json!([2, null]))
+        )
+        .into_bytes()
+    };
+    let files = [
+        (
+            "Student One_11_assignsubmission_onlinetext/onlinetext.html",
+            page("One"),
+        ),
+        ("two_12_link.html", page("")),
+        ("cut.txt", page("Cut")[..90].to_vec()),
+        ("essay.pdf", b"%PDF-1.7".to_vec()),
+        ("huge.txt", vec![b' '; 5 << 20]),
+        ("notes.txt", b"Sorry".to_vec()),
+        ("__MACOSX/._two_12_link.html", vec![0, 5]),
+    ];
+    let mut archive = ZipWriter::new(File::create(folder.join("class.zip")).unwrap());
+    for (name, bytes) in &files {
+        let file = folder.join("class").join(name);
+        fs::create_dir_all(file.parent().unwrap()).unwrap();
+        fs::write(file, bytes).unwrap();
+        archive
+            .start_file(format!("../{name}"), SimpleFileOptions::default())
+            .unwrap();
+        archive.write_all(bytes).unwrap();
+    }
+    archive.finish().unwrap();
+    for input in ["class", "class.zip"] {
+        let (said, code) = tool(&folder, &format!("grade {input} --course lectures --csv"));
+        for part in [
+            "\"One\",\"week#7\",1,2,",
+            "two_12_link.html\",\"week#7\",1,2,",
+            "cut.txt: ",
+            "essay.pdf: not read: this file is a PDF",
+            "huge.txt: not read: the input is too large",
+            "notes.txt: no answers",
+        ] {
+            assert!(said.contains(part), "{part} in {said}");
+        }
+        assert_eq!((code, said.lines().count()), (2, 7), "{said}");
+    }
+    assert!(!folder.join("../notes.txt").exists());
+    fs::write(folder.join("class.zip"), "PK").unwrap();
+    assert!(
+        tool(&folder, "grade class.zip")
+            .0
+            .contains("class.zip: this archive cannot be read")
+    );
+}
