@@ -110,11 +110,8 @@ impl Row {
 
     /// Whether this is Canvas's row with the highest score of each column.
     pub(super) fn is_points_possible(&self) -> bool {
-        self.codes.is_empty()
-            && self
-                .filled()
-                .next()
-                .is_some_and(|cell| cell.eq_ignore_ascii_case("Points Possible"))
+        let is_label = |cell: &str| super::plain(cell).eq_ignore_ascii_case("Points Possible");
+        self.codes.is_empty() && !self.is_file && self.filled().any(is_label)
     }
 
     /// Whether this is one of the rows that Canvas puts between the header and the students.
