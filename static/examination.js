@@ -444,7 +444,8 @@ async function start() {
   main.querySelector(".part:not([hidden])").append(` · ${NOUN} ${sheet.number}`);
   const sections = all.map(({ section }) => section);
   // A teacher who opens a student's link looks for the result first.
-  main.append(...(isOwn ? [otherAttempts(), ...sections, foot] : [foot, ...sections]), ...main.querySelectorAll(".turn"));
+  if (ASSIGNMENT && isOwn) main.append(made("p", "The figure of a question with choices stands still until you have seen your result.", { className: "part" }));
+  main.append(...(isOwn ? [otherAttempts(), ...sections, foot] : [foot, ...sections]), ...main.querySelectorAll(".closing, .turn"));
   alive = Promise.all(all.map((one) => one.live()));
   refresh();
   addEventListener("storage", () => {
@@ -453,5 +454,13 @@ async function start() {
   });
 }
 
+// The address holds the student's number, so a link to a footnote or a heading must not replace it.
+main.addEventListener("click", (event) => {
+  const anchor = event.target.closest('a[href^="#"]:not([data-quorum])')?.getAttribute("href");
+  const target = anchor && document.getElementById(decodeURIComponent(anchor.slice(1)));
+  if (!target) return;
+  event.preventDefault();
+  target.scrollIntoView();
+});
 start();
 addEventListener("hashchange", reloadAtTop);

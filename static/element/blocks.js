@@ -61,7 +61,7 @@ function bringToLife(marked, aboutOthers) {
   if (block.dataset.quorumLives !== undefined) return;
   const { options, question, script } = read(code.textContent);
   const asked = question.length > 0 ? readQuestion(question) : undefined;
-  const isAboutAnother = Boolean(asked) && !normalize(script).trim() && (Boolean(asked.in) || options.length === 0);
+  const isAboutAnother = Boolean(asked) && !/^\s*[^#\s]/m.test(normalize(script)) && (Boolean(asked.in) || options.length === 0);
   if (isAboutAnother !== aboutOthers) return;
   // A question without a script or options of its own is about a figure that is there.
   const figure = isAboutAnother ? figureFor(block, asked.in) : document.createElement("quorum-scope");

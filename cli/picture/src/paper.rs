@@ -100,7 +100,7 @@ pub fn draw(still: &Still, parts: Parts, paper: Paper) -> String {
     let width = paper.width;
     let inner = width - 2.0 * EDGE;
     let state = if let Some(headline) = still.headline() {
-        headline.to_vec()
+        headline.iter().map(|text| text.replace('`', "")).collect()
     } else if parts.clients {
         still.state_of_clients()
     } else if parts.history {

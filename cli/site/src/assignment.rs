@@ -16,6 +16,8 @@ pub struct Assignment {
     pub version: String,
     /// The Markdown above the questions.
     pub introduction: String,
+    /// The Markdown below them.
+    pub closing: String,
     /// How many of the questions each student gets.
     pub draw: usize,
     /// The questions and tasks.
@@ -47,8 +49,15 @@ pub struct Variant {
 }
 
 impl Assignment {
-    /// The template from which the page draws a student's questions.
+    /// The template from which the page draws a student's questions, and the text below them.
     pub(crate) fn template(&self, contents: &Contents) -> String {
+        let prose = |text, prefix: &str| {
+            let mut events = plan::relink(markdown::events(text, prefix), contents);
+            markdown::name_headings(&mut events, &[]);
+            let mut html = String::new();
+            html::push_html(&mut html, events.into_iter());
+            html
+        };
         let mut template = format!("<template data-edition=\"{}\">", self.version);
         for (number, exercise) in (1..).zip(&self.questions) {
             let variants =
@@ -66,20 +75,17 @@ impl Assignment {
                     source.title()
                 );
             }
-            let prose = |text, side| {
-                let events = markdown::events(text, &format!("{side}-{number}-"));
-                let mut html = String::new();
-                html::push_html(&mut html, plan::relink(events, contents).into_iter());
-                html
-            };
             let _ = write!(
                 template,
                 "</header>{}<pre data-asked><code class=\"language-quorumscope\">{}</code></pre>{}</section>",
-                prose(&exercise.before, "before"),
+                prose(&exercise.before, &format!("before-{number}-")),
                 escaped(&exercise.block),
-                prose(&exercise.after, "after"),
+                prose(&exercise.after, &format!("after-{number}-")),
             );
         }
-        template + "</template>"
+        format!(
+            "{template}</template>\n<div class=\"closing\">{}</div>",
+            prose(&self.closing, "closing-")
+        )
     }
 }

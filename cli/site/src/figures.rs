@@ -106,7 +106,8 @@ impl Block {
 
     /// Whether it is a question about another figure.
     pub(crate) fn is_figure(&self) -> bool {
-        !self.script.trim().is_empty() || !self.options.is_empty()
+        let mut lines = self.script.lines().map(str::trim);
+        lines.any(|line| !line.is_empty() && !line.starts_with('#')) || !self.options.is_empty()
     }
 
     /// `ask` or `task`, if the block has a question.

@@ -25,11 +25,15 @@ struct Reference {
     at: usize,
 }
 
-/// Adds the files in `folder` that a Markdown text refers to, directly or by way of HTML and CSS.
+/// Adds the files in `folder` that a Markdown text refers to, directly or by way of HTML, SVG and CSS.
 pub(crate) fn attach(text: &str, folder: &Path, files: &mut Files) -> Result<()> {
     for Reference { path: name, .. } in reachable(text, folder) {
         let path = folder.join(&name);
-        if is_within(&name) && path.is_file() && !files.contains_key(&name) {
+        // A link to a chapter's file leads to its page, and `check` reports a link to other Markdown.
+        let is_markdown = path
+            .extension()
+            .is_some_and(|ending| ending.eq_ignore_ascii_case("md"));
+        if !is_markdown && is_within(&name) && path.is_file() && !files.contains_key(&name) {
             let bytes = fs::read(&path).with_context(|| path.display().to_string())?;
             files.insert(name, bytes);
         }
@@ -72,7 +76,7 @@ fn reachable(text: &str, folder: &Path) -> BTreeSet<Reference> {
         let Reference { path, at, .. } = &reference;
         let (parent, name) = path.rsplit_once('/').unwrap_or(("", path));
         let addresses_in = match name.rsplit('.').next().map(str::to_lowercase).as_deref() {
-            Some("html" | "htm") => Some(in_html as fn(&str) -> _),
+            Some("html" | "htm" | "svg") => Some(in_html as fn(&str) -> _),
             Some("css") => Some(in_css as fn(&str) -> _),
             _ => None,
         };
@@ -115,7 +119,14 @@ fn of_markdown(text: &str) -> Vec<Reference> {
 /// Each address in HTML, and whether the page needs it.
 fn in_html(html: &str) -> Vec<(String, bool)> {
     let mut addresses = Vec::new();
+    let mut is_in_style = false;
     for token in Tokenizer::new(html) {
+        if let Ok(Token::String(css)) = &token
+            && is_in_style
+        {
+            addresses.extend(in_css(&String::from_utf8_lossy(&css.value)));
+        }
+        is_in_style = matches!(&token, Ok(Token::StartTag(tag)) if &tag.name[..] == b"style");
         let Ok(Token::StartTag(tag)) = token else {
             continue;
         };
@@ -124,7 +135,9 @@ fn in_html(html: &str) -> Vec<(String, bool)> {
             // `check` follows links, frames and the scripts of figures itself.
             let is_needed = !matches!(&tag.name[..], b"a" | b"iframe" | b"quorum-scope");
             match &name[..] {
-                b"href" | b"src" | b"poster" | b"data" => addresses.push((value, is_needed)),
+                b"href" | b"xlink:href" | b"src" | b"poster" | b"data" => {
+                    addresses.push((value, is_needed));
+                }
                 b"srcset" if !value.contains("data:") => {
                     let sources = value
                         .split(',')
@@ -140,10 +153,21 @@ fn in_html(html: &str) -> Vec<(String, bool)> {
 }
 
 fn in_css(css: &str) -> Vec<(String, bool)> {
-    let addresses = css
+    let mut pieces = css.split("/*");
+    let first = pieces.next();
+    let after_comments = pieces.filter_map(|piece| Some(piece.split_once("*/")?.1));
+    let css: String = first.into_iter().chain(after_comments).collect();
+    let urls = css
         .split("url(")
         .skip(1)
         .filter_map(|rest| rest.split(')').next());
+    let imports = css.split("@import").skip(1).filter_map(|rest| {
+        rest.trim_start()
+            .strip_prefix(['"', '\''])?
+            .split(['"', '\''])
+            .next()
+    });
+    let addresses = urls.chain(imports);
     addresses
         .map(|address| (address.trim().trim_matches(['"', '\'']).to_owned(), true))
         .collect()
@@ -187,6 +211,13 @@ fn resolved(
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn styles_name_files_outside_their_comments() {
+        let html = "<style>@import 'a.css'; /* url(secret.png) */ p { background: url(b.png) }</style> url(no) <image xlink:href=c.png>";
+        let names: Vec<_> = in_html(html).into_iter().map(|(name, _)| name).collect();
+        assert_eq!(names, ["b.png", "a.css", "c.png"]);
+    }
 
     #[test]
     fn only_files_within_the_folder_are_noted() {

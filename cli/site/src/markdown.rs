@@ -63,18 +63,28 @@ pub(crate) fn parse(text: &str) -> Vec<(Event<'_>, Range<usize>)> {
     let mut braces = None;
     for (mut event, range) in Parser::new_ext(text, OPTIONS).into_offset_iter() {
         let next = text[range.end..].chars().next().unwrap_or(' ');
+        let follows_digit = text[..range.start].ends_with(|last: char| last.is_ascii_digit());
         match &mut event {
-            // As in Pandoc, `$5-$10` is no formula. Nor is `$HOME/$USER`.
-            Event::InlineMath(_) if next.is_ascii_digit() || next.is_ascii_uppercase() => {
+            // One tilde means "about".
+            Event::Start(Tag::Strikethrough) | Event::End(TagEnd::Strikethrough)
+                if !text[range.start..].starts_with("~~") =>
+            {
+                event = Event::Text("~".into());
+            }
+            // As in Pandoc, `$5-$10` is no formula. Nor are `5$/h or 6$/h` and `$HOME/$USER`.
+            Event::InlineMath(_)
+                if follows_digit || next.is_ascii_digit() || next.is_ascii_uppercase() =>
+            {
                 event = Event::Text(text[range.clone()].into());
             }
-            // The braces of a heading such as "The set {a, b}" name no id and no class.
+            // The braces of a heading such as "The set {a, b}" name no id.
             Event::Start(Tag::Heading {
                 id: None,
                 classes,
                 attrs,
                 ..
-            }) if classes.is_empty() && !attrs.is_empty() => {
+            }) if !classes.is_empty() || !attrs.is_empty() => {
+                classes.clear();
                 attrs.clear();
                 let line = text[range.clone()].lines().next().unwrap_or_default();
                 braces = line
@@ -180,6 +190,8 @@ mod tests {
             ),
             ("## Votes {#own}", "<h2 id=\"own\">Votes</h2>"),
             ("## The set {a, b}", ">The set {a, b}</h2>"),
+            ("## Files {.md}", ">Files {.md}</h2>"),
+            ("~one~ at 5$/h or 6$/h", "<p>~one~ at 5$/h or 6$/h</p>"),
             ("## Four", "<h2 id=\"on-four\">"),
         ] {
             assert!(html(text).contains(expected), "{text}: {}", html(text));

@@ -82,10 +82,18 @@ impl Contents {
         let page = course::whole(&title, INDEX_FILES, "<body class=\"text home\">", &main);
         files.insert("index.html".to_owned(), page.into_bytes());
         self.attach(text, false, &mut files)?;
+        // Without this file, GitHub Pages leaves out a page such as `_intro.html`.
+        if self
+            .chapters
+            .iter()
+            .any(|source| source.name.starts_with(['_', '.']))
+        {
+            files.insert(".nojekyll".to_owned(), Vec::new());
+        }
         Ok(files)
     }
 
-    /// Adds the files that a text refers to. A link to a chapter's file leads to its page, so that file stays private.
+    /// Adds the files that a text refers to.
     pub(crate) fn attach(&self, text: &str, is_built_in: bool, files: &mut Files) -> Result<()> {
         if !is_built_in {
             links::attach(text, &self.folder, files)?;
@@ -99,15 +107,6 @@ impl Contents {
             {
                 files.entry(path).or_insert_with(|| bytes.to_vec());
             }
-        }
-        for source in self.chapters.iter().chain(&self.left_out) {
-            files.remove(
-                &*source
-                    .file
-                    .file_name()
-                    .unwrap_or_default()
-                    .to_string_lossy(),
-            );
         }
         Ok(())
     }

@@ -17,6 +17,9 @@ use questions::Extracted;
 /// The most runs that one question is asked in.
 const MAX_SEEDS: usize = 32;
 
+/// So many seeds are tried for each that is wanted. With five servers, one in five elects the same leader.
+const ATTEMPTS: u64 = 8;
+
 /// The most questions of one assignment. Each is a running figure in the student's page.
 const MAX_QUESTIONS: usize = 200;
 
@@ -25,8 +28,8 @@ pub(crate) struct Assignment {
     /// The address of its page.
     pub(crate) name: String,
     pub(crate) page: site::Assignment,
-    /// For each question, the trial of each of its variants. Variants without a seed of their own share the first.
-    trials: Vec<Vec<Option<Trial>>>,
+    /// For each question, its different runs. They repeat if it has fewer than it has variants.
+    trials: Vec<Vec<Trial>>,
     /// What its author should know, each with its place.
     pub(crate) notes: Vec<String>,
 }
@@ -74,7 +77,7 @@ impl Assignment {
                 extracted.extend(taken);
             }
         }
-        let (introduction, own) = questions::own(source, &contents.folder)?;
+        let ([introduction, closing], own) = questions::own(source, &contents.folder)?;
         extracted.extend(own);
         if !(1..=MAX_QUESTIONS).contains(&extracted.len()) {
             return Err(format!(
@@ -95,6 +98,7 @@ impl Assignment {
             page: site::Assignment {
                 version,
                 introduction,
+                closing,
                 draw,
                 questions: Vec::new(),
             },
@@ -107,7 +111,7 @@ impl Assignment {
         Ok(assignment)
     }
 
-    /// Runs a question with its own seed, and with the seeds from 1 on. One that does not suit it gives way to its own.
+    /// Runs a question with its own seed, and with the first other seeds that suit it.
     fn add(&mut self, question: Extracted, seeds: usize) -> Result<(), String> {
         let Extracted {
             place,
@@ -125,43 +129,44 @@ impl Assignment {
             .map_err(|why| format!("{place}: this question cannot be handed in. {why}"))?;
         // Captions name the leader, and only a solution shows that a task can be solved.
         let is_verifiable = !own.question.is_task || !own.question.runs.is_empty();
-        let suits = |trial: &Trial| is_verifiable && roles(trial) == roles(&own);
-        let others: Vec<_> = (1..seeds as u64)
-            .map(|seed| run(Some(seed)).ok().filter(suits))
-            .collect();
-        if seeds > 1 && others.iter().all(Option::is_none) {
-            self.notes.push(format!(
-                "{place}: note: in {}, every student gets the same run of this question, because it fails or starts with other roles under each other seed",
-                self.name
-            ));
-        }
-        let variant = |seed, trial: &Trial| Variant {
-            seed,
-            right: trial.right.clone(),
+        let suits = |trial: &Trial| roles(trial) == roles(&own);
+        let limit = if is_verifiable {
+            ATTEMPTS * seeds as u64
+        } else {
+            0
         };
-        let first = variant(own_seed, &own);
-        let further = (1..).zip(&others).map(|(seed, trial)| {
-            trial
-                .as_ref()
-                .map_or_else(|| first.clone(), |trial| variant(Some(seed), trial))
+        let candidates = (1..=limit).filter(|seed| *seed != own.start.header().seed);
+        let others =
+            candidates.filter_map(|seed| Some((Some(seed), run(Some(seed)).ok().filter(suits)?)));
+        let mut runs: Vec<_> = others.take(seeds - 1).collect();
+        runs.insert(0, (own_seed, own));
+        if runs.len() < seeds {
+            let why = if is_verifiable {
+                "it fails or starts with other roles under most other seeds"
+            } else {
+                "the task has no `run` lines that would show it to be solvable in others"
+            };
+            let (name, count) = (&self.name, runs.len());
+            self.notes.push(format!("{place}: note: in {name}, this question has only {count} of {seeds} different runs, because {why}"));
+        }
+        let variants = runs.iter().cycle().take(seeds);
+        let variants = variants.map(|(seed, trial)| Variant {
+            seed: *seed,
+            right: trial.right.clone(),
         });
-        let variants = std::iter::once(first.clone()).chain(further).collect();
         self.page.questions.push(Exercise {
-            variants,
+            variants: variants.collect(),
             ..exercise
         });
         self.trials
-            .push(std::iter::once(Some(own)).chain(others).collect());
+            .push(runs.into_iter().map(|(_, trial)| trial).collect());
         Ok(())
     }
 
     /// The trial of a question's variant, both counted from 0.
     pub(crate) fn trial(&self, question: usize, variant: usize) -> &Trial {
         let trials = &self.trials[question];
-        trials[variant]
-            .as_ref()
-            .or(trials[0].as_ref())
-            .expect("the first variant has a trial")
+        &trials[variant % trials.len()]
     }
 }
 

@@ -3,7 +3,7 @@
 use std::ops::Range;
 use std::path::Path;
 
-use pulldown_cmark::{Event, Parser, Tag, TagEnd};
+use pulldown_cmark::{Event, Options, Parser, Tag, TagEnd};
 use quorumscope_core::script::limits::MAX_SCRIPT_BYTES;
 use quorumscope_site::{Exercise, Source};
 
@@ -55,55 +55,86 @@ pub(super) fn borrow(
     Ok(borrowed.collect())
 }
 
-/// The introduction of an assignment, and its own questions. Each has the prose since the question before it.
-pub(super) fn own(source: &Source, folder: &Path) -> Result<(String, Vec<Extracted>), String> {
+/// The text above and below the questions of an assignment, and its own questions. Each has the prose since the one before it.
+pub(super) fn own(source: &Source, folder: &Path) -> Result<([String; 2], Vec<Extracted>), String> {
     let (text, all) = (&source.text, locate(source, folder)?);
     let start = chapter::read(text).1;
     let blocks: Vec<_> = all
         .iter()
         .flat_map(|located| located.blocks.clone())
         .collect();
-    let prose = |range: Range<usize>| -> String {
-        let letters = text[range.clone()].char_indices();
-        let is_prose = |(at, _): &(usize, char)| {
+    let definitions = definitions(text, start);
+    let prose = |range: Range<usize>| {
+        let is_prose = |at| {
             !blocks
                 .iter()
-                .any(|block| block.contains(&(range.start + at)))
+                .chain(&definitions)
+                .any(|block| block.contains(&at))
         };
-        letters.filter(is_prose).map(|(_, letter)| letter).collect()
+        let letters = text[range.clone()]
+            .char_indices()
+            .filter(|(at, _)| is_prose(range.start + at));
+        let mut prose: String = letters.map(|(_, letter)| letter).collect();
+        // Each piece becomes HTML by itself, so it takes along the definitions that it uses.
+        for definition in definitions.iter().map(|range| &text[range.clone()]) {
+            let label = definition
+                .trim_start()
+                .split_inclusive(']')
+                .next()
+                .unwrap_or_default();
+            if !label.starts_with("[^") || prose.contains(label) {
+                prose.extend(["\n\n", definition]);
+            }
+        }
+        prose
     };
     // The first question's prose begins at its heading.
     let first = blocks.iter().map(|block| block.start).min();
-    let mut from = first.map_or(text.len(), |first| {
+    let heading = |first: usize| {
         text[start..first]
-            .rfind("\n## ")
+            .rfind("\n#")
             .map_or(first, |at| start + at)
-    });
-    let (introduction, count) = (text[start..from].to_owned(), all.len());
+    };
+    let mut from = first.map_or(text.len(), heading);
+    let introduction = prose(start..from);
     let mut questions = Vec::new();
-    for (
-        number,
-        Located {
-            mut extracted,
-            id,
-            blocks: [block, _],
-            ..
-        },
-    ) in (1..).zip(all)
+    for Located {
+        mut extracted,
+        id,
+        blocks: [block, _],
+        ..
+    } in all
     {
-        let rest = &text[block.end..];
-        let end = block.end
-            + if number == count {
-                rest.len()
-            } else {
-                tools_length(rest)
-            };
-        extracted.exercise.before = relink(&prose(from..block.start), &id);
+        let end = block.end + tools_length(&text[block.end..]);
+        extracted.exercise.before = relink(&prose(from..block.start.max(from)), &id);
         extracted.exercise.after = relink(&prose(block.end..end), &id);
         questions.push(extracted);
         from = end;
     }
-    Ok((introduction, questions))
+    Ok(([introduction, prose(from..text.len())], questions))
+}
+
+/// The bytes of each footnote and each definition of a link, from the byte `start` on.
+fn definitions(text: &str, start: usize) -> Vec<Range<usize>> {
+    let parser = Parser::new_ext(&text[start..], Options::ENABLE_FOOTNOTES);
+    let links = parser
+        .reference_definitions()
+        .iter()
+        .map(|(_, link)| link.span.clone());
+    let mut ranges: Vec<_> = links.collect();
+    let is_footnote =
+        |(event, _): &(Event<'_>, _)| matches!(event, Event::Start(Tag::FootnoteDefinition(_)));
+    ranges.extend(
+        parser
+            .into_offset_iter()
+            .filter(is_footnote)
+            .map(|(_, range)| range),
+    );
+    ranges.sort_by_key(|range| range.start);
+    ranges
+        .into_iter()
+        .map(|range| start + range.start..start + range.end)
+        .collect()
 }
 
 /// The length of the paragraphs after a task that help to solve it: those with acting links, or that say what to click.

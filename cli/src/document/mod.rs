@@ -250,11 +250,11 @@ impl Document {
         let question = question::read(&block.question);
         self.mistakes
             .extend(block.question.iter().filter_map(question::wrong_delay));
-        let has_script = !block
-            .script
-            .text()
-            .chars()
-            .all(|c| c.is_whitespace() || is_invisible(c));
+        let is_command = |line: &str| {
+            let words = line.trim_start_matches(|c: char| c.is_whitespace() || is_invisible(c));
+            !words.is_empty() && !words.starts_with('#')
+        };
+        let has_script = block.script.text().lines().any(is_command);
         let is_about_another = question.as_ref().is_some_and(|question| {
             !has_script && (question.figure.is_some() || block.options.is_empty())
         });

@@ -3,7 +3,7 @@
 //! An archive is read in memory, so nothing in it can write to the disk.
 
 use std::fs::{self, File};
-use std::io::Read;
+use std::io::{Read, Seek, SeekFrom};
 use std::path::Path;
 
 use zip::ZipArchive;
@@ -89,6 +89,15 @@ impl Export {
         let file = File::open(path).map_err(|error| error.to_string())?;
         let mut archive = ZipArchive::new(std::io::BufReader::new(file))
             .map_err(|error| format!("this archive cannot be read: {error}"))?;
+        let hidden =
+            count_entries(path, archive.central_directory_start()).saturating_sub(archive.len());
+        if hidden > 0 {
+            let reason = "the archive has later files of the same names. Export it again, with a name for each";
+            self.add(
+                format!("{hidden} of its files"),
+                Err::<File, _>(reason.to_owned()),
+            )?;
+        }
         for index in 0..archive.len() {
             let name = archive
                 .name_for_index(index)
@@ -129,6 +138,28 @@ impl Export {
         self.rows.push(Row::of_file(name, codes));
         Ok(())
     }
+}
+
+/// The number of entries in the directory of an archive. The library shows only the last one of each name.
+fn count_entries(path: &Path, start: u64) -> usize {
+    /// Where a header has the lengths of its name, extra field and comment, and where it ends (APPNOTE 4.3.12).
+    const LENGTHS: [usize; 3] = [28, 30, 32];
+    const HEADER: usize = 46;
+    let Ok(mut file) = File::open(path) else {
+        return 0;
+    };
+    let (mut at, mut count, mut header) = (start, 0, [0; HEADER]);
+    while file
+        .seek(SeekFrom::Start(at))
+        .and_then(|_| file.read_exact(&mut header))
+        .is_ok()
+        && header.starts_with(b"PK\x01\x02")
+    {
+        let lengths = LENGTHS.map(|at| u64::from(u16::from_le_bytes([header[at], header[at + 1]])));
+        at += HEADER as u64 + lengths.iter().sum::<u64>();
+        count += 1;
+    }
+    count
 }
 
 /// Whether an operating system has added a file by itself.

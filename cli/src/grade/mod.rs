@@ -252,10 +252,19 @@ fn excerpt(row: &Row) -> String {
     }
 }
 
-/// A name without what separates it from a link, and without what a terminal would obey.
+/// A text on one line, without what a terminal would obey or what reverses its direction.
+fn printable(text: &str) -> String {
+    let is_override = |letter| matches!(letter, '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
+    let words = text
+        .split(|letter: char| letter.is_control() || letter.is_whitespace() || is_override(letter));
+    words
+        .filter(|word| !word.is_empty())
+        .collect::<Vec<_>>()
+        .join(" ")
+}
+
+/// A printable name, without what separates it from a link.
 fn plain(name: &str) -> String {
-    let words = name.split(|letter: char| letter.is_control() || letter.is_whitespace());
-    let words: Vec<_> = words.filter(|word| !word.is_empty()).collect();
     let is_apart = |letter: char| " ,;:|<>\"".contains(letter);
-    words.join(" ").trim_matches(is_apart).to_owned()
+    printable(name).trim_matches(is_apart).to_owned()
 }

@@ -1,9 +1,9 @@
 //! How a class did in each question.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::judge::Score;
-use super::plain;
+use super::printable;
 use super::report::escape_formula;
 use crate::document::question::Question;
 use crate::examination::Answer;
@@ -16,6 +16,8 @@ struct Tally<'a> {
     unanswered: usize,
     /// How often each choice was given and wrong.
     wrong: Vec<usize>,
+    /// The choices that were given and right.
+    right_choices: BTreeSet<usize>,
 }
 
 impl Tally<'_> {
@@ -25,7 +27,7 @@ impl Tally<'_> {
         let (choice, count) = choices
             .max_by_key(|(_, count)| **count)
             .filter(|(_, count)| **count > 0)?;
-        Some((plain(choice.text.text()), *count))
+        Some((printable(choice.text.text()), *count))
     }
 }
 
@@ -43,9 +45,14 @@ fn tally<'a>(scores: &[&'a Score]) -> BTreeMap<(&'a str, usize), Tally<'a>> {
                     right: 0,
                     unanswered: 0,
                     wrong: vec![0; question.choices.len()],
+                    right_choices: BTreeSet::new(),
                 });
             tally.asked += 1;
             match answer {
+                Some(Answer::Choice(choice)) if mark.is_right() => {
+                    tally.right += 1;
+                    tally.right_choices.insert(*choice);
+                }
                 _ if mark.is_right() => tally.right += 1,
                 None => tally.unanswered += 1,
                 Some(Answer::Choice(choice)) if *choice < tally.wrong.len() => {
@@ -68,7 +75,7 @@ pub(super) fn table(scores: &[&Score]) -> Vec<String> {
         }
         lines.push(format!(
             "{number:>3}. {}",
-            plain(tally.question.text.text())
+            printable(tally.question.text.text())
         ));
         let mut parts = vec![format!("{} of {} right", tally.right, tally.asked)];
         if tally.unanswered > 0 {
@@ -84,6 +91,13 @@ pub(super) fn table(scores: &[&Score]) -> Vec<String> {
                 .commonest()
                 .map(|(text, count)| format!("most common wrong answer: “{text}” ({count})")),
         );
+        if tally
+            .right_choices
+            .iter()
+            .any(|choice| tally.wrong.get(*choice).is_some_and(|count| *count > 0))
+        {
+            parts.push("the right answer depends on the seed".to_owned());
+        }
         lines.push(format!("     {}", parts.join("; ")));
     }
     lines
@@ -100,7 +114,7 @@ pub(super) fn csv(scores: &[&Score]) -> Vec<String> {
             unanswered,
             ..
         } = tally;
-        let text = cell(&plain(question.text.text()));
+        let text = cell(&printable(question.text.text()));
         format!(
             "{},{number},{text},{asked},{right},{unanswered},{},{count}",
             cell(paper),

@@ -42,7 +42,8 @@ pub(super) fn pictures(task: &Picture) -> Result<Vec<String>, Failure> {
         Colours::Light
     };
     let show = Some(task.show.join(" ")).filter(|show| !show.is_empty());
-    if task.figure.is_none() && format_of(&task.file).is_none() {
+    let is_built_in = !Path::new(&task.file).is_file() && scaffold::built_in(&task.file).is_ok();
+    if task.figure.is_none() && format_of(&task.file).is_none() && !is_built_in {
         let source = Source::read(&task.file).map_err(unusable)?;
         source.open().map_err(unusable)?;
         let parts = parts(show.as_deref().unwrap_or("ring log")).map_err(told)?;

@@ -9,7 +9,7 @@ use krilla::geom::Size;
 use krilla::page::PageSettings;
 use krilla_svg::{SurfaceExt, SvgSettings};
 use resvg::tiny_skia::{Pixmap, Transform};
-use resvg::usvg::{Group, Node, Options, Tree};
+use resvg::usvg::{Group, Node, Options, Tree, WriteOptions};
 
 use crate::print_line;
 
@@ -121,10 +121,13 @@ fn pdf(trees: &[Tree]) -> Result<Vec<u8>, String> {
     const FAILED: &str = "The picture cannot be converted to PDF.";
     let mut document = Document::new();
     for tree in trees {
+        // Writing a tree turns its text into outlines. As text, the halo of a label would be drawn over its letters.
+        let outlines = tree.to_string(&WriteOptions::default());
+        let tree = Tree::from_str(&outlines, &Options::default()).map_err(|_| FAILED)?;
         let size = Size::from_wh(tree.size().width(), tree.size().height()).ok_or(FAILED)?;
         let mut page = document.start_page_with(PageSettings::new(size));
         page.surface()
-            .draw_svg(tree, size, SvgSettings::default())
+            .draw_svg(&tree, size, SvgSettings::default())
             .ok_or(FAILED)?;
     }
     document

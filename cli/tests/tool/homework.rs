@@ -158,6 +158,7 @@ fn rewording_keeps_the_version_and_another_version_is_named_but_not_scored() {
         ("say \"S2 crashes.\"", "say \"Look.\"", true),
         ("show ring", "show ring log\nheight 500", true),
         ("timeout S1", "timeout S1 # first\n# A comment", true),
+        ("run crash S2", "# A comment\nrun crash S2", true),
         ("## Crashes", "## Faults\n\nMore words.", true),
         ("servers 3", "servers 3\nseed 4", false),
         ("show ring", "seed 4\nshow ring", false),
@@ -225,6 +226,22 @@ fn a_number_draws_the_questions_and_their_seeds() {
         .unwrap();
         let (said, code) = build(&folder);
         assert!(said.contains(words) && code == Some(2), "{said}");
+    }
+}
+
+#[test]
+fn the_text_of_an_assignment_keeps_its_footnotes_links_and_end() {
+    let text = QUESTIONS.replace("## Crashes", "## Crashes\n\nSee[^n] [the paper][r].");
+    let text = text + "\nHand it in by Friday.\n\n[^n]: A note.\n\n[r]: https://course.example/r\n";
+    let (folder, _) = course("prose", "", &text);
+    let page = fs::read_to_string(folder.join("site/week.html")).unwrap();
+    for part in [
+        "<h2 id=\"crashes\">",
+        "<a href=\"https://course.example/r\">the paper",
+        "id=\"before-1-note-n\"",
+        "<div class=\"closing\"><p>Hand it in by Friday.</p>\n</div>",
+    ] {
+        assert!(page.contains(part), "{part} in {page}");
     }
 }
 
@@ -318,6 +335,16 @@ fn an_export_names_each_file_that_it_cannot_use_and_grades_the_others() {
         assert_eq!((code, said.lines().count()), (2, 7), "{said}");
     }
     assert!(!folder.join("../notes.txt").exists());
+    let mut bytes = fs::read(folder.join("class.zip")).unwrap();
+    while let Some(at) = bytes.windows(9).position(|name| name == b"essay.pdf") {
+        bytes[at..at + 9].copy_from_slice(b"notes.txt");
+    }
+    fs::write(folder.join("class.zip"), bytes).unwrap();
+    assert!(
+        tool(&folder, "grade class.zip")
+            .0
+            .contains("1 of its files: not read")
+    );
     fs::write(folder.join("class.zip"), "PK").unwrap();
     assert!(
         tool(&folder, "grade class.zip")

@@ -242,7 +242,7 @@ fn a_new_course_builds_and_replaces_nothing() {
     assert_pages(
         &folder,
         &[
-            ("homework.html", "data-questions=\"5\""),
+            ("homework.html", "data-questions=\"4\""),
             ("examination.js", "built"),
         ],
     );

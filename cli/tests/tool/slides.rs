@@ -50,7 +50,7 @@ fn steps_become_numbered_files_or_pages() {
         tool(&folder, "picture liars --figure votes --steps -o votes.pdf").1,
         0
     );
-    assert!(read("votes.pdf").contains("/Count 4") && read("votes.pdf").contains("DejaVuSans"));
+    assert!(read("votes.pdf").contains("/Count 4"));
     let (said, code) = tool(&folder, "picture liars --figure vote");
     assert!(
         said.contains("Did you mean `votes`?") && code == 2,

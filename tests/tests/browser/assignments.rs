@@ -18,10 +18,8 @@ fn tool(folder: &Path, arguments: &[&str]) -> String {
 fn open(folder: &Path, from: &str) -> (Site, Browser) {
     tool(folder, &["new", "course"]);
     let file = folder.join("course/homework.md");
-    let text = fs::read_to_string(&file)
-        .unwrap()
-        .replace("elections, far-server", from);
-    fs::write(file, text.replace("seeds: 8", "seeds: 3")).unwrap();
+    let head = "title: Homework\npart: One\nminutes: 5\nquestion: Why?\nhand-in: true\nseeds: 3";
+    fs::write(file, format!("---\n{head}\nfrom: {from}\n---\n")).unwrap();
     let page = Site::built().display().to_string();
     tool(
         folder,

@@ -36,7 +36,7 @@ pub fn download(root: &NodeRef, drawing: &str) {
         .cast::<Element>()
         .and_then(|root| root.query_selector(drawing).ok()?);
     // Without a drawing, or where files cannot be made, there is nothing to save.
-    let _ = found.as_ref().map(save);
+    let _ = found.map(|drawing| save(&drawing, "quorumscope"));
 }
 
 /// The pictures that the reader sees under `root`, each with its name.
@@ -67,8 +67,8 @@ pub(crate) fn shown(root: &NodeRef) -> Vec<(String, Element)> {
     pictures
 }
 
-/// Offers a drawing as a file.
-pub(crate) fn save(drawing: &Element) -> Result<(), JsValue> {
+/// Offers a drawing as a file of this name.
+pub(crate) fn save(drawing: &Element, name: &str) -> Result<(), JsValue> {
     let copy: Element = drawing.clone_node_with_deep(true)?.unchecked_into();
     copy.set_attribute("xmlns", "http://www.w3.org/2000/svg")?;
     copy.set_attribute("width", &drawing.client_width().to_string())?;
@@ -92,7 +92,7 @@ pub(crate) fn save(drawing: &Element) -> Result<(), JsValue> {
     let document = drawing.owner_document().ok_or(JsValue::NULL)?;
     let anchor: HtmlAnchorElement = document.create_element("a")?.unchecked_into();
     anchor.set_href(&address);
-    anchor.set_download("quorumscope.svg");
+    anchor.set_download(&format!("{name}.svg"));
     anchor.click();
     Url::revoke_object_url(&address)
 }

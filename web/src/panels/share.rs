@@ -39,7 +39,8 @@ pub struct ShareProps {
 pub fn Share(props: &ShareProps) -> Html {
     let pictures = picture::shown(&props.root).into_iter().map(|(name, drawing)| {
         // Where files cannot be made, there is nothing to do.
-        let onclick = move |_: MouseEvent| drop(picture::save(&drawing));
+        let file = name.clone();
+        let onclick = move |_: MouseEvent| drop(picture::save(&drawing, &file));
         html! { <button type="button" data-picture={name.clone()} {onclick}>{ format!("Save “{name}” as SVG") }</button> }
     });
     let (of_link, of_script) = match &props.sweep {
@@ -58,6 +59,10 @@ pub fn Share(props: &ShareProps) -> Html {
                 <p class="local"><b>{ "Only this computer can open these addresses. " }</b>{ "They begin with " }<code>{ &props.folder }</code>{ ". To share with others, put the page on a web host and open it there." }</p>
             }
             { way("Link", of_link, link(props)) }
+            <section>
+                <h3>{ "Picture" }</h3>
+                <p class="pictures">{ for pictures }</p>
+            </section>
             { way("Figure", "Paste it into the HTML of your own page.", figure(props)) }
             { way("Markdown", "Paste it into the Markdown of your course. The site has to load quorum-scope.js.", block(props)) }
             { way("Frame", "For Moodle, Canvas and other pages that accept no script.", frame(props)) }
@@ -65,10 +70,6 @@ pub fn Share(props: &ShareProps) -> Html {
                 <p>{ format!("The figure begins at the instant that you see now, because it says “start {}”. Leave that out, and it begins when the servers start.", props.now) }</p>
             }
             { way("Script", of_script, script(props)) }
-            <section>
-                <h3>{ "Picture" }</h3>
-                <p class="pictures">{ for pictures }</p>
-            </section>
             <Branches branches={props.branches.clone()} on={props.on.clone()} />
         </Modal>
     }
