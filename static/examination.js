@@ -116,7 +116,9 @@ async function open() {
   const matching = usable.filter((one) => number === undefined || one.sheet.number === number);
   const reopened = matching.find((one) => one.slot === slot);
   const opened = reopened ?? matching.find((one) => !one.sheet.isClosed) ?? new Attempt(begin(number ?? unusedNumber()));
-  if (location.hash && number === undefined) {
+  // Another chapter may link to a heading of an assignment.
+  const isAnchor = ASSIGNMENT && /^#[^\d]/.test(location.hash);
+  if (location.hash && number === undefined && !isAnchor) {
     notify(`The address ended in ${location.hash}, but ${ASSIGNMENT ? "an assignment" : "an examination"} needs a number of up to 15 digits, such as #4711. This is ${NOUN} ${opened.sheet.number} instead.`);
   }
   if (!reopened) history.replaceState(null, "", `#${opened.sheet.number}`);

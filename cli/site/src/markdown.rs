@@ -63,7 +63,10 @@ pub(crate) fn parse(text: &str) -> Vec<(Event<'_>, Range<usize>)> {
     let mut braces = None;
     for (mut event, range) in Parser::new_ext(text, OPTIONS).into_offset_iter() {
         let next = text[range.end..].chars().next().unwrap_or(' ');
-        let follows_digit = text[..range.start].ends_with(|last: char| last.is_ascii_digit());
+        let ends_price = text[..range.start].ends_with(|last: char| last.is_ascii_digit())
+            && ["$/", "$,", "$.", "$;", "$)", "$-"]
+                .iter()
+                .any(|start| text[range.start..].starts_with(start));
         match &mut event {
             // One tilde means "about".
             Event::Start(Tag::Strikethrough) | Event::End(TagEnd::Strikethrough)
@@ -73,7 +76,7 @@ pub(crate) fn parse(text: &str) -> Vec<(Event<'_>, Range<usize>)> {
             }
             // As in Pandoc, `$5-$10` is no formula. Nor are `5$/h or 6$/h` and `$HOME/$USER`.
             Event::InlineMath(_)
-                if follows_digit || next.is_ascii_digit() || next.is_ascii_uppercase() =>
+                if ends_price || next.is_ascii_digit() || next.is_ascii_uppercase() =>
             {
                 event = Event::Text(text[range.clone()].into());
             }
@@ -176,6 +179,7 @@ mod tests {
             ("$2f + 1$", "<math><mn>2</mn><mi>f</mi>"),
             ("$$\\frac{N}{2}$$", "<math display=\"block\"><mfrac>"),
             ("$\\text{<b>}$", "&lt;b&gt;"),
+            ("3$\\times$ faster", "3<math>"),
             ("$5 and $10", "<p>$5 and $10</p>"),
             ("$5-$10, or $HOME/$USER", "<p>$5-$10, or $HOME/$USER</p>"),
             ("$\\nonsense <b>$", "<p>$\\nonsense &lt;b&gt;$</p>"),

@@ -50,7 +50,7 @@ impl HandIn {
             .map(|drawn| page.questions[drawn.question].variants[variant(drawn)].seed);
         if self.answers.len() != drawn.len() || !seeds.eq(self.seeds.iter().copied()) {
             let cause = if self.behaviour == BEHAVIOUR {
-                "It was edited".to_owned()
+                "It was edited, or another release or another solution of a task has chosen other seeds".to_owned()
             } else {
                 format!(
                     "Grade it with {}, which built its page",

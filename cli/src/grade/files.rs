@@ -94,7 +94,7 @@ impl Export {
         if hidden > 0 {
             let reason = "the archive has later files of the same names. Export it again, with a name for each";
             self.add(
-                format!("{hidden} of its files"),
+                format!("files with a repeated name ({hidden})"),
                 Err::<File, _>(reason.to_owned()),
             )?;
         }

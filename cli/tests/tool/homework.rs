@@ -343,7 +343,7 @@ fn an_export_names_each_file_that_it_cannot_use_and_grades_the_others() {
     assert!(
         tool(&folder, "grade class.zip")
             .0
-            .contains("1 of its files: not read")
+            .contains("repeated name (1): not read")
     );
     fs::write(folder.join("class.zip"), "PK").unwrap();
     assert!(
