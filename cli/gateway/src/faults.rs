@@ -6,9 +6,11 @@ use quorumscope_core::script::{ClientAction, Command, Disk, EndpointRef, Program
 use quorumscope_core::sim::{BodyKind, Death, LinkSettings, ServerKind, World};
 use quorumscope_core::time::Time;
 use quorumscope_core::zookeeper::FrameKind;
+use quorumscope_core::zookeeper::frame::Credentials;
 
 use crate::lost_reply::LostReply;
-use crate::names::Names;
+use crate::names::{self, Names};
+use crate::run::reaching_into_multis;
 
 /// Beyond this many settled faults, the oldest that has fired is forgotten.
 const MAX_SETTLED: usize = 10_000;
@@ -51,6 +53,8 @@ struct Waiting {
     /// The clients of a partition that have had no connection during it.
     absent: Vec<ClientId>,
     lost_reply: Option<LostReply>,
+    /// The session that an `expire` ends, once the servers commit that.
+    expiring: Option<Credentials>,
     has_met_message: bool,
     /// Whether a later command has taken its place.
     is_replaced: bool,
@@ -85,10 +89,11 @@ impl Faults {
             first_message: world.network().next_message(),
             link: changed_link(command, world).copied(),
             absent: clients.collect(),
-            lost_reply: match command {
-                Command::Program { client, action } => LostReply::of(*client, action, is_strict),
+            lost_reply: match reaching_into_multis(command) {
+                Command::Program { client, action } => LostReply::of(client, &action, is_strict),
                 _ => None,
             },
+            expiring: expires(command).and_then(|client| names::live_session(world, client)),
             has_met_message: false,
             is_replaced: false,
         });
@@ -187,7 +192,8 @@ impl Waiting {
                 changed_link(command, world) == self.link.as_ref(),
             ),
             _ => (
-                self.lost_reply.as_mut().is_none_or(|lost| lost.look(world)),
+                self.lost_reply.as_mut().is_none_or(|lost| lost.look(world))
+                    && (self.expiring).is_none_or(|session| names::has_ended(world, session)),
                 true,
             ),
         };
@@ -204,6 +210,9 @@ impl Waiting {
             (_, Some(client)) => format!("{client} had no connection during it"),
             (Command::Program { .. }, _) if self.is_replaced => {
                 "a later `lose reply` replaced it".into()
+            }
+            (Command::Program { client, .. }, _) if self.expiring.is_some() => {
+                format!("{client}'s session has not ended")
             }
             (Command::Program { client, .. }, _) => match &lost_reply {
                 Some(refusal) => {
@@ -255,6 +264,17 @@ pub(crate) fn is_fault(command: &Command) -> bool {
         | Command::Delay { .. }
         | Command::Duplicate { .. } => true,
         _ => false,
+    }
+}
+
+/// The program whose session a command expires.
+pub(crate) fn expires(command: &Command) -> Option<ClientId> {
+    match command {
+        Command::Program {
+            client,
+            action: ProgramAction::Expire,
+        } => Some(*client),
+        _ => None,
     }
 }
 

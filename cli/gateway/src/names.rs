@@ -1,51 +1,100 @@
 //! Which client of the world a connection belongs to. A session keeps its name on every connection, and a program with
 //! ports of its own keeps its name in every session. So a program that is cut off stays cut off.
 
+use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::iter;
 
 use quorumscope_core::client::Handshake;
 use quorumscope_core::ids::{ClientId, Endpoint, ServerId};
-use quorumscope_core::script::{Command, Span};
+use quorumscope_core::script::{Command, EndpointRef, Span};
 use quorumscope_core::sim::{ClientNode, World};
+use quorumscope_core::time::Time;
 use quorumscope_core::view::leader_of;
 use quorumscope_core::zookeeper::frame::Credentials;
 
-/// The reserved names, each with the program that owns it. A client has one session, so a program that holds several
-/// at once owns further names.
-pub(crate) struct Names(BTreeMap<ClientId, ClientId>);
+/// Stands before the program's name on the recorded `connect` of a further session, for a run with `--again`.
+pub(crate) const SESSION_OF: &str = "# A session of ";
+
+pub(crate) struct Names {
+    /// The reserved names, each with the program that owns it. A client has one session, so a program that holds
+    /// several at once owns further names.
+    owners: BTreeMap<ClientId, ClientId>,
+    /// When each name has last lost its connection.
+    left: BTreeMap<ClientId, Time>,
+}
 
 impl Names {
     pub(crate) fn reserve(programs: &[ClientId]) -> Self {
-        Self(programs.iter().map(|name| (*name, *name)).collect())
+        Self {
+            owners: programs.iter().map(|name| (*name, *name)).collect(),
+            left: BTreeMap::new(),
+        }
     }
 
     pub(crate) fn reserved(&self) -> impl Iterator<Item = ClientId> {
-        self.0.keys().copied()
+        self.owners.keys().copied()
     }
 
-    /// The program behind a further name. Any other end stands for itself.
+    /// The program behind a further name. Any other name stands for itself.
+    pub(crate) fn owner(&self, name: ClientId) -> ClientId {
+        *self.owners.get(&name).unwrap_or(&name)
+    }
+
+    /// Like [`Self::owner`], for either end of a link.
     pub(crate) fn program_of(&self, end: Endpoint) -> Endpoint {
         match end {
-            Endpoint::Client(name) => (*self.0.get(&name).unwrap_or(&name)).into(),
+            Endpoint::Client(name) => self.owner(name).into(),
             Endpoint::Server(_) => end,
         }
+    }
+
+    pub(crate) fn note_disconnect(&mut self, name: ClientId, now: Time) {
+        self.left.insert(name, now);
     }
 
     /// The name of the session that a fault for `name` is meant for. That is `name` itself, unless the program behind
     /// it is more active in a further session.
     pub(crate) fn live_name(&self, world: &World, name: ClientId) -> ClientId {
-        let own = || iter::once(name).chain(self.reserved().filter(move |own| self.0[own] == name));
+        let own = || iter::once(name).chain(self.reserved().filter(|own| self.owner(*own) == name));
         let connected = own().find(|own| world.client(*own).is_some_and(is_connected));
-        let away = || own().find(|own| live_session(world, *own).is_some());
-        connected.or_else(away).unwrap_or(name)
+        let away = own().filter(|own| live_session(world, *own).is_some());
+        let latest = || away.min_by_key(|own| Reverse(self.left.get(own)));
+        connected.or_else(latest).unwrap_or(name)
+    }
+
+    /// Points a person's command at what it means. Links belong to a program, and `program` faults to its live session.
+    pub(crate) fn aim(&self, world: &World, command: &mut Command) {
+        let aim_end = |end: &mut EndpointRef| {
+            if let EndpointRef::Client(name) = end {
+                *name = self.owner(*name);
+            }
+        };
+        match command {
+            Command::Program { client, .. } => *client = self.live_name(world, *client),
+            Command::ClientLatency { client, .. } => *client = self.owner(*client),
+            Command::Isolate { endpoint } | Command::HealEndpoint { endpoint } => aim_end(endpoint),
+            Command::Cut { from, to, .. } | Command::Heal { from, to, .. } => {
+                aim_end(from);
+                aim_end(to);
+            }
+            Command::Partition { groups } => {
+                for group in groups {
+                    for mut end in std::mem::take(group) {
+                        aim_end(&mut end);
+                        group.extend(Some(end).filter(|end| !group.contains(end)));
+                    }
+                }
+            }
+            _ => {}
+        }
     }
 
     /// Whether a client has a connection, under its own name or under a further one.
     pub(crate) fn has_connection(&self, world: &World, name: ClientId) -> bool {
-        world.clients().any(|(id, node)| {
-            (id == name || self.0.get(&id) == Some(&name)) && node.process().connection().is_some()
-        })
+        world
+            .clients()
+            .any(|(id, node)| self.owner(id) == name && node.process().connection().is_some())
     }
 
     /// The name for a handshake at a port of `owner`; none if every name is taken.
@@ -64,10 +113,10 @@ impl Names {
         if let Some((id, _)) = programs().find(holds_session) {
             return Some(id);
         }
-        let is_shared = |id: &ClientId| !self.0.contains_key(id);
+        let is_shared = |id: &ClientId| !self.owners.contains_key(id);
         let mut free = ClientId::of_programs().filter(|id| is_shared(id) && is_free(world, *id));
         if let Some(owner) = owner {
-            let own = self.reserved().filter(|name| self.0[name] == owner);
+            let own = self.reserved().filter(|name| self.owner(*name) == owner);
             let unconnected: Vec<_> = own
                 .filter(|name| !world.client(*name).is_some_and(is_connected))
                 .collect();
@@ -76,7 +125,7 @@ impl Names {
                 .find(|name| !may_have_session(world, *name))
                 .or_else(|| free.find(|id| id.position() >= ClientId::LIMIT))
                 .or(unconnected.last().copied())?;
-            self.0.insert(name, owner);
+            self.owners.insert(name, owner);
             return Some(name);
         }
         // Programs that left without closing their sessions have all other names. The stalest gives up its name.
@@ -90,7 +139,9 @@ impl Names {
 
     /// A program without ports of its own that is cut off and has closed its connection. A newcomer may be that program.
     pub(crate) fn fugitive(&self, world: &World) -> Option<ClientId> {
-        let mut clients = world.clients().filter(|(id, _)| !self.0.contains_key(id));
+        let mut clients = world
+            .clients()
+            .filter(|(id, _)| !self.owners.contains_key(id));
         let fugitive = clients.find(|(id, node)| {
             node.process().is_program() && !is_connected(*node) && is_cut_off(world, *id)
         });
@@ -100,7 +151,7 @@ impl Names {
     /// The commands that give each further name the cuts and the latency of its program.
     pub(crate) fn copy_faults(&self, world: &World) -> Vec<Command> {
         let (network, mut commands) = (world.network(), Vec::new());
-        for (&name, &program) in self.0.iter().filter(|(name, program)| name != program) {
+        for (&name, &program) in self.owners.iter().filter(|(name, program)| name != program) {
             for server in world.nodes().iter().map(|node| Endpoint::from(node.id())) {
                 for (from, to) in [(name.into(), server), (server, name.into())] {
                     let is_cut = network.is_cut(self.program_of(from), self.program_of(to));
@@ -129,7 +180,7 @@ pub(crate) fn is_running(node: ClientNode<'_>) -> bool {
     !node.is_killed() && !node.process().state().is_over()
 }
 
-fn is_connected(node: ClientNode<'_>) -> bool {
+pub(crate) fn is_connected(node: ClientNode<'_>) -> bool {
     is_running(node) && node.process().connection().is_some()
 }
 
@@ -143,10 +194,15 @@ pub(crate) fn live_session(world: &World, id: ClientId) -> Option<Credentials> {
         .map(|_| credentials)
 }
 
+/// Whether the leader knows that this session has ended.
+pub(crate) fn has_ended(world: &World, credentials: Credentials) -> bool {
+    let leader = leader_of(world).and_then(|leader| world.server(leader));
+    leader.is_some_and(|leader| leader.service().session(credentials.session).is_none())
+}
+
 /// Without a leader, no server can tell that a session has ended.
 fn may_have_session(world: &World, id: ClientId) -> bool {
-    session_of(world, id).is_some()
-        && (leader_of(world).is_none() || live_session(world, id).is_some())
+    session_of(world, id).is_some_and(|credentials| !has_ended(world, credentials))
 }
 
 fn session_of(world: &World, id: ClientId) -> Option<Credentials> {
@@ -164,10 +220,8 @@ fn is_free(world: &World, id: ClientId) -> bool {
     let Some(credentials) = node.process().session() else {
         return true;
     };
-    let leader = leader_of(world).and_then(|it| world.server(it));
-    let has_ended = leader.is_some_and(|it| it.service().session(credentials.session).is_none());
     // A newcomer must not inherit the fault that was aimed at its predecessor.
-    (has_ended || !is_running(node)) && !is_cut_off(world, id)
+    (has_ended(world, credentials) || !is_running(node)) && !is_cut_off(world, id)
 }
 
 fn is_cut_off(world: &World, id: ClientId) -> bool {

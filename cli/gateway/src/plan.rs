@@ -7,7 +7,6 @@ use quorumscope_core::sim::Settings;
 use thiserror::Error;
 
 use crate::line::{FIRED_ALONE, Line, misuses_fired, with_stand_in};
-use crate::lost_reply::REARMED;
 use crate::recording::FULL;
 use crate::rerun::Rerun;
 
@@ -142,8 +141,7 @@ impl Plan {
                     .get(line as usize - 1)
                     .map_or("", |text| text.trim_end())
             };
-            (script.steps).retain(|step| !text_of(step.line).ends_with(REARMED));
-            rerun = Rerun::of(std::mem::take(&mut script.steps))?;
+            rerun = Rerun::of(std::mem::take(&mut script.steps), text_of)?;
             rerun.was_full = text.trim_end().ends_with(FULL);
         }
         for step in script.steps {

@@ -3,16 +3,19 @@
 //! Times count from the first connection of a program, because a person or a test starts it at any time. A lost reply
 //! goes by requests instead: a test often gives it a millisecond before its request, which no clock could repeat.
 
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 
 use quorumscope_core::ids::ClientId;
 use quorumscope_core::script::{Command, EndpointRef, Located, ProgramAction, Step};
+use quorumscope_core::sim::World;
 use quorumscope_core::time::{Duration, Time};
 use quorumscope_core::zookeeper::Request;
 use quorumscope_core::zookeeper::frame::Credentials;
 
 use crate::PlanError;
-use crate::faults::loses_reply_of;
+use crate::faults::{expires, loses_reply_of};
+use crate::lost_reply::REARMED;
+use crate::names::{self, Names, SESSION_OF};
 use crate::run::reaching_into_multis;
 
 /// How long the ensemble runs on after the last command before the first connection, at most. The recorded gap may be days.
@@ -28,6 +31,8 @@ pub(crate) struct Rerun {
     expiries: Vec<Located<Command>>,
     /// The sessions that were expired. The leader still knows one until its end is committed.
     expired: Vec<Credentials>,
+    /// The program behind each further name of the recording. This run may name its sessions differently.
+    owners: BTreeMap<ClientId, ClientId>,
     /// Whether the recording had reached its limit, so that it lacks the later faults.
     pub(crate) was_full: bool,
     /// When the first program connected: in the recording, and in this run.
@@ -36,10 +41,17 @@ pub(crate) struct Rerun {
 }
 
 impl Rerun {
-    pub(crate) fn of(steps: Vec<Located<Step>>) -> Result<Self, PlanError> {
+    /// `text_of` finds a line of the recording, with its comment.
+    pub(crate) fn of<'a>(
+        steps: Vec<Located<Step>>,
+        text_of: impl Fn(u32) -> &'a str,
+    ) -> Result<Self, PlanError> {
         let (mut rerun, mut start) = (Self::default(), None);
         let mut requests = Vec::new();
         for Located { line, value } in steps {
+            if text_of(line).ends_with(REARMED) {
+                continue;
+            }
             let (at, value) = match value {
                 Step::Command {
                     at: Some(at),
@@ -52,11 +64,14 @@ impl Rerun {
                 Command::Program { client, action } if !action.is_fault() => {
                     start.get_or_insert(at);
                     if let ProgramAction::Request(request) = action {
-                        requests.push((client, request));
+                        requests.push((rerun.owner(client), request));
+                    } else if let Some((_, owner)) = text_of(line).rsplit_once(SESSION_OF) {
+                        let owner = owner.parse().ok().and_then(ClientId::from_letter);
+                        rerun.owners.extend(owner.map(|owner| (client, owner)));
                     }
                 }
-                _ if loses_reply_of(&value).is_some() => {
-                    let value = reaching_into_multis(&value);
+                _ if let Some(client) = loses_reply_of(&value) => {
+                    let value = aimed_at(reaching_into_multis(&value), rerun.owner(client));
                     let earlier = requests.iter();
                     let earlier =
                         earlier.filter(|(client, request)| hits(&value, *client, request));
@@ -70,6 +85,10 @@ impl Rerun {
         }
         rerun.recorded_start = start.ok_or(PlanError::NoTraffic)?;
         Ok(rerun)
+    }
+
+    fn owner(&self, name: ClientId) -> ClientId {
+        *self.owners.get(&name).unwrap_or(&name)
     }
 
     /// When the next timed command is due.
@@ -88,26 +107,25 @@ impl Rerun {
         last.map_or(Time::ZERO, |at| self.recorded_start.min(at + MAX_RECOVERY))
     }
 
-    /// The next command to give now. An `expire` also waits until `session_of` finds its program's session.
-    pub(crate) fn take_due(
-        &mut self,
-        now: Time,
-        session_of: impl Fn(ClientId) -> Option<Credentials>,
-    ) -> Option<Located<Command>> {
+    /// The next command to give now. An `expire` also waits until its program has a session.
+    pub(crate) fn take_due(&mut self, world: &World, names: &Names) -> Option<Located<Command>> {
         loop {
-            let ready = self
-                .expiries
-                .iter()
-                .enumerate()
-                .find_map(|(index, expiry)| {
-                    let session = session_of(expires(&expiry.value)?)?;
-                    (!self.expired.contains(&session)).then_some((index, session))
-                });
-            if let Some((index, session)) = ready {
+            let mut expiries = self.expiries.iter().enumerate();
+            let ready = expiries.find_map(|(index, expiry)| {
+                let mut name = expires(&expiry.value)?;
+                if !world.client(name).is_some_and(names::is_connected) {
+                    name = names.live_name(world, self.owner(name));
+                }
+                let session = names::live_session(world, name)?;
+                (!self.expired.contains(&session)).then_some((index, name, session))
+            });
+            if let Some((index, name, session)) = ready {
                 self.expired.push(session);
-                return Some(self.expiries.remove(index));
+                let Located { line, value } = self.expiries.remove(index);
+                let value = aimed_at(value, name);
+                return Some(Located { line, value });
             }
-            let (_, command) = (self.due() <= now).then(|| self.timed.pop_front())??;
+            let (_, command) = (self.due() <= world.now()).then(|| self.timed.pop_front())??;
             if expires(&command.value).is_none() {
                 return Some(command);
             }
@@ -124,17 +142,22 @@ impl Rerun {
     pub(crate) fn take_aimed(
         &mut self,
         client: ClientId,
+        names: &Names,
         request: &Request,
     ) -> Vec<Located<Command>> {
         let aimed = self.counted.extract_if(.., |(passing, fault)| {
-            if !hits(&fault.value, client, request) {
+            if !hits(&fault.value, names.owner(client), request) {
                 return false;
             }
             let is_due = *passing == 0;
             *passing = passing.saturating_sub(1);
             is_due
         });
-        aimed.map(|(_, fault)| fault).collect()
+        let aimed = aimed.map(|(_, Located { line, value })| Located {
+            line,
+            value: aimed_at(value, client),
+        });
+        aimed.collect()
     }
 
     /// The commands that are still to be given.
@@ -147,15 +170,11 @@ impl Rerun {
     }
 }
 
-/// The program whose session a command expires.
-fn expires(command: &Command) -> Option<ClientId> {
-    match command {
-        Command::Program {
-            client,
-            action: ProgramAction::Expire,
-        } => Some(*client),
-        _ => None,
+fn aimed_at(mut fault: Command, name: ClientId) -> Command {
+    if let Command::Program { client, .. } = &mut fault {
+        *client = name;
     }
+    fault
 }
 
 fn hits(fault: &Command, program: ClientId, request: &Request) -> bool {

@@ -17,7 +17,7 @@ use quorumscope_core::zookeeper::frame::ToClient;
 use crate::batch::{BatchId, Batches};
 use crate::faults::{Fate, Faults, is_fault};
 use crate::lost_reply::REARMED;
-use crate::names::{self, Names};
+use crate::names::{self, Names, SESSION_OF};
 use crate::ports::Port;
 use crate::recording::{Recording, Update};
 use crate::report::Report;
@@ -220,9 +220,7 @@ impl Run {
             ));
         }
         let mut command = command.clone();
-        if let Command::Program { client, .. } = &mut command {
-            *client = self.names.live_name(&self.world, *client);
-        }
+        self.names.aim(&self.world, &mut command);
         // A command of several parts may be refused halfway.
         let resolved = execute(&mut self.world.clone(), &command);
         let resolved = resolved.map_err(|refused| refused.to_string())?;
@@ -250,9 +248,7 @@ impl Run {
 
     /// Gives the commands of the served recording that are due. Returns when the next one is due.
     pub(crate) fn poll_rerun(&mut self) -> Time {
-        while let Some(command) = self.rerun.take_due(self.world.now(), |name| {
-            names::live_session(&self.world, self.names.live_name(&self.world, name))
-        }) {
+        while let Some(command) = self.rerun.take_due(&self.world, &self.names) {
             self.repeat(&command);
         }
         self.rerun.due()
@@ -352,6 +348,7 @@ impl Run {
         if node.is_killed() || process.connection() != Some(link.connection) {
             self.deliveries.push((link.token, None));
             self.links.remove(&id);
+            self.names.note_disconnect(id, self.world.now());
         }
         if let Some(text) = notice {
             self.notify(Notice::Info(text));
@@ -409,12 +406,15 @@ impl Run {
 
     pub(crate) fn act(&mut self, client: ClientId, action: ProgramAction) -> Result<(), Refused> {
         if let ProgramAction::Request(request) = &action {
-            for fault in self.rerun.take_aimed(client, request) {
+            for fault in self.rerun.take_aimed(client, &self.names, request) {
                 self.repeat(&fault);
             }
         }
+        let owner = self.names.owner(client);
+        let is_further = owner != client && matches!(action, ProgramAction::Connect(..));
+        let comment = is_further.then(|| format!("{SESSION_OF}{owner}"));
         let command = Command::Program { client, action };
-        self.execute(&command)?;
+        self.execute_with(&command, comment.as_deref())?;
         if let (Command::Program { action, .. }, Some(lost)) =
             (&command, self.faults.lost_reply(client))
         {
@@ -429,6 +429,7 @@ impl Run {
         self.settle();
         if self.is_linked(id, token) {
             self.links.remove(&id);
+            self.names.note_disconnect(id, self.world.now());
             let done = self.act(id, ProgramAction::Disconnect);
             debug_assert_eq!(done, Ok(()), "a linked program has a connection");
         }

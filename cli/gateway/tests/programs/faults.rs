@@ -201,6 +201,37 @@ fn a_strict_run_loses_another_reply_if_the_write_was_refused() {
 }
 
 #[test]
+fn a_strict_run_loses_another_reply_also_in_a_multi() {
+    let ensemble = Ensemble::start_with("program A lose reply create /app/", |options| {
+        options.strict = true;
+    });
+    let write = multi(1, &create(0, "/app/x", "", 0));
+    let mut client = ensemble.connect(1);
+    client.send(&write).unwrap();
+    assert_closed(&mut client);
+    let mut client = ensemble.resume(1, &client);
+    client.call(&create(1, "/app", "", 0)).unwrap();
+    client.send(&write).unwrap();
+    assert_closed(&mut client);
+    ensemble.run("expect fired");
+}
+
+#[test]
+fn an_expiry_that_is_never_committed_has_not_fired() {
+    for protocol in PROTOCOLS {
+        let ensemble = Ensemble::start(protocol);
+        let _client = ensemble.connect(1);
+        ensemble.run("isolate leader");
+        ensemble.run("program A expire");
+        let refusal = ensemble.refusal("until fired within 500ms");
+        assert!(
+            refusal.ends_with("`program A expire` has not fired: A's session has not ended"),
+            "{refusal}"
+        );
+    }
+}
+
+#[test]
 fn the_closing_of_a_socket_is_no_message() {
     for fault in ["isolate A", "link A latency 5ms"] {
         let ensemble = Ensemble::start("");

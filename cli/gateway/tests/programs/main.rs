@@ -41,8 +41,14 @@ impl Ensemble {
 
     /// An ensemble at which A has ports of its own, and A's addresses.
     fn with_ports_for_a(script: &str) -> (Self, Vec<SocketAddr>) {
-        let name = ClientId::from_letter('A');
-        let ensemble = Self::start_with(script, |options| options.programs.extend(name));
+        Self::with_options_for_a(script, |_| {})
+    }
+
+    fn with_options_for_a(script: &str, choose: fn(&mut Options)) -> (Self, Vec<SocketAddr>) {
+        let ensemble = Self::start_with(script, |options| {
+            options.programs.extend(ClientId::from_letter('A'));
+            choose(options);
+        });
         let (_, hosts) = ensemble.0.programs().next().unwrap();
         let addresses = hosts.split(',').map(|host| host.parse().unwrap());
         (ensemble, addresses.collect())

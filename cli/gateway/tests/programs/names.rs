@@ -1,5 +1,7 @@
 //! Programs with ports of their own.
 
+use std::net::SocketAddr;
+
 use crate::wire::{Client, create, get, handshake};
 use crate::{Ensemble, PROTOCOLS, assert_closed, buffer};
 
@@ -68,7 +70,7 @@ fn a_program_finds_only_its_own_ports_in_the_configuration() {
     let body = client.call(&get(1, "/zookeeper/config")).unwrap();
     let members = str::from_utf8(buffer(&body)).unwrap().lines();
     let addresses = members.filter_map(|member| member.split_once(';')?.1.parse().ok());
-    assert_eq!(addresses.collect::<Vec<std::net::SocketAddr>>(), own);
+    assert_eq!(addresses.collect::<Vec<SocketAddr>>(), own);
 }
 
 #[test]
@@ -112,4 +114,73 @@ fn a_session_keeps_its_name_while_it_is_between_connections() {
     ensemble.run("expect client A connected");
     assert_eq!(ensemble.clients(), 2);
     ensemble.finish();
+}
+
+/// A session at A's ports, after an earlier one was left open. Its name is P27.
+fn restart_uncleanly(ensemble: &Ensemble, own: &[SocketAddr]) -> Client {
+    drop(Client::connect(own[0], None).unwrap());
+    ensemble.run("until client A disconnected");
+    Client::connect(own[0], None).unwrap()
+}
+
+#[test]
+fn an_expiry_goes_to_the_session_that_was_connected_last() {
+    let (ensemble, own) = Ensemble::with_ports_for_a("");
+    let mut client = restart_uncleanly(&ensemble, &own);
+    ensemble.run("program A lose reply");
+    client.send(&create(1, "/a", "", 1)).unwrap();
+    assert_closed(&mut client);
+    let done = ensemble.0.handle().run("program A expire");
+    assert_eq!(done.unwrap(), "program P27 expire");
+    ensemble.run("until not znode /a within 1s");
+}
+
+#[test]
+fn a_command_about_the_links_of_a_further_session_is_about_its_program() {
+    let (ensemble, own) = Ensemble::with_ports_for_a("");
+    let mut client = restart_uncleanly(&ensemble, &own);
+    for (line, done) in [
+        ("link P27 latency 5ms", "link A latency 5ms"),
+        ("partition A P27 | S1", "partition A | S1"),
+        ("heal P27", "heal A"),
+        ("cut P27 S2", "cut A S2"),
+        ("isolate P27", "isolate A"),
+    ] {
+        assert_eq!(ensemble.0.handle().run(line).unwrap(), done);
+    }
+    client.send(&create(1, "/a", "", 0)).unwrap();
+    ensemble.run("wait 100ms");
+    ensemble.run("expect not znode /a");
+}
+
+#[test]
+fn a_recorded_fault_finds_its_program_under_another_name() {
+    let meet_faults = |ensemble: &Ensemble, own: &[SocketAddr], mut client: Client| {
+        client.send(&create(2, "/b", "", 1)).unwrap();
+        assert_closed(&mut client);
+        let mut client = Client::connect(own[0], Some(client.session)).unwrap();
+        ensemble.run("expect znode /a and znode /b");
+        assert_closed(&mut client);
+        ensemble.run("until fired within 1s");
+    };
+    let connect = |ensemble: &Ensemble, own: &[SocketAddr], is_unclean| {
+        let mut client = if is_unclean {
+            restart_uncleanly(ensemble, own)
+        } else {
+            Client::connect(own[0], None).unwrap()
+        };
+        client.call(&create(1, "/a", "", 0)).unwrap();
+        client
+    };
+    for was_unclean in [true, false] {
+        let script = "until znode /b\nwait 1s\nprogram A expire";
+        let (ensemble, own) = Ensemble::with_ports_for_a(script);
+        let client = connect(&ensemble, &own, was_unclean);
+        ensemble.run("program A lose reply create");
+        meet_faults(&ensemble, &own, client);
+        let recording = ensemble.0.handle().recording().unwrap();
+        let (again, own) = Ensemble::with_options_for_a(&recording, |options| options.again = true);
+        meet_faults(&again, &own, connect(&again, &own, !was_unclean));
+        again.finish();
+    }
 }
