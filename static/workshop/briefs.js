@@ -32,7 +32,7 @@ export const BRIEFS = {
     task: "Share a configuration. Copy A publishes new ones, while B and C read.",
     rules: [
       "`publish(zk, config)` stores an object with the strings `host`, `port` and `password`. The first call ends before anybody reads.",
-      "`read(zk)` returns such an object. It may be an old one, but never a mix of two. In the end, both readers must get the last one.",
+      "`read(zk)` returns such an object. It may be an old one, but never a mix of two. In the end, A is shut down, and both readers must get the last one.",
       "`/config/host`, `/config/port` and `/config/password` exist already, and are empty. You may use other znodes, too.",
     ],
   },

@@ -208,7 +208,9 @@ class QuorumWorkshop extends HTMLElement {
     this.#setJob(undefined, report?.summary ?? "Stopped. There is no new result.");
     if (!report) return;
     this.#tested = subject;
-    this.#figure.show(report);
+    // A reader who has typed or scrolled on is left there.
+    const { top, bottom } = this.#break.getBoundingClientRect();
+    this.#figure.show(report, subject === this.#subject && bottom > 0 && top < innerHeight);
     this.#refresh();
   }
 

@@ -83,13 +83,18 @@ export class Figure {
     this.#replay.replaceChildren(...content);
   }
 
-  /** @param {Report} report */
-  show(report) {
+  /**
+   * @param {Report} report
+   * @param {boolean} reveals Whether the page may scroll to the verdict.
+   */
+  show(report, reveals) {
     const { hasPassed, headline, explanation, line, moments, steps } = report;
     this.clear();
     this.node.dataset.verdict = hasPassed ? "passed" : "failed";
     this.#verdict.append(make("p", { className: "headline" }, make("b", {}, headline[0]), headline[1]), make("p", { className: "explanation" }, explanation));
     this.#mark(line);
+    // The buttons lie far from the verdict, so on a small screen it may be out of sight.
+    if (reveals) this.#verdict.scrollIntoView({ block: "nearest" });
     if (moments && steps && moments.length > 1) this.#direct(moments, steps, report);
   }
 

@@ -4,7 +4,7 @@
 /** @import { Run } from "./run.js" */
 /** @import { Call } from "./session.js" */
 import { Op, basename } from "./api.js";
-import { isTransient, lineOf } from "./errors.js";
+import { KeeperError, isTransient, lineOf } from "./errors.js";
 import { generator } from "./random.js";
 import { Session } from "./session.js";
 import { describe } from "./text.js";
@@ -96,12 +96,16 @@ export class Copy {
     return new Promise((resolve) => this.after(delay, resolve));
   }
 
-  /** Shuts the copy down for good, and closes its session. */
-  stop() {
+  /**
+   * Shuts the copy down for good, and closes its session.
+   * @param {string} consequence
+   * @param {"goal" | "fault"} [kind] A fault is told among the causes of a failure.
+   */
+  stop(consequence, kind = "goal") {
     this.isStopped = this.isDone = true;
     this.role = "";
     this.run.ensemble.command(`program ${this.name} close`);
-    this.run.tell("goal", this, `${this.name} is shut down`, `${this.name} is shut down, so another copy must take over.`);
+    this.run.tell(kind, this, `${this.name} is shut down`, `${this.name} is shut down, so ${consequence}.`);
   }
 
   /** Ends a pause. */
@@ -139,10 +143,17 @@ export class Copy {
    */
   async call(name, ...values) {
     this.running = name;
+    let isInterrupted = false;
     try {
       return await this.#functions[name]?.(...values);
+    } catch (error) {
+      // ZooKeeper's errors end a function at any moment, however well it awaits.
+      isInterrupted = error instanceof KeeperError;
+      throw error;
     } finally {
       this.running = "";
+      const call = !isInterrupted && this.run.isTraced && this.session.unanswered;
+      if (call) this.run.unawaited ??= `${name}() ended before its ${call.name}${call.line ? ` on line ${call.line}` : ""} was answered.`;
     }
   }
 

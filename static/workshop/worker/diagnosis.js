@@ -48,7 +48,10 @@ function findCause(run, stuck, isSilent) {
   const oldest = znodes.filter(({ owner }) => owner).sort((left, right) => left.stat.czxid - right.stat.czxid)[0];
   const waiter = (/** @type {string} */ path) => stuck.find((copy) => awaitedWatch(copy)?.path === path);
   const waits = (/** @type {string} */ path) => (waiter(path) ? `${waiter(path)?.name} waits for it to be deleted.` : "It blocks every copy.");
-  const leftover = znodes.find(({ path, owner }) => !owner && path.lastIndexOf("/") > 0 && run.copies.some(({ sessions }) => sessions.some((session) => session.created.has(path) && !session.isLive)) && waiter(path));
+  const isLeftOver = (/** @type {string} */ path) => path.lastIndexOf("/") > 0 && run.copies.some(({ sessions }) => sessions.some((session) => session.created.has(path) && !session.isLive));
+  // Copies that poll watch nothing, but in a queue only the first znode can be in their way.
+  const [first] = znodes.filter(({ path }) => /^\/(lock|election)\/.*\d{10}$/.test(path)).sort((left, right) => left.stat.czxid - right.stat.czxid);
+  const leftover = znodes.find((znode) => !znode.owner && isLeftOver(znode.path) && (waiter(znode.path) || (znode === first && !znodes.some(({ owner }) => owner))));
   if (leftover) return { label: "A znode stays", text: `${shortPath(leftover.path)} is not ephemeral, so it has outlived its session. ${waits(leftover.path)}`, line: waiter(leftover.path)?.lastCall?.line };
   if (oldest?.owner) {
     const { path, owner, unanswered } = oldest;

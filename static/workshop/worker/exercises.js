@@ -116,7 +116,7 @@ const ELECTION = {
         };
         // After the faults, each leader is shut down in its turn. That shows whether the others are still candidates.
         const retire = () => {
-          copy.stop();
+          copy.stop("another copy must take over");
           resolve();
           return new Promise(() => {});
         };
@@ -223,9 +223,9 @@ const CONFIGURATION = {
     /** @param {Copy} copy */
     async function publish(copy) {
       const interval = copy.random() < 0.3 ? 10 : 150;
-      for (let isLast = false; !isLast; await copy.sleep(copy.random(0, interval))) {
+      for (; ; await copy.sleep(copy.random(0, interval))) {
         // The readers must see at least one change.
-        isLast = published > 0 && run.faults.haveEnded;
+        const isLast = published > 0 && run.faults.haveEnded;
         const version = ++published;
         run.resource = `A publishes configuration ${version}.`;
         await copy.retry((zk) => copy.call("publish", zk, configuration(version)), "publish");
@@ -233,7 +233,12 @@ const CONFIGURATION = {
         run.tell("goal", copy, `A publishes ${version}`, run.resource, copy.lastCall?.line);
         if (isLast) last = version;
         openForReaders();
+        if (isLast) break;
       }
+      // The configuration must outlast its publisher.
+      const ephemeral = survey(run).znodes.findLast(({ owner }) => owner === copy.session);
+      if (ephemeral) copy.stop(`its ephemeral znode ${shortPath(ephemeral.path)} vanishes`, "fault");
+      else copy.stop("its session ends");
     }
 
     /** @param {Copy} copy */

@@ -32,7 +32,7 @@ async function work({ Ensemble }, job, send) {
  * @param {Report} report
  * @param {string} source
  */
-function awaitAdvice({ headline, explanation, line }, source) {
+function awaitAdvice({ headline, explanation, line, unawaited }, source) {
   const lines = source.split("\n");
   const code = lines[(line ?? 0) - 1] ?? "";
   const isUnawaited = /throws|floods/.test(headline[0]) && /\b(zk\.\w+|work|sleep)\(/.test(code) && !code.includes("await");
@@ -42,6 +42,7 @@ function awaitAdvice({ headline, explanation, line }, source) {
   };
   const misuse = /throws TypeError|returns/.test(headline[0]) ? lines.findIndex(isMisused) + 1 : 0;
   if (misuse) return ` Is an await missing on line ${misuse}? Each call returns a promise.`;
+  if (unawaited) return ` ${unawaited} Is an await missing?`;
   return isUnawaited || /it is a promise|zk\.\w+\(\.\.\.\)\.\w+ is not a function/.test(explanation) ? " Is an await missing? Each call returns a promise." : "";
 }
 

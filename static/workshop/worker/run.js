@@ -63,6 +63,8 @@ export class Run {
   observe = () => {};
   /** Whether a call has failed because of its connection or session. */
   hasInterruptedCall = false;
+  /** A sentence about the first function that has ended with a call still open. @type {string | undefined} */
+  unawaited;
   #startedAt = Infinity;
   #isOver = false;
   /** The timers, with the next one last. @type {{ at: number, task: () => void }[]} */
@@ -180,7 +182,8 @@ export class Run {
     const line = lineOf(error);
     const name = describe(Object(error).name ?? "error", 40).replaceAll('"', "");
     const headline = /** @type {[string, string]} */ ([line ? `Line ${line} throws ${name}` : "The program throws an error", ", and nothing catches it."]);
-    this.fail({ kind: `error ${name}`, headline, label: copy ? `${copy.name} throws` : "Uncaught error", text: `${describe(error, 300).replace(/\.$/, "")}.`, line, copy });
+    const advice = error instanceof Error ? "" : " Only an Error knows its line: write throw new Error(…).";
+    this.fail({ kind: `error ${name}`, headline, label: copy ? `${copy.name} throws` : "Uncaught error", text: `${describe(error, 300).replace(/\.$/, "")}.${advice}`, line, copy });
   }
 
   async #drive() {

@@ -95,6 +95,7 @@ async function trace(bench, trial, summarise) {
     explanation: failure ? (failure.kind === "interface" ? "" : causes) + failure.text : bench.exercise.success,
     summary: summarise(run.faults.fired.length),
     line: failure?.line,
+    unawaited: failure && run.unawaited,
     moments,
     steps,
     hasLanes: bench.exercise.hasLanes,

@@ -74,6 +74,11 @@ export class Session {
     return this.id !== undefined && this.state !== "expired" && this.run.ensemble.hasSession(this.copy.name);
   }
 
+  /** The oldest call that waits for its reply. */
+  get unanswered() {
+    return [...this.#sent, ...this.#queued].find(Boolean)?.call;
+  }
+
   /**
    * @param {Call} call
    * @returns {Promise<Answer>}

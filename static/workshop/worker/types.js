@@ -27,6 +27,7 @@
  * @property {string} explanation
  * @property {string} summary What was tried.
  * @property {number} [line] The line to look at.
+ * @property {string} [unawaited] Which function has ended with a call still open.
  * @property {Moment[]} [moments]
  * @property {number[]} [steps] The positions of the moments that tell the story.
  * @property {boolean} [hasLanes]

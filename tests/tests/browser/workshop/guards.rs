@@ -156,6 +156,11 @@ fn mistakes_name_their_line_and_stay_text() {
             "all.sort();",
         ),
         (
+            "zk.exists('/');\nreturn null.path;",
+            "lock() ended before its exists on line 2 was answered",
+            "return null.path;",
+        ),
+        (
             "Math.count = 1;",
             "Line 2 throws TypeError",
             "Math.count = 1;",
@@ -174,6 +179,8 @@ fn mistakes_name_their_line_and_stay_text() {
         page.eval("$('#workshop-lock >>> .result img')"),
         json!(null)
     );
+    let verdict = workshop.run(&lock("throw 'text';"));
+    verdict.assert_fails_with("Only an Error knows its line");
 }
 
 #[test]

@@ -41,6 +41,19 @@ fn the_first_lock_runs_and_then_breaks_in_steps_that_mark_their_lines() {
 }
 
 #[test]
+fn a_verdict_that_is_out_of_sight_comes_into_view() {
+    let page = Page::blank();
+    page.open(CHAPTER);
+    page.prefer(&[("prefers-reduced-motion", "reduce")]);
+    let workshop = Workshop::of(&page, "lock");
+    let press_at_the_top = "const button = $('#workshop-lock >>> .first');
+        button.scrollIntoView({ behavior: 'instant' }); button.click();";
+    page.execute(press_at_the_top, &[]);
+    workshop.verdict();
+    page.wait_until("$('#workshop-lock >>> .headline').getBoundingClientRect().top >= 0");
+}
+
+#[test]
 fn a_draft_outlasts_a_reload_the_solution_and_a_link() {
     let page = Page::blank();
     page.open(CHAPTER);
