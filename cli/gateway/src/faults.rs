@@ -5,11 +5,10 @@ use quorumscope_core::ids::{ClientId, Endpoint, MessageId, ServerId};
 use quorumscope_core::script::{ClientAction, Command, Disk, EndpointRef, ProgramAction, Quality};
 use quorumscope_core::sim::{BodyKind, Death, LinkSettings, ServerKind, World};
 use quorumscope_core::time::Time;
-use quorumscope_core::zookeeper::FrameKind;
-use quorumscope_core::zookeeper::frame::Credentials;
+use quorumscope_core::zookeeper::{FrameKind, SessionId, Zxid};
 
 use crate::lost_reply::LostReply;
-use crate::names::{self, Names};
+use crate::names::{Names, live_session, service_of_leader};
 use crate::run::reaching_into_multis;
 
 /// Beyond this many settled faults, the oldest that has fired is forgotten.
@@ -53,8 +52,8 @@ struct Waiting {
     /// The clients of a partition that have had no connection during it.
     absent: Vec<ClientId>,
     lost_reply: Option<LostReply>,
-    /// The session that an `expire` ends, once the servers commit that.
-    expiring: Option<Credentials>,
+    /// The session that an `expire` ends, and the leader's zxid then. A new leader may lack the session until it is that far.
+    expiring: Option<(SessionId, Zxid)>,
     has_met_message: bool,
     /// Whether a later command has taken its place.
     is_replaced: bool,
@@ -93,7 +92,10 @@ impl Faults {
                 Command::Program { client, action } => LostReply::of(client, &action, is_strict),
                 _ => None,
             },
-            expiring: expires(command).and_then(|client| names::live_session(world, client)),
+            expiring: expires(command).and_then(|client| {
+                let session = live_session(world, client)?.session;
+                Some((session, service_of_leader(world)?.last_zxid()))
+            }),
             has_met_message: false,
             is_replaced: false,
         });
@@ -113,6 +115,13 @@ impl Faults {
             false
         });
         fired
+    }
+
+    /// A program closes its session, so the session's end will say nothing about a waiting `expire`.
+    pub(crate) fn note_close(&mut self, client: ClientId) {
+        for fault in &mut self.waiting {
+            fault.is_replaced |= expires(&fault.command) == Some(client);
+        }
     }
 
     /// The `lose reply` that waits for this program.
@@ -176,6 +185,11 @@ impl Waiting {
                 dead.why == why && is_of_kind && concerns(dead.message.from, dead.message.to)
             })
         };
+        let has_ended = |(session, zxid)| {
+            service_of_leader(world).is_some_and(|service| {
+                service.last_zxid() > zxid && service.session(session).is_none()
+            })
+        };
         let (meets_message, lasts) = match command {
             _ if self.is_replaced => (false, false),
             Command::Isolate { .. } | Command::Cut { .. } | Command::Partition { .. } => (
@@ -193,7 +207,7 @@ impl Waiting {
             ),
             _ => (
                 self.lost_reply.as_mut().is_none_or(|lost| lost.look(world))
-                    && (self.expiring).is_none_or(|session| names::has_ended(world, session)),
+                    && (self.expiring).is_none_or(has_ended),
                 true,
             ),
         };
@@ -208,11 +222,15 @@ impl Waiting {
         let lost_reply = self.lost_reply.as_ref().and_then(|lost| lost.said.clone());
         let why = || match (&self.command, self.absent.first()) {
             (_, Some(client)) => format!("{client} had no connection during it"),
+            (Command::Program { client, .. }, _) if self.expiring.is_some() => {
+                if self.is_replaced {
+                    format!("{client} closed its session first")
+                } else {
+                    format!("{client}'s session has not ended")
+                }
+            }
             (Command::Program { .. }, _) if self.is_replaced => {
                 "a later `lose reply` replaced it".into()
-            }
-            (Command::Program { client, .. }, _) if self.expiring.is_some() => {
-                format!("{client}'s session has not ended")
             }
             (Command::Program { client, .. }, _) => match &lost_reply {
                 Some(refusal) => {

@@ -2,7 +2,7 @@
 //! ports of its own keeps its name in every session. So a program that is cut off stays cut off.
 
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::iter;
 
 use quorumscope_core::client::Handshake;
@@ -11,15 +11,18 @@ use quorumscope_core::script::{Command, EndpointRef, Span};
 use quorumscope_core::sim::{ClientNode, World};
 use quorumscope_core::time::Time;
 use quorumscope_core::view::leader_of;
+use quorumscope_core::zookeeper::Service;
 use quorumscope_core::zookeeper::frame::Credentials;
 
-/// Stands before the program's name on the recorded `connect` of a further session, for a run with `--again`.
-pub(crate) const SESSION_OF: &str = "# A session of ";
+/// Stands before the program's name on the recorded `connect` of a successor, for a run with `--again`.
+pub(crate) const SUCCEEDS: &str = "# Succeeds ";
 
 pub(crate) struct Names {
     /// The reserved names, each with the program that owns it. A client has one session, so a program that holds
     /// several at once owns further names.
     owners: BTreeMap<ClientId, ClientId>,
+    /// The further names whose session began while its program had no connection, as after a restart.
+    successors: BTreeSet<ClientId>,
     /// When each name has last lost its connection.
     left: BTreeMap<ClientId, Time>,
 }
@@ -28,6 +31,7 @@ impl Names {
     pub(crate) fn reserve(programs: &[ClientId]) -> Self {
         Self {
             owners: programs.iter().map(|name| (*name, *name)).collect(),
+            successors: BTreeSet::new(),
             left: BTreeMap::new(),
         }
     }
@@ -37,7 +41,7 @@ impl Names {
     }
 
     /// The program behind a further name. Any other name stands for itself.
-    pub(crate) fn owner(&self, name: ClientId) -> ClientId {
+    fn owner(&self, name: ClientId) -> ClientId {
         *self.owners.get(&name).unwrap_or(&name)
     }
 
@@ -47,6 +51,11 @@ impl Names {
             Endpoint::Client(name) => self.owner(name).into(),
             Endpoint::Server(_) => end,
         }
+    }
+
+    /// The name that a successor has taken over from.
+    pub(crate) fn predecessor(&self, name: ClientId) -> Option<ClientId> {
+        self.successors.contains(&name).then(|| self.owner(name))
     }
 
     pub(crate) fn note_disconnect(&mut self, name: ClientId, now: Time) {
@@ -126,6 +135,11 @@ impl Names {
                 .or_else(|| free.find(|id| id.position() >= ClientId::LIMIT))
                 .or(unconnected.last().copied())?;
             self.owners.insert(name, owner);
+            if name == owner || self.has_connection(world, owner) {
+                self.successors.remove(&name);
+            } else {
+                self.successors.insert(name);
+            }
             return Some(name);
         }
         // Programs that left without closing their sessions have all other names. The stalest gives up its name.
@@ -180,24 +194,24 @@ pub(crate) fn is_running(node: ClientNode<'_>) -> bool {
     !node.is_killed() && !node.process().state().is_over()
 }
 
-pub(crate) fn is_connected(node: ClientNode<'_>) -> bool {
+fn is_connected(node: ClientNode<'_>) -> bool {
     is_running(node) && node.process().connection().is_some()
 }
 
 /// The session of a client, if the leader knows it.
 pub(crate) fn live_session(world: &World, id: ClientId) -> Option<Credentials> {
     let credentials = session_of(world, id)?;
-    let leader = world.server(leader_of(world)?)?;
-    leader
-        .service()
-        .session(credentials.session)
-        .map(|_| credentials)
+    let session = service_of_leader(world)?.session(credentials.session);
+    session.map(|_| credentials)
 }
 
-/// Whether the leader knows that this session has ended.
-pub(crate) fn has_ended(world: &World, credentials: Credentials) -> bool {
-    let leader = leader_of(world).and_then(|leader| world.server(leader));
-    leader.is_some_and(|leader| leader.service().session(credentials.session).is_none())
+pub(crate) fn service_of_leader(world: &World) -> Option<&Service> {
+    Some(world.server(leader_of(world)?)?.service())
+}
+
+/// Whether the leader lacks this session.
+fn has_ended(world: &World, credentials: Credentials) -> bool {
+    service_of_leader(world).is_some_and(|service| service.session(credentials.session).is_none())
 }
 
 /// Without a leader, no server can tell that a session has ended.

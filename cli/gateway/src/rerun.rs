@@ -15,7 +15,7 @@ use quorumscope_core::zookeeper::frame::Credentials;
 use crate::PlanError;
 use crate::faults::{expires, loses_reply_of};
 use crate::lost_reply::REARMED;
-use crate::names::{self, Names, SESSION_OF};
+use crate::names::{self, Names, SUCCEEDS};
 use crate::run::reaching_into_multis;
 
 /// How long the ensemble runs on after the last command before the first connection, at most. The recorded gap may be days.
@@ -31,8 +31,6 @@ pub(crate) struct Rerun {
     expiries: Vec<Located<Command>>,
     /// The sessions that were expired. The leader still knows one until its end is committed.
     expired: Vec<Credentials>,
-    /// The program behind each further name of the recording. This run may name its sessions differently.
-    owners: BTreeMap<ClientId, ClientId>,
     /// Whether the recording had reached its limit, so that it lacks the later faults.
     pub(crate) was_full: bool,
     /// When the first program connected: in the recording, and in this run.
@@ -48,11 +46,13 @@ impl Rerun {
     ) -> Result<Self, PlanError> {
         let (mut rerun, mut start) = (Self::default(), None);
         let mut requests = Vec::new();
+        // This run may restart its programs differently, so a successor's commands count as its predecessor's.
+        let mut predecessors = BTreeMap::new();
         for Located { line, value } in steps {
             if text_of(line).ends_with(REARMED) {
                 continue;
             }
-            let (at, value) = match value {
+            let (at, mut value) = match value {
                 Step::Command {
                     at: Some(at),
                     command,
@@ -60,18 +60,25 @@ impl Rerun {
                 Step::Title(_) | Step::End { .. } => continue,
                 _ => return Err(PlanError::NotRecorded(line)),
             };
+            if let Command::Program { client, action } = &mut value {
+                if let ProgramAction::Connect(..) = action {
+                    predecessors.insert(*client, predecessor_in(text_of(line)));
+                }
+                *client = predecessors
+                    .get(client)
+                    .copied()
+                    .flatten()
+                    .unwrap_or(*client);
+            }
             match value {
                 Command::Program { client, action } if !action.is_fault() => {
                     start.get_or_insert(at);
                     if let ProgramAction::Request(request) = action {
-                        requests.push((rerun.owner(client), request));
-                    } else if let Some((_, owner)) = text_of(line).rsplit_once(SESSION_OF) {
-                        let owner = owner.parse().ok().and_then(ClientId::from_letter);
-                        rerun.owners.extend(owner.map(|owner| (client, owner)));
+                        requests.push((client, request));
                     }
                 }
-                _ if let Some(client) = loses_reply_of(&value) => {
-                    let value = aimed_at(reaching_into_multis(&value), rerun.owner(client));
+                _ if loses_reply_of(&value).is_some() => {
+                    let value = reaching_into_multis(&value);
                     let earlier = requests.iter();
                     let earlier =
                         earlier.filter(|(client, request)| hits(&value, *client, request));
@@ -85,10 +92,6 @@ impl Rerun {
         }
         rerun.recorded_start = start.ok_or(PlanError::NoTraffic)?;
         Ok(rerun)
-    }
-
-    fn owner(&self, name: ClientId) -> ClientId {
-        *self.owners.get(&name).unwrap_or(&name)
     }
 
     /// When the next timed command is due.
@@ -112,18 +115,13 @@ impl Rerun {
         loop {
             let mut expiries = self.expiries.iter().enumerate();
             let ready = expiries.find_map(|(index, expiry)| {
-                let mut name = expires(&expiry.value)?;
-                if !world.client(name).is_some_and(names::is_connected) {
-                    name = names.live_name(world, self.owner(name));
-                }
+                let name = names.live_name(world, expires(&expiry.value)?);
                 let session = names::live_session(world, name)?;
-                (!self.expired.contains(&session)).then_some((index, name, session))
+                (!self.expired.contains(&session)).then_some((index, session))
             });
-            if let Some((index, name, session)) = ready {
+            if let Some((index, session)) = ready {
                 self.expired.push(session);
-                let Located { line, value } = self.expiries.remove(index);
-                let value = aimed_at(value, name);
-                return Some(Located { line, value });
+                return Some(self.expiries.remove(index));
             }
             let (_, command) = (self.due() <= world.now()).then(|| self.timed.pop_front())??;
             if expires(&command.value).is_none() {
@@ -145,8 +143,9 @@ impl Rerun {
         names: &Names,
         request: &Request,
     ) -> Vec<Located<Command>> {
+        let name = names.predecessor(client).unwrap_or(client);
         let aimed = self.counted.extract_if(.., |(passing, fault)| {
-            if !hits(&fault.value, names.owner(client), request) {
+            if !hits(&fault.value, name, request) {
                 return false;
             }
             let is_due = *passing == 0;
@@ -168,6 +167,11 @@ impl Rerun {
             .chain(timed)
             .chain(self.counted.iter().map(|(_, command)| &command.value))
     }
+}
+
+/// The name in the comment of a successor's `connect`.
+fn predecessor_in(line: &str) -> Option<ClientId> {
+    ClientId::from_letter(line.rsplit_once(SUCCEEDS)?.1.parse().ok()?)
 }
 
 fn aimed_at(mut fault: Command, name: ClientId) -> Command {

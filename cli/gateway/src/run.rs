@@ -17,7 +17,7 @@ use quorumscope_core::zookeeper::frame::ToClient;
 use crate::batch::{BatchId, Batches};
 use crate::faults::{Fate, Faults, is_fault};
 use crate::lost_reply::REARMED;
-use crate::names::{self, Names, SESSION_OF};
+use crate::names::{self, Names, SUCCEEDS};
 use crate::ports::Port;
 use crate::recording::{Recording, Update};
 use crate::report::Report;
@@ -410,9 +410,15 @@ impl Run {
                 self.repeat(&fault);
             }
         }
-        let owner = self.names.owner(client);
-        let is_further = owner != client && matches!(action, ProgramAction::Connect(..));
-        let comment = is_further.then(|| format!("{SESSION_OF}{owner}"));
+        let comment = match action {
+            ProgramAction::Connect(..) => self.names.predecessor(client),
+            _ => None,
+        };
+        let comment = comment.map(|name| format!("{SUCCEEDS}{name}"));
+        if action == ProgramAction::Close {
+            self.settle();
+            self.faults.note_close(client);
+        }
         let command = Command::Program { client, action };
         self.execute_with(&command, comment.as_deref())?;
         if let (Command::Program { action, .. }, Some(lost)) =

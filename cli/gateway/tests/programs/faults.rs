@@ -1,6 +1,7 @@
 //! Faults that are aimed at one program, and whether they fire.
 
 use quorumscope_core::ids::ClientId;
+use quorumscope_core::view::leader_of;
 
 use crate::wire::{Client, create, get, handshake, multi, set};
 use crate::{Ensemble, PROTOCOLS, assert_closed, buffer};
@@ -220,14 +221,31 @@ fn a_strict_run_loses_another_reply_also_in_a_multi() {
 fn an_expiry_that_is_never_committed_has_not_fired() {
     for protocol in PROTOCOLS {
         let ensemble = Ensemble::start(protocol);
-        let _client = ensemble.connect(1);
-        ensemble.run("isolate leader");
+        let client = ensemble.connect(1);
+        let done = ensemble.0.handle().run("isolate leader").unwrap();
         ensemble.run("program A expire");
         let refusal = ensemble.refusal("until fired within 500ms");
         assert!(
             refusal.ends_with("`program A expire` has not fired: A's session has not ended"),
             "{refusal}"
         );
+        for line in ["crash S1", "crash S2", "crash S3", "heal all"] {
+            ensemble.run(line);
+        }
+        // A new Raft leader knows no session until it has applied its log.
+        for server in ["S1", "S2", "S3"]
+            .into_iter()
+            .filter(|id| !done.ends_with(id))
+        {
+            ensemble.run(&format!("restart {server}"));
+        }
+        ensemble.run("until leader");
+        ensemble.run("wait 100ms");
+        let leader = ensemble.0.handle().inspect(leader_of).unwrap().unwrap();
+        let client = ensemble.resume(leader.position() + 1, &client);
+        client.close().unwrap();
+        let refusal = ensemble.refusal("expect fired");
+        assert!(refusal.ends_with("A closed its session first"), "{refusal}");
     }
 }
 

@@ -184,3 +184,22 @@ fn a_recorded_fault_finds_its_program_under_another_name() {
         again.finish();
     }
 }
+
+#[test]
+fn recorded_faults_tell_two_sessions_of_one_program_apart() {
+    let write_twice = |ensemble: &Ensemble, own: &[SocketAddr], lines: &[&str]| {
+        let [mut first, mut second] = [0, 1].map(|n| Client::connect(own[n], None).unwrap());
+        for line in lines {
+            ensemble.run(line);
+        }
+        first.call(&create(1, "/a", "", 0)).unwrap();
+        second.send(&create(1, "/b", "", 0)).unwrap();
+        assert_closed(&mut second);
+        ensemble.run("expect fired");
+    };
+    let (ensemble, own) = Ensemble::with_ports_for_a("");
+    write_twice(&ensemble, &own, &["program P27 lose reply create"]);
+    let recording = ensemble.0.handle().recording().unwrap();
+    let (again, own) = Ensemble::with_options_for_a(&recording, |options| options.again = true);
+    write_twice(&again, &own, &[]);
+}
