@@ -197,6 +197,7 @@ class QuorumWorkshop extends HTMLElement {
   async #start(withFaults) {
     if (this.#isTooLong()) return;
     const [source, subject] = [this.#source, this.#subject];
+    const { top } = this.getBoundingClientRect();
     const faults = withFaults ? (this.getAttribute("faults") ?? "").split(" ") : [];
     const job = { source, exercise: this.#exercise, protocol: this.#protocol.value, faults, runs: Number(this.getAttribute("runs")) };
     this.#setJob(new AbortController(), "Starting the servers");
@@ -208,9 +209,8 @@ class QuorumWorkshop extends HTMLElement {
     this.#setJob(undefined, report?.summary ?? "Stopped. There is no new result.");
     if (!report) return;
     this.#tested = subject;
-    // A reader who has typed or scrolled on is left there.
-    const { top, bottom } = this.#break.getBoundingClientRect();
-    this.#figure.show(report, subject === this.#subject && bottom > 0 && top < innerHeight);
+    // A reader who has typed or scrolled during the search is left there.
+    this.#figure.show(report, subject === this.#subject && Math.abs(this.getBoundingClientRect().top - top) < 1);
     this.#refresh();
   }
 

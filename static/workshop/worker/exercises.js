@@ -236,7 +236,7 @@ const CONFIGURATION = {
         if (isLast) break;
       }
       // The configuration must outlast its publisher.
-      const ephemeral = survey(run).znodes.findLast(({ owner }) => owner === copy.session);
+      const ephemeral = survey(run).znodes.findLast(({ owner, data }) => owner === copy.session && data.includes(configuration(last).host));
       if (ephemeral) copy.stop(`its ephemeral znode ${shortPath(ephemeral.path)} vanishes`, "fault");
       else copy.stop("its session ends");
     }
