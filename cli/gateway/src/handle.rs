@@ -156,12 +156,13 @@ impl Handle {
     }
 
     /// Writes the recording to a regular file, now and as it grows. The file replays even after a kill.
+    /// If the run has ended already, nothing is written, and [`Outcome::is_saved`](crate::Outcome::is_saved) is false.
     pub fn save_to(&self, file: File) -> io::Result<()> {
         let saved = self.ask(|engine| {
             let now = engine.run.now();
             engine.run.recording.save_to(file, now)
         });
-        saved.map_err(io::Error::other)?
+        saved.unwrap_or(Ok(()))
     }
 
     /// Looks at the world as it is now. The ensemble waits meanwhile.

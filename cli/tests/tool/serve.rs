@@ -46,6 +46,21 @@ fn ctrl_c_saves_a_recording_that_replays() {
 }
 
 #[test]
+fn a_script_that_ends_at_once_is_saved() {
+    let folder = std::path::Path::new(env!("CARGO_TARGET_TMPDIR"));
+    std::fs::write(folder.join("brief.scope"), "end 0s").unwrap();
+    let line = "serve brief.scope --port 0 --save brief-run.scope";
+    // The ensemble's thread may end before or after it is given the file.
+    for _ in 0..10 {
+        std::fs::write(folder.join("brief-run.scope"), "").unwrap();
+        let output = tool(&line.split(' ').collect::<Vec<_>>()).output().unwrap();
+        assert!(output.status.success(), "{output:?}");
+        let saved = std::fs::read_to_string(folder.join("brief-run.scope")).unwrap();
+        assert!(saved.contains("\nend "), "{saved}");
+    }
+}
+
+#[test]
 fn a_recording_that_cannot_be_saved_is_refused_at_the_start() {
     let arguments = [
         "serve",
