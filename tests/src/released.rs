@@ -17,7 +17,7 @@ pub fn read(file: &str) -> String {
 /// The shared links of all releases, the oldest first. Each is its path without an extension.
 pub fn links() -> Vec<String> {
     let mut links = Vec::new();
-    for release in ["ac2cf1b", "7384e89"] {
+    for release in ["ac2cf1b", "7384e89", "f1b7b890"] {
         let entries = fs::read_dir(folder().join(release).join("links"));
         let paths = entries
             .expect("the samples lie beside the tests")
@@ -27,7 +27,7 @@ pub fn links() -> Vec<String> {
         links.extend(paths.filter_map(|path| Some(path.strip_suffix(".url")?.to_owned())));
         links[first..].sort();
     }
-    assert_eq!(links.len(), 20);
+    assert_eq!(links.len(), 26);
     links
 }
 
@@ -40,6 +40,13 @@ pub fn assert_state(link: &str, view: &Value) {
         rows.iter().map(|row| row[key].clone()).collect()
     };
     assert_eq!(view["time"].as_f64(), state["time"].as_f64(), "{link}");
+    if let Some(violations) = state["violations"].as_array() {
+        assert_eq!(
+            column(view, "violations", &"invariant"),
+            *violations,
+            "{link}"
+        );
+    }
     assert_eq!(view["protocol"], state["protocol"], "{link}");
     for key in ["id", "up", "role", "term", "commit", "last"] {
         assert_eq!(
@@ -48,7 +55,11 @@ pub fn assert_state(link: &str, view: &Value) {
             "{link}: {key}"
         );
     }
-    if state.get("znodes").is_some() {
+    // The samples of f1b7b890 list only the paths.
+    let paths = state["znodes"].as_array();
+    if let Some(paths) = paths.filter(|paths| paths.iter().all(Value::is_string)) {
+        assert_eq!(column(view, "znodes", &"path"), *paths, "{link}");
+    } else if paths.is_some() {
         for (place, key) in ["path", "data"].iter().enumerate() {
             assert_eq!(
                 column(view, "znodes", key),

@@ -4,7 +4,17 @@ use anyhow::{Context, Result, ensure};
 use xtask::shell::{command, find, run};
 
 /// The last release.
-const BASELINE: &str = "7384e89";
+const BASELINE: &str = "f1b7b890";
+
+/// Every library of the product. The workshop's module is only a `cdylib`, which no Rust program can import.
+const LIBRARIES: [&str; 6] = [
+    "quorumscope-core",
+    "quorumscope",
+    "quorumscope-gateway",
+    "quorumscope-picture",
+    "quorumscope-site",
+    "quorumscope-web",
+];
 
 /// The tool's version, which must be able to read this toolchain's documentation format.
 const TOOL: &str = "cargo-semver-checks@0.51.0";
@@ -23,7 +33,7 @@ pub(crate) fn check() -> Result<()> {
     }
     println!("Comparing the API with {BASELINE} (some minutes)");
     let mut cargo = command("cargo", &["semver-checks", "--baseline-rev", BASELINE]);
-    cargo.args(["--package", "quorumscope-core", "--package", "quorumscope"]);
+    cargo.args(LIBRARIES.iter().flat_map(|name| ["--package", name]));
     cargo.args([
         "--default-features",
         "--release-type",
@@ -36,8 +46,8 @@ pub(crate) fn check() -> Result<()> {
         [&output.stdout, &output.stderr].map(|bytes| String::from_utf8_lossy(bytes));
     print!("{log}");
     ensure!(
-        log.matches(" Checked ").count() == 2,
-        "the tool did not check both packages"
+        log.matches(" Checked ").count() == LIBRARIES.len(),
+        "the tool did not check every library"
     );
     ensure!(
         output.status.success() || report.contains("--- failure "),

@@ -1,5 +1,7 @@
 //! What users stored and wrote with earlier releases, in today's page. See `tests/released/README.md`.
 
+use std::process::Command;
+
 use crate::page::{Page, view};
 use quorumscope_core::history::RELEASE;
 use quorumscope_core::script::link::encode;
@@ -64,16 +66,84 @@ fn assert_snippets_open(link: &str) {
 
 #[test]
 fn a_page_written_for_the_released_api_works() {
-    let site = Site::dist_below("", &[("/api.html", &read("ac2cf1b/callers/api.html"))]);
-    let browser = Browser::start(&site);
-    browser.open("api.html");
-    let results = browser.eval("await results");
-    let members = results.as_object().unwrap();
-    assert_eq!(members.len(), 17);
-    assert!(
-        members.values().all(|works| *works == json!(true)),
-        "{results}"
-    );
+    for (release, count) in [("ac2cf1b", 17), ("f1b7b890", 8)] {
+        let page = read(&format!("{release}/callers/api.html"));
+        let site = Site::dist_below("", &[("/api.html", &page)]);
+        let browser = Browser::start(&site);
+        browser.open("api.html");
+        let results = browser.eval("await results");
+        let members = results.as_object().unwrap();
+        assert_eq!(members.len(), count);
+        assert!(
+            members.values().all(|works| *works == json!(true)),
+            "{results}"
+        );
+    }
+}
+
+/// The course of f1b7b890 in a browser, at the path that its samples of the storage name.
+pub(crate) struct Bakery {
+    pub(crate) browser: Browser,
+    _site: Site,
+    _folder: tempfile::TempDir,
+}
+
+impl Bakery {
+    pub(crate) fn build() -> Self {
+        let folder = tempfile::tempdir().unwrap();
+        let mut tool = Command::new(env!("CARGO_BIN_EXE_tool"));
+        tool.arg("course")
+            .arg(workspace().join("tests/released/f1b7b890/course"));
+        tool.arg("--page").arg(Site::built());
+        let output = tool.arg("--output").arg(folder.path()).output().unwrap();
+        assert!(output.status.success(), "{output:?}");
+        let site = Site::folder(folder.path().to_owned(), "/bakery", &[]);
+        Self {
+            browser: Browser::start(&site),
+            _site: site,
+            _folder: folder,
+        }
+    }
+
+    /// Opens an address of the samples. A new fragment alone would not load the page again.
+    pub(crate) fn open(&self, address: &str) {
+        self.browser.open("index.html");
+        (self.browser).open(
+            address
+                .trim()
+                .trim_start_matches("https://course.example/bakery/"),
+        );
+    }
+
+    /// Replaces the browser's storage with a sample, and opens a page.
+    pub(crate) fn open_with(&self, storage: &str, address: &str) {
+        self.browser.open("index.html");
+        let stored = read(&format!("f1b7b890/browser/localStorage-{storage}.json"));
+        let store = "localStorage.clear(); Object.assign(localStorage, JSON.parse(arguments[0]));";
+        self.browser.execute(store, &[json!(stored)]);
+        self.open(address);
+    }
+}
+
+#[test]
+fn released_homework_keeps_its_scores_and_its_stored_answers() {
+    let bakery = Bakery::build();
+    let page = &bakery.browser;
+    let links = read("f1b7b890/homework/class.txt") + &read("f1b7b890/homework/class-2.txt");
+    let said = read("f1b7b890/homework/page-said.txt");
+    assert_eq!(links.lines().count(), 3);
+    for (link, said) in links.lines().zip(said.lines()) {
+        let (name, score) = said.split_once(": ").unwrap();
+        bakery.open(link);
+        page.wait_until(&format!("$('.foot h2')?.textContent === '{score}'"));
+        assert!(page.text(".foot").contains(name));
+    }
+    bakery.open_with("unfinished", "sheet-1.html#20270001");
+    page.wait_until("$('.foot')?.textContent.includes('answered 2 of 4')");
+    bakery.open_with("finished", "sheet-1.html#20270001");
+    page.wait_until("$('.foot h2')?.textContent === '4 of 4 are right'");
+    page.open("index.html");
+    page.wait_until("$$('a[href^=tills]').some((link) => link.textContent.includes('1/2'))");
 }
 
 #[test]

@@ -1,7 +1,9 @@
 //! What users stored or wrote with earlier releases still works with the same result. See `tests/released/README.md`.
 
 mod ac2cf1b;
+mod serve;
 mod v0_1_1;
+mod v0_1_2;
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -15,6 +17,11 @@ struct Release(&'static str);
 
 const AC2CF1B: Release = Release("ac2cf1b");
 const V0_1_1: Release = Release("7384e89");
+const V0_1_2: Release = Release("f1b7b890");
+
+fn scratch(name: &str) -> PathBuf {
+    Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("released-{name}"))
+}
 
 impl Release {
     fn folder(self) -> PathBuf {
@@ -57,6 +64,21 @@ impl Release {
         let (code, out, err) = self.call(line, None);
         assert!(code == 0 && err.is_empty(), "{out}{err}");
         out
+    }
+
+    /// Writes the site of the folder `course`, and returns its folder.
+    fn build_course(self) -> PathBuf {
+        let [page, site] = ["page", "site"].map(|name| scratch(&format!("{}-{name}", self.0)));
+        let _ = fs::remove_dir_all(&site);
+        fs::create_dir_all(&page).unwrap();
+        for file in ["quorum-scope.js", "present.js", "laboratory.html"] {
+            fs::write(page.join(file), "a stand-in for the built page").unwrap();
+        }
+        let mut course = self.command("course course --page");
+        course.arg(&page).arg("--output").arg(&site);
+        let output = course.output().unwrap();
+        assert!(output.status.success(), "{output:?}");
+        site
     }
 
     /// Asserts that all scenarios pass, and that only the `corrected` ones end in another state.
@@ -130,7 +152,7 @@ fn released_examinations_keep_their_scores() {
 
 #[test]
 fn released_flags_and_rules_still_exist() {
-    for release in [AC2CF1B, V0_1_1] {
+    for release in [AC2CF1B, V0_1_1, V0_1_2] {
         for (file, query) in [
             ("callers/flags.txt", "{} -h"),
             ("callers/rules.txt", "rules {} --names"),
@@ -151,7 +173,7 @@ fn released_flags_and_rules_still_exist() {
 
 #[test]
 fn the_json_of_a_run_holds_all_that_it_held() {
-    for release in [AC2CF1B, V0_1_1] {
+    for release in [AC2CF1B, V0_1_1, V0_1_2] {
         for file in release.files("callers", ".json") {
             let script = file.replace("callers", "links").replace(".json", ".scope");
             assert_extends(

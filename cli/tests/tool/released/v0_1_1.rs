@@ -3,19 +3,14 @@
 use std::fs;
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::TcpStream;
-use std::path::{Path, PathBuf};
-use std::process::{Child, Stdio};
 
 use serde_json::{Value, json};
 
-use super::{V0_1_1, assert_extends, json};
+use super::serve::{Serve, address_in, assert_exchanges, request, text};
+use super::{V0_1_1, json, scratch};
 
 /// The scenarios that meet a corrected fault.
 const CORRECTED: [&str; 0] = [];
-
-fn scratch(name: &str) -> PathBuf {
-    Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("released-{name}"))
-}
 
 #[test]
 fn released_scenarios_run_as_they_did() {
@@ -60,20 +55,7 @@ fn a_sweep_prints_the_rows_that_the_page_saved() {
 
 #[test]
 fn a_course_folder_builds() {
-    let [page, site] = ["page", "site"].map(scratch);
-    let _ = fs::remove_dir_all(&site);
-    fs::create_dir_all(&page).unwrap();
-    for file in ["quorum-scope.js", "present.js", "laboratory.html"] {
-        fs::write(page.join(file), "a stand-in for the built page").unwrap();
-    }
-    let mut course = V0_1_1.command("course course --page");
-    let output = course
-        .arg(&page)
-        .arg("--output")
-        .arg(&site)
-        .output()
-        .unwrap();
-    assert!(output.status.success(), "{output:?}");
+    let site = V0_1_1.build_course();
     for (file, text) in [
         ("index.html", "Distributed Systems, week 7"),
         ("sessions.html", "Who is still alive?"),
@@ -103,49 +85,11 @@ fn a_fuzz_result_merges_with_a_new_share_and_a_finding_still_fails() {
     assert!(code == 1 && out.contains("leader_completeness"), "{out}");
 }
 
-/// A process that ends with the test, even if an assertion fails.
-struct Serve(Child);
-
-impl Drop for Serve {
-    fn drop(&mut self) {
-        let _ = self.0.kill();
-        let _ = self.0.wait();
-    }
-}
-
-/// The first address on loopback in a line, with its port.
-fn address_in(line: &str) -> String {
-    let port = line.split_once("127.0.0.1:").unwrap().1;
-    let port: String = port.chars().take_while(char::is_ascii_digit).collect();
-    format!("127.0.0.1:{port}")
-}
-
-/// The status and the body of an answer of the control interface.
-fn request(host: &str, route: &str, token: &str, body: &str) -> (u64, String) {
-    let mut stream = TcpStream::connect(host).unwrap();
-    let head = format!(
-        "Host: {host}\r\nAuthorization: Bearer {token}\r\nContent-Length: {}",
-        body.len()
-    );
-    write!(stream, "{route} HTTP/1.0\r\n{head}\r\n\r\n{body}").unwrap();
-    let mut answer = String::new();
-    stream.read_to_string(&mut answer).unwrap();
-    let (head, body) = answer.split_once("\r\n\r\n").unwrap();
-    (head[9..12].parse().unwrap(), body.to_owned())
-}
-
 #[test]
 fn a_fixture_written_for_serve_and_its_control_interface_works() {
     let caller = json(&V0_1_1.read("callers/serve.exchange"));
-    let text = |value: &Value| value.as_str().unwrap().to_owned();
     let recording = scratch("recording.scope");
-    let mut command = V0_1_1.command(&text(&caller["command"]));
-    command
-        .arg(&recording)
-        .stdin(Stdio::piped())
-        .stdout(Stdio::piped())
-        .stderr(Stdio::piped());
-    let mut serve = Serve(command.spawn().unwrap());
+    let mut serve = Serve::start(V0_1_1, &caller, &recording);
     let mut lines = BufReader::new(serve.0.stdout.take().unwrap())
         .lines()
         .map(Result::unwrap);
@@ -166,21 +110,7 @@ fn a_fixture_written_for_serve_and_its_control_interface_works() {
     zookeeper.read_to_string(&mut answer).unwrap();
     assert_eq!(answer, "imok");
 
-    for exchange in caller["http"].as_array().unwrap() {
-        let route = text(&exchange["route"]);
-        let token = exchange["token"].as_str().unwrap_or(&token);
-        let (status, body) = request(
-            &control,
-            &route,
-            token,
-            exchange["body"].as_str().unwrap_or(""),
-        );
-        assert_eq!(exchange["status"], status, "{route}: {body}");
-        match exchange["contains"].as_str() {
-            Some(part) => assert!(body.contains(part), "{route}: {body}"),
-            None => assert_extends(&json(&body), &exchange["answer"], &route),
-        }
-    }
+    assert_exchanges(&control, &caller);
 
     let mut console = serve.0.stdin.take().unwrap();
     for exchange in caller["console"].as_array().unwrap() {

@@ -3,6 +3,7 @@
 mod benchmark;
 mod guards;
 mod reader;
+mod released;
 mod verdicts;
 
 use std::fs;

@@ -1,0 +1,120 @@
+//! The samples of release 0.1.2 (f1b7b890), and callers of what was new in it.
+
+use std::fs;
+use std::io::{BufRead, BufReader};
+
+use serde_json::{Value, json};
+
+use super::serve::{Serve, address_in, assert_exchanges, text};
+use super::{V0_1_2, json, scratch};
+
+#[test]
+fn links_hold_their_scripts() {
+    let mut links = V0_1_2.files("links", ".url");
+    links.push("workshop/run.url".to_owned());
+    for link in links {
+        let script = V0_1_2.tool(&format!("unlink {}", V0_1_2.read(&link)));
+        assert_eq!(script, V0_1_2.read(&link.replace(".url", ".scope")));
+    }
+    let (code, out, _) = V0_1_2.call("check links/02-liar-violation.scope", None);
+    assert!(code == 1 && out.contains("quorum_commits"), "{out}");
+    V0_1_2.tool("check links/04-given-ring.md");
+}
+
+#[test]
+fn saved_figures_and_their_answers_are_as_they_were() {
+    let mut links = V0_1_2.files("links", ".scope");
+    links.retain(|link| !link.contains("violation"));
+    let files = format!(
+        "{} serve/recording.scope workshop/run.scope",
+        links.join(" ")
+    );
+    for line in [
+        format!("check course {files} --against figures.json"),
+        "check written-out --against written-out.json".to_owned(),
+    ] {
+        let (code, out, err) = V0_1_2.call(&line, None);
+        assert!(code == 0 && out.contains("ok  "), "{out}{err}");
+    }
+}
+
+#[test]
+fn hand_ins_keep_their_scores() {
+    for (arguments, code, printed) in [
+        ("class.txt", 0, "grade.txt"),
+        ("class.txt --csv", 0, "grade.csv"),
+        ("class.txt --questions --csv", 0, "questions.csv"),
+        ("class-2.txt --csv", 0, "grade-2.csv"),
+        ("export.zip --csv", 0, "export.csv"),
+        ("gradebook.csv --keep-columns", 2, "gradebook-graded.csv"),
+    ] {
+        let line = format!("grade homework/{arguments} --course course");
+        let (found, out, err) = V0_1_2.call(&line, None);
+        let expected = V0_1_2.read(&format!("homework/{printed}"));
+        assert_eq!((found, out), (code, expected), "{line}: {err}");
+    }
+}
+
+#[test]
+fn a_course_folder_builds() {
+    let site = V0_1_2.build_course();
+    for (file, text) in [
+        ("index.html", "route-short"),
+        ("elections.html", "quorum-scope.js"),
+        ("majorities.html", "quorum-scope.js"),
+        ("sessions.html", "quorum-scope.js"),
+        ("tills.html", "id=\"two\""),
+        ("tills.html", "<math"),
+        ("Oven.html", "<quorum-workshop"),
+        ("sheet-1.html", "7fbb1d39"),
+        ("sheet-2.html", "Two questions are drawn"),
+        ("img/till.svg", "<svg"),
+    ] {
+        let page = fs::read_to_string(site.join(file)).unwrap();
+        assert!(page.contains(text), "{file}: {text}");
+    }
+}
+
+#[cfg(feature = "picture")]
+#[test]
+fn a_figure_of_the_course_becomes_slides() {
+    for (output, written, kind) in [("s.pdf", "s.pdf", "PDF"), ("s.png", "s-1.png", "PNG")] {
+        let _ = fs::remove_file(scratch(written));
+        let line = "picture course/1-tills.md --figure tills --steps -o";
+        let (code, _, err) = V0_1_2.call(line, Some(&scratch(output)));
+        assert_eq!(code, 0, "{err}");
+        assert_eq!(&fs::read(scratch(written)).unwrap()[1..4], kind.as_bytes());
+    }
+}
+
+#[test]
+fn a_recording_of_real_clients_replays_to_their_znodes() {
+    V0_1_2.tool("run serve/recording.scope --verdict");
+    let own = V0_1_2.tool("run serve/recording.scope --client B");
+    assert!(own.contains("/shop/baker"), "{own}");
+    let view = json(&V0_1_2.tool("run serve/recording.scope --json"));
+    let znodes = view["znodes"].as_array().unwrap().iter();
+    let znodes = znodes
+        .filter(|znode| text(&znode["path"]).starts_with("/shop"))
+        .map(|znode| json!([znode["path"], znode["data"], znode["version"]]));
+    assert_eq!(
+        znodes.collect::<Value>(),
+        json(&V0_1_2.read("serve/znodes.json"))
+    );
+}
+
+#[test]
+fn a_fixture_written_for_strict_runs_works() {
+    let caller = json(&V0_1_2.read("callers/serve.exchange"));
+    let recording = scratch("strict.scope");
+    let mut serve = Serve::start(V0_1_2, &caller, &recording);
+    let mut lines = BufReader::new(serve.0.stdout.take().unwrap()).lines();
+    let ready = json(&lines.next().unwrap().unwrap());
+    for key in caller["ready"].as_array().unwrap() {
+        assert!(ready.get(text(key)).is_some(), "{key}: {ready}");
+    }
+    assert_eq!(text(&ready["programs"]["B"]).split(',').count(), 3);
+    assert_exchanges(&address_in(&text(&ready["api"])), &caller);
+    assert_eq!(json!(serve.0.wait().unwrap().code()), caller["exit"]);
+    assert_eq!(V0_1_2.call("run --verdict", Some(&recording)).0, 0);
+}
