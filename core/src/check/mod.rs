@@ -77,29 +77,39 @@ pub struct Violation {
 
 /// The first violation of each invariant, in the order in which they were seen.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Violations(Vec<Violation>);
+pub(crate) struct Violations(Vec<Violation>, Lapses);
+
+/// The first time that each assumption of a proof was unmet. That harms nobody by itself, so it halts no run.
+type Lapses = Vec<Violation>;
 
 impl Violations {
     pub(crate) fn holds(&self, invariant: &str) -> bool {
         self.0.iter().all(|it| it.invariant != invariant)
     }
 
+    pub(crate) fn lapses(&self) -> &[Violation] {
+        &self.1
+    }
+
     #[cold]
-    pub(crate) fn add(
-        &mut self,
-        world: &World,
-        invariant: &'static str,
-        Clash { what, facts }: Clash,
-    ) {
-        if self.holds(invariant) {
-            self.0.push(Violation {
-                invariant,
-                time: world.now(),
-                event: world.event(),
-                what,
-                facts,
-            });
-        }
+    pub(crate) fn add(&mut self, world: &World, invariant: &'static str, clash: Clash) {
+        add_first(&mut self.0, world, invariant, clash);
+    }
+
+    pub(crate) fn add_lapse(&mut self, world: &World, assumption: &'static str, clash: Clash) {
+        add_first(&mut self.1, world, assumption, clash);
+    }
+}
+
+fn add_first(list: &mut Vec<Violation>, world: &World, invariant: &'static str, clash: Clash) {
+    if list.iter().all(|known| known.invariant != invariant) {
+        list.push(Violation {
+            invariant,
+            time: world.now(),
+            event: world.event(),
+            what: clash.what,
+            facts: clash.facts,
+        });
     }
 }
 
@@ -528,5 +538,16 @@ impl Monitor {
     /// Whether an invariant has held so far.
     pub fn holds(&self, name: &str) -> bool {
         self.violations.holds(name)
+    }
+
+    /// The assumptions of a proof that have been unmet.
+    pub(crate) fn lapses(&self) -> &[Violation] {
+        self.violations.lapses()
+    }
+
+    /// The first time that an invariant was violated, or an assumption unmet.
+    pub(crate) fn first_breach(&self, name: &str) -> Option<&Violation> {
+        let mut all = self.lapses().iter().chain(self.violations());
+        all.find(|breach| breach.invariant == name)
     }
 }

@@ -385,6 +385,15 @@ impl<P: Payload> Replica<P> {
         self.transfers.clear();
     }
 
+    /// Gives up a campaign, and starts none until a leader or a candidate restarts the election timer.
+    pub(crate) fn stop_campaigning(&mut self, out: &mut Vec<Output<P>>) {
+        if self.election_deadline.take().is_some() {
+            self.become_follower(self.leader(), out);
+            let timer = Timer::Election;
+            out.push(Output::CancelTimer { timer });
+        }
+    }
+
     /// "Raft uses randomized election timeouts to ensure that split votes are rare" (Raft §5.2):
     /// a fresh timeout for each start of the timer.
     pub(super) fn reset_election_timer(&mut self, turn: &mut Turn<'_, P>) {

@@ -232,7 +232,14 @@ impl<P: Payload> Replica<P> {
                 hint_term: term,
             } => {
                 let hint = LogPosition { term, index };
-                self.rejected(position, prev_index, hint, heartbeat, now, out);
+                self.rejected(
+                    position,
+                    prev_index,
+                    hint,
+                    heartbeat.then_some(round),
+                    now,
+                    out,
+                );
             }
             AppendOutcome::StaleTerm => {}
         }
@@ -249,14 +256,17 @@ impl<P: Payload> Replica<P> {
     ) {
         // Only with a rule switched off can a follower vouch for more than its leader has.
         let through = through.min(self.log.last_index());
-        let (base, settings) = (self.log.base().index, self.settings);
+        let (base, settings, round) = (self.log.base().index, self.settings, self.round());
         let Some(progress) = self.follower(position) else {
             return;
         };
         let mut committed = false;
         let ack = progress.accepted(through, base);
-        if ack == Ack::News && progress.inflight() == 0 {
-            progress.pacer.on_flight_acked(now, &settings);
+        if ack == Ack::News {
+            progress.matched_in_round.0 = round;
+            if progress.inflight() == 0 {
+                progress.pacer.on_flight_acked(now, &settings);
+            }
         }
         if progress.transfer().is_none() {
             self.transfers.retain(|(to, _)| *to != from);
@@ -283,7 +293,7 @@ impl<P: Payload> Replica<P> {
         position: usize,
         prev_index: Index,
         hint: LogPosition,
-        heartbeat: bool,
+        heartbeat_round: Option<u64>,
         now: Time,
         out: &mut Vec<Output<P>>,
     ) {
@@ -292,11 +302,15 @@ impl<P: Payload> Replica<P> {
         let Some((follower, progress)) = self.follower_at(position) else {
             return;
         };
-        if !heartbeat && let Some(bytes) = progress.bytes_through_message_after(prev_index) {
+        if heartbeat_round.is_none()
+            && let Some(bytes) = progress.bytes_through_message_after(prev_index)
+        {
             progress.pacer.on_burst_rejected(bytes, now, &settings);
         }
         let had = progress.match_index();
-        let nack = progress.rejected(prev_index, agree, heartbeat);
+        // A rejection can be overtaken by the confirmation of the very entries that it misses.
+        let is_later = heartbeat_round > Some(progress.matched_in_round.0);
+        let nack = progress.rejected(prev_index, agree, is_later);
         let next = progress.next_index();
         match nack {
             Nack::Stale => return,

@@ -254,7 +254,21 @@ impl World {
         self.break_connections_of(server);
         self.crash_processor(server, &mut backlog);
         self.end_wires_of(server, backlog);
+        self.announce_uptime(server, Time::MAX);
         Ok(())
+    }
+
+    /// Chord's model has a reliable failure detector, and this feeds it. Other servers ignore the news.
+    fn announce_uptime(&mut self, server: ServerId, since: Time) {
+        if self.settings.protocol.has(Ability::NumberedRing) {
+            for occupant in self
+                .nodes
+                .iter_mut()
+                .filter_map(|node| node.occupant.as_mut())
+            {
+                occupant.process_mut().note_uptime(server, since);
+            }
+        }
     }
 
     /// A crashed server boots from its disk.
@@ -266,6 +280,12 @@ impl World {
         self.begin_act();
         self.tell(None, WorldFact::Restarted { server });
         self.boot(server);
+        self.announce_uptime(server, self.now);
+        for other in (1..=self.servers()).map(ServerId::new) {
+            if !self.nodes[other.position()].is_up() {
+                self.announce_uptime(other, Time::MAX);
+            }
+        }
         Ok(())
     }
 
@@ -410,6 +430,7 @@ impl World {
     }
 
     /// From now on, a write to the server's disk takes this long; none for the cluster's setting.
+    /// When a slow disk is repaired, the writes that wait get the new speed, too.
     pub fn set_disk_latency(
         &mut self,
         server: ServerId,
@@ -418,7 +439,14 @@ impl World {
         self.check_server(server)?;
         self.begin_act();
         let latency = latency.unwrap_or(self.settings.storage);
-        self.nodes[server.position()].disk.set_latency(latency);
+        let disk = &mut self.nodes[server.position()].disk;
+        let is_repair = disk.latency() > latency.max(self.settings.storage);
+        disk.set_latency(latency);
+        if is_repair {
+            for due in disk.hurry(self.now) {
+                self.queue.push(due, super::queue::Due::Stored(server));
+            }
+        }
         self.tell(None, WorldFact::DiskLatency { server, latency });
         Ok(())
     }
@@ -611,9 +639,12 @@ impl World {
             for to in 0..servers {
                 if link.is_none_or(|(a, b)| (a.position(), b.position()) == (from, to)) {
                     let settings = self.network.link_mut(from, to);
+                    let before = *settings;
                     change(settings);
                     let is_limited = !settings.bandwidth.is_unlimited();
                     self.network.has_bandwidth |= is_limited;
+                    let [from, to] = [from, to].map(|index| self.nodes[index].id().into());
+                    self.apply_repair((from, to), &before);
                 }
             }
         }

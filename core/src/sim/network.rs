@@ -9,6 +9,7 @@ pub(super) mod client_wires;
 pub(super) mod in_flight;
 pub(super) mod messages;
 pub(super) mod peer_wires;
+mod repair;
 pub(super) mod steering;
 pub(super) mod traffic;
 

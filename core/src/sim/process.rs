@@ -4,10 +4,12 @@
 //! `Service` (`host`).
 
 use crate::erased::erased;
+use crate::ids::ServerId;
 use crate::machine::{Clocks, Input, Output};
 use crate::raft::CompactError;
 use crate::random::{Bits, Random};
 use crate::server::ServerOutline;
+use crate::time::Time;
 
 /// A running server. The defaults suit a server without a leader and without snapshots.
 pub(crate) trait Process {
@@ -21,6 +23,9 @@ pub(crate) trait Process {
 
     /// Tells the server that links have a bandwidth.
     fn enable_pacing(&mut self) {}
+
+    /// Tells the server since when another server runs; [`Time::MAX`] if that server is down.
+    fn note_uptime(&mut self, _server: ServerId, _since: Time) {}
 
     /// Whether there is anything to take a snapshot of.
     fn would_snapshot(&self) -> Result<(), CompactError> {

@@ -31,9 +31,19 @@ impl PartialEq for LampsProps {
 #[function_component]
 pub fn Lamps(props: &LampsProps) -> Html {
     let LampsProps { view, on } = props;
-    let (held, broken): (Vec<_>, Vec<_>) = view.invariants.iter().partition(|lamp| lamp.holds);
+    // An assumption can be unmet without any violation.
+    let is_violated = |lamp: &&InvariantView| {
+        view.violations
+            .iter()
+            .any(|violation| violation.invariant == lamp.name)
+    };
+    let (broken, held): (Vec<&InvariantView>, Vec<&InvariantView>) =
+        view.invariants.iter().partition(is_violated);
     let all = view.invariants.len();
     let says = match broken.len() {
+        0 if held.iter().any(|lamp| !lamp.holds) => {
+            "Safe so far, but an assumption is unmet".to_owned()
+        }
         0 => "Safe so far".to_owned(),
         1 => format!("1 of {all} properties is violated"),
         many => format!("{many} of {all} properties are violated"),

@@ -225,6 +225,23 @@ impl Call {
         self.arguments[place].as_ref()
     }
 
+    /// The same condition with `>= least` in place of its comparison, if it has one.
+    pub(crate) fn at_least(&self, least: i64) -> Option<Self> {
+        let mut call = self.clone();
+        for (name, argument) in [
+            ("SIGN", Argument::Text(">=".into())),
+            ("NUMBER", Argument::Integer(least)),
+        ] {
+            let place = self
+                .signature
+                .params
+                .iter()
+                .position(|param| param.name == name)?;
+            call.arguments[place] = Some(argument);
+        }
+        Some(call)
+    }
+
     /// Whether the parameter of this name was given.
     pub fn flag(&self, name: &str) -> bool {
         self.argument(name).is_some()

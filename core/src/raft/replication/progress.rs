@@ -6,6 +6,7 @@ use std::hash::{Hash, Hasher};
 use serde::Serialize;
 
 use super::pacer::{HEADER_BYTES, Pacer};
+use crate::digest::Unhashed;
 use crate::raft::log::position::Index;
 
 /// A leader's knowledge of one follower: `nextIndex` and `matchIndex` of Figure 2, and the
@@ -24,6 +25,8 @@ pub struct Progress {
     told_commit: Index,
     /// The latest round that the follower has answered to.
     acknowledged: u64,
+    /// The leader's round when `match_index` last rose. A heartbeat of that round or an earlier one knows nothing of it.
+    pub(super) matched_in_round: Unhashed<u64>,
     pub(in crate::raft) pacer: Pacer,
 }
 
@@ -150,6 +153,7 @@ impl Progress {
             mode: Mode::Probe { waiting: false },
             told_commit: Index::ZERO,
             acknowledged: 0,
+            matched_in_round: Unhashed(0),
             pacer: Pacer::new(),
         }
     }
@@ -383,11 +387,17 @@ impl Progress {
     }
 
     /// The follower has no entry at `prev` like the leader's; the logs may agree at `hint`.
-    pub(in crate::raft) fn rejected(&mut self, prev: Index, hint: Index, heartbeat: bool) -> Nack {
+    /// `is_later_heartbeat` says that the refused message is a heartbeat from after the last rise of `match_index`.
+    pub(in crate::raft) fn rejected(
+        &mut self,
+        prev: Index,
+        hint: Index,
+        is_later_heartbeat: bool,
+    ) -> Nack {
         if prev <= self.match_index {
-            // A heartbeat refers to what is known to match, so a refusal can only mean that the
+            // A later heartbeat refers to what is known to match, so a refusal can only mean that the
             // follower's disk lost what was acknowledged. To know less is always safe.
-            if !heartbeat {
+            if !is_later_heartbeat {
                 return Nack::Stale;
             }
             self.match_index = Index::ZERO;

@@ -5,7 +5,7 @@
 
 mod boot;
 mod logs;
-mod paxos;
+pub(crate) mod paxos;
 mod raft;
 mod ring;
 mod slots;

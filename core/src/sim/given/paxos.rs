@@ -1,6 +1,7 @@
 //! The promises and accepted values that Paxos can reach ("Paxos Made Simple" §2.2). Each slot of Multi-Paxos is one instance.
 
 use super::{Ballot, Flaw, Given, Part, minority};
+use crate::ids::ServerId;
 
 impl Given {
     /// Everything that the server has accepted. The part of the line also names the instance.
@@ -81,13 +82,43 @@ fn objection(
                  proposes it"
             ));
         }
-        // Released scripts of `paxos-one` may give such a state, so only a slot is held to this.
-        let can_omit = |server: &Given| server.promised > Some(earlier) && server.accepted_in(instance) != proposal;
-        (earlier < ballot && instance != Part::Accepted && minority(servers, can_omit).is_some()).then(|| {
-            format!(
-                "every majority that has promised a ballot above {earlier} has a server that reports {rival}. So the \
-                 proposer had to adopt {rival}"
-            )
-        })
+        // Released scripts of `paxos-one` may give such a state, so it only gets a warning.
+        (instance != Part::Accepted).then(|| unadopted(servers, other, instance, (ballot, value)))?
+    })
+}
+
+/// Why the proposer of a ballot had to adopt the value that `other` has accepted instead, if it had to.
+fn unadopted(
+    servers: &[Given],
+    other: &Given,
+    instance: Part,
+    (ballot, value): (Ballot, &str),
+) -> Option<String> {
+    let proposal = other.accepted_in(instance);
+    let (earlier, rival) =
+        proposal.filter(|(earlier, rival)| *earlier < ballot && *rival != value)?;
+    let can_omit = |server: &Given| {
+        server.promised > Some(earlier) && server.accepted_in(instance) != proposal
+    };
+    minority(servers, can_omit).map(|_| {
+        format!(
+            "every majority that has promised a ballot above {earlier} has a server that reports {rival}. So the \
+             proposer had to adopt {rival}"
+        )
+    })
+}
+
+/// A state of `paxos-one` that cannot arise, but runs: the server that shows it, and the reason.
+pub(crate) fn doubt(servers: &[Given]) -> Option<(ServerId, String)> {
+    servers.iter().find_map(|given| {
+        let (ballot, value) = given.accepted_in(Part::Accepted)?;
+        let mut others = servers.iter();
+        let but =
+            others.find_map(|other| unadopted(servers, other, Part::Accepted, (ballot, value)))?;
+        let server = given.server;
+        Some((
+            server,
+            format!("{server} has accepted {value} in ballot {ballot}, but {but}"),
+        ))
     })
 }

@@ -76,6 +76,12 @@ pub(crate) trait Service: Value + Copy {
     /// Whether one of the conditions in the service's description holds.
     fn holds(world: &World, client: Option<ClientId>, condition: &Call) -> bool;
 
+    /// What the data are like that a condition asks about, for the message of a failed `expect`. Numbers and
+    /// a client's last answer are told without this.
+    fn actual(_world: &World, _condition: &Call) -> Option<String> {
+        None
+    }
+
     /// The visible state of a server. Recordings hold its digest, so the format must never change.
     fn observable(server: &Self::Server) -> String;
 

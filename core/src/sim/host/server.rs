@@ -30,6 +30,9 @@ pub(crate) trait Server<S: Service>: Value {
 
     /// Tells the server that links have a bandwidth.
     fn enable_pacing(&mut self) {}
+
+    /// See [`Process::note_uptime`].
+    fn note_uptime(&mut self, _server: ServerId, _since: Time) {}
 }
 
 pub(crate) struct Boot<'a> {
@@ -193,6 +196,10 @@ impl<S: Service> Process for HostedServer<S> {
 
     fn enable_pacing(&mut self) {
         self.0.enable_pacing();
+    }
+
+    fn note_uptime(&mut self, server: ServerId, since: Time) {
+        self.0.note_uptime(server, since);
     }
 
     fn would_snapshot(&self) -> Result<(), CompactError> {

@@ -250,6 +250,18 @@ impl World {
         }
     }
 
+    /// Whether a connection can carry nothing any more, and its client will hear of that only by sending over it.
+    pub fn is_silently_broken(&self, connection: ConnectionId) -> bool {
+        let is_whole = |wire: &Wire| wire.server_open && !wire.torn;
+        let tells_client = |message: &InFlight| {
+            message.body == Body::Closed(connection)
+                && matches!(message.to, Endpoint::Client(_))
+                && message.doom.is_none()
+        };
+        !self.wires.get(&connection).is_some_and(is_whole)
+            && !self.network.flying().any(tells_client)
+    }
+
     /// The client at the other end of a server's connection.
     pub fn client_of(&self, connection: ConnectionId) -> Option<ClientId> {
         self.wires.get(&connection).map(|wire| wire.client)

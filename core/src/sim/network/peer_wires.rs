@@ -176,8 +176,10 @@ impl World {
     /// Once both ends have left, only farewells are sent.
     fn forget_lanes(&mut self, end: PeerEnd, connection: ConnectionId) {
         if !self.peer_wires.is_on(end.other(), connection) {
-            self.network.clear_connection(connection, end.me.into());
-            self.network.clear_connection(connection, end.peer.into());
+            for (from, to) in [(end.me, end.peer), (end.peer, end.me)] {
+                self.network.clear_connection(connection, from.into());
+                self.discard_unsent((from.into(), to.into()), connection);
+            }
         }
     }
 

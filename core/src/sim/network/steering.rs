@@ -170,11 +170,16 @@ impl World {
             self.check_client(client)?;
         }
         self.begin_act();
+        let before = *self.network.client_link(client.into(), client.into());
         let latencies = &mut self.network.steering.latencies;
         match latency {
             Some(latency) => latencies.insert(client, ClientLink::new(latency)),
             None => latencies.remove(&client),
         };
+        for server in (1..=self.servers()).map(ServerId::new) {
+            self.apply_repair((client.into(), server.into()), &before);
+            self.apply_repair((server.into(), client.into()), &before);
+        }
         let (least, most) = latency.unwrap_or(self.network.client_latency());
         let span = if least == most {
             least.to_string()

@@ -79,12 +79,7 @@ impl Disk {
         write: Write,
         cause: Option<EventId>,
     ) -> Option<Time> {
-        let blocks = if self.bandwidth.is_unlimited() {
-            write.snapshot_bytes().div_ceil(self.block).max(1)
-        } else {
-            1
-        };
-        let earliest = now + self.latency.fraction(blocks, 1);
+        let earliest = now + self.latency_of(&write);
         let after_others = self
             .pending
             .back()
@@ -97,6 +92,16 @@ impl Disk {
             cause,
         });
         (!self.full).then_some(due)
+    }
+
+    /// How long a write takes, apart from the time for its bytes.
+    fn latency_of(&self, write: &Write) -> Duration {
+        let blocks = if self.bandwidth.is_unlimited() {
+            write.snapshot_bytes().div_ceil(self.block).max(1)
+        } else {
+            1
+        };
+        self.latency.fraction(blocks, 1)
     }
 
     /// The oldest write, if it is due by `now`, becomes durable.
@@ -155,6 +160,23 @@ impl Disk {
     /// From now on a write takes this long.
     pub(in crate::sim) fn set_latency(&mut self, latency: Duration) {
         self.latency = latency;
+    }
+
+    /// Makes each waiting write durable no later than if it were made now. Returns the times that have changed.
+    pub(in crate::sim) fn hurry(&mut self, now: Time) -> Vec<Time> {
+        let (mut last, mut changed) = (now, Vec::new());
+        for index in 0..self.pending.len() {
+            let write = &self.pending[index].write;
+            let earliest = last.max(now + self.latency_of(write));
+            let anew = earliest + self.bandwidth.time_for(write.bytes());
+            let due = &mut self.pending[index].due;
+            if anew < *due {
+                *due = anew;
+                changed.push(anew);
+            }
+            last = last.max(*due);
+        }
+        changed
     }
 
     /// From now on so many bytes are written in a second. A write that waits is done no later than if it were

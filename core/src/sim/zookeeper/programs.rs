@@ -156,8 +156,9 @@ impl World {
         let session = session.ok_or(Impossible::NoSessionToTakeOver(id))?.session;
         self.check_awake(leader)?;
         let server = self.server(leader).filter(|it| it.leads());
-        let service = server.ok_or(Impossible::NoLeader)?.service();
-        if service.session(session).is_none() {
+        let server = server.ok_or(Impossible::NoLeader)?;
+        // A session that the leader has yet to apply stands in its log, before the entry that ends it.
+        if server.knows_all_sessions() && server.service().session(session).is_none() {
             return Err(Impossible::SessionExpired(id));
         }
         self.begin_act();

@@ -124,10 +124,8 @@ impl Cache {
     }
 
     /// Gives the waiters of an unanswered fetch an expired copy, if `stale-if-error` allows it (RFC 5861 §4).
-    ///
-    /// The parent does not do this, because an edge would refuse a copy that is too old.
     fn serve_expired(&self, fetch: &mut Fetch, cx: &mut Context<'_>) {
-        let is_allowed = self.stale_if_error > Duration::ZERO && self.id != PARENT;
+        let is_allowed = self.stale_if_error > Duration::ZERO;
         let is_usable =
             |copy: &&Cached| is_allowed && copy.age(cx.now) < self.ttl + self.stale_if_error;
         if let Some(copy) = self.copies.get(&fetch.request.page).filter(is_usable) {
@@ -318,10 +316,10 @@ impl Cache {
             self.start_fetch(late, cx);
         }
         // The answer to an overdue fetch may come after that to a later one.
-        let is_superseded = self
-            .copies
-            .get(page)
-            .is_some_and(|kept| is_overdue && kept.asked > copy.asked);
+        // So may the parent's expired copy.
+        let is_older =
+            |kept: &Cached| kept.asked > copy.asked || kept.content.version > copy.content.version;
+        let is_superseded = is_overdue && self.copies.get(page).is_some_and(is_older);
         if owner.is_none() && !is_superseded {
             cx.tell(Note::step(format!("keeps a copy of {}", copy.content)));
             self.keep(copy, cx.now);

@@ -1,6 +1,6 @@
 //! Zave's invariant and what follows from it, what clients may expect, and the two assumptions behind both.
 //!
-//! Once an assumption is broken, the protocol promises nothing, and the checker reports nothing more.
+//! A ring often survives an unmet assumption, so that alone is no violation. Later harm is reported under its name.
 
 use imbl::OrdMap;
 
@@ -80,10 +80,30 @@ fn violated(property: Property, what: String, facts: [(ServerId, String); 2]) ->
     Err(Box::new((property, Clash { what, facts })))
 }
 
+/// Reports harm. After an unmet assumption, that assumption takes the blame, once.
 fn note(verdict: Verdict, world: &World, violations: &mut Violations) {
-    let is_promised = violations.holds(SILENCE.name) && violations.holds(FEW_FAILURES.name);
-    if let (true, Err(violation)) = (is_promised, verdict) {
-        violations.add(world, violation.0.name, violation.1);
+    let is_first = violations.holds(SILENCE.name) && violations.holds(FEW_FAILURES.name);
+    let (true, Err(violation)) = (is_first, verdict) else {
+        return;
+    };
+    let (Property { mut name, .. }, mut clash) = *violation;
+    if let Some(lapse) = violations
+        .lapses()
+        .first()
+        .filter(|_| name != FEW_FAILURES.name)
+    {
+        name = lapse.invariant;
+        clash.what = format!(
+            "{}. Chord has promised nothing since {}, when {}",
+            clash.what, lapse.time, lapse.what
+        );
+    }
+    violations.add(world, name, clash);
+}
+
+fn note_lapse(verdict: Verdict, world: &World, violations: &mut Violations) {
+    if let Err(lapse) = verdict {
+        violations.add_lapse(world, lapse.0.name, lapse.1);
     }
 }
 
@@ -123,9 +143,18 @@ impl ServiceChecker for Checker {
         let survey = Survey::of(world);
         let since = self.consistent_since.filter(|_| !has_crashed);
         self.consistent_since = survey.is_consistent().then(|| since.unwrap_or(world.now()));
-        note(silence(&survey, nodes), world, out);
-        note(live_successors(&survey), world, out);
-        note(self.principals(world, &survey, id, has_crashed), world, out);
+        note_lapse(silence(&survey, nodes), world, out);
+        let has_dropped_live = out
+            .lapses()
+            .iter()
+            .any(|lapse| lapse.invariant == SILENCE.name);
+        note(live_successors(&survey, has_dropped_live), world, out);
+        let principals = self.principals(world, &survey, id, has_crashed);
+        if has_crashed {
+            note_lapse(principals, world, out);
+        } else if out.lapses().is_empty() {
+            note(principals, world, out);
+        }
         note(rings(&survey), world, out);
     }
 
@@ -151,9 +180,7 @@ fn silence(survey: &Survey<'_>, nodes: &[Node]) -> Verdict {
     for node in nodes {
         if let Some(dropped) = node.pointers.dropped.filter(|it| survey.is_live(*it)) {
             let (own, other) = (node.server(), dropped.server);
-            let what = format!(
-                "{own} takes {other} for dead, but {other} is running. Chord promises nothing from here on"
-            );
+            let what = format!("{own} took {other} for dead, although {other} was running");
             let facts = [
                 (own, format!("it has dropped {other}")),
                 (other, "it is running".into()),
@@ -165,7 +192,7 @@ fn silence(survey: &Survey<'_>, nodes: &[Node]) -> Verdict {
 }
 
 /// A list of r different nodes is all that the protocol can do. If they all fail, the failures are to blame.
-fn live_successors(survey: &Survey<'_>) -> Verdict {
+fn live_successors(survey: &Survey<'_>, has_dropped_live: bool) -> Verdict {
     let mut members = survey.members.iter();
     let Some(node) = members.find(|it| survey.best_successor(it).is_none()) else {
         return Ok(());
@@ -174,13 +201,21 @@ fn live_successors(survey: &Survey<'_>) -> Verdict {
     different.sort_unstable();
     different.dedup();
     let own = node.server();
+    if has_dropped_live {
+        let what = format!("{own} knows no live successor any more");
+        let facts = [
+            its_list(node),
+            (own, "it cannot find the ring again".into()),
+        ];
+        return violated(SILENCE, what, facts);
+    }
     let facts = [
         its_list(node),
         (node.successor().server, "it has crashed".into()),
     ];
     if different.len() == survey.config.successors {
         let what = format!(
-            "every successor of {own} has crashed before {own} could learn of more. Chord promises nothing from here on"
+            "every successor of {own} has crashed before {own} could learn of more, so the ring cannot close"
         );
         return violated(FEW_FAILURES, what, facts);
     }
@@ -255,17 +290,13 @@ impl Checker {
         {
             return Ok(());
         }
-        let (property, deed, rest) = if has_crashed {
-            (
-                FEW_FAILURES,
-                "has crashed",
-                ". Chord promises nothing from here on",
-            )
+        let (property, deed) = if has_crashed {
+            (FEW_FAILURES, "crashed")
         } else {
-            (PRINCIPALS, "has changed its list", "")
+            (PRINCIPALS, "changed its list")
         };
         let what = format!(
-            "{changed} {deed}, and only {principals} of the {needed} nodes that the ring needs are left that no list skips{rest}"
+            "{changed} {deed} and left only {principals} nodes that no successor list skips. The proof needs {needed}"
         );
         let facts = [
             format!("it {deed}"),

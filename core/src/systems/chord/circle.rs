@@ -73,6 +73,11 @@ impl Peer {
         }
     }
 
+    /// When its server booted.
+    pub(super) const fn boot(self) -> Time {
+        Time::from_micros((self.position.0 & ((1 << BELOW) - 1)) >> PADDING_BITS)
+    }
+
     /// The number that a reader sees.
     pub(super) const fn number(self) -> u16 {
         self.position.number() >> self.shift

@@ -22,6 +22,8 @@ pub(crate) enum Fact {
         is_old_dead: bool,
     },
     Asked(ServerId, Key),
+    /// A lookup leaves out a silent owner.
+    PassedOver(ServerId, Key),
     Stored(Key),
     HandedOver(usize, ServerId),
     Retries(Failure),
@@ -45,6 +47,7 @@ impl Explain for Fact {
             Self::Dropped(dead, None) => format!("drops {dead}, the last successor that it knows"),
             Self::Rectified { new, .. } => format!("takes {new} as its predecessor"),
             Self::Asked(next, key) => format!("asks {next} for the owner of `{key}`"),
+            Self::PassedOver(dead, key) => format!("passes over {dead} as the owner of `{key}`"),
             Self::Stored(key) => format!("stores `{key}`"),
             Self::HandedOver(keys, to) => format!("hands {} to {to}", count(*keys, "key")),
             Self::Retries(_) => "will repeat its request".into(),
@@ -59,7 +62,9 @@ impl Explain for Fact {
         Some(match self {
             Self::Joined(..) => "the lookup of its own number ends there".into(),
             Self::Adopted(new, old) => format!("{old} names {new} as its predecessor"),
-            Self::Dropped(dead, _) => format!("{dead} does not answer within peer-timeout"),
+            Self::Dropped(dead, _) | Self::PassedOver(dead, _) => {
+                format!("{dead} does not answer within peer-timeout")
+            }
             Self::Rectified {
                 old, is_old_dead, ..
             } if *is_old_dead => format!("{old} does not answer"),
@@ -88,6 +93,10 @@ impl Explain for Fact {
             Self::Dropped(..) => (
                 "a node replaces a dead successor with the next entry of its list",
                 "Chord §5.2",
+            ),
+            Self::PassedOver(..) => (
+                "a lookup finds the first live node at or after its key",
+                "Chord §5.2, Theorem 7",
             ),
             Self::Asked(..) => (
                 "a lookup goes to the closest finger before the key",

@@ -6,6 +6,7 @@ use super::survey::{Survey, nodes_of};
 use super::wire::{Operation, Verb};
 use super::{Chord, client::Job};
 use crate::ids::{ClientId, ServerId};
+use crate::kit::the_list;
 use crate::kit::{check_lengths, compares};
 use crate::sim::World;
 use crate::spec::{Call, Mistake, Param, Signature, Type};
@@ -123,6 +124,38 @@ pub(super) fn holds(world: &World, client: Option<ClientId>, call: &Call) -> boo
         }
         other => unreachable!("`{other}` is not in the table of conditions"),
     }
+}
+
+pub(super) fn actual(world: &World, call: &Call) -> Option<String> {
+    if call.name() == "key" {
+        let survey = Survey::of(world);
+        let key = Key::new(call.text("KEY")?).shifted(survey.config.shift());
+        let holders = survey
+            .members
+            .iter()
+            .filter(|node| node.store.contains_key(&key));
+        return Some(the_list(
+            &format!("servers that hold `{key}`"),
+            holders.map(|node| node.server()),
+        ));
+    }
+    let server = call.server("SERVER").filter(|_| call.name() != "owner")?;
+    let Some(node) = nodes_of(world, server).iter().find(|node| node.is_member()) else {
+        return Some(format!("{server} is not in the ring"));
+    };
+    Some(match call.name() {
+        "fingers" | "finger" => {
+            let shown =
+                |finger: Option<Peer>| finger.map_or("-".into(), |peer| peer.number().to_string());
+            let fingers: Vec<_> = node.shown_fingers().map(shown).collect();
+            format!("the fingers of {server} are \"{}\"", fingers.join(" "))
+        }
+        _ if node.successor().is_padding() => format!("{server} knows no successor"),
+        _ => format!(
+            "{server} is in the ring, and its successor is {}",
+            node.successor().server
+        ),
+    })
 }
 
 fn of_job(world: &World, job: &Job, call: &Call) -> bool {

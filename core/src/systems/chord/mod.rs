@@ -111,6 +111,10 @@ impl Service for Chord {
         language::holds(world, client, condition)
     }
 
+    fn actual(world: &World, condition: &Call) -> Option<String> {
+        language::actual(world, condition)
+    }
+
     fn observable(server: &Self::Server) -> String {
         let mut lines = Vec::new();
         for node in &server.nodes {

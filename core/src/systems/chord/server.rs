@@ -7,12 +7,14 @@ use super::circle::Peer;
 use super::node::{Effect, Errand, Io, Node};
 use super::settings::Config;
 use super::wire::{Failure, Packet};
+use crate::digest::Unhashed;
 use crate::ids::ServerId;
 use crate::machine::Timer;
 use crate::raft::Index;
 use crate::random::Bits;
 use crate::server::ServerOutline;
 use crate::sim::host::{self, Boot, Context, ServerInput, Storage};
+use crate::sorted::SortedMap;
 use crate::sorting::SharedSort;
 use crate::systems::service::DiskWrite;
 use crate::time::{Duration, Time};
@@ -22,6 +24,8 @@ pub(crate) struct Server {
     config: Config,
     pub(super) nodes: Vec<Node>,
     alarm: Option<Time>,
+    /// See [`Io::has_crashed`].
+    uptimes: Unhashed<SortedMap<ServerId, Time>>,
 }
 
 impl host::Server<Chord> for Server {
@@ -59,14 +63,16 @@ impl host::Server<Chord> for Server {
             config,
             nodes,
             alarm: None,
+            uptimes: Unhashed::default(),
         };
         server.set_alarm(cx);
         server
     }
 
     fn step(&mut self, input: ServerInput<Chord>, cx: &mut Context<'_, Chord>) {
-        let config = self.config;
+        let (config, uptimes) = (self.config, std::mem::take(&mut self.uptimes.0));
         let mut io = Io {
+            uptimes: &uptimes,
             now: cx.now,
             random: cx.random,
             config: &config,
@@ -108,7 +114,12 @@ impl host::Server<Chord> for Server {
                 Effect::Tell(fact) => cx.tell(fact),
             }
         }
+        self.uptimes.0 = uptimes;
         self.set_alarm(cx);
+    }
+
+    fn note_uptime(&mut self, server: ServerId, since: Time) {
+        self.uptimes.0.insert(server, since);
     }
 
     fn outline(&self) -> ServerOutline {

@@ -4,6 +4,7 @@ use std::fmt;
 use std::sync::Arc;
 
 use super::circle::{Key, Peer, Position};
+use crate::digest::Unhashed;
 use crate::ids::ServerId;
 use crate::message_kinds::message_kinds;
 use crate::sim::host::{Kind, Message};
@@ -116,8 +117,8 @@ pub(super) enum Body {
 pub(super) enum Route {
     /// The sender's successor list, whose first entry owns the target.
     Found(Vec<Peer>),
-    /// Nodes between the sender and the target, the one to ask first at the end.
-    Closer(Vec<Peer>),
+    /// Nodes between the sender and the target, the one to ask first at the end, and the sender's successor list.
+    Closer(Vec<Peer>, Unhashed<Vec<Peer>>),
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -205,7 +206,7 @@ impl Message for Packet {
             }
             Body::Route { route, .. } => match route {
                 Route::Found(peers) => vec![("owner", list(&peers[..1]))],
-                Route::Closer(peers) => vec![("closer nodes", list(peers))],
+                Route::Closer(peers, _) => vec![("closer nodes", list(peers))],
             },
             Body::Neighbors {
                 predecessor,

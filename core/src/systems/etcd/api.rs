@@ -22,8 +22,18 @@ pub(crate) struct LeaseId(pub(crate) i64);
 impl LeaseId {
     pub(crate) const NONE: Self = Self(0);
 
+    /// In a grant, asks the cluster to pick an id for a lock.
+    pub(crate) const FOR_LOCK: Self = Self(i64::MIN);
+    /// The lease of a lock has this id plus its number. Like etcd's long ids, these stay clear of the ids that people type.
+    pub(crate) const LOCKS: i64 = 0x10_c000;
+
     pub(crate) fn is_none(self) -> bool {
-        self == Self::NONE
+        self == Self::NONE || self == Self::FOR_LOCK
+    }
+
+    /// The id that the lease with this number has if a lock has taken it.
+    pub(crate) const fn of_lock(self) -> Self {
+        Self(self.0.wrapping_add(Self::LOCKS))
     }
 }
 

@@ -163,6 +163,10 @@ impl Service for Etcd {
         language::holds(world, client, condition)
     }
 
+    fn actual(world: &World, condition: &Call) -> Option<String> {
+        language::actual(world, condition)
+    }
+
     /// The token of a lock is the create revision of the holder's key.
     fn tokens(world: &World, client: ClientId) -> Vec<Token> {
         let locks = client_of(world, client).into_iter().flat_map(Client::locks);
@@ -176,7 +180,7 @@ impl Service for Etcd {
     }
 
     fn observable(server: &Server) -> String {
-        let store = server.store();
+        let (store, state) = (server.store(), RaftServer::state(server));
         let pairs = store
             .pairs(&api::KeyRange::all(), 0)
             .map(|kv| {
@@ -184,13 +188,19 @@ impl Service for Etcd {
                     (&kv.key, &kv.value, kv.create_revision, kv.mod_revision);
                 format!(
                     "key {key:?} {value:?} {created} {modified} {} {}",
-                    kv.version, kv.lease.0
+                    kv.version,
+                    state.number_of(kv.lease)
                 )
             })
             .collect::<Vec<_>>();
         let leases = store
             .leases()
-            .map(|(id, lease)| format!("lease {} {}", id.0, lease.ttl));
+            .map(|(id, lease)| (state.number_of(id), lease.ttl));
+        let mut leases: Vec<_> = leases.collect();
+        leases.sort_unstable();
+        let leases = leases
+            .iter()
+            .map(|(number, ttl)| format!("lease {number} {ttl}"));
         let header = format!("revision {} {}", store.revision(), store.compacted());
         let lines: Vec<_> = std::iter::once(header).chain(pairs).chain(leases).collect();
         lines.join("\n")

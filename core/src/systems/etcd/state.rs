@@ -69,13 +69,18 @@ pub(crate) struct State {
 impl State {
     pub(crate) fn apply(&mut self, request: &Request) -> Result<Reply, Error> {
         match *request {
-            Request::LeaseGrant { id, ttl } if id.is_none() => {
-                let mut id = LeaseId(self.last_lease + 1);
-                while self.chosen.contains(&id) {
-                    id.0 += 1;
+            Request::LeaseGrant { id: asked, ttl } if asked.is_none() => {
+                let mut number = LeaseId(self.last_lease + 1);
+                while self.chosen.contains(&number) || self.chosen.contains(&number.of_lock()) {
+                    number.0 += 1;
                 }
+                let id = if asked == LeaseId::FOR_LOCK {
+                    number.of_lock()
+                } else {
+                    number
+                };
                 let reply = self.store.apply(&Request::LeaseGrant { id, ttl })?;
-                self.last_lease = id.0;
+                self.last_lease = number.0;
                 Ok(reply)
             }
             Request::LeaseGrant { id, .. } => {
@@ -90,6 +95,21 @@ impl State {
             }) if self.chosen.contains(&lease) => Err(Error::LeaseNotFound),
             _ => self.store.apply(request),
         }
+    }
+
+    /// The lease that a user means: a lock's lease also goes by its number, unless a user has chosen that as an id.
+    pub(crate) fn resolve(&self, id: LeaseId) -> LeaseId {
+        let of_lock = id.of_lock();
+        let is_meant = self.store.lease(of_lock).is_some()
+            && !self.chosen.contains(&id)
+            && !self.chosen.contains(&of_lock);
+        if is_meant { of_lock } else { id }
+    }
+
+    /// What stored digests hold for a lease: its number if it is a lock's, and otherwise its id.
+    pub(crate) fn number_of(&self, id: LeaseId) -> i64 {
+        let is_of_lock = id.0 > LeaseId::LOCKS && !self.chosen.contains(&id);
+        id.0 - if is_of_lock { LeaseId::LOCKS } else { 0 }
     }
 }
 

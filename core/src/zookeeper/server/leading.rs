@@ -178,6 +178,15 @@ impl Server {
         self.follow_replica(clocks.elapsed, Bits(0), out);
     }
 
+    /// Whether a leader's service has every session of its log. A new leader of Raft lacks them until it has applied
+    /// an entry of its own term (Raft §8).
+    pub fn knows_all_sessions(&self) -> bool {
+        self.raft().is_none_or(|replica| {
+            let applied = crate::raft::Index::new(self.outline().applied);
+            replica.log().term_at(applied) == Some(replica.term())
+        })
+    }
+
     /// As leader: proposes to delete the containers and the znodes with a life of their own that
     /// nothing keeps any more. Whether that is so is decided again where the log has it.
     pub(super) fn sweep(&mut self, now: Time, out: &mut Vec<Output>) {

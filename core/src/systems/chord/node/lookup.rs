@@ -6,6 +6,7 @@ use super::{Effect, Io, Node, Task};
 use crate::chord::circle::{BITS, Peer, Position};
 use crate::chord::fact::Fact;
 use crate::chord::wire::{Answer, Body, Failure, Request, Response, Route, Verb};
+use crate::digest::Unhashed;
 use crate::ids::{ConnectionId, ServerId};
 use crate::sorting::SharedSort;
 
@@ -15,6 +16,8 @@ pub(super) struct Lookup {
     goal: Goal,
     /// The nodes to ask if the present one is silent, the next at the end.
     fallbacks: Vec<Peer>,
+    /// The possible owners, for the case that no fallback answers.
+    owners: Unhashed<Vec<Peer>>,
     path: Vec<ServerId>,
 }
 
@@ -71,7 +74,7 @@ impl Node {
         // The rest of the list is only a way round dead nodes, so that paths show what fingers alone achieve.
         let rest = successors.iter().filter(|it| !closer.contains(it));
         let rest: Vec<_> = rest.copied().filter(precedes).collect();
-        Route::Closer([rest, closer].concat())
+        Route::Closer([rest, closer].concat(), Unhashed(successors.clone()))
     }
 
     pub(in crate::systems::chord) fn serve(&mut self, errand: Errand, io: &mut Io<'_>) {
@@ -89,7 +92,8 @@ impl Node {
                 path,
                 ..
             })
-            | Task::Access(errand, path, _) => Some((errand, &path[..], call.server)),
+            | Task::Access(errand, path, _)
+            | Task::Confirm(errand, path, _) => Some((errand, &path[..], call.server)),
             _ => None,
         })
     }
@@ -154,10 +158,21 @@ impl Node {
     ) {
         lookup.path.push(from.server);
         let mut successors = match route {
-            Route::Closer(fallbacks) => {
+            Route::Closer(fallbacks, Unhashed(mut successors)) => {
+                // If all successors before the target are dead, the next ones are the possible owners (Theorem 7).
+                let precedes = |peer: &Peer| peer.position.is_between(from.position, lookup.target);
+                if !successors
+                    .iter()
+                    .filter(|peer| precedes(peer))
+                    .all(|peer| io.has_crashed(*peer))
+                {
+                    successors.clear();
+                }
+                successors.retain(|peer| !precedes(peer));
                 return self.next_hop(
                     Lookup {
                         fallbacks,
+                        owners: Unhashed(successors),
                         ..lookup
                     },
                     io,
@@ -177,7 +192,7 @@ impl Node {
             }
             Goal::Finger(index) => self.set_fingers(index, owner),
             Goal::Serve(errand) if errand.request.operation.verb == Verb::Lookup => {
-                errand.finish(lookup.path, owner, Body::Done(None), io);
+                self.confirm_owner(errand, lookup.path, &successors, io);
             }
             Goal::Serve(errand) => {
                 let body = Body::Access(errand.request.operation.clone());
@@ -186,12 +201,39 @@ impl Node {
         }
     }
 
+    /// Ends a `lookup` at the first of `owners` that is alive (Chord, Theorem 7).
+    pub(super) fn confirm_owner(
+        &mut self,
+        errand: Errand,
+        path: Vec<ServerId>,
+        owners: &[Peer],
+        io: &mut Io<'_>,
+    ) {
+        match owners.first().copied().filter(|owner| !owner.is_padding()) {
+            None => errand.fail(io),
+            Some(owner) if io.has_crashed(owner) => {
+                let (target, for_finger) = (errand.request.operation.key.position, false);
+                let question = Body::Find { target, for_finger };
+                self.call(
+                    owner,
+                    question,
+                    Task::Confirm(errand, path, owners.to_vec()),
+                    io,
+                );
+            }
+            Some(owner) => errand.finish(path, owner, Body::Done(None), io),
+        }
+    }
+
     /// Asks the closest node that is left. Each answer names only closer nodes, so a lookup ends.
     pub(super) fn next_hop(&mut self, mut lookup: Lookup, io: &mut Io<'_>) {
         let next = lookup.fallbacks.pop();
         if let Goal::Serve(errand) = &lookup.goal {
             let Some(next) = next else {
-                return errand.fail(io);
+                if errand.request.operation.verb != Verb::Lookup {
+                    return errand.fail(io);
+                }
+                return self.confirm_owner(errand.clone(), lookup.path, &lookup.owners.0, io);
             };
             let key = errand.request.operation.key.clone();
             io.tell(Fact::Asked(next.server, key));
@@ -208,6 +250,7 @@ impl Lookup {
             target,
             goal,
             fallbacks: Vec::new(),
+            owners: Unhashed(Vec::new()),
             path: Vec::new(),
         }
     }

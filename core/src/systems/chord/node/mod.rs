@@ -25,6 +25,8 @@ pub(super) struct Io<'a> {
     pub(super) now: Time,
     pub(super) random: Bits,
     pub(super) config: &'a Config,
+    /// Since when each server runs that has crashed once; [`Time::MAX`] while it is down.
+    pub(super) uptimes: &'a SortedMap<ServerId, Time>,
     pub(super) out: Vec<Effect>,
 }
 
@@ -37,6 +39,14 @@ pub(super) enum Effect {
 impl Io<'_> {
     fn tell(&mut self, fact: Fact) {
         self.out.push(Effect::Tell(fact));
+    }
+
+    /// The reliable failure detector of Zave's model. Only the end of a `lookup` uses it: the question whether
+    /// the owner is alive is simulated only if the answer is no, so stored runs keep their timing.
+    fn has_crashed(&self, peer: Peer) -> bool {
+        self.uptimes
+            .get(&peer.server)
+            .is_some_and(|since| peer.boot() < *since)
     }
 }
 
@@ -86,6 +96,8 @@ enum Task {
     Hop(Lookup),
     /// The last step of an operation: the path so far, and the owner that is asked.
     Access(Errand, Vec<ServerId>, Peer),
+    /// The last step of a `lookup`: the path so far, and the owner that is asked, followed by its successors.
+    Confirm(Errand, Vec<ServerId>, Vec<Peer>),
 }
 
 impl Node {
@@ -199,6 +211,7 @@ impl Node {
             ) => self.handle_neighbors(from, predecessor, &successors, io),
             (Task::Handover, _) => self.finish_handover(&call.packet.body, io),
             (Task::Access(errand, path, owner), body) => errand.finish(path, owner, body, io),
+            (Task::Confirm(errand, path, _), _) => errand.finish(path, from, Body::Done(None), io),
             _ => {}
         }
     }
@@ -219,6 +232,13 @@ impl Node {
             Task::Handover => self.restart_handover(io),
             Task::Hop(lookup) => self.next_hop(lookup, io),
             Task::Access(errand, ..) => errand.fail(io),
+            Task::Confirm(errand, path, owners) => {
+                io.tell(Fact::PassedOver(
+                    call.server,
+                    errand.request.operation.key.clone(),
+                ));
+                self.confirm_owner(errand, path, &owners[1..], io);
+            }
         }
     }
 

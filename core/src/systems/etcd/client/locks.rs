@@ -3,7 +3,7 @@
 //! Each contender puts the key `NAME/LEASE` with a lease that it keeps alive. The key with the lowest create revision
 //! holds the lock. Every other contender watches only the key before its own, so a release wakes one client.
 //!
-//! Lease ids are short here, so a user's key may have that name. The contender then takes another, and never
+//! LEASE is the short number of the lease here, so a user's key may have that name. The contender then takes another, and never
 //! overwrites or deletes a key that lacks its lease.
 
 use super::calls::Purpose;
@@ -139,7 +139,10 @@ impl Client {
                 );
                 let ttl = ttl.unwrap_or(self.session_ttl);
                 self.call(
-                    Request::LeaseGrant { id: lease, ttl },
+                    Request::LeaseGrant {
+                        id: LeaseId::FOR_LOCK,
+                        ttl,
+                    },
                     Purpose::Lock(name),
                     cx,
                 );
@@ -172,7 +175,8 @@ impl Client {
         match (lock.stage, &response, first_pair(&response)) {
             (Stage::Granting, &Response::LeaseGrant { id, ttl }, _) => {
                 (lock.lease, lock.stage) = (id, Stage::Enqueueing);
-                lock.fence.key = Bytes::new(&[name, format!("/{id}").as_bytes()].concat());
+                let number = LeaseId(id.0 - LeaseId::LOCKS);
+                lock.fence.key = Bytes::new(&[name, format!("/{number}").as_bytes()].concat());
                 let txn = enqueue(name, lock);
                 self.keep_alive(id, ttl, cx.now);
                 self.call(Request::Txn(txn), Purpose::Lock(name.clone()), cx);

@@ -4,10 +4,12 @@ use super::operations::{COMPARISONS, ID, KEY, NAME};
 use super::read::{bytes, comparison, lease};
 use crate::etcd::api::{Error, KeyRange, Response};
 use crate::etcd::client::{Answer, Client, Failure};
-use crate::etcd::store::Store;
+use crate::etcd::state::State;
 use crate::etcd::{Etcd, client_of, committed};
 use crate::ids::ClientId;
+use crate::kit::the_list;
 use crate::kit::{NUMBER, compares};
+use crate::raft::RaftServer;
 use crate::sim::World;
 use crate::spec::{Call, Param, Signature, Type};
 
@@ -57,14 +59,32 @@ pub(crate) fn holds(world: &World, client: Option<ClientId>, call: &Call) -> boo
             && !(matches!(call.name(), "holds" | "behind" | "watching")
                 && world.is_client_killed(id));
     }
-    let server = match call.server("on") {
-        Some(id) => world.node(id).and_then(|node| node.server_of::<Etcd>()),
-        None => committed(world),
-    };
-    server.is_some_and(|server| of_store(server.store(), call))
+    state_for(world, call).is_some_and(|state| of_state(state, call))
 }
 
-fn of_store(store: &Store, call: &Call) -> bool {
+/// The state that a condition asks about.
+fn state_for<'a>(world: &'a World, call: &Call) -> Option<&'a State> {
+    let server = match call.server("on") {
+        Some(id) => world.node(id)?.server_of::<Etcd>(),
+        None => committed(world),
+    };
+    server.map(RaftServer::state)
+}
+
+pub(crate) fn actual(world: &World, call: &Call) -> Option<String> {
+    let store = &state_for(world, call)?.store;
+    match call.name() {
+        "key" => Some(match store.get(&bytes(call, "KEY")) {
+            Some(kv) => format!("{} has the value {}", kv.key, kv.value),
+            None => format!("there is no key {}", bytes(call, "KEY")),
+        }),
+        "lease" => Some(the_list("leases", store.leases().map(|(id, _)| id))),
+        _ => None,
+    }
+}
+
+fn of_state(state: &State, call: &Call) -> bool {
+    let store = &state.store;
     match call.name() {
         "key" => store
             .get(&bytes(call, "KEY"))
@@ -77,7 +97,7 @@ fn of_store(store: &Store, call: &Call) -> bool {
         ),
         "revision" => compares(call, store.revision()),
         "compacted" => compares(call, store.compacted()),
-        "lease" => lease(call, "ID").is_ok_and(|id| store.lease(id).is_some()),
+        "lease" => lease(call, "ID").is_ok_and(|id| store.lease(state.resolve(id)).is_some()),
         "compare" => call
             .calls("ALL")
             .iter()

@@ -9,7 +9,7 @@ mod tests;
 
 use super::api::{Bytes, KeyRange, LeaseId, Put, Request, Watch};
 
-pub(crate) use conditions::{CLIENT_CONDITIONS, CONDITIONS, holds};
+pub(crate) use conditions::{CLIENT_CONDITIONS, CONDITIONS, actual, holds};
 pub(crate) use operations::{EQUIVALENTS, OPERATIONS};
 pub(crate) use print::Word;
 pub(crate) use read::operation;

@@ -4,8 +4,8 @@ use std::fmt::{self, Display, Formatter};
 
 use super::Operation;
 use crate::etcd::api::{
-    Bytes, Compare, Delete, Event, KeyRange, KeyValue, Op, Put, Range, Relation, Reply, Request,
-    Response, SortOrder, SortTarget, Target, Txn, Watch,
+    Bytes, Compare, Delete, Event, KeyRange, KeyValue, LeaseId, Op, Put, Range, Relation, Reply,
+    Request, Response, SortOrder, SortTarget, Target, Txn, Watch,
 };
 
 /// The most bytes of a key or value that a sentence shows.
@@ -129,7 +129,7 @@ impl Display for Request {
             Self::Compact(revision) => write!(f, "compact {revision}"),
             Self::LeaseGrant { id, ttl } => {
                 write!(f, "lease grant {ttl}")?;
-                option(f, "--id", id)
+                option(f, "--id", if id.is_none() { &LeaseId::NONE } else { id })
             }
             Self::LeaseRevoke(id) => write!(f, "lease revoke {id}"),
             Self::LeaseKeepAlive(id) => write!(f, "lease keep-alive {id} --once"),

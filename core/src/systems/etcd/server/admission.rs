@@ -170,8 +170,16 @@ impl Server {
         }
     }
 
+    /// etcd's process exits when it hears of its removal, so it campaigns no more. Later members in its log lift that.
+    fn is_retired(&self) -> bool {
+        self.is_outside() && self.admission.removed_at >= Some(self.replica.configured_at())
+    }
+
     /// Ends the service of a removed server, and begins that of a server that has caught up.
     pub(super) fn tend_admission(&mut self, cx: &mut Context<'_>) {
+        if self.is_retired() {
+            self.replica.stop_campaigning(&mut self.outputs);
+        }
         let is_member = !self.is_outside();
         if std::mem::replace(&mut self.admission.was_member, is_member) && !is_member {
             cx.tell(Fact::Server(ServerFact::ShutDown));

@@ -64,6 +64,10 @@ impl Server {
                 request = Arc::new(Request::LeaseGrant { id, ttl });
                 Route::Log
             }
+            Request::LeaseRevoke(id) => {
+                request = Arc::new(Request::LeaseRevoke(self.state.resolve(id)));
+                Route::Log
+            }
             _ if request.is_write() => Route::Log,
             _ => Route::ReadIndex,
         };
