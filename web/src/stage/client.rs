@@ -142,13 +142,23 @@ fn under(operation: &OperationView, fits: usize) -> String {
     format!("{text} {mark}")
 }
 
-/// The beginning of a text, with an ellipsis where something is left out.
+/// The beginning of a text, with an ellipsis where something is left out. A sequential znode keeps its number.
 fn shortened(text: &str, most: usize) -> String {
     if text.chars().count() <= most {
         return text.to_owned();
     }
-    let kept: String = text.chars().take(most - 1).collect();
-    format!("{}…", kept.trim_end())
+    let digits = &text[text
+        .trim_end_matches(|letter: char| letter.is_ascii_digit())
+        .len()..];
+    let number = digits.parse::<u32>().ok().filter(|_| digits.len() >= 10);
+    let number = number
+        .map(|number| format!("{number:02}"))
+        .unwrap_or_default();
+    let kept: String = text
+        .chars()
+        .take((most - 1).saturating_sub(number.len()))
+        .collect();
+    format!("{}…{number}", kept.trim_end())
 }
 
 /// See [`ClientNode`].
@@ -247,6 +257,10 @@ mod tests {
         assert_eq!(shown("create /app \"hello\"", None), "create /app …");
         assert_eq!(shown("create /locks/a", Some(false)), "create /lo… ✗");
         assert_eq!(shown("create /locks/a", None), "create /lo…");
+        assert_eq!(
+            shown("exists /election/n_0000000007", Some(true)),
+            "exists /e…07 ✓"
+        );
         let guarded = "multi [check /token, set /report]";
         assert_eq!(shown(guarded, Some(false)), "set /report ✗");
         let read = |data| told("get /price", Some(true), Some(data));

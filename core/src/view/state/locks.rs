@@ -16,6 +16,8 @@ struct Line {
     /// They held it, and have lost their connection.
     unsure: Vec<ClientId>,
     is_election: bool,
+    /// The holders that have taken the simple lock, which does not look at the line.
+    simple: Vec<ClientId>,
 }
 
 /// Whether a recipe gives something that others have to wait for.
@@ -47,6 +49,8 @@ pub(super) fn tell(ground: Ground<'_>, out: &mut Vec<Sentence>) {
             match running.progress() {
                 Progress::Holds if !super::has_session_ended(ground.world, node.process()) => {
                     line.holds.push(id);
+                    line.simple
+                        .extend((running.call().kind == Kind::SimpleLock).then_some(id));
                 }
                 Progress::Holds => line.lost.push(id),
                 Progress::Unsure if running.had_it() => line.unsure.push(id),
@@ -95,6 +99,14 @@ impl Line {
                     _ => words![" ", holds, verb(holds.len(), " holds", " hold"), " it now."],
                 };
                 (Urgency::Notable, words![parts, now])
+            }
+            ([_, _, ..], _, _) if self.simple.len() == 1 => {
+                let reason = words![
+                    ", because ",
+                    &self.simple[..],
+                    " uses simplelock, which ignores the other recipes' line."
+                ];
+                (Urgency::Notable, words![holds, has, reason])
             }
             ([], _, _) => (Urgency::Notable, words![waits, wait, what, "."]),
             (_, _, []) => (Urgency::Calm, words![holds, has, "."]),

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use super::line::number;
+use super::contender::{number, word};
 use super::{Automaton, Move, Role, ask, unexpected};
 use crate::zookeeper::{CreateMode, Data, Reply, Response};
 
@@ -52,7 +52,8 @@ impl Consensus {
     }
 
     fn listed(&mut self, role: &Role, names: &[Arc<str>]) -> Move {
-        let Some(first) = names.iter().min_by_key(|name| number(name)) else {
+        let proposals = names.iter().filter(|name| word(name) == Some("value"));
+        let Some(first) = proposals.min_by_key(|name| number(name)) else {
             if self.stage == ConsensusStage::Relisting {
                 return self.propose(role);
             }

@@ -4,14 +4,12 @@
 
 use std::sync::Arc;
 
-use super::{Automaton, Move, Role, ask, election, lock, revocable_lock, shared_lock};
+use super::contender::{self, Mode, number};
+use super::{Automaton, Move, Role, ask, election, lock, revocable_lock, shared_lock, simple_lock};
 use crate::zookeeper::{
-    ANY_VERSION, CreateMode, Data, ErrorCode, EventKind, Reply, Request, Response, WatchEvent,
-    Zxid, path,
+    ANY_VERSION, CreateMode, Data, ErrorCode, EventKind, Reply, Request, Response, Stat,
+    WatchEvent, Zxid, path,
 };
-
-/// How many digits a sequential znode's name ends with.
-const DIGITS: usize = 10;
 
 /// What the line is for.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -68,7 +66,8 @@ impl Policy {
 
     /// Whether it has to wait for one of that name in front of it.
     fn waits_for(self, name: &str) -> bool {
-        !matches!(self, Self::Read | Self::RevocableRead) || shared_lock::writes(name)
+        let is_reader = matches!(self, Self::Read | Self::RevocableRead);
+        contender::mode(name).is_some_and(|mode| mode == Mode::Exclusive || !is_reader)
     }
 
     /// Whether its place is given up when somebody wants it.
@@ -106,7 +105,7 @@ impl Line {
 
     fn create(&mut self, role: &Role) -> Move {
         self.stage = LineStage::Creating;
-        self.asked = true;
+        (self.asked, self.own, self.token) = (true, None, None);
         let prefix = role.child(&format!("{}{}", role.guid, self.policy.word()));
         Move::Ask(Request::create(
             &prefix,
@@ -132,16 +131,16 @@ impl Line {
                 return ask::flush(role.path.clone());
             }
             (None, _) if self.leaving => return Move::Done,
-            // The znode was there and is not: somebody has deleted it.
-            (None, Some(_)) => return Move::Fail(ErrorCode::NoNode),
-            (None, None) => return self.create(role),
+            // If the znode has existed, another client has deleted it, and this client queues again.
+            (None, _) => return self.create(role),
         };
         self.own = Some(own.clone());
         let ahead = names
             .iter()
             .filter(|name| number(name) < number(&own) && self.policy.waits_for(name))
             .max_by_key(|name| number(name));
-        if let Some(ahead) = ahead {
+        let simple = || names.iter().find(|name| &***name == simple_lock::LOCK);
+        if let Some(ahead) = ahead.or_else(simple) {
             let path = role.child(ahead);
             self.stage = LineStage::Watching(path.clone());
             return Move::Ask(Request::Exists { path, watch: true });
@@ -152,6 +151,13 @@ impl Line {
         }
         self.stage = LineStage::Front;
         Move::Wait
+    }
+
+    /// Whether a znode that exists stands before this client. A child named `lock` does so only if a client of
+    /// the simple lock holds it, and took it first.
+    fn must_wait(&self, ahead: &str, stat: &Stat) -> bool {
+        path::name(ahead) != simple_lock::LOCK
+            || stat.owner.is_some() && self.token.is_none_or(|token| stat.czxid < token)
     }
 
     /// Reads the own znode: when it was created, and whether somebody wants it gone.
@@ -194,6 +200,12 @@ impl Automaton for Line {
             (LineStage::Listing | LineStage::Relisting, Ok(Response::Children { names, .. })) => {
                 self.listed(role, names)
             }
+            (LineStage::Watching(ahead), Ok(Response::Stat(stat)))
+                if !self.must_wait(ahead, stat) =>
+            {
+                self.stage = LineStage::Guarding;
+                self.guard(role)
+            }
             (LineStage::Watching(ahead), Ok(_)) => {
                 self.stage = LineStage::Waiting(ahead.clone());
                 Move::Wait
@@ -209,6 +221,17 @@ impl Automaton for Line {
                 Move::Wait
             }
             (LineStage::Leaving, Ok(_) | Err(ErrorCode::NoNode)) => Move::Done,
+            (LineStage::Guarding, Err(ErrorCode::NoNode)) => self.create(role),
+            (stage, Err(ErrorCode::NoNode)) => {
+                // The parent is gone. Only a create that was never answered can still make a znode below a new one.
+                self.asked = *stage != LineStage::Creating && self.own.is_none();
+                (self.stage, self.own, self.token) = (LineStage::Creating, None, None);
+                if self.leaving && !self.asked {
+                    Move::Done
+                } else {
+                    Move::Restore
+                }
+            }
             (_, Err(code)) => Move::Fail(*code),
             (_, Ok(_)) => Move::Fail(ErrorCode::SystemError),
         }
@@ -227,7 +250,7 @@ impl Automaton for Line {
             }
             LineStage::Front if self.own.as_deref() == Some(path::name(&event.path)) => {
                 if event.kind == EventKind::NodeDeleted {
-                    return Move::Fail(ErrorCode::NoNode);
+                    return self.create(role);
                 }
                 self.stage = LineStage::Guarding;
                 self.guard(role)
@@ -279,10 +302,4 @@ impl Automaton for Line {
     fn token(&self) -> Option<Zxid> {
         self.token
     }
-}
-
-/// The number that the service has given, as text: all have as many digits.
-pub(super) fn number(name: &str) -> &str {
-    name.get(name.len().saturating_sub(DIGITS)..)
-        .unwrap_or(name)
 }

@@ -18,6 +18,7 @@ mod barrier;
 mod cache;
 mod configuration;
 mod consensus;
+mod contender;
 mod double_barrier;
 mod election;
 mod group;
@@ -94,6 +95,8 @@ enum Move {
     Wait,
     Done,
     Fail(ErrorCode),
+    /// The recipe's path has been deleted: it creates the path, and begins again.
+    Restore,
 }
 
 /// What a recipe knows of itself.
@@ -238,6 +241,19 @@ pub struct Running {
     ended: Option<Progress>,
 }
 
+impl Call {
+    /// The znodes that must exist before the recipe begins, the topmost first.
+    fn places(&self) -> VecDeque<Arc<str>> {
+        let mut places = VecDeque::new();
+        for above in path::ancestry(&self.path) {
+            if above != path::ROOT && self.kind.needs_place() {
+                places.push_front(above.into());
+            }
+        }
+        places
+    }
+}
+
 impl Recipe {
     fn of(call: &Call) -> Self {
         let data = call.data.clone();
@@ -276,20 +292,14 @@ impl Running {
 
     /// A recipe that begins with the client's next connection, or with [`Running::connected`].
     pub(super) fn new(call: Call, guid: String) -> Self {
-        let mut to_ensure: VecDeque<Arc<str>> = VecDeque::new();
-        for above in path::ancestry(&call.path) {
-            if above != path::ROOT && call.kind.needs_place() {
-                to_ensure.push_front(above.into());
-            }
-        }
         Self {
             role: Role {
                 path: call.path.clone(),
                 guid,
             },
             recipe: Recipe::of(&call),
+            to_ensure: call.places(),
             call,
-            to_ensure,
             under_way: None,
             connected: false,
             begun: false,
@@ -349,12 +359,13 @@ impl Running {
         if self.ended.is_some() || !self.connected || is_uncertain(reply) {
             return None;
         }
-        if !self.begun {
+        if !self.to_ensure.is_empty() {
             return match reply {
                 Ok(_) | Err(ErrorCode::NodeExists) => {
                     self.to_ensure.pop_front();
                     self.go_on()
                 }
+                Err(ErrorCode::NoNode) => self.follow(Move::Restore),
                 Err(code) => self.follow(Move::Fail(*code)),
             };
         }
@@ -417,6 +428,10 @@ impl Running {
         }
         match next {
             Move::Ask(request) => return Some(request),
+            Move::Restore => {
+                self.to_ensure = self.call.places();
+                return self.connected();
+            }
             Move::Wait => {}
             Move::Done => self.ended = Some(Progress::Done),
             Move::Fail(code) => self.ended = Some(Progress::Failed(code)),

@@ -3,7 +3,7 @@
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
-use super::line::number;
+use super::contender::number;
 use super::{Automaton, Move, Role, ask, unexpected};
 use crate::sorting::SharedSort;
 use crate::zookeeper::{

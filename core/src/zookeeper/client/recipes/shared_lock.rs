@@ -6,11 +6,6 @@ pub(super) const READ: &str = "-read-";
 /// The marker in the name of a writer's znode.
 pub(super) const WRITE: &str = "-write-";
 
-/// Whether a znode's name belongs to a writer.
-pub(super) fn writes(name: &str) -> bool {
-    name.contains(WRITE)
-}
-
 /// The steps that a reader takes (ZooKeeper, Recipes, Shared Locks).
 pub(super) const READ_STEPS: [&str; 6] = [
     "create an ephemeral sequential znode with `read-` in its name below the lock",

@@ -135,6 +135,11 @@ impl Automaton for SimpleLock {
                 self.stage = SimpleLockStage::Looking;
                 self.create(role)
             }
+            (SimpleLockStage::Creating, Err(ErrorCode::NoNode)) if self.leaving => Move::Done,
+            (SimpleLockStage::Creating, Err(ErrorCode::NoNode)) => {
+                self.asked = false;
+                Move::Restore
+            }
             (SimpleLockStage::Leaving, Ok(_) | Err(ErrorCode::NoNode)) => Move::Done,
             (_, reply) => unexpected(reply),
         }
