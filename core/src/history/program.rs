@@ -4,9 +4,10 @@ use super::cursor::Frontier;
 use crate::check::{Monitor, Violation};
 use crate::digest::Digest;
 use crate::script::limits::UNTIL_LIMIT;
-use crate::script::{Choice, Command, Condition, Located, Patience, Script, Step, execute, holds};
+use crate::script::{Choice, Command, Located, Patience, Script, Step, execute, holds};
 use crate::sim::World;
 use crate::time::{Duration, Time};
+use crate::view::what_is_so;
 
 /// A line of a script that did not come out as it says.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -309,14 +310,21 @@ impl Program {
                             let ripens = self.patience.ripens(condition, now);
                             return Want::Event(ripens.map_or(deadline, |at| at.min(deadline)));
                         }
-                        let what = not_within(condition, within.unwrap_or(UNTIL_LIMIT));
+                        let (limit, actual) = (
+                            within.unwrap_or(UNTIL_LIMIT),
+                            what_is_so(condition, place.seen()),
+                        );
+                        let what = format!(
+                            "waited {limit} until {condition}, and it did not come about: {actual}"
+                        );
                         self.fail(now, what);
                     }
                     self.done(now);
                 }
                 Step::Expect(condition) => {
                     if !holds(condition, place.seen()) {
-                        self.fail(now, format!("expected {condition}, and it is not so"));
+                        let actual = what_is_so(condition, place.seen());
+                        self.fail(now, format!("expected {condition}, but {actual}"));
                     }
                     self.done(now);
                 }
@@ -376,9 +384,7 @@ pub(super) fn refusal(command: &Command, world: &World) -> Option<String> {
 
 /// What violated an invariant, as a sentence; `None` if it has held so far.
 pub(super) fn told_violation(invariant: &str, monitor: &Monitor) -> Option<String> {
-    let mut seen = monitor.violations().iter();
-    let violation = seen.find(|violation| violation.invariant == invariant)?;
-    let Violation { time, what, .. } = violation;
+    let Violation { time, what, .. } = monitor.first_breach(invariant)?;
     Some(format!("`{invariant}` is violated since {time}: {what}."))
 }
 
@@ -400,8 +406,4 @@ fn say(time: Time, text: &str) -> Want {
         is_part: false,
         ..Note::part(time, text)
     })
-}
-
-fn not_within(condition: &Condition, limit: Duration) -> String {
-    format!("waited {limit} until {condition}, and it did not come about")
 }

@@ -38,7 +38,9 @@ mod tests;
 
 pub use crate::compat::{Claim, Settings};
 pub use crate::server::Protocol;
-pub use ast::command::{ClientAction, Command, Disk, EndpointRef, Quality, ServerRef, Timers};
+pub use ast::command::{
+    ClientAction, Command, Disk, EndpointRef, FollowerFault, Quality, ServerRef, Timers,
+};
 pub use ast::condition::{ClientState, Comparison, Condition, Counter, Fact, ServerState};
 pub use ast::operation::Operation;
 pub use ast::program::ProgramAction;
@@ -50,6 +52,7 @@ pub use ast::{Choice, Header, Located, Script, Step};
 pub use names::Names;
 pub use parse::error::{Error, Errors, Found, Impossible, Problem, Unexpected};
 pub use parse::expected::nearest;
+pub(crate) use parse::guess::name_node;
 pub use parse::script::{
     parse, parse_command, parse_command_with, parse_duration, parse_line, parse_line_with,
     parse_with, read,
@@ -61,5 +64,7 @@ pub use parse::typography::is_invisible;
 pub(crate) use run::execute::warning;
 pub use run::execute::{Refused, execute};
 pub use run::judge::{Patience, Seen, holds};
+pub(crate) use run::judge::{count, serves_under};
+pub(crate) use run::stored;
 pub use words::complete::{Completion, complete};
 pub use words::forms::{CONDITIONS, FORMS, Form, Group, help};

@@ -6,7 +6,9 @@ pub(super) mod program;
 
 use std::fmt::{Display, Formatter, Result};
 
-use super::ast::command::{ClientAction, Command, Disk, EndpointRef, Quality, ServerRef, Timers};
+use super::ast::command::{
+    ClientAction, Command, Disk, EndpointRef, FollowerFault, Quality, ServerRef, Timers,
+};
 use super::ast::condition::{Comparison, Condition, EVENTS, Fact, name_of};
 use super::ast::{Header, Script, Step};
 use super::parse::lexer::{Path, Quoted};
@@ -119,6 +121,11 @@ impl Display for Command {
             }
             Self::Restart { server } => write!(f, "restart {server}"),
             Self::RestartAll => f.write_str("restart all"),
+            Self::ToFollower(fault) => f.write_str(match fault {
+                FollowerFault::Crash => "crash follower",
+                FollowerFault::Pause => "pause follower",
+                FollowerFault::Isolate => "isolate follower",
+            }),
             Self::Pause { endpoint } => write!(f, "pause {endpoint}"),
             Self::Resume { endpoint } => write!(f, "resume {endpoint}"),
             Self::TimeOut { server } => write!(f, "timeout {server}"),

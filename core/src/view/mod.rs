@@ -8,6 +8,7 @@
 //! In JSON every time is in milliseconds, ids are the words of the command language (`"S1"`,
 //! `"A"`, `"m42"`), and a field that does not apply is `null`.
 
+mod actual;
 mod build;
 mod client;
 pub(crate) mod coordination;
@@ -53,6 +54,7 @@ use crate::time::{Duration, Time};
 pub use crate::message_kinds::Family;
 pub use crate::sentence::{About, Part, Sentence, Topic, Urgency};
 pub use crate::sim::ground::leader_of;
+pub use actual::what_is_so;
 pub use build::Scope;
 pub use client::{ClientView, OperationView, RecipeView, VerdictView};
 pub use coordination::{

@@ -316,6 +316,32 @@ pub enum Command {
         /// The znode.
         path: String,
     },
+    /// A fault for one follower. The recording names the server that it has met.
+    ToFollower(FollowerFault),
+}
+
+/// What [`Command::ToFollower`] does.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[non_exhaustive]
+pub enum FollowerFault {
+    /// `crash follower`
+    Crash,
+    /// `pause follower`
+    Pause,
+    /// `isolate follower`
+    Isolate,
+}
+
+impl FollowerFault {
+    pub(crate) const fn aimed_at(self, follower: ServerId) -> Command {
+        let server = ServerRef::Id(follower);
+        let endpoint = EndpointRef::Server(server);
+        match self {
+            Self::Crash => Command::Crash { server, keep: None },
+            Self::Pause => Command::Pause { endpoint },
+            Self::Isolate => Command::Isolate { endpoint },
+        }
+    }
 }
 
 /// How a disk behaves.

@@ -6,7 +6,9 @@ use super::cursor::{Cursor, Parsed, needed};
 use super::error::{Impossible, Problem};
 use crate::contract::System;
 use crate::raft::Transition;
-use crate::script::ast::command::{Command, Disk, EndpointRef, Quality, ServerRef, Timers};
+use crate::script::ast::command::{
+    Command, Disk, EndpointRef, FollowerFault, Quality, ServerRef, Timers,
+};
 use crate::script::ast::value::{self, Span};
 use crate::script::limits::MAX_TIME;
 use crate::server::Protocol;
@@ -123,6 +125,13 @@ const TO_A_MESSAGE: [(&str, Parse); 6] = [
     }),
 ];
 
+/// What can be done to a follower that the script does not name.
+const TO_A_FOLLOWER: [(&str, FollowerFault); 3] = [
+    ("crash", FollowerFault::Crash),
+    ("pause", FollowerFault::Pause),
+    ("isolate", FollowerFault::Isolate),
+];
+
 /// The ability that a command needs.
 fn needs(word: &str) -> Option<Ability> {
     Some(match word {
@@ -142,6 +151,12 @@ fn needs(word: &str) -> Option<Ability> {
 
 /// One command.
 pub(in crate::script) fn command(c: &mut Cursor<'_>) -> Parsed<Command> {
+    if c.second_token() == Some("follower")
+        && let Some(verb) = c.one_of(&TO_A_FOLLOWER)
+    {
+        c.need_word("follower")?;
+        return Ok(Command::ToFollower(verb));
+    }
     let known = c.one_able(&COMMANDS, |(word, _)| needs(word))?;
     let Some(parse) = known.or_else(|| c.one_of(&TO_A_MESSAGE)) else {
         return tool_line(c);
@@ -328,7 +343,7 @@ fn disk(c: &mut Cursor<'_>) -> Parsed<Command> {
     } else if c.word("full") {
         Disk::Full
     } else {
-        c.need_word("ok")?;
+        needed((c.word("ok") || c.unlisted(|c| c.word("normal"))).then_some(()))?;
         Disk::Ok
     };
     Ok(Command::Disk { server, disk })
@@ -375,10 +390,15 @@ fn client_link(c: &mut Cursor<'_>) -> Parsed<Command> {
     let latency = if c.word("latency") {
         Some(latency(c)?)
     } else {
-        c.need_word("normal")?;
+        needed(is_normal(c).then_some(()))?;
         None
     };
     Ok(Command::ClientLatency { client, latency })
+}
+
+/// Reads the word that repairs a link. A disk's word does, too.
+fn is_normal(c: &mut Cursor<'_>) -> bool {
+    c.word("normal") || c.unlisted(|c| c.word("ok"))
 }
 
 fn latency(c: &mut Cursor<'_>) -> Parsed<Span> {
@@ -392,7 +412,7 @@ fn latency(c: &mut Cursor<'_>) -> Parsed<Span> {
 /// `normal`, or what differs from the settings, each once and in any order.
 fn quality(c: &mut Cursor<'_>) -> Parsed<Quality> {
     let mut quality = Quality::default();
-    if c.word("normal") {
+    if is_normal(c) {
         return Ok(quality);
     }
     loop {

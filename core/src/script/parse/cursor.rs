@@ -6,13 +6,16 @@
 
 use super::error::{Error, Found, Problem, Unexpected};
 use super::expected::{Expected, is_slip, nearest};
+use super::guess;
 use super::lexer::{self, Broken, Kind, Token};
 use super::quantity;
+use super::step::{header_line, step};
 use super::typography::{Normalized, is_invisible};
 use crate::script::ast::value::Reading;
 use crate::script::names::Names;
 use crate::server::Known;
 use crate::spec::Ability;
+use crate::time::Time;
 
 /// Why a line cannot be read further.
 pub(in crate::script) enum Stop {
@@ -64,10 +67,45 @@ impl<'a> Cursor<'a> {
             };
             let parsed = Self::read_place(place, names, &parse);
             if parsed.is_ok() || normalized.is_some() {
-                return parsed;
+                return parsed.map_err(|error| Self::with_guess(error, text, names));
             }
             normalized = Some(Normalized::new(text));
         }
+    }
+
+    /// Adds the first guess at the line's meaning that can be read.
+    fn with_guess(mut error: Error, text: &str, names: &Names) -> Error {
+        // A guess may add the next server, and a setting of another protocol is still the right word.
+        let with_next = Names {
+            servers: names.servers.map(|count| count + 1),
+            ..names.clone()
+        };
+        let is_right = |lines: &Vec<String>| {
+            (lines.iter().enumerate()).all(|(index, text)| {
+                let place = Place {
+                    text,
+                    line: 1,
+                    normalized: None,
+                };
+                let names = if index > 0 && lines[0].contains("add ") {
+                    &with_next
+                } else {
+                    names
+                };
+                Self::read_place(place, names, |c| step(c, Time::ZERO)).is_ok()
+                    || Self::read_place(place, &Names::default(), |c| needed(header_line(c)?))
+                        .is_ok()
+            })
+        };
+        if let Some(problem) = guess::joining(text, names) {
+            error.problem = problem;
+        } else if let Problem::Unexpected(unexpected) = &mut error.problem
+            && unexpected.found.is_some()
+            && let Some(lines) = guess::guesses(text, names).into_iter().find(is_right)
+        {
+            unexpected.suggestion = Some(lines.join("\n"));
+        }
+        error
     }
 
     fn read_place<T>(

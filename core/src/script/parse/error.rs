@@ -226,7 +226,7 @@ pub struct Unexpected {
     pub expected: Vec<String>,
     /// What stands there; `None` at the end of the line.
     pub found: Option<Found>,
-    /// An expected word that is nearly what was found. If nothing is expected or found, the reason for the error.
+    /// An expected word that is nearly what was found, or the lines that were probably meant. If nothing is expected or found, the reason for the error.
     pub suggestion: Option<String>,
 }
 
@@ -249,6 +249,18 @@ impl fmt::Display for Unexpected {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if let ([], None, Some(reason)) = (&*self.expected, &self.found, &self.suggestion) {
             return f.write_str(reason);
+        }
+        // Beside the right line, a long list of words is only noise.
+        if let (Some(Found::Word(word)), Some(line)) = (&self.found, &self.suggestion)
+            && line.contains(' ')
+            && self.expected.len() > LISTED
+        {
+            return write!(
+                f,
+                "\"{}\" cannot stand here{}",
+                shown(word),
+                meant(Some(line))
+            );
         }
         f.write_str("expected ")?;
         match self.expected.as_slice() {
@@ -273,9 +285,21 @@ impl fmt::Display for Unexpected {
     }
 }
 
-/// The word that was probably meant, as the end of a message.
+/// The word or the lines that were probably meant, as the end of a message.
 fn meant(suggestion: Option<&str>) -> String {
-    suggestion.map_or_else(String::new, |word| format!("; did you mean \"{word}\"?"))
+    let lines: Vec<_> = suggestion
+        .unwrap_or_default()
+        .lines()
+        .map(|line| format!("\"{line}\""))
+        .collect();
+    match &lines[..] {
+        [] => String::new(),
+        [only] => format!("; did you mean {only}?"),
+        [first, second, _, _, _, _, .., last] => {
+            format!("; did you mean the lines {first}, {second} and so on up to {last}?")
+        }
+        [first @ .., last] => format!("; did you mean the lines {} and {last}?", first.join(", ")),
+    }
 }
 
 /// `text` on one line, cut off where it gets long.

@@ -8,6 +8,7 @@ pub(super) mod cursor;
 pub(super) mod error;
 pub(super) mod expected;
 pub(super) mod given;
+pub(super) mod guess;
 pub(super) mod lexer;
 pub(super) mod operation;
 mod program;

@@ -101,6 +101,7 @@ impl Command {
             }
             Self::OfRun { command, .. } => command.servers_mut(),
             Self::RestartAll
+            | Self::ToFollower(_)
             | Self::Add { .. }
             | Self::Call { .. }
             | Self::Load { .. }

@@ -223,9 +223,16 @@ impl Reader {
         }
         match settings_warnings(&settings) {
             Ok(faults) => {
-                if let Err(flaw) = settings.given.complete(&settings) {
-                    self.refuse_state(text, &flaw);
-                    return None;
+                let servers = settings.given.complete(&settings);
+                let servers = servers
+                    .map_err(|flaw| self.refuse_state(text, &flaw))
+                    .ok()?;
+                if let Some((server, reason)) = sim::given::paxos::doubt(&servers) {
+                    let line = self.given.get(&format!("given {server}")).copied();
+                    self.warn(
+                        line.unwrap_or(1),
+                        format!("this state cannot arise: {reason}"),
+                    );
                 }
                 for fault in faults {
                     self.warn(self.line_of(&fault), Problem::Settings(fault).to_string());
@@ -351,6 +358,10 @@ impl Reader {
                 return Ok(Line::Header(read));
             }
             Ok(Line::Step(step(c, self.now)?, c.warnings()))
+        })
+        .map_err(|error| {
+            let given = self.header.world().map(|settings| settings.given.0);
+            super::guess::name_node(error, text, &given.unwrap_or_default())
         })
     }
 

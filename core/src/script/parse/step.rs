@@ -140,7 +140,7 @@ pub(in crate::script) fn step(c: &mut Cursor<'_>, earliest: Time) -> Parsed<Step
     if c.word("say") {
         return c.text().map(Step::Say);
     }
-    if c.word("pause") {
+    if c.second_token() != Some("follower") && c.word("pause") {
         return pause(c);
     }
     if c.word("ask") {

@@ -51,6 +51,7 @@ pub fn execute(world: &mut World, command: &Command) -> Result<Command, Refused>
             world.crash(id(*server), keep.unwrap_or(0) as usize)?;
         }
         Command::Restart { server } => world.restart(id(*server))?,
+        Command::ToFollower(fault) => return execute(world, &fault.aimed_at(follower(world)?)),
         Command::RestartAll => bring_all_back(world)?,
         Command::Pause { endpoint } => match end(*endpoint) {
             Endpoint::Server(server) => world.pause(server)?,
@@ -231,6 +232,27 @@ fn walk(world: &mut World, client: ClientId, path: &str, purpose: Purpose) -> Re
     let root = path.into();
     purpose.request(&root).validate()?;
     Ok(world.begin_walk(client, root, purpose)?)
+}
+
+/// A running voter other than the leader, if possible one that follows the leader and reaches it.
+fn follower(world: &World) -> Result<ServerId, Refused> {
+    let leader = leader_of(world).ok_or(NoCluster::NoLeader)?;
+    let members = world.configuration_of(leader);
+    let is_voter = |id| members.as_ref().is_none_or(|members| members.is_voter(id));
+    let running = world
+        .nodes()
+        .iter()
+        .filter(|node| node.is_up() && !node.is_paused());
+    let followers = running
+        .map(sim::Node::id)
+        .filter(|id| *id != leader && is_voter(*id));
+    let is_astray = |id: &ServerId| {
+        world.network().is_cut((*id).into(), leader.into())
+            || super::judge::serves_under(world, *id) != Some(leader)
+    };
+    let none =
+        || sim::Impossible::because(leader, "name a follower", "no follower is running").into();
+    followers.min_by_key(is_astray).ok_or_else(none)
 }
 
 fn change_disk(world: &mut World, server: ServerId, disk: Disk) -> Result<(), sim::Impossible> {

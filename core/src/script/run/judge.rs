@@ -30,11 +30,15 @@ impl<'a> Seen<'a> {
         Self { world, monitor }
     }
 
+    pub(crate) const fn world(self) -> &'a World {
+        self.world
+    }
+
     fn is_violated(self, invariant: &str) -> bool {
-        let seen = self.monitor.into_iter().flat_map(Monitor::violations);
-        let now = self.world.event();
-        seen.into_iter()
-            .any(|one| one.invariant == invariant && one.event <= now)
+        let breach = self
+            .monitor
+            .and_then(|monitor| monitor.first_breach(invariant));
+        breach.is_some_and(|breach| breach.event <= self.world.event())
     }
 }
 
@@ -267,7 +271,7 @@ fn resolve(server: ServerRef, world: &World) -> Option<ServerId> {
 }
 
 /// The leader under which a server serves clients. Under Zab, that requires a finished synchronisation.
-fn serves_under(world: &World, id: ServerId) -> Option<ServerId> {
+pub(crate) fn serves_under(world: &World, id: ServerId) -> Option<ServerId> {
     match world.server(id) {
         Some(server) => server.leader(),
         None => world.outline(id)?.leader,
@@ -328,7 +332,7 @@ fn server_is(world: &World, id: ServerId, state: ServerState) -> bool {
     }
 }
 
-fn count(world: &World, outline: &ServerOutline, counter: Counter) -> u64 {
+pub(crate) fn count(world: &World, outline: &ServerOutline, counter: Counter) -> u64 {
     let place = match counter {
         Counter::Term | Counter::Epoch => return outline.term,
         Counter::AcceptedEpoch => return outline.accepted,

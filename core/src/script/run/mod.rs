@@ -4,4 +4,4 @@ pub(super) mod execute;
 pub(super) mod judge;
 mod program;
 mod service;
-mod stored;
+pub(crate) mod stored;

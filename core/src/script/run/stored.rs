@@ -15,7 +15,7 @@ fn persistent(world: &World, id: ServerId) -> Option<Persistent<'_>> {
 }
 
 /// The term or epoch of an entry, unless the log has dropped the entry or has not reached it.
-pub(super) fn entry_term(world: &World, id: ServerId, index: u64) -> Option<u64> {
+pub(crate) fn entry_term(world: &World, id: ServerId, index: u64) -> Option<u64> {
     if let Some(state) = persistent(world, id) {
         return Some(state.log.term_at(Index::new(index))?.number());
     }
@@ -33,7 +33,7 @@ pub(super) fn entry_term(world: &World, id: ServerId, index: u64) -> Option<u64>
     Some(entry.zxid.epoch().into())
 }
 
-pub(super) fn vote(world: &World, id: ServerId) -> Option<ServerId> {
+pub(crate) fn vote(world: &World, id: ServerId) -> Option<ServerId> {
     if let Some(disk) = world.paxos_disk(id) {
         let replica = world.paxos_replica(id);
         return replica
@@ -44,7 +44,7 @@ pub(super) fn vote(world: &World, id: ServerId) -> Option<ServerId> {
 }
 
 /// Whether a majority has accepted a value in one ballot, whether any server knows that or not.
-pub(super) fn is_chosen(world: &World, wanted: Option<&str>) -> bool {
+pub(crate) fn is_chosen(world: &World, wanted: Option<&str>) -> bool {
     let logs = || {
         world
             .nodes()

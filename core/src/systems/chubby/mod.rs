@@ -137,6 +137,10 @@ impl Service for Chubby {
         language::holds(world, client, condition)
     }
 
+    fn actual(world: &World, condition: &Call) -> Option<String> {
+        language::actual(world, condition)
+    }
+
     fn observable(server: &Server) -> String {
         let database = server.database();
         let nodes = database.nodes().map(|(path, node)| {

@@ -29,6 +29,7 @@ pub(crate) use disk::{Journal, Mirror, Record};
 pub(crate) use onlooker::{
     NUMBER, SIGN, ask, check_lengths, client_of, compares, free_client, is_between, kill_clients,
     last_finished, open_operations, operations_table, server_of, tell_clients, tell_servers,
+    the_list,
 };
 pub(crate) use silence::{obstacle, slow_disk, slow_links};
 

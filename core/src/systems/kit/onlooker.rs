@@ -29,6 +29,15 @@ pub(crate) fn compares(call: &Call, number: impl Into<i128>) -> bool {
     }
 }
 
+/// `the leases are: 1, 2f`, or `there are no leases`.
+pub(crate) fn the_list<T: ToString>(plural: &str, items: impl Iterator<Item = T>) -> String {
+    let items: Vec<_> = items.map(|item| item.to_string()).collect();
+    if items.is_empty() {
+        return format!("there are no {plural}");
+    }
+    format!("the {plural} are: {}", items.join(", "))
+}
+
 /// Refuses a number outside its limits.
 pub(crate) fn is_between(
     call: &Call,

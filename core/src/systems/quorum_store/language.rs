@@ -6,6 +6,7 @@ use super::config::{Config, MAX_SERVERS};
 use super::disk::Disk;
 use super::version::Text;
 use crate::ids::{ClientId, ServerId};
+use crate::kit::the_list;
 use crate::kit::{self, NUMBER, SIGN, compares};
 use crate::sim::World;
 use crate::spec::{Call, Mistake, Param, Signature, Type};
@@ -79,6 +80,19 @@ fn is_converged(world: &World) -> bool {
                     .all(|other| disk(other).is_some_and(|it| it.copy(key, other) == *versions))
         })
     })
+}
+
+pub(super) fn actual(world: &World, call: &Call) -> Option<String> {
+    let key = (call.name() == "copy").then(|| key(call).into())?;
+    let copies = disks(world).flat_map(|(id, disk)| {
+        let values = disk
+            .of_key(&key)
+            .flat_map(|(_, versions)| versions.values());
+        values
+            .map(|value| format!("{value} on {id}"))
+            .collect::<Vec<_>>()
+    });
+    Some(the_list(&format!("copies of {key}"), copies))
 }
 
 pub(super) fn holds(world: &World, client: Option<ClientId>, call: &Call) -> bool {

@@ -105,6 +105,10 @@ impl Service for QuorumStore {
         language::holds(world, client, condition)
     }
 
+    fn actual(world: &World, condition: &Call) -> Option<String> {
+        language::actual(world, condition)
+    }
+
     fn observable(server: &server::Server) -> String {
         // Stored digests hold this text, so it does not follow the wording of sentences.
         let text = |versions: &version::Versions| {

@@ -9,6 +9,7 @@ use crate::chubby::error::OUTCOMES;
 use crate::chubby::master::Master;
 use crate::chubby::{Chubby, client_of, master, newest};
 use crate::ids::{ClientId, ServerId};
+use crate::kit::the_list;
 use crate::kit::{NUMBER, compares};
 use crate::paxos::Slot;
 use crate::quorum::Quorum;
@@ -79,12 +80,8 @@ pub(crate) fn holds(world: &World, of: Option<ClientId>, call: &Call) -> bool {
             && client_of(world, id).is_some_and(|it| of_client(it, call, &path));
     }
     let is_named = |session: SessionId| named.is_none_or(|it| it == session.client);
-    let server = match call.server("on") {
-        Some(id) => world.node(id).and_then(|node| node.server_of::<Chubby>()),
-        None => newest(world),
-    };
     let of_database =
-        |test: &dyn Fn(&Database) -> bool| server.is_some_and(|it| test(it.database()));
+        |test: &dyn Fn(&Database) -> bool| database_for(world, call).is_some_and(test);
     let of_master =
         |test: &dyn Fn(&Master) -> bool| master(world).is_some_and(|(_, _, it)| test(it));
     match call.name() {
@@ -107,6 +104,40 @@ pub(crate) fn holds(world: &World, of: Option<ClientId>, call: &Call) -> bool {
         "epoch" => of_master(&|it| compares(call, it.epoch())),
         "slot" => has_slot(world, call),
         other => unreachable!("`{other}` is not in the table of conditions"),
+    }
+}
+
+/// The database that a condition asks about.
+fn database_for<'a>(world: &'a World, call: &Call) -> Option<&'a Database> {
+    let server = match call.server("on") {
+        Some(id) => world.node(id)?.server_of::<Chubby>(),
+        None => newest(world),
+    };
+    server.map(|server| server.database())
+}
+
+pub(crate) fn actual(world: &World, call: &Call) -> Option<String> {
+    let (database, path) = (database_for(world, call)?, path(call, "PATH").ok()?);
+    match call.name() {
+        "file" => Some(match database.node(&path) {
+            Some(node) => format!("{path} holds {:?}", &*node.contents.text),
+            None => format!("there is no file {path}"),
+        }),
+        "locked" => {
+            let holders = database
+                .lock(&path)
+                .into_iter()
+                .flat_map(|lock| lock.holders.keys());
+            Some(the_list(
+                &format!("holders of {path}"),
+                holders.map(|session| session.client),
+            ))
+        }
+        "session" => Some(the_list(
+            "clients with a session",
+            database.sessions().map(|session| session.client),
+        )),
+        _ => None,
     }
 }
 

@@ -9,7 +9,7 @@ use std::sync::Arc;
 use super::api::{Action, Error, Outcome, Path, Response, Sequencer};
 use crate::spec::{Call, Mistake};
 
-pub(crate) use conditions::{CLIENT_CONDITIONS, CONDITIONS, holds};
+pub(crate) use conditions::{CLIENT_CONDITIONS, CONDITIONS, actual, holds};
 pub(crate) use operations::{EQUIVALENTS, OPERATIONS, operation};
 
 /// What an application asks of its client.

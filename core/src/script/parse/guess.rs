@@ -1,0 +1,169 @@
+//! Suggests whole lines for the natural guesses of a newcomer: words of other tools, and forms that the language lacks.
+
+use super::error::{Error, Found, Problem};
+use crate::ids::ServerId;
+use crate::script::names::Names;
+use crate::sim::Given;
+use crate::sim::given::Kind;
+use crate::spec::Ability;
+
+/// First words that other tools use, each with ours.
+const VERBS: [(&str, &str); 17] = [
+    ("start", "restart"),
+    ("boot", "restart"),
+    ("reboot", "restart"),
+    ("recover", "restart"),
+    ("revive", "restart"),
+    ("kill", "crash"),
+    ("stop", "crash"),
+    ("fail", "crash"),
+    ("shutdown", "crash"),
+    ("sleep", "wait"),
+    ("freeze", "pause"),
+    ("suspend", "pause"),
+    ("unpause", "resume"),
+    ("disconnect", "isolate"),
+    ("reconnect", "heal"),
+    ("assert", "expect"),
+    ("elect", "timeout"),
+];
+
+/// Lines that a line may mean, the likeliest first. Each may be several lines.
+pub(super) fn guesses(text: &str, names: &Names) -> Vec<Vec<String>> {
+    let words: Vec<_> = text
+        .split_whitespace()
+        .take_while(|word| !word.starts_with('#'))
+        .collect();
+    let (time, words) = match &words[..] {
+        ["at", time, rest @ ..] => (format!("at {time} "), rest),
+        words => (String::new(), words),
+    };
+    let verb = VERBS.iter().find(|(other, _)| words.first() == Some(other));
+    let renamed = verb.map(|(_, ours)| [&[*ours], &words[1..]].concat());
+    let mut guesses: Vec<_> = renamed.iter().map(|words| vec![words.join(" ")]).collect();
+    guesses.extend(for_each_server(renamed.as_deref().unwrap_or(words), names));
+    guesses.extend(of_members(words, names));
+    guesses.extend(of_one_line(words).into_iter().map(|line| vec![line]));
+    for line in guesses.iter_mut().flatten() {
+        line.insert_str(0, &time);
+    }
+    guesses
+}
+
+fn servers(names: &Names) -> impl Iterator<Item = String> {
+    (1..=names.servers.unwrap_or(0)).map(|number| ServerId::new(number).to_string())
+}
+
+/// `crash S1 S2`, `crash all`, `link S1 latency 200ms`
+fn for_each_server(words: &[&str], names: &Names) -> Option<Vec<String>> {
+    let lines: Vec<_> = match words {
+        ["link", server, quality @ ..] => {
+            let others = servers(names).filter(|other| other != server);
+            others
+                .map(|other| format!("link {server} {other} {}", quality.join(" ")))
+                .collect()
+        }
+        [verb, "all"] => servers(names)
+            .map(|server| format!("{verb} {server}"))
+            .collect(),
+        [
+            verb @ ("crash" | "restart" | "pause" | "resume" | "isolate" | "wipe"),
+            several @ ..,
+        ] => {
+            let several = several.iter().flat_map(|word| word.split(','));
+            let several = several.filter(|word| !matches!(*word, "" | "and"));
+            several.map(|server| format!("{verb} {server}")).collect()
+        }
+        _ => return None,
+    };
+    (!lines.is_empty()).then_some(lines)
+}
+
+/// `remove S3`, `reconfig -add S4`. The voters are taken to be all servers so far.
+fn of_members(words: &[&str], names: &Names) -> Vec<Vec<String>> {
+    let voters = |without: &str| {
+        servers(names)
+            .filter(|server| server != without)
+            .collect::<Vec<_>>()
+            .join(" ")
+    };
+    match *words {
+        ["remove", server] | ["reconfig", "-remove", server] => vec![
+            vec![format!("member remove {server}")],
+            vec![format!("reconfigure {}", voters(server))],
+        ],
+        ["reconfig", "-add", server] | ["join", server] => {
+            let reconfigure = format!("reconfigure {} {server}", voters(server));
+            let is_there = servers(names).any(|known| known == server);
+            let add = (!is_there).then(|| format!("add {server}"));
+            vec![add.into_iter().chain([reconfigure]).collect()]
+        }
+        _ => Vec::new(),
+    }
+}
+
+fn of_one_line(words: &[&str]) -> Vec<String> {
+    let after = |count: usize| words[count..].join(" ");
+    match *words {
+        ["set", "tickTime", milliseconds] => vec![
+            format!("set tick {milliseconds}ms"),
+            format!("set tick {milliseconds}"),
+        ],
+        ["kill" | "stop" | "crash", client] => vec![format!("client {client} kill")],
+        ["sleep", seconds] => vec![format!("wait {seconds}s")],
+        ["client", client, "unlock", ..] => vec![format!("client {client} release {}", after(3))],
+        ["client", client, _, ..] => vec![format!("client {client} recipe {}", after(2))],
+        [first, _, ..] => vec![
+            format!("client {}", after(0)),
+            format!("client {first} recipe {}", after(1)),
+            format!("set {}", after(0)),
+        ],
+        _ => Vec::new(),
+    }
+}
+
+/// Why a command for ZooKeeper's membership means nothing to Chord, and how a node joins there.
+pub(super) fn joining(text: &str, names: &Names) -> Option<Problem> {
+    let is_chord = names
+        .protocol
+        .is_some_and(|protocol| protocol.has(Ability::NumberedRing));
+    let words: Vec<_> = text.split_whitespace().collect();
+    let (true, [.., "add" | "join", server]) = (is_chord, &words[..]) else {
+        return None;
+    };
+    let count = server
+        .strip_prefix('S')?
+        .parse::<u16>()
+        .ok()?
+        .max(names.servers?);
+    Some(Problem::because(&format!(
+        "a node joins Chord when it restarts. Say \"servers {count}\" in the header and \"crash {server}\" as the first step; \
+         then \"restart {server}\" lets it join"
+    )))
+}
+
+/// Says which server is meant by a node's name in the pictures of a given ring: `N8`.
+pub(crate) fn name_node(mut error: Error, text: &str, given: &[Given]) -> Error {
+    if let Problem::Unexpected(unexpected) = &error.problem
+        && let Some(Found::Word(word)) = &unexpected.found
+        && let Some(number) = word
+            .strip_prefix(['N', 'n'])
+            .and_then(|digits| digits.parse().ok())
+        && let Some(ring) = given.iter().find(|given| given.kind == Kind::Ring)
+        && let Some((server, _)) = (1..)
+            .map(ServerId::new)
+            .zip(ring.nodes())
+            .find(|(_, node)| *node == number)
+    {
+        let name = server.to_string();
+        let words: Vec<_> = text
+            .split_whitespace()
+            .map(|own| if own == word { &name } else { own })
+            .collect();
+        let line = words.join(" ");
+        error.problem = Problem::because(&format!(
+            "scripts call {word} by its server, {server}; did you mean \"{line}\"?"
+        ));
+    }
+    error
+}
