@@ -89,7 +89,7 @@ async function replay({ run, hosts, from, offset, text, now, full, said, failure
   const isLive = scope.feed.push(lines.join("\n"), now);
   known = { run, offset };
   hasEnded = ended;
-  if (ended) show(failure ? "failed" : "passed", `${failure ?? "Nothing has failed."} The servers have stopped. The next run prints its own address.`);
+  if (ended) show(failure ? "failed" : "passed", `${failure?.replace(/\.?$/, ".") ?? "Nothing has failed."} The servers have stopped. The next run prints its own address.`);
   else if (full) show("full", "The recording has reached its limit, so this page shows nothing newer. The ensemble goes on serving.");
   else show(isLive ? "live" : "past", refusal || (failure ?? said));
 }

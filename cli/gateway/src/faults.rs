@@ -5,10 +5,10 @@ use quorumscope_core::ids::{ClientId, Endpoint, MessageId, ServerId};
 use quorumscope_core::script::{ClientAction, Command, Disk, EndpointRef, ProgramAction, Quality};
 use quorumscope_core::sim::{BodyKind, Death, LinkSettings, ServerKind, World};
 use quorumscope_core::time::Time;
-use quorumscope_core::zookeeper::{FrameKind, SessionId, Zxid};
+use quorumscope_core::zookeeper::{FrameKind, Service, SessionId, Zxid};
 
 use crate::lost_reply::LostReply;
-use crate::names::{Names, live_session, service_of_leader};
+use crate::names::{Names, service_of_leader, session_of};
 use crate::run::reaching_into_multis;
 
 /// Beyond this many settled faults, the oldest that has fired is forgotten.
@@ -93,8 +93,11 @@ impl Faults {
                 _ => None,
             },
             expiring: expires(command).and_then(|client| {
-                let session = live_session(world, client)?.session;
-                Some((session, service_of_leader(world)?.last_zxid()))
+                let session = session_of(world, client)?.session;
+                Some((
+                    session,
+                    service_of_leader(world).map_or(Zxid::ZERO, Service::last_zxid),
+                ))
             }),
             has_met_message: false,
             is_replaced: false,
@@ -268,6 +271,7 @@ pub(crate) fn is_fault(command: &Command) -> bool {
         Command::Client { action, .. } => *action == ClientAction::Kill,
         Command::Program { action, .. } => action.is_fault(),
         Command::Crash { .. }
+        | Command::ToFollower(_)
         | Command::Pause { .. }
         | Command::TimeOut { .. }
         | Command::Wipe { .. }

@@ -25,6 +25,7 @@ mod journal;
 mod line;
 mod lost_reply;
 mod names;
+mod passwords;
 mod plan;
 mod ports;
 mod recording;

@@ -2,23 +2,17 @@
 //!
 //! The parser reads such a line with a stand-in of the same width, so its errors keep their columns.
 
-use quorumscope_core::script::{Command, EndpointRef, Error, ServerRef, Step};
-use quorumscope_core::server::ServerRole;
-use quorumscope_core::sim::World;
-use quorumscope_core::view::leader_of;
+use quorumscope_core::script::{Error, Step};
 
 use crate::faults::is_fault;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Word {
-    /// `crash follower`, `pause follower` or `isolate follower`.
-    Follower,
     /// `until fired` or `expect fired`.
     Fired,
 }
 
-/// How each word is written, and its stand-in.
-const FOLLOWER: (&str, &str) = ("follower", "leader  ");
+/// How the word is written, and its stand-in.
 const FIRED: (&str, &str) = ("fired", "S1 up");
 
 #[derive(Clone, Debug)]
@@ -34,8 +28,6 @@ pub(crate) fn with_stand_in(text: &str) -> (String, Option<Word>) {
     let code = text.split('#').next().unwrap_or_default();
     let words: Vec<&str> = code.split_whitespace().collect();
     let (word, (own, stand_in)) = match words[..] {
-        ["crash" | "pause" | "isolate", "follower", ..]
-        | ["at", _, "crash" | "pause" | "isolate", "follower", ..] => (Word::Follower, FOLLOWER),
         ["until" | "expect", "fired"] | ["until", "fired", "within", ..] => (Word::Fired, FIRED),
         _ => return (text.to_owned(), None),
     };
@@ -64,36 +56,9 @@ impl Line {
     /// The line, or a part of it, with its own word again.
     pub(crate) fn spell(&self, part: &impl ToString) -> String {
         let (own, stand_in) = match self.word {
-            Some(Word::Follower) => FOLLOWER,
             Some(Word::Fired) => FIRED,
             None => return part.to_string(),
         };
         part.to_string().replacen(stand_in.trim_end(), own, 1)
     }
-}
-
-/// Aims a command at a running voter other than the leader, if possible at one that follows the leader and reaches it.
-pub(crate) fn at_follower(command: &Command, world: &World) -> Result<Command, String> {
-    let leader = leader_of(world).ok_or("no server leads now, so none follows")?;
-    let others = world.nodes().iter();
-    let others = others.filter(|node| node.id() != leader && !node.is_paused());
-    let voters = others.filter_map(|node| {
-        let server = node.server()?;
-        let is_cut_off = world.network().is_cut(node.id().into(), leader.into());
-        let is_astray = is_cut_off || server.leader() != Some(leader);
-        (server.outline().role != ServerRole::Observer).then_some((is_astray, node.id()))
-    });
-    let (_, follower) = voters.min().ok_or("no follower is running")?;
-    let mut command = command.clone();
-    if let Command::Crash { server, .. }
-    | Command::Pause {
-        endpoint: EndpointRef::Server(server),
-    }
-    | Command::Isolate {
-        endpoint: EndpointRef::Server(server),
-    } = &mut command
-    {
-        *server = ServerRef::Id(follower);
-    }
-    Ok(command)
 }

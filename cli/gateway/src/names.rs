@@ -205,8 +205,10 @@ pub(crate) fn live_session(world: &World, id: ClientId) -> Option<Credentials> {
     session.map(|_| credentials)
 }
 
+/// The leader's service, once it can tell which sessions there are.
 pub(crate) fn service_of_leader(world: &World) -> Option<&Service> {
-    Some(world.server(leader_of(world)?)?.service())
+    let leader = world.server(leader_of(world)?)?;
+    leader.knows_all_sessions().then(|| leader.service())
 }
 
 /// Whether the leader lacks this session.
@@ -219,7 +221,7 @@ fn may_have_session(world: &World, id: ClientId) -> bool {
     session_of(world, id).is_some_and(|credentials| !has_ended(world, credentials))
 }
 
-fn session_of(world: &World, id: ClientId) -> Option<Credentials> {
+pub(crate) fn session_of(world: &World, id: ClientId) -> Option<Credentials> {
     let node = world.client(id).filter(|node| is_running(*node))?;
     node.process().session()
 }

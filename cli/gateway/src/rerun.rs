@@ -2,6 +2,7 @@
 //!
 //! Times count from the first connection of a program, because a person or a test starts it at any time. A lost reply
 //! goes by requests instead: a test often gives it a millisecond before its request, which no clock could repeat.
+//! The commands after it wait for that request, so the faults keep their order.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -25,8 +26,7 @@ const MAX_RECOVERY: Duration = Duration::from_secs(60);
 pub(crate) struct Rerun {
     /// The commands with their recorded times, in order.
     timed: VecDeque<(Time, Located<Command>)>,
-    /// Each `lose reply`, and how many more of its requests pass before it is given.
-    counted: Vec<(usize, Located<Command>)>,
+    counted: Vec<Counted>,
     /// Each `expire` that is due, until its program has a session.
     expiries: Vec<Located<Command>>,
     /// The sessions that were expired. The leader still knows one until its end is committed.
@@ -36,6 +36,16 @@ pub(crate) struct Rerun {
     /// When the first program connected: in the recording, and in this run.
     recorded_start: Time,
     start: Option<Time>,
+}
+
+/// A `lose reply` that waits for its request.
+#[derive(Clone, Debug)]
+struct Counted {
+    fault: Located<Command>,
+    /// How many more of its requests pass before it is given.
+    passing: usize,
+    /// When it met its request in the recording.
+    met_at: Option<Time>,
 }
 
 impl Rerun {
@@ -74,6 +84,11 @@ impl Rerun {
                 Command::Program { client, action } if !action.is_fault() => {
                     start.get_or_insert(at);
                     if let ProgramAction::Request(request) = action {
+                        for counted in &mut rerun.counted {
+                            if hits(&counted.fault.value, client, &request) {
+                                counted.met_at.get_or_insert(at);
+                            }
+                        }
                         requests.push((client, request));
                     }
                 }
@@ -82,9 +97,11 @@ impl Rerun {
                     let earlier = requests.iter();
                     let earlier =
                         earlier.filter(|(client, request)| hits(&value, *client, request));
-                    rerun
-                        .counted
-                        .push((earlier.count(), Located { line, value }));
+                    rerun.counted.push(Counted {
+                        passing: earlier.count(),
+                        fault: Located { line, value },
+                        met_at: None,
+                    });
                 }
                 _ if is_for_further_session(&value) => {}
                 _ => rerun.timed.push_back((at, Located { line, value })),
@@ -96,7 +113,9 @@ impl Rerun {
 
     /// When the next timed command is due.
     pub(crate) fn due(&self) -> Time {
+        let mut awaited = self.counted.iter().filter_map(|counted| counted.met_at);
         match (self.timed.front(), self.start) {
+            (Some((at, _)), _) if awaited.any(|met_at| met_at < *at) => Time::MAX,
             (Some((at, _)), Some(start)) => start + at.since(self.recorded_start),
             (Some((at, _)), None) if *at < self.recorded_start => *at,
             _ => Time::MAX,
@@ -139,22 +158,31 @@ impl Rerun {
     /// A program is about to send a request. Returns the faults that are meant for its reply.
     pub(crate) fn take_aimed(
         &mut self,
+        now: Time,
         client: ClientId,
         names: &Names,
         request: &Request,
     ) -> Vec<Located<Command>> {
         let name = names.predecessor(client).unwrap_or(client);
-        let aimed = self.counted.extract_if(.., |(passing, fault)| {
-            if !hits(&fault.value, name, request) {
-                return false;
+        let aimed = self
+            .counted
+            .extract_if(.., |Counted { fault, passing, .. }| {
+                if !hits(&fault.value, name, request) {
+                    return false;
+                }
+                let is_due = *passing == 0;
+                *passing = passing.saturating_sub(1);
+                is_due
+            });
+        let aimed = aimed.map(|Counted { fault, met_at, .. }| {
+            // If the request comes later than in the recording, so do the commands after it.
+            if let (Some(start), Some(met_at)) = (&mut self.start, met_at) {
+                *start = *start + now.since(*start + met_at.since(self.recorded_start));
             }
-            let is_due = *passing == 0;
-            *passing = passing.saturating_sub(1);
-            is_due
-        });
-        let aimed = aimed.map(|(_, Located { line, value })| Located {
-            line,
-            value: aimed_at(value, client),
+            Located {
+                line: fault.line,
+                value: aimed_at(fault.value, client),
+            }
         });
         aimed.collect()
     }
@@ -165,7 +193,7 @@ impl Rerun {
         let expiries = self.expiries.iter().map(|command| &command.value);
         expiries
             .chain(timed)
-            .chain(self.counted.iter().map(|(_, command)| &command.value))
+            .chain(self.counted.iter().map(|counted| &counted.fault.value))
     }
 }
 

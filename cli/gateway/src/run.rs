@@ -18,6 +18,7 @@ use crate::batch::{BatchId, Batches};
 use crate::faults::{Fate, Faults, is_fault};
 use crate::lost_reply::REARMED;
 use crate::names::{self, Names, SUCCEEDS};
+use crate::passwords::Mask;
 use crate::ports::Port;
 use crate::recording::{Recording, Update};
 use crate::report::Report;
@@ -38,6 +39,7 @@ pub(crate) struct Run {
     monitor: Option<Monitor>,
     pub(crate) recording: Recording,
     pub(crate) names: Names,
+    mask: Mask,
     faults: Faults,
     pub(crate) batches: Batches,
     rerun: Rerun,
@@ -71,6 +73,7 @@ impl Run {
             batches: Batches::default(),
             rerun: plan.rerun.clone(),
             is_strict: plan.is_strict,
+            mask: Mask::random(),
             links: BTreeMap::new(),
             deliveries: Vec::new(),
             notices,
@@ -230,8 +233,24 @@ impl Run {
         self.look_at_faults();
         for id in self.links.keys().copied().collect::<Vec<_>>() {
             self.collect(id);
+            self.close_if_broken(id);
         }
         Ok(resolved)
+    }
+
+    /// Closes a socket that has lost a frame, once its link is whole again. TCP would send the frame again, so a
+    /// program may wait for the answer without ever sending another.
+    fn close_if_broken(&mut self, id: ClientId) {
+        let (Some(link), Some(node)) = (self.links.get(&id), self.world.client(id)) else {
+            return;
+        };
+        let (network, token) = (self.world.network(), link.token);
+        let (program, server) = (id.into(), node.process().server().into());
+        let is_cut = network.is_cut(program, server) || network.is_cut(server, program);
+        if !is_cut && self.world.is_silently_broken(link.connection) {
+            self.deliveries.push((token, None));
+            self.disconnect(id, token);
+        }
     }
 
     fn copy_faults(&mut self) {
@@ -336,7 +355,11 @@ impl Run {
         let mut notice = None;
         if let Some((count, frame)) = process.last_received().filter(|it| it.0 > link.received) {
             link.received = *count;
-            self.deliveries.push((link.token, Some(frame.clone())));
+            let mut masked = frame.clone();
+            if let ToClient::Connected { session, .. } = &mut masked {
+                self.mask.toggle(session);
+            }
+            self.deliveries.push((link.token, Some(masked)));
             if let (ToClient::Reply { .. }, Some(lost)) = (frame, self.faults.lost_reply(id)) {
                 lost.note_reply();
             }
@@ -360,8 +383,11 @@ impl Run {
         &mut self,
         token: Token,
         port: Port,
-        handshake: Handshake,
+        mut handshake: Handshake,
     ) -> Option<ClientId> {
+        if let Some(credentials) = &mut handshake.session {
+            self.mask.toggle(credentials);
+        }
         self.rerun.start(self.now());
         self.poll_rerun();
         self.settle();
@@ -406,7 +432,10 @@ impl Run {
 
     pub(crate) fn act(&mut self, client: ClientId, action: ProgramAction) -> Result<(), Refused> {
         if let ProgramAction::Request(request) = &action {
-            for fault in self.rerun.take_aimed(client, &self.names, request) {
+            for fault in self
+                .rerun
+                .take_aimed(self.world.now(), client, &self.names, request)
+            {
                 self.repeat(&fault);
             }
         }

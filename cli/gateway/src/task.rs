@@ -8,10 +8,11 @@ use std::sync::mpsc::Sender;
 use quorumscope_core::script::limits::UNTIL_LIMIT;
 use quorumscope_core::script::{Patience, Step, execute, holds};
 use quorumscope_core::time::Time;
+use quorumscope_core::view::what_is_so;
 
 use crate::batch::BatchId;
 use crate::faults::Fate;
-use crate::line::{Line, Word, at_follower};
+use crate::line::{Line, Word};
 use crate::run::Run;
 use crate::{LineError, Notice};
 
@@ -120,11 +121,6 @@ impl Task {
             is_so.then_some(step).ok_or(failed)
         };
         let result = match step {
-            Step::Command { command, .. } if line.word == Some(Word::Follower) => {
-                at_follower(command, run.world())
-                    .and_then(|command| run.command(&command))
-                    .map(|done| done.to_string())
-            }
             Step::Command { command, .. } => run.command(command).map(|done| done.to_string()),
             Step::Until { .. } | Step::Expect(_) if is_about_faults && run.have_all_fired() => {
                 expected(true)
@@ -143,12 +139,16 @@ impl Task {
                     let ripens = self.patience.ripens(condition, run.now());
                     return Progress::Waits(ripens.map_or(deadline, |at| at.min(deadline)));
                 }
+                let (awaited, limit) = (line.spell(condition), deadline.since(self.since));
+                let actual =
+                    (!is_about_faults).then(|| format!(": {}", what_is_so(condition, run.seen())));
                 Err(format!(
-                    "{condition} did not come about in {}",
-                    deadline.since(self.since)
+                    "{awaited} did not come about in {limit}{}",
+                    actual.unwrap_or_default()
                 ))
             }
-            Step::Expect(condition) => expected(holds(condition, run.seen())),
+            Step::Expect(condition) => expected(holds(condition, run.seen()))
+                .map_err(|failed| format!("{failed}: {}", what_is_so(condition, run.seen()))),
             Step::ExpectViolated(invariant) => expected(run.expect_violation(invariant)),
             Step::ExpectRefused(command) => {
                 expected(execute(&mut run.world().clone(), command).is_err())

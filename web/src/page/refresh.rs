@@ -13,6 +13,7 @@ use crate::run::action::Tab;
 use crate::run::ideas::Ideas;
 use crate::run::model::Model;
 use crate::run::pane::Pane;
+use crate::run::programs::Programs;
 use crate::run::snapshot::Snapshot;
 use crate::run::{headline, store};
 use crate::said::offers;
@@ -131,6 +132,7 @@ impl App {
             }
             .prepend_suggestions(&mut taken.suggestions);
         }
+        Programs::of(world).adapt(&mut taken.suggestions);
         let (store, state) = match cards {
             Some(cell) if offers::is_chubby(view) => {
                 (store::of_files(view, &cell), Some(cell.state))
