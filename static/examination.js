@@ -10,12 +10,9 @@ const NOUN = ASSIGNMENT ? "number" : "examination";
 const SEEDS = 32;
 // The units of time that a script is written with, in milliseconds.
 const UNITS = { s: 1000, ms: 1, us: 0.001 };
-// The same as in `cli/src/examination/task.rs`.
+// A recording is shown up to this time, and through so many violations.
 const REPLAY_LIMIT = 3_600_000;
 const MAX_STOPS = 32;
-const FIRST_BEHAVIOUR = 9;
-// The same as in `cli/src/assignment/hand_in.rs`.
-const SAMPLES = 10;
 
 const main = document.querySelector("main");
 const { edition } = main.dataset;
@@ -147,17 +144,14 @@ function otherAttempts() {
   return list;
 }
 
-// The header and the commands of a recording, without the lines that depend on the release.
-const steps = (recording) => recording.split(/\r?\n/).filter((line) => line && !/^(behaviour|expect|end)( |$)/.test(line));
-/** @param {string} [time] Such as `1.5s`. Anything else gives NaN. */
-const milliseconds = (time = "") => parseFloat(time) * UNITS[/[a-z]+$/.exec(time)?.[0]];
-const untimed = (line) => line.replace(/^at \S+ /, "");
-
 // One question with its figure, which its elements make out of the block.
 class Asked {
   right = false;
   // Whether its outcome may be seen.
   isOpen = false;
+  // The right choices of a question with one answer, if the link has asked it under another seed.
+  /** @type {number[] | undefined} */
+  correctedKey;
   // The answer that the page shows. Another tab may have stored a different one.
   shown = null;
 
@@ -165,6 +159,12 @@ class Asked {
     this.place = place;
     this.chapter = question.chapter;
     ({ seed: this.seed, right: this.rightChoices } = question.variants[seed - 1]);
+    // A link names its seeds, and the site may have been built with others since. Then the link's own run has the key.
+    const linked = isOwn ? undefined : sheet.seeds?.[place];
+    if (ASSIGNMENT && (linked === null || Number.isSafeInteger(linked)) && linked !== this.seed) {
+      const isFixed = question.variants.every(({ right }) => String(right) === String(this.rightChoices));
+      [this.seed, this.correctedKey, this.rightChoices] = [linked, isFixed ? this.rightChoices : [], []];
+    }
     this.name = `Question ${place + 1}`;
     this.heading = made("h2", this.name, { tabIndex: -1 });
     this.section = made("section", "", { className: "exercise" });
@@ -190,16 +190,13 @@ class Asked {
 
   // A student can rewind a figure to before its start, and `grade` would not count that.
   #takeRecording() {
-    if (!ASSIGNMENT || sheet.isDone || this.answer !== null || this.#continuesStart(this.figure.script)) this.#take(this.figure.script);
+    if (!ASSIGNMENT || sheet.isDone || this.answer !== null || this.#mark(this.figure.script) !== "wrong") this.#take(this.figure.script);
     else this.element.after(made("p", "This solution does not count, because it does not continue from the start of the task. Start the figure again with ↻.", { role: "alert" }));
   }
 
   /** @param {string} recording */
-  #continuesStart(recording) {
-    const [setup, recorded] = [this.begun, recording].map(steps);
-    const own = recorded.slice(setup.length).map((line) => milliseconds(/^at (\S+)/.exec(line)?.[1]));
-    const start = milliseconds(/^end (\S+)/m.exec(this.begun)?.[1]);
-    return setup.every((line, index) => line === recorded[index]) && own.length > 0 && own.every((time) => time >= start);
+  #mark(recording) {
+    return this.figure.markTask(this.element.question.until, this.begun, recording, ASSIGNMENT);
   }
 
   #take(answer) {
@@ -242,48 +239,30 @@ class Asked {
     this.element.shadowRoot.querySelector(".asked b").remove();
   }
 
-  // Resolves with whether the recording reaches the goal of the task, or with nothing if it cannot be read.
+  // Shows the end of a recording, if it can be read.
   async #replay(recording) {
     const { figure } = this;
-    const end = milliseconds(/^end (\S+)/m.exec(recording)?.[1]);
-    if (Number.isNaN(end)) return undefined;
     try {
       figure.load(recording);
     } catch {
-      return undefined;
+      return;
     }
     figure.pause();
-    const [goal, span] = this.element.goal;
-    const limit = Math.min(end, REPLAY_LIMIT);
-    let isSolved = true;
-    for (let left = span > 0 ? SAMPLES : 0; left >= 0; left--) {
-      const instant = limit - (span * left) / SAMPLES;
-      let holds = false;
-      for (let stops = 0; stops < MAX_STOPS; stops++) {
-        // A microsecond more makes up for the fractions that a number loses.
-        await figure.advance(Math.max(instant - figure.time, 0) + 0.001);
-        holds ||= figure.holds(goal);
-        if (figure.time + 0.0005 >= instant) break;
-      }
-      isSolved &&= holds;
-    }
-    return isSolved;
+    figure.watchGoal(this.element.question.until);
+    const [, number, unit] = /^end ([\d.]+)(s|ms|us)/m.exec(recording) ?? [];
+    const end = Math.min(number * UNITS[unit], REPLAY_LIMIT);
+    // A run stops at each violation.
+    for (let stops = 0; stops < MAX_STOPS && figure.time + 0.0005 < end; stops++) await figure.advance(end - figure.time);
+    // The commands of the last instant are still to come.
+    await figure.advance(0.001);
   }
 
-  // The same as `judge` in `cli/src/examination/task.rs`.
   async #judgeTask() {
     if (typeof this.answer !== "string") return false;
-    if (ASSIGNMENT) return this.#continuesStart(this.answer) && Boolean(await this.#replay(this.answer));
-    const [setup, recorded] = [this.begun, this.answer].map(steps);
-    const own = recorded.slice(setup.length);
-    if (own.length === 0 || !own.every((line) => line.startsWith("at "))) return false;
-    if (!setup.every((line, index) => untimed(line) === untimed(recorded[index]))) return false;
-    const isSolved = await this.#replay(this.answer);
-    if (isSolved === undefined) return false;
-    if (!this.figure.view().diverged) return isSolved && setup.every((line, index) => line === recorded[index]);
-    const isCredited = !isSolved && Number(/^behaviour (\d+)/m.exec(this.answer)?.[1]) >= FIRST_BEHAVIOUR;
-    if (isCredited) this.note = `${this.name} could not be replayed, because another release ran it differently. It counts as right.`;
-    return isSolved || isCredited;
+    const mark = this.#mark(this.answer);
+    if (mark === "credited") this.note = `${this.name} could not be replayed, because another release ran it differently. It counts as right.`;
+    if (mark !== "wrong") await this.#replay(this.answer);
+    return mark !== "wrong";
   }
 
   // The key of the edition decides. The cluster supplies the reasons as long as it agrees with the key.
@@ -299,7 +278,12 @@ class Asked {
       if (this.rightChoices.length === 0) throw error;
     }
     const rights = this.rightChoices.length > 0 ? this.rightChoices : [simulated];
-    if (rights.includes(simulated)) {
+    const corrected = this.correctedKey?.find((choice) => choice !== simulated);
+    if (corrected !== undefined && !this.correctedKey.includes(simulated)) {
+      rights.push(...this.correctedKey);
+      this.reason = `The right answer is “${choices[corrected].text}”.`;
+      this.note = `${this.name} was asked with a false key, “${choices[simulated]?.text}”. That answer counts too.`;
+    } else if (rights.includes(simulated)) {
       element.judge(this.answer);
       this.reason = element.shadowRoot.querySelector(".right em")?.textContent ?? "";
     } else {

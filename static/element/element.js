@@ -216,6 +216,19 @@ export class QuorumScope extends HTMLElement {
     return this.#here.whyUnreachable(String(condition));
   }
 
+  // The next three serve questions and tasks; see `web/src/page/task.rs`.
+  watchGoal(until) {
+    return JSON.parse(this.#here.watchGoal(String(until)));
+  }
+
+  awaitingLine(until) {
+    return this.#here.awaitingLine(String(until));
+  }
+
+  markTask(until, setup, recording, isAssignment) {
+    return this.#here.markTask(String(until), setup, recording, Boolean(isAssignment));
+  }
+
   // Runs lines at once and calls `judge`, which returns the condition and the reason to be shown. Then plays the steps that lead
   // there. Resolves with whether the reader has seen the last one.
   direct(lines, judge = () => ({})) {

@@ -95,49 +95,6 @@ function whenever(figure, holds) {
   });
 }
 
-/**
- * Splits `… for 2s`, which asks for a stretch without a break, into the condition and the milliseconds.
- * @param {string} until
- * @returns {[string, number]}
- */
-function lasting(until) {
-  const [, before, span = ""] = /^(.*\S)\s+for\s+(.*)$/.exec(until) ?? [];
-  return duration(span) >= 0 ? [before, duration(span)] : [until, 0];
-}
-
-/**
- * Makes the test for the goal of a task.
- * @param {{ time: number, holds(condition: string): boolean }} figure
- * @param {string} until
- * @param {(progress: string) => void} [onProgress] Gets a sentence on how much of the stretch has passed.
- * @returns {() => boolean}
- */
-function goal(figure, until, onProgress) {
-  const [condition, long] = lasting(until);
-  /** @type {number | undefined} */
-  let since;
-  return () => {
-    const { time } = figure;
-    since = figure.holds(condition) ? Math.min(since ?? time, time) : undefined;
-    const lasted = since === undefined ? 0 : time - since;
-    if (long > 0) onProgress?.(lasted > 0 ? `${(lasted / 1000).toFixed(1)} of ${long / 1000} seconds` : "");
-    return since !== undefined && lasted >= long;
-  };
-}
-
-/**
- * The lines that lead a question to its verdict.
- * @param {{ runs: string[], until?: string }} question
- */
-function linesOf({ runs, until }) {
-  if (!until) return runs;
-  const [condition, long] = lasting(until.replace(/\s+#[^"]*$/, ""));
-  return [...runs, `until ${long > 0 ? `(${condition}) for ${long}ms` : condition}${/\swithin\s/.test(condition) ? "" : ` within ${PATIENCE}`}`];
-}
-
-// How long a verdict may take, in simulated time.
-const PATIENCE = "10s";
-
 export class QuorumQuestion extends HTMLElement {
   // What is asked, and the figure that answers it.
   question;
@@ -173,12 +130,8 @@ export class QuorumQuestion extends HTMLElement {
 
   /** The lines that lead a question to its verdict. */
   get lines() {
-    return linesOf(this.question);
-  }
-
-  /** The condition of a task, and for how many milliseconds it must hold. */
-  get goal() {
-    return lasting(this.question.until);
+    const { runs, until } = this.question;
+    return until ? [...runs, this.figure.awaitingLine(until)] : runs;
   }
 
   begin() {
@@ -250,7 +203,7 @@ export class QuorumQuestion extends HTMLElement {
       if (hadFocus) skip.focus({ preventScroll: true });
       this.#reopen(before + 1);
       let outcome;
-      const isSeen = await figure.direct(linesOf(question), () => {
+      const isSeen = await figure.direct(this.lines, () => {
         outcome = this.#outcome();
         return question.choices.find((_, at) => outcome[at].right);
       });
@@ -352,9 +305,14 @@ export class QuorumQuestion extends HTMLElement {
     if (!result.isConnected) return;
     const solved = new AbortController();
     this.#attempt.signal.addEventListener("abort", () => solved.abort());
-    coach(this.figure, hints, { goal: lasting(until)[0], signal: solved.signal, onHint: (text) => this.#hint(text), onLost: (reason) => this.#lose(reason) });
-    const reached = goal(this.figure, until, (progress) => this.#said(progress));
-    await whenever(this.figure, () => !result.isConnected || (this.figure.time > 0 && reached()));
+    const { condition: goal } = this.figure.watchGoal(until);
+    coach(this.figure, hints, { goal, signal: solved.signal, onHint: (text) => this.#hint(text), onLost: (reason) => this.#lose(reason) });
+    await whenever(this.figure, () => {
+      if (!result.isConnected) return true;
+      const { isReached, held, span } = this.figure.watchGoal(until);
+      if (span > 0) this.#said(held > 0 ? `${(held / 1e6).toFixed(1)} of ${span / 1e6} seconds` : "");
+      return isReached;
+    });
     // The figure has started again, and the task with it.
     if (!result.isConnected) return;
     solved.abort();

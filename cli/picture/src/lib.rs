@@ -40,11 +40,28 @@ pub enum Problem {
 /// Runs a script until a figure with this `start` would wait for its reader. `settings` are those of a
 /// script's header.
 pub fn open(script: &str, settings: &[(String, String)], start: &str) -> Result<Still, Problem> {
+    open_with(script, settings, |model| model.begin_at(start))
+}
+
+/// Like [`open`], but runs through the script's pauses and questions up to a time or a condition.
+pub fn open_at(
+    script: &str,
+    settings: &[(String, String)],
+    instant: &str,
+) -> Result<Still, Problem> {
+    open_with(script, settings, |model| model.run_to(instant))
+}
+
+fn open_with(
+    script: &str,
+    settings: &[(String, String)],
+    run: impl FnOnce(&mut Model),
+) -> Result<Still, Problem> {
     let mut model = Model::open(script, settings);
     if let Some(notice) = model.notices().first() {
         return Err(Problem::Unusable(notice.clone()));
     }
-    model.begin_at(start);
+    run(&mut model);
     match model.notices().first() {
         Some(notice) => Err(Problem::NeverThere(notice.clone())),
         None => Ok(Still::new(model)),

@@ -1,16 +1,12 @@
 //! Whether a question has a right answer, and whether a task is one.
 
-use quorumscope_core::history::{Direction, MAX_CUES, Player, Rehearsal, RunError};
-use quorumscope_core::script::{Condition, Names, Step, parse_duration};
-use quorumscope_core::time::Duration;
+use quorumscope_core::history::{Direction, Goal, MAX_CUES, Player, Rehearsal, RunError};
+use quorumscope_core::script::{Condition, Names, Step};
 
 use super::condition::{condition, names_of, pass, sentence};
 use crate::document::Mistake;
 use crate::document::passage::Passage;
 use crate::document::question::{Choice, Question, When};
-
-/// How long the page waits for a verdict, in simulated time: `PATIENCE` in `static/element/questions.js`.
-const PATIENCE: Duration = Duration::from_secs(10);
 
 /// What a reason can speak of.
 const NAMES: [&str; 4] = ["leader", "term", "votes", "state"];
@@ -81,11 +77,11 @@ pub(super) fn judge(
     mistakes.extend(unknown_name(&question.because));
     read_hints(question, start, &names, mistakes);
     if question.is_task {
-        if let Some(step) = read_end(question, &names, mistakes)
+        if let Some(goal) = read_goal(question, &names, mistakes)
             && let Some(start) = start
         {
-            try_nothing(question, start, &step, mistakes);
-            try_solution(question, start, &step, mistakes);
+            try_nothing(question, start, &goal, mistakes);
+            try_solution(question, start, &goal, mistakes);
         }
         return None;
     }
@@ -113,11 +109,10 @@ pub(super) fn judge(
         }
     }
     if let (Some(condition), Some(written)) = (until, &question.until) {
-        let within = Some(PATIENCE);
-        if pass(&mut run, &Step::Until { condition, within }).is_err() {
-            let what = format!(
-                "The answer is never judged: this does not come true within {PATIENCE}. Choose a condition that does."
-            );
+        let within = Some(Goal::TIMEOUT);
+        if let Err(error) = pass(&mut run, &Step::Until { condition, within }) {
+            let what =
+                format!("The answer is never judged: {error}. Choose a condition that comes true.");
             mistakes.push(Mistake::new(written.start(), what));
             return None;
         }
@@ -225,33 +220,29 @@ fn unknown_name(because: &Passage) -> Option<Mistake> {
     Some(Mistake::new(because.origin(at), what))
 }
 
-/// What a task waits for, as a step.
-pub(super) fn read_end(
+pub(super) fn read_goal(
     question: &Question,
     names: &Names,
     mistakes: &mut Vec<Mistake>,
-) -> Option<Step> {
+) -> Option<Goal> {
     let Some(until) = &question.until else {
         let what = "This task never ends. Add a line `until CONDITION` that says when it is done.";
         mistakes.push(Mistake::new(question.at, what));
         return None;
     };
-    let (written, span) = lasting(until);
-    let condition = condition(&written, names).map_err(|mistake| mistakes.push(mistake));
-    let condition = condition.ok()?;
-    let condition = match span {
-        Some(span) => Condition::For(Box::new(condition), span),
-        None => condition,
-    };
-    let within = Some(PATIENCE);
-    Some(Step::Until { condition, within })
+    let (written, span) = Goal::split(until.text());
+    let condition = condition(&until.part(0..written.len()), names);
+    Some(Goal::new(
+        condition.map_err(|mistake| mistakes.push(mistake)).ok()?,
+        span,
+    ))
 }
 
 /// A task that is done while nobody does anything is none.
-fn try_nothing(question: &Question, start: &Player, step: &Step, mistakes: &mut Vec<Mistake>) {
+fn try_nothing(question: &Question, start: &Player, goal: &Goal, mistakes: &mut Vec<Mistake>) {
     let mut run = start.clone();
     if let Some(until) = &question.until
-        && pass(&mut run, step).is_ok()
+        && run.solve(goal, &[]).is_ok()
     {
         let after = run.now().since(start.now());
         let what = format!(
@@ -262,34 +253,26 @@ fn try_nothing(question: &Question, start: &Player, step: &Step, mistakes: &mut 
 }
 
 /// The lines `run` of a task are a solution. Readers do not see them.
-fn try_solution(question: &Question, start: &Player, step: &Step, mistakes: &mut Vec<Mistake>) {
-    let mut run = start.clone();
-    for line in &question.runs {
-        if let Err(error) = run.run(line.text()) {
+fn try_solution(question: &Question, start: &Player, goal: &Goal, mistakes: &mut Vec<Mistake>) {
+    let lines: Vec<_> = question.runs.iter().map(Passage::text).collect();
+    let Some(last) = question.runs.last() else {
+        return;
+    };
+    match start.clone().solve(goal, &lines) {
+        Ok(_) => {}
+        Err((Some(index), error)) => {
             let column = error.place().map_or(1, |(column, _)| column);
             let what = format!("The solution cannot do this: {}", sentence(&told(&error)));
-            return mistakes.push(Mistake::new(line.origin_of(1, column), what));
+            mistakes.push(Mistake::new(
+                question.runs[index].origin_of(1, column),
+                what,
+            ));
         }
-        if matches!(step, Step::Until { condition, .. } if run.holds(condition)) {
-            return;
+        Err((None, error)) => {
+            let what = format!(
+                "The task is not done by this solution: {error}. Change the lines `run` or the condition behind `until`."
+            );
+            mistakes.push(Mistake::new(last.start(), what));
         }
     }
-    if let Some(last) = question.runs.last()
-        && pass(&mut run, step).is_err()
-    {
-        let what = "The task is not done by this solution. Change the lines `run` or the condition behind `until`.";
-        mistakes.push(Mistake::new(last.start(), what));
-    }
-}
-
-/// `CONDITION for 2s`: the page counts how long the whole condition has held.
-fn lasting(until: &Passage) -> (Passage, Option<Duration>) {
-    let text = until.text();
-    let read = || {
-        let (condition, span) = text.rsplit_once(" for ")?;
-        // The page would take a comment for a part of the duration.
-        let span = parse_duration(span).ok().filter(|_| !span.contains('#'))?;
-        Some((until.part(0..condition.len()).trimmed(), Some(span)))
-    };
-    read().unwrap_or_else(|| (until.clone(), None))
 }

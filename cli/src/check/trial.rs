@@ -2,9 +2,7 @@
 
 use std::path::Path;
 
-use quorumscope_core::history::Player;
-use quorumscope_core::script::{Condition, Step};
-use quorumscope_core::time::Duration;
+use quorumscope_core::history::{Goal, Player};
 
 use super::condition::names_of;
 use super::figure::{self, Remarks};
@@ -19,8 +17,8 @@ pub(crate) struct Trial {
     pub(crate) start: Player,
     /// The indexes of the right choices.
     pub(crate) right: Vec<usize>,
-    /// What a task asks for, and for how long.
-    pub(crate) goal: Option<(Condition, Duration)>,
+    /// What a task asks for.
+    pub(crate) goal: Option<Goal>,
 }
 
 impl Trial {
@@ -43,23 +41,15 @@ impl Trial {
                 .map(|mistake| mistake.what.clone())
                 .unwrap_or_default());
         };
-        let end = question
+        let goal = question
             .is_task
-            .then(|| question::read_end(&question, &names_of(&start), mistakes));
-        let goal = match end.flatten() {
-            Some(Step::Until {
-                condition: Condition::For(condition, span),
-                ..
-            }) => Some((*condition, span)),
-            Some(Step::Until { condition, .. }) => Some((condition, Duration::ZERO)),
-            _ => None,
-        };
+            .then(|| question::read_goal(&question, &names_of(&start), mistakes));
         let right = judged.map(|judged| judged.choices).unwrap_or_default();
         Ok(Self {
             question,
             start,
             right,
-            goal,
+            goal: goal.flatten(),
         })
     }
 }

@@ -6,7 +6,6 @@ mod edition;
 mod hand_in;
 mod links;
 mod situation;
-mod task;
 
 use std::sync::LazyLock;
 
@@ -16,8 +15,8 @@ pub use edition::edition;
 pub(crate) use hand_in::wrong_questions;
 pub use hand_in::{Answer, HandIn, Situations};
 pub(crate) use links::{Link, find_links};
+pub(crate) use quorumscope_core::history::TaskMark as Mark;
 pub use situation::Situation;
-pub(crate) use task::{MAX_STOPS, Mark, REPLAY_LIMIT, steps};
 
 /// All questions, each with its figure.
 const TEXT: &str = include_str!("../../../course/examination.md");

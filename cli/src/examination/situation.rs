@@ -1,9 +1,10 @@
 //! A question of the examination with the cluster that answers it.
 
 use quorumscope_core::figure;
-use quorumscope_core::history::Player;
+use quorumscope_core::history::{Goal, Paper, Player};
+use quorumscope_core::script::Names;
 
-use super::{Answer, Drawn, EDITIONS, Edition, Mark, task};
+use super::{Answer, Drawn, EDITIONS, Edition, Mark};
 use crate::document::passage::Passage;
 use crate::document::question::Question;
 use crate::document::{Document, Format, chapter};
@@ -100,8 +101,14 @@ impl Situation {
     /// A recording that solves the task; none if what the task says about it does not.
     pub fn solution(&self) -> Option<String> {
         let mut run = self.start.clone();
-        go_on(&mut run, &self.question)?;
+        let lines: Vec<_> = self.question.runs.iter().map(Passage::text).collect();
+        run.solve(&self.goal()?, &lines).ok()?;
         Some(run.script())
+    }
+
+    fn goal(&self) -> Option<Goal> {
+        let names = Names::for_grammar(self.start.world().settings().protocol);
+        Goal::parse(self.question.until.as_ref()?.text(), &names).ok()
     }
 
     /// Judges an answer.
@@ -113,8 +120,10 @@ impl Situation {
         match answer {
             Answer::Choice(place) if self.right.get(*place) == Some(&true) => Mark::Right,
             Answer::Acts(recording) if self.is_task() => {
-                let goal = |run: &mut Player| holds(run, self.question.until.as_ref());
-                task::judge(&self.start.clone().script(), recording, goal)
+                let setup = self.start.clone().script();
+                self.goal().map_or(Mark::Wrong, |goal| {
+                    goal.mark(Paper::Examination, &setup, recording)
+                })
             }
             _ => Mark::Wrong,
         }

@@ -4,7 +4,7 @@ use std::path::Path;
 
 use quorumscope_core::script::limits::MAX_SCRIPT_BYTES;
 use quorumscope_core::script::nearest;
-use quorumscope_picture::{Colours, Paper, Problem, Still, draw, open, parts};
+use quorumscope_picture::{Colours, Paper, Problem, Still, draw, open, open_at, parts};
 
 use crate::args::Picture;
 use crate::check::format_of;
@@ -47,7 +47,7 @@ pub(super) fn pictures(task: &Picture) -> Result<Vec<String>, Failure> {
         let source = Source::read(&task.file).map_err(unusable)?;
         source.open().map_err(unusable)?;
         let parts = parts(show.as_deref().unwrap_or("ring log")).map_err(told)?;
-        let still = open(&source.text, &[], &task.at).map_err(told)?;
+        let still = open_at(&source.text, &[], &task.at).map_err(told)?;
         return Ok(vec![draw(
             &still,
             parts,
@@ -166,12 +166,11 @@ fn open_figure(figure: &Figure, task: &Picture) -> Result<Still, Failure> {
     };
     let header = settings::headers()
         .filter_map(|name| Some((name.to_owned(), figure.setting(name)?.text().to_owned())));
-    let start = figure.setting("start").filter(|_| task.at.is_empty());
-    open(
-        &script,
-        &header.collect::<Vec<_>>(),
-        start.map_or(&task.at, Passage::text),
-    )
+    let header: Vec<_> = header.collect();
+    match figure.setting("start").filter(|_| task.at.is_empty()) {
+        Some(start) => open(&script, &header, start.text()),
+        None => open_at(&script, &header, &task.at),
+    }
     .map_err(told)
 }
 
@@ -183,25 +182,16 @@ fn direct(still: &mut Still, question: &Question) -> Result<usize, String> {
         );
     }
     let until = question.until.as_ref().map(Passage::text);
-    // A final `for` belongs to the whole condition.
-    let lasting = until.and_then(|until| until.rsplit_once(" for "));
-    let end = match lasting {
-        Some((condition, span)) => Some(format!("until ({condition}) for {span}")),
-        None => until.map(|until| format!("until {until}")),
-    };
-    let lines: Vec<_> = question
-        .runs
-        .iter()
-        .map(|line| line.text().to_owned())
-        .chain(end)
-        .collect();
+    let lines: Vec<_> = question.runs.iter().map(Passage::text).collect();
+    if let (true, Some(goal)) = (question.is_task, until) {
+        return still.direct_solution(&lines, goal, question.because.text());
+    }
+    let end = until.map(|until| format!("until {until}"));
+    let lines: Vec<_> = lines.into_iter().map(str::to_owned).chain(end).collect();
     let choices = question
         .choices
         .iter()
         .filter_map(|choice| Some((choice.condition.as_ref()?.text(), choice.because.text())));
-    let goal = lasting
-        .map(|(condition, _)| condition)
-        .or(until)
-        .map(|goal| (goal, question.because.text()));
-    still.direct(&lines, &choices.chain(goal).collect::<Vec<_>>())
+    let outcome = until.map(|until| (until, question.because.text()));
+    still.direct(&lines, &choices.chain(outcome).collect::<Vec<_>>())
 }

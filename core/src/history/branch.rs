@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use serde::Serialize;
 
 use super::cursor::{Cursor, Frontier};
+use super::goal::Watches;
 use super::journal::Journal;
 use super::keyframes::Keyframes;
 use super::program::{Note, Program, Waiting, Want};
@@ -93,6 +94,7 @@ pub(super) struct Branch {
     pub(super) replay: Option<Replay>,
     /// The invariants for whose violation the run did not halt.
     pub(super) expected: Vec<&'static str>,
+    pub(super) goals: Watches,
 }
 
 impl Branch {
@@ -123,6 +125,7 @@ impl Branch {
             waiting: None,
             replay: None,
             expected: Vec::new(),
+            goals: Watches::default(),
         }
     }
 
@@ -168,14 +171,33 @@ impl Branch {
                 .expected
                 .iter()
                 .copied()
-                .filter(|invariant| !frontier.monitor.holds(invariant))
+                .filter(|invariant| frontier.monitor.first_breach(invariant).is_some())
                 .collect(),
+            goals: self.goals.fork(frontier.seen()),
             frontier,
         }
     }
 
     /// The next thing happens, if it is due by `until`: an event, or a step of the script.
     pub(super) fn go_on(&mut self, until: Time) -> Moved {
+        // A goal with a span can be reached at an instant without an event.
+        let Some(ripe) = self
+            .goals
+            .ripens(self.frontier.now())
+            .filter(|at| *at <= until)
+        else {
+            return self.move_once(until);
+        };
+        let moved = self.move_once(ripe);
+        self.goals.look(self.frontier.seen());
+        if moved == Moved::Idle {
+            Moved::On
+        } else {
+            moved
+        }
+    }
+
+    fn move_once(&mut self, until: Time) -> Moved {
         if self.waiting.is_some() {
             return Moved::Waits;
         }
@@ -341,6 +363,7 @@ impl Branch {
             self.journal.extend(records);
         }
         self.keyframes.offer(&self.frontier);
+        self.goals.look(self.frontier.seen());
         if self.take_in_violations() {
             Moved::Violation
         } else {
@@ -393,6 +416,14 @@ impl Branch {
     /// Marks what the last event broke; whether the run halts for it. Once something is broken that the
     /// script expected to be, more follows from it, and nothing halts the run any more.
     fn take_in_violations(&mut self) -> bool {
+        // A script that expects an assumption to fail also expects the harm that comes of it.
+        for lapse in self.frontier.monitor.lapses() {
+            if !self.expected.contains(&lapse.invariant)
+                && self.program.expects_violation(lapse.invariant)
+            {
+                self.expected.push(lapse.invariant);
+            }
+        }
         if self.frontier.monitor.violations().is_empty() {
             return false;
         }

@@ -209,6 +209,25 @@ pub fn reach(player: &mut Player, source: &str, start: &str) -> Result<(), Strin
     }
 }
 
+/// Like [`reach`], but goes on through the script's pauses and questions, as a reader would.
+pub fn reach_through_pauses(player: &mut Player, instant: &str) -> Result<(), String> {
+    let names = script::Names::for_grammar(player.world().settings().protocol);
+    let step = read_start(instant.trim(), &names)?;
+    loop {
+        let outcome = match step {
+            Step::Wait(time) if player.now() >= Time::ZERO + time => return Ok(()),
+            Step::Wait(time) => player.pass(&Step::Wait((Time::ZERO + time).since(player.now()))),
+            _ => player.pass(&step),
+        };
+        match outcome {
+            Err(RunError::Waits) if player.go_on() => {}
+            // A wait also ends at a violation, and at the end of the script.
+            Ok(()) if matches!(step, Step::Wait(_)) => {}
+            outcome => return outcome.map_err(|error| error.to_string()),
+        }
+    }
+}
+
 fn reach_before_the_script_waits(
     player: &mut Player,
     source: &str,

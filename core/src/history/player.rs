@@ -8,6 +8,7 @@ mod direction;
 mod episodes;
 mod follow;
 mod paths;
+mod tasks;
 mod telling;
 mod tracing;
 mod variations;
@@ -29,6 +30,7 @@ use crate::script::{
 };
 use crate::sim::{Record, World};
 use crate::time::{Duration, Time};
+use crate::view::what_is_so;
 
 pub use chronicler::Chronicler;
 pub use companion::Companion;
@@ -52,10 +54,10 @@ pub enum RunError {
     #[error(transparent)]
     Refused(#[from] Refused),
     /// What it claims is not so.
-    #[error("it is not so: {0}")]
+    #[error("expected {0}")]
     NotSo(String),
-    /// What it waits for did not come about.
-    #[error("{0} did not come about in {1}")]
+    /// What it waits for did not come about. A second line of the text says what is so instead.
+    #[error("{}", not_yet(.0, *.1))]
     NotYet(String, Duration),
     /// No time passes while the script waits for its reader.
     #[error("the script waits for its reader")]
@@ -69,6 +71,13 @@ pub enum RunError {
     /// The recording is as long as it may be.
     #[error("a recording holds at most {MAX_COMMANDS} commands, and a run {MAX_BRANCHES} branches")]
     Full,
+}
+
+fn not_yet(text: &str, limit: Duration) -> String {
+    match text.split_once('\n') {
+        Some((condition, actual)) => format!("{condition} did not come about in {limit}: {actual}"),
+        None => format!("{text} did not come about in {limit}"),
+    }
 }
 
 impl RunError {
@@ -177,7 +186,10 @@ impl Player {
     /// number. A command given in the past, or before a script has finished, opens a new branch.
     pub fn run(&mut self, line: &str) -> Result<String, RunError> {
         let names = Self::names(self.world());
-        let Some((step, warnings)) = parse_line_with_warnings(line, 1, &names)? else {
+        let parsed = parse_line_with_warnings(line, 1, &names);
+        let parsed = parsed
+            .map_err(|error| script::name_node(error, line, &self.world().settings().given.0));
+        let Some((step, warnings)) = parsed? else {
             return Ok(String::new());
         };
         match step {
@@ -191,14 +203,21 @@ impl Player {
                 Ok(step.to_string())
             }
             Step::Expect(ref condition) if self.holds(condition) => Ok(step.to_string()),
-            Step::Expect(condition) => Err(RunError::NotSo(condition.to_string())),
+            Step::Expect(condition) => Err(RunError::NotSo(format!(
+                "{condition}, but {}",
+                what_is_so(&condition, self.seen())
+            ))),
             Step::ExpectRefused(ref command) => match refusal(command, self.world()) {
                 Some(refusal) => Ok(refusal),
-                None => Err(RunError::NotSo(step.to_string())),
+                None => Err(RunError::NotSo(format!(
+                    "`{command}` to be refused, and it is possible"
+                ))),
             },
             Step::ExpectViolated(invariant) => {
                 let told = told_violation(invariant, &self.branch().frontier.monitor);
-                told.ok_or_else(|| RunError::NotSo(step.to_string()))
+                told.ok_or_else(|| {
+                    RunError::NotSo(format!("{invariant} to be violated, and it holds"))
+                })
             }
             Step::Title(text) => Ok(self.say(true, text)),
             Step::Say(text) => Ok(self.say(false, text)),
@@ -244,13 +263,20 @@ impl Player {
                     let next = ripens.map_or(deadline, |at| at.min(deadline));
                     let is_late = !self.move_on(next) && next == deadline;
                     if is_late && self.waiting().is_none() {
-                        return Err(RunError::NotYet(condition.to_string(), limit));
+                        return Err(self.not_yet(condition, limit));
                     }
                 }
                 Ok(())
             }
             _ => Ok(()),
         }
+    }
+
+    fn not_yet(&self, condition: &Condition, limit: Duration) -> RunError {
+        RunError::NotYet(
+            format!("{condition}\n{}", what_is_so(condition, self.seen())),
+            limit,
+        )
     }
 
     fn say(&mut self, is_title: bool, text: String) -> String {
@@ -294,14 +320,15 @@ impl Player {
     }
 
     /// Lets simulated time pass: replays what is recorded, then goes on. Stops early where a script
-    /// waits or ends and where an invariant breaks.
+    /// waits or ends, where an invariant breaks, and where a [watched](Self::watch) goal is reached.
     pub fn advance(&mut self, by: Duration) -> Advanced {
         let until = self.now() + by;
         self.revision += 1;
         self.replay_until(until);
-        let mut stop = None;
+        let (mut stop, reached) = (None, self.goals_reached());
         while self.past.is_none() && stop.is_none() && !self.follows {
             stop = match self.branch_mut().go_on(until) {
+                Moved::On if self.goals_reached() > reached => break,
                 Moved::On => None,
                 Moved::Idle => break,
                 Moved::Violation => Some(Stop::Violation),

@@ -32,7 +32,7 @@ const LONGEST_MS: f64 = 30.0 * 24.0 * 3_600.0 * 1_000.0;
 /// A `<quorum-scope>` element that runs.
 #[wasm_bindgen]
 pub struct Handle {
-    shell: Rc<Shell>,
+    pub(super) shell: Rc<Shell>,
     app: Option<AppHandle<App>>,
 }
 

@@ -18,6 +18,7 @@ pub(crate) mod search;
 pub mod shell;
 #[cfg(not(target_family = "wasm"))]
 pub mod still;
+mod task;
 
 pub use crate::browser::{frames, picture};
 pub use crate::input::{face, intent, settings};

@@ -7,7 +7,7 @@ use std::rc::Rc;
 use std::task::{Context, Poll, Waker};
 
 use quorumscope_core::explain::Weight;
-use quorumscope_core::history::Tracer;
+use quorumscope_core::history::{Goal, Tracer};
 use quorumscope_core::view::{
     About, Scope, View, WatchView, ZnodeView, clients_first, coordination_of, revisions_of,
     state_of, storage_of, tree_of,
@@ -76,6 +76,34 @@ impl Still {
         let (evidence, reason) = outcome.copied().unwrap_or_default();
         self.model.explain(evidence, reason);
         Ok(self.steps())
+    }
+
+    /// The same for a task's solution, up to the instant at which it reaches the goal `until`.
+    pub fn direct_solution(
+        &mut self,
+        lines: &[&str],
+        until: &str,
+        reason: &str,
+    ) -> Result<usize, String> {
+        let goal = self.model.goal(until)?;
+        self.model.watch(&goal);
+        let mut trial = self.model.player().clone();
+        let count = trial
+            .solve(&goal, lines)
+            .map_err(|(_, error)| error.to_string())?;
+        let mut lines: Vec<_> = lines[..count]
+            .iter()
+            .map(|line| (*line).to_owned())
+            .collect();
+        let mut trial = self.model.player().clone();
+        lines
+            .iter()
+            .try_for_each(|line| trial.run(line).map(drop))
+            .map_err(|error| error.to_string())?;
+        if trial.goals_reached() == 0 {
+            lines.push(format!("until {}", goal.awaited()));
+        }
+        self.direct(&lines, &[(Goal::split(until).0, reason)])
     }
 
     /// The same for the line of an acting link. `start` and `subject` are the figure's settings.

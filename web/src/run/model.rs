@@ -11,6 +11,7 @@ mod live;
 mod performance;
 mod saved;
 mod start;
+mod task;
 mod time;
 
 use quorumscope_core::history::{Player, Rehearsal, RunError};

@@ -58,7 +58,14 @@ impl Player {
 
     /// The invariants, and which of them are violated.
     fn invariants(&self, violations: &[ViolationView]) -> Vec<InvariantView> {
-        let broken = |name| violations.iter().any(|it| it.invariant == name);
+        let lapses = self.branch().frontier.monitor.lapses().iter();
+        let lapses = lapses.filter(|lapse| lapse.event <= self.world().event());
+        let broken = |name| {
+            violations
+                .iter()
+                .any(|violation| violation.invariant == name)
+                || lapses.clone().any(|lapse| lapse.invariant == name)
+        };
         Monitor::properties(self.world().settings().protocol)
             .map(|property| InvariantView {
                 name: property.name,

@@ -9,7 +9,21 @@ impl Model {
     /// never comes true, the run stands at its beginning, and a notice says so.
     pub fn begin_at(&mut self, start: &str) {
         let start = start.trim();
-        if let Err(why) = figure::reach(&mut self.player, &self.source, start) {
+        let outcome = figure::reach(&mut self.player, &self.source, start);
+        self.begin_here(start, outcome);
+    }
+
+    /// Like [`Self::begin_at`], but does not stop where the script waits for its reader.
+    pub fn run_to(&mut self, instant: &str) {
+        if instant.trim().is_empty() {
+            return self.begin_at(instant);
+        }
+        let outcome = figure::reach_through_pauses(&mut self.player, instant);
+        self.begin_here(instant, outcome);
+    }
+
+    fn begin_here(&mut self, start: &str, outcome: Result<(), String>) {
+        if let Err(why) = outcome {
             self.player = self.origin.clone();
             self.notify(Notice {
                 title: format!("This figure cannot start at “{start}”."),

@@ -67,8 +67,12 @@ impl Model {
     }
 
     fn advance(&mut self, by: Duration) -> Option<&'static str> {
+        let reached = self.player.goals_reached();
         let stop = self.player.advance(by).stop;
         self.attend_to_console();
+        if self.playback.playing && self.player.goals_reached() > reached {
+            return Some("goal");
+        }
         match stop? {
             Stop::Waits => Some("pause"),
             Stop::Violation => Some("violation"),
