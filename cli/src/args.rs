@@ -174,6 +174,9 @@ pub(crate) struct Grade {
     /// Your course folder, for links to its assignments.
     #[arg(long, value_name = "FOLDER")]
     pub(crate) course: Option<PathBuf>,
+    /// The assignment that is graded. A link to any other paper gets no score. Without this option, it gets a note.
+    #[arg(long, value_name = "NAME", requires = "course")]
+    pub(crate) assignment: Option<String>,
     /// Print how the class did in each question, instead of each student's result.
     #[arg(long, conflicts_with = "keep_columns")]
     pub(crate) questions: bool,

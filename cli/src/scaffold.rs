@@ -67,11 +67,16 @@ pub(crate) fn chapter(task: &Chapter) -> Result<Verdict, String> {
         return Ok(Verdict::Held);
     };
     let (name, text) = built_in(name)?;
+    // In an own chapter every answer may vary with the seed, unless the head says otherwise.
+    let text = match chapter::field(text, "varies") {
+        Some(_) => text.to_owned(),
+        None => text.replacen("\n---\n", "\nvaries: none\n---\n", 1),
+    };
     match &task.output {
         None => print_line(text.trim_end()),
         Some(folder) => {
             let file = folder.join(format!("{name}.md"));
-            create(&file, text)?;
+            create(&file, &text)?;
             print_line(&format!(
                 "{} now replaces the built-in chapter in this course.",
                 file.display()

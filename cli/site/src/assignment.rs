@@ -7,7 +7,7 @@ use serde::Serialize;
 
 use crate::contents::Contents;
 use crate::figures::escaped;
-use crate::{markdown, plan};
+use crate::{markdown, plan, workshop};
 
 /// What the page of an assignment needs to know.
 #[derive(Clone)]
@@ -52,7 +52,8 @@ impl Assignment {
     /// The template from which the page draws a student's questions, and the text below them.
     pub(crate) fn template(&self, contents: &Contents) -> String {
         let prose = |text, prefix: &str| {
-            let mut events = plan::relink(markdown::events(text, prefix), contents);
+            let events = workshop::replace_blocks(markdown::events(text, prefix));
+            let mut events = plan::relink(events, contents);
             markdown::name_headings(&mut events, &[]);
             let mut html = String::new();
             html::push_html(&mut html, events.into_iter());

@@ -74,7 +74,7 @@ pub fn build(folder: &Path, index: &str, draw: Draw<'_>) -> Result<Files> {
     let start = format!("<a class=\"button\" href=\"{first}.html\">Start the course</a>");
     let examination = format!("<a href=\"{EXAMINATION}.html\">examination</a>");
     let index = index
-        .replace("<!-- release -->", env!("CARGO_PKG_VERSION"))
+        .replace("<!-- release -->", crate::RELEASE)
         .replace("<!-- start -->", &start)
         .replace("<!-- examination -->", &examination);
     files.insert(
@@ -281,7 +281,6 @@ impl Chapter {
         }
         let needs = self.prerequisites(all, contents);
         let top = format!("{positions}<h1>{title}</h1>\n{needs}");
-        let workshop = workshop::files(body);
         if let Some(assignment) = &contents.chapters[place].assignment {
             let (name, version, draw) = (&self.name, &assignment.version, assignment.draw);
             let main = format!(
@@ -294,6 +293,7 @@ impl Chapter {
     </main>"#,
                 assignment.template(contents)
             );
+            let workshop = workshop::files(&main);
             let files = format!(
                 "<script defer src=\"route.js\"></script>\n    {EXAMINATION_FILES}{workshop}"
             );
@@ -307,6 +307,7 @@ impl Chapter {
       {turns}
     </main>"#
         );
+        let workshop = workshop::files(body);
         let body = format!("<body class=\"text\" data-chapter=\"{}\">", self.name);
         whole(title, &format!("{CHAPTER_FILES}{workshop}"), &body, &main)
     }
@@ -372,7 +373,7 @@ fn split_questions(html: &str) -> Result<(&str, &str)> {
 
 /// A page with its head and the links at its top.
 pub(crate) fn whole(title: &str, files: &str, body: &str, main: &str) -> String {
-    format!(
+    crate::with_release(&format!(
         r#"<!doctype html>
 <html lang="en">
   <head>
@@ -392,7 +393,7 @@ pub(crate) fn whole(title: &str, files: &str, body: &str, main: &str) -> String 
   </body>
 </html>
 "#
-    )
+    ))
 }
 
 /// Takes the figures and questions out of a text, and leaves [`PLACE`] for each.

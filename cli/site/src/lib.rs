@@ -29,6 +29,7 @@ mod map;
 mod markdown;
 mod own;
 mod plan;
+mod release;
 mod search;
 mod workshop;
 
@@ -49,6 +50,7 @@ pub use figures::{Draw, Picture, Wanted};
 pub use links::missing_files;
 pub use markdown::unreadable_formulas;
 pub use own::{build_own, is_for_assignments, is_shared};
+pub use release::{RELEASE, with_release};
 pub use workshop::workshop_mistakes;
 
 /// The files of a site by their paths, which have `/` between their parts.

@@ -1,16 +1,19 @@
 //! The link that a student hands in for an assignment, and its score.
 
-use quorumscope_core::history::{BEHAVIOUR, Player, release_of};
-use quorumscope_core::script::parse_duration;
-use quorumscope_core::time::{Duration, Time};
+use quorumscope_core::history::{BEHAVIOUR, Paper, release_of};
 use serde::Deserialize;
 
 use super::Assignment;
-use crate::check::Trial;
-use crate::examination::{Answer, Drawn, MAX_STOPS, Mark, REPLAY_LIMIT, draw_some, steps};
+use crate::examination::{Answer, Mark, draw_some};
 
-/// A goal that must last is looked at after each of so many parts of its time. The page looks once a frame.
-const SAMPLES: u64 = 10;
+/// The marks of one link.
+#[derive(Default)]
+pub(crate) struct Marks {
+    /// The index of each question among all of the assignment, with its mark.
+    pub(crate) marks: Vec<(usize, Mark)>,
+    /// Where a key is corrected.
+    pub(crate) notes: Vec<String>,
+}
 
 /// A student's answers.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Deserialize)]
@@ -30,8 +33,8 @@ pub(crate) struct HandIn {
 }
 
 impl HandIn {
-    /// The index of each question among all of the assignment, with its mark. The error says why there is no score.
-    pub(crate) fn marks(&self, assignment: &Assignment) -> Result<Vec<(usize, Mark)>, String> {
+    /// The error says why there is no score.
+    pub(crate) fn marks(&self, assignment: &Assignment) -> Result<Marks, String> {
         let page = &assignment.page;
         if self.edition != page.version {
             return Err(format!(
@@ -44,71 +47,57 @@ impl HandIn {
         }
         let variants = page.questions[0].variants.len() as u64;
         let drawn = draw_some(page.questions.len(), page.draw, variants, self.number);
-        let variant = |drawn: &Drawn| drawn.seed as usize - 1;
-        let seeds = drawn
-            .iter()
-            .map(|drawn| page.questions[drawn.question].variants[variant(drawn)].seed);
-        if self.answers.len() != drawn.len() || !seeds.eq(self.seeds.iter().copied()) {
-            let cause = if self.behaviour == BEHAVIOUR {
-                "It was edited, or another release or another solution of a task has chosen other seeds".to_owned()
-            } else {
-                format!(
-                    "Grade it with {}, which built its page",
-                    release_of(self.behaviour)
-                )
-            };
-            return Err(format!(
-                "not scored, because the link does not have the questions and seeds of number {}. {cause}",
-                self.number
-            ));
+        if self.answers.len() != drawn.len() || self.seeds.len() != drawn.len() {
+            return Err(self.has_other_seeds());
         }
-        let marks = drawn.iter().zip(&self.answers).map(|(drawn, answer)| {
-            let trial = assignment.trial(drawn.question, variant(drawn));
-            let mark = match answer {
-                Some(Answer::Choice(choice)) if trial.right.contains(choice) => Mark::Right,
-                Some(Answer::Acts(recording)) => replay(trial, recording),
+        let mut result = Marks::default();
+        for (number, ((drawn, seed), answer)) in
+            (1..).zip(drawn.iter().zip(&self.seeds).zip(&self.answers))
+        {
+            let runs = &assignment.runs[drawn.question];
+            let was_asked =
+                runs.may_have_asked(drawn.seed as usize - 1, *seed, self.behaviour != BEHAVIOUR);
+            let trial = was_asked.then(|| runs.trial(*seed)).flatten();
+            let trial = trial.ok_or_else(|| self.has_other_seeds())?;
+            // The page has called the false key right, so a student who chose it keeps the point.
+            let corrected = runs
+                .fixed_key()
+                .filter(|key| *key != trial.right)
+                .unwrap_or_default();
+            if !corrected.is_empty() {
+                let (asked, right) = (runs.quote(&trial.right), runs.quote(&corrected));
+                result.notes.push(format!(
+                    "question {number} had the false key {asked}. It is corrected to {right}, and both count"
+                ));
+            }
+            let mark = match (answer, &trial.goal) {
+                (Some(Answer::Choice(choice)), _)
+                    if trial.right.contains(choice) || corrected.contains(choice) =>
+                {
+                    Mark::Right
+                }
+                (Some(Answer::Acts(recording)), Some(goal)) => {
+                    goal.mark(Paper::Assignment, &trial.start.clone().script(), recording)
+                }
                 _ => Mark::Wrong,
             };
-            (drawn.question, mark)
-        });
-        Ok(marks.collect())
-    }
-}
-
-/// Judges the recording of a task. It counts only if it continues the assigned start, and ends at the goal.
-fn replay(trial: &Trial, recording: &str) -> Mark {
-    let Ok(mut run) = Player::open(recording) else {
-        return Mark::Unreadable;
-    };
-    let (setup, begun) = (trial.start.clone().script(), trial.start.now());
-    let recorded = steps(recording);
-    let is_after_start = |line: &&str| {
-        let time = line
-            .strip_prefix("at ")
-            .and_then(|rest| parse_duration(rest.split(' ').next()?).ok());
-        time.is_some_and(|time| Time::ZERO + time >= begun)
-    };
-    let own = recorded
-        .strip_prefix(&steps(&setup)[..])
-        .unwrap_or_default();
-    let end = run.script_end().filter(|end| *end <= REPLAY_LIMIT);
-    let (Some((goal, span)), Some(end)) = (&trial.goal, end) else {
-        return Mark::Wrong;
-    };
-    if own.is_empty() || !own.iter().all(is_after_start) || end < begun + *span {
-        return Mark::Wrong;
-    }
-    let is_solved = (0..=SAMPLES).rev().all(|left| {
-        let instant =
-            Time::ZERO + Duration::from_micros(end.as_micros() - span.as_micros() * left / SAMPLES);
-        // A run stops at each violation.
-        for _ in 0..MAX_STOPS {
-            run.advance(instant.since(run.now()));
-            if run.now() >= instant {
-                break;
-            }
+            result.marks.push((drawn.question, mark));
         }
-        run.holds(goal)
-    });
-    if is_solved { Mark::Right } else { Mark::Wrong }
+        Ok(result)
+    }
+
+    fn has_other_seeds(&self) -> String {
+        let cause = if self.behaviour == BEHAVIOUR {
+            "It was edited, or another solution of a task has chosen other seeds".to_owned()
+        } else {
+            format!(
+                "Grade it with {}, which built its page",
+                release_of(self.behaviour)
+            )
+        };
+        format!(
+            "not scored, because the link does not have the questions and seeds of number {}. {cause}",
+            self.number
+        )
+    }
 }

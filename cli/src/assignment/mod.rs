@@ -2,23 +2,22 @@
 
 mod hand_in;
 mod questions;
+mod seeds;
 
 use std::ops::RangeInclusive;
 
-use quorumscope_core::view::Scope;
-use quorumscope_site::{self as site, Contents, Exercise, Source, Variant};
+use quorumscope_site::{self as site, Contents, Exercise, Source};
 
-use crate::check::{Trial, place_of};
+use crate::check::place_of;
 use crate::document::chapter;
+use crate::document::question::Question;
 use crate::examination::checksum;
-pub(crate) use hand_in::HandIn;
+pub(crate) use hand_in::{HandIn, Marks};
 use questions::Extracted;
+use seeds::Runs;
 
 /// The most runs that one question is asked in.
 const MAX_SEEDS: usize = 32;
-
-/// So many seeds are tried for each that is wanted. With five servers, one in five elects the same leader.
-const ATTEMPTS: u64 = 8;
 
 /// The most questions of one assignment. Each is a running figure in the student's page.
 const MAX_QUESTIONS: usize = 200;
@@ -28,8 +27,8 @@ pub(crate) struct Assignment {
     /// The address of its page.
     pub(crate) name: String,
     pub(crate) page: site::Assignment,
-    /// For each question, its different runs. They repeat if it has fewer than it has variants.
-    trials: Vec<Vec<Trial>>,
+    /// For each question, its different runs.
+    runs: Vec<Runs>,
     /// What its author should know, each with its place.
     pub(crate) notes: Vec<String>,
 }
@@ -37,23 +36,24 @@ pub(crate) struct Assignment {
 impl Assignment {
     /// The chapters of a course that say `hand-in: true`.
     pub(crate) fn all(contents: &Contents) -> Result<Vec<Self>, String> {
-        let mut all = Vec::new();
-        for source in &contents.chapters {
-            let Some(field) = chapter::field(&source.text, "hand-in") else {
-                continue;
-            };
-            match &*field.text().to_lowercase() {
-                "true" | "yes" => all.push(Self::read(source, contents)?),
-                "false" | "no" => {}
-                other => {
-                    return Err(format!(
-                        "{}: `hand-in` is true or false, found `{other}`",
-                        place(source, field.at)
-                    ));
-                }
-            }
+        let all = contents.chapters.iter();
+        all.filter_map(|source| Self::of(source, contents).transpose())
+            .collect()
+    }
+
+    /// The assignment that a chapter is, if it is one.
+    pub(crate) fn of(source: &Source, contents: &Contents) -> Result<Option<Self>, String> {
+        let Some(field) = chapter::field(&source.text, "hand-in") else {
+            return Ok(None);
+        };
+        match &*field.text().to_lowercase() {
+            "true" | "yes" => Self::read(source, contents).map(Some),
+            "false" | "no" => Ok(None),
+            other => Err(format!(
+                "{}: `hand-in` is true or false, found `{other}`",
+                place(source, field.at)
+            )),
         }
-        Ok(all)
     }
 
     fn read(source: &Source, contents: &Contents) -> Result<Self, String> {
@@ -102,7 +102,7 @@ impl Assignment {
                 draw,
                 questions: Vec::new(),
             },
-            trials: Vec::new(),
+            runs: Vec::new(),
             notes: Vec::new(),
         };
         for question in extracted {
@@ -111,72 +111,27 @@ impl Assignment {
         Ok(assignment)
     }
 
-    /// Runs a question with its own seed, and with the first other seeds that suit it.
     fn add(&mut self, question: Extracted, seeds: usize) -> Result<(), String> {
-        let Extracted {
-            place,
-            exercise,
-            seed: own_seed,
-            ..
-        } = question;
-        let run = |seed: Option<u64>| {
-            let line = seed
-                .map(|seed| format!("seed {seed}\n"))
-                .unwrap_or_default();
-            Trial::of(&(line + &exercise.block))
-        };
-        let own = run(own_seed)
-            .map_err(|why| format!("{place}: this question cannot be handed in. {why}"))?;
-        // Captions name the leader, and only a solution shows that a task can be solved.
-        let is_verifiable = !own.question.is_task || !own.question.runs.is_empty();
-        let suits = |trial: &Trial| roles(trial) == roles(&own);
-        let limit = if is_verifiable {
-            ATTEMPTS * seeds as u64
-        } else {
-            0
-        };
-        let candidates = (1..=limit).filter(|seed| *seed != own.start.header().seed);
-        let others =
-            candidates.filter_map(|seed| Some((Some(seed), run(Some(seed)).ok().filter(suits)?)));
-        let mut runs: Vec<_> = others.take(seeds - 1).collect();
-        runs.insert(0, (own_seed, own));
-        if runs.len() < seeds {
-            let why = if is_verifiable {
-                "it fails or starts with other roles under most other seeds"
-            } else {
-                "the task has no `run` lines that would show it to be solvable in others"
-            };
-            let (name, count) = (&self.name, runs.len());
-            self.notes.push(format!("{place}: note: in {name}, this question has only {count} of {seeds} different runs, because {why}"));
-        }
-        let variants = runs.iter().cycle().take(seeds);
-        let variants = variants.map(|(seed, trial)| Variant {
-            seed: *seed,
-            right: trial.right.clone(),
-        });
+        let runs = Runs::find(&question, seeds)?;
+        let notes = runs.notes(seeds).into_iter();
+        let notes = notes.map(|note| format!("{}: note: in {}, {note}", question.place, self.name));
+        self.notes.extend(notes);
         self.page.questions.push(Exercise {
-            variants: variants.collect(),
-            ..exercise
+            block: runs.block.clone(),
+            variants: (0..seeds).map(|variant| runs.variant(variant)).collect(),
+            ..question.exercise
         });
-        self.trials
-            .push(runs.into_iter().map(|(_, trial)| trial).collect());
+        self.runs.push(runs);
         Ok(())
     }
 
-    /// The trial of a question's variant, both counted from 0.
-    pub(crate) fn trial(&self, question: usize, variant: usize) -> &Trial {
-        let trials = &self.trials[question];
-        &trials[variant % trials.len()]
+    /// Each question as it is written.
+    pub(crate) fn questions(&self) -> Vec<Question> {
+        self.runs
+            .iter()
+            .map(|runs| runs.own().question.clone())
+            .collect()
     }
-}
-
-/// Which servers lead, follow or are down when the reader comes in.
-fn roles(trial: &Trial) -> Vec<String> {
-    let servers = trial.start.view(&Scope::default()).servers;
-    servers
-        .iter()
-        .map(|server| server.role.to_string())
-        .collect()
 }
 
 fn place(source: &Source, at: usize) -> String {

@@ -22,6 +22,8 @@ pub(super) struct Extracted {
     pub(super) seed: Option<u64>,
     /// All of it that a score depends on.
     pub(super) structure: String,
+    /// Whether its author allows the right answer to depend on the seed.
+    pub(super) may_vary: bool,
 }
 
 /// A question where it stands in its chapter.
@@ -160,6 +162,14 @@ fn locate(source: &Source, folder: &Path) -> Result<Vec<Located>, String> {
     let document = Document::read(&source.text[start..], start, Format::Markdown);
     let blocks = code_blocks(&source.text, start);
     let block_at = |at| blocks.iter().find(|(range, _)| range.contains(&at));
+    let id_of = |index: usize| {
+        let id = document.figures[index].setting("id");
+        id.map_or_else(|| format!("fig-{}", index + 1), |id| id.text().to_owned())
+    };
+    let varying = varying(
+        source,
+        &(0..document.figures.len()).map(id_of).collect::<Vec<_>>(),
+    )?;
     let located = document.questions.iter().map(|(question, own)| {
         let place = place(source, question.at);
         let index = own.or_else(|| {
@@ -191,11 +201,10 @@ fn locate(source: &Source, folder: &Path) -> Result<Vec<Located>, String> {
                     .setting("seed")
                     .and_then(|seed| seed.text().parse().ok()),
                 structure: structure(figure, question, &script),
+                may_vary: varying.contains(&id_of(index)),
             },
             is_task: question.is_task,
-            id: figure
-                .setting("id")
-                .map_or_else(|| format!("fig-{}", index + 1), |id| id.text().to_owned()),
+            id: id_of(index),
             blocks: [
                 range.clone(),
                 block_at(figure.at)
@@ -205,6 +214,28 @@ fn locate(source: &Source, folder: &Path) -> Result<Vec<Located>, String> {
         })
     });
     located.collect()
+}
+
+/// The figures whose right answers may depend on the seed: those that the head names with `varies`. Without that
+/// field, they are all figures of an own page, and none of a built-in chapter.
+fn varying(source: &Source, ids: &[String]) -> Result<Vec<String>, String> {
+    let Some(field) = chapter::field(&source.text, "varies") else {
+        return Ok(if source.is_built_in {
+            Vec::new()
+        } else {
+            ids.to_vec()
+        });
+    };
+    let named = field.items().filter(|id| *id != "none").map(|id| {
+        let known = ids.iter().find(|known| *known == id).cloned();
+        known.ok_or_else(|| {
+            let (place, ids) = (place(source, field.at), ids.join(", "));
+            format!(
+                "{place}: `varies` is `none`, or names figures of this page ({ids}), found `{id}`"
+            )
+        })
+    });
+    named.collect()
 }
 
 /// The bytes and the lines of each code block from the byte `start` on.

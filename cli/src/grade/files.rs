@@ -1,7 +1,9 @@
-//! Reads the folder or zip archive that a learning platform exports. Each file becomes a row.
+//! Reads the folder or zip archive that a learning platform exports. Each file becomes a row, unless the only
+//! file is the table of a whole class.
 //!
 //! An archive is read in memory, so nothing in it can write to the disk.
 
+use std::collections::BTreeSet;
 use std::fs::{self, File};
 use std::io::{Read, Seek, SeekFrom};
 use std::path::Path;
@@ -26,39 +28,74 @@ pub(super) fn is_export(path: &Path) -> bool {
             .is_some_and(|ending| ending.eq_ignore_ascii_case("zip"))
 }
 
-/// The files of an export in the order of their names, below a header.
-pub(super) fn read(path: &Path) -> Result<Table, String> {
-    let mut export = Export {
+/// What an export holds.
+pub(super) enum Export {
+    /// A row for each file, in the order of their names, below a header.
+    Files(Table),
+    /// One table, as Google Forms packs it.
+    Table(Table),
+}
+
+pub(super) fn read(path: &Path) -> Result<Export, String> {
+    let mut reader = Reader {
         rows: Vec::new(),
+        first_table: None,
         budget: MAX_FILE_BYTES,
     };
     if path.is_dir() {
-        export.folder(path)
+        reader.folder(path)
     } else {
-        export.archive(path)
+        reader.archive(path)
     }?;
-    export
-        .rows
-        .sort_by(|one, other| one.cells.cmp(&other.cells));
-    export
-        .rows
-        .insert(0, Row::of_file("file".to_owned(), Ok(Vec::new())));
-    for (line, row) in (1..).zip(&mut export.rows) {
+    let mut rows = reader.rows;
+    if let (Some(table), [_]) = (reader.first_table, &rows[..]) {
+        return Ok(Export::Table(table));
+    }
+    rows.sort_by(|one, other| one.cells.cmp(&other.cells));
+    let names: BTreeSet<_> = rows.iter().map(|row| row.cells[0].clone()).collect();
+    rows.retain(|row| !is_receipt(row, &names));
+    rows.insert(0, Row::of_file("file".to_owned(), Ok(Vec::new())));
+    for (line, row) in (1..).zip(&mut rows) {
         row.line = line;
     }
-    Ok(Table {
+    Ok(Export::Files(Table {
         delimiter: b',',
-        rows: export.rows,
-    })
+        rows,
+    }))
 }
 
-struct Export {
+/// Whether a file is only Blackboard's receipt for an upload, whose name begins with that of the receipt.
+fn is_receipt(row: &Row, names: &BTreeSet<String>) -> bool {
+    let stem = row.cells[0]
+        .strip_suffix(".txt")
+        .filter(|stem| stem.contains("_attempt_"));
+    let has_upload = |stem| {
+        let prefix = format!("{stem}_");
+        names
+            .range(prefix.clone()..)
+            .next()
+            .is_some_and(|name| name.starts_with(&prefix))
+    };
+    row.codes.is_empty() && row.error.is_none() && stem.is_some_and(has_upload)
+}
+
+/// Whether a file has the ending of a table.
+fn is_spreadsheet(name: &str) -> bool {
+    let ending = Path::new(name).extension().unwrap_or_default();
+    ["csv", "tsv"]
+        .iter()
+        .any(|known| ending.eq_ignore_ascii_case(known))
+}
+
+struct Reader {
     rows: Vec<Row>,
+    /// The first file, if it lists several students.
+    first_table: Option<Table>,
     /// How many more bytes may be read. A small archive can hold many large files.
     budget: usize,
 }
 
-impl Export {
+impl Reader {
     fn folder(&mut self, root: &Path) -> Result<(), String> {
         let mut folders = vec![root.to_owned()];
         while let Some(folder) = folders.pop() {
@@ -128,11 +165,43 @@ impl Export {
                 ));
             }
             let mut file = file.take(u64::MAX);
-            let decoded = Decoded::from_reader(&mut file, MAX_BYTES);
+            let decoded = Decoded::from_reader(
+                &mut file,
+                if is_spreadsheet(&name) {
+                    self.budget
+                } else {
+                    MAX_BYTES
+                },
+            );
             self.budget = self
                 .budget
                 .saturating_sub((u64::MAX - file.limit()) as usize);
-            let links = find_links(&decoded.map_err(|error| error.to_string())?.text);
+            let text = decoded.map_err(|error| error.to_string())?.text;
+            let links = find_links(&text);
+            if !links.is_empty() && (self.rows.is_empty() || is_spreadsheet(&name)) {
+                let table = Table::parse(&text);
+                let students =
+                    table.rows.len() - table.detect_header().map_or(0, |index| index + 1);
+                let is_class = is_spreadsheet(&name) && students > 1;
+                let has_several = table
+                    .rows
+                    .iter()
+                    .filter(|row| !row.codes.is_empty())
+                    .count()
+                    > 1;
+                // A file in a folder of its own is one student's.
+                if self.rows.is_empty()
+                    && (is_spreadsheet(&name) || has_several && !name.contains('/'))
+                {
+                    self.first_table = Some(table);
+                }
+                if is_class {
+                    return Err(
+                        "it is a table of several students. Give this file alone to `grade`"
+                            .to_owned(),
+                    );
+                }
+            }
             Ok(links.into_iter().map(|link| link.code).collect())
         });
         self.rows.push(Row::of_file(name, codes));

@@ -3,11 +3,12 @@
 use std::collections::HashMap;
 use std::rc::Rc;
 
-use quorumscope_core::history::{BEHAVIOUR, release_of};
+use quorumscope_core::history::release_of;
 use quorumscope_core::script::link::decode;
+use quorumscope_site::Contents;
 
 use super::plain;
-use crate::assignment::{self, Assignment};
+use crate::assignment::{self, Assignment, Marks};
 use crate::document::question::Question;
 use crate::examination::{self, Answer, EDITIONS, Mark, Situations, wrong_questions};
 
@@ -26,6 +27,14 @@ impl HandIn {
         match of_assignment {
             Some(hand_in) => Ok(Self::Assignment(hand_in)),
             None => examination::HandIn::read(code, &EDITIONS).map(Self::Examination),
+        }
+    }
+
+    /// The name of its assignment; `None` for the examination.
+    pub(super) fn assignment(&self) -> Option<&str> {
+        match self {
+            Self::Examination(_) => None,
+            Self::Assignment(hand_in) => Some(&hand_in.assignment),
         }
     }
 
@@ -69,17 +78,19 @@ impl Score {
 
 #[derive(Default)]
 pub(super) struct Judge {
-    /// Those of the folder that `--course` names.
-    assignments: Option<Vec<Assignment>>,
+    /// The folder that `--course` names.
+    course: Option<Contents>,
+    /// Only the assignments that links ask for are read, so that an unfinished one harms nobody.
+    assignments: HashMap<String, Result<Assignment, String>>,
     /// Many students of a class have the same questions.
     situations: Situations,
     papers: HashMap<String, Rc<Paper>>,
 }
 
 impl Judge {
-    pub(super) fn new(assignments: Option<Vec<Assignment>>) -> Self {
+    pub(super) fn new(course: Option<Contents>) -> Self {
         Self {
-            assignments,
+            course,
             ..Self::default()
         }
     }
@@ -94,12 +105,12 @@ impl Judge {
             .notes
             .extend((1..).zip(&score.marks).filter_map(|(question, mark)| {
                 let outcome = match mark {
-                    Mark::Right | Mark::Wrong => return None,
                     Mark::Credited(behaviour) => format!(
                         "{} ran it differently. It counts as right",
                         release_of(*behaviour)
                     ),
                     Mark::Unreadable => "its recording is damaged. It counts as wrong".to_owned(),
+                    _ => return None,
                 };
                 Some(format!(
                     "question {question} could not be replayed, because {outcome}"
@@ -128,32 +139,33 @@ impl Judge {
 
     fn assignment(&mut self, hand_in: &assignment::HandIn) -> Result<Score, String> {
         let name = plain(&hand_in.assignment);
-        let Some(all) = &self.assignments else {
+        let Some(course) = &self.course else {
             return Err(format!(
                 "the link is for the assignment {name}. Name your course folder with `--course FOLDER`"
             ));
         };
-        let Some(assignment) = all.iter().find(|own| own.name == hand_in.assignment) else {
-            return Err(format!(
-                "not scored, because the course has no assignment {name}"
-            ));
-        };
-        let (indexes, marks): (Vec<_>, Vec<_>) = hand_in.marks(assignment)?.into_iter().unzip();
+        let assignment = self
+            .assignments
+            .entry(hand_in.assignment.clone())
+            .or_insert_with(|| {
+                let source = course
+                    .chapters
+                    .iter()
+                    .find(|source| source.name == hand_in.assignment);
+                let found = source.map_or(Ok(None), |source| Assignment::of(source, course))?;
+                found.ok_or_else(|| format!("the course has no assignment {name}"))
+            });
+        let assignment = assignment
+            .as_ref()
+            .map_err(|why| format!("not scored, because {why}"))?;
+        let Marks { marks, mut notes } = hand_in.marks(assignment)?;
+        let (indexes, marks): (Vec<_>, Vec<_>) = marks.into_iter().unzip();
         let paper = self.papers.entry(name.clone()).or_insert_with(|| {
-            let indexes = 0..assignment.page.questions.len();
-            let questions = indexes.map(|index| assignment.trial(index, 0).question.clone());
             Rc::new(Paper {
                 name: name.clone(),
-                questions: questions.collect(),
+                questions: assignment.questions(),
             })
         });
-        let mut notes = Vec::new();
-        if hand_in.behaviour != BEHAVIOUR {
-            notes.push(format!(
-                "{} built its page, and may have run its questions differently",
-                release_of(hand_in.behaviour)
-            ));
-        }
         // The page stores a recording only when its task is solved.
         for (number, (answer, mark)) in (1..).zip(hand_in.answers.iter().zip(&marks)) {
             if matches!((answer, mark), (Some(Answer::Acts(_)), Mark::Wrong)) {

@@ -2,19 +2,23 @@
 
 mod files;
 mod judge;
+mod papers;
 mod questions;
 mod report;
 mod rows;
 
-use std::collections::{HashMap, HashSet};
+use std::collections::{BTreeSet, HashMap, HashSet};
 use std::path::Path;
 use std::rc::Rc;
 
+use quorumscope_core::history::{BEHAVIOUR, release_of};
+
 use crate::args::Grade;
-use crate::assignment::Assignment;
 use crate::examination::find_links;
 use crate::{Verdict, course, print_line, source};
+use files::Export;
 use judge::{HandIn, Judge, Score};
+use papers::Wanted;
 use rows::{Row, Table};
 
 /// A message quotes so many characters of a row.
@@ -26,6 +30,8 @@ struct Graded {
     score: Rc<Score>,
     /// Whether an earlier row has the same link.
     is_repeated: bool,
+    /// Whether the link is for another paper than the one that is graded.
+    is_foreign: bool,
 }
 
 /// What became of one link, or of a row without a link.
@@ -37,11 +43,7 @@ struct Entry<'a> {
 }
 
 pub(crate) fn grade(task: &Grade) -> Result<Verdict, String> {
-    let assignments = task
-        .course
-        .as_deref()
-        .map(|folder| Assignment::all(&course::contents(folder)?));
-    let judge = Judge::new(assignments.transpose()?);
+    let course = task.course.as_deref().map(course::contents).transpose()?;
     let (file, table, header) = read(task)?;
     for row in &table.rows[..header.unwrap_or(0)] {
         eprintln!(
@@ -57,7 +59,8 @@ pub(crate) fn grade(task: &Grade) -> Result<Verdict, String> {
         .iter()
         .filter(|row| header.is_none_or(|header| header.cells != row.cells));
     let mut grader = Grader {
-        judge,
+        wanted: Wanted::choose(task.assignment.as_deref(), course.as_ref(), rows)?,
+        judge: Judge::new(course),
         seen: HashMap::new(),
     };
     let entries: Vec<_> = students
@@ -67,6 +70,19 @@ pub(crate) fn grade(task: &Grade) -> Result<Verdict, String> {
         for note in notes {
             eprintln!("{file}:{}: {note}", row.place());
         }
+    }
+    let behaviours = grader.seen.keys().filter_map(|hand_in| match hand_in {
+        HandIn::Assignment(hand_in) => Some(hand_in.behaviour).filter(|own| *own != BEHAVIOUR),
+        HandIn::Examination(_) => None,
+    });
+    for release in behaviours
+        .collect::<BTreeSet<_>>()
+        .into_iter()
+        .map(release_of)
+    {
+        eprintln!(
+            "{file}: {release} built the page of some links, and may have run their questions differently"
+        );
     }
     if rows.iter().all(|row| row.codes.is_empty()) {
         return Err(format!(
@@ -88,12 +104,15 @@ pub(crate) fn grade(task: &Grade) -> Result<Verdict, String> {
 /// The name of the input, its rows, and the index of its header.
 fn read(task: &Grade) -> Result<(&str, Table, Option<usize>), String> {
     let path = Path::new(&task.file);
-    if files::is_export(path) {
-        let table = files::read(path).map_err(|error| format!("{}: {error}", task.file))?;
-        return Ok((&task.file, table, Some(0)));
-    }
-    let (file, text) = source::read_with_limit(&task.file, source::MAX_FILE_BYTES)?;
-    let table = Table::parse(&text);
+    let (file, table) = if files::is_export(path) {
+        match files::read(path).map_err(|error| format!("{}: {error}", task.file))? {
+            Export::Files(table) => return Ok((&task.file, table, Some(0))),
+            Export::Table(table) => (&*task.file, table),
+        }
+    } else {
+        let (file, text) = source::read_with_limit(&task.file, source::MAX_FILE_BYTES)?;
+        (file, Table::parse(&text))
+    };
     let header = find_header(&table, task.header).map_err(|error| format!("{file}: {error}"))?;
     Ok((file, table, header))
 }
@@ -141,6 +160,7 @@ fn find_header(table: &Table, line: Option<usize>) -> Result<Option<usize>, Stri
 }
 
 struct Grader {
+    wanted: Wanted,
     judge: Judge,
     /// Each hand-in so far, with its first place and its score.
     seen: HashMap<HandIn, (String, Result<Rc<Score>, String>)>,
@@ -197,6 +217,15 @@ impl Grader {
         if name.is_empty() {
             name = without_links(row, delimiter);
         }
+        let objection = self.wanted.objection(&hand_in);
+        if let Some(objection) = objection.as_ref().filter(|_| self.wanted.is_named) {
+            let notes = vec![format!("{name}: not scored, because {objection}")];
+            return Entry {
+                row,
+                graded: None,
+                notes,
+            };
+        }
         let mut notes = Vec::new();
         let place = format!(
             "{} {}",
@@ -210,13 +239,14 @@ impl Grader {
             .or_insert_with_key(|hand_in| (place, self.judge.score(hand_in).map(Rc::new)));
         let is_repeated = !notes.is_empty();
         match score {
-            Ok(score) => notes.extend(score.notes.iter().cloned()),
+            Ok(score) => notes.extend(objection.iter().chain(&score.notes).cloned()),
             Err(reason) => notes.push(format!("{name}: {reason}")),
         }
         let graded = score.clone().ok().map(|score| Graded {
             name,
             score,
             is_repeated,
+            is_foreign: objection.is_some(),
         });
         Entry { row, graded, notes }
     }

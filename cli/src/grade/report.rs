@@ -135,7 +135,8 @@ pub(super) fn gradebook(
             let mut added = <[String; 6]>::default();
             let most = entries
                 .iter()
-                .filter_map(|entry| Some(entry.graded.as_ref()?.score.marks.len()))
+                .filter_map(|entry| entry.graded.as_ref().filter(|graded| !graded.is_foreign))
+                .map(|graded| graded.score.marks.len())
                 .max();
             added[3] = most
                 .filter(|_| row.is_points_possible())
