@@ -1,5 +1,8 @@
 // The search on the first page. Its index is a script, which is loaded when the reader first uses the field.
 
+// The query of this script's address, which names the release.
+const RELEASE_QUERY = new URL(/** @type {HTMLScriptElement} */ (document.currentScript).src).search;
+
 /** @typedef {{ anchor: string, heading: string, text: string }} Section */
 /** @typedef {{ page: string, title: string, about: string, sections: Section[] }} Chapter */
 /** @typedef {{ name: string, also: string[], text: string }} Word */
@@ -122,7 +125,7 @@
 
   function load() {
     if (loader) return;
-    loader = Object.assign(document.createElement("script"), { src: "search-index.js" });
+    loader = Object.assign(document.createElement("script"), { src: `search-index.js${RELEASE_QUERY}` });
     loader.addEventListener("error", () => {
       loader = undefined;
       results.replaceChildren(element("p", "The search index could not be loaded. Type to try again."));

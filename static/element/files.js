@@ -1,11 +1,17 @@
 // Where the other files are, and how the WebAssembly gets into the page.
 
-import { BASE, FULL_MODULE, HAS_GZIP, PLAIN_MODULE } from "./built.js";
+import { BASE, FULL_MODULE, HAS_GZIP, PLAIN_MODULE, RELEASE } from "./built.js";
 import { compile } from "./compile.js";
 import { fetchText } from "./decode.js";
+import { refresh } from "./release.js";
 import { reason } from "./still.js";
 
 export const here = (file) => new URL(BASE + file, import.meta.url).href;
+
+// A browser has no copy of this address from another release.
+const ofRelease = (/** @type {string} */ file) => here(`${file}?release=${RELEASE}`);
+
+refresh(RELEASE, here);
 
 export const HAS_PLAIN_MODULE = PLAIN_MODULE !== FULL_MODULE;
 
@@ -15,7 +21,8 @@ let failures = 0;
 export async function instantiate(isFull) {
   const name = isFull ? FULL_MODULE : PLAIN_MODULE;
   try {
-    const [module, wasm] = await Promise.all([import(here(`${name}.js${failures ? `?${failures}` : ""}`)), download(`${name}_bg.wasm`)]);
+    const [module, wasm] = await Promise.all([import(ofRelease(`${name}.js`) + (failures ? `&${failures}` : "")), download(`${name}_bg.wasm`)]);
+    if (module.release !== RELEASE) throw Object.assign(new Error(`The script is of release ${RELEASE}, and its module is not.`), { isOutdated: true });
     await module.default({ module_or_path: wasm });
     return module;
   } catch (error) {
@@ -42,10 +49,10 @@ async function download(file) {
 
 /** @param {string} file */
 async function request(file) {
-  const response = await fetch(here(file));
+  const response = await fetch(ofRelease(file));
   if (!response.ok) throw new Error(`Cannot fetch ${response.url}: ${response.status} ${response.statusText}`);
   return response;
 }
 
 // The text of a file that comes with the element, such as a scenario.
-export const text = (file) => fetchText(here(file));
+export const text = (file) => fetchText(ofRelease(file));

@@ -48,6 +48,7 @@ export function serverAt({ target, clientX, clientY }) {
 // Why the element cannot start: a sentence for the reader, the cure for the page's author, and whether a retry may help.
 export function reason(error) {
   const text = String(error?.message ?? error);
+  if (error?.isOutdated) return ["QuorumScope has been updated on this site. Reload the page.", "If this stays, copy the whole built folder again."];
   if (typeof WebAssembly !== "object") {
     return ["This figure needs WebAssembly, which this browser does not have or has switched off.", "Try a current browser, or one without its strictest security mode."];
   }

@@ -2,8 +2,8 @@
 
 const ownAddress = /** @type {HTMLScriptElement} */ (document.currentScript).src;
 
-/** @param {string} file Its path from the workshop's folder. */
-export const addressOf = (file) => new URL(file, ownAddress).href;
+/** @param {string} file Its path from the workshop's folder. It gets this script's query, which names the release. */
+export const addressOf = (file) => new URL(file + new URL(ownAddress).search, ownAddress).href;
 
 /** @type {Map<string, Promise<unknown>>} */
 const parts = new Map();

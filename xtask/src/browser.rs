@@ -12,7 +12,7 @@ the browser tests need Chromium and its ChromeDriver, of the same version; insta
   Debian:   sudo apt-get install chromium chromium-driver
   Fedora:   sudo dnf install chromium chromedriver
   Arch:     sudo pacman -S chromium
-  macOS:    brew install --cask google-chrome chromedriver
+  macOS:    npx @puppeteer/browsers install chrome@stable, and the same with chromedriver@stable
 or set CHROMEDRIVER, and CHROME when the browser is not where its driver expects it, to the programs' paths";
 
 /// Where ChromeDriver is: what `CHROMEDRIVER` says, or the first on the path.

@@ -34,6 +34,22 @@ pub(crate) fn prepare() -> Result<()> {
 
 /// Builds `dist/` for trying things out: soon there, large, and with every check of a debug build.
 pub(crate) fn quick() -> Result<()> {
+    debug("quick")
+}
+
+/// Builds the page in the folder that Trunk names. Every figure there uses the full module.
+pub(crate) fn for_trunk() -> Result<()> {
+    tools::install_target()?;
+    if std::env::var("TRUNK_PROFILE").is_ok_and(|profile| profile == "release") {
+        tools::install_npm_tools();
+        run(compile(&BOTH).args(["--profile", "web"]))?;
+        return page("trunk-release");
+    }
+    debug("trunk")
+}
+
+/// Compiles a debug build, and gives it to the program that makes the page.
+fn debug(what: &str) -> Result<()> {
     // Each of the two builds leaves a core idle for minutes. Cargo runs them side by side only in separate folders.
     let tool = |task| {
         let mut cargo = command("cargo", &[task, "--locked", "--target-dir"]);
@@ -45,7 +61,7 @@ pub(crate) fn quick() -> Result<()> {
     // If that build has failed, `cargo run` tries again and says why.
     building.wait()?;
     compiled?;
-    run(tool("run").args(["--", "quick"]))
+    run(tool("run").args(["--", what]))
 }
 
 /// Builds the small page, and packs it for other places.

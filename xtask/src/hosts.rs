@@ -14,14 +14,18 @@ const GENERATORS: [&str; 3] = ["mkdocs", "sphinx", "jupyter-book"];
 /// What is installed, and how.
 type Part = (&'static str, fn() -> Result<()>);
 
-/// Names of a program, and the package that holds it.
-type Engine = (&'static [&'static str], &'static str);
+/// Names of a program, and of the package that holds it.
+type Engine = (&'static [&'static str], &'static [&'static str]);
 
 /// Programs that the tests start, and the Debian packages that hold them.
 const ENGINES: [Engine; 3] = [
-    (&["firefox-esr", "firefox"], "firefox-esr"),
-    (&["WebKitWebDriver"], "webkit2gtk-driver"),
-    (&["Xvfb"], "xvfb"),
+    (&["firefox-esr", "firefox"], &["firefox-esr", "firefox"]),
+    // Ubuntu 26.04 has only the second name.
+    (
+        &["WebKitWebDriver"],
+        &["webkit2gtk-driver", "webkitgtk-webdriver"],
+    ),
+    (&["Xvfb"], &["xvfb"]),
 ];
 
 /// Installs what is missing. Goes on after a failure, so that as many tests as possible can run, and
@@ -112,13 +116,17 @@ fn install_engines() -> Result<()> {
         // Any of them will do.
         programs.iter().all(|program| find(program).is_none())
     });
-    let packages: Vec<_> = missing.map(|(_, package)| *package).collect();
-    if packages.is_empty() {
-        return Ok(());
+    for (_, names) in missing {
+        let mut attempts = names.iter().map(|name| apt::install(&[name]));
+        let is_installed =
+            attempts.any(|attempt| attempt.inspect_err(|error| println!("  {error:#}")).is_ok());
+        ensure!(
+            is_installed,
+            "install {}, or what your system calls it",
+            names.join(" or ")
+        );
     }
-    let names = packages.join(" ");
-    apt::install(&packages)
-        .with_context(|| format!("install these packages, or what your system calls them: {names}"))
+    Ok(())
 }
 
 /// Fills `target` unless it was filled from these very pins before.

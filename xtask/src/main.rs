@@ -7,6 +7,7 @@ mod browser;
 mod build;
 mod clients;
 mod hosts;
+mod notices;
 mod program;
 mod publish;
 mod scripts;
@@ -32,7 +33,8 @@ cargo xtask program [--quick]   pack only the program, with the page that is in 
 cargo xtask test [--all]        run the checks: format scripts lint native kazoo page browser
                                 --all: also the slow ones: doc searches etcd java wasm windows hosts
 cargo xtask test --only STEP    run only STEP (may be given more than once); the step semver runs only this way
-cargo xtask trunk               check in a browser that `trunk serve` works; installs Trunk if it is missing
+cargo xtask trunk               check in a browser that `trunk serve` works, with two versions of Trunk that it installs
+cargo xtask notices             write THIRD-PARTY-NOTICES.txt again, after a dependency has changed
 cargo xtask shots [PATH] [...]  take screenshots of the built page; --help tells the options
 cargo xtask publish             put dist/ on the branch gh-pages of the repository's origin
 cargo xtask release TAG         make a release on GitHub with what `package` has made
@@ -46,6 +48,8 @@ enum Task {
     Package,
     Program { quick: bool, triple: Option<String> },
     Trunk,
+    TrunkHook,
+    Notices,
     Test { all: bool, only: Vec<String> },
     Shots(Vec<OsString>),
     Publish,
@@ -73,6 +77,8 @@ impl Task {
             "serve" => Self::Serve { port: None },
             "build" => Self::Build { quick: false },
             "trunk" => Self::Trunk,
+            "trunk-hook" => Self::TrunkHook,
+            "notices" => Self::Notices,
             "package" => Self::Package,
             "program" => Self::Program {
                 quick: false,
@@ -120,6 +126,8 @@ impl Task {
             Self::Build { quick: true } => build::prepare().and_then(|()| build::quick()),
             Self::Build { quick: false } => build::build(),
             Self::Trunk => trunk::check(),
+            Self::TrunkHook => build::for_trunk(),
+            Self::Notices => notices::write(),
             Self::Package => build::package().and_then(|()| program::package(false, None)),
             Self::Program { quick, triple } => program::package(quick, triple.as_deref()),
             Self::Test { all, only } => test::run_steps(all, &only),

@@ -13,11 +13,11 @@ pub(crate) fn check() -> Result<()> {
     let tools = install()?;
     let mut sources = Vec::new();
     for folder in ["static", "xtask/src", "xtask/page/src"] {
-        collect(folder, &mut sources)?;
+        collect(folder, SCRIPTS, &mut sources)?;
     }
     let mut all = sources.clone();
     for folder in ["tests", "xtask/lint"] {
-        collect(folder, &mut all)?;
+        collect(folder, SCRIPTS, &mut all)?;
     }
     let mut eslint = command("node", &[]);
     eslint.arg(tools.join("node_modules/eslint/bin/eslint.js"));
@@ -25,7 +25,12 @@ pub(crate) fn check() -> Result<()> {
         .arg("--config")
         .arg(tools.join("eslint.config.js"))
         .args(all))?;
-    check_types(&tools, &sources)
+    check_types(&tools, &sources)?;
+    let mut sheets = Vec::new();
+    collect("static", &["css"], &mut sheets)?;
+    run(command("node", &[])
+        .arg(tools.join("browsers.js"))
+        .args(sheets))
 }
 
 fn check_types(tools: &Path, sources: &[String]) -> Result<()> {
@@ -61,18 +66,20 @@ fn is_unchecked(file: &str) -> bool {
     UNCHECKED.lines().any(|line| line == file)
 }
 
-fn collect(folder: &str, files: &mut Vec<String>) -> Result<()> {
+const SCRIPTS: &[&str] = &["js", "mjs"];
+
+fn collect(folder: &str, endings: &[&str], files: &mut Vec<String>) -> Result<()> {
     for entry in fs::read_dir(root().join(folder))? {
         let entry = entry?;
         let name = entry.file_name();
         let path = format!("{folder}/{}", name.display());
-        let is_script = entry
+        let is_wanted = entry
             .path()
             .extension()
-            .is_some_and(|it| it == "js" || it == "mjs");
+            .is_some_and(|ending| endings.iter().any(|wanted| ending == *wanted));
         if entry.file_type()?.is_dir() && name != "node_modules" && name != "dist" {
-            collect(&path, files)?;
-        } else if is_script && !is_unchecked(&path) {
+            collect(&path, endings, files)?;
+        } else if is_wanted && !is_unchecked(&path) {
             files.push(path);
         }
     }
@@ -83,10 +90,9 @@ fn collect(folder: &str, files: &mut Vec<String>) -> Result<()> {
 fn install() -> Result<PathBuf> {
     let (pins, tools) = (root().join("xtask/lint"), root().join("target/lint"));
     crate::hosts::install_packages(&pins, &tools)?;
-    fs::copy(
-        pins.join("eslint.config.js"),
-        tools.join("eslint.config.js"),
-    )?;
+    for file in ["eslint.config.js", "browsers.js"] {
+        fs::copy(pins.join(file), tools.join(file))?;
+    }
     Ok(tools)
 }
 

@@ -37,7 +37,7 @@ const STEPS: [Step; 15] = [
     },
     Step {
         name: "scripts",
-        holds: "ESLint and the type checker find nothing in the JavaScript files",
+        holds: "ESLint and the type checker find nothing in the JavaScript files; the oldest browsers have all the CSS",
         tier: Tier::Always,
         check: |_| scripts::check(),
     },

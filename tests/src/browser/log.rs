@@ -70,7 +70,8 @@ impl Browser {
             .filter(|entry| entry["message"]["method"] == "Network.requestWillBeSent")
             .filter_map(|entry| {
                 let url = &entry["message"]["params"]["request"]["url"];
-                Some(url.as_str()?.to_owned())
+                // Tests ask about files, whatever release their addresses name.
+                Some(url.as_str()?.split("?release=").next()?.to_owned())
             })
             .filter(|url| !url.starts_with("data:") && !url.starts_with("blob:"))
             .collect()

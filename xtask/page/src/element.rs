@@ -9,6 +9,7 @@ use anyhow::{Context, Result};
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
 use flate2::Compression;
+use quorumscope_site::RELEASE;
 use serde_json::json;
 use std::collections::BTreeMap;
 use std::fs;
@@ -21,13 +22,34 @@ pub(crate) const SCRIPT: &str = "quorum-scope.js";
 /// The file that holds all others, for `<script src>`.
 const SINGLE: &str = "quorum-scope.single.js";
 
+/// The single file travels alone, so it says where its licences are.
+const NOTICE: &str = "--banner:js=/*! QuorumScope, MIT OR Apache-2.0. It includes other software, such as imbl under MPL-2.0 \
+    (https://github.com/jneem/imbl). Pass THIRD-PARTY-NOTICES.txt on with it. */";
+
 /// The styles that a figure needs and a question does not.
 pub(crate) const PANELS: &str = "quorum-scope.panels.css";
 
 /// Writes the element as native ES modules, which needs no esbuild.
 pub(crate) fn write_unbundled(folder: &Path, plain: &str) -> Result<()> {
-    copy_sources(folder, &folder.join("element"), "../", plain)?;
+    let sources = folder.join("element");
+    copy_sources(folder, &sources, "../", plain)?;
     fs::write(folder.join(SCRIPT), "import \"./element/main.js\";\n")?;
+    // A browser must not take some of the modules from its cache of an earlier release.
+    let modules = fs::read_dir(sources)?.map(|entry| entry.map(|entry| entry.path()));
+    for module in modules.chain([Ok(folder.join(SCRIPT))]) {
+        let module = module?;
+        let mut code = String::new();
+        for line in fs::read_to_string(&module)?.lines() {
+            match line
+                .strip_suffix(".js\";")
+                .filter(|_| line.starts_with("import "))
+            {
+                Some(import) => code.extend([import, ".js?release=", RELEASE, "\";\n"]),
+                None => code.extend([line, "\n"]),
+            }
+        }
+        fs::write(module, code)?;
+    }
     Ok(())
 }
 
@@ -50,7 +72,7 @@ pub(crate) fn write_self_contained(folder: &Path, npm: &Path) -> Result<()> {
     fs::copy(folder.join(format!("{FULL}.js")), sources.join("glue.js"))?;
     fs::write(sources.join("inside.js"), inside(folder)?)?;
     let main = sources.join("main.js");
-    bundle(&main, &folder.join(SINGLE), &["--minify"])?;
+    bundle(&main, &folder.join(SINGLE), &["--minify", NOTICE])?;
     bundle(
         &sources.join("inside.js"),
         &npm.join("inside.js"),
@@ -71,6 +93,7 @@ fn copy_sources(folder: &Path, to: &Path, base: &str, plain: &str) -> Result<()>
     crate::pages::copy(&root().join("static/element"), to, &[])?;
     let constants = [
         ("BASE", json!(base)),
+        ("RELEASE", json!(RELEASE)),
         ("PLAIN_MODULE", json!(plain)),
         ("FULL_MODULE", json!(FULL)),
         ("HAS_GZIP", json!(gzip::path(folder, FULL).exists())),

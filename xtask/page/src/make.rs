@@ -2,6 +2,7 @@
 
 use crate::{element, gzip, package, pages, parts, weight, workshop};
 use anyhow::{Context, Result};
+use quorumscope_site::RELEASE;
 use std::fs;
 use std::panic::resume_unwind;
 use std::path::{Path, PathBuf};
@@ -42,19 +43,16 @@ pub(crate) fn small() -> Result<()> {
     weight::check(&root().join("dist"))
 }
 
-/// Trunk's hook, which adds the files that Trunk does not know of. Of the modules, Trunk compiles only the full one.
-pub(crate) fn for_trunk() -> Result<()> {
+/// Fills Trunk's folder with the page, out of a build of the full module in a Cargo profile.
+pub(crate) fn for_trunk(profile: &str) -> Result<()> {
     let folder = std::env::var_os("TRUNK_STAGING_DIR").map(PathBuf::from);
     let folder = folder.context("Trunk calls this with TRUNK_STAGING_DIR set")?;
     pages::complete(&folder)?;
-    if !std::env::var("TRUNK_PROFILE").is_ok_and(|profile| profile == "release") {
-        run(&mut tools::compile(&tools::BOTH))?;
-        workshop::write(&folder, "debug")?;
+    bind(profile, FULL, &folder)?;
+    workshop::write(&folder, profile)?;
+    if profile == "debug" {
         return write_scripts(&folder, FULL);
     }
-    tools::install_npm_tools();
-    run(tools::compile(&tools::BOTH).args(["--profile", "web"]))?;
-    workshop::write(&folder, "web")?;
     shrink(&folder, FULL)?;
     gzip::write(&folder, FULL)?;
     pages::preload_gzip(&folder)?;
@@ -90,7 +88,14 @@ fn bind(profile: &str, module: &str, folder: &Path) -> Result<()> {
         parts::print(module, &mut output);
         name_by_size(&mut output);
     }
-    output.emit(folder)
+    output.emit(folder)?;
+    // The element refuses a module of another release.
+    let script = folder.join(format!("{module}.js"));
+    let code = format!(
+        "{}\nexport const release = {RELEASE:?};\n",
+        fs::read_to_string(&script)?
+    );
+    Ok(fs::write(script, code)?)
 }
 
 /// Replaces the hash in each function's name by the function's size. [`PASSES`] sorts by name, and the instances of a

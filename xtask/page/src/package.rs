@@ -6,9 +6,10 @@ use std::ffi::OsString;
 use std::fs;
 use std::io::Write;
 use std::path::{Path, PathBuf};
+use std::time::SystemTime;
 use xtask::shell::{command, find, root, run, target};
-use zip::ZipWriter;
 use zip::write::SimpleFileOptions;
+use zip::{DateTime, ZipWriter};
 
 /// What the package is called, and the folder in the archive.
 const NAME: &str = "quorum-scope";
@@ -16,7 +17,34 @@ const NAME: &str = "quorum-scope";
 /// What a bundler is pointed at. The import is static, so the element is defined before the importer's code runs.
 const ENTRY: &str = "import \"./element.js\";\n";
 
-const LICENCES: [&str; 2] = ["LICENSE-APACHE", "LICENSE-MIT"];
+/// What every archive, package and built site holds.
+const LICENCES: [&str; 3] = ["LICENSE-APACHE", "LICENSE-MIT", "THIRD-PARTY-NOTICES.txt"];
+
+pub(crate) fn copy_licences(to: &Path) -> Result<()> {
+    for file in LICENCES {
+        fs::copy(root().join(file), to.join(file))?;
+    }
+    Ok(())
+}
+
+/// The options of a file in an archive. Web hosts pass its date on, and a browser trusts its cached copy for a tenth of
+/// that age, so the format's default of 1980 would keep a release in caches for years.
+fn dated() -> Result<SimpleFileOptions> {
+    const MONTHS: &str = "JanFebMarAprMayJunJulAugSepOctNovDec";
+    // Such as `Sun, 06 Nov 1994 08:49:37 GMT`.
+    let now = httpdate::fmt_http_date(SystemTime::now());
+    let month = MONTHS.find(&now[8..11]).context("no month")? / 3 + 1;
+    let [day, hour, minute, second] = [5, 17, 20, 23].map(|at| now[at..at + 2].parse());
+    let date = DateTime::from_date_and_time(
+        now[12..16].parse()?,
+        month as u8,
+        day?,
+        hour?,
+        minute?,
+        second?,
+    )?;
+    Ok(SimpleFileOptions::default().last_modified_time(date))
+}
 
 /// Where packages are put.
 fn folder() -> PathBuf {
@@ -51,9 +79,7 @@ pub(crate) fn pack() -> Result<()> {
         npm.join("package.json"),
         serde_json::to_string_pretty(&manifest())?,
     )?;
-    for file in LICENCES {
-        fs::copy(root().join(file), npm.join(file))?;
-    }
+    copy_licences(&npm)?;
     fs::write(npm.join("README.md"), include_str!("npm.md"))?;
     let Some(program) = find("npm").filter(|_| xtask::tools::has_npm_tools()) else {
         println!("The npm package is not made, because it needs npm and esbuild");
@@ -76,7 +102,7 @@ pub(crate) fn pack_program(mut arguments: impl Iterator<Item = OsString>) -> Res
     let licences = LICENCES.map(|name| (root().join(name), 0o644));
     for (file, mode) in [(program, 0o755)].into_iter().chain(licences) {
         let name = file.file_name().unwrap_or_default().display().to_string();
-        archive.start_file(name, SimpleFileOptions::default().unix_permissions(mode))?;
+        archive.start_file(name, dated()?.unix_permissions(mode))?;
         archive.write_all(&fs::read(&file)?)?;
     }
     archive.finish()?;
@@ -117,9 +143,24 @@ fn add(archive: &mut ZipWriter<std::io::Cursor<Vec<u8>>>, folder: &Path, name: &
         if path.is_dir() {
             add(archive, &path, &name)?;
         } else {
-            archive.start_file(name, SimpleFileOptions::default())?;
+            archive.start_file(name, dated()?)?;
             archive.write_all(&fs::read(&path)?)?;
         }
     }
     Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use xtask::shell::root;
+
+    #[test]
+    fn the_files_of_an_archive_have_the_date_of_its_making() {
+        let bytes = super::zipped(&root().join("xtask/tools")).unwrap();
+        let mut archive = zip::ZipArchive::new(std::io::Cursor::new(bytes)).unwrap();
+        let date = archive.by_index(0).unwrap().last_modified().unwrap();
+        let seconds = std::time::UNIX_EPOCH.elapsed().unwrap().as_secs();
+        let year = 1970 + seconds / 31_556_952;
+        assert!(u64::from(date.year()).abs_diff(year) <= 1, "{date}");
+    }
 }

@@ -1,13 +1,17 @@
 //! The pages and what lies beside them: everything that is not compiled.
 
-use crate::{element, stills};
+use crate::{element, package, stills};
 use anyhow::{Context, Result};
+use quorumscope_site::{RELEASE, with_release};
 use std::fs;
 use std::path::Path;
 use xtask::shell::root;
 
 /// What a built page allows itself: files of its own host, and WebAssembly.
 const POLICY: &str = "default-src 'self'; script-src 'self' 'wasm-unsafe-eval'";
+
+/// Tells a script from the browser's cache which release the host has now; see `static/element/release.js`.
+const RELEASE_FILE: &str = "quorum-scope.release.txt";
 
 /// What goes into the scripts of the element and of the workshop, in `static/`.
 const BUNDLED: [&str; 5] = [
@@ -41,14 +45,17 @@ pub(crate) fn lay_out(folder: &Path, draws: bool) -> Result<()> {
     }
     copy_all(folder)?;
     add_course(folder, draws)?;
+    rewrite_pages(folder, with_policy)
+}
+
+fn rewrite_pages(folder: &Path, rewrite: fn(&str) -> String) -> Result<()> {
     for entry in fs::read_dir(folder)? {
         let path = entry?.path();
         if path
             .extension()
             .is_some_and(|extension| extension == "html")
         {
-            let html = without_trunk(&fs::read_to_string(&path)?);
-            fs::write(&path, with_policy(&html))?;
+            fs::write(&path, rewrite(&fs::read_to_string(&path)?))?;
         }
     }
     Ok(())
@@ -57,9 +64,9 @@ pub(crate) fn lay_out(folder: &Path, draws: bool) -> Result<()> {
 /// Adds what Trunk does not know of to the folder in which it builds: all but the page that it has made.
 pub(crate) fn complete(folder: &Path) -> Result<()> {
     let page = folder.join("index.html");
-    let made = fs::read(&page)?;
+    let made = fs::read_to_string(&page)?;
     copy_all(folder)?;
-    fs::write(page, made)?;
+    fs::write(page, with_release(&made))?;
     add_course(folder, false)
 }
 
@@ -74,12 +81,15 @@ fn add_course(folder: &Path, draws: bool) -> Result<()> {
 /// Makes the laboratory preload the file that the element fetches in a release build.
 pub(crate) fn preload_gzip(folder: &Path) -> Result<()> {
     let page = folder.join("laboratory.html");
-    let html = fs::read_to_string(&page)?.replace("_bg.wasm\"", "_bg.wasm.gz\"");
+    let html = fs::read_to_string(&page)?.replace("_bg.wasm?", "_bg.wasm.gz?");
     Ok(fs::write(page, html)?)
 }
 
 fn copy_all(folder: &Path) -> Result<()> {
     copy(&root().join("static"), folder, &BUNDLED)?;
+    rewrite_pages(folder, with_release)?;
+    fs::write(folder.join(RELEASE_FILE), RELEASE)?;
+    package::copy_licences(folder)?;
     for sheet in SHEETS {
         fs::write(folder.join(sheet), element::styles(sheet)?)?;
     }
@@ -93,12 +103,6 @@ fn copy_all(folder: &Path) -> Result<()> {
         &folder.join("scenarios"),
         &["README.md"],
     )
-}
-
-/// The page without the lines that only Trunk reads.
-fn without_trunk(html: &str) -> String {
-    let lines = html.split_inclusive('\n');
-    lines.filter(|line| !line.contains("data-trunk")).collect()
 }
 
 /// The page with its policy, which counts for what stands after it.
@@ -129,15 +133,12 @@ pub(crate) fn copy(from: &Path, to: &Path, without: &[&str]) -> Result<()> {
 
 #[cfg(test)]
 mod tests {
-    use super::{with_policy, without_trunk};
+    use super::with_policy;
     use xtask::shell::root;
 
     #[test]
-    fn lines_for_trunk_go_and_the_policy_comes_first() {
-        let html =
-            "<head>\n<link data-trunk rel=\"rust\">\n<script src=\"a.js\"></script>\n</head>\n";
-        let built = with_policy(&without_trunk(html));
-        assert!(!built.contains("data-trunk"));
+    fn the_policy_comes_first() {
+        let built = with_policy("<head>\n<script src=\"a.js\"></script>\n</head>\n");
         assert!(built.find("Content-Security-Policy").unwrap() < built.find("a.js").unwrap());
     }
 

@@ -42,7 +42,7 @@ pub(crate) fn write(folder: &Path, profile: &str) -> Result<()> {
 }
 
 /// The packages carry no comment that esbuild would keep.
-const EDITOR_LICENCE: &str = "/*! CodeMirror and Lezer, copyright Marijn Haverbeke and others. MIT licence: https://codemirror.net */";
+const EDITOR_LICENCE: &str = "/*! CodeMirror and Lezer, copyright Marijn Haverbeke and others. MIT licence: see THIRD-PARTY-NOTICES.txt */";
 
 /// The script that hands the page the worker's script and the compressed module.
 fn engine(sources: &Path, profile: &str) -> Result<String> {
