@@ -81,9 +81,8 @@ export function makeHandle(session) {
     /** @type {Promise<WatchedEvent> | undefined} */
     let event;
     if (watch) {
-      event = new Promise((resolve) => {
-        call.notify = (happened) => (resolve(happened), typeof watch === "function" && watch(happened));
-      });
+      event = new Promise((resolve) => (call.notify = resolve));
+      if (typeof watch === "function") call.watcher = watch;
     }
     return request(call).then((answer) => ({ ...answer, event }));
   }

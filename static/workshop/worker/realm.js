@@ -3,6 +3,7 @@
 
 /** @import { Bench, Realm } from "./run.js" */
 /** @import { Message } from "./types.js" */
+import { EPOCH } from "./clock.js";
 import { isTransient, programFile } from "./errors.js";
 
 const KEPT = new Set(
@@ -11,7 +12,6 @@ const KEPT = new Set(
   Uint16Array Int32Array Uint32Array Float32Array Float64Array BigInt64Array TextEncoder TextDecoder parseInt parseFloat isNaN isFinite encodeURI decodeURI
   encodeURIComponent decodeURIComponent atob btoa structuredClone`.split(/\s+/),
 );
-const EPOCH = Date.UTC(2030, 0, 1);
 
 const evaluate = eval;
 const realTimeout = setTimeout.bind(globalThis);

@@ -4,6 +4,7 @@
 /** @import { Copy } from "./copy.js" */
 /** @import { Answer, Frame, Moment, Reply } from "./types.js" */
 import { makeHandle } from "./api.js";
+import { EPOCH } from "./clock.js";
 import { KeeperError } from "./errors.js";
 import { tellCall, tellLoss } from "./story.js";
 
@@ -26,6 +27,7 @@ const WATCHES_OF_EVENT = { NodeCreated: ["data", "exist"], NodeDataChanged: ["da
  * @property {boolean} [isWrite]
  * @property {number} [line]
  * @property {(event: WatchedEvent) => void} [notify]
+ * @property {Function} [watcher] The function that the program has passed.
  * @property {"request" | "reply"} [loses]
  * @property {Moment} [moment]
  *
@@ -181,6 +183,8 @@ export class Session {
     const list = isAbsent ? "exist" : call.verb === "children" ? "child" : "data";
     if (call.notify) this.watches.push({ list, path: String(call.fields.path), notify: call.notify, call });
     for (const { path } of [result, ...result.parts]) if (path) this.created.add(path);
+    // As in ZooKeeper, a znode's times can be compared with `Date.now()`.
+    for (const { stat } of [result, ...result.parts]) if (stat) Object.assign(stat, { ctime: EPOCH + stat.ctime, mtime: EPOCH + stat.mtime });
     tellCall(this, call, result);
     pending.resolve(result);
   }
@@ -214,7 +218,13 @@ export class Session {
     this.watches = this.watches.filter((watch) => !isMeant(watch));
     const { name } = this.copy;
     if (event.path) this.run.tell("call", this.copy, `${name} gets an event`, `${name}'s watch fires: ${event.type} ${event.path}.`, fired[0]?.call.line);
-    for (const watch of fired) this.copy.callBack(watch.notify, { ...event });
+    // ZooKeeper's client keeps a set of watchers, so a function that several calls have registered is called once.
+    const called = new Set();
+    for (const { notify, call: { watcher } } of fired) {
+      notify({ ...event });
+      if (watcher && !called.has(watcher)) this.copy.callBack(watcher, { ...event });
+      called.add(watcher);
+    }
   }
 
   #failAll() {

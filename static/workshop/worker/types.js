@@ -35,7 +35,7 @@
  *
  * @typedef {{ progress?: string, share?: number, report?: Report, isForbidden?: boolean, isNewRun?: boolean }} Message Every message also shows that the worker is alive.
  *
- * @typedef {{ czxid: number, mzxid: number, version: number, ephemeralOwner: string | null }} Stat
+ * @typedef {{ czxid: number, mzxid: number, ctime: number, mtime: number, version: number, ephemeralOwner: string | null }} Stat
  * @typedef {{ path: string | null, data: string | null, stat: Stat | null, children: string[], parts: Answer[] }} Answer
  * @typedef {{ kind: "reply", zxid: number, error: string | null, why: string | null, result: Answer }} Reply
  * @typedef {Reply
