@@ -77,7 +77,9 @@ fn collect(folder: &str, endings: &[&str], files: &mut Vec<String>) -> Result<()
             .path()
             .extension()
             .is_some_and(|ending| endings.iter().any(|wanted| ending == *wanted));
-        if entry.file_type()?.is_dir() && name != "node_modules" && name != "dist" {
+        // The samples of earlier releases are users' files, and must stay as they are.
+        let is_skipped = name == "node_modules" || name == "dist" || path == "tests/released";
+        if entry.file_type()?.is_dir() && !is_skipped {
             collect(&path, endings, files)?;
         } else if is_wanted && !is_unchecked(&path) {
             files.push(path);

@@ -74,7 +74,13 @@ pub fn build(folder: &Path, index: &str, draw: Draw<'_>) -> Result<Files> {
     let start = format!("<a class=\"button\" href=\"{first}.html\">Start the course</a>");
     let examination = format!("<a href=\"{EXAMINATION}.html\">examination</a>");
     let index = index
-        .replace("<!-- release -->", crate::RELEASE)
+        .replace(
+            "<!-- release -->",
+            &format!(
+                "{} · <a href=\"THIRD-PARTY-NOTICES.txt\">Licences</a>",
+                crate::RELEASE
+            ),
+        )
         .replace("<!-- start -->", &start)
         .replace("<!-- examination -->", &examination);
     files.insert(

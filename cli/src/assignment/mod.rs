@@ -5,6 +5,7 @@ mod questions;
 mod seeds;
 
 use std::ops::RangeInclusive;
+use std::path::Path;
 
 use quorumscope_site::{self as site, Contents, Exercise, Source};
 
@@ -12,6 +13,7 @@ use crate::check::place_of;
 use crate::document::chapter;
 use crate::document::question::Question;
 use crate::examination::checksum;
+use crate::{course, source};
 pub(crate) use hand_in::{HandIn, Marks};
 use questions::Extracted;
 use seeds::Runs;
@@ -132,6 +134,27 @@ impl Assignment {
             .map(|runs| runs.own().question.clone())
             .collect()
     }
+}
+
+/// What the author of a page should know if it is an assignment. `check` of its folder reports the errors.
+pub(crate) fn notes_of(file: &Path) -> Vec<String> {
+    let notes = || {
+        chapter::field(
+            &source::read_path(file, source::MAX_FILE_BYTES).ok()?,
+            "hand-in",
+        )?;
+        let folder = file
+            .parent()
+            .filter(|folder| !folder.as_os_str().is_empty());
+        let contents = course::contents(folder.unwrap_or(Path::new("."))).ok()?;
+        let mut own = contents
+            .chapters
+            .iter()
+            .filter(|source| !source.is_built_in);
+        let source = own.find(|source| source.file.file_name() == file.file_name())?;
+        Some(Assignment::of(source, &contents).ok()??.notes)
+    };
+    notes().unwrap_or_default()
 }
 
 fn place(source: &Source, at: usize) -> String {

@@ -20,7 +20,7 @@ use crate::args::Check;
 use crate::document::Format;
 use crate::run::{complaints, release_notice, run_to_end, verdict};
 use crate::source::{self, MAX_FILE_BYTES, Source};
-use crate::{Verdict, course, print_line};
+use crate::{Verdict, assignment, course, print_line};
 
 /// What was found in a file.
 struct Found {
@@ -88,7 +88,9 @@ fn check_path(path: &str) -> Box<dyn Iterator<Item = (String, Found)> + '_> {
         (file, found)
     };
     if !Path::new(path).is_dir() {
-        return Box::new(std::iter::once(check_file(path.to_owned())));
+        let (file, mut found) = check_file(path.to_owned());
+        found.notes.extend(assignment::notes_of(Path::new(path)));
+        return Box::new(std::iter::once((file, found)));
     }
     let contents = course::contents(Path::new(path));
     let pages = contents.as_ref().map(course::pages).unwrap_or_default();

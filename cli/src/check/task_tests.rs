@@ -4,12 +4,11 @@ use std::fs;
 use std::path::Path;
 
 use quorumscope_core::figure;
-use quorumscope_core::history::Player;
+use quorumscope_core::history::{Goal, Player};
 use quorumscope_core::script::Step;
 use quorumscope_core::time::Duration;
 
 use super::condition::{names_of, pass};
-use super::question::read_end;
 use crate::document::passage::Passage;
 use crate::document::question::Question;
 use crate::document::{Document, Format, chapter};
@@ -38,10 +37,10 @@ fn course() -> Vec<(String, Document)> {
 
 /// Whether the task is done at some moment of this way.
 fn solves(task: &Question, mut run: Player, way: &str) -> Result<bool, String> {
-    let Some(Step::Until { condition, .. }) = read_end(task, &names_of(&run), &mut Vec::new())
-    else {
-        return Err("the task has no goal".into());
-    };
+    let until = task.until.as_ref().ok_or("the task has no goal")?;
+    let condition = Goal::parse(until.text(), &names_of(&run))
+        .unwrap()
+        .awaited();
     let goal = |within| Step::Until {
         condition: condition.clone(),
         within: Some(within),

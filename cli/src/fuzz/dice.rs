@@ -9,6 +9,7 @@ pub(super) enum Beside {
     Incidents,
     Endurance,
     Silence,
+    Strangers,
 }
 
 impl Beside {

@@ -26,6 +26,7 @@ mod returner;
 mod seeds;
 mod silence;
 mod small;
+mod strangers;
 mod trial;
 mod usurper;
 mod workload;

@@ -7,15 +7,16 @@ use quorumscope_core::script::{ClientAction, Command, Operation, Recipe};
 use quorumscope_core::sim::World;
 use quorumscope_core::time::Duration;
 
-use super::dice::Dice;
+use super::dice::{Beside, Dice};
+use super::strangers;
 
 /// Which clients follow recipes: the others are busy with other things.
 const FIRST: u64 = 3;
 const CLIENTS: u64 = 4;
 
-type Place = (&'static str, &'static [Kind]);
+pub(super) type Place = (&'static str, &'static [Kind]);
 
-/// What recipes are about, and those that go together there. Nobody else touches these znodes.
+/// What recipes are about, and those that go together there. Only strangers touch these znodes besides.
 const PLACES: [Place; 12] = [
     ("/r/lock", &[Kind::Lock, Kind::Lock, Kind::RevocableLock]),
     ("/r/lead", &[Kind::Election]),
@@ -59,18 +60,22 @@ pub(super) struct Followers {
     share: u64,
     /// Half of the acts are about this place, so that clients meet there and use it again.
     favourite: Place,
+    /// The dice of strangers, if the run has any.
+    strangers: Option<Dice>,
 }
 
 impl Followers {
-    /// One run of four has them.
+    /// One run of four has them, and half of those have strangers.
     pub(super) fn new(seed: u64) -> Self {
         let mut dice = Dice::new(!seed);
         let share = dice.weighted(&[(75, 0), (10, 15), (15, 50)]);
         let favourite = dice.one(&PLACES[..PLACES.len() - 2]);
+        let mut strangers = Beside::Strangers.dice(seed);
         Self {
             dice,
             share,
             favourite,
+            strangers: strangers.percent(50).then_some(strangers),
         }
     }
 
@@ -82,10 +87,13 @@ impl Followers {
         let dice = &mut self.dice;
         let place = FIRST + dice.below(CLIENTS);
         let client = ClientId::from_position(place as usize)?;
-        Some(Command::Client {
-            client,
-            action: action(world, client, self.favourite, dice),
-        })
+        let mut action = action(world, client, self.favourite, dice);
+        if let (ClientAction::Recipe(_), Some(dice)) = (&action, &mut self.strangers)
+            && dice.percent(60)
+        {
+            action = strangers::act(world, client, dice);
+        }
+        Some(Command::Client { client, action })
     }
 }
 
@@ -129,7 +137,12 @@ fn action(world: &World, client: ClientId, favourite: Place, dice: &mut Dice) ->
 }
 
 /// Another recipe; or one lets go, if the client follows enough of them.
-fn begin(world: &World, client: ClientId, (path, kinds): Place, dice: &mut Dice) -> ClientAction {
+pub(super) fn begin(
+    world: &World,
+    client: ClientId,
+    (path, kinds): Place,
+    dice: &mut Dice,
+) -> ClientAction {
     let kind = dice.one(kinds);
     let path = path.to_owned();
     let goes_on = |it: &&Running| !matches!(it.progress(), Progress::Done | Progress::Failed(_));

@@ -103,7 +103,7 @@ mod tests {
         ("resume_from_next_revision", 0),
         ("cancel_compacted_watches", 0),
         ("compaction_keeps_tombstones", 1),
-        ("watches_keep_their_place", 16),
+        ("watches_keep_their_place", 74),
         ("waiter_checks_own_key", 0),
         ("fence_checks_revision", 0),
         ("up_to_date_vote", 0),

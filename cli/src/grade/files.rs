@@ -6,6 +6,7 @@
 use std::collections::BTreeSet;
 use std::fs::{self, File};
 use std::io::{Read, Seek, SeekFrom};
+use std::ops::Bound;
 use std::path::Path;
 
 use zip::ZipArchive;
@@ -40,6 +41,7 @@ pub(super) fn read(path: &Path) -> Result<Export, String> {
     let mut reader = Reader {
         rows: Vec::new(),
         first_table: None,
+        folders: Vec::new(),
         budget: MAX_FILE_BYTES,
     };
     if path.is_dir() {
@@ -51,8 +53,15 @@ pub(super) fn read(path: &Path) -> Result<Export, String> {
     if let (Some(table), [_]) = (reader.first_table, &rows[..]) {
         return Ok(Export::Table(table));
     }
+    let files = rows.iter().map(|row| row.cells[0].clone());
+    let names: BTreeSet<_> = files.chain(reader.folders.iter().cloned()).collect();
+    // Moodle makes a folder for each student, so an empty one is a student without a file.
+    let empty = reader
+        .folders
+        .into_iter()
+        .filter(|folder| !has_longer(&names, folder));
+    rows.extend(empty.map(|folder| Row::of_file(folder, Err("this folder is empty".to_owned()))));
     rows.sort_by(|one, other| one.cells.cmp(&other.cells));
-    let names: BTreeSet<_> = rows.iter().map(|row| row.cells[0].clone()).collect();
     rows.retain(|row| !is_receipt(row, &names));
     rows.insert(0, Row::of_file("file".to_owned(), Ok(Vec::new())));
     for (line, row) in (1..).zip(&mut rows) {
@@ -69,14 +78,14 @@ fn is_receipt(row: &Row, names: &BTreeSet<String>) -> bool {
     let stem = row.cells[0]
         .strip_suffix(".txt")
         .filter(|stem| stem.contains("_attempt_"));
-    let has_upload = |stem| {
-        let prefix = format!("{stem}_");
-        names
-            .range(prefix.clone()..)
-            .next()
-            .is_some_and(|name| name.starts_with(&prefix))
-    };
+    let has_upload = |stem| has_longer(names, &format!("{stem}_"));
     row.codes.is_empty() && row.error.is_none() && stem.is_some_and(has_upload)
+}
+
+/// Whether some name goes on after this prefix.
+fn has_longer(names: &BTreeSet<String>, prefix: &str) -> bool {
+    let mut later = names.range::<str, _>((Bound::Excluded(prefix), Bound::Unbounded));
+    later.next().is_some_and(|name| name.starts_with(prefix))
 }
 
 /// Whether a file has the ending of a table.
@@ -91,6 +100,8 @@ struct Reader {
     rows: Vec<Row>,
     /// The first file, if it lists several students.
     first_table: Option<Table>,
+    /// The names of the folders, each with its `/`.
+    folders: Vec<String>,
     /// How many more bytes may be read. A small archive can hold many large files.
     budget: usize,
 }
@@ -111,7 +122,10 @@ impl Reader {
                 // A link may lead in a circle, and a pipe would block.
                 match entry.file_type() {
                     _ if is_litter(&name) => {}
-                    Ok(kind) if kind.is_dir() => folders.push(path),
+                    Ok(kind) if kind.is_dir() => {
+                        self.folders.push(name + "/");
+                        folders.push(path);
+                    }
                     _ if !path.is_file() => {
                         self.add(name, Err::<File, _>("it is no regular file".to_owned()))?;
                     }
@@ -143,7 +157,12 @@ impl Reader {
                     || format!("file {}", index + 1),
                     |name| name.replace('\\', "/"),
                 );
-            if !name.ends_with('/') && !is_litter(&name) {
+            if is_litter(&name) {
+                continue;
+            }
+            if name.ends_with('/') {
+                self.folders.push(name);
+            } else {
                 self.add(
                     name,
                     archive.by_index(index).map_err(|error| error.to_string()),

@@ -1,7 +1,7 @@
 //! Which paper a class has been set, so that a link to another one does not pass for it.
 
 use std::cmp::Reverse;
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 
 use quorumscope_site::Contents;
 
@@ -34,6 +34,9 @@ impl Wanted {
         }
         let codes = rows.iter().flat_map(|row| &row.codes);
         let mut counts = HashMap::new();
+        // A link counts once, however often it stands in the file.
+        let mut seen = HashSet::new();
+        let codes = codes.filter(|code| seen.insert(*code));
         for (index, hand_in) in codes.filter_map(|code| HandIn::read(code).ok()).enumerate() {
             let name = hand_in.assignment().map(str::to_owned);
             counts.entry(name).or_insert((0, Reverse(index))).0 += 1;

@@ -6,6 +6,7 @@ mod files;
 mod grade;
 mod homework;
 mod lecture;
+mod lecturers;
 mod own_course;
 mod pages;
 mod released;

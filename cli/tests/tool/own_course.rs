@@ -235,8 +235,13 @@ fn a_new_course_builds_and_replaces_nothing() {
     let folder = folder("new", &[]);
     assert_eq!(tool(&folder, "new lectures").1, 0);
     let said = built(&folder, 0);
+    // The first question of the sample homework is meant to vary.
+    let is_fine = |line: &str| {
+        !line.contains("note")
+            || line.contains("elections.md:33: note: in homework, the right answer varies")
+    };
     assert!(
-        !said.contains("warning") && !said.contains("note"),
+        !said.contains("warning") && said.lines().all(is_fine),
         "{said}"
     );
     assert_pages(

@@ -63,7 +63,7 @@ fn every_chapter_of_the_course_holds() {
     let (said, code) = check(&chapters);
     assert_eq!(code, Some(0), "{said}");
     assert!(!said.contains("before its script has finished"), "{said}");
-    assert!(said.contains("01-elections.md:32:1: right is “"), "{said}");
+    assert!(said.contains("01-elections.md:33:1: right is “"), "{said}");
 }
 
 #[test]
@@ -179,7 +179,7 @@ servers 3
             ("15:4", "The id `one` is taken: line 6"),
             ("16:7", "S1 crashed did not come about in 10s"),
             ("27:20", "no closing quote"),
-            ("36:1", "expected S1 crashed, and it is not so"),
+            ("36:1", "expected S1 crashed, but S1 is up as"),
             ("39:7", "write `to`"),
             ("39:39", "Put its target between `<` and `>`"),
             ("39:68", "no figure `four`"),
@@ -217,7 +217,7 @@ fn questions_and_tasks_are_played_to_their_end() {
             ("18:37", "{leadr} stands for nothing"),
             ("26:26", "leave out `for`"),
             ("27:4", "no figure `tow`"),
-            ("34:7", "does not come true within 10s"),
+            ("34:7", "did not come about in 10s: S1 has log 1"),
             ("40:9", "does not say when it is right"),
             ("46:7", "done after 2s though nobody does anything"),
             ("52:16", "the hint appears at once"),

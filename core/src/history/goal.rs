@@ -92,11 +92,19 @@ pub(super) struct Watches(Vec<Watch>);
 #[derive(Clone, Debug)]
 struct Watch {
     goal: Goal,
-    awaited: Condition,
     /// The start of the task. What holds before it does not count.
     from: Time,
     patience: Patience,
+    /// Since when the condition has held without a break.
+    since: Option<Time>,
     reached: Option<Time>,
+}
+
+impl Watch {
+    /// When the goal is reached if nothing breaks its condition.
+    fn due(&self) -> Option<Time> {
+        self.since.map(|since| since + self.goal.span)
+    }
 }
 
 impl Watches {
@@ -105,9 +113,9 @@ impl Watches {
         if self.0.iter().all(|watch| watch.goal != *goal) {
             self.0.push(Watch {
                 goal: goal.clone(),
-                awaited: goal.awaited(),
                 from,
                 patience: Patience::default(),
+                since: None,
                 reached: None,
             });
             self.look(seen);
@@ -125,21 +133,28 @@ impl Watches {
 
     pub(super) fn look(&mut self, seen: Seen<'_>) {
         let now = seen.world().now();
-        for watch in &mut self.0 {
-            if watch.reached.is_none()
-                && now >= watch.from
-                && watch.patience.holds(&watch.awaited, seen)
-            {
-                watch.reached = Some(now);
+        let open = self.0.iter_mut().filter(|watch| watch.reached.is_none());
+        for watch in open.filter(|watch| now >= watch.from) {
+            if watch.patience.holds(&watch.goal.condition, seen) {
+                watch.since.get_or_insert(now);
+            } else if watch.due().is_some_and(|due| due > now) {
+                // What happens at the very end of the span comes too late to break it.
+                watch.since = None;
             }
+            watch.reached = watch.due().filter(|due| *due <= now);
         }
     }
 
     /// When a goal will next be reached if nothing happens.
     pub(super) fn ripens(&self, now: Time) -> Option<Time> {
         let open = self.0.iter().filter(|watch| watch.reached.is_none());
-        open.filter_map(|watch| watch.patience.ripens(&watch.awaited, now))
-            .min()
+        let times = open.flat_map(|watch| {
+            [
+                watch.due(),
+                watch.patience.ripens(&watch.goal.condition, now),
+            ]
+        });
+        times.flatten().min()
     }
 
     pub(super) fn count_reached(&self) -> usize {
@@ -149,21 +164,15 @@ impl Watches {
             .count()
     }
 
-    /// The progress as a reader at `now` sees it. The branch has come to `end`.
-    pub(super) fn progress(&self, goal: &Goal, now: Time, end: Time) -> GoalProgress {
+    /// The progress as a reader at `now` sees it.
+    pub(super) fn progress(&self, goal: &Goal, now: Time) -> GoalProgress {
         let watch = self.0.iter().find(|watch| watch.goal == *goal);
-        let ripens = watch.and_then(|watch| {
-            watch
-                .reached
-                .or_else(|| watch.patience.ripens(&watch.awaited, end))
-        });
+        let since = watch.and_then(|watch| watch.since);
         GoalProgress {
             reached: watch
                 .and_then(|watch| watch.reached)
                 .filter(|at| *at <= now),
-            held: ripens.map_or(Duration::ZERO, |at| {
-                (now + goal.span).since(at).min(goal.span)
-            }),
+            held: since.map_or(Duration::ZERO, |since| now.since(since).min(goal.span)),
         }
     }
 }

@@ -435,7 +435,10 @@ fn what_is_expected_to_be_refused_changes_nothing_and_says_why() {
         "{answer}"
     );
     let error = player.run("expect refused crash S1").unwrap_err();
-    assert_eq!(error.to_string(), "it is not so: expect refused crash S1");
+    assert_eq!(
+        error.to_string(),
+        "expected `crash S1` to be refused, and it is possible"
+    );
     assert_eq!(player.world().digest(), before);
 }
 

@@ -152,7 +152,7 @@ pub enum Impossible {
 
 /// `buy or refuse`, or else `nothing that a reader could ask for`.
 impl Impossible {
-    /// "`who` cannot `act`: `reason`". This public type cannot gain variants, so an empty name marks the reason.
+    /// "`who` cannot `act`: `reason`", or the reason alone if `act` is empty. This public type cannot gain variants, so an empty name marks the reason.
     pub(crate) fn because(
         who: impl Into<Endpoint>,
         act: &'static str,
@@ -168,6 +168,7 @@ impl Impossible {
 
 fn not_asked(who: Endpoint, name: &str, known: &[&'static str]) -> String {
     let known = match known {
+        ["", reason] if name.is_empty() => return (*reason).to_owned(),
         ["", reason] => return format!("{who} cannot {name}: {reason}"),
         [] => "nothing that you could ask for".to_owned(),
         known => known.join(" or "),

@@ -22,6 +22,13 @@ pub fn what_is_so(condition: &Condition, seen: Seen<'_>) -> String {
     };
     let mut reasons = Vec::new();
     onlooker.collect(condition, true, &mut reasons);
+    // A part that holds now may have held for long enough, so it is to blame only if nothing else is.
+    if reasons.is_empty() {
+        return match condition {
+            Condition::For(inner, span) => format!("{inner} holds now, but not yet for {span}"),
+            _ => "it holds now, but not yet for long enough".into(),
+        };
+    }
     reasons.truncate(MAX_REASONS);
     reasons.join("; ")
 }
@@ -37,9 +44,6 @@ impl Onlooker<'_> {
     fn collect(&self, condition: &Condition, wanted: bool, reasons: &mut Vec<String>) {
         match condition {
             Condition::Not(inner) => self.collect(inner, !wanted, reasons),
-            Condition::For(inner, span) if holds(inner, self.seen) && wanted => {
-                reasons.push(format!("{inner} holds now, but not yet for {span}"));
-            }
             Condition::For(inner, _) => self.collect(inner, wanted, reasons),
             _ if !condition.lasts() && holds(condition, self.seen) == wanted => {}
             Condition::All(parts) | Condition::Any(parts) => {
@@ -228,8 +232,23 @@ impl Onlooker<'_> {
     }
 
     fn of_service(&self, client: Option<ClientId>, call: &Call) -> Option<String> {
+        if crate::file_server::language::owns(call) {
+            return Some(self.file_server());
+        }
         let service = self.world.settings().protocol.service()?;
-        if let Some(data) = (service.actual)(self.world, call).filter(|_| client.is_none()) {
+        if let Some(id) = client.filter(|id| self.world.is_client_killed(*id)) {
+            return self.of_client(id, |client| {
+                Some(format!("{id} has been killed, and {}", last_answer(client)))
+            });
+        }
+        if let Some(server) = call
+            .server("on")
+            .and_then(|id| self.view.servers.get(id.position()))
+            .filter(|server| !server.up)
+        {
+            return Some(self.role(server));
+        }
+        if let Some(data) = (service.actual)(self.world, client, call) {
             return Some(data);
         }
         // A service says only whether a comparison holds, so a search finds the number.
@@ -246,6 +265,22 @@ impl Onlooker<'_> {
             *(if reaches(middle) { &mut low } else { &mut high }) = middle;
         }
         Some(format!("the number is {low}"))
+    }
+
+    fn file_server(&self) -> String {
+        let Some(server) = &self.view.file_server else {
+            return "there is no file server".into();
+        };
+        let file = match &server.data {
+            Some(data) if server.damaged => format!("the last file holds {data} and is damaged"),
+            Some(data) => format!("the last file holds {data} and is not damaged"),
+            None => "no file is stored".into(),
+        };
+        let refused = listed(server.refused.iter()).unwrap_or("nobody".into());
+        format!(
+            "{file}; {refused} was refused last; uploads on their way: {}",
+            self.world.uploads().len()
+        )
     }
 
     fn of_server(
@@ -289,12 +324,12 @@ impl Onlooker<'_> {
             ServerState::Voter | ServerState::Learner | ServerState::Joint if server.up => {
                 let configuration = &server.configuration;
                 let kind = if configuration.outgoing.is_some() {
-                    "joint "
+                    "joint"
                 } else {
-                    ""
+                    "plain"
                 };
                 format!(
-                    "{} is a {} in its {kind}configuration",
+                    "{} is a {} in its {kind} configuration",
                     server.id, configuration.part
                 )
             }

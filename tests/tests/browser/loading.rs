@@ -48,7 +48,7 @@ fn running(site: &Site) -> Browser {
 /// The sorted names of the files that the page has requested, if they contain `part`.
 fn downloads(browser: &Browser, part: &str) -> Value {
     browser.eval(&format!(
-        "performance.getEntriesByType('resource').map(it => it.name.split('/').pop()).filter(it => it.includes('{part}')).sort()"
+        "performance.getEntriesByType('resource').map(it => new URL(it.name).pathname.split('/').pop()).filter(it => it.includes('{part}')).sort()"
     ))
 }
 
@@ -67,7 +67,12 @@ fn a_raft_figure_downloads_only_the_files_of_its_budget() {
     assert_eq!(browser.eval("await figure.started === figure"), true);
     assert_eq!(
         downloads(&browser, ""),
-        json!(["quorum-scope.js", "quorumscope-figure.js", PLAIN])
+        json!([
+            "quorum-scope.js",
+            "quorum-scope.release.txt",
+            "quorumscope-figure.js",
+            PLAIN
+        ])
     );
 }
 
@@ -379,7 +384,7 @@ fn a_page_that_waits_for_the_event_can_load_any_protocol_at_once() {
 fn a_listener_that_comes_during_the_small_download_gets_the_full_module_first() {
     let site = site(&format!("{HOLD}{FIGURE}"));
     let browser = open(&site);
-    browser.wait_until("performance.getEntriesByType('resource').some(file => file.name.endsWith('quorumscope-figure.js'))");
+    browser.wait_until("performance.getEntriesByType('resource').some(file => file.name.includes('quorumscope-figure.js'))");
     browser.execute(
         &format!("figure.addEventListener('quorum-ready', {LISTENER}); release()"),
         &[],

@@ -50,6 +50,7 @@ mod small_systems;
 mod smoke;
 mod stage;
 mod time;
+mod upgrade;
 mod workshop;
 mod zab;
 mod znodes;

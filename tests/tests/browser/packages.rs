@@ -82,7 +82,7 @@ fn one_file_works_from_another_origin_and_in_a_sandbox() {
 #[ignore = "needs Trunk: cargo xtask trunk"]
 fn trunk_serves_pages_that_run() {
     let port = free_port();
-    let mut trunk = Command::new("trunk");
+    let mut trunk = Command::new(std::env::var_os("TRUNK").unwrap_or("trunk".into()));
     trunk.args(["serve", "--dist=target/trunk", &format!("--port={port}")]);
     let mut trunk = Running(trunk.current_dir(workspace()).spawn().unwrap());
     // Trunk opens its port after the first build, even if that has failed.

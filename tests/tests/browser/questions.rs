@@ -113,3 +113,24 @@ until leader</code></pre>";
         assert_eq!(page.text(".lesson .result"), "You were right.");
     }
 }
+
+#[test]
+fn a_goal_that_holds_only_between_two_frames_is_noticed() {
+    for pass in ["figure.play()", "await figure.advance(3000)"] {
+        let page = Course::with(
+            r#"<pre><code class="language-quorumscope">show ring
+speed 1
+start until leader
+task "Make a server stand for election."
+until S1 candidate or S2 candidate or S3 candidate
+run crash leader
+
+servers 3
+set latency 1ms
+</code></pre>"#,
+        );
+        page.ask("await figure.act('crash leader')");
+        page.ask(pass);
+        page.wait_until("$('quorum-question >>> .done') !== null");
+    }
+}

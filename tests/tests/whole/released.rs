@@ -1,6 +1,6 @@
 //! Recordings across releases. See `tests/released/README.md`.
 
-use quorumscope_cli::run_to_end;
+use quorumscope_cli::{Finished, run_to_end};
 use quorumscope_core::history::{BEHAVIOUR, Player, RELEASE, Recording, Replay, release_of};
 use quorumscope_core::script::{link, parse_duration};
 use quorumscope_core::time::Time;
@@ -9,7 +9,10 @@ use quorumscope_tests::released::{assert_state, links, read};
 
 fn replayed(script: &str) -> Player {
     let mut player = Player::open(script).unwrap();
-    run_to_end(&mut player, None, |_| {});
+    // A recording may end at its violation, and its digest is compared after that.
+    if run_to_end(&mut player, None, |_| {}) == Finished::Violated {
+        run_to_end(&mut player, None, |_| {});
+    }
     player
 }
 

@@ -259,7 +259,7 @@ mod tests {
         assert_eq!(shown("create /locks/a", None), "create /lo…");
         assert_eq!(
             shown("exists /election/n_0000000007", Some(true)),
-            "exists /e…07 ✓"
+            "exists /…07 ✓"
         );
         let guarded = "multi [check /token, set /report]";
         assert_eq!(shown(guarded, Some(false)), "set /report ✗");

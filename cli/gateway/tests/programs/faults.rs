@@ -279,3 +279,40 @@ fn fired_in_a_larger_condition_is_refused_with_its_two_forms() {
         }
     }
 }
+
+#[test]
+fn a_client_of_an_earlier_run_is_told_that_its_session_has_expired() {
+    for protocol in PROTOCOLS {
+        let earlier = Ensemble::start(protocol);
+        let old = earlier.connect(1);
+        earlier.finish();
+        let ensemble = Ensemble::start(protocol);
+        let mut new = ensemble.connect(1);
+        assert_eq!(
+            old.session[..8],
+            new.session[..8],
+            "both runs give out the same id"
+        );
+        assert_eq!(ensemble.resume(2, &old).session[..8], [0; 8]);
+        new.call(&create(1, "/lock", "", 1)).unwrap();
+        assert_eq!(ensemble.resume(3, &new).session, new.session);
+        ensemble.finish();
+    }
+}
+
+#[test]
+fn a_socket_that_was_opened_during_a_cut_does_not_stay_silent_after_the_heal() {
+    for protocol in PROTOCOLS {
+        let (ensemble, own) = Ensemble::with_ports_for_a(protocol);
+        ensemble.run("isolate A");
+        let mut program = Client::dial(own[0]).unwrap();
+        program.send(&handshake(None)).unwrap();
+        while ensemble.clients() == 0 {
+            std::thread::yield_now();
+        }
+        ensemble.run("heal A");
+        assert_closed(&mut program);
+        Client::connect(own[0], None).unwrap();
+        ensemble.finish();
+    }
+}

@@ -133,3 +133,17 @@ fn a_full_recording_is_served_again_with_a_warning() {
         "{warnings:?}"
     );
 }
+
+#[test]
+fn a_fault_waits_for_the_lost_reply_that_came_before_it() {
+    let recording = "servers 3\nat 1s program A connect S1 timeout 30s\nat 1100ms program A lose reply create\n\
+        at 1100ms program A create /a \"\"\nat 1200ms crash S3";
+    let ensemble = Ensemble::start_with(recording, |options| options.again = true);
+    let mut program = ensemble.connect(1);
+    ensemble.run("wait 2s");
+    ensemble.run("expect S3 up");
+    program.send(&create(1, "/a", "", 0)).unwrap();
+    assert_closed(&mut program);
+    ensemble.run("until S3 crashed within 1s");
+    ensemble.finish();
+}

@@ -6,7 +6,8 @@ use std::path::Path;
 use super::{AC2CF1B, assert_extends, json};
 
 /// The scenarios that meet a corrected fault. In both, a ping overtook a write that was stuck.
-const CORRECTED: [&str; 2] = [
+const CORRECTED: [&str; 3] = [
+    "scenarios/zab-leader-behind.scope",
     "scenarios/zab-minority-leader.scope",
     "scenarios/zab-truncated.scope",
 ];

@@ -10,7 +10,7 @@ use super::serve::{Serve, address_in, assert_exchanges, request, text};
 use super::{V0_1_1, json, scratch};
 
 /// The scenarios that meet a corrected fault.
-const CORRECTED: [&str; 0] = [];
+const CORRECTED: [&str; 1] = ["scenarios/zab-leader-behind.scope"];
 
 #[test]
 fn released_scenarios_run_as_they_did() {

@@ -11,10 +11,10 @@ impl Player {
     /// How far the run is towards a goal. From the first call on, this branch and those that fork from it judge the
     /// goal after every event that is not before `from`.
     pub fn watch(&mut self, goal: &Goal, from: Time) -> GoalProgress {
-        let (now, end) = (self.now(), self.end());
+        let now = self.now();
         let branch = &mut self.branches[self.current];
         branch.goals.add(goal, from, branch.frontier.seen());
-        branch.goals.progress(goal, now, end)
+        branch.goals.progress(goal, now)
     }
 
     /// How many of the watched goals the branch has reached.

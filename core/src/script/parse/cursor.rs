@@ -9,8 +9,10 @@ use super::expected::{Expected, is_slip, nearest};
 use super::guess;
 use super::lexer::{self, Broken, Kind, Token};
 use super::quantity;
-use super::step::{header_line, step};
+use super::step::{HeaderLine, header_line, step};
 use super::typography::{Normalized, is_invisible};
+use crate::script::ast::Step;
+use crate::script::ast::command::Command;
 use crate::script::ast::value::Reading;
 use crate::script::names::Names;
 use crate::server::Known;
@@ -75,35 +77,45 @@ impl<'a> Cursor<'a> {
 
     /// Adds the first guess at the line's meaning that can be read.
     fn with_guess(mut error: Error, text: &str, names: &Names) -> Error {
-        // A guess may add the next server, and a setting of another protocol is still the right word.
-        let with_next = Names {
-            servers: names.servers.map(|count| count + 1),
-            ..names.clone()
-        };
         let is_right = |lines: &Vec<String>| {
-            (lines.iter().enumerate()).all(|(index, text)| {
+            let mut names = names.clone();
+            lines.iter().all(|text| {
                 let place = Place {
                     text,
                     line: 1,
                     normalized: None,
                 };
-                let names = if index > 0 && lines[0].contains("add ") {
-                    &with_next
-                } else {
-                    names
-                };
-                Self::read_place(place, names, |c| step(c, Time::ZERO)).is_ok()
-                    || Self::read_place(place, &Names::default(), |c| needed(header_line(c)?))
-                        .is_ok()
+                // A guess may add the next server, or choose the protocol of its later lines.
+                match Self::read_place(place, &names, |c| needed(header_line(c)?)) {
+                    Ok(HeaderLine::Protocol(protocol)) => names.protocol = Some(protocol),
+                    Ok(_) => {}
+                    Err(_) => match Self::read_place(place, &names, |c| step(c, Time::ZERO)) {
+                        Ok(Step::Command {
+                            command: Command::Add { .. },
+                            ..
+                        }) => {
+                            names.servers = names.servers.map(|count| count + 1);
+                        }
+                        step => return step.is_ok(),
+                    },
+                }
+                true
             })
         };
         if let Some(problem) = guess::joining(text, names) {
             error.problem = problem;
         } else if let Problem::Unexpected(unexpected) = &mut error.problem
-            && unexpected.found.is_some()
-            && let Some(lines) = guess::guesses(text, names).into_iter().find(is_right)
+            && let Some(found) = &unexpected.found
         {
-            unexpected.suggestion = Some(lines.join("\n"));
+            let lines = guess::guesses(text, names).into_iter().find(is_right);
+            let verb = match found {
+                Found::Word(word) if text.trim_start().starts_with(word) => guess::verb(word),
+                _ => None,
+            };
+            let guess = lines
+                .map(|lines| lines.join("\n"))
+                .or(verb.map(str::to_owned));
+            unexpected.suggestion = guess.or(unexpected.suggestion.take());
         }
         error
     }

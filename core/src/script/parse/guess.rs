@@ -3,6 +3,7 @@
 use super::error::{Error, Found, Problem};
 use crate::ids::ServerId;
 use crate::script::names::Names;
+use crate::server::Protocol;
 use crate::sim::Given;
 use crate::sim::given::Kind;
 use crate::spec::Ability;
@@ -38,8 +39,8 @@ pub(super) fn guesses(text: &str, names: &Names) -> Vec<Vec<String>> {
         ["at", time, rest @ ..] => (format!("at {time} "), rest),
         words => (String::new(), words),
     };
-    let verb = VERBS.iter().find(|(other, _)| words.first() == Some(other));
-    let renamed = verb.map(|(_, ours)| [&[*ours], &words[1..]].concat());
+    let ours = words.first().and_then(|word| verb(word));
+    let renamed = ours.map(|ours| [&[ours], &words[1..]].concat());
     let mut guesses: Vec<_> = renamed.iter().map(|words| vec![words.join(" ")]).collect();
     guesses.extend(for_each_server(renamed.as_deref().unwrap_or(words), names));
     guesses.extend(of_members(words, names));
@@ -47,7 +48,21 @@ pub(super) fn guesses(text: &str, names: &Names) -> Vec<Vec<String>> {
     for line in guesses.iter_mut().flatten() {
         line.insert_str(0, &time);
     }
+    if let (["observers", count], Some(Protocol::Raft)) = (words, names.protocol) {
+        guesses.push(vec![
+            "protocol zab".into(),
+            format!("set observers {count}"),
+        ]);
+    }
     guesses
+}
+
+/// Our word for the first word of a line, if that is another tool's.
+pub(super) fn verb(word: &str) -> Option<&'static str> {
+    VERBS
+        .iter()
+        .find(|(other, _)| *other == word)
+        .map(|(_, ours)| *ours)
 }
 
 fn servers(names: &Names) -> impl Iterator<Item = String> {
@@ -87,15 +102,15 @@ fn of_members(words: &[&str], names: &Names) -> Vec<Vec<String>> {
             .collect::<Vec<_>>()
             .join(" ")
     };
+    let is_there = |server: &str| servers(names).any(|known| known == server);
     match *words {
-        ["remove", server] | ["reconfig", "-remove", server] => vec![
+        ["remove", server] | ["reconfig", "-remove", server] if is_there(server) => vec![
             vec![format!("member remove {server}")],
             vec![format!("reconfigure {}", voters(server))],
         ],
         ["reconfig", "-add", server] | ["join", server] => {
             let reconfigure = format!("reconfigure {} {server}", voters(server));
-            let is_there = servers(names).any(|known| known == server);
-            let add = (!is_there).then(|| format!("add {server}"));
+            let add = (!is_there(server)).then(|| format!("add {server}"));
             vec![add.into_iter().chain([reconfigure]).collect()]
         }
         _ => Vec::new(),
@@ -110,6 +125,7 @@ fn of_one_line(words: &[&str]) -> Vec<String> {
             format!("set tick {milliseconds}"),
         ],
         ["kill" | "stop" | "crash", client] => vec![format!("client {client} kill")],
+        ["start", client] => vec![format!("client {client} open")],
         ["sleep", seconds] => vec![format!("wait {seconds}s")],
         ["client", client, "unlock", ..] => vec![format!("client {client} release {}", after(3))],
         ["client", client, _, ..] => vec![format!("client {client} recipe {}", after(2))],
@@ -138,7 +154,7 @@ pub(super) fn joining(text: &str, names: &Names) -> Option<Problem> {
         .max(names.servers?);
     Some(Problem::because(&format!(
         "a node joins Chord when it restarts. Say \"servers {count}\" in the header and \"crash {server}\" as the first step; \
-         then \"restart {server}\" lets it join"
+         then \"restart {server}\" lets it join. In a given ring, list the newcomer last instead of saying \"servers\", and leave it out of \"set founders\""
     )))
 }
 
@@ -146,24 +162,24 @@ pub(super) fn joining(text: &str, names: &Names) -> Option<Problem> {
 pub(crate) fn name_node(mut error: Error, text: &str, given: &[Given]) -> Error {
     if let Problem::Unexpected(unexpected) = &error.problem
         && let Some(Found::Word(word)) = &unexpected.found
-        && let Some(number) = word
-            .strip_prefix(['N', 'n'])
-            .and_then(|digits| digits.parse().ok())
-        && let Some(ring) = given.iter().find(|given| given.kind == Kind::Ring)
-        && let Some((server, _)) = (1..)
-            .map(ServerId::new)
-            .zip(ring.nodes())
-            .find(|(_, node)| *node == number)
+        && let Some(server) = server_of(word, given)
     {
-        let name = server.to_string();
-        let words: Vec<_> = text
-            .split_whitespace()
-            .map(|own| if own == word { &name } else { own })
-            .collect();
-        let line = words.join(" ");
+        let words = text.split_whitespace();
+        let words = words
+            .map(|own| server_of(own, given).map_or(own.to_owned(), |server| server.to_string()));
+        let line = words.collect::<Vec<_>>().join(" ");
         error.problem = Problem::because(&format!(
             "scripts call {word} by its server, {server}; did you mean \"{line}\"?"
         ));
     }
     error
+}
+
+fn server_of(word: &str, given: &[Given]) -> Option<ServerId> {
+    let number = word.strip_prefix(['N', 'n'])?.parse().ok()?;
+    let ring = given.iter().find(|given| given.kind == Kind::Ring)?;
+    let mut nodes = (1..).map(ServerId::new).zip(ring.nodes());
+    nodes
+        .find(|(_, node)| *node == number)
+        .map(|(server, _)| server)
 }

@@ -250,8 +250,7 @@ fn follower(world: &World) -> Result<ServerId, Refused> {
         world.network().is_cut((*id).into(), leader.into())
             || super::judge::serves_under(world, *id) != Some(leader)
     };
-    let none =
-        || sim::Impossible::because(leader, "name a follower", "no follower is running").into();
+    let none = || sim::Impossible::because(leader, "", "no follower is running").into();
     followers.min_by_key(is_astray).ok_or_else(none)
 }
 

@@ -112,7 +112,9 @@ pub static FORMS: &[Form] = &[
     form(Membership, "leave joint [via SERVER]", "Asks the leader, or the server said, to leave a joint configuration.", "leave joint"),
 
     form(Servers, "crash SERVER [keep COUNT]", "Crashes a server; of the writes that its disk has not confirmed, the first COUNT survive, none if it is not said.", "crash S1 keep 2"),
-    form(Servers, "crash|pause|isolate follower", "Does that to a running follower, if possible to one that reaches the leader. The recording names the server.", "crash follower"),
+    form(Servers, "crash follower", "Crashes a running follower, if possible one that reaches the leader; the recording names the server.", "crash follower"),
+    form(Servers, "pause follower", "Pauses such a follower.", "pause follower"),
+    form(Servers, "isolate follower", "Cuts every link of such a follower.", "isolate follower"),
     form(Servers, "restart SERVER", "Boots a crashed server from its disk.", "restart S1"),
     form(Servers, "restart all", "Brings all servers back: boots the crashed ones, resumes the paused ones.", "restart all"),
     form(Servers, "pause ENDPOINT", "Stops a server or client as a long garbage collection does; what arrives waits, and a client believes what it believed.", "pause S1"),

@@ -78,7 +78,7 @@ pub(crate) trait Service: Value + Copy {
 
     /// What the data are like that a condition asks about, for the message of a failed `expect`. Numbers and
     /// a client's last answer are told without this.
-    fn actual(_world: &World, _condition: &Call) -> Option<String> {
+    fn actual(_world: &World, _client: Option<ClientId>, _condition: &Call) -> Option<String> {
         None
     }
 

@@ -35,7 +35,7 @@ pub(crate) struct AnyService {
     pub(crate) call: fn(&mut World, ClientId, &Call) -> Checked,
     pub(crate) check_members: fn(&World, ServerId, &Configuration) -> Checked,
     pub(crate) holds: fn(&World, Option<ClientId>, &Call) -> bool,
-    pub(crate) actual: fn(&World, &Call) -> Option<String>,
+    pub(crate) actual: fn(&World, Option<ClientId>, &Call) -> Option<String>,
     pub(crate) observable: fn(&Node) -> Option<String>,
     pub(crate) workload: fn(&mut Dice, Time) -> Vec<String>,
     pub(crate) tokens: fn(&World, ClientId) -> Vec<Token>,

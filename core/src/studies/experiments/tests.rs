@@ -188,7 +188,7 @@ fn the_csv_says_how_each_run_ended() {
     assert_eq!(sweep.script(0).header.rules_off, ["persist_vote"]);
     assert_eq!(
         row(&sweep),
-        "0,off,1,,\"failed: expected S1 leader, and it is not so\"\n"
+        "0,off,1,,\"failed: expected S1 leader, but S1 is up as follower\"\n"
     );
 }
 

@@ -60,6 +60,18 @@ pub(super) fn origin_fetches(world: &World) -> Option<u64> {
     }
 }
 
+pub(super) fn actual(world: &World, call: &Call) -> Option<String> {
+    let page = (call.name() == "fresh").then(|| page(call))?;
+    let copies = caches(world).filter_map(|(id, cache, now)| {
+        let is_fresh = cache.is_fresh(cache.copies.get(page)?, now);
+        Some(format!(
+            "{} on {id}",
+            if is_fresh { "fresh" } else { "expired" }
+        ))
+    });
+    Some(kit::the_list(&format!("copies of {page}"), copies))
+}
+
 pub(super) fn holds(world: &World, client: Option<ClientId>, call: &Call) -> bool {
     let client = client.and_then(|id| kit::client_of::<Browser>(world, id));
     match call.name() {

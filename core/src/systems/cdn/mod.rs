@@ -165,6 +165,10 @@ impl Service for Cdn {
         language::holds(world, client, condition)
     }
 
+    fn actual(world: &World, client: Option<ClientId>, condition: &Call) -> Option<String> {
+        language::actual(world, condition).filter(|_| client.is_none())
+    }
+
     fn observable(server: &server::Server) -> String {
         let copies = server.cache().into_iter().flat_map(|it| it.copies.values());
         let lines: Vec<_> = copies

@@ -22,21 +22,21 @@ use crate::time::Time;
 properties! {
     PROPERTIES:
     SILENCE "silence_is_death" "Assumption: silence is death"
-        "a successor that does not answer in time has crashed", "Zave 2016, assumptions";
+        "the proof needs nodes to drop only successors that have crashed, and none that is just slow or cut off", "Zave 2016, assumptions";
     FEW_FAILURES "few_failures" "Assumption: few failures"
-        "failures neither empty a full successor list nor leave too few principals", "Zave 2016, assumptions";
+        "the proof needs crashes to leave a live entry in every list, and more live nodes that no list skips than a list has entries", "Zave 2016, assumptions";
     LIVE_SUCCESSOR "live_successor" "Live successor"
-        "every node has a live node in its successor list", "Zave 2016, OneLiveSuccessor";
+        "under both assumptions, every node has a live node in its successor list", "Zave 2016, OneLiveSuccessor";
     PRINCIPALS "enough_principals" "Enough principals"
-        "more nodes than a list has entries are principals, which no list skips", "Zave 2016, SufficientPrincipals";
+        "under both assumptions, more nodes than a list has entries are principals, which no list skips", "Zave 2016, SufficientPrincipals";
     ONE_RING "one_ring" "One ring"
-        "the first live successors form at most one ring", "Zave 2012, AtMostOneRing";
+        "under both assumptions, the first live successors form at most one ring", "Zave 2012, AtMostOneRing";
     ORDERED_RING "ordered_ring" "Ordered ring"
-        "the ring goes round the circle exactly once", "Zave 2012, OrderedRing";
+        "under both assumptions, the ring goes round the circle exactly once", "Zave 2012, OrderedRing";
     RIGHT_OWNER "right_owner" "Right owner"
-        "while all neighbours are right, a lookup finds the first node at or after its key", "Chord §4.3";
+        "under both assumptions and while all neighbours are right, a lookup finds the first node at or after its key", "Chord §4.3";
     KEYS_FOUND "keys_are_found" "Keys are found"
-        "while all neighbours are right, a read finds the last confirmed write, unless a crash has destroyed it", "Chord §4.4";
+        "under both assumptions and while all neighbours are right, a read finds the last confirmed write, unless a crash has destroyed it", "Chord §4.4";
 }
 
 pub(crate) const CHECKS: Service = Service {
@@ -180,10 +180,10 @@ fn silence(survey: &Survey<'_>, nodes: &[Node]) -> Verdict {
     for node in nodes {
         if let Some(dropped) = node.pointers.dropped.filter(|it| survey.is_live(*it)) {
             let (own, other) = (node.server(), dropped.server);
-            let what = format!("{own} took {other} for dead, although {other} was running");
+            let what = format!("{own} took {other} for dead, although {other} had not crashed");
             let facts = [
                 (own, format!("it has dropped {other}")),
-                (other, "it is running".into()),
+                (other, "it has not crashed".into()),
             ];
             return violated(SILENCE, what, facts);
         }
@@ -215,7 +215,7 @@ fn live_successors(survey: &Survey<'_>, has_dropped_live: bool) -> Verdict {
     ];
     if different.len() == survey.config.successors {
         let what = format!(
-            "every successor of {own} has crashed before {own} could learn of more, so the ring cannot close"
+            "every successor of {own} has crashed before {own} could learn of more, so it points at no live node"
         );
         return violated(FEW_FAILURES, what, facts);
     }

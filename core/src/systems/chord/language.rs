@@ -126,7 +126,23 @@ pub(super) fn holds(world: &World, client: Option<ClientId>, call: &Call) -> boo
     }
 }
 
-pub(super) fn actual(world: &World, call: &Call) -> Option<String> {
+pub(super) fn actual(world: &World, client: Option<ClientId>, call: &Call) -> Option<String> {
+    if let Some(id) = client {
+        let (_, client) = world
+            .clients_of::<Chord>()
+            .find(|(other, _)| *other == id)?;
+        let is_asked = call.name() == "path" && client.waiting.is_empty();
+        let answer = client.finished.back().filter(|_| is_asked)?.answer()?;
+        let config = Config::of(world.settings());
+        let path = answer
+            .path
+            .iter()
+            .map(|server| (config.place(*server, 0) >> config.shift()).to_string());
+        return Some(format!(
+            "the path was \"{}\"",
+            path.collect::<Vec<_>>().join(" ")
+        ));
+    }
     if call.name() == "key" {
         let survey = Survey::of(world);
         let key = Key::new(call.text("KEY")?).shifted(survey.config.shift());
@@ -139,7 +155,7 @@ pub(super) fn actual(world: &World, call: &Call) -> Option<String> {
             holders.map(|node| node.server()),
         ));
     }
-    let server = call.server("SERVER").filter(|_| call.name() != "owner")?;
+    let server = call.server("SERVER")?;
     let Some(node) = nodes_of(world, server).iter().find(|node| node.is_member()) else {
         return Some(format!("{server} is not in the ring"));
     };

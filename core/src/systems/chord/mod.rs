@@ -111,8 +111,8 @@ impl Service for Chord {
         language::holds(world, client, condition)
     }
 
-    fn actual(world: &World, condition: &Call) -> Option<String> {
-        language::actual(world, condition)
+    fn actual(world: &World, client: Option<ClientId>, condition: &Call) -> Option<String> {
+        language::actual(world, client, condition)
     }
 
     fn observable(server: &Self::Server) -> String {

@@ -74,7 +74,7 @@ fn of_ring(world: &World, survey: &Survey<'_>) -> (Urgency, Vec<Part>) {
     for (node, _) in survey.wrong_successors() {
         let is_skipped = |peer: &Peer| survey.is_live(*peer) && peer.position.is_between(node.position(), node.successor().position);
         if let Some(Peer { server: dropped, .. }) = node.pointers.dropped.filter(is_skipped) {
-            return (Deciding, words![node.server(), " has taken ", dropped, " for dead and points past it, at ", node.successor().server, ". ", dropped, " is running."]);
+            return (Deciding, words![node.server(), " has taken ", dropped, " for dead and points past it, at ", node.successor().server, ". ", dropped, " has not crashed."]);
         }
     }
     if let Some((node, next)) = survey.wrong_successors().next() {

@@ -137,8 +137,8 @@ impl Service for Chubby {
         language::holds(world, client, condition)
     }
 
-    fn actual(world: &World, condition: &Call) -> Option<String> {
-        language::actual(world, condition)
+    fn actual(world: &World, client: Option<ClientId>, condition: &Call) -> Option<String> {
+        language::actual(world, client, condition)
     }
 
     fn observable(server: &Server) -> String {

@@ -163,8 +163,8 @@ impl Service for Etcd {
         language::holds(world, client, condition)
     }
 
-    fn actual(world: &World, condition: &Call) -> Option<String> {
-        language::actual(world, condition)
+    fn actual(world: &World, client: Option<ClientId>, condition: &Call) -> Option<String> {
+        language::actual(world, client, condition)
     }
 
     /// The token of a lock is the create revision of the holder's key.

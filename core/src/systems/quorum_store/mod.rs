@@ -105,8 +105,8 @@ impl Service for QuorumStore {
         language::holds(world, client, condition)
     }
 
-    fn actual(world: &World, condition: &Call) -> Option<String> {
-        language::actual(world, condition)
+    fn actual(world: &World, client: Option<ClientId>, condition: &Call) -> Option<String> {
+        language::actual(world, condition).filter(|_| client.is_none())
     }
 
     fn observable(server: &server::Server) -> String {

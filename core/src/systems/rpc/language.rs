@@ -64,6 +64,12 @@ pub(super) fn ledger(world: &World, server: ServerId) -> Option<&Ledger> {
     world.node(server)?.disk_of::<Rpc>()
 }
 
+pub(super) fn actual(world: &World, call: &Call) -> Option<String> {
+    let name = call.text("ACCOUNT")?;
+    let is_exported = exporters(world).any(|(_, exported)| exported == account(call));
+    (!is_exported).then(|| format!("no server has the account {name}"))
+}
+
 pub(super) fn holds(world: &World, client: Option<ClientId>, call: &Call) -> bool {
     if let Some(id) = client {
         let last = kit::client_of::<Caller>(world, id).and_then(|it| it.history.last());

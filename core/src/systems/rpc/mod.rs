@@ -129,6 +129,10 @@ impl Service for Rpc {
         language::holds(world, client, condition)
     }
 
+    fn actual(world: &World, client: Option<ClientId>, condition: &Call) -> Option<String> {
+        language::actual(world, condition).filter(|_| client.is_none())
+    }
+
     fn observable(server: &server::Server) -> String {
         let ledger = server.exporter().map(|it| &it.disk.stored);
         ledger.map_or_else(String::new, |it| format!("{} {}", it.balance(), it.0.len()))

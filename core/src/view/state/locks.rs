@@ -1,9 +1,12 @@
 //! Locks and elections that clients hold, and the clients that wait for them.
 
 use super::ground::Ground;
-use crate::client::recipes::{Kind, Progress};
+use crate::client::Client;
+use crate::client::recipes::{Kind, Progress, Running};
 use crate::ids::ClientId;
 use crate::sentence::{Part, Sentence, Topic, Urgency, verb, words};
+use crate::server::Server;
+use crate::sim::Node;
 use crate::sorted::SortedMap;
 
 /// The clients that hold a lock or wait for it.
@@ -13,6 +16,8 @@ struct Line {
     waits: Vec<ClientId>,
     /// They believe that they hold it, and their session is over.
     lost: Vec<ClientId>,
+    /// They believe that they hold it, and another client has deleted their znodes.
+    deleted: Vec<ClientId>,
     /// They held it, and have lost their connection.
     unsure: Vec<ClientId>,
     is_election: bool,
@@ -47,12 +52,17 @@ pub(super) fn tell(ground: Ground<'_>, out: &mut Vec<Sentence>) {
             };
             line.is_election |= running.call().kind == Kind::Election;
             match running.progress() {
-                Progress::Holds if !super::has_session_ended(ground.world, node.process()) => {
+                Progress::Holds if super::has_session_ended(ground.world, node.process()) => {
+                    line.lost.push(id);
+                }
+                Progress::Holds if is_deleted(ground, node.process(), running) => {
+                    line.deleted.push(id);
+                }
+                Progress::Holds => {
                     line.holds.push(id);
                     line.simple
                         .extend((running.call().kind == Kind::SimpleLock).then_some(id));
                 }
-                Progress::Holds => line.lost.push(id),
                 Progress::Unsure if running.had_it() => line.unsure.push(id),
                 _ => line.waits.push(id),
             }
@@ -61,9 +71,43 @@ pub(super) fn tell(ground: Ground<'_>, out: &mut Vec<Sentence>) {
     out.extend(lines.into_iter().filter_map(|(path, line)| line.tell(path)));
 }
 
+/// Whether the newest tree lacks the znode by which a client holds its lock. Only revocable locks watch for that.
+fn is_deleted(ground: Ground<'_>, client: &Client, running: &Running) -> bool {
+    let services = ground.nodes().filter_map(Node::server).map(Server::service);
+    let newest = services.max_by_key(|service| service.last_zxid());
+    let (Some(service), Some(own)) = (newest, running.own()) else {
+        return false;
+    };
+    let parent = running.call().path.trim_end_matches('/');
+    let created = service
+        .tree()
+        .get(&format!("{parent}/{own}"))
+        .map(|znode| znode.stat().czxid);
+    let is_other =
+        created.is_none_or(|created| running.token().is_some_and(|token| token != created));
+    is_other && service.last_zxid() >= client.last_zxid()
+}
+
 impl Line {
     fn tell(&self, path: &str) -> Option<Sentence> {
-        let (holds, waits, lost) = (&self.holds[..], &self.waits[..], &self.lost[..]);
+        let (holds, waits) = (&self.holds[..], &self.waits[..]);
+        let (lost, causes) = if self.lost.is_empty() {
+            (
+                &self.deleted[..],
+                [
+                    ", but its znode has been deleted.",
+                    ", but their znodes have been deleted.",
+                ],
+            )
+        } else {
+            (
+                &self.lost[..],
+                [
+                    ", but its session has expired.",
+                    ", but their sessions have expired.",
+                ],
+            )
+        };
         let what = if self.is_election {
             words!["the leadership at ", Part::Znode(path.into())]
         } else {
@@ -88,11 +132,7 @@ impl Line {
                     " still believes that it holds ",
                     " still believe that they hold ",
                 );
-                let over = verb(
-                    lost.len(),
-                    ", but its session has expired.",
-                    ", but their sessions have expired.",
-                );
+                let over = verb(lost.len(), causes[0], causes[1]);
                 let parts = words![lost, still, what, over];
                 let now = match holds {
                     [] => Vec::new(),

@@ -7,6 +7,7 @@ use crate::chubby::client::{Client, Phase, Source};
 use crate::chubby::database::Database;
 use crate::chubby::error::OUTCOMES;
 use crate::chubby::master::Master;
+use crate::chubby::server::Server;
 use crate::chubby::{Chubby, client_of, master, newest};
 use crate::ids::{ClientId, ServerId};
 use crate::kit::the_list;
@@ -113,12 +114,41 @@ fn database_for<'a>(world: &'a World, call: &Call) -> Option<&'a Database> {
         Some(id) => world.node(id)?.server_of::<Chubby>(),
         None => newest(world),
     };
-    server.map(|server| server.database())
+    server.map(Server::database)
 }
 
-pub(crate) fn actual(world: &World, call: &Call) -> Option<String> {
+pub(crate) fn actual(world: &World, of: Option<ClientId>, call: &Call) -> Option<String> {
+    if let Some(id) = of {
+        return actual_of_client(id, client_of(world, id)?, call);
+    }
+    if call.name() == "slot" {
+        let slot = Slot::new(call.integer("NUMBER")? as u64);
+        let values = world.nodes().iter().filter_map(|node| {
+            let (_, label) = world.paxos_disk(node.id())?.log.describe(slot)?;
+            Some(format!("{label} on {}", node.id()))
+        });
+        return Some(the_list("values accepted in that slot", values));
+    }
     let (database, path) = (database_for(world, call)?, path(call, "PATH").ok()?);
     match call.name() {
+        "lock-delayed" => Some(the_list(
+            "locks with a lock-delay",
+            database.delays().map(|(path, _)| path),
+        )),
+        "write-waits" => {
+            let writes = master(world)?.2.waiting_writes().map(|write| {
+                let clients = write
+                    .waits_for
+                    .into_iter()
+                    .map(|session| session.client.to_string());
+                format!(
+                    "{} for {}",
+                    write.path,
+                    clients.collect::<Vec<_>>().join(" and ")
+                )
+            });
+            Some(the_list("writes that wait", writes))
+        }
         "file" => Some(match database.node(&path) {
             Some(node) => format!("{path} holds {:?}", &*node.contents.text),
             None => format!("there is no file {path}"),
@@ -139,6 +169,32 @@ pub(crate) fn actual(world: &World, call: &Call) -> Option<String> {
         )),
         _ => None,
     }
+}
+
+fn actual_of_client(id: ClientId, client: &Client, call: &Call) -> Option<String> {
+    let session = match client.phase() {
+        Phase::Safe => "safe",
+        Phase::Jeopardy { .. } => "in jeopardy",
+        Phase::Expired => "expired",
+        _ => "not open",
+    };
+    let session = format!("the session of {id} is {session}");
+    Some(match call.name() {
+        "caches" => {
+            let entries = client.cache().map(|(path, entry)| match &entry.node {
+                Some(node) => format!("{path} = {:?}", &*node.contents.text),
+                None => format!("{path} as absent"),
+            });
+            the_list(&format!("nodes in the cache of {id}"), entries)
+        }
+        "holds" if client.phase() == Phase::Safe => the_list(
+            &format!("locks of {id}"),
+            client.held().map(|lock| lock.path.to_string()),
+        ),
+        "waits" => the_list(&format!("locks that {id} waits for"), client.awaited()),
+        "holds" | "safe" | "jeopardy" | "expired" => session,
+        _ => return None,
+    })
 }
 
 fn has_slot(world: &World, call: &Call) -> bool {

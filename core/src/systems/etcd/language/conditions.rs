@@ -71,14 +71,51 @@ fn state_for<'a>(world: &'a World, call: &Call) -> Option<&'a State> {
     server.map(RaftServer::state)
 }
 
-pub(crate) fn actual(world: &World, call: &Call) -> Option<String> {
-    let store = &state_for(world, call)?.store;
+pub(crate) fn actual(world: &World, client: Option<ClientId>, call: &Call) -> Option<String> {
+    if let Some(id) = client {
+        let client = client_of(world, id).filter(|_| call.name() == "holds")?;
+        let locks = client.locks().map(|(name, _)| {
+            format!(
+                "{name} ({})",
+                if client.holds(name) {
+                    "held"
+                } else {
+                    "not held"
+                }
+            )
+        });
+        return Some(the_list(&format!("locks and elections of {id}"), locks));
+    }
+    let state = state_for(world, call)?;
+    let store = &state.store;
     match call.name() {
         "key" => Some(match store.get(&bytes(call, "KEY")) {
             Some(kv) => format!("{} has the value {}", kv.key, kv.value),
             None => format!("there is no key {}", bytes(call, "KEY")),
         }),
-        "lease" => Some(the_list("leases", store.leases().map(|(id, _)| id))),
+        "lease" => {
+            let leases = store.leases().map(|(id, _)| match state.number_of(id) {
+                number if number == id.0 => id.to_string(),
+                number => format!("{id} (a lock's, or {number:x} for short)"),
+            });
+            Some(the_list("leases", leases))
+        }
+        "compare" => {
+            let keys = call.calls("ALL").iter().filter_map(|part| {
+                let key = comparison(part).ok()?.keys.key;
+                Some(
+                    store
+                        .get(&key)
+                        .map_or(format!("there is no key {key}"), |kv| {
+                            format!(
+                                "{key} has the value {}, version {}, create {} and mod {}",
+                                kv.value, kv.version, kv.create_revision, kv.mod_revision
+                            )
+                        }),
+                )
+            });
+            Some(keys.collect::<Vec<_>>().join("; "))
+        }
         _ => None,
     }
 }

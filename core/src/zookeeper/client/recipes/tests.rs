@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use super::line::number;
+use super::contender::number;
 use super::*;
 use crate::client::{Input, State};
 use crate::ids::{ClientId, ServerId};
@@ -251,7 +251,7 @@ fn readers_share_a_lock_and_a_writer_has_it_alone() {
                 let ahead = &line[..place];
                 let alone = match running.call().kind {
                     Kind::ReadLock | Kind::RevocableReadLock => {
-                        !ahead.iter().any(|name| shared_lock::writes(name))
+                        !ahead.iter().any(|name| name.contains(shared_lock::WRITE))
                     }
                     _ => ahead.is_empty(),
                 };
