@@ -100,7 +100,7 @@ fn a_follower_can_be_hit_without_its_name() {
         for fault in ["crash", "pause", "isolate"] {
             assert_passes(&format!(
                 "protocol {protocol}; servers 3; until leader and caught up; wait 1s; {fault} follower; until leader for 1s within 1001ms; \
-                 {fault} follower; until not leader"
+                 {fault} follower; expect not quorum"
             ));
         }
     }
