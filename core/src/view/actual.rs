@@ -22,11 +22,11 @@ pub fn what_is_so(condition: &Condition, seen: Seen<'_>) -> String {
     };
     let mut reasons = Vec::new();
     onlooker.collect(condition, true, &mut reasons);
-    // A part that holds now may have held for long enough, so it is to blame only if nothing else is.
+    // A part with `for` is to blame only if nothing else is.
     if reasons.is_empty() {
         return match condition {
             Condition::For(inner, span) => format!("{inner} holds now, but not yet for {span}"),
-            _ => "it holds now, but not yet for long enough".into(),
+            _ => "that depends on how long a part with `for` has held".into(),
         };
     }
     reasons.truncate(MAX_REASONS);
@@ -44,6 +44,8 @@ impl Onlooker<'_> {
     fn collect(&self, condition: &Condition, wanted: bool, reasons: &mut Vec<String>) {
         match condition {
             Condition::Not(inner) => self.collect(inner, !wanted, reasons),
+            // Only the one who waits knows for how long this has held.
+            Condition::For(inner, _) if holds(inner, self.seen) => {}
             Condition::For(inner, _) => self.collect(inner, wanted, reasons),
             _ if !condition.lasts() && holds(condition, self.seen) == wanted => {}
             Condition::All(parts) | Condition::Any(parts) => {
@@ -268,18 +270,21 @@ impl Onlooker<'_> {
     }
 
     fn file_server(&self) -> String {
-        let Some(server) = &self.view.file_server else {
+        let Some(server) = self.world.file_server() else {
             return "there is no file server".into();
         };
-        let file = match &server.data {
-            Some(data) if server.damaged => format!("the last file holds {data} and is damaged"),
-            Some(data) => format!("the last file holds {data} and is not damaged"),
-            None => "no file is stored".into(),
-        };
-        let refused = listed(server.refused.iter()).unwrap_or("nobody".into());
+        let files = server.files.iter().map(|file| {
+            let damage = if file.is_damaged() { " (damaged)" } else { "" };
+            format!("{}{damage}", file.current.quoted())
+        });
+        let files = listed(files).map_or("no file is stored".into(), |files| {
+            format!("the files hold {files}")
+        });
+        let refused = listed(server.refused.iter().map(|(upload, _)| upload.client))
+            .unwrap_or("nobody".into());
+        let uploads = self.world.uploads().len();
         format!(
-            "{file}; {refused} was refused last; uploads on their way: {}",
-            self.world.uploads().len()
+            "{files}; the latest upload of {refused} was refused; uploads on their way: {uploads}"
         )
     }
 

@@ -26,6 +26,7 @@ fn a_failed_condition_says_what_is_so() {
         (WRITTEN, "until S2 crashed within 1s", "did not come about: S2 is up as follower"),
         (WRITTEN, "until S1 leader for 2s within 1s", "S1 leader holds now, but not yet for 2s"),
         (WRITTEN, "until S1 leader for 100ms and S2 leader within 1s", "did not come about: S2 is up as follower"),
+        (WRITTEN, "until not (S1 leader for 5s) and S2 leader within 1s", "did not come about: S2 is up as follower"),
         ("set file-server on", "expect file-server damaged", "but no file is stored"),
         (&format!("{RING}; client A open S2; client A lookup 40; until client A idle"), "expect client A path \"8\"", "the path was \"8 32\""),
         ("protocol cdn; client A get news; until client A idle; wait 20s", "expect fresh news", "expired on S2"),

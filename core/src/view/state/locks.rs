@@ -20,7 +20,8 @@ struct Line {
     deleted: Vec<ClientId>,
     /// They held it, and have lost their connection.
     unsure: Vec<ClientId>,
-    is_election: bool,
+    /// Whether any of them asks for a lock, and not for the leadership.
+    has_lock: bool,
     /// The holders that have taken the simple lock, which does not look at the line.
     simple: Vec<ClientId>,
 }
@@ -50,7 +51,7 @@ pub(super) fn tell(ground: Ground<'_>, out: &mut Vec<Sentence>) {
                 Progress::Done | Progress::Failed(_) => continue,
                 _ => lines.get_or_default(&running.call().path),
             };
-            line.is_election |= running.call().kind == Kind::Election;
+            line.has_lock |= running.call().kind != Kind::Election;
             match running.progress() {
                 Progress::Holds if super::has_session_ended(ground.world, node.process()) => {
                     line.lost.push(id);
@@ -108,10 +109,10 @@ impl Line {
                 ],
             )
         };
-        let what = if self.is_election {
-            words!["the leadership at ", Part::Znode(path.into())]
-        } else {
+        let what = if self.has_lock {
             words!["the lock ", Part::Znode(path.into())]
+        } else {
+            words!["the leadership at ", Part::Znode(path.into())]
         };
         let has = words![verb(holds.len(), " holds ", " hold "), what.clone()];
         let wait = verb(waits.len(), " waits for ", " wait for ");

@@ -132,7 +132,7 @@ pub(crate) fn actual(world: &World, of: Option<ClientId>, call: &Call) -> Option
     let (database, path) = (database_for(world, call)?, path(call, "PATH").ok()?);
     match call.name() {
         "lock-delayed" => Some(the_list(
-            "locks with a lock-delay",
+            "locks whose lock-delay is running",
             database.delays().map(|(path, _)| path),
         )),
         "write-waits" => {

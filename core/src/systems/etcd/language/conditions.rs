@@ -108,8 +108,8 @@ pub(crate) fn actual(world: &World, client: Option<ClientId>, call: &Call) -> Op
                         .get(&key)
                         .map_or(format!("there is no key {key}"), |kv| {
                             format!(
-                                "{key} has the value {}, version {}, create {} and mod {}",
-                                kv.value, kv.version, kv.create_revision, kv.mod_revision
+                                "{key} has the value {}, version {}, create {}, mod {} and lease {}",
+                                kv.value, kv.version, kv.create_revision, kv.mod_revision, kv.lease
                             )
                         }),
                 )
