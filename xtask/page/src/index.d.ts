@@ -41,6 +41,12 @@ export interface QuorumScope extends HTMLElement, Settings {
   skip(): Promise<void>;
   /** Why a condition can never hold again in this run, if that is known. */
   whyUnreachable(condition: string): string | undefined;
+  /** Judges a task's goal after every event from now on, and returns its progress. `held` and `span` are microseconds. */
+  watchGoal(until: string): { condition: string; isReached: boolean; held: number; span: number };
+  /** The line that waits for the text after a question's `until`. */
+  awaitingLine(until: string): string;
+  /** Marks the recording of a task as `grade` does. `setup` is the recording at the task's start. */
+  markTask(until: string, setup: string, recording: string, isAssignment: boolean): "right" | "credited" | "wrong";
   /** Whether a condition of the command language, such as `S1 leader`, holds at this instant. */
   holds(condition: string): boolean;
   /** Highlights the servers that a line is about. An empty line removes the highlight. */
