@@ -107,17 +107,16 @@ impl Bakery {
 
     /// Opens an address of the samples. A new fragment alone would not load the page again.
     pub(crate) fn open(&self, address: &str) {
-        self.browser.open("index.html");
-        (self.browser).open(
-            address
-                .trim()
-                .trim_start_matches("https://course.example/bakery/"),
-        );
+        self.browser.open("bakery/index.html");
+        let page = address
+            .trim()
+            .trim_start_matches("https://course.example/bakery/");
+        self.browser.open(&format!("bakery/{page}"));
     }
 
     /// Replaces the browser's storage with a sample, and opens a page.
     pub(crate) fn open_with(&self, storage: &str, address: &str) {
-        self.browser.open("index.html");
+        self.browser.open("bakery/index.html");
         let stored = read(&format!("f1b7b890/browser/localStorage-{storage}.json"));
         let store = "localStorage.clear(); Object.assign(localStorage, JSON.parse(arguments[0]));";
         self.browser.execute(store, &[json!(stored)]);
@@ -142,7 +141,7 @@ fn released_homework_keeps_its_scores_and_its_stored_answers() {
     page.wait_until("$('.foot')?.textContent.includes('answered 2 of 4')");
     bakery.open_with("finished", "sheet-1.html#20270001");
     page.wait_until("$('.foot h2')?.textContent === '4 of 4 are right'");
-    page.open("index.html");
+    page.open("bakery/index.html");
     page.wait_until("$$('a[href^=tills]').some((link) => link.textContent.includes('1/2'))");
 }
 
