@@ -142,7 +142,7 @@ fn released_homework_keeps_its_scores_and_its_stored_answers() {
     bakery.open_with("finished", "sheet-1.html#20270001");
     page.wait_until("$('.foot h2')?.textContent === '4 of 4 are right'");
     page.open("bakery/index.html");
-    page.wait_until("$$('a[href^=tills]').some((link) => link.textContent.includes('1/2'))");
+    page.wait_until("$('li[data-chapter=tills]').dataset.progress === '1/2'");
 }
 
 #[test]
