@@ -2,6 +2,7 @@
 
 use serde::Serialize;
 
+use super::state::is_deleted;
 use super::{SystemView, TimerView};
 use crate::client::recipes::{Progress, Running};
 use crate::client::{self, Operation};
@@ -124,7 +125,10 @@ pub(super) fn client(world: &World, id: ClientId, node: ClientNode<'_>) -> Clien
             .operations()
             .map(|known| operation(known, node.is_killed()))
             .collect(),
-        recipes: process.recipes().map(recipe).collect(),
+        recipes: process
+            .recipes()
+            .map(|running| recipe(running, is_deleted(world, process, running)))
+            .collect(),
         system: None,
     }
 }
@@ -141,7 +145,7 @@ pub(super) fn state_name(node: ClientNode<'_>) -> &'static str {
     }
 }
 
-fn recipe(running: &Running) -> RecipeView {
+fn recipe(running: &Running, is_deleted: bool) -> RecipeView {
     let call = running.call();
     let progress = running.progress();
     RecipeView {
@@ -159,7 +163,11 @@ fn recipe(running: &Running) -> RecipeView {
             Progress::Failed(code) => Some(code.name()),
             _ => None,
         },
-        held: call.held(),
+        held: if is_deleted {
+            "has lost its znode"
+        } else {
+            call.held()
+        },
         steps: running.steps(),
         step: running.step(),
         own: running.own().map(|own| own.to_string()),

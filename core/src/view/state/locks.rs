@@ -6,7 +6,7 @@ use crate::client::recipes::{Kind, Progress, Running};
 use crate::ids::ClientId;
 use crate::sentence::{Part, Sentence, Topic, Urgency, verb, words};
 use crate::server::Server;
-use crate::sim::Node;
+use crate::sim::{Node, World};
 use crate::sorted::SortedMap;
 
 /// The clients that hold a lock or wait for it.
@@ -56,7 +56,7 @@ pub(super) fn tell(ground: Ground<'_>, out: &mut Vec<Sentence>) {
                 Progress::Holds if super::has_session_ended(ground.world, node.process()) => {
                     line.lost.push(id);
                 }
-                Progress::Holds if is_deleted(ground, node.process(), running) => {
+                Progress::Holds if is_deleted(ground.world, node.process(), running) => {
                     line.deleted.push(id);
                 }
                 Progress::Holds => {
@@ -72,9 +72,16 @@ pub(super) fn tell(ground: Ground<'_>, out: &mut Vec<Sentence>) {
     out.extend(lines.into_iter().filter_map(|(path, line)| line.tell(path)));
 }
 
-/// Whether the newest tree lacks the znode by which a client holds its lock. Only revocable locks watch for that.
-fn is_deleted(ground: Ground<'_>, client: &Client, running: &Running) -> bool {
-    let services = ground.nodes().filter_map(Node::server).map(Server::service);
+/// Whether the newest tree lacks the znode by which a live session holds its lock. Only revocable locks watch for that.
+pub(in crate::view) fn is_deleted(world: &World, client: &Client, running: &Running) -> bool {
+    if running.progress() != Progress::Holds || !is_exclusive(running.call().kind) {
+        return false;
+    }
+    let services = world
+        .nodes()
+        .iter()
+        .filter_map(Node::server)
+        .map(Server::service);
     let newest = services.max_by_key(|service| service.last_zxid());
     let (Some(service), Some(own)) = (newest, running.own()) else {
         return false;
@@ -86,7 +93,9 @@ fn is_deleted(ground: Ground<'_>, client: &Client, running: &Running) -> bool {
         .map(|znode| znode.stat().czxid);
     let is_other =
         created.is_none_or(|created| running.token().is_some_and(|token| token != created));
-    is_other && service.last_zxid() >= client.last_zxid()
+    is_other
+        && service.last_zxid() >= client.last_zxid()
+        && !super::has_session_ended(world, client)
 }
 
 impl Line {

@@ -35,7 +35,7 @@ use crate::sorting::SharedSort;
 pub use client::has_left;
 pub(super) use client::has_session_ended;
 use ground::Ground;
-pub(super) use locks::is_exclusive;
+pub(super) use locks::{is_deleted, is_exclusive};
 
 /// How many sentences a screen shows at once; the others are there for those who ask.
 pub(super) const SHOWN: usize = 2;

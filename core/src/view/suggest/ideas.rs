@@ -8,6 +8,7 @@ use crate::ids::{ClientId, ServerId};
 use crate::server::{Server, ServerRole};
 use crate::sim::{Node, World};
 use crate::spec::Replication;
+use crate::view::state::is_deleted;
 use crate::view::tree::shown;
 use crate::view::{Pictures, leader_of};
 use crate::zab;
@@ -196,8 +197,11 @@ fn locks(world: &World) -> Vec<Suggestion> {
     let held = |running: &&Running| {
         running.progress() == Progress::Holds && running.call().kind.held().contains("lock")
     };
-    let mut locks =
-        clients().filter_map(|(id, node)| Some((id, node.process().recipes().find(held)?.call())));
+    let mut locks = clients().filter_map(|(id, node)| {
+        let mut locks = node.process().recipes().filter(held);
+        let lock = locks.find(|running| !is_deleted(world, node.process(), running))?;
+        Some((id, lock.call()))
+    });
     let Some((holder, lock)) = locks.next() else {
         return Vec::new();
     };
