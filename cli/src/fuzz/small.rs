@@ -106,7 +106,7 @@ mod tests {
         ("watches_keep_their_place", 74),
         ("waiter_checks_own_key", 0),
         ("fence_checks_revision", 0),
-        ("up_to_date_vote", 0),
+        ("up_to_date_vote", 1),
         ("sync_before_reply", 6),
         ("commit_bound_by_new_entries", 1),
         ("joint_majorities", 13),
