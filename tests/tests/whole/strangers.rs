@@ -135,7 +135,7 @@ fn the_state_line_names_a_holder_whose_znode_is_deleted() {
                 .contains("but its znode has been deleted. B holds it now."),
             "{said:?}"
         );
-        let view = run.whole_view();
+        let view = run.whole_view().view;
         assert_eq!(view.clients[0].recipes[0].held, "has lost its znode");
         assert_ne!(view.clients[1].recipes[0].held, "has lost its znode");
     }
