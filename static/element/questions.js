@@ -134,6 +134,12 @@ export class QuorumQuestion extends HTMLElement {
     return until ? [...runs, this.figure.awaitingLine(until)] : runs;
   }
 
+  /** The condition of a task, and for how many milliseconds it must hold. */
+  get goal() {
+    const { condition, span } = this.figure.watchGoal(this.question.until);
+    return [condition, span / 1000];
+  }
+
   begin() {
     this.#attempt?.abort();
     this.#attempt = new AbortController();

@@ -96,7 +96,7 @@ fn everybody_gets_a_turn_among_random_strangers() {
                 write!(script, "; wait {}ms; client X {act}", dice.below(150)).unwrap();
             }
         }
-        // Whoever holds the lock lets go, until all three have had it.
+        // Each holder in turn releases the lock, until A, B and C have all held it.
         script += "; client X close; wait 1s";
         let mut waiting = vec!["A", "B", "C"];
         while !waiting.is_empty() {
