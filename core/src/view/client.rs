@@ -164,7 +164,7 @@ fn recipe(running: &Running, is_deleted: bool) -> RecipeView {
             _ => None,
         },
         held: if is_deleted {
-            "has lost its znode"
+            "znode deleted"
         } else {
             call.held()
         },

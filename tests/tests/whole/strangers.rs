@@ -136,7 +136,7 @@ fn the_state_line_names_a_holder_whose_znode_is_deleted() {
             "{said:?}"
         );
         let view = run.whole_view().view;
-        assert_eq!(view.clients[0].recipes[0].held, "has lost its znode");
-        assert_ne!(view.clients[1].recipes[0].held, "has lost its znode");
+        assert_eq!(view.clients[0].recipes[0].held, "znode deleted");
+        assert_ne!(view.clients[1].recipes[0].held, "znode deleted");
     }
 }
