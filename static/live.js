@@ -1,5 +1,5 @@
 // The live laboratory: feeds the element with the run of `quorumscope serve`, and sends the reader's commands there.
-// Only live.html loads this file. docs/serve.md describes the requests.
+// Only live.html loads this file. docs/guide/serve.md describes the requests.
 
 export {};
 

@@ -1,5 +1,5 @@
 // The <quorum-scope> element: a figure with living servers, or the whole laboratory. See
-// docs/embedding.md. Everything that it draws is in its shadow root, so that the styles of the page
+// docs/reference/embedding.md. Everything that it draws is in its shadow root, so that the styles of the page
 // and its own never meet.
 
 import { printedAddress } from "./address.js";

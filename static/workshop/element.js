@@ -1,4 +1,4 @@
-// The <quorum-workshop> element: an editor, the buttons that run its program, and the figure of the result. See docs/workshop.md.
+// The <quorum-workshop> element: an editor, the buttons that run its program, and the figure of the result. See docs/guide/workshop.md.
 
 /** @import { Field } from "./editor.js" */
 import { BRIEFS, COMMON_RULE, REFERENCE } from "./briefs.js";

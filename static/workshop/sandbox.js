@@ -16,7 +16,7 @@ const problem = (strong, explanation) => ({ hasPassed: false, headline: [strong,
 
 const FORBIDDEN = problem(
   "This site forbids the sandbox that runs your program",
-  "Your program is not at fault. The site's owner must let quorum-workshop/sandbox.html load in a frame, with the content policy that this file names. QuorumScope's docs/workshop.md says how.",
+  "Your program is not at fault. The site's owner must let quorum-workshop/sandbox.html load in a frame, with the content policy that this file names. QuorumScope's docs/guide/workshop.md says how.",
 );
 const ENDLESS = problem(
   "The program never waits, so it was stopped",

@@ -13,5 +13,5 @@ pub mod shared;
 
 /// Runs the examples of the guide to the library.
 #[cfg(doctest)]
-#[doc = include_str!("../../docs/library.md")]
+#[doc = include_str!("../../docs/guide/library.md")]
 struct LibraryGuide;

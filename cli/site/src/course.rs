@@ -494,7 +494,7 @@ mod tests {
 
     #[test]
     fn the_chapter_in_the_page_for_authors_is_built() {
-        let guide = include_str!("../../../docs/authors.md");
+        let guide = include_str!("../../../docs/teaching/authors.md");
         let (_, rest) = guide.split_once("````markdown\n").unwrap();
         let (chapter, _) = rest.split_once("````\n").unwrap();
         let folder = std::env::temp_dir().join(format!("chapter-{}", std::process::id()));

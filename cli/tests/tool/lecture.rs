@@ -16,13 +16,13 @@ use quorumscope_core::view::{acts_of, board_of, details_of, state_of, suggestion
 const SYSTEMS: [(System, &str); 4] = [
     (
         System::QuorumStore,
-        include_str!("../../../docs/quorum-store.md"),
+        include_str!("../../../docs/systems/quorum-store.md"),
     ),
-    (System::Rpc, include_str!("../../../docs/rpc.md")),
-    (System::Cdn, include_str!("../../../docs/cdn.md")),
+    (System::Rpc, include_str!("../../../docs/systems/rpc.md")),
+    (System::Cdn, include_str!("../../../docs/systems/cdn.md")),
     (
         System::MapReduce,
-        include_str!("../../../docs/mapreduce.md"),
+        include_str!("../../../docs/systems/mapreduce.md"),
     ),
 ];
 

@@ -55,6 +55,21 @@ fn files(folder: &str, ending: &str) -> Vec<String> {
     files
 }
 
+/// Every page of the manual.
+fn manual() -> Vec<String> {
+    let parts = [
+        "",
+        "guide",
+        "teaching",
+        "reference",
+        "systems",
+        "development",
+    ];
+    parts
+        .map(|part| files(&format!("docs/{part}"), "md"))
+        .concat()
+}
+
 #[test]
 fn every_chapter_of_the_course_holds() {
     let chapters = files("course", "md");
@@ -68,12 +83,7 @@ fn every_chapter_of_the_course_holds() {
 
 #[test]
 fn every_page_of_the_documentation_and_the_example_hold() {
-    let pages = [
-        files("docs", "md"),
-        files(".", "md"),
-        files("static", "html"),
-    ]
-    .concat();
+    let pages = [manual(), files(".", "md"), files("static", "html")].concat();
     let pages: Vec<_> = pages.iter().map(String::as_str).collect();
     let (said, code) = check(&pages);
     assert_eq!(code, Some(0), "{said}");
@@ -85,7 +95,7 @@ fn every_script_of_the_documentation_holds() {
     // The page about the language shows where a digest stands, and makes one up.
     const ANY_DIGEST: &str = " digest 0123456789abcdef";
     let mut scripts = Vec::new();
-    for file in files("docs", "md") {
+    for file in manual() {
         let text = std::fs::read_to_string(&file).unwrap();
         let name = Path::new(&file).file_stem().unwrap().to_str().unwrap();
         let blocks: Vec<_> = text.split("```scope\n").skip(1).collect();
@@ -107,7 +117,7 @@ fn every_script_of_the_documentation_holds() {
 /// The chapter that the page for authors shows, and what the check says of it there.
 #[test]
 fn the_chapter_in_the_page_for_authors_holds() {
-    let guide = include_str!("../../../docs/authors.md");
+    let guide = include_str!("../../../docs/teaching/authors.md");
     let (_, rest) = guide.split_once("````markdown\n").unwrap();
     let (chapter, rest) = rest.split_once("````\n").unwrap();
     let file = page("authors", "99-far-server.md", chapter);

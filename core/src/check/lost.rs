@@ -88,7 +88,7 @@ mod tests {
     use crate::server::Protocol;
     use crate::sim;
 
-    /// A rule that is missed only without another, too: `docs/zab.md` says why.
+    /// A rule that is missed only without another, too: `docs/systems/zab.md` says why.
     const UNMISSED: [&str; 1] = ["discard_interrupted_truncation"];
 
     #[test]

@@ -43,6 +43,6 @@ expand::list! {
     PrimaryBackup "primary-backup" primary_backup if "small-systems";
     /// Servers propose values, and one of them is chosen for good.
     PaxosOne "paxos-one" paxos_one if "small-systems";
-    /// The example of `docs/your-own-system.md`.
+    /// The example of `docs/development/your-own-system.md`.
     TokenRing "token-ring" token_ring if "small-systems";
 }

@@ -1,7 +1,7 @@
 //! The Multi-Paxos replica: a pure state machine that knows no service.
 //!
 //! Papers: Leslie Lamport, "Paxos Made Simple", 2001; Tushar Chandra, Robert Griesemer and Joshua Redstone, "Paxos Made
-//! Live", PODC 2007. `docs/multi-paxos.md` says where they are silent, and what this replica does there.
+//! Live", PODC 2007. `docs/systems/multi-paxos.md` says where they are silent, and what this replica does there.
 //!
 //! A [`Replica`] is acceptor and learner at all times, and proposer while it is a candidate or the master. It is driven
 //! like [`raft::Replica`](crate::raft::Replica), and shares its types for payloads, members, timers and writes.

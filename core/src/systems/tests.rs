@@ -48,13 +48,13 @@ pub(super) fn every_rule_is_needed<P: Program>(plan: impl Fn(Option<&str>) -> Pl
     }
 }
 
-/// The text to which a system's row in `docs/systems.md` links: another page, or a section of that one.
+/// The text to which a system's row in `docs/systems/README.md` links: another page, or a section of that one.
 fn described(docs: &std::path::Path, system: &str) -> String {
     let read = |file| std::fs::read_to_string(docs.join(file)).unwrap();
-    let index = read("systems.md");
+    let index = read("README.md");
     let start = format!("| `{system}` |");
     let row = index.lines().find(|line| line.starts_with(&start));
-    let row = row.unwrap_or_else(|| panic!("docs/systems.md has no row for {system}"));
+    let row = row.unwrap_or_else(|| panic!("docs/systems/README.md has no row for {system}"));
     let (_, link) = row.split_once("](").expect("the row has a link");
     let (link, _) = link.split_once(')').unwrap();
     let Some(anchor) = link.strip_prefix('#') else {
@@ -75,7 +75,7 @@ fn every_system_has_a_page_that_names_all_its_words_and_a_scenario() {
         .filter_map(|file| std::fs::read_to_string(file.unwrap().path()).ok())
         .collect();
     for system in System::ALL {
-        let page = described(&root.join("docs"), system.name());
+        let page = described(&root.join("docs/systems"), system.name());
         let named: Vec<_> = (page.split('`').skip(1).step_by(2))
             .flat_map(|code| code.split(|c: char| !c.is_alphanumeric() && !"-_".contains(c)))
             .collect();
@@ -101,7 +101,7 @@ fn every_system_has_a_page_that_names_all_its_words_and_a_scenario() {
 
 #[test]
 fn the_tutorial_shows_the_whole_example() {
-    let page = include_str!("../../../docs/your-own-system.md");
+    let page = include_str!("../../../docs/development/your-own-system.md");
     let blocks = page.split("```rust\n").skip(1);
     let blocks = blocks.filter_map(|block| Some(block.split_once("```")?.0));
     let shown: Vec<&str> = blocks.collect();

@@ -187,7 +187,7 @@ fn the_npm_package_works_in_a_project_that_vite_serves_and_builds() {
 const EXAMPLE_RAN: &str = "window.finished && $$('[data-server][data-up=false]').length === 1";
 
 fn documented_example() -> &'static str {
-    let manual = include_str!("../../../docs/embedding.md");
+    let manual = include_str!("../../../docs/reference/embedding.md");
     let (_, example) = manual.split_once("```js\n").unwrap();
     example.split_once("```").unwrap().0
 }

@@ -9,9 +9,9 @@ use quorumscope_core::explain::RuleInfo;
 use quorumscope_core::server::Protocol;
 use quorumscope_core::{paxos, raft, zab, zookeeper};
 
-const RAFT: &str = include_str!("../../../docs/raft.md");
-const ZAB: &str = include_str!("../../../docs/zab.md");
-const SERVICE: &str = include_str!("../../../docs/zookeeper.md");
+const RAFT: &str = include_str!("../../../docs/systems/raft.md");
+const ZAB: &str = include_str!("../../../docs/systems/zab.md");
+const SERVICE: &str = include_str!("../../../docs/systems/zookeeper.md");
 const RAFT_INDEX: &str = include_str!("../../index/raft.md");
 
 /// The texts that name tests, rules, invariants and files.
@@ -127,7 +127,7 @@ fn every_rule_has_a_row_with_its_invariants_and_its_source() {
 
 #[test]
 fn the_table_of_systems_has_every_protocol() {
-    let page = include_str!("../../../docs/systems.md");
+    let page = include_str!("../../../docs/systems/README.md");
     let rows = page.lines().filter(|line| line.starts_with("| `"));
     let listed: BTreeSet<_> = rows.filter_map(|row| named(row).next()).collect();
     let names = BTreeSet::from(Protocol::NAMES.map(|(name, _)| name));

@@ -1,11 +1,11 @@
-//! The tables of `docs/view.md` list exactly the fields of the view's JSON.
+//! The tables of `docs/reference/view.md` list exactly the fields of the view's JSON.
 
 use std::collections::BTreeSet;
 
 use quorumscope_core::history::Player;
 use serde_json::Value;
 
-const PAGE: &str = include_str!("../../../docs/view.md");
+const PAGE: &str = include_str!("../../../docs/reference/view.md");
 
 /// A view with a client, a znode and a message in flight.
 fn service_view(protocol: &str) -> Value {

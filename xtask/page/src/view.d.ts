@@ -1,4 +1,4 @@
-// The result of `view()`. docs/view.md explains the fields. Times are in milliseconds.
+// The result of `view()`. docs/reference/view.md explains the fields. Times are in milliseconds.
 
 export type View = {
   version: number;

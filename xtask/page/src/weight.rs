@@ -21,7 +21,7 @@ const BUDGETS: [Budget; 2] = [
         module: FIGURE,
         name: "a Raft figure",
         bytes: 900_000,
-        cure: "Put code that it does not need behind a Cargo feature: see web/README.md",
+        cure: "Put code that it does not need behind a Cargo feature: see docs/development/building.md",
     },
     Budget {
         module: FULL,

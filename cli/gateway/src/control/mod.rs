@@ -1,4 +1,4 @@
-//! HTTP on loopback: the page's files, and the control interface of an ensemble. `docs/serve.md` describes it.
+//! HTTP on loopback: the page's files, and the control interface of an ensemble. `docs/guide/serve.md` describes it.
 
 mod api;
 mod guard;

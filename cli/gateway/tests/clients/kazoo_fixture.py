@@ -1,4 +1,4 @@
-"""Runs the pytest fixture of docs/serve.md, and serves a failure's faults again: python kazoo_fixture.py QUORUMSCOPE"""
+"""Runs the pytest fixture of docs/guide/serve.md, and serves a failure's faults again: python kazoo_fixture.py QUORUMSCOPE"""
 
 import json
 import os
@@ -12,7 +12,7 @@ from kazoo.client import KazooClient
 from kazoo.exceptions import BadVersionError
 
 TOOL = Path(sys.argv[1]).resolve()
-DOCS = Path(__file__).resolve().parents[4] / "docs/serve.md"
+DOCS = Path(__file__).resolve().parents[4] / "docs/guide/serve.md"
 
 MISSED = """
 def test_a_fault_that_misses(ensemble):

@@ -2,7 +2,7 @@
 //!
 //! It keeps one file for each lock. A client sends the token of its lock with every upload, and the file server
 //! trusts it, compares it with the highest token so far, or asks the lock service. `sim/file_server.rs` connects it
-//! to the world, and `docs/file-server.md` describes it for users.
+//! to the world, and `docs/reference/file-server.md` describes it for users.
 
 mod fact;
 pub(crate) mod language;

@@ -479,8 +479,11 @@ mod tests {
             format!("| `{name}` | `{value}` | {values} | {protocol} | {text}. |\n")
         });
         let table: String = rows.collect();
-        let page = include_str!("../../../../docs/language.md");
-        assert!(page.contains(&table), "docs/language.md needs:\n{table}");
+        let page = include_str!("../../../../docs/reference/language.md");
+        assert!(
+            page.contains(&table),
+            "docs/reference/language.md needs:\n{table}"
+        );
     }
 
     #[test]

@@ -282,8 +282,8 @@ mod tests {
     use super::*;
     use crate::script::{Names, Setting, complete, parse, parse_line};
 
-    const PAGE: &str = include_str!("../../../../docs/language.md");
-    const RECIPES: &str = include_str!("../../../../docs/recipes.md");
+    const PAGE: &str = include_str!("../../../../docs/reference/language.md");
+    const RECIPES: &str = include_str!("../../../../docs/reference/recipes.md");
 
     #[test]
     fn the_example_of_every_form_is_written_as_it_would_be_printed() {

@@ -1,7 +1,7 @@
 //! How a service joins the world: it describes itself in a [`Spec`](crate::spec::Spec) and implements [`Service`].
 //!
 //! Unlike a small system, a service has operations with arguments, clients that start and crash, connections, and a
-//! disk format of its own. `docs/your-own-system.md` lists the steps.
+//! disk format of its own. `docs/development/your-own-system.md` lists the steps.
 
 mod client;
 pub(crate) mod paxos;

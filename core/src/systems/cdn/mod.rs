@@ -1,6 +1,6 @@
 //! A content delivery network: a mapper sends clients to edges, which fetch pages through a parent from the origin.
 //!
-//! `docs/cdn.md` describes the system for users.
+//! `docs/systems/cdn.md` describes the system for users.
 
 mod cache;
 mod check;

@@ -1,6 +1,6 @@
 //! Chord (Stoica et al., SIGCOMM 2001) with Zave's corrections, and a small store on top of it.
 //!
-//! `docs/chord.md` describes it for users. Sections are those of the 2001 paper.
+//! `docs/systems/chord.md` describes it for users. Sections are those of the 2001 paper.
 //!
 //! | file | concern |
 //! |---|---|

@@ -1,7 +1,7 @@
 //! Chubby on Multi-Paxos: a lock service with small files, sessions, and client caches that are never stale.
 //!
 //! Sections are those of Burrows, "The Chubby lock service for loosely-coupled distributed systems" (OSDI 2006).
-//! `docs/chubby.md` describes the service for users.
+//! `docs/systems/chubby.md` describes the service for users.
 //!
 //! | file | concern |
 //! |---|---|

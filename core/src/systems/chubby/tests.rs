@@ -1,4 +1,4 @@
-//! A cell and its clients, driven by scripts. `docs/chubby.md` names the test of each rule.
+//! A cell and its clients, driven by scripts. `docs/systems/chubby.md` names the test of each rule.
 
 mod files;
 mod locks;

@@ -1,6 +1,6 @@
 //! etcd v3 on this crate's Raft replica: a key-value store with revisions, transactions, leases and watches.
 //!
-//! `docs/etcd.md` describes it for users.
+//! `docs/systems/etcd.md` describes it for users.
 //!
 //! | file | concern |
 //! |---|---|

@@ -1,6 +1,6 @@
 //! `MapReduce` after Dean and Ghemawat (OSDI 2004, §3), on a word count.
 //!
-//! S1 is the master, S2 the shared file system, and the others are workers. `docs/mapreduce.md` describes the system for
+//! S1 is the master, S2 the shared file system, and the others are workers. `docs/systems/mapreduce.md` describes the system for
 //! users.
 
 mod check;

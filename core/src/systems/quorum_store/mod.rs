@@ -1,6 +1,6 @@
 //! A store in the manner of Dynamo (`DeCandia` et al., 2007): no leader, N copies of each key, and quorums of R and W.
 //!
-//! `docs/quorum-store.md` describes the system for users.
+//! `docs/systems/quorum-store.md` describes the system for users.
 
 mod check;
 mod client;

@@ -1,6 +1,6 @@
 //! Remote procedure call after Birrell and Nelson: binding, retransmission, and calls that run at most or at least once.
 //!
-//! S1 is the registry. Every other server exports one bank account. `docs/rpc.md` describes the system for users.
+//! S1 is the registry. Every other server exports one bank account. `docs/systems/rpc.md` describes the system for users.
 
 mod check;
 mod client;

@@ -1,4 +1,4 @@
-//! Every recipe of `docs/course-pages.md`, followed to the letter, and what its reader meets.
+//! Every recipe of `docs/teaching/course-pages.md`, followed to the letter, and what its reader meets.
 
 mod accessible;
 mod course;

@@ -1,6 +1,6 @@
-//! The recipes of `docs/course-pages.md`, as their readers copy them.
+//! The recipes of `docs/teaching/course-pages.md`, as their readers copy them.
 
-const PAGE: &str = include_str!("../../../../docs/course-pages.md");
+const PAGE: &str = include_str!("../../../../docs/teaching/course-pages.md");
 
 /// What the page writes for the address of the built folder, without the slash at its end.
 const ADDRESS: &str = "https://course.example/quorumscope";

@@ -185,7 +185,7 @@ fn mistakes_name_their_line_and_stay_text() {
 
 #[test]
 fn a_host_that_forbids_the_sandbox_is_named_and_the_cure_works() {
-    let docs = include_str!("../../../../docs/workshop.md");
+    let docs = include_str!("../../../../docs/guide/workshop.md");
     let cure = docs.split('`').find(|code| code.starts_with("default-src"));
     let strict = "default-src 'self'; script-src 'self' 'wasm-unsafe-eval'";
     for (header, value, works) in [

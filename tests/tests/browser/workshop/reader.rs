@@ -140,7 +140,7 @@ fn only_a_page_with_an_exercise_loads_the_workshop() {
 
 #[test]
 fn the_lecturers_block_in_the_docs_has_its_own_draft_and_faults() {
-    let docs = include_str!("../../../../docs/workshop.md");
+    let docs = include_str!("../../../../docs/guide/workshop.md");
     let block = docs
         .split("````")
         .nth(1)

@@ -7,7 +7,7 @@ use crate::view::{Judgement, Scope, suggestions_of};
 
 #[test]
 fn every_example_parses_and_the_manual_names_everything() {
-    let manual = include_str!("../../../../../docs/chubby.md");
+    let manual = include_str!("../../../../../docs/systems/chubby.md");
     let tables = [
         ("client A ", SPEC.operations),
         ("expect client A ", SPEC.client_conditions),

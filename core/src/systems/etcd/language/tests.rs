@@ -173,7 +173,7 @@ fn conditions_tell_what_the_store_and_a_client_have() {
 
 #[test]
 fn the_manual_shows_every_operation_condition_and_rule() {
-    let manual = include_str!("../../../../../docs/etcd.md");
+    let manual = include_str!("../../../../../docs/systems/etcd.md");
     let tables = [
         OPERATIONS,
         operations::COMPARISONS,
