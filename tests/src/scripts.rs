@@ -40,4 +40,4 @@ pub fn scenarios() -> Vec<(String, String)> {
 }
 
 /// A run that a fuzzer made up: every kind of fault, five servers, three clients. One rule is off.
-pub const STORM: Script = ("storm", include_str!("../scripts/storm.scope"));
+pub const STORM: Script = ("storm", include_str!("../data/storm.scope"));

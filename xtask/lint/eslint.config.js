@@ -4,7 +4,7 @@ import globals from "globals";
 
 // A program of the workshop is a script. The workshop gives it these names, and calls its functions.
 const programs = {
-  files: ["tests/workshop/**"],
+  files: ["tests/data/workshop/**"],
   languageOptions: { sourceType: "script", globals: { basename: "readonly", sleep: "readonly", Op: "readonly" } },
   rules: { "no-unused-vars": ["error", { varsIgnorePattern: "^(lock|unlock|lead|increment|publish|read)$" }] },
 };

@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use xtask::shell::{command, find, root, run};
 
 /// Site generators, each with its own packages: their versions exclude each other. A file of this
-/// name in `tests/hosts` pins them.
+/// name in `tests/data/hosts` pins them.
 const GENERATORS: [&str; 3] = ["mkdocs", "sphinx", "jupyter-book"];
 
 /// What is installed, and how.
@@ -160,5 +160,5 @@ fn folder() -> PathBuf {
 
 /// The folder that says which versions are installed.
 fn pins() -> PathBuf {
-    root().join("tests/hosts")
+    root().join("tests/data/hosts")
 }

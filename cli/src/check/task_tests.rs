@@ -1,4 +1,4 @@
-//! Tasks are judged by their outcome. `tests/tasks` has right and wrong ways for each task; tests/index/README.md has the format.
+//! Tasks are judged by their outcome. `tests/data/tasks` has right and wrong ways for each task; tests/index/README.md has the format.
 
 use std::fs;
 use std::path::Path;
@@ -68,7 +68,7 @@ fn solves(task: &Question, mut run: Player, way: &str) -> Result<bool, String> {
 fn every_task_accepts_its_right_ways_and_no_wrong_one() {
     let mut failures = Vec::new();
     for (name, document) in course() {
-        let file = format!("tests/tasks/{name}.txt");
+        let file = format!("tests/data/tasks/{name}.txt");
         let table = fs::read_to_string(format!("{}/../{file}", env!("CARGO_MANIFEST_DIR")))
             .unwrap_or_default();
         let tasks = document.questions.iter().filter(|(it, _)| it.is_task);

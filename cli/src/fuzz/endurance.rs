@@ -76,7 +76,7 @@ fn server_falls_silent(trial: &mut Trial, dice: &mut Dice) -> Result<(), Failed>
     let follower = any_follower(trial, dice).to_string();
     let settings = trial.world.settings();
     // Without check-quorum, a Raft leader that is cut off keeps its clients while their sessions expire elsewhere
-    // (dissertation §6.2; `tests/cases/silent-leader-keeps-its-client-without-check-quorum.scope`).
+    // (dissertation §6.2; `tests/data/cases/raft/silent-leader-keeps-its-client-without-check-quorum.scope`).
     let leader_steps_down = !settings.protocol.runs_raft() || settings.raft.check_quorum;
     let is_at_leader = dice.percent(50) && leader_steps_down;
     let seat = if is_at_leader { "leader" } else { &follower };
@@ -94,7 +94,7 @@ fn server_falls_silent(trial: &mut Trial, dice: &mut Dice) -> Result<(), Failed>
     let term = last_term(trial).unwrap_or(0);
     let outcome = demand(trial, &lines.map(str::to_owned));
     // Without pre-vote, a Raft follower on slow links deposes one leader after another (dissertation §9.6;
-    // `tests/cases/slow-follower-deposes-every-leader-without-pre-vote.scope`).
+    // `tests/data/cases/raft/slow-follower-deposes-every-leader-without-pre-vote.scope`).
     let is_disrupted = !has_pre_vote && lowest_term(trial) > term + DISRUPTED_TERMS;
     if is_disrupted { Ok(()) } else { outcome }
 }

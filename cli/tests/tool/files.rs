@@ -6,12 +6,12 @@ use std::process::Command;
 
 const SCRIPT: &str = "servers 3\nsay \"Café €\"\nuntil leader\n";
 
-/// The exit code and the output of a command in `tests/files`. Both streams keep the order in which they were written.
+/// The exit code and the output of a command in `tests/data/files`. Both streams keep the order in which they were written.
 fn tool(arguments: &[&str]) -> (i32, String) {
     let (reader, writer) = std::io::pipe().unwrap();
     let mut child = Command::new(env!("CARGO_BIN_EXE_quorumscope"))
         .args(arguments)
-        .current_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../tests/files"))
+        .current_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../tests/data/files"))
         .stdout(writer.try_clone().unwrap())
         .stderr(writer)
         .spawn()
@@ -191,7 +191,7 @@ fn scripts_of_709ade7_pass() {
         "slow-votes",
     ] {
         assert_output(
-            &["check", &format!("../released/709ade7/{name}.scope")],
+            &["check", &format!("../../released/709ade7/{name}.scope")],
             0,
             "ok",
         );
@@ -201,10 +201,10 @@ fn scripts_of_709ade7_pass() {
 #[test]
 fn settings_that_cannot_work_run_with_a_warning() {
     let warning = "warning: these settings cannot work: a vote takes 520ms";
-    let script = "../cases/settings-that-cannot-work-still-run.scope";
+    let script = "../cases/raft/settings-that-cannot-work-still-run.scope";
     for command in ["run", "check", "compare"] {
         assert_output(&[command, script], 0, &format!(":4: {warning}"));
-        let client = "../released/709ade7/slow-client.scope";
+        let client = "../../released/709ade7/slow-client.scope";
         assert_output(&[command, client], 0, ":5: warning: client A");
     }
     let page = "<quorum-scope storage=\"250ms\"></quorum-scope>\n\

@@ -44,7 +44,7 @@ fn run(arguments: &str, input: &str) -> Output {
     let mut child = Command::new(env!("CARGO_BIN_EXE_quorumscope"))
         .args(["grade", "--csv"])
         .args(arguments.split(' '))
-        .current_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../tests/files"))
+        .current_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../tests/data/files"))
         .stdin(Stdio::piped())
         .stdout(Stdio::piped())
         .stderr(Stdio::piped())
@@ -197,7 +197,7 @@ fn a_class_of_more_than_8_mib_is_graded_to_its_last_row() {
 /// The browser tests give the same recordings to the page.
 #[test]
 fn recordings_count_by_what_the_student_did_in_any_release() {
-    let cases = include_str!("../../../tests/files/task-recordings.json");
+    let cases = include_str!("../../../tests/data/files/task-recordings.json");
     let cases: Vec<(String, usize, String, String)> = serde_json::from_str(cases).unwrap();
     let (mut hand_in, _) = HandIn::find(link(0)).unwrap().unwrap();
     hand_in.behaviour = 999;
@@ -230,7 +230,7 @@ fn recordings_count_by_what_the_student_did_in_any_release() {
 fn equal_names_and_equal_headings_are_told_apart() {
     let file = concat!(
         env!("CARGO_MANIFEST_DIR"),
-        "/../tests/files/06-same-link-twice.csv"
+        "/../tests/data/files/06-same-link-twice.csv"
     );
     let output = Command::new(env!("CARGO_BIN_EXE_quorumscope"))
         .args(["grade", file])

@@ -1,4 +1,4 @@
-//! The files in `tests/authors`: no seed, student or paper gives a lecturer a wrong result in silence.
+//! The files in `tests/data/authors`: no seed, student or paper gives a lecturer a wrong result in silence.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -11,7 +11,7 @@ use crate::own_course::tool;
 
 fn case(name: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR"))
-        .join("../tests/authors")
+        .join("../tests/data/authors")
         .join(name)
 }
 

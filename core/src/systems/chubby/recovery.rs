@@ -48,7 +48,7 @@ pub(super) fn check(world: &World) -> Vec<String> {
 
 /// Whether the faults have left a client its session. They may have kept it from the master until its lease there, or
 /// its grace period, is over or too short for a search. Then a real session ends, too (§2.8), as in
-/// `tests/cases/chubby-client-cut-off-for-a-lease.scope`.
+/// `tests/data/cases/chubby/chubby-client-cut-off-for-a-lease.scope`.
 fn must_survive(world: &World, client: &Client, timing: Timing) -> bool {
     let end_at_master = leased_master(world).and_then(|(id, _, master)| {
         let end = master.session(client.session()?)?.lease_end;

@@ -82,7 +82,7 @@ fn a_stale_read_that_asked_to_be_linearizable_is_not_allowed() {
 
 #[test]
 fn a_stale_read_after_a_sync_names_the_exception_of_zab() {
-    let script = include_str!("../../../../tests/cases/sync-at-a-leader-that-slept.scope");
+    let script = include_str!("../../../../tests/data/cases/zab/sync-at-a-leader-that-slept.scope");
     let mut player = Player::open(script).unwrap();
     player.advance(crate::time::Duration::from_secs(10));
     let bars = history(&player).operations;

@@ -42,7 +42,7 @@ fn header(seed: u64) -> String {
     text
 }
 
-/// Whether chapter 31 admits that a retry storm can last in this cluster. Each reason has a script in `tests/cases` whose
+/// Whether chapter 31 admits that a retry storm can last in this cluster. Each reason has a script in `tests/data/cases` whose
 /// name begins with `load-`, and a cluster without any remedy has `scenarios/retry-storm.scope`.
 fn may_stay_down(header: &str) -> bool {
     let has = |setting: &str| header.lines().any(|line| line.ends_with(setting));

@@ -1,0 +1,6 @@
+//! The chapters, their map, the examination and assignments.
+
+mod assignments;
+pub(crate) mod chapters;
+mod examination;
+mod map;

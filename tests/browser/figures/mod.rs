@@ -1,0 +1,13 @@
+//! Figures and questions in a page of text.
+
+mod api;
+mod bad_input;
+mod coordination;
+mod direction;
+pub(crate) mod embedded;
+mod experiments;
+mod files;
+mod loading;
+mod one_screen;
+mod pictures;
+mod questions;

@@ -1,0 +1,29 @@
+//! The laboratory, by clicks and keys.
+
+mod chord;
+mod clipboard;
+mod compare;
+mod console;
+mod controls;
+mod diagram;
+mod disaster;
+mod etcd;
+mod faults;
+mod first_visit;
+mod given;
+mod keys;
+mod leases;
+mod lesson;
+mod live;
+mod log;
+mod multi_paxos;
+mod raft;
+mod recipes;
+mod ring;
+mod settings;
+mod share;
+mod small_systems;
+mod stage;
+mod time;
+mod zab;
+mod znodes;

@@ -1,0 +1,14 @@
+//! The built page in a browser, as a reader meets it.
+//!
+//! `cargo xtask test --only browser` runs these; they need `dist/`, Chromium and its driver.
+
+mod benchmark;
+mod course;
+mod figures;
+mod harness;
+mod hosts;
+mod laboratory;
+mod page;
+mod releases;
+mod smoke;
+mod workshop;

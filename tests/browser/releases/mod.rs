@@ -1,0 +1,6 @@
+//! The packed page, and what users kept from earlier releases.
+
+mod compatibility;
+pub(crate) mod packages;
+pub(crate) mod released;
+mod upgrade;
