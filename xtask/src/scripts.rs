@@ -102,8 +102,7 @@ fn install() -> Result<PathBuf> {
 mod tests {
     #[test]
     fn only_errors_in_unchecked_files_are_ignored() {
-        let report =
-            "static/disk.js(1,2): error TS1\n  more\nstatic/new.js(3,4): error TS2\nerror TS3\n";
+        let report = "static/pages/disk.js(1,2): error TS1\n  more\nstatic/new.js(3,4): error TS2\nerror TS3\n";
         assert_eq!(
             super::errors(report),
             ["static/new.js(3,4): error TS2", "error TS3"]

@@ -90,10 +90,10 @@ mod tests {
 
     #[test]
     fn only_files_within_the_folder_are_served() {
-        let folder = root().join("static");
+        let folder = root().join("static/pages");
         assert!(File::read(&folder, "/?seed=1").is_some());
         assert!(File::read(&folder, "/index.html").is_some());
-        assert!(File::read(&folder, "/../Cargo.toml").is_none());
+        assert!(File::read(&folder, "/../../Cargo.toml").is_none());
         assert!(File::read(&folder, "/no-such-file.js").is_none());
     }
 }

@@ -1,4 +1,4 @@
-//! Assignments: a lecturer's pages whose answers are handed in. `static/examination.js` shows them.
+//! Assignments: a lecturer's pages whose answers are handed in. `static/course/examination.js` shows them.
 
 mod hand_in;
 mod questions;

@@ -379,8 +379,9 @@ mod tests {
     #[test]
     fn the_course_is_built_beside_these_pages() {
         let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../static");
-        let files = std::fs::read_dir(folder)
-            .unwrap()
+        let files = ["pages", "course", "live"]
+            .into_iter()
+            .flat_map(|part| std::fs::read_dir(format!("{folder}/{part}")).unwrap())
             .map(|file| file.unwrap().file_name().into_string().unwrap());
         let mut pages: Vec<_> = files.filter(|name| is_html(name)).collect();
         pages.sort();

@@ -1,5 +1,5 @@
 //! Numbers in a chapter that its reader changes by dragging: `election-timeout 150ms..{150..600}ms` is the line of
-//! such a link. `static/numbers.js` brings them to life.
+//! such a link. `static/course/numbers.js` brings them to life.
 
 use quorumscope_core::figure;
 use quorumscope_core::script::Protocol;

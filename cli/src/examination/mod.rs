@@ -1,6 +1,6 @@
 //! The examination of the course: ten questions, drawn by a number from `course/examination.md`.
 //!
-//! The page draws and judges them with `static/examination.js`. A browser test compares both.
+//! The page draws and judges them with `static/course/examination.js`. A browser test compares both.
 
 mod edition;
 mod hand_in;

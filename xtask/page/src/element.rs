@@ -27,7 +27,7 @@ const NOTICE: &str = "--banner:js=/*! QuorumScope, MIT OR Apache-2.0. It include
     (https://github.com/jneem/imbl). Pass THIRD-PARTY-NOTICES.txt on with it. */";
 
 /// The styles that a figure needs and a question does not.
-pub(crate) const PANELS: &str = "quorum-scope.panels.css";
+const PANELS: &str = "css/quorum-scope.panels.css";
 
 /// Writes the element as native ES modules, which needs no esbuild.
 pub(crate) fn write_unbundled(folder: &Path, plain: &str) -> Result<()> {
@@ -97,7 +97,7 @@ fn copy_sources(folder: &Path, to: &Path, base: &str, plain: &str) -> Result<()>
         ("PLAIN_MODULE", json!(plain)),
         ("FULL_MODULE", json!(FULL)),
         ("HAS_GZIP", json!(gzip::path(folder, FULL).exists())),
-        ("STYLE", json!(styles("quorum-scope.css")?)),
+        ("STYLE", json!(styles("css/quorum-scope.css")?)),
         ("PANEL_STYLE", json!(styles(PANELS)?)),
     ];
     let lines = constants.map(|(name, value)| format!("export const {name} = {value};\n"));
@@ -139,14 +139,14 @@ fn bundle(entry: &Path, output: &Path, options: &[&str]) -> Result<()> {
 
 /// A style sheet of `static/` with the files that it imports in the places of its imports.
 pub(crate) fn styles(sheet: &str) -> Result<String> {
-    let folder = root().join("static");
+    let path = root().join("static").join(sheet);
     let mut whole = String::new();
-    for line in fs::read_to_string(folder.join(sheet))?.lines() {
+    for line in fs::read_to_string(&path)?.lines() {
         let part = line
             .strip_prefix("@import \"")
             .and_then(|line| line.strip_suffix("\";"));
         match part {
-            Some(part) => whole += &fs::read_to_string(folder.join(part))?,
+            Some(part) => whole += &fs::read_to_string(path.with_file_name(part))?,
             None => whole += line,
         }
         whole.push('\n');

@@ -13,14 +13,8 @@ const POLICY: &str = "default-src 'self'; script-src 'self' 'wasm-unsafe-eval'";
 /// Tells a script from the browser's cache which release the host has now; see `static/element/release.js`.
 const RELEASE_FILE: &str = "quorum-scope.release.txt";
 
-/// What goes into the scripts of the element and of the workshop, in `static/`.
-const BUNDLED: [&str; 5] = [
-    "element",
-    "workshop",
-    "css",
-    "quorum-scope.css",
-    element::PANELS,
-];
+/// The folders of `static/` whose files lie side by side in the built page. The other folders go into scripts.
+const COPIED: [&str; 3] = ["pages", "course", "live"];
 
 /// Scripts that pages load without `type="module"`, because browsers load no modules from a disk.
 const CLASSIC_SCRIPTS: [&str; 7] = [
@@ -34,7 +28,12 @@ const CLASSIC_SCRIPTS: [&str; 7] = [
 ];
 
 /// The style sheets that pages link to.
-const SHEETS: [&str; 4] = ["site.css", "map.css", "chapter.css", "examination.css"];
+const SHEETS: [&str; 4] = [
+    "pages/site.css",
+    "course/map.css",
+    "course/chapter.css",
+    "course/examination.css",
+];
 
 /// Puts the pages, the scenarios and whatever else is in `static/` into a new folder, and the still pictures of
 /// the chapters if it `draws`.
@@ -86,12 +85,15 @@ pub(crate) fn preload_gzip(folder: &Path) -> Result<()> {
 }
 
 fn copy_all(folder: &Path) -> Result<()> {
-    copy(&root().join("static"), folder, &BUNDLED)?;
+    for source in COPIED {
+        copy(&root().join("static").join(source), folder, &[])?;
+    }
     rewrite_pages(folder, with_release)?;
     fs::write(folder.join(RELEASE_FILE), RELEASE)?;
     package::copy_licences(folder)?;
     for sheet in SHEETS {
-        fs::write(folder.join(sheet), element::styles(sheet)?)?;
+        let name = Path::new(sheet).file_name().unwrap_or_default();
+        fs::write(folder.join(name), element::styles(sheet)?)?;
     }
     // The top-level names of a classic script are global, unless a function encloses them.
     for script in CLASSIC_SCRIPTS.map(|name| folder.join(name)) {
@@ -145,7 +147,8 @@ mod tests {
     /// The policy would forbid it, and the page would not work.
     #[test]
     fn no_page_holds_a_script_or_a_style() {
-        for entry in std::fs::read_dir(root().join("static")).unwrap() {
+        let folders = super::COPIED.map(|folder| root().join("static").join(folder));
+        for entry in folders.iter().flat_map(|folder| folder.read_dir().unwrap()) {
             let path = entry.unwrap().path();
             if path
                 .extension()
