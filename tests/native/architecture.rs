@@ -99,7 +99,7 @@ const NOT_SHARED: &[&str] = &[
     "core/src/studies/compare/",
     "core/src/check/service/",
     "core/src/check/zab/",
-    "cli/src/bench.rs",
+    "cli/src/commands/bench.rs",
     "etcd",
     "chubby",
     "quorum_store",

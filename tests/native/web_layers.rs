@@ -5,30 +5,28 @@ use std::path::Path;
 
 use crate::architecture::sources;
 
-/// A folder may import those before it. The files beside `lib.rs` import no folder.
-const WEB_LAYERS: &[&str] = &[
-    "browser",
-    "input",
-    "said",
-    "run",
-    "widgets",
-    "stage",
-    "time",
-    "panels",
-    "coordination",
-    "pictures",
-    "forms",
-    "experiments",
-    "page",
+/// A folder may import those of its own layer and of the layers before it. The files beside `lib.rs` import no folder.
+const WEB_LAYERS: &[&[&str]] = &[
+    &["browser"],
+    &["input"],
+    &["svg"],
+    &["menus", "inspector"],
+    &["state"],
+    &["widgets"],
+    &["pictures"],
+    &["panels"],
+    &["dialogs"],
+    &["app"],
+    &["compat", "compat.rs"],
 ];
 
-/// Keeps a released path; no code of `run` calls it.
-const RE_EXPORT: &str = "pub use crate::page::search::find;";
+/// Keeps released paths, which no code of `panels` uses.
+const RE_EXPORT: &str = "pub use crate::compat::panels::*;";
 
 #[test]
 fn a_folder_of_the_page_imports_only_the_folders_below_it() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../web/src");
-    let layer = |name: &str| WEB_LAYERS.iter().position(|it| *it == name);
+    let layer = |name: &str| WEB_LAYERS.iter().position(|layer| layer.contains(&name));
     let mut found = Vec::new();
     for file in sources(&root) {
         let top = file.strip_prefix(&root).unwrap().iter().next().unwrap();

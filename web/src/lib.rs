@@ -6,34 +6,28 @@
 //! | module | what it is |
 //! |---|---|
 //! | `browser`, `input` | wrappers around the browser; a reader's and an author's input as data |
-//! | [`said`] | what can be done and said about what is there |
-//! | [`run`] | a run, how it is watched, and the actions on it, without a screen |
-//! | `widgets`, [`stage`], [`time`], `coordination`, `pictures`, `forms`, `experiments`, [`panels`] | what is drawn |
-//! | [`page`] | the element as a whole: its layout, its keys, and what its host page sees |
+//! | `svg` | the pen, and the measures of text and shapes |
+//! | `menus`, `inspector` | what a reader can do with a thing, and the facts about it |
+//! | `state` | a run, how it is watched, and the actions on it, without a screen |
+//! | `widgets`, `pictures`, [`panels`], `dialogs` | what is drawn |
+//! | [`app`] | the element as a whole: its layout, its keys, and what its host page sees |
 
+pub mod app;
 mod browser;
-mod coordination;
-mod experiments;
+mod compat;
+mod dialogs;
 pub mod fixed;
-mod forms;
 mod input;
-mod lettering;
-mod maths;
-mod number;
-pub mod page;
+mod inspector;
+mod menus;
 pub mod panels;
 mod pictures;
-pub mod run;
-pub mod said;
-pub mod stage;
-pub mod time;
+mod state;
+mod svg;
 mod widgets;
+
+pub use compat::*;
 
 /// Whether this build has everything. The module for plain figures is built without the feature `full`, and the
 /// compiler drops the code behind this condition.
 const FULL: bool = cfg!(feature = "full");
-
-// The release 709ade7 had these modules at the top.
-pub use page::{action, app, desk, element, frames, hands, intent, keys, picture, settings, shell};
-pub use run::{beside, crossing, draft, model, narrator, playback, scenarios, snapshot};
-pub use said::{asks, completion, facts, members, offers, operators, zab_facts};

@@ -83,7 +83,13 @@ fn every_chapter_of_the_course_holds() {
 
 #[test]
 fn every_page_of_the_documentation_and_the_example_hold() {
-    let pages = [manual(), files(".", "md"), files("static", "html")].concat();
+    let pages = [
+        manual(),
+        files(".", "md"),
+        files("static/pages", "html"),
+        files("static/live", "html"),
+    ]
+    .concat();
     let pages: Vec<_> = pages.iter().map(String::as_str).collect();
     let (said, code) = check(&pages);
     assert_eq!(code, Some(0), "{said}");

@@ -1,7 +1,7 @@
 //! What a reader's hand is on, and what it wants done there.
 //!
 //! The stage and the log grid only say what was pointed at; what follows from it is decided in
-//! one place, [`crate::page::app`].
+//! one place, [`crate::app::root`].
 
 use quorumscope_core::ids::{ClientId, Endpoint, MessageId, ServerId};
 use quorumscope_core::view::{About, View};

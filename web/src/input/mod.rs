@@ -1,5 +1,6 @@
 //! Input from readers and authors as plain data: pointer targets, shortcuts, attributes and links.
 
+pub mod completion;
 pub mod face;
 pub mod intent;
 pub mod settings;

@@ -7,8 +7,8 @@ use yew::prelude::*;
 
 use super::parts::clock;
 use super::story::warning;
-use crate::run::action::Action;
-use crate::run::beside::Stories;
+use crate::state::action::Action;
+use crate::state::beside::Stories;
 use crate::widgets::popover::Popover;
 use crate::widgets::words::coded;
 

@@ -10,9 +10,9 @@ use yew::prelude::*;
 use super::offer;
 use super::parts::typed;
 use crate::input::intent::Intent;
-use crate::run::action::Action;
-use crate::run::desk::Refusal;
-use crate::said::offers;
+use crate::menus::offers;
+use crate::state::action::Action;
+use crate::state::desk::Refusal;
 
 /// What stands in each field, by the name of its parameter.
 type Values = BTreeMap<&'static str, String>;

@@ -11,13 +11,14 @@ use super::operation::OperationForm;
 use super::parts::{badge, clock};
 use crate::fixed::Fixed;
 use crate::input::intent::{Intent, Target};
-use crate::run::action::Action;
-use crate::run::desk::Refusal;
-use crate::run::programs::Programs;
-use crate::run::snapshot::Snapshot;
-use crate::said::facts;
-use crate::said::{offers, watches};
-use crate::stage::client_class;
+use crate::inspector::facts;
+use crate::inspector::watches;
+use crate::menus::offers;
+use crate::pictures::ring::client_class;
+use crate::state::action::Action;
+use crate::state::desk::Refusal;
+use crate::state::programs::Programs;
+use crate::state::snapshot::Snapshot;
 use crate::widgets::words::worded;
 
 /// Properties of [`Clients`].

@@ -6,8 +6,8 @@ use yew::prelude::*;
 use super::branches;
 use crate::fixed::Fixed;
 use crate::input::intent::Intent;
-use crate::run::action::{Action, Favourite};
-use crate::run::beside::Compared;
+use crate::state::action::{Action, Favourite};
+use crate::state::beside::Compared;
 use crate::widgets::clock;
 use crate::widgets::words::worded;
 

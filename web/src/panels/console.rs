@@ -6,10 +6,10 @@ use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 use crate::fixed::Fixed;
-use crate::run::action::Action;
-use crate::run::model::Exchange;
-use crate::run::snapshot::Snapshot;
-use crate::said::completion::{self, Place};
+use crate::input::completion::{self, Place};
+use crate::state::action::Action;
+use crate::state::model::Exchange;
+use crate::state::snapshot::Snapshot;
 use crate::widgets::words::worded;
 
 /// Lines of the transcript that stand over the field.

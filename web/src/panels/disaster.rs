@@ -2,8 +2,8 @@
 
 use yew::prelude::*;
 
-use crate::run::action::Action;
-use crate::run::disaster::{Disaster, Stage, Wish};
+use crate::state::action::Action;
+use crate::state::disaster::{Disaster, Stage, Wish};
 
 /// The strip above the cluster.
 pub(crate) fn strip(disaster: &Disaster, on: &Callback<Action>) -> Html {

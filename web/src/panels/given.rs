@@ -7,9 +7,9 @@ use web_sys::{Element, HtmlElement, HtmlInputElement};
 use yew::prelude::*;
 
 use super::parts::typed;
-use crate::run::action::Action;
-use crate::run::given::{Cell, StartingState};
-use crate::stage::term_class;
+use crate::pictures::ring::term_class;
+use crate::state::action::Action;
+use crate::state::given::{Cell, StartingState};
 use crate::widgets::words::worded;
 
 /// Properties of [`EditableLogs`].

@@ -6,10 +6,10 @@ use yew::prelude::*;
 
 use super::parts::icon;
 use super::pickers;
-use crate::run::action::Action;
-use crate::run::desk::Theme;
-use crate::run::pane::Pane;
-use crate::run::scenarios::PLAIN;
+use crate::state::action::Action;
+use crate::state::desk::Theme;
+use crate::state::pane::Pane;
+use crate::state::scenarios::PLAIN;
 use crate::widgets::popover::Popover;
 
 /// Properties of [`Header`].

@@ -5,12 +5,12 @@ use yew::prelude::*;
 use super::offer;
 use crate::fixed::Fixed;
 use crate::input::intent::Target;
-use crate::run::action::Action;
-use crate::run::desk::Refusal;
-use crate::run::snapshot::Snapshot;
-use crate::said::facts::Fact;
-use crate::said::offers::Offer;
-use crate::said::operators::MEMBERS;
+use crate::inspector::facts::Fact;
+use crate::menus::offers::Offer;
+use crate::menus::operators::MEMBERS;
+use crate::state::action::Action;
+use crate::state::desk::Refusal;
+use crate::state::snapshot::Snapshot;
 use crate::widgets::words::{Words, worded};
 
 /// Properties of [`Inspector`].
@@ -33,7 +33,7 @@ pub fn Inspector(props: &InspectorProps) -> Html {
         let things = match props.shown.view.protocol.system() {
             Some(_) => "a server, a message or a record of the log",
             None if props.shown.view.scene.is_some() => "a server, a client or a message",
-            None if !crate::said::offers::has_znodes(&props.shown.view) => {
+            None if !crate::menus::offers::has_znodes(&props.shown.view) => {
                 "a server, a client, a message, an entry of the log or a key"
             }
             None => "a server, a client, a message, an entry of the log or a znode",

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use quorumscope_core::view::{InvariantView, View};
 use yew::prelude::*;
 
-use crate::run::action::Action;
+use crate::state::action::Action;
 use crate::widgets::words::worded;
 
 /// Properties of [`Lamps`].

@@ -5,9 +5,9 @@ use quorumscope_core::script::Choice;
 use yew::prelude::*;
 
 use crate::fixed::Fixed;
-use crate::run::action::Action;
-use crate::run::scenarios;
-use crate::run::snapshot::Snapshot;
+use crate::state::action::Action;
+use crate::state::scenarios;
+use crate::state::snapshot::Snapshot;
 use crate::widgets::words::worded;
 
 /// Properties of [`Lesson`].

@@ -7,12 +7,12 @@ use yew::prelude::*;
 use super::offer;
 use crate::browser::focus::{focused_within, rove};
 use crate::input::intent::Intent;
-use crate::number::num;
-use crate::run::action::Action;
-use crate::run::desk::{Menu, Refusal};
-use crate::said::offers::Offer;
-use crate::said::operators::MEMBERS;
-use crate::stage::focus;
+use crate::menus::offers::Offer;
+use crate::menus::operators::MEMBERS;
+use crate::pictures::ring::focus;
+use crate::state::action::Action;
+use crate::state::desk::{Menu, Refusal};
+use crate::svg::number::num;
 
 /// Properties of [`ContextMenu`].
 #[derive(Properties, PartialEq)]

@@ -4,8 +4,8 @@ use quorumscope_core::history::Failure;
 use yew::prelude::*;
 
 use super::parts::clock;
-use crate::run::action::Action;
-use crate::run::model::Notice;
+use crate::state::action::Action;
+use crate::state::model::Notice;
 use crate::widgets::words::worded;
 
 /// Properties of [`NoticeBar`].

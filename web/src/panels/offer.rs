@@ -5,23 +5,23 @@ use yew::prelude::*;
 use crate::widgets::words::worded;
 
 use crate::input::intent::Intent;
-use crate::run::action::Action;
-use crate::run::desk::Refusal;
-use crate::said::offers::Offer;
+use crate::menus::offers::Offer;
+use crate::state::action::Action;
+use crate::state::desk::Refusal;
 
 /// The offers by what they are about: first those that are wanted most, which are of no group.
-pub(super) fn groups(offers: &[Offer]) -> impl Iterator<Item = (Option<&'static str>, &[Offer])> {
+pub(crate) fn groups(offers: &[Offer]) -> impl Iterator<Item = (Option<&'static str>, &[Offer])> {
     let groups = offers.chunk_by(|one, next| one.group == next.group);
     groups.map(|group| (group[0].group, group))
 }
 
 /// The offers by line: neighbours with the same row share one.
-pub(super) fn lines(offers: &[Offer]) -> impl Iterator<Item = &[Offer]> {
+pub(crate) fn lines(offers: &[Offer]) -> impl Iterator<Item = &[Offer]> {
     offers.chunk_by(|one, next| one.row.is_some() && one.row == next.row)
 }
 
 /// A button that does what is offered. One that cannot be done now says why when it is pressed.
-pub(super) fn button(
+pub(crate) fn button(
     offer: &Offer,
     role: Option<&'static str>,
     on: &Callback<Action>,
@@ -45,7 +45,7 @@ pub(super) fn button(
 }
 
 /// Why the last line that was asked for here was refused.
-pub(super) fn refusal(refused: Option<&Refusal>) -> Html {
+pub(crate) fn refusal(refused: Option<&Refusal>) -> Html {
     match refused {
         Some(refused) => html! { <p class="refusal" role="alert">{ worded(&refused.text) }</p> },
         None => Html::default(),

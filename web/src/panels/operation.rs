@@ -10,10 +10,10 @@ use yew::prelude::*;
 use super::offer;
 use super::parts::typed;
 use crate::input::intent::Intent;
-use crate::run::action::Action;
-use crate::run::desk::Refusal;
-use crate::said::asks::{Ask, Slot, Values, inner_name, takes};
-use crate::said::offers;
+use crate::menus::asks::{Ask, Slot, Values, inner_name, takes};
+use crate::menus::offers;
+use crate::state::action::Action;
+use crate::state::desk::Refusal;
 
 /// Properties of [`OperationForm`].
 #[derive(Properties, PartialEq)]

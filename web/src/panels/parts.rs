@@ -2,15 +2,15 @@
 
 use quorumscope_core::ids::ClientId;
 use quorumscope_core::view::{About, Tone};
-use web_sys::{Element, HtmlInputElement, HtmlSelectElement};
+use web_sys::Element;
 use yew::prelude::*;
 
 use crate::browser::clipboard;
-use crate::stage::client_class;
-pub(crate) use crate::widgets::{clock, icon};
+use crate::pictures::ring::client_class;
+pub(crate) use crate::widgets::{clock, icon, typed};
 
 /// The class that gives a tone its colour.
-pub(super) fn tone_class(tone: Tone) -> &'static str {
+pub(crate) fn tone_class(tone: Tone) -> &'static str {
     match tone {
         Tone::Vote => "k-vote",
         Tone::Append => "k-append",
@@ -22,7 +22,7 @@ pub(super) fn tone_class(tone: Tone) -> &'static str {
 }
 
 /// Whether what is lit up and what a thing speaks of have anything in common.
-pub(super) fn touches(lit: &About, about: &About) -> bool {
+pub(crate) fn touches(lit: &About, about: &About) -> bool {
     let overlap = |a: (u64, u64), b: (u64, u64)| a.0 <= b.1 && b.0 <= a.1;
     if let (Some(message), Some(other)) = (lit.message, about.message) {
         return message == other;
@@ -41,39 +41,23 @@ pub(super) fn touches(lit: &About, about: &About) -> bool {
             .any(|end| about.endpoints.contains(end))
 }
 
-/// What stands in the field that an event comes from.
-pub(crate) fn typed(event: &impl AsRef<web_sys::Event>) -> String {
-    use wasm_bindgen::JsCast;
-    let target = event.as_ref().target();
-    let Some(target) = target else {
-        return String::new();
-    };
-    match target.dyn_into::<HtmlInputElement>() {
-        Ok(input) => input.value(),
-        Err(other) => other
-            .dyn_into::<HtmlSelectElement>()
-            .map(|select| select.value())
-            .unwrap_or_default(),
-    }
-}
-
 /// A client's letter in its own colour, as on the ring.
-pub(super) fn badge(client: ClientId) -> Html {
+pub(crate) fn badge(client: ClientId) -> Html {
     html! { <i class={classes!("badge", client_class(client))}>{ client.to_string() }</i> }
 }
 
 /// Properties of [`Copy`].
 #[derive(Properties, PartialEq)]
-pub(super) struct CopyProps {
+pub(crate) struct CopyProps {
     /// What the button says.
-    pub(super) label: AttrValue,
+    pub(crate) label: AttrValue,
     /// What is copied.
-    pub(super) text: AttrValue,
+    pub(crate) text: AttrValue,
 }
 
 /// A button that copies a text and says whether it could.
 #[function_component]
-pub(super) fn Copy(props: &CopyProps) -> Html {
+pub(crate) fn Copy(props: &CopyProps) -> Html {
     let copied = use_state(|| None);
     let onclick = {
         let (text, copied) = (props.text.clone(), copied.clone());

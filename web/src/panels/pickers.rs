@@ -7,7 +7,7 @@ use quorumscope_core::view::Parameter;
 use yew::prelude::*;
 
 use super::parts::typed;
-use crate::run::action::Action;
+use crate::state::action::Action;
 
 /// The list of all systems. ZooKeeper has a button for each of its protocols.
 pub(super) fn system(current: Protocol, beside: bool, on: &Callback<Action>) -> Html {

@@ -5,8 +5,8 @@ use yew::prelude::*;
 
 use super::parts::clock;
 use crate::input::intent::Intent;
-use crate::run::action::Action;
-use crate::stage::step_class;
+use crate::pictures::ring::step_class;
+use crate::state::action::Action;
 use crate::widgets::words::coded;
 
 /// A button for each step. It takes the run to that instant.

@@ -12,9 +12,9 @@ use yew::prelude::*;
 use super::parts::{clock, tone_class, touches, typed};
 use super::steps::steps;
 use crate::fixed::Fixed;
-use crate::run::action::Action;
-use crate::run::desk::Filter;
-use crate::run::snapshot::Snapshot;
+use crate::state::action::Action;
+use crate::state::desk::Filter;
+use crate::state::snapshot::Snapshot;
 use crate::widgets::words::{Words, worded};
 
 /// Properties of [`Story`].
@@ -78,7 +78,7 @@ pub fn Story(props: &StoryProps) -> Html {
     html! {
         <div class="happened">
             if !props.brief && props.filters {
-                <StoryFilter of_system={crate::said::offers::is_system(&shown.view)} filter={props.filter.clone()} on={props.on.clone()} />
+                <StoryFilter of_system={crate::menus::offers::is_system(&shown.view)} filter={props.filter.clone()} on={props.on.clone()} />
             }
             // The newest row is at the end, and stays in sight there until the reader scrolls.
             <div class="feed" tabindex="0" role="region" aria-label="What happened">

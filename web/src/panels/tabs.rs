@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use yew::prelude::*;
 
-use crate::run::action::{Action, Tab};
+use crate::state::action::{Action, Tab};
 
 /// Properties of [`Tabs`].
 #[derive(Properties, PartialEq)]

@@ -10,10 +10,10 @@ use yew::prelude::*;
 use super::parts::badge;
 use crate::fixed::Fixed;
 use crate::input::intent::{Intent, Target};
-use crate::run::action::Action;
-use crate::run::desk::Refusal;
-use crate::run::snapshot::Snapshot;
-use crate::said::watches::server_of;
+use crate::inspector::watches::server_of;
+use crate::state::action::Action;
+use crate::state::desk::Refusal;
+use crate::state::snapshot::Snapshot;
 use crate::widgets::words::{Words, worded};
 
 const EMPTY: &str = "There are no znodes yet. ZooKeeper keeps its data in znodes, which form a tree like files and folders. Clients create them.";

@@ -8,8 +8,8 @@ use quorumscope_core::view::About;
 use web_sys::Element;
 use yew::prelude::*;
 
+use super::ring::tone_class;
 use crate::input::intent::{Intent, Target};
-use crate::stage::tone_class;
 
 /// Properties of [`Board`].
 #[derive(Properties, PartialEq)]

@@ -5,14 +5,16 @@ use std::rc::Rc;
 use quorumscope_core::view::{About, CompartmentView, MachineView, RecordView, StorageView};
 use yew::prelude::*;
 
+use super::clients::{label, menu_button, rect, title, translate};
+use super::ring::term_class;
 use super::{Canvas, DEFAULT_SIZE, LINE_HEIGHT, MARGIN, MIN_SCALE, NARROW, paragraph, scales};
-use crate::coordination::text::{elide, wrap};
-use crate::coordination::{label, menu_button, rect, title, translate};
 use crate::fixed::Fixed;
 use crate::input::intent::{Intent, Target};
-use crate::lettering;
-use crate::number::num;
-use crate::stage::{Size, term_class, use_size};
+use crate::svg::geometry::Size;
+use crate::svg::lettering;
+use crate::svg::number::num;
+use crate::svg::size::use_size;
+use crate::svg::text::{elide, wrap};
 
 const HEADER: f64 = 24.0;
 const PADDING: f64 = 7.0;

@@ -1,27 +1,39 @@
-//! The pictures `history`, `disk`, `revisions` and `board`. The first three share their shapes and text fitting with the picture of the clients.
+//! Everything that is drawn, with a file or a folder for each picture.
 #![allow(
     clippy::cast_precision_loss,
     reason = "what is lost of a time or a count is far less than a pixel"
 )]
 
+mod arcs;
 mod board;
+pub(crate) mod chart;
+pub(crate) mod clients;
+pub(crate) mod diagram;
 mod disk;
+mod flow_and_overlap;
+pub(crate) mod form;
 mod history;
+pub(crate) mod load;
+pub(crate) mod log;
 mod revisions;
-mod timeline;
+pub(crate) mod ring;
+mod sequence;
+mod slots;
+mod spans;
+pub(crate) mod sweep;
 
 use quorumscope_core::ids::{Endpoint, ServerId};
 use quorumscope_core::view::View;
 use yew::prelude::*;
 
 pub(crate) use self::board::Board;
+use self::clients::{label, translate};
 pub(crate) use self::disk::Disks;
 pub(crate) use self::history::{History, HistoryScene};
 pub(crate) use self::revisions::{Revisions, RevisionsScene};
-use crate::coordination::{label, translate};
-use crate::number::num;
-use crate::said::offers;
-use crate::stage::Size;
+use crate::menus::offers;
+use crate::svg::geometry::Size;
+use crate::svg::number::num;
 
 /// The size of a picture that was never laid out.
 const DEFAULT_SIZE: Size = Size {

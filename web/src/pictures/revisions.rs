@@ -8,15 +8,17 @@ use quorumscope_core::view::{
 };
 use yew::prelude::*;
 
+use super::clients::{label, menu_button, rect, title, translate};
+use super::ring::client_class;
 use super::{Canvas, DEFAULT_SIZE, LINE_HEIGHT, MARGIN, MIN_SCALE, NARROW, paragraph, scales};
-use crate::coordination::text::{elide, wrap};
-use crate::coordination::{label, menu_button, rect, title, translate};
 use crate::fixed::Fixed;
 use crate::input::intent::{Intent, Target};
-use crate::lettering::width;
-use crate::number::num;
-use crate::said::offers;
-use crate::stage::{Size, client_class, use_size};
+use crate::menus::offers;
+use crate::svg::geometry::Size;
+use crate::svg::lettering::width;
+use crate::svg::number::num;
+use crate::svg::size::use_size;
+use crate::svg::text::{elide, wrap};
 
 const MAX_WIDTH: f64 = 980.0;
 const ROW: f64 = 30.0;

@@ -7,7 +7,7 @@ use quorumscope_core::view::{Piece, Reader, meaning_of};
 use web_sys::HtmlElement;
 use yew::prelude::*;
 
-use crate::number::num;
+use crate::svg::number::num;
 
 /// Room that is kept between an explanation and its word, and the edges of the window, in pixels.
 const GAP: f64 = 6.0;

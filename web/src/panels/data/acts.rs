@@ -8,11 +8,11 @@ use yew::prelude::*;
 
 use super::{Open, Props};
 use crate::input::intent::{Intent, Target};
+use crate::menus::{nodes, offers};
 use crate::panels::offer;
 use crate::panels::parts::typed;
-use crate::run::action::{Action, Tab};
-use crate::run::store::Store;
-use crate::said::{nodes, offers};
+use crate::state::action::{Action, Tab};
+use crate::state::store::Store;
 
 /// The client that acts, and a button for each client. A choice that no longer runs gives way to the first.
 fn asker(view: &View, chosen: &UseStateHandle<Option<ClientId>>) -> Option<(ClientId, Html)> {

@@ -15,11 +15,11 @@ use super::parts::typed;
 use super::{offer, pickers};
 use crate::fixed::Fixed;
 use crate::input::intent::{Intent, Target};
-use crate::run::action::Action;
-use crate::run::desk::Refusal;
-use crate::run::snapshot::Snapshot;
-use crate::run::store::Store;
-use crate::said::{examples, offers};
+use crate::menus::{examples, offers};
+use crate::state::action::Action;
+use crate::state::desk::Refusal;
+use crate::state::snapshot::Snapshot;
+use crate::state::store::Store;
 use crate::widgets::popover::Popover;
 
 #[derive(Properties, PartialEq)]

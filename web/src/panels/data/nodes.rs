@@ -5,12 +5,12 @@ use yew::prelude::*;
 
 use super::{Open, Props, menu_of};
 use crate::input::intent::{Intent, Target};
+use crate::menus::offers;
 use crate::panels::parts::badge;
 use crate::panels::znodes::{difference, walk};
-use crate::run::action::Action;
-use crate::run::store::{Node, Store, Tag};
-use crate::said::offers;
-use crate::stage::{client_class, tone_class};
+use crate::pictures::ring::{client_class, tone_class};
+use crate::state::action::Action;
+use crate::state::store::{Node, Store, Tag};
 use crate::widgets::words::worded;
 
 pub(super) fn nodes(

@@ -5,11 +5,11 @@ use yew::prelude::*;
 use super::nodes::tag;
 use super::{Props, menu_of};
 use crate::input::intent::{Intent, Target};
+use crate::menus::offers;
 use crate::panels::parts::badge;
-use crate::run::action::Action;
-use crate::run::store::{Session, Store};
-use crate::said::offers;
-use crate::stage::client_class;
+use crate::pictures::ring::client_class;
+use crate::state::action::Action;
+use crate::state::store::{Session, Store};
 
 pub(super) fn sessions(props: &Props, store: &Store) -> Html {
     let add = offers::free_client(&props.shown.view).map(|id| {

@@ -1,0 +1,531 @@
+//! What each action does.
+
+use std::rc::Rc;
+
+use quorumscope_core::explain::Weight;
+use quorumscope_core::history::MarkKind;
+use quorumscope_core::ids::EventId;
+use quorumscope_core::script::Protocol;
+use quorumscope_core::spec::Ability;
+
+use super::root::App;
+use super::search;
+use super::shell::Shell;
+use crate::FULL;
+use crate::browser::clipboard;
+use crate::input::face::Face;
+use crate::input::intent::{Intent, Target};
+use crate::menus::members::Members;
+use crate::menus::offers;
+use crate::state::action::{Action, Favourite, Tab};
+use crate::state::crossing;
+use crate::state::desk::{Closed, Dialog, Menu, Refusal};
+use crate::state::disaster::Wish;
+use crate::state::draft::Draft;
+use crate::state::given::StartingState;
+use crate::state::model::{Model, Notice};
+use crate::state::pane::Pane;
+use crate::state::scenarios::PLAIN;
+
+/// Copies the script of a run, or tells the reader how else to get it.
+fn copy_script(script: String, shell: &Shell, on: yew::Callback<Action>) {
+    let root = shell.root.clone();
+    yew::platform::spawn_local(async move {
+        if !clipboard::copy(&script, &root).await {
+            on.emit(Action::Notify(Notice {
+                title: "The browser does not let this page copy.".to_owned(),
+                errors: vec!["Open Share, select the script, and copy it yourself.".to_owned()],
+            }));
+        }
+    });
+}
+
+impl App {
+    /// Does what is asked.
+    pub(crate) fn act(&mut self, shell: &Rc<Shell>, action: Action) {
+        let mut model = shell.model.borrow_mut();
+        let model = &mut *model;
+        if !action.only_lights() {
+            self.desk.refused = None;
+        }
+        match action {
+            _ if model.forbids(&action) => model.notify(Notice {
+                title: "A live run cannot branch or start over.".to_owned(),
+                errors: vec!["Open Share, and try that on the copy behind its link.".to_owned()],
+            }),
+            Action::Complete | Action::ShowClients(_) => {}
+            Action::Follow(..)
+            | Action::FollowNode(_)
+            | Action::Undo(_)
+            | Action::Set(..)
+            | Action::Vary(_)
+            | Action::CompareWith(_) => {
+                if FULL {
+                    self.explore(model, action);
+                }
+            }
+            Action::Intent(intent) => self.follow_in(model, intent, false),
+            Action::Do(favourite) => self.favour(model, favourite),
+            Action::Close => self.close(model, shell),
+            Action::Load(script, title) => {
+                if self.load(model, &script, Some(title)) && FULL {
+                    shell.show_address(title);
+                }
+            }
+            Action::Protocol(protocol) if FULL => {
+                self.cross(model, protocol);
+                shell.show_address(self.desk.scenario.unwrap_or_default());
+            }
+            Action::Beside(beside) => self.put_beside(model, beside),
+            Action::Twin(intent) => self.follow_in(model, intent, true),
+            Action::TwinLog(window) => {
+                if let Some(beside) = &mut self.beside {
+                    beside.log = window;
+                }
+            }
+            Action::Side(of_twin) => self.show_side(of_twin),
+            Action::Scenario(scenario) if FULL => scenario.fetch(&shell.host, self.on.clone()),
+            Action::Notify(notice) => {
+                self.desk.dialog = None;
+                model.notify(notice);
+            }
+            Action::CopyScript if FULL => {
+                copy_script(model.script(), shell, self.on.clone());
+            }
+            Action::Dismiss => model.dismiss(),
+            Action::Disaster(wish) if FULL => self.attend_to_disaster(shell, model, wish),
+            Action::Answer(chosen) => model.answer(chosen),
+            Action::Again => model.again(),
+            Action::FullScreen => shell.fill_screen(),
+            Action::Theme => {
+                self.desk.theme = self.desk.theme.next();
+                // The attribute has a valid name.
+                let _ = shell.host.set_attribute("theme", self.desk.theme.name());
+            }
+            Action::Try(lines) => self.try_lines(model, lines),
+            // What is wrong with the line is shown beneath it, from the transcript.
+            Action::Type(line) if FULL => model.type_line(&line),
+            Action::EditState(edits) if FULL => {
+                model.pause();
+                self.desk.pane = Some(Pane::Log);
+                self.desk.editing = edits.then(|| StartingState::of(model.player())).flatten();
+            }
+            Action::Why(event) => self.explain(model, event),
+            Action::Show(_)
+            | Action::Face(_)
+            | Action::Drawer
+            | Action::Tree(_)
+            | Action::Light(_)
+            | Action::Filter(_)
+            | Action::Console
+            | Action::ShowConsole
+            | Action::Help
+            | Action::Share
+            | Action::Scenarios
+            | Action::Members(_)
+            | Action::Settings(_)
+            | Action::Refuse(_)
+            | Action::Pane(_)
+            | Action::Tall(_)
+            | Action::Legend
+            | Action::EveryEvent
+            | Action::LogWindow(_) => self.lay(model, action),
+            _ => self.move_in_time(model, action),
+        }
+    }
+
+    fn show_side(&mut self, of_twin: bool) {
+        self.desk.of_twin = of_twin;
+        self.desk.selected = None;
+        self.desk.why = None;
+        self.following.clear();
+        if self.desk.tab == Tab::Compare {
+            self.desk.tab = Tab::Story;
+        }
+    }
+
+    fn try_lines(&mut self, model: &mut Model, lines: Vec<String>) {
+        self.desk.of_twin &= model.is_compared();
+        for line in lines {
+            if self.desk.refused.is_none() {
+                self.run(model, line);
+            }
+        }
+        if self.desk.refused.is_none() {
+            model.play();
+        }
+    }
+
+    /// Steps along the path if the run stands at one of its steps, and else through the run.
+    fn move_in_time(&mut self, model: &mut Model, action: Action) {
+        let step = model.performance().and_then(|performance| match action {
+            Action::Step => Some(performance.step + 1),
+            Action::StepBack => Some(performance.step.saturating_sub(1)),
+            _ => None,
+        });
+        if step.is_some_and(|step| model.go_to_step(step)) {
+            return;
+        }
+        match (self.following.step.filter(|_| FULL), &action) {
+            (Some(step), Action::Step) => self.go_to_step(model, step + 1),
+            (Some(step), Action::StepBack) => self.go_to_step(model, step.saturating_sub(1)),
+            _ => {
+                self.following.step = None;
+                let beside = self.beside.as_mut().filter(|_| FULL);
+                if !beside.is_some_and(|beside| beside.travel(model, &action)) {
+                    travel(model, action);
+                }
+                if FULL {
+                    model.print_answers();
+                }
+            }
+        }
+    }
+
+    /// Lays something on the desk.
+    fn lay(&mut self, model: &mut Model, action: Action) {
+        let desk = &mut self.desk;
+        match action {
+            Action::Show(tab) => {
+                desk.drawer = !(desk.drawer && desk.tab == tab) || tab == Tab::Inspect;
+                desk.tab = tab;
+            }
+            Action::Drawer => desk.drawer = !desk.drawer,
+            Action::Tree(server) => desk.tree_of = server,
+            Action::Light(about) => {
+                desk.light = about;
+                desk.light_of_twin = desk.of_twin;
+            }
+            Action::Filter(filter) => desk.filter = filter,
+            Action::Console => {
+                desk.drawer = true;
+                desk.console = true;
+                desk.console_asked += 1;
+            }
+            Action::ShowConsole => {
+                desk.console = !desk.console;
+                desk.drawer |= desk.console;
+                desk.console_asked += u32::from(desk.console);
+            }
+            Action::Help => {
+                model.look();
+                desk.dialog = Some(Dialog::Help);
+            }
+            Action::Share => {
+                model.look();
+                desk.dialog = Some(Dialog::Share);
+            }
+            Action::Scenarios => {
+                model.look();
+                desk.dialog = Some(Dialog::Scenarios);
+            }
+            Action::Members(members) if FULL => {
+                model.look();
+                desk.menu = None;
+                let members = members.unwrap_or_else(|| Members::of(&self.view));
+                desk.dialog = Some(Dialog::Members(members));
+            }
+            Action::Settings(draft) if FULL => {
+                model.look();
+                let draft = draft.unwrap_or_else(|| Draft::of(&model.script()));
+                desk.dialog = Some(Dialog::Settings(draft));
+            }
+            Action::Refuse(refusal) => desk.refused = Some(refusal),
+            Action::Face(face) => desk.face = face,
+            Action::Pane(pane) => {
+                desk.pane = pane;
+                model.compare(false);
+            }
+            Action::Tall(is_tall) => desk.is_tall = is_tall,
+            Action::Legend => desk.legend = !desk.legend,
+            Action::EveryEvent => {
+                desk.every_event = !desk.every_event;
+                desk.filter.weight = Weight::Quiet;
+                self.following.step = None;
+            }
+            Action::LogWindow(window) => desk.log = window,
+            _ => {}
+        }
+    }
+
+    /// Of two runs, the one that something is looked at in is the one that the panels show.
+    fn follow_in(&mut self, model: &mut Model, intent: Intent, of_twin: bool) {
+        match intent {
+            Intent::Hover(_) => self.desk.light_of_twin = of_twin,
+            Intent::Select(_) | Intent::Menu { .. } if self.desk.of_twin != of_twin => {
+                self.desk.of_twin = of_twin;
+                self.following.clear();
+            }
+            Intent::Run(_) if model.other_branch().is_some() && (of_twin || self.desk.of_twin) => {
+                (self.desk.menu, self.desk.of_twin, self.desk.selected) = (None, false, None);
+                return model.notify(Notice {
+                    title: "Your acts go to the branch on the left.".to_owned(),
+                    errors: vec![
+                        "To act on the other branch, click its name below the time bar.".to_owned(),
+                    ],
+                });
+            }
+            _ => {}
+        }
+        self.follow(model, intent);
+    }
+
+    fn follow(&mut self, model: &mut Model, intent: Intent) {
+        match intent {
+            Intent::Hover(target) => {
+                self.desk.light = Rc::new(target.map(|target| target.about()).unwrap_or_default());
+            }
+            Intent::Menu { target, x, y } => {
+                model.look();
+                self.desk.menu = Some(Menu { target, x, y });
+            }
+            Intent::Select(target) => self.select(model, target),
+            Intent::Run(line) => self.run(model, line),
+            Intent::Step(step) if model.go_to_step(step) => {}
+            Intent::Step(step) if FULL => self.go_to_step(model, step),
+            Intent::Step(_) => {}
+        }
+    }
+
+    /// Runs a line that was asked for by hand. What is wrong with it is said there, and there it
+    /// stays open; else what was open for it is put away.
+    fn run(&mut self, model: &mut Model, line: String) {
+        if let Err(complaint) = model.run(&line) {
+            let text = complaint.text;
+            self.desk.refused = Some(Refusal { line, text });
+            return;
+        }
+        let decided =
+            matches!(&self.desk.dialog, Some(Dialog::Members(members)) if members.line() == line);
+        if decided {
+            self.desk.dialog = None;
+        }
+        self.desk.menu = None;
+        // Somebody who does something wants to see what comes of it.
+        if matches!(self.desk.face, Face::Figure(_)) {
+            model.play();
+        } else {
+            model.look_away();
+        }
+    }
+
+    fn select(&mut self, model: &mut Model, target: Target) {
+        model.look();
+        self.desk.menu = None;
+        let is_followed = FULL && self.follow_entry(model, &target);
+        self.desk.selected = Some(target);
+        self.desk.tab = if is_followed {
+            Tab::Story
+        } else {
+            Tab::Inspect
+        };
+        self.desk.drawer = true;
+    }
+
+    fn explain(&mut self, model: &mut Model, event: Option<EventId>) {
+        if event.is_some() {
+            model.look();
+        } else {
+            model.look_away();
+        }
+        self.desk.why = event;
+        self.following.clear();
+    }
+
+    fn favour(&mut self, model: &mut Model, favourite: Favourite) {
+        if let Some(errors) = offers::has_no_meaning(&self.view, favourite) {
+            let title = if offers::is_system(&self.view) {
+                "This key does nothing here."
+            } else {
+                "These servers have no election timers to move."
+            }
+            .to_owned();
+            let errors = vec![errors.to_owned()];
+            return model.notify(Notice { title, errors });
+        }
+        let lines = if model.is_compared() {
+            offers::favourite_of_both(&self.view, favourite)
+        } else {
+            offers::favourite(&self.view, favourite)
+        };
+        for line in lines {
+            if model.run(&line).is_err() {
+                return;
+            }
+        }
+    }
+
+    fn close(&mut self, model: &mut Model, shell: &Shell) {
+        let is_uppermost =
+            self.desk.menu.is_none() && self.desk.dialog.is_none() && self.desk.tab != Tab::Inspect;
+        if is_uppermost && self.following.subject().is_some() {
+            self.desk.selected = None;
+            return self.explain(model, None);
+        }
+        if self.desk.is_clear() {
+            shell.leave_window();
+            shell.release_focus();
+        }
+        let menu_only = self.desk.menu.is_some() && self.desk.selected.is_some();
+        match self.desk.close() {
+            Closed::Inspector => model.look_away(),
+            Closed::Paper if !menu_only => model.look_away(),
+            Closed::Paper => {}
+        }
+    }
+
+    /// Watches both protocols, or one.
+    fn put_beside(&mut self, model: &mut Model, beside: bool) {
+        if beside && !offers::has_znodes(&self.view) {
+            self.load(model, "", Some(PLAIN));
+        }
+        model.compare(beside);
+        self.desk.compare(!beside, beside);
+    }
+
+    /// Starts over under another protocol; what means nothing there is said. Of two that were
+    /// watched side by side, that one goes on alone.
+    fn cross(&mut self, model: &mut Model, protocol: Protocol) {
+        let current = self.view.protocol;
+        // Only Raft and Zab share their operations and numbers of servers.
+        if protocol != current && !(protocol.has(Ability::Znodes) && current.has(Ability::Znodes)) {
+            model.compare(false);
+            self.load(model, &format!("protocol {protocol}\n"), Some(PLAIN));
+            self.desk.tab = Tab::Story;
+            return;
+        }
+        if let Some(beside) = self.beside.take_if(|_| model.is_compared()) {
+            self.put_beside(model, false);
+            if model.player().world().settings().protocol != protocol {
+                model.adopt(beside.into_twin());
+                self.desk.selected = None;
+                self.desk.why = None;
+            }
+            return;
+        }
+        if model.player().world().settings().protocol == protocol {
+            return;
+        }
+        let crossing = crossing::under(protocol, &model.script());
+        let plain = (!crossing.acts).then_some(PLAIN);
+        if self.load(model, &crossing.script, plain) && !crossing.left.is_empty() {
+            let name = protocol.title();
+            model.notify(Notice {
+                title: format!("What {name} does not have was left out."),
+                errors: crossing.left,
+            });
+        }
+    }
+
+    /// Searches for a run that shows what a rule is for, or plays it.
+    fn attend_to_disaster(&mut self, shell: &Rc<Shell>, model: &mut Model, wish: Wish) {
+        match wish {
+            Wish::Find => {
+                if let Err(complaint) = search::find(shell, model) {
+                    model.notify(Notice {
+                        title: "There is no disaster to be found.".to_owned(),
+                        errors: vec![complaint.text],
+                    });
+                }
+            }
+            Wish::Stop => {
+                if let Some(disaster) = model.disaster.take() {
+                    disaster.end(model);
+                }
+            }
+            Wish::Play { has_rule } => {
+                let mut found = model.disaster.take();
+                let script = found.as_mut().and_then(|found| found.script(has_rule));
+                if let Some(script) = script
+                    && self.load(model, &script, None)
+                    && let Some(found) = &found
+                {
+                    model.begin_at(&found.start());
+                    model.set_speed(found.speed());
+                }
+                model.disaster = found;
+            }
+        }
+    }
+
+    /// Starts over with a script. Whether it is of use: what is wrong with it is said by a notice.
+    fn load(&mut self, model: &mut Model, script: &str, scenario: Option<&'static str>) -> bool {
+        if model.load(script, &[]).is_err() {
+            return false;
+        }
+        model.begin_at("");
+        self.desk.scenario = scenario;
+        self.desk.dialog = None;
+        self.desk.editing = None;
+        self.desk.selected = None;
+        self.desk.why = None;
+        self.desk.menu = None;
+        self.desk.log.follow = true;
+        self.desk.tree_of = None;
+        if FULL {
+            self.stage_scenario(model);
+        }
+        if self.desk.tab == Tab::Inspect {
+            self.desk.tab = Tab::Story;
+        }
+        model.begin();
+        true
+    }
+}
+
+/// Moves within the run.
+fn travel(model: &mut Model, action: Action) {
+    match action {
+        Action::Toggle => return model.toggle(),
+        Action::Speed(speed) => return model.set_speed(speed),
+        Action::Adapt => return model.playback.adapts = true,
+        Action::Seek(to) => return model.seek(to),
+        Action::Live => return model.go_live(),
+        Action::Rename(name) => return model.rename(&name),
+        Action::Switch(branch) => return model.switch(branch),
+        Action::Branch => return model.branch(),
+        _ => model.pause(),
+    }
+    match action {
+        Action::Step => model.player_mut().step(),
+        Action::StepBack => model.player_mut().step_back(),
+        Action::NextTurn => model.player_mut().next_turn(),
+        Action::PreviousTurn => model.player_mut().previous_turn(),
+        Action::NextNote => next_note(model),
+        Action::PreviousNote => previous_note(model),
+        _ => false,
+    };
+}
+
+/// To the next part of a lesson. A reader who has gone back sees again what led to it.
+fn next_note(model: &mut Model) -> bool {
+    let player = model.player();
+    let now = player.now();
+    let next = player
+        .tape()
+        .marks
+        .iter()
+        .find(|mark| mark.kind == MarkKind::Note && mark.at > now)
+        .map(|mark| mark.at);
+    match next {
+        Some(at) => model.play_until(at),
+        None => model.pass_over(),
+    }
+    true
+}
+
+/// To the previous step of a lesson.
+fn previous_note(model: &mut Model) -> bool {
+    let player = model.player();
+    let now = player.now();
+    let previous = player
+        .tape()
+        .marks
+        .iter()
+        .rev()
+        .find(|mark| mark.kind == MarkKind::Note && mark.at < now)
+        .map(|mark| mark.at);
+    let Some(at) = previous else { return false };
+    model.seek(at);
+    true
+}

@@ -1,0 +1,466 @@
+//! The element for its host page: what `static/quorum-scope.js` holds and calls.
+
+use std::cell::{OnceCell, RefCell};
+use std::rc::Rc;
+
+use js_sys::JSON;
+use quorumscope_core::script::{self, Step};
+use quorumscope_core::time::{Duration, Time};
+use quorumscope_core::view::Scope;
+use wasm_bindgen::prelude::wasm_bindgen;
+use wasm_bindgen::{JsCast, JsError, JsValue};
+use web_sys::HtmlElement;
+use yew::{AppHandle, Callback};
+
+use super::root::{App, AppProps, Msg};
+use super::search;
+use super::shell::Shell;
+use crate::browser::frames::{clock, millis};
+use crate::input::face::Face;
+use crate::input::intent;
+use crate::input::settings::{self, Attribute};
+use crate::state::action::Action;
+use crate::state::desk::Theme;
+use crate::state::model::{Model, Notice};
+use crate::state::playback::Speed;
+use crate::state::scenarios::{PLAIN, SCENARIOS};
+
+/// The longest stretch that can be asked for at once, in milliseconds: what the command language
+/// allows for a run.
+const LONGEST_MS: f64 = 30.0 * 24.0 * 3_600.0 * 1_000.0;
+
+/// A `<quorum-scope>` element that runs.
+#[wasm_bindgen]
+pub struct Handle {
+    pub(super) shell: Rc<Shell>,
+    app: Option<AppHandle<App>>,
+}
+
+/// Makes a panic say on the browser's console what it was.
+#[wasm_bindgen(start)]
+pub fn start() {
+    std::panic::set_hook(Box::new(|panic| {
+        web_sys::console::error_1(&panic.to_string().into());
+    }));
+}
+
+/// The one of `names` that was probably meant by `word`.
+#[wasm_bindgen]
+pub fn nearest(word: &str, names: Vec<String>) -> Option<String> {
+    script::nearest(word, names)
+}
+
+/// The names of the scenarios that come with the page.
+#[cfg(feature = "full")]
+#[wasm_bindgen(js_name = scenarioNames)]
+pub fn scenario_names() -> Vec<String> {
+    SCENARIOS
+        .iter()
+        .map(|scenario| scenario.file.to_owned())
+        .collect()
+}
+
+/// Draws a cluster into `root`, a part of the element `host`. `settings` alternates names and values
+/// of header attributes; `script` is what runs, unless `fragment` is that of a shared link. `show` and
+/// `start` are the attributes with these names.
+#[wasm_bindgen]
+pub fn mount(
+    host: HtmlElement,
+    root: HtmlElement,
+    script: &str,
+    fragment: &str,
+    show: &str,
+    start: String,
+    settings: Vec<String>,
+) -> Handle {
+    let attributes = pairs(settings);
+    let shared = settings::from_fragment(fragment);
+    let does_nothing = || script::parse(script).is_ok_and(|read| read.steps.is_empty());
+    let shipped = || {
+        let title = script
+            .lines()
+            .find_map(|line| line.strip_prefix("title "))?
+            .trim()
+            .trim_matches('"');
+        SCENARIOS
+            .iter()
+            .map(|scenario| scenario.title)
+            .find(|known| *known == title)
+    };
+    let scenario = does_nothing()
+        .then_some(PLAIN)
+        .or_else(|| (crate::FULL && show == "laboratory").then(shipped)?);
+    let scenario = scenario.filter(|_| shared.is_none());
+    let mut model = match shared {
+        None => {
+            let mut model = Model::open(script, &attributes);
+            model.begin_at(&start);
+            model
+        }
+        Some(Ok(shared)) => {
+            let mut model = Model::open(&shared.script, &[]);
+            if start.is_empty() {
+                model.meet(shared.at);
+            } else {
+                model.begin_at(&start);
+            }
+            model
+        }
+        Some(Err(notice)) => Model::with_notice(notice),
+    };
+    let (face, notice) = Face::read(show);
+    if let Some(notice) = notice {
+        model.notify(notice);
+    }
+    let theme = host
+        .get_attribute("theme")
+        .and_then(|name| Theme::named(&name))
+        .unwrap_or(Theme::System);
+    let shell = Rc::new(Shell {
+        host,
+        root,
+        model: RefCell::new(model),
+        attributes: RefCell::new(attributes),
+        start: RefCell::new(start),
+        tell: RefCell::new(Callback::noop()),
+        folder: OnceCell::new(),
+    });
+    #[cfg(feature = "full")]
+    super::live::attach(&shell);
+    let props = AppProps {
+        shell: shell.clone(),
+        face,
+        theme,
+        scenario,
+    };
+    let app = yew::Renderer::<App>::with_root_and_props(shell.root.clone().unchecked_into(), props)
+        .render();
+    Handle {
+        shell,
+        app: Some(app),
+    }
+}
+
+fn pairs(settings: Vec<String>) -> Vec<Attribute> {
+    let mut words = settings.into_iter();
+    std::iter::from_fn(|| words.next().zip(words.next())).collect()
+}
+
+fn read_condition(model: &Model, text: &str) -> Result<Option<script::Condition>, JsError> {
+    let names = script::Names::for_grammar(model.player().world().settings().protocol);
+    match script::parse_line_with(&format!("until {text}"), 1, &names) {
+        Ok(Some(Step::Until { condition, .. })) => Ok(Some(condition)),
+        Ok(_) => Ok(None),
+        Err(error) => Err(JsError::new(&error.problem.to_string())),
+    }
+}
+
+fn thrown(notice: &Notice) -> JsError {
+    JsError::new(&format!("{} {}", notice.title, notice.errors.join("; ")))
+}
+
+/// Milliseconds of the host page as a time span.
+fn span(ms: f64) -> Result<Duration, JsError> {
+    if (0.0..=LONGEST_MS).contains(&ms) {
+        Ok(Duration::from_micros((ms * 1_000.0).round() as u64))
+    } else {
+        let expected = format!("milliseconds between 0 and {}", LONGEST_MS as u64);
+        Err(wrong_number(&expected, ms))
+    }
+}
+
+/// The browser prints the number, because Rust's code for that is large.
+fn wrong_number(expected: &str, found: f64) -> JsError {
+    let text = js_sys::JsString::from(format!("expected {expected}, found "));
+    JsError::new(&String::from(text.concat(&found.into())))
+}
+
+#[wasm_bindgen]
+impl Handle {
+    /// Runs a line of the command language; gives back what was done, in its canonical form.
+    pub fn run(&self, line: &str) -> Result<String, JsError> {
+        let outcome = self.shell.model.borrow_mut().run(line);
+        self.shell.changed();
+        outcome.map_err(|complaint| JsError::new(&complaint.text))
+    }
+
+    /// Does what a link in the text around a figure says; gives back what was done.
+    pub fn act(&self, line: &str) -> Result<String, JsError> {
+        let start = self.shell.start.borrow().clone();
+        let outcome = if crate::FULL && line.trim() == "find disaster" {
+            let mut model = self.shell.model.borrow_mut();
+            search::find(&self.shell, &mut model).map(|()| String::new())
+        } else {
+            self.shell.model.borrow_mut().follow_link(line, &start)
+        };
+        self.shell.changed();
+        outcome.map_err(|complaint| JsError::new(&complaint.text))
+    }
+
+    /// Like [`Self::act`], but plays what follows as numbered steps.
+    #[wasm_bindgen(js_name = directLink)]
+    pub fn direct_link(&self, line: &str) -> Result<String, JsError> {
+        let start = self.shell.start.borrow().clone();
+        let subject = self.shell.host.get_attribute("subject").unwrap_or_default();
+        let outcome = self
+            .shell
+            .model
+            .borrow_mut()
+            .direct_link(line, &start, &subject);
+        self.shell.changed();
+        outcome.map_err(|complaint| JsError::new(&complaint.text))
+    }
+
+    /// Runs the lines of a question at once. Nothing is drawn before [`Self::explain`].
+    pub fn rehearse(&self, lines: Vec<String>) -> Result<(), JsError> {
+        let outcome = self.shell.model.borrow_mut().rehearse(&lines);
+        drop(lines);
+        outcome.map_err(|why| {
+            self.shell.changed();
+            JsError::new(&why)
+        })
+    }
+
+    /// Plays the rehearsed run as the steps that lead to the condition `evidence`.
+    pub fn explain(&self, evidence: &str, reason: &str) {
+        self.shell.model.borrow_mut().explain(evidence, reason);
+        self.shell.changed();
+    }
+
+    /// Stops at one of the steps, counted from 0.
+    #[wasm_bindgen(js_name = goToStep)]
+    pub fn go_to_step(&self, step: usize) {
+        self.shell.model.borrow_mut().go_to_step(step);
+        self.shell.changed();
+    }
+
+    /// Whether a condition holds now; throws when it cannot be read.
+    pub fn holds(&self, condition: &str) -> Result<bool, JsError> {
+        let model = self.shell.model.borrow();
+        let condition = read_condition(&model, condition)?;
+        Ok(condition.is_some_and(|condition| model.player().holds(&condition)))
+    }
+
+    /// Why a condition can never hold again, if that is known.
+    #[wasm_bindgen(js_name = whyUnreachable)]
+    pub fn why_unreachable(&self, condition: &str) -> Result<Option<String>, JsError> {
+        let model = self.shell.model.borrow();
+        let condition = read_condition(&model, condition)?;
+        Ok(condition.and_then(|condition| model.player().why_unreachable(&condition)))
+    }
+
+    /// Lights up what a line is about.
+    pub fn light(&self, line: &str) {
+        let view = self.shell.model.borrow().player().view(&Scope::default());
+        let about = intent::spoken_of(line, &view);
+        self.shell.tell(Msg::Do(Action::Light(Rc::new(about))));
+    }
+
+    /// Shows other parts, as the attribute `show` says them.
+    pub fn show(&self, show: &str) {
+        let (face, notice) = Face::read(show);
+        if let Some(notice) = notice {
+            self.shell.model.borrow_mut().notify(notice);
+        }
+        self.shell.tell(Msg::Do(Action::Face(face)));
+    }
+
+    /// Does nothing. Programs for release 0.1 may call it.
+    pub fn complete(&self) {}
+
+    /// The run and its settings, for [`Self::restore`] in another module of the same build.
+    pub fn save(&self) -> Result<String, JsError> {
+        let shell = &self.shell;
+        let run = shell.model.borrow_mut().save();
+        Ok(serde_json::to_string(&(
+            run,
+            &shell.attributes,
+            &shell.start,
+        ))?)
+    }
+
+    /// Continues a saved run. Only the full module can do that.
+    pub fn restore(&self, saved: &str) -> Result<(), JsError> {
+        if !crate::FULL {
+            return Err(JsError::new("only the full module restores a run"));
+        }
+        let (run, attributes, start): (_, _, String) = serde_json::from_str(saved)?;
+        self.shell.model.replace(Model::restore(&run, &start));
+        self.shell.attributes.replace(attributes);
+        self.shell.start.replace(start);
+        self.shell.changed();
+        Ok(())
+    }
+
+    /// Whether anybody can see the element: time stands still for those that nobody sees.
+    pub fn see(&self, seen: bool) {
+        self.shell.tell(Msg::Seen(seen));
+    }
+
+    /// Shows the run as its reader met it while the page is being printed.
+    pub fn print(&self, prints: bool) {
+        self.shell.model.borrow_mut().print(prints);
+        self.shell.changed();
+    }
+
+    /// Starts over with other settings. What is wrong with them is said, and the run goes on.
+    pub fn restart(&self, script: &str, settings: Vec<String>, start: String) {
+        let attributes = pairs(settings);
+        let mut model = self.shell.model.borrow_mut();
+        if model.load(script, &attributes).is_ok() {
+            model.begin_at(&start);
+            self.shell.attributes.replace(attributes);
+            self.shell.start.replace(start);
+        }
+        drop(model);
+        self.shell.changed();
+    }
+
+    /// The cluster at this instant, as the command-line tool prints it.
+    pub fn view(&self) -> Result<JsValue, JsError> {
+        let view = self.shell.model.borrow().whole_view();
+        let json = serde_json::to_string(&view)?;
+        JSON::parse(&json).map_err(|_| JsError::new("the view is no JSON"))
+    }
+
+    /// Lets time run by itself, unless the script waits for its reader.
+    pub fn begin(&self) {
+        self.shell.model.borrow_mut().begin();
+        self.shell.changed();
+    }
+
+    /// Lets time run.
+    pub fn play(&self) {
+        self.shell.model.borrow_mut().play();
+        self.shell.changed();
+    }
+
+    /// Stops time.
+    pub fn pause(&self) {
+        self.shell.model.borrow_mut().pause();
+        self.shell.changed();
+    }
+
+    /// Whether time runs.
+    pub fn playing(&self) -> bool {
+        self.shell.model.borrow().playback.playing
+    }
+
+    /// Where the run is watched, in milliseconds.
+    pub fn time(&self) -> f64 {
+        millis(self.shell.model.borrow().player().now())
+    }
+
+    /// Goes to an instant, in milliseconds.
+    pub fn seek(&self, ms: f64) -> Result<(), JsError> {
+        let to = Time::ZERO + span(ms)?;
+        self.shell.model.borrow_mut().seek(to);
+        self.shell.changed();
+        Ok(())
+    }
+
+    /// Plays at this multiple of real time; infinity is as fast as it goes.
+    #[wasm_bindgen(js_name = setSpeed)]
+    pub fn set_speed(&self, factor: f64) -> Result<(), JsError> {
+        let speed = if factor == f64::INFINITY {
+            Some(Speed::Most)
+        } else {
+            Speed::from_factor(factor)
+        };
+        let speed = speed.ok_or_else(|| wrong_number("a speed above 0", factor))?;
+        self.shell.model.borrow_mut().set_speed(speed);
+        self.shell.changed();
+        Ok(())
+    }
+
+    /// Simulates as much of `ms` as fits into `budget` milliseconds of real time. Gives back what
+    /// is left, or a negative number when the run stopped by itself.
+    #[wasm_bindgen(js_name = advanceSome)]
+    pub fn advance_some(&self, ms: f64, budget: f64) -> Result<f64, JsError> {
+        let progress = self
+            .shell
+            .model
+            .borrow_mut()
+            .simulate(span(ms)?, budget, clock);
+        let left = millis(Time::ZERO + progress.left);
+        let done = left == 0.0 || progress.stopped.is_some();
+        if done {
+            self.shell.changed();
+        }
+        Ok(if progress.stopped.is_some() {
+            -1.0
+        } else {
+            left
+        })
+    }
+
+    /// Starts over with another script; throws, and changes nothing, when it is of no use.
+    pub fn load(&self, script: &str) -> Result<(), JsError> {
+        let loaded = self
+            .shell
+            .model
+            .borrow_mut()
+            .load(script, &self.shell.attributes.borrow());
+        self.shell.changed();
+        loaded.map_err(|notice| thrown(&notice))
+    }
+
+    /// Starts over with the run of a shared link.
+    #[wasm_bindgen(js_name = loadFragment)]
+    pub fn load_fragment(&self, fragment: &str) -> Result<(), JsError> {
+        let Some(shared) = settings::from_fragment(fragment) else {
+            return Ok(());
+        };
+        let mut model = self.shell.model.borrow_mut();
+        let loaded = match shared {
+            Ok(shared) => model
+                .load(&shared.script, &[])
+                .map(|()| model.meet(shared.at)),
+            Err(mut notice) => {
+                notice.title.push_str(" The run goes on as it was.");
+                model.notify(notice.clone());
+                Err(notice)
+            }
+        };
+        drop(model);
+        self.shell.changed();
+        loaded.map_err(|notice| thrown(&notice))
+    }
+
+    /// Watches the run beside its twin under the other protocol, or alone.
+    pub fn compare(&self, compared: bool) {
+        self.shell.model.borrow_mut().compare(compared);
+        self.shell.changed();
+    }
+
+    /// Whether it is.
+    pub fn compares(&self) -> bool {
+        self.shell.model.borrow().is_compared()
+    }
+
+    /// Shows a message above the cluster.
+    pub fn notify(&self, title: &str, text: &str) {
+        self.shell.model.borrow_mut().notify(Notice {
+            title: title.to_owned(),
+            errors: vec![text.to_owned()],
+        });
+        self.shell.changed();
+    }
+
+    /// The current branch as a script.
+    pub fn script(&self) -> String {
+        self.shell.model.borrow_mut().script()
+    }
+
+    /// The current branch as the fragment of a link.
+    pub fn fragment(&self) -> String {
+        self.shell.model.borrow_mut().fragment()
+    }
+
+    /// Takes the element off its host page.
+    pub fn unmount(&mut self) {
+        if let Some(app) = self.app.take() {
+            app.destroy();
+        }
+    }
+}

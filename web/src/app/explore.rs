@@ -1,0 +1,103 @@
+//! The laboratory's ways to explore a run: following a path, undo, other settings, and comparing branches.
+
+use quorumscope_core::history::Player;
+use quorumscope_core::view::Subject;
+
+use super::root::App;
+use crate::input::face::Face;
+use crate::input::intent::Target;
+use crate::state::action::{Action, Tab};
+use crate::state::draft::Draft;
+use crate::state::following::latest_about;
+use crate::state::model::Model;
+use crate::state::playback::Speed;
+use crate::state::scenarios::SCENARIOS;
+
+impl App {
+    pub(super) fn explore(&mut self, model: &mut Model, action: Action) {
+        match action {
+            Action::Follow(subject, event) => {
+                self.pick(model, Some(subject));
+                self.desk.why = Some(event);
+            }
+            Action::FollowNode(path) => {
+                self.pick(model, latest_about(&self.snapshot.episodes, &path));
+                (self.desk.why, self.desk.tab) = (None, Tab::Story);
+            }
+            Action::Undo(place) => model.undo(place),
+            Action::Set(name, value) => {
+                if let Some(draft) = Draft::of(&model.script()).with_named(name, value) {
+                    model.vary(&draft);
+                }
+            }
+            Action::Vary(draft) => {
+                self.desk.dialog = None;
+                model.vary(&draft);
+                model.look_away();
+            }
+            Action::CompareWith(branch) => {
+                model.compare_with(branch);
+                (self.desk.tab, self.desk.drawer, self.desk.of_twin) = (Tab::Compare, true, false);
+            }
+            _ => {}
+        }
+    }
+
+    /// The run that the panels show.
+    fn shown_player<'a>(&'a self, model: &'a Model) -> &'a Player {
+        let beside = self.beside.as_ref().filter(|_| self.desk.of_twin);
+        beside.map_or(model.player(), |beside| beside.player())
+    }
+
+    fn pick(&mut self, model: &mut Model, subject: Option<Subject>) {
+        model.look();
+        let mut following = std::mem::take(&mut self.following);
+        following.pick(self.shown_player(model), subject);
+        self.following = following;
+    }
+
+    /// Shows the path of an entry that was clicked. Returns whether it has one.
+    pub(super) fn follow_entry(&mut self, model: &mut Model, target: &Target) -> bool {
+        let subject = match *target {
+            Target::Entry { server, index } if self.desk.face == Face::Laboratory => {
+                self.shown_player(model).subject_of_entry(server, index)
+            }
+            _ => None,
+        };
+        if subject.is_some() {
+            self.pick(model, subject);
+            self.desk.why = None;
+        } else {
+            // The headline turns to what is selected.
+            self.following.is_picked = false;
+        }
+        subject.is_some()
+    }
+
+    pub(super) fn go_to_step(&mut self, model: &mut Model, place: usize) {
+        if let Some(step) = self
+            .following
+            .path
+            .as_ref()
+            .and_then(|path| path.steps.get(place))
+        {
+            model.seek(step.time);
+            (self.following.step, self.following.is_picked) = (Some(place), true);
+        }
+    }
+
+    /// Shows the picture and sets the speed that the running scenario asks for.
+    pub(super) fn stage_scenario(&mut self, model: &mut Model) {
+        let scenario = SCENARIOS
+            .iter()
+            .find(|scenario| Some(scenario.title) == self.desk.scenario);
+        self.desk.pane = scenario.and_then(|scenario| scenario.pane);
+        let speed =
+            scenario.and_then(|scenario| Speed::from_factor(1.0 / f64::from(scenario.slowdown?)));
+        match speed {
+            Some(speed) => model.set_speed(speed),
+            None => model.playback.adapts |= self.has_scenario_speed,
+        }
+        self.has_scenario_speed = speed.is_some();
+    }
+}

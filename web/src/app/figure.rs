@@ -1,0 +1,265 @@
+//! A figure in a page of text: the parts that its author chose, and one quiet line below them.
+
+use std::rc::Rc;
+
+use quorumscope_core::history::Direction;
+use quorumscope_core::view::{About, Part, Sentence, View};
+use web_sys::HtmlAnchorElement;
+use yew::prelude::*;
+
+use super::pictures;
+use super::root::App;
+use super::shell::Shell;
+use crate::FULL;
+use crate::input::face::Parts;
+use crate::input::intent::Intent;
+use crate::panels::disaster;
+use crate::panels::lesson::Lesson;
+use crate::panels::menu::ContextMenu;
+use crate::panels::notice::{NoticeBar, warning_bar};
+use crate::panels::parts::{CORNERS, clock, icon};
+use crate::panels::state_line::StateLine;
+use crate::panels::story::Story;
+use crate::panels::time_bar::Scrubber;
+use crate::panels::transport::{PAUSE, PLAY};
+use crate::panels::znodes::Znodes;
+use crate::pictures::diagram::TimeDiagram;
+use crate::pictures::log::LogGrid;
+use crate::pictures::ring::Stage;
+use crate::state::action::Action;
+use crate::state::model::{Model, Performance};
+use crate::state::snapshot::Snapshot;
+
+impl App {
+    /// Gives a figure's headline to its current step, or else to the subject that its author has named.
+    pub(super) fn headline(&mut self, model: &Model, shell: &Shell, taken: &mut Snapshot) {
+        let cue = model.performance().map(Performance::cue);
+        if let Some(cue) = cue {
+            taken.state = cue.sentences();
+        } else if let Some(subject) = shell.host.get_attribute("subject") {
+            Sentence::lead_with(&mut taken.state, &Part::named_in(&subject));
+        }
+        // The pointer lights things up, too. Its light stays unless the step changes.
+        let marked = cue.map(|cue| Rc::new(cue.about.clone()));
+        if marked != self.marked || *self.desk.light == About::default() {
+            if let Some(light) = marked
+                .clone()
+                .or(self.marked.as_ref().map(|_| Rc::default()))
+            {
+                self.desk.light = light;
+            }
+            self.marked = marked;
+        }
+    }
+}
+
+/// The whole figure.
+pub(crate) fn figure(app: &App, parts: Parts, shell: &Rc<Shell>) -> Html {
+    let model = shell.model.borrow();
+    let (desk, shown, on) = (&app.desk, &app.snapshot, &app.on);
+    let playing = model.playback.playing;
+    let (notices, warnings) = (model.notices(), model.warnings());
+    let performance = model.performance();
+    let stage = html! {
+        if parts.ring {
+            <section class="room-stage" role="group" aria-label="Cluster">
+                <Stage view={app.view.clone()} selected={desk.selected.clone()} lit={desk.light.clone()} {playing} menus=true on={app.on_intent.clone()} />
+            </section>
+        }
+    };
+    html! {
+        <section class={classes!("figure", performance.map(|_| "directed"))} tabindex="-1" ref={app.root.clone()} role="group" aria-label={app.summary()}>
+            if !(notices.is_empty() && warnings.is_empty() && shown.failures.is_empty()) {
+                <div class="notices">
+                    { warning_bar(&warnings, on) }
+                    <NoticeBar notices={notices.to_vec()} failures={shown.failures.clone()} on={on.clone()} />
+                </div>
+            }
+            { for violated(&shown.view) }
+            if FULL {
+                { for model.disaster.as_ref().map(|disaster| disaster::strip(disaster, on)) }
+            }
+            if !shown.notes.is_empty() || shown.waiting.is_some() || shown.prediction.is_some() {
+                <Lesson shown={shown.clone()} {playing} on={on.clone()} />
+            }
+            if parts.state || performance.is_some() {
+                <StateLine shown={shown.clone()} on={on.clone()} clients={performance.is_none() && parts.tree && !(parts.clients || parts.history || parts.disk || parts.revisions)} />
+            }
+            <div class="parts">
+                { if FULL { pictures::with_board(app, stage) } else { stage } }
+                { below(app, parts) }
+            </div>
+            <footer class="bar">
+                <End last=false asks={shown.asks()} {playing} shell={shell.clone()} on={on.clone()} />
+                if let Some(performance) = performance {
+                    <Steps direction={performance.direction.clone()} step={performance.step} on={app.on_intent.clone()} />
+                } else {
+                    <Scrubber shown={shown.clone()} now={app.view.time} on={on.clone()} />
+                }
+                <time>{ clock(app.view.time) }</time>
+                <End last=true asks=false playing=false shell={shell.clone()} on={on.clone()} />
+            </footer>
+            if desk.menu.is_some() {
+                <ContextMenu menu={desk.menu.clone()} offers={shown.menu.clone()} refused={desk.refused.clone()} brief=true on={on.clone()} />
+            }
+            <p class="unseen" aria-live="polite">if let Some(performance) = performance { { &performance.cue().text } } else { { app.narrator.text() } }</p>
+        </section>
+    }
+}
+
+/// The parts below the ring.
+fn below(app: &App, parts: Parts) -> Html {
+    let (desk, shown, on) = (&app.desk, &app.snapshot, &app.on);
+    html! {
+        <>
+            if FULL {
+                { for pictures::room(app) }
+            }
+            if let Some(diagram) = app.scribe.diagram.clone().filter(|_| FULL && parts.time) {
+                <section class="room-time" role="group" aria-label="Time">
+                    <TimeDiagram {diagram} now={app.view.time} runs={app.view.protocol} lit={desk.light.clone()} on={on.clone()} />
+                </section>
+            }
+            if parts.log && app.view.scene.is_none() {
+                <section class={classes!("room-logs", parts.yields.then_some("yields"))} role="group" aria-label="Logs">
+                    <LogGrid
+                        view={app.view.clone()}
+                        selected={desk.selected.clone()}
+                        lit={desk.light.clone()}
+                        menus=true
+                        on={app.on_intent.clone()}
+                        first={app.log_first()}
+                        count={desk.log.count}
+                        follow={desk.log.follow}
+                        on_scroll={app.on_window.clone()}
+                    />
+                </section>
+            }
+            if FULL && parts.tree {
+                <section class="room-panels" role="group" aria-label="Znodes">
+                    <Znodes shown={shown.clone()} tree_of={desk.tree_of} lit={desk.light.clone()} brief=true on={on.clone()} />
+                </section>
+            }
+            if FULL && parts.story {
+                <section class="room-panels" role="group" aria-label="Story">
+                    <Story shown={shown.clone()} filter={desk.filter.clone()} lit={desk.light.clone()} brief=true on={on.clone()} />
+                </section>
+            }
+        </>
+    }
+}
+
+/// The first invariant that was violated, and how: a run halts there, and what is violated later follows
+/// from it.
+fn violated(view: &View) -> Option<Html> {
+    let first = view.violations.first()?;
+    let broken = view
+        .invariants
+        .iter()
+        .find(|invariant| invariant.name == first.invariant)?;
+    Some(html! {
+        <div class="notice violated" role="alert">
+            <p>{ format!("The property “{}” is violated: {}.", broken.title, first.what) }</p>
+        </div>
+    })
+}
+
+#[derive(Properties, PartialEq)]
+struct StepsProps {
+    direction: Rc<Direction>,
+    step: usize,
+    on: Callback<Intent>,
+}
+
+/// The subject and the verb of a step's sentence: `S2 refuses`, `S1 and S3 vote`, `A is paused`.
+fn label(sentence: &str) -> String {
+    const LEADING_ON: [&str; 20] = [
+        "will", "no", "cut", "with", "steps", "puts", "and", "is", "are", "has", "does", "not",
+        "gets", "still", "cannot", "the", "a", "network", "link", "becomes",
+    ];
+    let mut words = Vec::new();
+    for word in sentence.split(' ') {
+        words.push(word);
+        if word.ends_with(':')
+            || word.starts_with(char::is_lowercase) && !LEADING_ON.contains(&word)
+        {
+            break;
+        }
+    }
+    words
+        .join(" ")
+        .trim_end_matches(['.', ',', ':'])
+        .replace('`', "")
+}
+
+/// The numbered steps, in place of the tape.
+#[function_component]
+fn Steps(props: &StepsProps) -> Html {
+    let cues = props.direction.cues.iter().enumerate().map(|(place, cue)| {
+        html! {
+            <button type="button" class={(place < props.step).then_some("past")} aria-current={(place == props.step).then_some("step")}
+                data-step={place.to_string()} title={cue.text.clone()} onclick={props.on.reform(move |_: MouseEvent| Intent::Step(place))}>
+                <b>{ place + 1 }</b>{ " " }<span>{ label(&cue.text) }</span>
+            </button>
+        }
+    });
+    html! { <div class="cues" role="group" aria-label="Steps">{ for cues }</div> }
+}
+
+/// Back to where it began.
+const AGAIN: &str = "M7 2a5 5 0 1 0 5 5h-1.8A3.2 3.2 0 1 1 7 3.8V6l3.6-3.1L7 0z";
+
+/// What stands beside the tape of a figure. It is drawn anew only when one of these changes, and not with the
+/// time.
+#[derive(Properties, PartialEq)]
+struct EndProps {
+    /// Whether it is the end on the right.
+    last: bool,
+    playing: bool,
+    /// Whether a question waits for its answer.
+    asks: bool,
+    shell: Rc<Shell>,
+    on: Callback<Action>,
+}
+
+/// Play and start again on the left; full screen and the way to the laboratory on the right.
+#[function_component]
+fn End(props: &EndProps) -> Html {
+    let link = use_node_ref();
+    let button = |class: &'static str, label: &'static str, path: &'static str, action: Action| {
+        let onclick = props.on.reform(move |_: MouseEvent| action.clone());
+        // Time waits for the answer.
+        let disabled = props.asks && class == "play";
+        html! { <button type="button" {class} {disabled} aria-label={label} title={label} {onclick}>{ icon(path) }</button> }
+    };
+    if props.last {
+        return html! { <>{ button("fill", "Full screen", CORNERS, Action::FullScreen) }{ laboratory(&props.shell, &link) }</> };
+    }
+    let (label, path) = if props.playing {
+        ("Pause", PAUSE)
+    } else {
+        ("Play", PLAY)
+    };
+    html! { <>{ button("play", label, path, Action::Toggle) }{ button("again", "Start again", AGAIN, Action::Again) }</> }
+}
+
+/// A link to this very run. It is written when a hand comes near: a run has no short name, and to
+/// make one at each frame would cost more than the drawing.
+fn laboratory(shell: &Rc<Shell>, link: &NodeRef) -> Html {
+    let write = {
+        let (shell, link) = (shell.clone(), link.clone());
+        move || {
+            if let Some(link) = link.cast::<HtmlAnchorElement>() {
+                link.set_href(&shell.link());
+            }
+        }
+    };
+    let (near, focused) = (write.clone(), write.clone());
+    html! {
+        <a class="lab" ref={link.clone()} href={format!("{}laboratory.html", shell.folder())} target="_blank"
+            title="Open exactly this run with all instruments"
+            onpointerdown={move |_: PointerEvent| write()}
+            onpointerover={move |_: PointerEvent| near()}
+            onfocusin={move |_: FocusEvent| focused()}><span>{ "Laboratory " }</span>{ "↗" }</a>
+    }
+}

@@ -1,0 +1,211 @@
+//! How the page is laid out: what stands where, not how it looks.
+
+use std::rc::Rc;
+
+use yew::prelude::*;
+
+use super::lower_pane::{Ruler, lower};
+use super::pictures;
+use super::root::App;
+use super::shell::Shell;
+use super::side_by_side;
+use crate::dialogs::help::Help;
+use crate::dialogs::share::Share;
+use crate::dialogs::{members, scenarios, settings};
+use crate::panels::clients::Clients;
+use crate::panels::compare::Compare;
+use crate::panels::console::Console;
+use crate::panels::data::Data;
+use crate::panels::disaster;
+use crate::panels::header::Header;
+use crate::panels::inspector::Inspector;
+use crate::panels::lesson::Lesson;
+use crate::panels::menu::ContextMenu;
+use crate::panels::notice::{NoticeBar, warning_bar};
+use crate::panels::state_line::{StateLine, Tries};
+use crate::panels::story::Story;
+use crate::panels::tabs::Tabs;
+use crate::panels::transport::Transport;
+use crate::pictures::ring::Stage;
+use crate::state::action::{Action, Tab};
+use crate::state::desk::{Desk, Dialog, Refusal};
+use crate::state::pane::Pane;
+use crate::state::programs::Programs;
+
+/// The whole element.
+pub(crate) fn page(app: &App, shell: &Rc<Shell>) -> Html {
+    let model = shell.model.borrow();
+    let desk = &app.desk;
+    let on = &app.on;
+    let drawer = desk.drawer.then_some("open");
+    html! {
+        <section class="qs" tabindex="-1" ref={app.root.clone()} aria-label={app.summary()} data-drawer={drawer} data-beside={app.beside.is_some().then_some("")}>
+                <Header
+                    folder={shell.folder()}
+                    protocol={app.view.protocol}
+                    beside={model.is_compared()}
+                    servers={app.view.servers.len()}
+                    scenario={desk.scenario}
+                    theme={desk.theme}
+                    drawer={desk.drawer}
+                    legend={desk.legend}
+                    on={on.clone()}
+                />
+            <div class="strips">
+                <slot name="live-notice"></slot>
+                { warning_bar(&model.warnings(), on) }
+                <NoticeBar notices={model.notices().to_vec()} failures={app.snapshot.failures.clone()} on={on.clone()} />
+                { match &model.disaster {
+                    Some(disaster) => disaster::strip(disaster, on),
+                    None if model.lacks_a_rule() => disaster::offer(on),
+                    None => Html::default(),
+                } }
+                <Lesson shown={app.snapshot.clone()} playing={model.playback.playing} scenario={desk.scenario} on={on.clone()} />
+            </div>
+            { match &app.beside {
+                Some(beside) => side_by_side::rooms(app, beside, model.playback.playing),
+                None => html! {
+                    <>
+                        <StateLine shown={app.snapshot.clone()} on={on.clone()} />
+                        { rooms(app, model.playback.playing) }
+                    </>
+                },
+            } }
+            <ContextProvider<Programs> context={Programs::of(model.player().world())}>
+                { panels(app, !model.follows()) }
+            </ContextProvider<Programs>>
+            <Transport
+                shown={app.snapshot.clone()}
+                now={app.view.time}
+                playing={model.playback.playing}
+                speed={model.playback.speed}
+                adapts={model.playback.adapts}
+                console={desk.console}
+                on={on.clone()}
+            />
+            <ContextMenu menu={desk.menu.clone()} offers={app.snapshot.menu.clone()} says={app.snapshot.explained.clone()} refused={refused_here(desk)} on={on.clone()} />
+            { dialog(app, shell) }
+            <Ruler on={on.clone()} />
+            <p class="unseen" aria-live="polite">{ app.narrator.text() }</p>
+        </section>
+    }
+}
+
+/// What was refused, unless it was asked for in a dialog over the page.
+fn refused_here(desk: &Desk) -> Option<Refusal> {
+    desk.refused.clone().filter(|_| desk.dialog.is_none())
+}
+
+/// What was refused, unless it was asked for in a menu or a dialog.
+fn refused_in_form(desk: &Desk) -> Option<Refusal> {
+    refused_here(desk).filter(|_| desk.menu.is_none())
+}
+
+/// The ring, the service's data beside it, and the lower pane. A sweep takes the room of all three.
+fn rooms(app: &App, playing: bool) -> Html {
+    let (desk, on, following) = (&app.desk, &app.on, &app.following);
+    if desk.panes == [Pane::Sweep] {
+        let back = on.reform(|_: MouseEvent| Action::Pane(Some(Pane::Log)));
+        return html! { <><button type="button" class="sweep-close" onclick={back}>{ "Back to the run" }</button>{ pictures::room(app) }</> };
+    }
+    let followed = following
+        .path
+        .as_ref()
+        .and_then(|path| path.about.znode.clone());
+    let refused = refused_in_form(desk).filter(|_| desk.tab == Tab::Story);
+    html! {
+        <>
+            <section class="room-stage" aria-label="Cluster">
+                <Stage view={app.view.clone()} selected={desk.selected.clone()} lit={desk.light.clone()} {playing}
+                    legend={desk.legend} path={following.path.clone()} step={following.step} on={app.on_intent.clone()} />
+            </section>
+            <Data shown={app.snapshot.clone()} parameters={app.parameters.clone()} tree_of={desk.tree_of} lit={desk.light.clone()}
+                followed={followed.map(AttrValue::from)} {refused} on={on.clone()}>{ pictures::board(app).unwrap_or_default() }</Data>
+            { lower(app) }
+        </>
+    }
+}
+
+fn panels(app: &App, can_undo: bool) -> Html {
+    let desk = &app.desk;
+    let on = app.on.clone();
+    let shown = app.snapshot.clone();
+    let lit = desk.light.clone();
+    let (every, has_clients) = (
+        desk.every_event,
+        !app.view.clients.is_empty() && app.view.protocol.system().is_none(),
+    );
+    let panel = match desk.tab {
+        Tab::Story | Tab::Znodes => {
+            let row = app
+                .following
+                .row(&shown.episodes)
+                .map(|episode| episode.subject);
+            let followed = row
+                .or(app.following.subject())
+                .zip(app.following.path.clone());
+            html! { <Story {shown} filter={desk.filter.clone()} filters={desk.every_event} undoes={can_undo && !desk.of_twin} {followed} step={app.following.step} {lit} {on} /> }
+        }
+        Tab::Clients => {
+            html! { <Clients {shown} {lit} refused={refused_in_form(desk)} {on} /> }
+        }
+        Tab::Compare => match &app.beside {
+            Some(beside) => {
+                let refused = refused_in_form(desk).map(|refused| AttrValue::from(refused.text));
+                html! { <Compare shown={beside.shown.clone()} {refused} {on} /> }
+            }
+            None => Html::default(),
+        },
+        Tab::Inspect => {
+            html! { <Inspector {shown} selected={desk.selected.clone()} refused={refused_in_form(desk)} {on} /> }
+        }
+    };
+    html! {
+        <aside class="room-panels" aria-label="Panels">
+            <Tabs tab={desk.tab} compares={app.beside.is_some()} serves={has_clients} inspects={desk.selected.is_some()} on={app.on.clone()}>
+                if desk.tab == Tab::Story {
+                    <button type="button" class="every" aria-pressed={every.to_string()} onclick={app.on_every.clone()}>{ "Every event" }</button>
+                }
+            </Tabs>
+            if let Some(beside) = &app.beside {
+                { side_by_side::side(app, beside) }
+            }
+            <div class="panel" role="tabpanel" aria-label={desk.tab.name()}>{ panel }</div>
+            <Tries shown={app.snapshot.clone()} on={app.on.clone()} />
+            if desk.console {
+                <Console shown={app.snapshot.clone()} asked={desk.console_asked} on={app.on.clone()} />
+            }
+        </aside>
+    }
+}
+
+fn dialog(app: &App, shell: &Shell) -> Html {
+    let on = app.on.clone();
+    let objection = app.snapshot.objection.as_ref();
+    match &app.desk.dialog {
+        None => Html::default(),
+        Some(Dialog::Help) => {
+            html! { <Help system={app.view.protocol.system()} {on} /> }
+        }
+        Some(Dialog::Share) => {
+            let (mut script, mut fragment) = app.snapshot.shared.clone().unwrap_or_default();
+            let sweep = app.pictures.experiments.shown_sweep().map(|(own, words)| {
+                fragment = format!("#run={}", quorumscope_core::script::link::encode(&own)).into();
+                script = own.into();
+                AttrValue::from(words)
+            });
+            html! { <Share {script} {fragment} {sweep} branches={app.snapshot.branches.clone()} beside={shell.model.borrow().is_compared()} root={app.root.clone()} folder={shell.folder()} now={app.snapshot.now} {on} /> }
+        }
+        Some(Dialog::Scenarios) => scenarios::dialog(app.desk.scenario, app.view.protocol, &on),
+        Some(Dialog::Members(draft)) => members::dialog(
+            &app.snapshot.view,
+            draft,
+            objection,
+            app.desk.refused.as_ref(),
+            &on,
+        ),
+        Some(Dialog::Settings(draft)) => {
+            settings::dialog_for(Some(app.view.protocol), draft, objection, &on)
+        }
+    }
+}

@@ -1,0 +1,149 @@
+//! Listeners that reach beyond what the component draws: the keyboard, and where the focus is.
+
+use std::cell::Cell;
+use std::rc::Rc;
+
+use wasm_bindgen::JsCast;
+use wasm_bindgen::prelude::Closure;
+use web_sys::{Document, Element, EventTarget, KeyboardEvent};
+use yew::Callback;
+
+use super::shell::Shell;
+use crate::browser::frames::window;
+use crate::state::action::Action;
+use crate::state::keys::{self, Focus, Press};
+
+pub use crate::browser::focus::{focused_within, rove};
+
+/// The keyboard. An element hears the keys that are pressed while the focus is in it, and keeps those
+/// that it uses from the page around it; one that fills the page also hears those that are pressed on
+/// nothing in particular.
+pub struct Hands {
+    heard_by: Vec<EventTarget>,
+    on_key: Closure<dyn FnMut(KeyboardEvent)>,
+    on_press: Closure<dyn FnMut()>,
+}
+
+impl Hands {
+    /// Calls `on` for every key that means something to the element.
+    pub fn new(shell: &Shell, on: Callback<Action>) -> Self {
+        let is_page = shell.host.has_attribute("page");
+        let can_undo = shell
+            .host
+            .get_attribute("show")
+            .is_some_and(|show| show == "laboratory");
+        // Whether the focus was put where it is by a pointer, and not by a key.
+        let by_pointer = Rc::new(Cell::new(false));
+        let pressed = by_pointer.clone();
+        let on_press = Closure::new(move || pressed.set(true));
+        let on_key = Closure::new(move |event: KeyboardEvent| {
+            if is_from_elsewhere(&event) {
+                return;
+            }
+            // A part of the element, such as a menu, has handled the key already.
+            if event.default_prevented() {
+                event.stop_propagation();
+                return;
+            }
+            if event.ctrl_key() || event.meta_key() || event.alt_key() {
+                let is_undo =
+                    event.key().eq_ignore_ascii_case("z") && !event.shift_key() && !event.alt_key();
+                // A text field has an undo of its own, and a figure leaves the key to its page.
+                if is_undo && can_undo && focus(&event, true) != Focus::Text {
+                    event.prevent_default();
+                    event.stop_propagation();
+                    on.emit(Action::Undo(None));
+                }
+                return;
+            }
+            let press = Press {
+                key: &event.key(),
+                shift: event.shift_key(),
+                focus: focus(&event, by_pointer.get()),
+            };
+            if press.key == "Tab" || press.key.starts_with("Arrow") {
+                by_pointer.set(false);
+            }
+            if keys::is_for_control(press) {
+                event.stop_propagation();
+            }
+            let action =
+                keys::action(press).filter(|action| is_page || keys::is_for_figures(action));
+            if let Some(action) = action {
+                event.prevent_default();
+                event.stop_propagation();
+                on.emit(action);
+            }
+        });
+        let document = window().document().filter(|_| is_page);
+        let root = shell.root.clone().unchecked_into::<EventTarget>();
+        let heard_by: Vec<_> = [root]
+            .into_iter()
+            .chain(document.map(EventTarget::from))
+            .collect();
+        for target in &heard_by {
+            let _ =
+                target.add_event_listener_with_callback("keydown", on_key.as_ref().unchecked_ref());
+            let _ = target.add_event_listener_with_callback_and_bool(
+                "pointerdown",
+                on_press.as_ref().unchecked_ref(),
+                true,
+            );
+        }
+        Self {
+            heard_by,
+            on_key,
+            on_press,
+        }
+    }
+}
+
+impl Drop for Hands {
+    fn drop(&mut self) {
+        for target in &self.heard_by {
+            let _ = target.remove_event_listener_with_callback(
+                "keydown",
+                self.on_key.as_ref().unchecked_ref(),
+            );
+            let _ = target.remove_event_listener_with_callback_and_bool(
+                "pointerdown",
+                self.on_press.as_ref().unchecked_ref(),
+                true,
+            );
+        }
+    }
+}
+
+/// Whether the document hears a key that belongs to something on it.
+fn is_from_elsewhere(event: &KeyboardEvent) -> bool {
+    let hears = event.current_target();
+    let at_document = hears.is_some_and(|hears| hears.has_type::<Document>());
+    at_document && target(event).is_some_and(|target| target.tag_name() != "BODY")
+}
+
+fn target(event: &KeyboardEvent) -> Option<Element> {
+    event.target()?.dyn_into().ok()
+}
+
+/// What has the focus. A control that was pressed has done its work: the next key is for the page,
+/// unless the control stands in a menu or a dialog.
+fn focus(event: &KeyboardEvent, by_pointer: bool) -> Focus {
+    let Some(target) = target(event) else {
+        return Focus::Page;
+    };
+    let is = |selector: &str| target.matches(selector).unwrap_or(false);
+    let is_done = || by_pointer && !is("dialog *, [role=menu] *");
+    if is("textarea, [contenteditable], input:not([type=range], [type=checkbox], [type=radio])")
+        || is("select") && !is_done()
+    {
+        Focus::Text
+    } else if is("input[type=range], [role=slider]") {
+        Focus::Slider
+    } else if is("button:not([data-step]), input, summary, a, [role=tab], [role=menuitem]")
+        && !is_done()
+    {
+        Focus::Control
+    } else {
+        Focus::Page
+    }
+}

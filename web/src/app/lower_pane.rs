@@ -1,0 +1,123 @@
+//! The laboratory's lower pane: the logs, the messages, the history or the disks, behind tabs.
+
+use quorumscope_core::view::MAX_MESH;
+use web_sys::Element;
+use yew::prelude::*;
+
+use super::pictures;
+use super::root::App;
+use crate::browser::focus::{focused_within, rove};
+use crate::panels::given::EditableLogs;
+use crate::pictures::diagram::TimeDiagram;
+use crate::pictures::log::LogGrid;
+use crate::state::action::Action;
+use crate::state::pane::Pane;
+use crate::svg::geometry::Size;
+use crate::svg::size::use_size;
+
+/// From this height of the element on, the pane shows two pictures.
+const TALL: f64 = 1_000.0;
+
+pub(super) fn lower(app: &App) -> Html {
+    let (desk, on) = (&app.desk, &app.on);
+    let crowded = (app.view.servers.len() > MAX_MESH).then_some("crowded");
+    let pitch = if crowded.is_some() { 14.0 } else { 19.0 };
+    let diagram = app
+        .scribe
+        .diagram
+        .clone()
+        .filter(|_| desk.panes.contains(&Pane::Messages));
+    let selected = desk.panes.last().copied();
+    let followed = app
+        .following
+        .path
+        .as_ref()
+        .and_then(|path| Some(path.about.entries?.0));
+    html! {
+        <div class="lower">
+            <Tabs tabs={app.tabs.clone()} {selected} on={on.clone()} />
+            <div role="tabpanel" aria-label={selected.map(Pane::name)} tabindex="-1">
+                if desk.panes.contains(&Pane::Log) {
+                    <section class={classes!("room-logs", crowded)} aria-label="Logs">
+                        <EditableLogs editing={desk.editing.clone()} protocol={app.view.protocol} on={on.clone()}>
+                            <LogGrid view={app.view.clone()} selected={desk.selected.clone()} lit={desk.light.clone()} {followed} on={app.on_intent.clone()}
+                                first={app.log_first()} count={desk.log.count} follow={desk.log.follow} on_scroll={app.on_window.clone()} />
+                        </EditableLogs>
+                    </section>
+                }
+                if let Some(diagram) = diagram {
+                    <section class="room-time" aria-label="Time">
+                        <TimeDiagram {diagram} now={app.view.time} runs={app.view.protocol} lit={desk.light.clone()} {pitch} on={on.clone()} />
+                    </section>
+                }
+                { pictures::room(app).unwrap_or_default() }
+            </div>
+        </div>
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct TabsProps {
+    tabs: Vec<Pane>,
+    selected: Option<Pane>,
+    on: Callback<Action>,
+}
+
+#[function_component]
+fn Tabs(props: &TabsProps) -> Html {
+    let list = use_node_ref();
+    let onkeydown = {
+        let list = list.clone();
+        move |event: KeyboardEvent| {
+            let step = match event.key().as_str() {
+                "ArrowRight" => 1,
+                "ArrowLeft" => -1,
+                _ => return,
+            };
+            event.prevent_default();
+            if let Some(list) = list.cast::<Element>() {
+                rove(&list, "[role=tab]", step);
+                focused_within(&list).inspect(|tab| {
+                    wasm_bindgen::JsCast::unchecked_ref::<web_sys::HtmlElement>(tab).click();
+                });
+            }
+        }
+    };
+    let tab = |pane: Pane| {
+        let is_selected = props.selected == Some(pane);
+        html! {
+            <button key={pane.name()} type="button" role="tab" aria-selected={is_selected.to_string()} tabindex={if is_selected { "0" } else { "-1" }}
+                onclick={props.on.reform(move |_: MouseEvent| Action::Pane(Some(pane)))}>{ pane.name() }</button>
+        }
+    };
+    html! { <div class="tabs" role="tablist" aria-label="Pictures" ref={list} {onkeydown}>{ for props.tabs.iter().copied().map(tab) }</div> }
+}
+
+#[derive(Properties, PartialEq)]
+pub(super) struct RulerProps {
+    pub(super) on: Callback<Action>,
+}
+
+/// Tells the page whether it is tall. A style sheet could hide the second picture, but not save the work of drawing it.
+#[function_component]
+pub(super) fn Ruler(props: &RulerProps) -> Html {
+    let node = use_node_ref();
+    let size = use_size(
+        &node,
+        Size {
+            width: 1.0,
+            height: 1.0,
+        },
+    );
+    let on = props.on.clone();
+    let was_tall = use_mut_ref(|| false);
+    use_effect_with(
+        size.is_some_and(|size| size.height >= TALL),
+        move |is_tall| {
+            if was_tall.replace(*is_tall) != *is_tall {
+                on.emit(Action::Tall(*is_tall));
+            }
+        },
+    );
+    html! { <div class="ruler" ref={node}></div> }
+}

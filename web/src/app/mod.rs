@@ -1,0 +1,23 @@
+//! The element as a whole: what lies on it, what hands do to it, and what its host page sees.
+
+pub(crate) mod act;
+pub mod element;
+mod experiments;
+mod explore;
+pub(crate) mod figure;
+pub(crate) mod layout;
+pub mod listeners;
+#[cfg(feature = "full")]
+pub mod live;
+mod lower_pane;
+mod pictures;
+mod refresh;
+pub mod root;
+pub(crate) mod search;
+pub mod shell;
+mod side_by_side;
+#[cfg(not(target_family = "wasm"))]
+pub mod still;
+mod task;
+
+pub use root::{App, AppProps, Msg};

@@ -1,0 +1,159 @@
+//! What the laboratory takes from the run at each refresh, beyond what a figure takes.
+
+use std::rc::Rc;
+
+use quorumscope_core::experiments::has_load;
+use quorumscope_core::script::Setting;
+use quorumscope_core::view::form::Form;
+use quorumscope_core::view::{coordination_of, parameters_of, revisions_of};
+
+use super::root::App;
+use crate::input::face::Parts;
+use crate::menus::offers;
+use crate::state::action::Tab;
+use crate::state::ideas::Ideas;
+use crate::state::model::Model;
+use crate::state::pane::Pane;
+use crate::state::programs::Programs;
+use crate::state::snapshot::Snapshot;
+use crate::state::{headline, store};
+
+impl App {
+    /// Decides which pictures are below the ring. `has_sweep` says whether the element has the attribute `sweep`.
+    pub(super) fn arrange(&mut self, model: &Model, has_sweep: bool) {
+        self.tabs = Pane::tabs(
+            &self.view,
+            has_load(model.player().world()),
+            Form::of(model.player().world()),
+        );
+        let desk = &mut self.desk;
+        let is_new = desk.scenario != Some(super::experiments::SCENARIO);
+        let chosen = desk.pane.or((has_sweep && is_new).then_some(Pane::Sweep));
+        let chosen = chosen
+            .filter(|pane| *pane == Pane::Sweep || self.tabs.contains(pane))
+            .or(self.tabs.first().copied());
+        let second = match chosen {
+            Some(Pane::Log) => Pane::Messages,
+            _ => Pane::Log,
+        };
+        desk.panes = match chosen {
+            _ if self.beside.is_some() => Vec::from_iter(
+                self.tabs
+                    .contains(&Pane::Messages)
+                    .then_some(Pane::Messages),
+            ),
+            Some(pane) if desk.is_tall && pane != Pane::Sweep && self.tabs.contains(&second) => {
+                vec![second, pane]
+            }
+            _ => Vec::from_iter(chosen),
+        };
+    }
+
+    /// The pictures that are shown besides the ring and the log.
+    pub(super) fn parts(&self) -> Parts {
+        let shows = |pane| self.desk.panes.contains(&pane);
+        self.desk.face.parts().unwrap_or(Parts {
+            history: shows(Pane::History),
+            disk: shows(Pane::Disks),
+            revisions: shows(Pane::Revisions),
+            form: self.desk.panes.iter().find_map(|pane| match pane {
+                Pane::Form(form) => Some(*form),
+                _ => None,
+            }),
+            board: self.view.scene.is_some() && self.beside.is_none(),
+            ..Parts::default()
+        })
+    }
+
+    /// Adds the path that is followed, the service's data and the headline to a snapshot.
+    pub(super) fn complete(&mut self, model: &Model, taken: &mut Snapshot) {
+        // The story stands still while the reader steps along a path.
+        if self.following.step.is_some() {
+            taken.episodes = self.snapshot.episodes.clone();
+        }
+        let player = self
+            .beside
+            .as_ref()
+            .filter(|_| self.desk.of_twin)
+            .map_or(model.player(), |beside| beside.player());
+        let run = (model.number(), model.current_branch());
+        self.following.refresh(player, run, &taken.episodes);
+        if self.beside.is_some() {
+            return;
+        }
+        // A picture that the reader has chosen has a state line of its own.
+        let parts = self.parts();
+        let is_spoken_for = parts.history
+            || parts.disk
+            || parts.revisions
+            || self
+                .desk
+                .panes
+                .iter()
+                .any(|pane| matches!(pane, Pane::Load | Pane::Sweep));
+        self.take_store(model, taken, is_spoken_for);
+        if !is_spoken_for || self.following.is_picked {
+            let selected = self
+                .desk
+                .selected
+                .as_ref()
+                .filter(|_| self.desk.tab == Tab::Inspect);
+            headline::lead(&mut taken.state, &taken.episodes, &self.following, selected);
+        }
+    }
+
+    /// Reads the main parameters anew when another run or branch is shown.
+    pub(super) fn take_parameters(&mut self, model: &Model) {
+        let (player, run) = (model.player(), (model.number(), model.current_branch()));
+        if self.parameters_of != Some(run) {
+            self.parameters_of = Some(run);
+            let settings = Setting::all(player.world().settings());
+            let valued = parameters_of(player.world())
+                .into_iter()
+                .filter_map(|parameter| {
+                    let setting = settings
+                        .iter()
+                        .find(|setting| setting.name() == parameter.setting)?;
+                    Some((parameter, setting.value().to_string()))
+                });
+            self.parameters = valued.collect();
+        }
+    }
+
+    fn take_store(&self, model: &Model, taken: &mut Snapshot, is_spoken_for: bool) {
+        let (world, view) = (model.player().world(), &*self.view);
+        let has_cards =
+            offers::is_chubby(view) || offers::has_znodes(view) && !view.clients.is_empty();
+        let cards = has_cards.then(|| coordination_of(world));
+        if let Some(cards) = &cards {
+            Ideas {
+                cluster: view,
+                view: cards,
+            }
+            .prepend_suggestions(&mut taken.suggestions);
+        }
+        Programs::of(world).adapt(&mut taken.suggestions);
+        let (store, state) = match cards {
+            Some(cell) if offers::is_chubby(view) => {
+                (store::of_files(view, &cell), Some(cell.state))
+            }
+            _ if offers::is_etcd(view) => {
+                let keys = revisions_of(world);
+                (store::of_keys(view, &keys), Some(keys.state))
+            }
+            _ if offers::has_znodes(view) => {
+                let followed = self
+                    .following
+                    .path
+                    .as_ref()
+                    .and_then(|path| path.about.znode.as_deref());
+                (store::of_znodes(taken, followed), None)
+            }
+            _ => (store::of_clients(view), None),
+        };
+        if let Some(state) = state.filter(|_| !is_spoken_for) {
+            taken.state = state;
+        }
+        taken.store = Some(Rc::new(store));
+    }
+}

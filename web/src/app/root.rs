@@ -1,0 +1,479 @@
+//! The root component: owns what lies on the desk, draws frames, and does what it is told.
+
+use std::rc::Rc;
+
+use quorumscope_core::ids::ServerId;
+use quorumscope_core::time::Duration;
+use quorumscope_core::view::{
+    About, Family, MessageView, Parameter, Scope, Sentence, ServerView, Suggestion, View,
+    suggestions_of,
+};
+use wasm_bindgen::JsValue;
+use yew::platform::{spawn_local, time::sleep};
+use yew::prelude::*;
+
+use super::figure;
+use super::layout;
+use super::listeners::Hands;
+use super::pictures::Pictures;
+use super::shell::Shell;
+use crate::FULL;
+use crate::browser::frames::{Frames, clock, millis};
+use crate::fixed::Fixed;
+use crate::input::face::Face;
+use crate::input::intent::Intent;
+use crate::menus::offers;
+use crate::pictures::clients::Scene;
+use crate::pictures::ring::explained;
+use crate::state::action::Action;
+use crate::state::beside::{self, Beside};
+use crate::state::desk::{Desk, Theme};
+use crate::state::following::Following;
+use crate::state::log_window::{LogWindow, end_of};
+use crate::state::model::Model;
+use crate::state::narrator::Narrator;
+use crate::state::pane::Pane;
+use crate::state::scribe::Scribe;
+use crate::state::snapshot::{self, Snapshot};
+use crate::widgets::words;
+
+/// What the root component is made from.
+#[derive(Properties, PartialEq)]
+pub struct AppProps {
+    /// The element.
+    pub shell: Rc<Shell>,
+    /// What it shows.
+    pub face: Face,
+    /// The theme it begins with.
+    pub theme: Theme,
+    /// The shipped script it begins with, if it is one.
+    pub scenario: Option<&'static str>,
+}
+
+/// What the root component is told.
+pub enum Msg {
+    /// The browser draws a frame.
+    Frame(f64),
+    /// Something is to be done.
+    Do(Action),
+    /// The host page changed the run.
+    Poked,
+    /// The element came into sight, or went out of it.
+    Seen(bool),
+    /// The live region may speak again.
+    Speak,
+}
+
+/// How long suggestions stay while time runs, in milliseconds.
+const TRIES_STAY_MS: f64 = 1_200.0;
+
+/// What was suggested last.
+#[derive(Default)]
+struct Suggested {
+    /// What the state line said.
+    on: Option<String>,
+    /// Which server led.
+    leader: Option<ServerId>,
+    /// When, on the window's clock.
+    at: f64,
+    acts: Vec<Suggestion>,
+}
+
+/// The root component.
+pub struct App {
+    pub(crate) desk: Desk,
+    pub(crate) view: Rc<View>,
+    pub(crate) snapshot: Fixed<Snapshot>,
+    pub(crate) narrator: Narrator,
+    pub(crate) on: Callback<Action>,
+    pub(crate) on_intent: Callback<Intent>,
+    pub(crate) on_window: Callback<LogWindow>,
+    /// Kept, so that the tabs are not drawn anew in every frame.
+    pub(crate) on_every: Callback<MouseEvent>,
+    pub(crate) root: NodeRef,
+    /// Takes the run down for the space-time diagram.
+    pub(crate) scribe: Scribe,
+    /// Side by side: the twin of the run, while both are watched.
+    pub(crate) beside: Option<Box<Beside>>,
+    pub(crate) following: Following,
+    /// The tabs of the lower pane.
+    pub(crate) tabs: Vec<Pane>,
+    /// The main parameters with their values, and the run and branch that they were read from.
+    pub(crate) parameters: Rc<[(Parameter, String)]>,
+    pub(crate) parameters_of: Option<(u32, u32)>,
+    /// Whether a scenario has set the speed, so that the next run must not keep it.
+    pub(crate) has_scenario_speed: bool,
+    /// What the picture of the clients shows, while it is on the screen.
+    pub(crate) scene: Option<Fixed<Scene>>,
+    /// The history and the disks, while they are on the screen.
+    pub(crate) pictures: Pictures,
+    /// What the current step of a figure marks.
+    pub(super) marked: Option<Rc<About>>,
+    snapped_at: f64,
+    suggested: Suggested,
+    seen: bool,
+    speaks_later: bool,
+    frames: Frames,
+    hands: Option<Hands>,
+}
+
+impl Component for App {
+    type Message = Msg;
+    type Properties = AppProps;
+
+    fn create(ctx: &Context<Self>) -> Self {
+        let shell = &ctx.props().shell;
+        *shell.tell.borrow_mut() = ctx.link().callback(|msg| msg);
+        // The first refresh adds the details that the panels need.
+        ctx.link().send_message(Msg::Poked);
+        let props = ctx.props();
+        let desk = Desk::new(props.face, props.theme, props.scenario);
+        let mut model = shell.model.borrow_mut();
+        let view = Rc::new(model.player().view(&Scope {
+            details: false,
+            ..Scope::default()
+        }));
+        let snapshot = Fixed::new(snapshot::take(&mut model, &desk, &view));
+        let mut scribe = Scribe::default();
+        if desk.shows_time() {
+            scribe.follow(model.player(), model.number(), false);
+        }
+        let mut app = Self {
+            desk,
+            view,
+            snapshot,
+            narrator: Narrator::default(),
+            on: ctx.link().callback(Msg::Do),
+            on_intent: ctx
+                .link()
+                .callback(|intent| Msg::Do(Action::Intent(intent))),
+            on_window: ctx
+                .link()
+                .callback(|window| Msg::Do(Action::LogWindow(window))),
+            on_every: ctx.link().callback(|_| Msg::Do(Action::EveryEvent)),
+            root: NodeRef::default(),
+            scribe,
+            beside: None,
+            following: Following::default(),
+            tabs: Vec::new(),
+            parameters: Rc::new([]),
+            parameters_of: None,
+            has_scenario_speed: false,
+            scene: None,
+            pictures: Pictures::default(),
+            marked: None,
+            snapped_at: 0.0,
+            suggested: Suggested::default(),
+            seen: true,
+            speaks_later: false,
+            frames: Frames::new(ctx.link().callback(Msg::Frame)),
+            hands: None,
+        };
+        if FULL && props.face == Face::Laboratory {
+            app.stage_scenario(&mut model);
+            // The first picture has its final layout, so the ring is laid out once.
+            app.arrange(&model, shell.host.has_attribute("sweep"));
+        }
+        app
+    }
+
+    fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
+        let shell = ctx.props().shell.clone();
+        let redraw = match msg {
+            Msg::Frame(now) => self.draw_frame(ctx, &shell, now),
+            Msg::Do(action) if action.only_lights() => {
+                self.act(&shell, action);
+                true
+            }
+            Msg::Do(action) => {
+                self.act(&shell, action);
+                self.refresh(ctx, &shell)
+            }
+            Msg::Poked => self.refresh(ctx, &shell),
+            Msg::Seen(seen) => {
+                self.seen = seen;
+                shell.model.borrow_mut().playback.forget();
+                false
+            }
+            Msg::Speak => {
+                self.speaks_later = false;
+                self.narrate(ctx);
+                true
+            }
+        };
+        let behind = self.beside.as_ref().is_some_and(|beside| beside.is_behind);
+        if self.seen && (behind || shell.model.borrow().playback.playing) {
+            self.frames.ask();
+        }
+        redraw
+    }
+
+    fn view(&self, ctx: &Context<Self>) -> Html {
+        let (shell, protocol) = (&ctx.props().shell, self.view.protocol);
+        match self.desk.face {
+            Face::Laboratory if !FULL => Html::default(),
+            Face::Laboratory => words::under(protocol, layout::page(self, shell)),
+            Face::Figure(parts) => {
+                let figure = figure::figure(self, parts, shell);
+                if FULL && offers::is_system(&self.view) {
+                    words::under(protocol, figure)
+                } else {
+                    figure
+                }
+            }
+        }
+    }
+
+    fn rendered(&mut self, ctx: &Context<Self>, first: bool) {
+        if !first {
+            return;
+        }
+        let shell = &ctx.props().shell;
+        self.hands = Some(Hands::new(shell, self.on.clone()));
+        if shell.model.borrow().playback.playing {
+            self.frames.ask();
+        }
+        shell.drawn();
+    }
+}
+
+/// Whether there is something to watch: anything but heartbeats on its way, or a timer that is about
+/// to run out.
+fn is_eventful(view: &View) -> bool {
+    const SOON: Duration = Duration::from_millis(12);
+    let tells = |message: &MessageView| message.family != Family::Beat;
+    let runs_out = |server: &ServerView| {
+        let timer = server.timer.filter(|_| server.up && !server.paused);
+        timer.is_some_and(|timer| server.role != "leader" && timer.remaining < SOON)
+    };
+    view.messages.iter().any(tells) || view.servers.iter().any(runs_out)
+}
+
+/// Takes the picture of the clients, and gives the snapshot its state line.
+fn scene(model: &Model, snapshot: &mut Snapshot) -> Fixed<Scene> {
+    let scene = Scene::of(model.player().world(), snapshot.view.clone());
+    snapshot.state.clone_from(&scene.view.state);
+    Fixed::new(scene)
+}
+
+impl App {
+    /// The cluster in one sentence, for those who cannot see it.
+    pub(crate) fn summary(&self) -> String {
+        let state = self.snapshot.state.first();
+        state.map(ToString::to_string).unwrap_or_default()
+    }
+
+    /// The first index of the logs that is drawn.
+    pub(crate) fn log_first(&self) -> u64 {
+        let window = self.desk.log;
+        window.fitted(window.count, end_of(&self.view)).first
+    }
+
+    /// Simulates what is due and draws it; the panels follow at their own pace.
+    fn draw_frame(&mut self, ctx: &Context<Self>, shell: &Shell, now: f64) -> bool {
+        if !self.seen {
+            return false;
+        }
+        self.following.step = self
+            .following
+            .step
+            .filter(|_| !shell.model.borrow().playback.playing);
+        let progress = |model: &Model| {
+            model
+                .performance()
+                .map(|performance| (performance.step, performance.has_arrived()))
+        };
+        let before = progress(&shell.model.borrow());
+        let (moved, playing) = {
+            let mut model = shell.model.borrow_mut();
+            let has_ring = self.desk.face.parts().is_some_and(|parts| parts.ring);
+            model.playback.adapt(match &self.scene {
+                Some(scene) if !has_ring => scene.is_eventful(),
+                _ => is_eventful(&self.view),
+            });
+            let moved = match &mut self.beside {
+                Some(beside) if FULL => beside.frame(&mut model, now, clock),
+                _ => model.frame(now, clock),
+            };
+            (moved, model.playback.playing)
+        };
+        let is_new_step = before != progress(&shell.model.borrow());
+        if !playing || is_new_step || now - self.snapped_at >= snapshot::INTERVAL_MS {
+            return self.refresh(ctx, shell);
+        }
+        if moved {
+            let model = shell.model.borrow();
+            self.look(&model, false);
+            if FULL {
+                self.pictures
+                    .take_form(self.parts().form, &model, &self.view);
+            }
+        }
+        moved
+    }
+
+    /// Takes the view that the stage draws; the panels want details as well.
+    fn look(&mut self, model: &Model, details: bool) {
+        // The end of the logs decides which part of them is wanted, and only the new view knows it.
+        loop {
+            let first = self.log_first();
+            let log = (first, self.desk.log.count);
+            self.view = Rc::new(model.player().view(&Scope { log, details }));
+            if self.log_first() == first {
+                break;
+            }
+        }
+        if !details || self.desk.face != Face::Laboratory {
+            self.scribe_follow(model, !details);
+        }
+        if FULL && let Some(beside) = &mut self.beside {
+            beside.look(details);
+        }
+    }
+
+    fn scribe_follow(&mut self, model: &Model, in_frame: bool) {
+        if self.desk.shows_time() {
+            self.scribe.follow(model.player(), model.number(), in_frame);
+        }
+    }
+
+    /// What to try next. To find that out costs some milliseconds, and buttons that change at every
+    /// glance cannot be pressed: it is asked again when the state line says something else.
+    fn suggest(&mut self, model: &Model, taken: &Snapshot) -> Vec<Suggestion> {
+        if !FULL || self.desk.face != Face::Laboratory {
+            return Vec::new();
+        }
+        let news = taken.state.first().map(Sentence::news);
+        let now = clock();
+        // What makes sense in an election does not once somebody leads, and the other way round.
+        let leader = offers::leader(&self.view).map(|leader| leader.id);
+        let rests = model.playback.playing
+            && leader == self.suggested.leader
+            && now - self.suggested.at < TRIES_STAY_MS;
+        if news != self.suggested.on && !rests {
+            let mut acts = suggestions_of(model.player().world());
+            if let Some(beside) = self.beside.as_ref().filter(|_| model.is_compared()) {
+                acts.retain(|act| beside.understands(&act.line));
+                for act in &mut acts {
+                    beside::for_both(act, &self.view);
+                }
+            }
+            self.suggested = Suggested {
+                on: news,
+                leader,
+                at: now,
+                acts,
+            };
+        }
+        self.suggested.acts.clone()
+    }
+
+    /// Takes everything anew and tells the host page.
+    fn refresh(&mut self, ctx: &Context<Self>, shell: &Shell) -> bool {
+        let fresh = {
+            let mut model = shell.model.borrow_mut();
+            let before = self.beside.is_some();
+            if FULL {
+                beside::attend(&mut self.beside, &mut model, &self.on);
+            }
+            if before != self.beside.is_some() {
+                self.desk.compare(before, !before);
+                self.suggested = Suggested::default();
+            }
+            if FULL && let Some(beside) = &mut self.beside {
+                beside.catch_up(&mut model, clock);
+            }
+            self.look(&model, true);
+            let sweep = FULL.then(|| shell.host.get_attribute("sweep")).flatten();
+            let is_laboratory = FULL && self.desk.face == Face::Laboratory;
+            if is_laboratory {
+                self.arrange(&model, sweep.is_some());
+                self.scribe_follow(&model, false);
+            }
+            let mut taken = snapshot::take(&mut model, &self.desk, &self.view);
+            if FULL && let Some(beside) = &mut self.beside {
+                beside.read(&mut model);
+                taken.tapes = beside.tapes(taken.tapes);
+                taken.difference = beside.shown.stories.parting();
+                if self.desk.of_twin {
+                    taken = beside.snapshot(&mut model, &self.desk, taken);
+                }
+            }
+            let menu = self.desk.menu.as_ref();
+            taken.explained = menu.and_then(|menu| explained(&taken.view, &menu.target));
+            taken.suggestions = self.suggest(&model, &taken);
+            if FULL {
+                let parts = self.parts();
+                self.take_parameters(&model);
+                self.pictures.take_form(parts.form, &model, &self.view);
+                self.pictures.take(parts, model.player(), &mut taken);
+                self.pictures
+                    .experiments
+                    .take(&self.desk, sweep.as_deref(), &model, &mut taken);
+                self.scene = parts.clients.then(|| scene(&model, &mut taken));
+            }
+            if is_laboratory {
+                self.complete(&model, &mut taken);
+            } else {
+                self.headline(&model, shell, &mut taken);
+            }
+            self.snapshot = Fixed::new(taken);
+            model.fresh_violations(&self.view)
+        };
+        // The run has stopped, and the lamps say why.
+        self.desk.drawer |= fresh > 0;
+        self.snapped_at = clock();
+        self.narrate(ctx);
+        self.tell_host(shell, fresh);
+        true
+    }
+
+    fn tell_host(&self, shell: &Shell, fresh_violations: usize) {
+        let model = shell.model.borrow();
+        let (playing, run, steps) = (model.playback.playing, model.number(), model.performance());
+        let time = JsValue::from_f64(millis(self.view.time));
+        let mut detail = vec![
+            ("time", time.clone()),
+            ("playing", playing.into()),
+            ("run", run.into()),
+            ("disaster", model.disaster.is_some().into()),
+        ];
+        if model.acts > 0 {
+            detail.push(("acts", model.acts.into()));
+        }
+        if let Some(steps) = steps {
+            detail.extend([
+                ("steps", steps.direction.cues.len().into()),
+                ("step", steps.step.into()),
+                ("arrived", steps.has_arrived().into()),
+                ("done", steps.is_done.into()),
+            ]);
+        }
+        drop(model);
+        shell.emit("quorum-change", &detail);
+        for violation in self.view.violations.iter().rev().take(fresh_violations) {
+            let invariant = JsValue::from_str(violation.invariant);
+            shell.emit(
+                "quorum-violation",
+                &[
+                    ("time", time.clone()),
+                    ("invariant", invariant),
+                    ("what", violation.what.as_str().into()),
+                ],
+            );
+        }
+    }
+
+    fn narrate(&mut self, ctx: &Context<Self>) {
+        let wait = self.narrator.hear(&self.snapshot.story, clock());
+        let Some(wait) = wait.filter(|_| !self.speaks_later) else {
+            return;
+        };
+        self.speaks_later = true;
+        let speak = ctx.link().callback(|()| Msg::Speak);
+        spawn_local(async move {
+            sleep(std::time::Duration::from_millis(wait.ceil() as u64)).await;
+            speak.emit(());
+        });
+    }
+}

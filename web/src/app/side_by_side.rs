@@ -1,0 +1,200 @@
+//! Side by side: both rings with their state lines, logs and diagrams.
+
+use std::rc::Rc;
+
+use quorumscope_core::compare::Figures;
+use quorumscope_core::view::{About, PathView, View};
+use yew::prelude::*;
+
+use super::root::App;
+use crate::input::intent::{Intent, Target};
+use crate::menus::offers;
+use crate::panels::state_line;
+use crate::pictures::diagram::TimeDiagram;
+use crate::pictures::log::LogGrid;
+use crate::pictures::ring::Stage;
+use crate::state::action::Action;
+use crate::state::beside::{Beside, in_the_other};
+use crate::state::log_window::LogWindow;
+use crate::widgets::icon;
+
+/// What is drawn of one of the two runs.
+struct Half {
+    state: Html,
+    /// What `data-half` calls it.
+    handle: String,
+    path: Option<Rc<PathView>>,
+    step: Option<usize>,
+    view: Rc<View>,
+    selected: Option<Target>,
+    lit: Rc<About>,
+    log: LogWindow,
+    on_intent: Callback<Intent>,
+    on_window: Callback<LogWindow>,
+}
+
+/// Both runs, Raft's first.
+pub(crate) fn rooms(app: &App, beside: &Beside, playing: bool) -> Html {
+    let desk = &app.desk;
+    let half = |of_twin: bool| {
+        let here = desk.of_twin == of_twin;
+        let lit = if desk.light_of_twin == of_twin {
+            desk.light.clone()
+        } else {
+            in_the_other(&desk.light)
+        };
+        let selected = desk.selected.clone().filter(|_| here);
+        let (path, step) = (
+            app.following.path.clone().filter(|_| here),
+            app.following.step,
+        );
+        let handle = match (beside.branch(), of_twin) {
+            (Some(_), false) => "left",
+            (Some(_), true) => "right",
+            (None, false) => app.view.protocol.name(),
+            (None, true) => beside.view.protocol.name(),
+        }
+        .to_owned();
+        if of_twin {
+            let on = app.on.reform(|action| match action {
+                Action::Intent(intent) => Action::Twin(intent),
+                other => other,
+            });
+            Half {
+                state: state_line::line(&beside.shown.state, 1, &on),
+                view: beside.view.clone(),
+                handle,
+                path,
+                step,
+                selected,
+                lit,
+                log: beside.log,
+                on_intent: beside.on_intent.clone(),
+                on_window: beside.on_window.clone(),
+            }
+        } else {
+            let log = LogWindow {
+                first: app.log_first(),
+                ..desk.log
+            };
+            Half {
+                state: state_line::line(&app.snapshot.state, 1, &app.on),
+                view: app.view.clone(),
+                handle,
+                path,
+                step,
+                selected,
+                lit,
+                log,
+                on_intent: app.on_intent.clone(),
+                on_window: app.on_window.clone(),
+            }
+        }
+    };
+    let mut halves = [half(false), half(true)];
+    if halves[0].view.protocol > halves[1].view.protocol {
+        halves.reverse();
+    }
+    html! {
+        <>
+            <div class="pair" data-crowded={(app.view.servers.len() > 5).then_some("")}>{ for halves.into_iter().enumerate().map(|(place, half)| run(half, &beside.shown.stories.names[place], beside.shown.figures.iter().flatten().nth(place), playing)) }</div>
+            { diagrams(app, beside) }
+        </>
+    }
+}
+
+/// What happened in both, one above the other on one axis, Raft's first.
+fn diagrams(app: &App, beside: &Beside) -> Option<Html> {
+    let own = (app.view.protocol, app.scribe.diagram.clone()?);
+    let twins = (beside.view.protocol, beside.scribe.diagram.clone()?);
+    let both = if own.0 <= twins.0 {
+        [own, twins]
+    } else {
+        [twins, own]
+    };
+    let others = [both[1].1.clone(), both[0].1.clone()];
+    let diagrams = both
+        .into_iter()
+        .zip(others)
+        .zip(&beside.shown.stories.names);
+    Some(html! {
+        <div class="times">
+            { for diagrams.map(|(((protocol, diagram), other), name)| html! {
+                <section class="room-time" aria-label={format!("Time under {name}")}>
+                    <TimeDiagram {diagram} {other} now={app.view.time} runs={protocol}
+                        lit={in_the_other(&app.desk.light)} pitch=15.0 on={app.on.clone()} />
+                </section>
+            }) }
+        </div>
+    })
+}
+
+/// One of the two: its ring, and its logs below.
+fn run(half: Half, name: &str, figures: Option<&Figures>, playing: bool) -> Html {
+    let followed = half
+        .path
+        .as_ref()
+        .and_then(|path| Some(path.about.entries?.0));
+    html! {
+        <section class="half" key={half.handle.clone()} data-half={half.handle} aria-label={name.to_owned()}>
+            <div class="which"><h2>{ name }</h2>{ half.state }{ for figures.map(|figures| summary(&half.view, figures)) }</div>
+            <section class="room-stage" aria-label={format!("Cluster under {name}")}>
+                <Stage view={half.view.clone()} selected={half.selected.clone()} lit={half.lit.clone()} {playing} path={half.path} step={half.step} on={half.on_intent.clone()} />
+            </section>
+            <section class="room-logs" aria-label={format!("Replicated log under {name}")} hidden={half.view.scene.is_some()}>
+                <LogGrid
+                    view={half.view.clone()}
+                    {followed}
+                    selected={half.selected}
+                    lit={half.lit}
+                    on={half.on_intent}
+                    first={half.log.first}
+                    count={half.log.count}
+                    follow={half.log.follow}
+                    on_scroll={half.on_window}
+                />
+            </section>
+        </section>
+    }
+}
+
+/// The longest time without a leader, and where a client is connected, which explains a difference in reply times.
+fn summary(view: &View, figures: &Figures) -> Html {
+    let gap = (figures.longest_leaderless.as_micros() + 500) / 1_000;
+    let route = offers::working_client(view).and_then(|client| {
+        let (id, server) = (client.id, client.server?);
+        Some(if server == offers::leader(view)?.id {
+            format!("{id} writes directly to the leader.")
+        } else {
+            format!("{id} writes through {server}, which adds a round trip.")
+        })
+    });
+    html! {
+        <p class="summary">
+            { "Longest gap without a leader: " }<b>{ format!("{gap} ms") }</b><br />
+            { route }
+        </p>
+    }
+}
+
+/// Whose panels are shown, where there are two runs.
+pub(crate) fn side(app: &App, beside: &Beside) -> Html {
+    let on = &app.on;
+    let twin_is_left = beside.view.protocol < app.view.protocol;
+    let one = |(place, name): (usize, &String)| {
+        let of_twin = (place == 0) == twin_is_left;
+        let onclick = on.reform(move |_: MouseEvent| Action::Side(of_twin));
+        let pressed = (app.desk.of_twin == of_twin).to_string();
+        html! { <button type="button" aria-pressed={pressed} {onclick}>{ name }</button> }
+    };
+    html! {
+        <div class="side">
+            <span>{ "Story of" }</span>
+            <span class="protocol" role="group" aria-label="The run that the panels show">{ for beside.shown.stories.names.iter().enumerate().map(one) }</span>
+            <button type="button" class="square" aria-label="Close side by side" title="Close side by side" onclick={on.reform(|_: MouseEvent| Action::Beside(false))}>{ icon(CROSS) }</button>
+        </div>
+    }
+}
+
+/// A cross.
+const CROSS: &str = "M3 2 7 6 11 2 12 3 8 7 12 11 11 12 7 8 3 12 2 11 6 7 2 3z";

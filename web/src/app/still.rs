@@ -1,0 +1,358 @@
+//! A figure without a browser: the markup of its parts, and what they say. The package `picture` makes still
+//! pictures of it.
+
+use std::future::Future;
+use std::pin::pin;
+use std::rc::Rc;
+use std::task::{Context, Poll, Waker};
+
+use quorumscope_core::explain::Weight;
+use quorumscope_core::history::{Goal, Tracer};
+use quorumscope_core::view::{
+    About, Scope, View, WatchView, ZnodeView, clients_first, coordination_of, revisions_of,
+    state_of, storage_of, tree_of,
+};
+use yew::prelude::*;
+
+use crate::fixed::Fixed;
+use crate::panels::parts::clock;
+use crate::pictures::clients::{Coordination, Scene};
+use crate::pictures::diagram::{TimeDiagram, height_of};
+use crate::pictures::form::{FormPicture, Source};
+use crate::pictures::log::LogGrid;
+use crate::pictures::log::sheet::columns_of;
+use crate::pictures::ring::Stage;
+use crate::pictures::{Disks, History, HistoryScene, Revisions, RevisionsScene};
+use crate::state::log_window::{LogWindow, end_of};
+use crate::state::model::Model;
+use crate::state::snapshot::{all_watches, foremost};
+use crate::svg::geometry::Size;
+use crate::svg::lettering;
+use quorumscope_core::view::form::Form;
+
+/// From lane to lane in a space-time diagram, in pixels.
+const PITCH: f64 = 27.0;
+
+/// A figure at the instant that is shown.
+pub struct Still {
+    model: Model,
+    view: Rc<View>,
+    /// What the current step is about.
+    lit: Rc<About>,
+    /// What stands in place of the state line.
+    headline: Option<Vec<String>>,
+}
+
+impl Still {
+    /// The figure of `model`, where it stands.
+    pub fn new(model: Model) -> Self {
+        let view = Rc::new(model.player().view(&Scope::default()));
+        Self {
+            model,
+            view,
+            lit: Rc::default(),
+            headline: None,
+        }
+    }
+
+    /// The sentences that replace the state line: those of the current step, or of [`Self::set_headline`].
+    pub fn headline(&self) -> Option<&[String]> {
+        self.headline.as_deref()
+    }
+
+    /// Puts a text in place of the state line.
+    pub fn set_headline(&mut self, text: &str) {
+        self.headline = Some(vec![text.to_owned()]);
+    }
+
+    /// Runs the lines of a question, and returns the number of its steps. They lead to the first of the `outcomes`
+    /// that comes true, each a condition with its reason.
+    pub fn direct(&mut self, lines: &[String], outcomes: &[(&str, &str)]) -> Result<usize, String> {
+        self.model.rehearse(lines)?;
+        let holds = |condition| {
+            self.model
+                .player()
+                .clone()
+                .run(&format!("expect {condition}"))
+                .is_ok()
+        };
+        let outcome = outcomes.iter().find(|(condition, _)| holds(condition));
+        let (evidence, reason) = outcome.copied().unwrap_or_default();
+        self.model.explain(evidence, reason);
+        Ok(self.steps())
+    }
+
+    /// The same for a task's solution, up to the instant at which it reaches the goal `until`.
+    pub fn direct_solution(
+        &mut self,
+        lines: &[&str],
+        until: &str,
+        reason: &str,
+    ) -> Result<usize, String> {
+        let goal = self.model.goal(until)?;
+        self.model.watch(&goal);
+        let mut trial = self.model.player().clone();
+        let count = trial
+            .solve(&goal, lines)
+            .map_err(|(_, error)| error.to_string())?;
+        let mut lines: Vec<_> = lines[..count]
+            .iter()
+            .map(|line| (*line).to_owned())
+            .collect();
+        let mut trial = self.model.player().clone();
+        lines
+            .iter()
+            .try_for_each(|line| trial.run(line).map(drop))
+            .map_err(|error| error.to_string())?;
+        if trial.goals_reached() == 0 {
+            lines.push(format!("until {}", goal.awaited()));
+        }
+        self.direct(&lines, &[(Goal::split(until).0, reason)])
+    }
+
+    /// The same for the line of an acting link. `start` and `subject` are the figure's settings.
+    pub fn direct_link(&mut self, line: &str, start: &str, subject: &str) -> Result<usize, String> {
+        self.model
+            .direct_link(line, start, subject)
+            .map_err(|complaint| complaint.text)?;
+        Ok(self.steps())
+    }
+
+    fn steps(&self) -> usize {
+        self.model
+            .performance()
+            .map_or(0, |performance| performance.direction.cues.len())
+    }
+
+    /// Goes to one of those steps, counted from 0.
+    pub fn go_to_step(&mut self, step: usize) {
+        self.model.go_to_step(step);
+        self.view = Rc::new(self.model.player().view(&Scope::default()));
+        if let Some(cue) = self
+            .model
+            .performance()
+            .map(|performance| performance.cue().clone())
+        {
+            self.lit = Rc::new(cue.about);
+            self.headline = Some(
+                [format!("{}. {}", step + 1, cue.text)]
+                    .into_iter()
+                    .chain(cue.why)
+                    .collect(),
+            );
+        }
+    }
+
+    /// What the cluster is and what it waits for, the most important first; beside a tree, the clients.
+    pub fn state(&self, has_tree: bool) -> Vec<String> {
+        let mut state = state_of(self.model.player().world());
+        if has_tree {
+            clients_first(&mut state);
+        }
+        state.iter().map(ToString::to_string).collect()
+    }
+
+    /// The servers, with all that flies between them.
+    pub fn ring(&self, width: f64, height: f64) -> String {
+        ring_of(&self.view, self.lit.clone(), Size { width, height })
+    }
+
+    /// The state line above the picture of the clients.
+    pub fn state_of_clients(&self) -> Vec<String> {
+        let state = coordination_of(self.model.player().world()).state;
+        state.iter().map(ToString::to_string).collect()
+    }
+
+    /// The tree with a card for each client. It is higher than `height` if it needs to be.
+    pub fn clients(&self, width: f64, height: f64) -> String {
+        let scene = Fixed::new(Scene::of(self.model.player().world(), self.view.clone()));
+        let (lit, on) = (self.lit.clone(), Callback::noop());
+        drawn(
+            html! { <Coordination {scene} {lit} {on} /> },
+            Size { width, height },
+        )
+    }
+
+    /// The state line above a history.
+    pub fn state_of_history(&self) -> Vec<String> {
+        let state = self.model.player().history_view(&self.view).state;
+        state.iter().map(ToString::to_string).collect()
+    }
+
+    /// The clients' operations as bars, below the servers' copies if `copies` is set.
+    pub fn history(&self, width: f64, height: f64, copies: bool) -> String {
+        let scene = Fixed::new(HistoryScene {
+            cluster: self.view.clone(),
+            view: self.model.player().history_view(&self.view),
+        });
+        let (lit, on) = (self.lit.clone(), Callback::noop());
+        drawn(
+            html! { <History {scene} {copies} {lit} {on} /> },
+            Size { width, height },
+        )
+    }
+
+    /// The state line above the revisions.
+    pub fn state_of_revisions(&self) -> Vec<String> {
+        let state = revisions_of(self.model.player().world()).state;
+        state.iter().map(ToString::to_string).collect()
+    }
+
+    /// The keys on a timeline of revisions, with leases and watches.
+    pub fn revisions(&self, width: f64, height: f64) -> String {
+        let scene = Fixed::new(RevisionsScene {
+            cluster: self.view.clone(),
+            view: revisions_of(self.model.player().world()),
+        });
+        let (lit, on) = (self.lit.clone(), Callback::noop());
+        drawn(
+            html! { <Revisions {scene} {lit} {on} /> },
+            Size { width, height },
+        )
+    }
+
+    /// One of the general forms.
+    pub fn form(&self, form: Form, width: f64, height: f64) -> String {
+        let picture = Source::default().take(form, &self.model, &self.view);
+        let (lit, on) = (self.lit.clone(), Callback::noop());
+        drawn(
+            html! { <FormPicture {picture} {lit} {on} /> },
+            Size { width, height },
+        )
+    }
+
+    /// The rates of the load, and the queue of each server.
+    pub fn load(&self, width: f64, height: f64) -> String {
+        use crate::pictures::load::Load;
+        let world = self.model.player().world();
+        let view = Fixed::new(quorumscope_core::experiments::load_of(world));
+        let (lit, on) = (self.lit.clone(), Callback::noop());
+        drawn(html! { <Load {view} {lit} {on} /> }, Size { width, height })
+    }
+
+    /// The state line above the disks.
+    pub fn state_of_disks(&self) -> Vec<String> {
+        let state = storage_of(self.model.player().world()).state;
+        state.iter().map(ToString::to_string).collect()
+    }
+
+    /// The memory and the disk of each server.
+    pub fn disks(&self, width: f64, height: f64) -> String {
+        let view = Fixed::new(storage_of(self.model.player().world()));
+        let (lit, on) = (self.lit.clone(), Callback::noop());
+        drawn(
+            html! { <Disks {view} {lit} {on} /> },
+            Size { width, height },
+        )
+    }
+
+    /// The tables of a service.
+    pub fn board(&self) -> Vec<quorumscope_core::scene::Table> {
+        quorumscope_core::view::board_of(self.model.player().world())
+    }
+
+    /// The logs; nothing while they are empty.
+    pub fn log(&self, width: f64) -> Option<String> {
+        let end = end_of(&self.view);
+        let window = LogWindow::default().fitted(columns_of(width, end), end);
+        let scope = Scope {
+            log: (window.first, window.count),
+            details: false,
+        };
+        let view = Rc::new(self.model.player().view(&scope));
+        let (lit, on, on_scroll) = (self.lit.clone(), Callback::noop(), Callback::noop());
+        let part = html! {
+            <LogGrid {view} selected={None} {lit} menus=true {on} first={window.first} count={window.count} follow=true {on_scroll} />
+        };
+        (end > 0).then(|| drawn(part, Size { width, height: 0.0 }))
+    }
+
+    /// The space-time diagram, and how high it is.
+    pub fn time(&self, width: f64) -> Option<(String, f64)> {
+        let mut tracer = Tracer::default();
+        tracer.follow(self.model.player());
+        let diagram = tracer.diagram()?.clone();
+        let height = height_of(width, &diagram, PITCH);
+        let (diagram, lit, on) = (
+            Fixed::new(Rc::new(diagram)),
+            self.lit.clone(),
+            Callback::noop(),
+        );
+        let runs = self.view.protocol;
+        let part = html! { <TimeDiagram {diagram} now={self.view.time} {runs} {lit} {on} /> };
+        Some((drawn(part, Size { width, height }), height))
+    }
+
+    /// The znodes of the leader, or of a server that knows the most while nobody leads.
+    pub fn tree(&self) -> Vec<ZnodeView> {
+        tree_of(self.model.player().world(), foremost(&self.view))
+    }
+
+    /// The watches that the servers hold.
+    pub fn watches(&self) -> Vec<WatchView> {
+        all_watches(self.model.player().world())
+    }
+
+    /// The latest key moments, each with its time.
+    pub fn story(&self, rows: usize) -> Vec<(String, String)> {
+        let told = self.model.player().story(Weight::Turn, rows);
+        let told = told.iter();
+        told.map(|row| (clock(row.line.time), row.to_string()))
+            .collect()
+    }
+}
+
+/// The ring of a cluster.
+pub(crate) fn ring_of(view: &Rc<View>, lit: Rc<About>, size: Size) -> String {
+    let (view, on) = (view.clone(), Callback::noop());
+    let part = html! { <Stage {view} selected={None} {lit} playing=false menus=true {on} /> };
+    drawn(part, size)
+}
+
+/// How wide a text of this font size is, or a little less.
+pub fn width_of(text: &str, size: f64) -> f64 {
+    lettering::width(text, size)
+}
+
+/// See [`Paper`].
+#[derive(Properties, PartialEq)]
+struct PaperProps {
+    size: Size,
+    part: Html,
+}
+
+/// Gives a part the size that a browser would have found.
+#[function_component]
+fn Paper(props: &PaperProps) -> Html {
+    html! { <ContextProvider<Size> context={props.size}>{ props.part.clone() }</ContextProvider<Size>> }
+}
+
+fn drawn(part: Html, size: Size) -> String {
+    let renderer = yew::LocalServerRenderer::<Paper>::with_props(PaperProps { size, part });
+    let mut markup = pin!(renderer.hydratable(false).render());
+    // No component waits for anything, so nobody has to be woken.
+    let mut context = Context::from_waker(Waker::noop());
+    loop {
+        if let Poll::Ready(markup) = markup.as_mut().poll(&mut context) {
+            return markup;
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_part_is_drawn_without_a_browser() {
+        let mut model = Model::open("quorumscope 1\nuntil leader\n", &[]);
+        model.begin_at("until leader committed 1 and caught up");
+        let still = Still::new(model);
+        let ring = still.ring(400.0, 300.0);
+        assert_eq!(ring.matches("data-server=").count(), 5, "{ring}");
+        assert_eq!(ring.matches("class=\"crown\"").count(), 1);
+        assert_eq!(still.log(400.0).unwrap().matches("data-log=").count(), 5);
+        assert!(still.time(400.0).unwrap().0.contains("data-arrow="));
+        assert!(still.state(false)[0].contains("leads"));
+    }
+}

@@ -1,0 +1,55 @@
+//! The released paths of this crate's items. Code inside the crate uses none of them.
+
+pub use page::{action, desk, element, frames, hands, intent, keys, picture, settings, shell};
+pub use run::{beside, crossing, draft, model, narrator, playback, scenarios, snapshot};
+pub use said::{asks, completion, facts, members, offers, operators, zab_facts};
+
+/// The element as a whole, and its input.
+pub mod page {
+    #[cfg(feature = "full")]
+    pub use crate::app::live;
+    #[cfg(not(target_family = "wasm"))]
+    pub use crate::app::still;
+    pub use crate::app::{element, listeners as hands, root as app, shell};
+    pub use crate::browser::{frames, picture};
+    pub use crate::input::{face, intent, settings};
+    pub use crate::state::{action, desk, keys};
+}
+
+/// A run and how it is watched, without a screen.
+pub mod run {
+    pub use crate::state::{
+        action, beside, crossing, desk, draft, given, keys, model, narrator, pane, playback,
+        scenarios, snapshot,
+    };
+
+    /// The search for a short run that shows what happens without a rule.
+    pub mod disaster {
+        pub use crate::app::search::find;
+        pub use crate::state::disaster::*;
+    }
+}
+
+/// The entries of the menus, and the facts of the inspector.
+pub mod said {
+    pub use crate::input::completion;
+    pub use crate::inspector::{facts, zab_facts};
+    pub use crate::menus::{asks, members, offers, operators};
+}
+
+/// The ring and the log.
+pub mod stage {
+    pub use crate::pictures::log::{LogGrid, LogGridProps};
+    pub use crate::pictures::ring::{Stage, StageProps, term_class};
+    pub use crate::state::log_window::LogWindow;
+}
+
+/// The space-time diagram.
+pub mod time {
+    pub use crate::pictures::diagram::{TimeDiagram, TimeDiagramProps};
+}
+
+pub(crate) mod panels {
+    pub use crate::dialogs::{help, members, scenarios, settings, share};
+    pub use crate::panels::state_line as state;
+}

@@ -1,0 +1,8 @@
+//! The dialogs that open over the page.
+
+pub mod help;
+pub mod members;
+mod modal;
+pub mod scenarios;
+pub mod settings;
+pub mod share;

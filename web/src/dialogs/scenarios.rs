@@ -1,0 +1,81 @@
+//! The dialog that lists the scripts that come with the page.
+
+use quorumscope_core::script::Protocol;
+use quorumscope_core::spec::Ability;
+use yew::prelude::*;
+
+use super::modal::Modal;
+use crate::panels::parts::typed;
+use crate::state::action::Action;
+use crate::state::scenarios::{PLAIN, SCENARIOS, Scenario, groups};
+
+/// A cluster without a script.
+const NONE: Scenario = Scenario {
+    group: "",
+    title: PLAIN,
+    about: "The servers start, and nothing goes wrong until you do something.",
+    file: "",
+    protocol: None,
+    pane: None,
+    slowdown: None,
+    #[cfg(test)]
+    script: "",
+};
+
+/// The scripts by group; one click starts. The scripts of the small system that is running come first.
+pub fn dialog(current: Option<&'static str>, protocol: Protocol, on: &Callback<Action>) -> Html {
+    html! { <Modal title="Scenarios" on={on.clone()}><List {current} {protocol} on={on.clone()} /></Modal> }
+}
+
+#[derive(Properties, PartialEq)]
+struct ListProps {
+    current: Option<&'static str>,
+    protocol: Protocol,
+    on: Callback<Action>,
+}
+
+/// The scenarios that contain every word of the search field.
+#[function_component]
+fn List(props: &ListProps) -> Html {
+    let (current, protocol, on) = (props.current, props.protocol, &props.on);
+    let query = use_state_eq(String::new);
+    let setter = query.setter();
+    let oninput = move |event: InputEvent| setter.set(typed(&event).to_ascii_lowercase());
+    let matches = |it: &&Scenario| {
+        let text = [it.group, it.title, it.about, it.file]
+            .join(" ")
+            .to_ascii_lowercase();
+        query.split_whitespace().all(|word| text.contains(word))
+    };
+    let system = (!protocol.has(Ability::Znodes)).then_some(protocol);
+    let entry = |scenario: &'static Scenario| {
+        let title = scenario.title;
+        let onclick = on.reform(move |_: MouseEvent| match title {
+            PLAIN => {
+                let header = system.map(|system| format!("protocol {system}\n"));
+                Action::Load(header.unwrap_or_default().into(), PLAIN)
+            }
+            _ => Action::Scenario(scenario),
+        });
+        let current = (current == Some(title)).then_some("true");
+        html! { <li key={title}><button type="button" data-scenario={scenario.file} aria-current={current} {onclick}><b>{ title }</b><span>{ scenario.about }</span></button></li> }
+    };
+    let is_own = |it: &&Scenario| system.is_some() && it.protocol == Some(protocol.name());
+    let groups = groups().filter_map(|group| {
+        let name = group[0].group;
+        let mut found = group.iter().filter(|it| matches(it) && !is_own(it)).peekable();
+        found.peek()?;
+        Some(html! { <section key={name}><h3>{ name }</h3><ul>{ for found.map(entry) }</ul></section> })
+    });
+    let count = SCENARIOS.iter().filter(matches).count();
+    html! {
+        <>
+            <p class="search">
+                <input type="search" aria-label="Search the scenarios" placeholder="Search: lock, partition, Paxos …" {oninput} />
+                <span role="status">{ format!("{count} of {}", SCENARIOS.len()) }</span>
+            </p>
+            <ul>{ for std::iter::once(&NONE).chain(SCENARIOS.iter().filter(is_own).filter(matches)).map(entry) }</ul>
+            <div class="groups">{ for groups }</div>
+        </>
+    }
+}

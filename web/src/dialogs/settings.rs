@@ -1,0 +1,128 @@
+//! The dialog that begins a cluster with other settings.
+
+use quorumscope_core::script::Protocol;
+use yew::prelude::*;
+
+use super::modal::Modal;
+use crate::panels::parts::typed;
+use crate::state::action::Action;
+use crate::state::draft::{Draft, Field};
+use crate::state::scenarios::PLAIN;
+
+/// A field for each setting, and a button that starts over with them.
+pub fn dialog(draft: &Draft, objection: Option<&String>, on: &Callback<Action>) -> Html {
+    dialog_for(None, draft, objection, on)
+}
+
+/// The same with a button that repeats the run, if the settings are for the protocol that is `running`.
+pub(crate) fn dialog_for(
+    running: Option<Protocol>,
+    draft: &Draft,
+    objection: Option<&String>,
+    on: &Callback<Action>,
+) -> Html {
+    let again = on.reform({
+        let draft = draft.clone();
+        move |_: MouseEvent| Action::Vary(draft.clone())
+    });
+    let onsubmit = {
+        let (on, script) = (on.clone(), draft.script());
+        move |event: SubmitEvent| {
+            event.prevent_default();
+            on.emit(Action::Load(script.as_str().into(), PLAIN));
+        }
+    };
+    html! {
+        <Modal title="Settings" on={on.clone()}>
+            <p class="hint">{ "Values that differ from the default are bold." }</p>
+            <form class="settings" {onsubmit}>
+                { protocol(draft, on) }
+                { section(draft, is_basic, on) }
+                { folded("Timeouts, network and storage", draft, |it| !is_basic(it) && !it.is_rule(), on) }
+                { folded("Rules of the protocol", draft, Field::is_rule, on) }
+                <p class="done">
+                    <span class="refusal" role="status">{ objection }</span>
+                    if running == Some(draft.protocol) {
+                        <button type="button" disabled={objection.is_some()} onclick={again}>{ "Play the same acts again" }</button>
+                    }
+                    <button type="submit" class="primary" disabled={objection.is_some()}>{ "Start over" }</button>
+                </p>
+            </form>
+        </Modal>
+    }
+}
+
+/// What the servers run.
+fn protocol(draft: &Draft, on: &Callback<Action>) -> Html {
+    let onchange = {
+        let (on, draft) = (on.clone(), draft.clone());
+        move |event: Event| {
+            if let Some(protocol) = Protocol::of_name(&typed(&event)) {
+                on.emit(Action::Settings(Some(draft.under(protocol))));
+            }
+        }
+    };
+    let other = (draft.protocol != Protocol::default()).then_some("other");
+    let option = |(name, protocol): (&'static str, Protocol)| {
+        html! { <option value={name} selected={protocol == draft.protocol}>{ protocol.title() }</option> }
+    };
+    html! {
+        <div class="columns">
+            <label class={classes!("setting", other)}>
+                <span>{ "protocol" }</span>
+                <select name="protocol" {onchange}>{ for Protocol::NAMES.into_iter().map(option) }</select>
+                <small>{ "What the servers run" }</small>
+            </label>
+        </div>
+    }
+}
+
+fn is_basic(field: &Field) -> bool {
+    matches!(field.name(), "servers" | "seed")
+}
+
+/// A section that opens on request. Its heading counts the values that differ from the default.
+fn folded(title: &str, draft: &Draft, includes: fn(&Field) -> bool, on: &Callback<Action>) -> Html {
+    let changed = draft
+        .fields
+        .iter()
+        .filter(|it| includes(it) && it.value != it.usual)
+        .count();
+    html! {
+        <details class="more">
+            <summary>{ title }if changed > 0 { <b>{ format!(" · {changed} changed") }</b> }</summary>
+            { section(draft, includes, on) }
+        </details>
+    }
+}
+
+fn section(draft: &Draft, includes: fn(&Field) -> bool, on: &Callback<Action>) -> Html {
+    let fields = draft.fields.iter().enumerate();
+    let fields = fields.filter(|(_, field)| includes(field));
+    html! { <div class="columns">{ for fields.map(|(place, field)| row(draft, place, field, on)) }</div> }
+}
+
+fn row(draft: &Draft, place: usize, field: &Field, on: &Callback<Action>) -> Html {
+    let onchange = {
+        let (on, draft) = (on.clone(), draft.clone());
+        move |event: Event| {
+            let value = typed(&event);
+            on.emit(Action::Settings(Some(draft.with(place, value))));
+        }
+    };
+    let name = field.name().to_owned();
+    let other = (field.value != field.usual).then_some("other");
+    html! {
+        <label class={classes!("setting", other)} title={field.text}>
+            <span>{ &name }</span>
+            if field.words.is_empty() {
+                <input type="text" name={name} value={field.value.clone()} spellcheck="false" autocapitalize="off" {onchange} />
+            } else {
+                <select name={name} {onchange}>
+                    { for field.words.iter().map(|word| html! { <option value={word.clone()} selected={*word == field.value}>{ word }</option> }) }
+                </select>
+            }
+            <small>{ field.text }</small>
+        </label>
+    }
+}

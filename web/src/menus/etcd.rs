@@ -1,0 +1,112 @@
+//! What the page offers under etcd. Every offer is a line of `etcdctl`.
+
+use quorumscope_core::ids::ClientId;
+use quorumscope_core::view::{RevisionsView, VersionView, View};
+
+use super::offers::{self, Offer, gentle};
+use crate::input::intent::Target;
+use crate::inspector::facts::{Fact, fact};
+
+pub(crate) fn write(id: ClientId, view: &View) -> String {
+    let asked = offers::client(view, id).and_then(|it| it.operations.last());
+    let number = asked.map_or(0, |it| it.number) + 1;
+    format!("client {id} put color {id}{number}")
+}
+
+pub(super) fn for_client(id: ClientId, view: &View) -> Vec<Offer> {
+    let ask = |label, request: &str| gentle(label, format!("client {id} {request}"));
+    vec![
+        gentle("Write the key color", write(id, view)),
+        ask("Read the key color", "get color"),
+        ask("Watch all keys", "watch \"\" --prefix"),
+        ask("take", "lock printer").in_row("The lock printer:"),
+        ask("release", "unlock printer").in_row("The lock printer:"),
+    ]
+}
+
+/// What the inspector adds for a key or a server.
+pub(crate) fn facts(target: &Target, view: &RevisionsView) -> Vec<Fact> {
+    match target {
+        Target::Znode { path, .. } => versions(path, view),
+        Target::Server(id) => {
+            let own = view.servers.iter().filter(|(server, _)| server == id);
+            own.map(|(_, revision)| fact("revision", revision))
+                .collect()
+        }
+        _ => Vec::new(),
+    }
+}
+
+/// The latest versions of a key, the newest first.
+fn versions(key: &str, view: &RevisionsView) -> Vec<Fact> {
+    let row = |version: &VersionView| {
+        let text = match (&version.value, &version.lease) {
+            (None, _) => "deleted".to_owned(),
+            (Some(value), None) => format!("{value:?}"),
+            (Some(value), Some(lease)) => format!("{value:?}, with lease {lease}"),
+        };
+        fact(format!("revision {}", version.revision), text)
+    };
+    let keys = view.keys.iter().filter(|it| it.key == key);
+    keys.flat_map(|it| it.versions.iter().rev().map(row))
+        .collect()
+}
+
+/// Two clients that can be asked for something: running ones, or new ones.
+pub(super) fn pair(view: &View) -> Option<(ClientId, ClientId)> {
+    let names = (0..ClientId::LIMIT).filter_map(ClientId::from_position);
+    let mut able = names
+        .filter(|id| offers::client(view, *id).is_none_or(|it| offers::runs(it) && !it.paused));
+    able.next().zip(able.next())
+}
+
+pub(super) fn lines(script: Option<String>) -> Vec<String> {
+    let script = script.unwrap_or_default();
+    script.split_terminator("; ").map(str::to_owned).collect()
+}
+
+pub(crate) fn watch_example(view: &View) -> Vec<String> {
+    lines(pair(view).map(|(a, b)| {
+        format!("client {b} watch jobs/ --prefix; wait 400ms; client {a} put jobs/1 new; client {a} put jobs/2 new; client {a} put jobs/1 done; wait 300ms")
+    }))
+}
+
+/// Cuts off a client that has received events, and changes the keys of the watch example. Later it heals the cut.
+pub(crate) fn cut_example(view: &View) -> Option<(&'static str, Vec<String>)> {
+    let watcher = view
+        .clients
+        .iter()
+        .find(|it| it.told > 0 && offers::runs(it))?
+        .id;
+    if offers::cut_off(view, watcher.into()) {
+        return Some(("Heal the watcher", vec![format!("heal {watcher}")]));
+    }
+    let (a, b) = pair(view)?;
+    let writer = if a == watcher { b } else { a };
+    let script = format!(
+        "isolate {watcher}; client {writer} put jobs/2 done; client {writer} del jobs/1; wait 300ms"
+    );
+    Some(("Cut off the watcher", lines(Some(script))))
+}
+
+/// A watcher is cut off while its key changes twice and the history is compacted.
+pub(crate) fn compaction_example(view: &View, revision: i64) -> Vec<String> {
+    let second = revision + 2;
+    lines(pair(view).map(|(a, b)| {
+        format!("client {b} watch color; wait 300ms; isolate {b}; client {a} put color red; client {a} put color blue; until client {a} idle; client {a} compact {second}; until client {a} idle; heal {b}; wait 600ms")
+    }))
+}
+
+pub(crate) fn lease_example(view: &View) -> Vec<String> {
+    lines(pair(view).map(|(a, _)| {
+        // The time makes the id unique within the run.
+        let id = view.time.as_micros() / 1_000 + 1;
+        format!("client {a} lease grant 1 --id {id}; client {a} put host h1 --lease {id}; client {a} put port 80 --lease {id}; wait 600ms")
+    }))
+}
+
+pub(crate) fn lock_example(view: &View) -> Vec<String> {
+    lines(pair(view).map(|(a, b)| {
+        format!("client {a} lock printer; wait 400ms; client {b} lock printer; wait 300ms")
+    }))
+}

@@ -1,0 +1,12 @@
+//! The entries of the menus: what a reader can do with a server, a client, a link or a znode.
+
+pub mod asks;
+pub(crate) mod chubby;
+pub(crate) mod etcd;
+pub(crate) mod examples;
+pub(crate) mod file_server;
+pub mod members;
+pub(crate) mod nodes;
+pub mod offers;
+pub mod operators;
+pub(crate) mod scene;

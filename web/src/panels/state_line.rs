@@ -1,0 +1,120 @@
+//! The state line: what the cluster is, what it waits for, and what to try next.
+
+use std::rc::Rc;
+
+use quorumscope_core::view::{Part, Sentence, Topic, clients_first};
+use yew::prelude::*;
+
+use crate::fixed::Fixed;
+use crate::input::intent::{Intent, Target};
+use crate::pictures::ring::client_class;
+use crate::state::action::Action;
+use crate::state::snapshot::Snapshot;
+use crate::widgets::words::{Words, coded};
+
+/// Sentences that are shown at once; their room is reserved, so that nothing below them moves.
+const SHOWN: usize = 2;
+
+/// Properties of [`StateLine`] and [`Tries`].
+#[derive(Properties, PartialEq)]
+pub struct StateProps {
+    /// What is shown.
+    pub shown: Fixed<Snapshot>,
+    /// What the reader wants.
+    pub on: Callback<Action>,
+    /// Whether the sentences about clients come first.
+    #[prop_or_default]
+    pub clients: bool,
+}
+
+/// The state line; the less important sentences are there for those who ask.
+#[function_component]
+pub fn StateLine(props: &StateProps) -> Html {
+    let mut state = props.shown.state.clone();
+    if props.clients {
+        clients_first(&mut state);
+    }
+    line(&state, SHOWN, &props.on)
+}
+
+/// The first `shown` sentences of a state, and the others on request.
+pub(crate) fn line(state: &[Sentence], shown: usize, on: &Callback<Action>) -> Html {
+    let leave = on.reform(|_: PointerEvent| Action::Light(Rc::default()));
+    let others = state.get(shown..).unwrap_or_default();
+    let mut words = Words::default();
+    html! {
+        <div class="state" data-urgency={state.first().map(|first| format!("{:?}", first.urgency).to_lowercase())} onpointerleave={leave}>
+            <div class="news">{ for state.iter().take(shown).map(|one| html! { <p>{ sentence(one, &mut words, on) }</p> }) }</div>
+            if !others.is_empty() {
+                <details>
+                    <summary>{ format!("{} more", others.len()) }</summary>
+                    <ul>{ for others.iter().map(|one| html! { <li>{ sentence(one, &mut words, on) }</li> }) }</ul>
+                </details>
+            }
+        </div>
+    }
+}
+
+/// A sentence whose names light up what they mean; a click looks at it closely.
+fn sentence(sentence: &Sentence, words: &mut Words, on: &Callback<Action>) -> Html {
+    let part = |part: &Part| {
+        let target = match part {
+            Part::Server(server) => Some(Target::Server(*server)),
+            Part::Client(client) => Some(Target::Client(*client)),
+            Part::Link(from, to) => Some(Target::Link(*from, *to)),
+            Part::Znode(path) => Some(Target::Znode {
+                path: path.clone(),
+                server: None,
+            }),
+            Part::Entry { .. } | Part::Text(_) | Part::Span(_) => None,
+        };
+        let about = Rc::new(part.about());
+        if *about == quorumscope_core::view::About::default() {
+            let text = part.to_string();
+            return match sentence.topic {
+                Topic::System => coded(&text),
+                _ => words.html(&text),
+            };
+        }
+        let colour = match part {
+            Part::Client(client) => Some(client_class(*client)),
+            _ => None,
+        };
+        let light = on.reform(move |_: PointerEvent| Action::Light(about.clone()));
+        match target {
+            Some(target) => {
+                let onclick =
+                    on.reform(move |_: MouseEvent| Action::Intent(Intent::Select(target.clone())));
+                html! { <button type="button" class={classes!("name", colour)} onpointerenter={light} {onclick}>{ part.to_string() }</button> }
+            }
+            None => html! { <b onpointerenter={light}>{ words.html(&part.to_string()) }</b> },
+        }
+    };
+    html! { <>{ for sentence.parts.iter().map(part) }</> }
+}
+
+/// What to try next: acts that make sense in this very state, each a click.
+#[function_component]
+pub fn Tries(props: &StateProps) -> Html {
+    let one = |suggestion: &quorumscope_core::view::Suggestion| {
+        // The recording keeps the word `leader`, so a later comparison strikes the leader of the other run, too.
+        let line = match suggestion.line.split_once(' ') {
+            Some((verb @ ("crash" | "isolate"), _))
+                if suggestion.label.ends_with(", the leader") =>
+            {
+                format!("{verb} leader")
+            }
+            _ => suggestion.line.clone(),
+        };
+        let onclick = props
+            .on
+            .reform(move |_: MouseEvent| Action::Try(vec![line.clone()]));
+        html! { <button key={suggestion.line.clone()} type="button" title={suggestion.line.clone()} data-try={suggestion.line.clone()} {onclick}>{ &suggestion.label }</button> }
+    };
+    html! {
+        <div class="tries" role="group" aria-label="Try next">
+            <span>{ "Try" }</span>
+            { for props.shown.suggestions.iter().map(one) }
+        </div>
+    }
+}

@@ -1,0 +1,315 @@
+//! Arcs on a circle: each node owns the numbers before it, and a lookup hops across.
+
+use std::f64::consts::TAU;
+
+use quorumscope_core::ids::ServerId;
+use quorumscope_core::view::form::{Arcs, Stop};
+
+use super::form::pen::{LINE, Pen, way, width};
+use super::ring::term_class;
+use crate::input::intent::Target;
+use crate::svg::geometry::{Area, Point};
+use crate::svg::number::num;
+
+/// With more nodes than this, only those on the path of a lookup have a name.
+const MAX_NAMED: usize = 16;
+/// The room for names around the circle,
+const MARGIN: f64 = 44.0;
+/// and for the list beside it.
+const LIST: f64 = 220.0;
+const ROW: f64 = 24.0;
+
+#[derive(Clone, Copy)]
+struct Circle {
+    centre: Point,
+    radius: f64,
+}
+
+impl Circle {
+    /// The point of a number, `out` beyond the circle.
+    fn at(self, number: u16, out: f64) -> Point {
+        self.centre + Point::towards(TAU * f64::from(number) / 65_536.0) * (self.radius + out)
+    }
+
+    /// A curve between two numbers that bends inwards, with its control point and its middle.
+    fn hop(self, from: u16, to: u16) -> (String, Point, Point) {
+        let (from, to) = (self.at(from, -9.0), self.at(to, -9.0));
+        let middle = (from + to) * 0.5;
+        let control = middle + (self.centre - middle) * (0.15 + 50.0 / self.radius).min(0.9);
+        (
+            way("MQ ", &[from, control, to]),
+            control,
+            (middle + control) * 0.5,
+        )
+    }
+}
+
+/// There are five hues, so every other five servers get a paler arc.
+fn paint(server: ServerId) -> (&'static str, &'static str) {
+    let is_pale = server.position() / 5 % 2 == 1;
+    (
+        if is_pale { "fo-arc fo-pale" } else { "fo-arc" },
+        term_class(server.number().into()),
+    )
+}
+
+/// A word at a number, as near to `out` as the words before it allow.
+fn label(
+    pen: &mut Pen<'_>,
+    circle: Circle,
+    taken: &mut Vec<Area>,
+    (number, out): (u16, f64),
+    style: (&str, &str),
+    text: &str,
+) {
+    let bearing = circle.at(number, 1.0) - circle.at(number, 0.0);
+    let wide = (1.08 * width(text)).min(circle.radius);
+    let away = Point::new(bearing.x * wide / 2.0, bearing.y * LINE / 2.0) * out.signum();
+    let area = |step: f64| {
+        Area::around(
+            circle.at(number, out + 15.0 * step * out.signum()) + away,
+            wide,
+            LINE - 2.0,
+        )
+    };
+    let mut places = [0.0, 1.0, 2.0, 3.0].into_iter().map(area);
+    if let Some(free) = places.find(|area| taken.iter().all(|other| area.overlap(*other) <= 0.0)) {
+        taken.push(free);
+        pen.text(
+            style.0,
+            style.1,
+            free.within(pen.size).centre(),
+            text,
+            circle.radius,
+        );
+    }
+}
+
+/// The arc of each node.
+fn ranges(pen: &mut Pen<'_>, circle: Circle, arcs: &Arcs) {
+    for (place, node) in arcs.nodes.iter().enumerate() {
+        // An arc cannot end where it begins, so a single node's begins one number later.
+        let from = arcs.nodes[(place + arcs.nodes.len() - 1) % arcs.nodes.len()]
+            .at
+            .wrapping_add(16);
+        let (start, end) = (
+            way("M", &[circle.at(from, 0.0)]),
+            way(" ", &[circle.at(node.at.wrapping_add(8), 0.0)]),
+        );
+        let is_long = u8::from(
+            node.at.wrapping_sub(from) > 32_768
+                && (arcs.nodes.len() == 1 || node.at.wrapping_sub(from) < 65_500),
+        );
+        let (kind, colour) = paint(node.server);
+        pen.path(
+            kind,
+            colour,
+            format!("{start}A{0} {0} 0 {is_long} 1{end}", num(circle.radius)),
+        );
+    }
+}
+
+/// The fingers and the hops of a lookup. Returns the places of the hops' numbers.
+fn lookup(pen: &mut Pen<'_>, circle: Circle, arcs: &Arcs) -> Vec<Area> {
+    for finger in &arcs.fingers {
+        pen.path(
+            "fo-line fo-faint",
+            "tone-quiet",
+            circle.hop(arcs.path[0], *finger).0,
+        );
+    }
+    let mut taken = Vec::new();
+    let last = arcs
+        .path
+        .last()
+        .copied()
+        .zip(arcs.owner)
+        .filter(|(from, to)| from != to);
+    let hops = arcs
+        .path
+        .windows(2)
+        .map(|pair| (pair[0], pair[1]))
+        .chain(last);
+    for (place, (from, to)) in hops.enumerate() {
+        let ((curve, control, middle), is_hop) =
+            (circle.hop(from, to), place + 1 < arcs.path.len());
+        pen.path(
+            if is_hop {
+                "fo-line fo-thick"
+            } else {
+                "fo-line fo-dashed"
+            },
+            "fo-accent",
+            curve,
+        );
+        pen.tip("fo-accent", control, circle.at(to, -9.0));
+        // The step to the owner is no hop, so it has no number.
+        if is_hop {
+            pen.disc("fo-solid", "fo-accent", middle, 10.0);
+            pen.text(
+                "fo-middle fo-bold",
+                "fo-inverse",
+                middle,
+                &(place + 1).to_string(),
+                20.0,
+            );
+            taken.push(Area::around(middle, 20.0, 20.0));
+        }
+    }
+    taken
+}
+
+/// The list beside the circle, whose heading is at `at`.
+fn list(pen: &mut Pen<'_>, arcs: &Arcs, mut at: Point) {
+    pen.text("fo-bold", "", at, &arcs.title, LIST);
+    for (text, server, is_marked) in &arcs.rows {
+        at.y += ROW;
+        if *is_marked {
+            pen.rect(
+                "fo-box",
+                "fo-accent",
+                [at.x - 6.0, at.y - 11.0, LIST - 6.0, 22.0],
+                5.0,
+            );
+        }
+        let (kind, colour) = paint(*server);
+        pen.line(kind, colour, at, at + Point::new(11.0, 0.0));
+        pen.text(
+            "fo-bold",
+            "",
+            at + Point::new(17.0, 0.0),
+            &server.to_string(),
+            40.0,
+        );
+        pen.text("", "", at + Point::new(50.0, 0.0), text, LIST - 50.0);
+    }
+}
+
+/// The nodes with their names. Those of a lookup come first, so that their names find room.
+fn nodes(pen: &mut Pen<'_>, circle: Circle, arcs: &Arcs, mut taken: Vec<Area>, wide: f64) {
+    let is_visited = |node: &&Stop| arcs.path.contains(&node.at) || arcs.owner == Some(node.at);
+    let others = arcs.nodes.iter().filter(|node| !is_visited(node));
+    for node in arcs
+        .nodes
+        .iter()
+        .filter(is_visited)
+        .chain(&arcs.absent)
+        .chain(others)
+    {
+        let (first, at, is_member) = (
+            pen.shapes.len(),
+            circle.at(node.at, 0.0),
+            node.label.is_empty(),
+        );
+        pen.disc("fo-halo", "", at, 13.0);
+        pen.disc(
+            if is_member {
+                "fo-solid fo-dot"
+            } else {
+                "fo-box fo-dashed"
+            },
+            "tone-plain",
+            at,
+            if is_member { 5.5 } else { 8.0 },
+        );
+        let state = if is_member {
+            pen.state(node.server.into())
+        } else {
+            &node.label
+        };
+        if is_visited(&node) || arcs.nodes.len() <= MAX_NAMED || !state.is_empty() {
+            let number = if is_visited(&node) && wide > 520.0 {
+                node.at.to_string()
+            } else {
+                String::new()
+            };
+            let text = match (arcs.shift, state) {
+                (0, "") => format!("{} {number}", node.server),
+                (0, state) => format!("{} {state}", node.server),
+                (shift, "") if wide > 520.0 => format!("N{} ({})", node.at >> shift, node.server),
+                (shift, state) => format!("N{} {state}", node.at >> shift),
+            };
+            let style = (
+                "fo-middle fo-bold fo-toned",
+                if state.is_empty() {
+                    "tone-plain"
+                } else {
+                    "tone-bad"
+                },
+            );
+            label(
+                pen,
+                circle,
+                &mut taken,
+                (node.at, 13.0),
+                style,
+                text.trim_end(),
+            );
+        }
+        pen.button(first, Target::Server(node.server));
+    }
+}
+
+pub(super) fn draw(pen: &mut Pen<'_>, arcs: &Arcs) -> &'static str {
+    if arcs.nodes.is_empty() {
+        pen.nothing("No server is on the circle.");
+    }
+    let (left, wide) =
+        pen.centred(pen.size.height + LIST + if arcs.shift > 0 { 120.0 } else { 40.0 });
+    let room = if wide > 520.0 { wide - LIST } else { wide };
+    // A name with a number is twice as wide.
+    let margin = if arcs.shift > 0 && room < wide {
+        2.0 * MARGIN
+    } else {
+        MARGIN
+    };
+    let radius = (room / 2.0 - margin).min(pen.size.height / 2.0 - 30.0);
+    let circle = Circle {
+        centre: Point::new(left + room / 2.0, pen.size.height / 2.0),
+        radius,
+    };
+    ranges(pen, circle, arcs);
+    let mut taken = lookup(pen, circle, arcs);
+    for Stop {
+        at,
+        server,
+        label: name,
+        ..
+    } in &arcs.keys
+    {
+        pen.line(
+            "fo-line fo-thick",
+            "tone-plain",
+            circle.at(*at, -13.0),
+            circle.at(*at, 7.0),
+        );
+        label(
+            pen,
+            circle,
+            &mut taken,
+            (*at, -17.0),
+            ("fo-middle fo-over", ""),
+            &key_label(arcs, name, *server),
+        );
+    }
+    nodes(pen, circle, arcs, taken, wide);
+    if room < wide {
+        let at = Point::new(
+            left + room + 10.0,
+            (circle.centre.y - ROW * arcs.rows.len() as f64 / 2.0).max(10.0),
+        );
+        list(pen, arcs, at);
+    }
+    "Circle of numbers"
+}
+
+/// A key with its owner. On a given ring, both go by their numbers.
+fn key_label(arcs: &Arcs, name: &str, server: ServerId) -> String {
+    let owner = arcs.nodes.iter().find(|node| node.server == server);
+    let Some(owner) = owner.filter(|_| arcs.shift > 0) else {
+        return format!("{name}: {server}");
+    };
+    let is_number = name.starts_with(|first: char| first.is_ascii_digit());
+    let word = if is_number { "key " } else { "" };
+    format!("{word}{name}: N{}", owner.at >> arcs.shift)
+}

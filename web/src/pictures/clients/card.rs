@@ -1,0 +1,308 @@
+//! The card of a client: its connection and session on top, then what it believes, waits for and has received.
+
+use quorumscope_core::scene::Tone;
+use quorumscope_core::view::{CardView, SessionStatus, TimerView};
+use yew::prelude::*;
+
+use super::layout::{Card, LINE_HEIGHT, PADDING};
+use super::{Props, button, label, rect, title, translate};
+use crate::input::intent::Target;
+use crate::pictures::ring::client_class;
+use crate::svg::lettering;
+use crate::svg::number::num;
+use crate::svg::text::{abbreviate, wrap};
+
+const HEADER: f64 = 36.0;
+/// The width of the column of headings. A card below `NARROW` runs its text on after the heading.
+const HEADINGS: f64 = 64.0;
+const NARROW: f64 = 260.0;
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Style {
+    Plain,
+    Quiet,
+    Wrong,
+    Event,
+    Handled,
+    Warning,
+    /// A timer, with its share that is left in thousandths, and whether it is a warning.
+    Timer(u16, bool),
+}
+
+impl Style {
+    fn of(tone: Tone, timer: Option<TimerView>) -> Self {
+        match (tone, timer) {
+            (_, Some(timer)) => {
+                let share = timer.remaining.as_micros() * 1_000 / timer.total.as_micros().max(1);
+                Self::Timer(share.min(1_000) as u16, tone == Tone::Warning)
+            }
+            (Tone::Quiet, _) => Self::Quiet,
+            (Tone::Warning | Tone::Busy, _) => Self::Warning,
+            (Tone::Bad, _) => Self::Wrong,
+            _ => Self::Plain,
+        }
+    }
+
+    const fn class(self) -> &'static str {
+        match self {
+            Self::Plain | Self::Timer(_, false) => "co-plain",
+            Self::Quiet => "co-quiet",
+            Self::Wrong => "co-wrong",
+            Self::Event => "co-event",
+            Self::Handled => "co-quiet co-handled",
+            Self::Warning | Self::Timer(_, true) => "co-warning",
+        }
+    }
+}
+
+/// The class of a line of text in a tone.
+pub(super) fn tone_class(tone: Tone) -> &'static str {
+    Style::of(tone, None).class()
+}
+
+/// One statement on a card, broken into lines.
+pub(super) struct Row {
+    heading: &'static str,
+    style: Style,
+    y: f64,
+    /// Each line with its left edge.
+    lines: Vec<(f64, String)>,
+}
+
+fn statements(client: &CardView, hidden_lines: usize) -> Vec<(&'static str, Style, String)> {
+    // The timers come first, so that other rows never move them.
+    let own = client.statements.iter();
+    let own = own.map(|it| (it.topic, Style::of(it.tone, it.timer), it.text.clone()));
+    let (mut all, own): (Vec<_>, Vec<_>) = own.partition(|(topic, ..)| *topic == "lease");
+    let state = match client.state {
+        "paused" => Some("paused, and notices nothing"),
+        "killed" => Some("dead"),
+        "denied" => Some("denied access"),
+        _ => None,
+    };
+    all.extend(state.map(|state| ("is", Style::Wrong, state.to_owned())));
+    if !client.cut_from.is_empty() {
+        let servers: Vec<_> = client.cut_from.iter().map(ToString::to_string).collect();
+        all.push((
+            "is",
+            Style::Wrong,
+            format!("cut off from {}", servers.join(", ")),
+        ));
+    }
+    all.extend(client.beliefs.iter().map(|belief| {
+        if belief.stale {
+            (
+                "believes",
+                Style::Wrong,
+                format!("{} ✗\u{a0}no\u{a0}longer\u{a0}true", belief.text),
+            )
+        } else {
+            ("believes", Style::Plain, belief.text.clone())
+        }
+    }));
+    all.extend(
+        client
+            .waits_for
+            .clone()
+            .map(|it| ("waits for", Style::Plain, it)),
+    );
+    all.extend(
+        client
+            .failure
+            .clone()
+            .map(|it| ("failed", Style::Wrong, it)),
+    );
+    all.extend(own);
+    if hidden_lines > 0 {
+        all.push((
+            "lines",
+            Style::Quiet,
+            format!("{hidden_lines} more, not drawn"),
+        ));
+    }
+    if client.inbox.is_empty() && client.failure.is_none() && client.phase.is_none() {
+        all.push(("inbox", Style::Quiet, "empty".to_owned()));
+    } else if client.omitted_events > 0 {
+        all.push((
+            "inbox",
+            Style::Quiet,
+            format!("{} earlier, then", client.omitted_events),
+        ));
+    }
+    let events = client.inbox.iter();
+    all.extend(events.map(|it| {
+        (
+            "inbox",
+            if it.handled {
+                Style::Handled
+            } else {
+                Style::Event
+            },
+            format!("{} {}", abbreviate(&it.path), it.change),
+        )
+    }));
+    all
+}
+
+/// The rows of a card of this width, and the height that the card needs.
+pub(super) fn rows(client: &CardView, hidden_lines: usize, width: f64) -> (Vec<Row>, f64) {
+    let (mut rows, mut y, mut previous) = (Vec::new(), HEADER, "");
+    let (left, size) = if width < NARROW {
+        (PADDING, 12.0)
+    } else {
+        (PADDING + HEADINGS, 13.0)
+    };
+    for (topic, style, text) in statements(client, hidden_lines) {
+        let mut heading = if topic == previous { "" } else { topic };
+        previous = topic;
+        // A narrow card has no room for a heading and a timer in one line.
+        if width < NARROW && !heading.is_empty() && matches!(style, Style::Timer(..)) {
+            rows.push(Row {
+                heading,
+                style: Style::Plain,
+                y,
+                lines: Vec::new(),
+            });
+            y += LINE_HEIGHT + 2.0;
+            heading = "";
+        }
+        let runs_on = width < NARROW && !heading.is_empty();
+        let indent = if runs_on {
+            lettering::width(heading, 12.0) + 6.0
+        } else {
+            0.0
+        };
+        let lines = wrap(&text, indent, width - left - PADDING, size);
+        let edges = std::iter::once(left + indent).chain(std::iter::repeat(left));
+        let height = lines.len() as f64 * LINE_HEIGHT + 4.0;
+        rows.push(Row {
+            heading,
+            style,
+            y,
+            lines: edges.zip(lines).collect(),
+        });
+        y += height;
+    }
+    (rows, y + 3.0)
+}
+
+pub(super) fn card(props: &Props, client: &CardView, Card { frame, rows }: &Card) -> Html {
+    let has_ended = matches!(client.state, "killed" | "expired" | "closed" | "denied");
+    let is_narrow = frame.width < NARROW;
+    let content = html! {
+        <>
+            { rect("co-frame", [0.0, 0.0, frame.width, frame.height], 9.0) }
+            { rect("co-badge", [PADDING - 2.0, 7.0, 24.0, 22.0], 6.0) }
+            { label("co-letter", PADDING + 10.0, 18.0, &client.id.to_string()) }
+            if let Some((phase, tone)) = client.phase {
+                <g class={tone_class(tone)}>{ label("co-text co-phase", frame.width - PADDING, 18.0, phase) }</g>
+            } else {
+                { session(client.session, frame.width) }
+            }
+            { for rows.iter().map(|it| row(it, frame.width)) }
+        </>
+    };
+    let class = classes!(
+        "co-card",
+        has_ended.then_some("co-absent"),
+        is_narrow.then_some("co-narrow")
+    );
+    html! {
+        <g class={client_class(client.id)} transform={translate(frame.x, frame.y)}>
+            { button(props, Target::Client(client.id), class, content) }
+            { for connection(props, client, if is_narrow { 13.0 } else { 38.0 }) }
+        </g>
+    }
+}
+
+fn row(row: &Row, width: f64) -> Html {
+    let class = row.style.class();
+    let left = if width < NARROW {
+        PADDING
+    } else {
+        PADDING + HEADINGS
+    } - 5.0;
+    let place = [
+        left,
+        -1.0,
+        width - left - 5.0,
+        row.lines.len() as f64 * LINE_HEIGHT + 2.0,
+    ];
+    let lines = row.lines.iter().enumerate();
+    html! {
+        <g {class} transform={translate(0.0, row.y)}>
+            if matches!(row.style, Style::Wrong | Style::Event | Style::Warning) {
+                { rect("co-wash", place, 4.0) }
+            } else if let Style::Timer(share, _) = row.style {
+                { rect("co-gauge", place, 4.0) }
+                { rect("co-fill", [place[0], place[1], place[2] * f64::from(share) / 1_000.0, place[3]], 4.0) }
+            }
+            { label("co-heading", PADDING, LINE_HEIGHT / 2.0, row.heading) }
+            { for lines.map(|(line, (x, text))| label("co-text", *x, (line as f64 + 0.5) * LINE_HEIGHT, text)) }
+        </g>
+    }
+}
+
+/// The link from the client's badge to its server. A cut link has a wall, as in the ring.
+fn connection(props: &Props, client: &CardView, length: f64) -> Option<Html> {
+    let server = client.server.or(client.cut_from.first().copied())?;
+    let is_cut = client.cut_from.contains(&server);
+    let (is_open, state) = match client.state {
+        _ if is_cut => (false, "cut off from"),
+        "connecting" => (false, "connecting to"),
+        _ => (true, "connected to"),
+    };
+    let start = PADDING + 22.0;
+    let content = html! {
+        <>
+            { title(&format!("{} is {state} {server}", client.id)) }
+            { rect("co-hit", [start, 6.0, length, 24.0], 0.0) }
+            <path class="co-link" d={format!("M{} 18h{}", num(start), num(length))} />
+            if is_cut {
+                { rect("co-wall", [start + length / 2.0 - 2.0, 8.0, 4.0, 20.0], 1.0) }
+            }
+            { rect("co-frame", [start + length, 6.0, 24.0, 24.0], 12.0) }
+            { label("co-id", start + length + 12.0, 18.0, &server.to_string()) }
+        </>
+    };
+    let target = Target::Link(client.id.into(), server.into());
+    Some(button(
+        props,
+        target,
+        classes!((!is_open).then_some("co-absent")),
+        content,
+    ))
+}
+
+/// A bar that runs down until the leader hears from the client again.
+fn session(status: SessionStatus, width: f64) -> Html {
+    let (long, short, share) = match status {
+        SessionStatus::Running(timer) => {
+            let (left, total) = (timer.remaining.as_millis(), timer.total.as_millis().max(1));
+            let tenths = left.div_ceil(100);
+            let time = format!("{}.{} s", tenths / 10, tenths % 10);
+            (
+                format!("session: {time} left"),
+                format!("session {time}"),
+                (left as f64 / total as f64).min(1.0),
+            )
+        }
+        SessionStatus::Ended => ("session has ended".into(), "session over".into(), 0.0),
+        SessionStatus::Untimed => ("session: timer stopped".into(), "no timer".into(), 0.0),
+        _ => ("no session yet".into(), "no session".into(), 0.0),
+    };
+    let (text, length) = if width < NARROW {
+        (short, width - 88.0)
+    } else {
+        (long, 140.0)
+    };
+    let (right, length) = (width - PADDING + 2.0, length.max(0.0));
+    let is_low = status == SessionStatus::Ended || share > 0.0 && share < 0.3;
+    html! {
+        <g class={classes!("co-session", is_low.then_some("co-low"))}>
+            { label("co-time", right, 13.0, &text) }
+            { rect("co-track", [right - length, 23.0, length, 5.0], 2.5) }
+            { rect("co-left", [right - length, 23.0, length * share, 5.0], 2.5) }
+        </g>
+    }
+}

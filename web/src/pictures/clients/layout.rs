@@ -1,0 +1,211 @@
+//! Where the service, its nodes and the cards lie. The service is on the left, and the lines have a column to themselves.
+
+use quorumscope_core::scene::Tone;
+use quorumscope_core::view::{CardView, CoordinationView, NodeView};
+
+use super::Scene;
+use super::card::{self, Row};
+use super::lines::{PORT_PITCH, connectors};
+use crate::svg::geometry::Size;
+use crate::svg::text::wrap;
+
+pub(super) const NODE_HEIGHT: f64 = 38.0;
+pub(super) const SERVER_PITCH: f64 = 38.0;
+pub(super) const PADDING: f64 = 10.0;
+pub(super) const LINE_HEIGHT: f64 = 16.0;
+const GAP: f64 = 6.0;
+/// A narrower picture has short labels on its lines.
+const NARROW: f64 = 560.0;
+const MAX_WIDTH: f64 = 860.0;
+
+#[derive(Clone, Copy)]
+pub(super) struct Frame {
+    pub(super) x: f64,
+    pub(super) y: f64,
+    pub(super) width: f64,
+    pub(super) height: f64,
+}
+
+pub(super) struct Card {
+    pub(super) frame: Frame,
+    pub(super) rows: Vec<Row>,
+}
+
+/// `nodes` and `cards` are in the order of the view's lists.
+pub(super) struct Layout {
+    pub(super) width: f64,
+    pub(super) height: f64,
+    /// The room to the left of the service, which begins at 0.
+    pub(super) margin: f64,
+    pub(super) is_narrow: bool,
+    pub(super) service: Frame,
+    pub(super) servers_per_row: usize,
+    /// Lines above the tree that say what is not drawn.
+    pub(super) notes: Vec<String>,
+    pub(super) notes_top: f64,
+    pub(super) root: Frame,
+    pub(super) nodes: Vec<Frame>,
+    /// The lines below the name and the value of each node.
+    pub(super) node_lines: Vec<Vec<(Tone, String)>>,
+    pub(super) cards: Vec<Card>,
+}
+
+impl Layout {
+    pub(super) fn new(scene: &Scene, size: Size) -> Self {
+        let view = &scene.view;
+        // The scale ignores what the cards say, so that the picture keeps its size while time runs.
+        let usual_height = (view.clients.len() as f64 * 96.0).max(380.0);
+        let scale = (size.width / 780.0)
+            .min(size.height / usual_height)
+            .max(1.0);
+        let (width, room) = (size.width / scale, size.height / scale - 2.0 * GAP);
+        let inner = (width - 2.0 * GAP).min(MAX_WIDTH);
+        let is_narrow = inner < NARROW;
+        let (share, gutter) = if is_narrow {
+            (0.385, 0.15)
+        } else {
+            (0.32, 0.23)
+        };
+        let service_width = inner * share;
+        let cards = cards(view, inner * (share + gutter), inner, room);
+
+        let servers_per_row = (((service_width - PADDING) / SERVER_PITCH) as usize).max(1);
+        let server_rows = scene.cluster.servers.len().div_ceil(servers_per_row);
+        let notes_top = 38.0 + server_rows as f64 * SERVER_PITCH;
+        let notes = note(scene).map(|note| wrap(&note, 0.0, service_width - 2.0 * PADDING, 12.0));
+        let notes = notes.unwrap_or_default();
+        let root = Frame {
+            x: PADDING,
+            y: notes_top + notes.len() as f64 * LINE_HEIGHT + PADDING,
+            width: 24.0,
+            height: 24.0,
+        };
+        let top = root.y + root.height;
+        let cards_end = cards.last().map_or(0.0, |it| it.frame.y + it.frame.height);
+        let count = view.nodes.len().max(1) as f64;
+        let indent = if is_narrow { 9.0 } else { 22.0 };
+        let across = |node: &NodeView| {
+            let depth = node.path.matches('/').count() as f64;
+            let x = PADDING + (depth * indent).min(service_width / 2.0);
+            (x, service_width - x - if is_narrow { GAP } else { 14.0 })
+        };
+        let lines = |node| lines_of(node, across(node).1, is_narrow);
+        let node_lines: Vec<_> = view.nodes.iter().map(lines).collect();
+        let extra = node_lines.iter().map(Vec::len).sum::<usize>() as f64 * LINE_HEIGHT;
+        let pitch = ((cards_end - top - PADDING - extra) / count).clamp(NODE_HEIGHT + GAP, 62.0);
+        // A node with more lines needs no more air, and would move whenever a line comes or goes.
+        let pitch = if extra > 0.0 {
+            NODE_HEIGHT + PADDING
+        } else {
+            pitch
+        };
+        let mut foot = top;
+        let nodes = view.nodes.iter().zip(&node_lines).map(|(node, lines)| {
+            let ((x, width), extra) = (across(node), lines.len() as f64 * LINE_HEIGHT);
+            let height = NODE_HEIGHT + extra;
+            foot += pitch + extra;
+            Frame {
+                x,
+                y: foot - height,
+                width,
+                height,
+            }
+        });
+        let nodes = nodes.collect();
+        let end = cards_end.max(top + count * pitch + extra + PADDING);
+        Self {
+            width,
+            height: end.max(room + GAP) + GAP,
+            margin: (width - inner) / 2.0,
+            is_narrow,
+            service: Frame {
+                x: 0.0,
+                y: GAP,
+                width: service_width,
+                height: end - GAP,
+            },
+            servers_per_row,
+            notes,
+            notes_top,
+            root,
+            nodes,
+            node_lines,
+            cards,
+        }
+    }
+}
+
+/// The inset of the text in a node, and the size of its small letters.
+pub(super) const fn node_text(is_narrow: bool) -> (f64, f64) {
+    if is_narrow {
+        (4.0, 11.0)
+    } else {
+        (PADDING, 12.0)
+    }
+}
+
+fn lines_of(node: &NodeView, width: f64, is_narrow: bool) -> Vec<(Tone, String)> {
+    let (inset, size) = node_text(is_narrow);
+    let lines = node.statements.iter().flat_map(|it| {
+        let lines = wrap(&it.text, 0.0, width - 2.0 * inset, size);
+        lines.into_iter().map(|line| (it.tone, line))
+    });
+    lines.collect()
+}
+
+/// The cards share the room equally, so that a new row moves nothing. A card that needs more takes it from the others.
+fn cards(view: &CoordinationView, left: f64, right: f64, room: f64) -> Vec<Card> {
+    let width = right - left;
+    let card = |client: &CardView| {
+        let (lines, hidden) = connectors(view, client);
+        let (rows, height) = card::rows(client, hidden, width);
+        let height = height.max(lines.len() as f64 * PORT_PITCH + PADDING);
+        Card {
+            frame: Frame {
+                x: left,
+                y: 0.0,
+                width,
+                height,
+            },
+            rows,
+        }
+    };
+    let mut cards: Vec<Card> = view.clients.iter().map(card).collect();
+    let total = |least: f64| {
+        cards
+            .iter()
+            .map(|it| it.frame.height.max(least) + GAP)
+            .sum::<f64>()
+    };
+    let least = (0..=176)
+        .rev()
+        .map(f64::from)
+        .find(|least| total(*least) <= room + GAP);
+    let mut y = GAP;
+    for Card { frame, .. } in &mut cards {
+        frame.y = y;
+        frame.height = frame.height.max(least.unwrap_or(0.0));
+        y += frame.height + GAP;
+    }
+    cards
+}
+
+fn note(Scene { cluster, view }: &Scene) -> Option<String> {
+    let omitted = [
+        (view.omitted_nodes, view.node_word),
+        (view.omitted_clients, "client"),
+    ];
+    let omitted = omitted.iter().filter(|(count, _)| *count > 0);
+    let omitted: Vec<_> = omitted
+        .map(|(count, word)| format!("{count} {word}{}", if *count == 1 { "" } else { "s" }))
+        .collect();
+    if !crate::menus::offers::has_cards(cluster) {
+        Some("This system has no tree and no sessions.".to_owned())
+    } else if !cluster.servers.iter().any(|server| server.up) {
+        Some("All servers are down, so the tree is not drawn.".to_owned())
+    } else if view.clients.is_empty() {
+        Some("No client has started yet.".to_owned())
+    } else {
+        (!omitted.is_empty()).then(|| format!("Not drawn: {}.", omitted.join(" and ")))
+    }
+}

@@ -1,0 +1,164 @@
+//! The lines from nodes to cards: solid to an owner, dashed to a watcher.
+
+use quorumscope_core::sorting::SharedSort;
+use quorumscope_core::view::{CardView, CoordinationView, WatchStatus};
+use yew::prelude::*;
+
+use super::layout::Layout;
+use super::{label, rect, title, translate};
+use crate::pictures::ring::client_class;
+use crate::svg::lettering;
+use crate::svg::number::num;
+
+/// The distance between two lines where they meet a card.
+pub(super) const PORT_PITCH: f64 = 26.0;
+/// The most lines that meet one card.
+const MAX_LINES: usize = 4;
+
+#[derive(Clone, Copy)]
+pub(super) struct Connector {
+    /// The node's place in the view; none for the root.
+    node: Option<usize>,
+    kind: Kind,
+}
+
+#[derive(Clone, Copy)]
+enum Kind {
+    Owns,
+    Watch(WatchStatus),
+    /// Another tie, by its verb.
+    Tie(&'static str),
+}
+
+/// A client's lines from top to bottom, and the number of those that are not drawn.
+pub(super) fn connectors(view: &CoordinationView, client: &CardView) -> (Vec<Connector>, usize) {
+    let watches = client.watches.iter().filter_map(|watch| {
+        let node = view.nodes.iter().position(|node| node.path == watch.path);
+        (node.is_some() || watch.path == "/").then_some(Connector {
+            node,
+            kind: Kind::Watch(watch.status),
+        })
+    });
+    let owned = (0..view.nodes.len()).filter(|place| view.nodes[*place].owner == Some(client.id));
+    let total = client.watches.len() + client.ties.len() + owned.clone().count();
+    let tethers = owned.map(|place| Connector {
+        node: Some(place),
+        kind: Kind::Owns,
+    });
+    let ties = client.ties.iter().filter_map(|tie| {
+        let node = Some(view.nodes.iter().position(|node| node.path == tie.path)?);
+        Some(Connector {
+            node,
+            kind: Kind::Tie(tie.verb),
+        })
+    });
+    let mut lines: Vec<_> = watches.chain(tethers).chain(ties).take(MAX_LINES).collect();
+    lines.shared_sort_by_key(|line| (line.node, matches!(line.kind, Kind::Watch(_))));
+    let hidden = total - lines.len();
+    (lines, hidden)
+}
+
+pub(super) fn lines(view: &CoordinationView, layout: &Layout) -> Html {
+    let mut all = Vec::new();
+    for (client, card) in view.clients.iter().zip(&layout.cards) {
+        let (lines, frame) = (connectors(view, client).0, card.frame);
+        let top = frame.y + (frame.height - (lines.len() as f64 - 1.0) * PORT_PITCH) / 2.0;
+        let ports = lines.into_iter().enumerate();
+        all.extend(
+            ports.map(|(port, line)| (client, line, (frame.x, top + port as f64 * PORT_PITCH))),
+        );
+    }
+    let drawn = all.iter().enumerate().map(|(place, (client, line, to))| {
+        // Lines leave a node in the order of their cards, so that they do not cross.
+        let sharing = |end: usize| {
+            all[..end]
+                .iter()
+                .filter(|it| it.1.node == line.node)
+                .count() as f64
+        };
+        let frame = line.node.map_or(layout.root, |node| layout.nodes[node]);
+        let y = frame.y + frame.height * (sharing(place) + 0.5) / sharing(all.len());
+        let path = line.node.map_or("/", |node| &view.nodes[node].path);
+        connector(
+            client,
+            path,
+            line.kind,
+            [(frame.x + frame.width, y), *to],
+            layout,
+        )
+    });
+    html! { <g>{ for drawn }</g> }
+}
+
+fn connector(
+    client: &CardView,
+    path: &str,
+    kind: Kind,
+    [from, to]: [(f64, f64); 2],
+    layout: &Layout,
+) -> Html {
+    let (class, long, short) = match kind {
+        Kind::Owns => ("co-tether", "owns".to_owned(), String::new()),
+        Kind::Tie("holds") => ("co-tether", "holds".to_owned(), String::new()),
+        Kind::Tie("must drop") => ("co-firing", "must drop".to_owned(), "drop".to_owned()),
+        Kind::Tie("caches") => ("co-watch", "caches".to_owned(), "copy".to_owned()),
+        Kind::Tie(verb) => ("co-watch", verb.to_owned(), verb.to_owned()),
+        Kind::Watch(WatchStatus::Held(server)) => {
+            ("co-watch", format!("watch at {server}"), server.to_string())
+        }
+        Kind::Watch(WatchStatus::Firing(_)) => ("co-firing", "watch fires".into(), "fires".into()),
+        Kind::Watch(WatchStatus::Lost) => ("co-lost", "watch lost".into(), "lost".into()),
+        Kind::Watch(_) => ("co-fired", "watch fired".into(), "fired".into()),
+    };
+    let description = match kind {
+        Kind::Tie(verb) => format!("{} {verb} {path}", client.id),
+        Kind::Owns => format!(
+            "{} owns {path}, which is deleted when the session ends",
+            client.id
+        ),
+        Kind::Watch(_) => format!("{} on {path}: {long}", client.id),
+    };
+    // The curve ends before the column of labels, so that no line crosses a label.
+    let (text, column, padding) = if layout.is_narrow {
+        (short, 32.0, 4.0)
+    } else {
+        (long, 94.0, 14.0)
+    };
+    let start = from.0.max(layout.service.width - 14.0);
+    let end = to.0 - column;
+    let bend = f64::midpoint(start, end);
+    let [x0, y0, x1, x2, x3, x4, y4] = [from.0, from.1, start, bend, end, to.0, to.1].map(num);
+    let width = (lettering::width(&text, 11.5) + padding).max(24.0);
+    let middle = to.0 - column / 2.0;
+    let event = match kind {
+        Kind::Watch(WatchStatus::Firing(percent)) => {
+            let share = f64::from(percent) / 100.0;
+            Some(translate(
+                bezier([start, bend, bend, end - 8.0], share),
+                bezier([from.1, from.1, to.1, to.1], share),
+            ))
+        }
+        _ => None,
+    };
+    html! {
+        <g key={format!("{}{path} {class}", client.id)} class={classes!("co-line", class, client_class(client.id))} role="img" data-line={format!("{} {path}", client.id)}>
+            { title(&description) }
+            <path class="co-way" d={format!("M{x0} {y0}H{x1}C{x2} {y0} {x2} {y4} {x3} {y4}H{x4}")} />
+            <circle class="co-port" r="3.2" transform={translate(from.0, from.1)} />
+            if !text.is_empty() {
+                { rect("co-pill", [middle - width / 2.0, to.1 - 9.5, width, 19.0], 9.5) }
+                { label("co-tag", middle, to.1, &text) }
+            }
+            if let Some(transform) = event {
+                <path class="co-envelope" d="M-9-6h18v12h-18zl9 7 9-7" {transform} />
+            }
+        </g>
+    }
+}
+
+/// One coordinate of a cubic Bézier curve.
+fn bezier(points: [f64; 4], share: f64) -> f64 {
+    let rest = 1.0 - share;
+    rest * rest * (rest * points[0] + 3.0 * share * points[1])
+        + share * share * (3.0 * rest * points[2] + share * points[3])
+}

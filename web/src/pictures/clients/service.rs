@@ -1,0 +1,164 @@
+//! The service as one box: its servers on top, and the tree below them.
+
+use quorumscope_core::ids::Endpoint;
+use quorumscope_core::scene::Tone;
+use quorumscope_core::view::{NodeView, ServerView};
+use yew::prelude::*;
+
+use super::card::tone_class;
+use super::layout::{Frame, LINE_HEIGHT, Layout, NODE_HEIGHT, PADDING, SERVER_PITCH, node_text};
+use super::{Props, button, label, rect, title, translate};
+use crate::input::intent::Target;
+use crate::pictures::ring::{CROWN, client_class};
+use crate::svg::number::num;
+use crate::svg::text::{abbreviate, elide};
+
+pub(super) fn service(props: &Props, layout: &Layout) -> Html {
+    let (frame, root) = (layout.service, layout.root);
+    let servers = props.scene.cluster.servers.iter().enumerate();
+    let nodes = props
+        .scene
+        .view
+        .nodes
+        .iter()
+        .zip(&layout.nodes)
+        .zip(&layout.node_lines);
+    let notes = layout.notes.iter().enumerate();
+    html! {
+        <g>
+            { rect("co-service", [frame.x, frame.y, frame.width, frame.height], 12.0) }
+            { label("co-heading", PADDING, 20.0, &props.scene.view.title) }
+            { for servers.map(|(place, it)| server(props, it, place, layout.servers_per_row)) }
+            <path class="co-rule" d={format!("M0 {}h{}", num(layout.notes_top), num(frame.width))} />
+            { for notes.map(|(line, text)| label("co-note", PADDING, layout.notes_top + (line as f64 + 0.8) * LINE_HEIGHT, text)) }
+            <path class="co-branch" d={branches(&props.scene.view.nodes, layout)} />
+            { rect("co-frame", [root.x, root.y, root.width, root.height], 6.0) }
+            { label("co-id", root.x + 12.0, root.y + 12.0, "/") }
+            { for nodes.map(|((it, frame), lines)| node(props, it, *frame, lines, layout.is_narrow)) }
+        </g>
+    }
+}
+
+fn server(props: &Props, server: &ServerView, place: usize, per_row: usize) -> Html {
+    let x = PADDING + 14.0 + (place % per_row) as f64 * SERVER_PITCH;
+    let y = 54.0 + (place / per_row) as f64 * SERVER_PITCH;
+    let mut links = props
+        .scene
+        .cluster
+        .links
+        .iter()
+        .filter(|it| it.cut_from_a || it.cut_from_b);
+    let is_cut = links.any(|it| match (it.a, it.b) {
+        (Endpoint::Server(a), Endpoint::Server(b)) => a == server.id || b == server.id,
+        _ => false,
+    });
+    let (state, sign) = match (server.up, server.paused) {
+        (false, _) => ("crashed", Some("M8 8l8 8m0-8l-8 8")),
+        (_, true) => ("paused", Some("M10 8v8m5-8v8")),
+        _ if is_cut => ("has a cut link", Some("M18-8v16")),
+        _ => (server.role, None),
+    };
+    let content = html! {
+        <>
+            { title(&format!("{}: {state}", server.id)) }
+            <g transform={translate(x, y)}>
+                <circle class="co-frame" r="14" />
+                { label("co-id", 0.0, 0.0, &server.id.to_string()) }
+                if server.up && server.role == "leader" {
+                    <path class="co-crown" d={CROWN} transform="translate(0 3.5)scale(0.5)" />
+                }
+                { for sign.map(|d| html! { <path class="co-fault" {d} /> }) }
+            </g>
+        </>
+    };
+    button(
+        props,
+        Target::Server(server.id),
+        classes!((!server.up).then_some("co-absent")),
+        content,
+    )
+}
+
+/// An elbow from each node up to its parent.
+fn branches(nodes: &[NodeView], layout: &Layout) -> String {
+    let inset = if layout.is_narrow { 4.0 } else { 11.0 };
+    let elbows = nodes.iter().zip(&layout.nodes).map(|(node, frame)| {
+        let parent = node.path.rsplit_once('/').unwrap_or_default().0;
+        let parent = nodes.iter().position(|it| it.path == parent);
+        let from = parent.map_or(layout.root, |place| layout.nodes[place]);
+        let turn = frame.y + NODE_HEIGHT / 2.0 - 4.0;
+        format!(
+            "M{} {}V{}q0 4 4 4H{}",
+            num(from.x + inset),
+            num(from.y + from.height),
+            num(turn),
+            num(frame.x)
+        )
+    });
+    elbows.collect::<Vec<_>>().concat()
+}
+
+fn node(
+    props: &Props,
+    node: &NodeView,
+    frame: Frame,
+    lines: &[(Tone, String)],
+    is_narrow: bool,
+) -> Html {
+    let (inset, size) = node_text(is_narrow);
+    let room = frame.width - 2.0 * inset;
+    let name = node.path.rsplit('/').next().unwrap_or_default();
+    // Bold letters are wider than the estimate.
+    let name = elide(
+        &abbreviate(name),
+        room - node.owner.map_or(0.0, |_| 12.0),
+        14.5,
+    );
+    let detail = match (node.grant, node.position) {
+        _ if !node.exists => Some("does not exist".to_owned()),
+        (Some(grant), _) => Some(grant.to_owned()),
+        (_, Some(position)) if room < 7.5 * size => Some(format!("no. {position}")),
+        (_, Some(position)) if room < 10.0 * size => Some(format!("no. {position} in queue")),
+        (_, Some(position)) => Some(format!("no. {position} in the queue")),
+        _ => node.value.clone(),
+    };
+    let owner = node
+        .owner
+        .map(|owner| format!("ephemeral, owned by {owner}"));
+    let prefix = node
+        .position
+        .map(|_| "which finds it by its prefix if an answer is lost".to_owned());
+    let whole = [Some(node.path.clone()), detail.clone(), owner, prefix];
+    let statements = node.statements.iter().map(|it| it.text.clone());
+    let whole: Vec<_> = whole.into_iter().flatten().chain(statements).collect();
+    let (x, middle) = (frame.x + inset, frame.y + NODE_HEIGHT / 2.0);
+    let top = middle - if detail.is_some() { 8.0 } else { 0.0 };
+    let content = html! {
+        <>
+            { title(&whole.join(", ")) }
+            { rect("co-frame", [frame.x, frame.y, frame.width, frame.height], 7.0) }
+            { label("co-name", x, top, &name) }
+            { for node.owner.map(|it| label("co-owner", x + room - 2.0, top, &it.to_string())) }
+            { for detail.map(|it| label("co-detail", x, middle + 8.0, &elide(&it, room, size))) }
+            { for lines.iter().enumerate().map(|(line, (tone, text))| html! {
+                <g class={tone_class(*tone)}>{ label("co-text co-detail", x, middle + 8.0 + (line + 1) as f64 * LINE_HEIGHT, text) }</g>
+            }) }
+        </>
+    };
+    let class = classes!(
+        node.owner.map(client_class),
+        node.owner.map(|_| "co-owned"),
+        node.grant.map(|_| "co-holder"),
+        is_narrow.then_some("co-narrow"),
+        (!node.exists).then_some("co-absent")
+    );
+    button(
+        props,
+        Target::Znode {
+            path: node.path.clone(),
+            server: None,
+        },
+        class,
+        content,
+    )
+}

@@ -1,0 +1,174 @@
+//! Takes the data of a form from the runs of a figure.
+
+use std::rc::Rc;
+
+use quorumscope_core::history::{Chronicler, Companion, Player};
+use quorumscope_core::ids::Endpoint;
+use quorumscope_core::time::Duration;
+use quorumscope_core::view::form::{Arcs, Flow, Form, Overlap, arcs_of, flow_of, overlap_of};
+use quorumscope_core::view::{Scope, View};
+
+use crate::pictures::sequence::Sequence;
+use crate::pictures::slots::Logs;
+use crate::pictures::spans::Axis;
+use crate::state::model::Model;
+
+/// A large log tells what has happened from so long before the start on.
+const RECENT: Duration = Duration::from_millis(10);
+
+#[derive(PartialEq)]
+pub(crate) enum Data {
+    Flow(Flow),
+    Sequence(Sequence),
+    Arcs(Arcs),
+    Overlap(Overlap),
+    Slots(Vec<Logs>),
+    Spans(Axis),
+}
+
+/// All that a form draws. It holds nothing that changes without being seen, so equal pictures are not drawn again.
+#[derive(PartialEq)]
+pub(crate) struct Picture {
+    pub(crate) data: Data,
+    /// What is wrong with a server or client of the first run, or that it leads.
+    pub(crate) states: Vec<(Endpoint, &'static str)>,
+    /// The links of the first run that are cut.
+    pub(crate) cuts: Vec<(Endpoint, Endpoint)>,
+}
+
+/// The state of each server and client that has a notable one.
+pub(crate) fn states(view: &View) -> Vec<(Endpoint, &'static str)> {
+    let is_cut_off = |end: Endpoint| {
+        let cut = view
+            .links
+            .iter()
+            .filter(|link| link.cut_from_a && link.cut_from_b && [link.a, link.b].contains(&end));
+        let to_servers = cut.filter(|link| {
+            matches!(
+                if link.a == end { link.b } else { link.a },
+                Endpoint::Server(_)
+            )
+        });
+        let others = view.servers.len() - usize::from(matches!(end, Endpoint::Server(_)));
+        others > 0 && to_servers.count() == others
+    };
+    let servers = view.servers.iter().map(|server| {
+        (
+            server.id.into(),
+            !server.up,
+            server.paused,
+            server.role == "leader",
+        )
+    });
+    let clients = view.clients.iter().map(|client| {
+        (
+            client.id.into(),
+            client.state == "killed",
+            client.paused,
+            false,
+        )
+    });
+    let state = |(end, is_down, is_paused, leads)| {
+        let all = [
+            (is_down, "down"),
+            (is_paused, "paused"),
+            (is_cut_off(end), "cut off"),
+            (leads, "leader"),
+        ];
+        all.into_iter()
+            .find(|(holds, _)| *holds)
+            .map(|(_, word)| (end, word))
+    };
+    servers.chain(clients).filter_map(state).collect()
+}
+
+/// What a form remembers from frame to frame.
+#[derive(Default)]
+pub(crate) struct Source {
+    /// The run and the branch that it follows.
+    run: Option<(u32, u32)>,
+    first: Chronicler,
+    others: Vec<(Companion, Chronicler)>,
+}
+
+impl Source {
+    pub(crate) fn take(&mut self, form: Form, model: &Model, view: &View) -> Rc<Picture> {
+        let run = Some((model.number(), model.current_branch()));
+        if self.run != run {
+            let others = model
+                .companions()
+                .iter()
+                .map(|other| (other.clone(), Chronicler::default()));
+            *self = Self {
+                run,
+                first: Chronicler::default(),
+                others: others.collect(),
+            };
+        }
+        let (player, met) = (model.player(), model.start_time());
+        let mut runs = vec![(model.name(), player, met, &mut self.first)];
+        for (companion, chronicler) in &mut self.others {
+            companion.follow(player, met);
+            runs.push((
+                companion.name(),
+                companion.player(),
+                companion.start(),
+                chronicler,
+            ));
+        }
+        let world = player.world();
+        let data = match form {
+            Form::Flow => Data::Flow(flow_of(world, runs[0].3.follow(player))),
+            Form::Overlap => Data::Overlap(overlap_of(world, runs[0].3.follow(player))),
+            Form::Arcs => Data::Arcs(arcs_of(world)),
+            Form::Sequence => Data::Sequence(Sequence::of(world, view, runs[0].3.follow(player))),
+            Form::Slots => {
+                let logs = runs.into_iter().map(|(name, player, start, chronicler)| {
+                    let entries = chronicler.follow(player);
+                    Logs::of(
+                        name,
+                        &end_of_logs(player),
+                        &entries[entries.partition_point(|entry| entry.time + RECENT < start)..],
+                    )
+                });
+                Data::Slots(logs.collect())
+            }
+            _ => {
+                let mut axis = Axis::new(met, player.now());
+                for (name, player, start, chronicler) in runs {
+                    axis.add(name, start, chronicler.follow(player));
+                }
+                Data::Spans(axis)
+            }
+        };
+        let cuts = view
+            .links
+            .iter()
+            .filter(|link| link.cut_from_a || link.cut_from_b);
+        Rc::new(Picture {
+            data,
+            states: states(view),
+            cuts: cuts.map(|link| (link.a, link.b)).collect(),
+        })
+    }
+}
+
+/// A view with the last entries of the longest log.
+fn end_of_logs(player: &Player) -> View {
+    let view = |log| {
+        View::of(
+            player.world(),
+            &Scope {
+                log,
+                details: false,
+            },
+        )
+    };
+    let last = view((1, 0))
+        .servers
+        .iter()
+        .map(|server| server.last)
+        .max()
+        .unwrap_or(0);
+    view((last.saturating_sub(Logs::COLUMNS) + 1, Logs::COLUMNS))
+}

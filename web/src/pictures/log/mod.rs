@@ -1,0 +1,553 @@
+//! The replicated log: a row a server, a column an index.
+//!
+//! Only a window of columns exists at any time, so the log may be of any length. The grid asks for a window, and the
+//! owner of the view supplies a view with those entries. The grid is redrawn only when its content changes, so a
+//! frame in which only messages move costs one comparison.
+
+mod gestures;
+pub(crate) mod heads;
+mod row;
+pub(crate) mod sheet;
+mod slots;
+pub(crate) mod words;
+
+use std::cell::RefCell;
+use std::collections::BTreeMap;
+use std::rc::Rc;
+
+use quorumscope_core::ids::{Endpoint, ServerId};
+use quorumscope_core::view::{About, PeerView, ServerView, View};
+use quorumscope_core::zab::Pair;
+use quorumscope_core::zookeeper::Zxid;
+use web_sys::Element;
+use yew::prelude::*;
+
+use self::gestures::{GridHands, Grip, Pointing};
+use self::row::{LogRow, same_log};
+use self::sheet::Sheet;
+use self::words::{Hint, hint};
+use super::ring::hover::use_hover;
+use super::ring::pointed::focus;
+use crate::input::intent::{Intent, Target};
+use crate::inspector::slots::has_slots;
+use crate::state::log_window::{LogWindow, end_of};
+use crate::svg::number::num;
+use crate::svg::size::use_size;
+
+/// See [`LogGrid`].
+#[derive(Properties, Clone)]
+pub struct LogGridProps {
+    /// The cluster, with the entries from `first` on, `count` of them.
+    pub view: Rc<View>,
+    /// What the inspector shows.
+    pub selected: Option<Target>,
+    /// What something pointed at, on any panel, speaks of.
+    pub lit: Rc<About>,
+    /// Whether a click opens the menu of a server, as in a figure, and not the inspector.
+    #[prop_or_default]
+    pub menus: bool,
+    /// The index of the entry whose path is followed.
+    #[prop_or_default]
+    pub followed: Option<u64>,
+    /// Told what hands do.
+    pub on: Callback<Intent>,
+    /// The window: its first index,
+    pub first: u64,
+    /// how many indices it has,
+    pub count: u64,
+    /// and whether it follows the end.
+    pub follow: bool,
+    /// Told the window that is wanted.
+    pub on_scroll: Callback<LogWindow>,
+}
+
+impl PartialEq for LogGridProps {
+    fn eq(&self, other: &Self) -> bool {
+        self.selected == other.selected
+            && self.lit == other.lit
+            && self.followed == other.followed
+            && self.on == other.on
+            && self.window() == other.window()
+            && self.on_scroll == other.on_scroll
+            && self.shows_the_same(other)
+    }
+}
+
+impl LogGridProps {
+    /// Whether the logs of both look the same. What leaders know of them counts while it is shown.
+    fn shows_the_same(&self, other: &Self) -> bool {
+        let (one, other) = (&self.view, &other.view);
+        let points = self.selected.is_some() || !self.lit.endpoints.is_empty();
+        Rc::ptr_eq(one, other)
+            || one.protocol == other.protocol
+                && one.servers.len() == other.servers.len()
+                && one.servers.iter().zip(&other.servers).all(|(one, other)| {
+                    same_log(one, other) && (!points || one.peers == other.peers)
+                })
+    }
+
+    /// The window it is given.
+    pub(crate) fn window(&self) -> LogWindow {
+        LogWindow {
+            first: self.first,
+            count: self.count.max(1),
+            follow: self.follow,
+        }
+    }
+
+    /// The last index of the longest log.
+    pub(crate) fn end(&self) -> u64 {
+        end_of(&self.view)
+    }
+
+    /// What the leader knows of a server's log, while its reader looks at that server, or has
+    /// selected the leader.
+    fn known(&self, server: ServerId) -> Option<(ServerId, PeerView)> {
+        let leader = leader(&self.view)?;
+        let is_selected = |one: ServerId| match &self.selected {
+            Some(Target::Server(on) | Target::Entry { server: on, .. }) => *on == one,
+            _ => false,
+        };
+        let is_lit = self.lit.endpoints == [Endpoint::from(server)];
+        if !is_lit && !is_selected(server) && !is_selected(leader.id) {
+            return None;
+        }
+        let known = leader.peers.iter().find(|peer| peer.peer == server)?;
+        Some((leader.id, *known))
+    }
+}
+
+/// The leader whose view of its peers is shown: the one of the highest term.
+fn leader(view: &View) -> Option<&ServerView> {
+    let leads = |server: &&ServerView| server.up && server.role == "leader";
+    view.servers
+        .iter()
+        .filter(leads)
+        .max_by_key(|server| server.term)
+}
+
+/// The entries of `server` that something pointed at speaks of.
+fn lit_entries(about: &About, server: ServerId) -> Option<(u64, u64)> {
+    let servers = || {
+        let is_server = |one: &&Endpoint| matches!(one, Endpoint::Server(_));
+        about.endpoints.iter().filter(is_server)
+    };
+    let concerned = servers().next().is_none() || servers().any(|one| *one == server.into());
+    about.entries.filter(|_| concerned)
+}
+
+/// The servers that have a row, by their positions: as soon as one has an entry, all members, as they
+/// will have it a moment later, so that the picture grows once.
+fn rows(view: &View) -> Vec<usize> {
+    let has = |server: &ServerView| server.last > 0 || server.snapshot.partial.is_some();
+    if !view.servers.iter().any(has) {
+        return Vec::new();
+    }
+    let servers = view.servers.iter().enumerate();
+    servers
+        .filter(|(_, server)| has(server) || is_member(server))
+        .map(|(row, _)| row)
+        .collect()
+}
+
+fn is_member(server: &ServerView) -> bool {
+    server.configuration.part != "outsider"
+}
+
+/// How many servers take part.
+fn members(view: &View) -> usize {
+    view.servers
+        .iter()
+        .filter(|server| is_member(server))
+        .count()
+}
+
+/// Of a server that is down: the last entry of its log that all its running holders know to be committed.
+/// So a crashed server never seems to know more than a running one.
+fn settled(view: &View, server: &ServerView) -> u64 {
+    // Under Multi-Paxos a chosen slot says nothing about the values before it.
+    if server.up || has_slots(server) {
+        return 0;
+    }
+    let is_settled = |index: u64, term: u64| {
+        let running = view.servers.iter().filter(|other| other.up);
+        let entries = running.flat_map(|other| &other.log);
+        let mut copies = entries
+            .filter(|it| (it.index, it.term) == (index, term))
+            .peekable();
+        copies.peek().is_some() && copies.all(|it| it.committed)
+    };
+    let mut log = server.log.iter().rev();
+    let last = log.find(|entry| is_settled(entry.index, entry.term));
+    last.map_or(0, |entry| entry.index)
+}
+
+/// The indices at which a server's entry is not the one at the head of the column.
+fn odd_entries(view: &View, server: &ServerView, sheet: &Sheet) -> Vec<u64> {
+    let entries = server.log.iter().filter(|_| crate::FULL && sheet.has_heads);
+    let odd = entries.filter(|entry| {
+        heads::of_column(view, entry.index) != Some(heads::operation(server, entry))
+    });
+    odd.map(|entry| entry.index).collect()
+}
+
+/// Under Zab: the zxids of the places that any log shown holds.
+fn zxids(view: &View) -> Option<BTreeMap<u64, Zxid>> {
+    let entries = view.servers.iter().flat_map(|server| &server.log);
+    let known = entries.filter_map(|entry| Some((entry.index, entry.zxid?)));
+    view.protocol.traits().zxids.then(|| known.collect())
+}
+
+/// The grid.
+#[function_component]
+pub fn LogGrid(props: &LogGridProps) -> Html {
+    let host = use_node_ref();
+    let size = use_size(&host, super::ring::UNSEEN);
+    let cursor = use_state_eq(|| None::<(ServerId, u64)>);
+    let grip = use_mut_ref(Grip::default);
+    let pointing = use_hover(props.on.reform(|()| Intent::Hover(None)));
+    let (window, end) = (props.window(), props.end());
+    let count = size.map_or(window.count, |size| match props.view.protocol.system() {
+        Some(_) => Sheet::worded_columns(size.width, end),
+        None => Sheet::columns(size.width, end),
+    });
+    use_asking(window, window.fitted(count, end), &props.on_scroll);
+    use_focus_at_last(&host, &grip);
+    let rows = rows(&props.view);
+    let width = size.map_or(super::ring::UNSEEN.width, |size| size.width);
+    let mut sheet = Sheet::new(width, rows.len(), window);
+    // The records of a small system differ from server to server.
+    if crate::FULL && !props.menus && props.view.protocol.system().is_none() {
+        sheet = sheet.with_heads();
+    }
+    let hands = GridHands {
+        props: props.clone(),
+        sheet,
+        cursor: cursor.clone(),
+        pointing: pointing.clone(),
+        grip,
+    };
+    let stop = tab_stop(&props.view, *cursor, window);
+    let explained = pointing
+        .shown()
+        .and_then(|pointing| explain(pointing, props, &sheet, &rows))
+        // Without a node in this place, what stands before it is drawn anew and loses the focus.
+        .unwrap_or_default();
+    html! {
+        <div class="logs">
+            <div class="log-room" ref={host}>
+                { picture(props, &rows, &sheet, stop, &hands) }
+                { explained }
+            </div>
+            { scrollbar(&hands, window, end) }
+        </div>
+    }
+}
+
+/// The picture, without anything that needs hands.
+fn picture(
+    props: &LogGridProps,
+    rows: &[usize],
+    sheet: &Sheet,
+    stop: Option<(ServerId, u64)>,
+    hands: &GridHands,
+) -> Html {
+    let places = zxids(&props.view);
+    // In the laboratory the room of all members is kept, so that the ring above does not shrink when the
+    // first entry comes.
+    let members = if props.menus { 0 } else { members(&props.view) };
+    let (width, height) = (num(sheet.width), num(sheet.height(rows.len().max(members))));
+    let label = if places.is_some() {
+        "Transactions by server and zxid"
+    } else if props.view.servers.iter().any(has_slots) {
+        "Accepted values by server and slot"
+    } else {
+        "Log entries by server and index"
+    };
+    let has_snapshot = props
+        .view
+        .servers
+        .iter()
+        .any(|server| server.snapshot.base > 0);
+    html! {
+        <svg class="log" role="grid" aria-label={label} aria-rowcount={(rows.len() + 1).to_string()}
+            viewBox={format!("0 0 {width} {height}")} height={height.to_string()} font-size={num(sheet.letters).to_string()}
+            onclick={hands.when(GridHands::clicked)}
+            oncontextmenu={hands.when(GridHands::menu)}
+            onkeydown={hands.when(GridHands::key)}
+            onfocusin={hands.when(GridHands::focused)}
+            onfocusout={hands.when(GridHands::blurred)}
+            onpointerover={hands.when(GridHands::over)}
+            onpointerleave={hands.when(GridHands::left)}
+            onpointerdown={hands.when(GridHands::pressed)}
+            onpointermove={hands.when(GridHands::moved)}
+            onpointerup={hands.when(GridHands::released)}
+            onpointercancel={hands.when(GridHands::released)}
+            onwheel={hands.when(GridHands::wheel)}>
+            if has_snapshot {
+                <defs>
+                    <pattern id="hatch" width="7" height="7" patternUnits="userSpaceOnUse" patternTransform="rotate(45)">
+                        <rect class="stripe" width="2.5" height="7" />
+                    </pattern>
+                </defs>
+            }
+            if let Some((left, wide)) = props.followed.and_then(|index| sheet.span(index, index)) {
+                <rect class="followed" x={num(left - 2.0).to_string()} y="-3" width={num(wide + 4.0).to_string()} height={num(sheet.height(rows.len()) + 3.0).to_string()} rx="6" />
+            }
+            { heads(&props.view, sheet, rows.is_empty(), places.as_ref()) }
+            { for rows.iter().enumerate().filter_map(|(place, row)| {
+                let server = props.view.servers.get(*row)?;
+                let selected = match props.selected {
+                    Some(Target::Entry { server: on, index }) if on == server.id => Some(index),
+                    _ => None,
+                };
+                let stop = stop.filter(|(at, _)| *at == server.id).map(|(_, index)| index);
+                Some(html! {
+                    <LogRow key={server.id.number()} view={Rc::clone(&props.view)} row={*row}
+                        top={sheet.top + place as f64 * sheet.pitch} sheet={*sheet}
+                        lit={lit_entries(&props.lit, server.id)} {selected} {stop} settled={settled(&props.view, server)} known={props.known(server.id)}
+                        odd={odd_entries(&props.view, server, sheet)} />
+                })
+            }) }
+        </svg>
+    }
+}
+
+/// The heads of the columns: indices, or under Zab zxids, of which only the counter is written where
+/// there is little room: the entries say the epoch.
+fn heads(view: &View, sheet: &Sheet, is_empty: bool, places: Option<&BTreeMap<u64, Zxid>>) -> Html {
+    let y = num(sheet.top / 2.0 - 1.0).to_string();
+    let (inset, anchor) = if sheet.words {
+        (0.5 * sheet.letters, "start")
+    } else {
+        (sheet.entry() / 2.0, "middle")
+    };
+    let head = |index: u64| {
+        let whole = places.and_then(|places| places.get(&index));
+        let text = match (places, whole) {
+            (None, _) => Some(index.to_string()),
+            (_, Some(zxid)) if sheet.words => Some(Pair(*zxid).to_string()),
+            (_, zxid) => zxid.map(|zxid| zxid.counter().to_string()),
+        };
+        // A column that no log has reached has no head.
+        let text = text?;
+        let whole = whole.map(|zxid| Pair(*zxid).to_string());
+        let x = num(sheet.left(index) + inset).to_string();
+        let words = if crate::FULL && sheet.has_heads && sheet.words {
+            heads::words(
+                heads::of_column(view, index)?,
+                &text,
+                sheet.left(index) + 2.0,
+                sheet,
+            )
+        } else {
+            html! { <text {x} y={y.clone()} text-anchor={anchor}>{ text }</text> }
+        };
+        Some(html! {
+            <g key={index} role="columnheader" data-zxid={whole.clone()} aria-label={whole.filter(|_| !sheet.has_heads)}>
+                { words }
+            </g>
+        })
+    };
+    html! {
+        <g class="indices" role="row">
+            <g class="title" role="columnheader"><text y={y.clone()}>{ "Log" }</text></g>
+            if is_empty {
+                <g role="columnheader"><text x={num(sheet.head + inset).to_string()} y={y.clone()}>{ "no entries yet" }</text></g>
+            } else {
+                { for (sheet.window.first..=sheet.window.last()).filter_map(head) }
+            }
+        </g>
+    }
+}
+
+/// Explains what is pointed at, beside it.
+fn explain(
+    pointing: &Pointing,
+    props: &LogGridProps,
+    sheet: &Sheet,
+    rows: &[usize],
+) -> Option<Html> {
+    /// The widest that an explanation is, as the style sheet has it.
+    const WIDEST: f64 = 320.0;
+    let (server, left) = match pointing.target {
+        Target::Server(server) => (server, 0.0),
+        Target::Entry { server, index } => (server, sheet.left(index).max(0.0)),
+        _ => return None,
+    };
+    let Hint { title, text } = hint(&props.view, &pointing.target, props.known(server))?;
+    let place = rows.iter().position(|row| *row == server.position())?;
+    let top = sheet.top + place as f64 * sheet.pitch;
+    let left = num(left.min(sheet.width - WIDEST).max(0.0));
+    let upright = if pointing.below {
+        format!("top:{}px", num(top + sheet.pitch + 2.0))
+    } else {
+        format!("bottom:{}px", num(sheet.height(rows.len()) - top + 4.0))
+    };
+    Some(html! {
+        <p class="pointer-note" aria-hidden="true" ~style={format!("left:{left}px;{upright}")}><b>{ title }</b>{ text }</p>
+    })
+}
+
+/// Asks for the window that is wanted where it is not the one that is given.
+#[hook]
+fn use_asking(given: LogWindow, wanted: LogWindow, ask: &Callback<LogWindow>) {
+    let ask = ask.clone();
+    // At each drawing, for an answer may have been overtaken by one to an earlier wish.
+    use_effect(move || {
+        if given != wanted {
+            ask.emit(wanted);
+        }
+    });
+}
+
+/// Gives the focus to the entry that is to have it, once it is drawn: its window may come later.
+#[hook]
+fn use_focus_at_last(host: &NodeRef, grip: &Rc<RefCell<Grip>>) {
+    let (host, grip) = (host.clone(), Rc::clone(grip));
+    use_effect(move || {
+        let wish = grip.borrow().wanted;
+        let (Some((server, index)), Some(grid)) = (wish, host.cast::<Element>()) else {
+            return;
+        };
+        let entry = format!("[data-entry=\"{server}:{index}\"]");
+        if let Ok(Some(cell)) = grid.query_selector(&entry) {
+            grip.borrow_mut().wanted = None;
+            focus(&cell);
+        }
+    });
+}
+
+/// Where the tab key stops: at the cursor if it is shown, else at the last entry shown of the
+/// first server that has any.
+fn tab_stop(
+    view: &View,
+    cursor: Option<(ServerId, u64)>,
+    window: LogWindow,
+) -> Option<(ServerId, u64)> {
+    let has = |server: ServerId, index: u64| {
+        let server = view.servers.get(server.position());
+        server.is_some_and(|server| {
+            index == server.snapshot.base || server.log.iter().any(|entry| entry.index == index)
+        })
+    };
+    cursor
+        .filter(|(server, index)| window.shows(*index) && has(*server, *index))
+        .or_else(|| {
+            view.servers.iter().find_map(|server| {
+                let shown = |index: &u64| window.shows(*index);
+                let base = Some(server.snapshot.base).filter(|base| *base > 0);
+                let indices = base
+                    .into_iter()
+                    .chain(server.log.iter().map(|entry| entry.index));
+                indices.rev().find(shown).map(|index| (server.id, index))
+            })
+        })
+}
+
+/// The bar that scrolls through a log that is longer than the window, and the way back to its end.
+/// Its room is there before it is.
+fn scrollbar(hands: &GridHands, window: LogWindow, end: u64) -> Html {
+    let furthest = LogWindow::furthest(window.count, end);
+    if furthest <= 1 {
+        return html! { <div class="log-scroll"></div> };
+    }
+    html! {
+        <div class="log-scroll">
+            <input type="range" min="1" max={furthest.to_string()} step="1"
+                value={window.first.min(furthest).to_string()} aria-label="First index shown"
+                oninput={hands.when(GridHands::slid)} />
+            if !window.follow {
+                <button type="button" class="follow" onclick={hands.when(GridHands::follow)}>{ "Newest" }</button>
+            }
+        </div>
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use quorumscope_core::history::Player;
+    use quorumscope_core::view::Scope;
+
+    fn props(view: View) -> LogGridProps {
+        LogGridProps {
+            followed: None,
+            view: Rc::new(view),
+            selected: None,
+            lit: Rc::default(),
+            menus: false,
+            on: Callback::noop(),
+            first: 1,
+            count: 8,
+            follow: true,
+            on_scroll: Callback::noop(),
+        }
+    }
+
+    #[test]
+    fn entries_are_lit_on_the_servers_concerned_or_on_all() {
+        let [s1, s2] = [1, 2].map(ServerId::new);
+        let everywhere = About {
+            entries: Some((3, 4)),
+            ..About::default()
+        };
+        assert_eq!(lit_entries(&everywhere, s1), Some((3, 4)));
+        let there = About {
+            endpoints: vec![s2.into()],
+            ..everywhere
+        };
+        assert_eq!(lit_entries(&there, s1), None);
+        assert_eq!(lit_entries(&there, s2), Some((3, 4)));
+    }
+
+    #[test]
+    fn rows_come_together_with_the_first_entry() {
+        let mut player = Player::open("").unwrap();
+        let seen = |player: &Player| rows(&player.view(&Scope::default())).len();
+        assert_eq!(seen(&player), 0);
+        player.run("until leader").unwrap();
+        while seen(&player) == 0 {
+            assert!(player.step());
+        }
+        assert_eq!(seen(&player), 5);
+    }
+
+    #[test]
+    fn a_frame_in_which_only_messages_move_leaves_the_log_alone() {
+        let mut player = Player::open("").unwrap();
+        player.run("wait 2s").unwrap();
+        let look = |player: &Player| props(player.view(&Scope::default()));
+        let before = look(&player);
+        let on = before.on.clone();
+        let on_scroll = before.on_scroll.clone();
+        player.run("wait 5ms").unwrap();
+        let after = LogGridProps {
+            on,
+            on_scroll,
+            ..look(&player)
+        };
+        assert_ne!(before.view.messages, after.view.messages);
+        assert!(before == after);
+    }
+
+    #[test]
+    fn what_the_leader_knows_is_shown_of_the_server_that_is_looked_at() {
+        let mut player = Player::open("").unwrap();
+        player.run("wait 2s").unwrap();
+        let mut props = props(player.view(&Scope::default()));
+        let leader = leader(&props.view).unwrap().id;
+        let servers: Vec<_> = props.view.servers.iter().map(|server| server.id).collect();
+        let follower = *servers.iter().find(|one| **one != leader).unwrap();
+        let known = |props: &LogGridProps| -> Vec<_> {
+            let known = servers.iter().filter(|one| props.known(**one).is_some());
+            known.copied().collect()
+        };
+        assert!(known(&props).is_empty());
+        props.lit = Rc::new(Target::Server(follower).about());
+        assert_eq!(known(&props), [follower]);
+        props.lit = Rc::default();
+        props.selected = Some(Target::Server(leader));
+        assert_eq!(known(&props).len(), servers.len() - 1);
+    }
+}

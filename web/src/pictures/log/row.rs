@@ -1,0 +1,328 @@
+//! The log of one server: a row of the picture. It is drawn anew only when something in it changed.
+
+use std::rc::Rc;
+
+use quorumscope_core::ids::ServerId;
+use quorumscope_core::view::{EntryView, PeerView, ServerView, View};
+use yew::prelude::*;
+
+use super::sheet::Sheet;
+use super::slots;
+use super::words::{halves, name, on_snapshot};
+use crate::inspector::slots::{ballot_and_value, has_slots};
+use crate::pictures::ring::{tab_index, term_class};
+use crate::svg::lettering::{fitted, width};
+use crate::svg::number::num;
+
+/// See [`LogRow`].
+#[derive(Properties, Clone)]
+pub(crate) struct LogRowProps {
+    /// The cluster.
+    pub(crate) view: Rc<View>,
+    /// The server's position in it.
+    pub(crate) row: usize,
+    /// The top of the row.
+    pub(crate) top: f64,
+    /// The measures of the picture.
+    pub(crate) sheet: Sheet,
+    /// The indices that something pointed at speaks of.
+    pub(crate) lit: Option<(u64, u64)>,
+    /// The index that is selected.
+    pub(crate) selected: Option<u64>,
+    /// The index at which the tab key stops.
+    pub(crate) stop: Option<u64>,
+    /// Of a server that is down: the last index that others know to be committed. It does not know
+    /// itself, until it is back.
+    pub(crate) settled: u64,
+    /// What a leader knows of this log, while that is of interest.
+    pub(crate) known: Option<(ServerId, PeerView)>,
+    /// The entries whose operation differs from the one at the head of their column.
+    pub(crate) odd: Vec<u64>,
+}
+
+impl PartialEq for LogRowProps {
+    fn eq(&self, other: &Self) -> bool {
+        (self.row, self.top, self.sheet) == (other.row, other.top, other.sheet)
+            && (self.lit, self.selected, self.stop) == (other.lit, other.selected, other.stop)
+            && (self.settled, self.known) == (other.settled, other.known)
+            && self.odd == other.odd
+            && match (self.server(), other.server()) {
+                (Some(one), Some(other)) => same_log(one, other),
+                (one, other) => one.is_none() && other.is_none(),
+            }
+    }
+}
+
+impl LogRowProps {
+    fn server(&self) -> Option<&ServerView> {
+        self.view.servers.get(self.row)
+    }
+}
+
+/// Whether two servers have the same to show in the log.
+pub(crate) fn same_log(one: &ServerView, other: &ServerView) -> bool {
+    std::ptr::eq(one, other)
+        || (one.id, one.up, one.last) == (other.id, other.up, other.last)
+            && one.snapshot == other.snapshot
+            && one.configuration.index == other.configuration.index
+            && one.configuration.part == other.configuration.part
+            && one.log == other.log
+}
+
+/// A row.
+#[function_component]
+pub(crate) fn LogRow(props: &LogRowProps) -> Html {
+    let Some(server) = props.server() else {
+        return Html::default();
+    };
+    let sheet = &props.sheet;
+    let shown = server.log.iter();
+    let shown = shown.filter(|entry| sheet.window.shows(entry.index));
+    let cells = shown.map(|entry| {
+        if entry.committed || entry.index > props.settled {
+            return cell(server, entry, props);
+        }
+        let committed = true;
+        let entry = EntryView {
+            committed,
+            ..entry.clone()
+        };
+        cell(server, &entry, props)
+    });
+    let entries = if server.last == 1 { "entry" } else { "entries" };
+    html! {
+        <g class={classes!("row", (!server.up).then_some("down"))} role="row" data-log={server.id.to_string()}
+            transform={format!("translate(0 {})", num(props.top))}>
+            // Catches the pointer where there is no entry.
+            <rect class="ground" width={num(sheet.width).to_string()} height={num(sheet.cell).to_string()} />
+            <g class="head" role="rowheader" aria-label={format!("{}, {} {entries}", server.id, server.last)}>
+                <rect class="ground" width={num(sheet.head).to_string()} height={num(sheet.cell).to_string()} />
+                <text x={num(sheet.head - 0.8 * sheet.letters).to_string()} y={middle(sheet)} text-anchor="end">{ server.id.to_string() }</text>
+            </g>
+            { snapshot(server, sheet, props.stop) }
+            { for cells }
+            <g class="marks" aria-hidden="true">
+                { joint_phases(server, sheet) }
+                { on_its_way(server, sheet) }
+                { for props.known.map(|(_, known)| pointers(known, server, sheet)) }
+            </g>
+        </g>
+    }
+}
+
+/// The middle of a row, where letters stand.
+fn middle(sheet: &Sheet) -> String {
+    num(sheet.cell / 2.0).to_string()
+}
+
+/// An entry: its term's colour and number, and its operation.
+fn cell(server: &ServerView, entry: &EntryView, props: &LogRowProps) -> Html {
+    let sheet = &props.sheet;
+    let is_in = |range: Option<(u64, u64)>| {
+        range.is_some_and(|(from, to)| (from..=to).contains(&entry.index))
+    };
+    let class = classes!(
+        "entry",
+        term_class(entry.term),
+        entry.committed.then_some("committed"),
+        (!entry.durable).then_some("volatile"),
+        (props.selected == Some(entry.index)).then_some("selected"),
+        is_in(props.lit).then_some("lit"),
+    );
+    let label = if has_slots(server) {
+        slots::name(server, entry)
+    } else {
+        name(server.id, entry)
+    };
+    html! {
+        <g key={entry.index} {class} role="gridcell"
+            transform={format!("translate({} 0)", num(sheet.left(entry.index)))}
+            tabindex={tab_index(props.stop == Some(entry.index))}
+            aria-label={label} data-kind={entry.kind}
+            data-entry={format!("{}:{}", server.id, entry.index)}
+            data-term={entry.term.to_string()} data-committed={entry.committed.to_string()}>
+            <path class="cell" d={outline(sheet.entry(), sheet.cell, !entry.durable)} />
+            { words(server, entry, sheet, sheet.has_heads && !props.odd.contains(&entry.index)) }
+        </g>
+    }
+}
+
+/// A rounded box; a corner is missing of what is not yet on disk.
+fn outline(width: f64, height: f64, notched: bool) -> String {
+    let (w, h) = (width - 8.0, height - 8.0);
+    let corner = if notched {
+        format!("h{}l8 8v{}", num(w - 4.0), num(h - 4.0))
+    } else {
+        format!("h{}a4 4 0 0 1 4 4v{}", num(w), num(h))
+    };
+    format!(
+        "M4 0{corner}a4 4 0 0 1 -4 4h{}a4 4 0 0 1 -4 -4v{}a4 4 0 0 1 4 -4z",
+        num(-w),
+        num(-h)
+    )
+}
+
+/// The number of the term, or the ballot, and behind it as much of the operation as there is room for.
+fn words(server: &ServerView, entry: &EntryView, sheet: &Sheet, is_at_head: bool) -> Html {
+    let y = middle(sheet);
+    // A record of a small system has a colour and no number.
+    let ballot = ballot_and_value(entry).filter(|_| has_slots(server) && sheet.words);
+    let (term, label) = match (entry.kind, ballot) {
+        ("record", _) => (String::new(), &*entry.label),
+        ("hole", _) => (String::new(), "hole"),
+        (_, Some((ballot, value))) => (ballot.to_owned(), value),
+        (_, None) => (entry.term.to_string(), &*entry.label),
+    };
+    if !sheet.words || is_at_head {
+        let x = num(sheet.entry() / 2.0).to_string();
+        return html! { <text class="term" {x} {y} text-anchor="middle">{ term }</text> };
+    }
+    let (edge, gap) = (0.5 * sheet.letters, 0.35 * sheet.letters);
+    // Bold letters are wider than `width` says, which shows in a whole ballot.
+    let bold = if ballot.is_some() { 1.12 } else { 1.0 };
+    let begins = edge + bold * width(&term, sheet.letters) + gap;
+    let is_configuration = entry.kind == "configuration";
+    let ring = if is_configuration {
+        1.4 * sheet.letters
+    } else {
+        0.0
+    };
+    let room = sheet.entry() - begins - ring - edge;
+    let operation = fitted(label, room, sheet.letters);
+    html! {
+        <>
+            <text {y}>
+                <tspan class="term" x={num(edge).to_string()}>{ term }{ " " }</tspan>
+                <tspan x={num(begins + ring).to_string()}>{ operation }</tspan>
+            </text>
+            if is_configuration {
+                { rings(halves(entry).is_some(), begins, sheet) }
+            }
+        </>
+    }
+}
+
+/// A configuration: a ring, or the two that overlap of a joint one.
+fn rings(joint: bool, left: f64, sheet: &Sheet) -> Html {
+    let (radius, y) = (0.33 * sheet.letters, middle(sheet));
+    let ring = |x: f64| {
+        html! { <circle class="venn" cx={num(left + x).to_string()} cy={y.clone()} r={num(radius).to_string()} /> }
+    };
+    if joint {
+        html! { <>{ ring(radius) }{ ring(2.2 * radius) }</> }
+    } else {
+        ring(1.6 * radius)
+    }
+}
+
+/// The block that stands for the entries that a log no longer holds, and dots under those that it
+/// still does though the snapshot stands for them, too.
+fn snapshot(server: &ServerView, sheet: &Sheet, stop: Option<u64>) -> Html {
+    let taken = server.snapshot;
+    let block = sheet.span(1, taken.base).filter(|_| taken.base > 0);
+    let block = block.map(|(left, wide)| {
+        let says = on_snapshot(server);
+        let edge = 0.5 * sheet.letters;
+        let d = outline(wide, sheet.cell, false);
+        html! {
+            <g class={classes!("snapshot", term_class(taken.term))} role="gridcell"
+                transform={format!("translate({} 0)", num(left))} tabindex={tab_index(stop == Some(taken.base))}
+                aria-label={format!("{}, entries {says}", server.id)} data-snapshot={server.id.to_string()}
+                data-entry={format!("{}:{}", server.id, taken.base)} data-term={taken.term.to_string()}>
+                <path class="cell" d={d.clone()} />
+                <path class="hatch" {d} fill="url(#hatch)" />
+                <text x={num(edge).to_string()} y={middle(sheet)}>{ fitted(&says, wide - 2.0 * edge, sheet.letters) }</text>
+            </g>
+        }
+    });
+    let kept = sheet.span(taken.base + 1, taken.index).map(|(left, wide)| {
+        let d = format!(
+            "M{} {}h{}",
+            num(left + 2.0),
+            num(sheet.cell + 2.0),
+            num(wide - 4.0)
+        );
+        html! { <path class="kept" {d} aria-hidden="true" /> }
+    });
+    html! { <>{ block }{ kept }</> }
+}
+
+/// How much has come of the snapshot that a leader is sending.
+fn on_its_way(server: &ServerView, sheet: &Sheet) -> Option<Html> {
+    let partial = server.snapshot.partial?;
+    let (left, wide) = sheet.span(server.snapshot.base + 1, partial.index)?;
+    let percent = 100 * partial.stored / partial.bytes.max(1);
+    // Under Zab it comes in one piece.
+    let says = match server.zab {
+        Some(_) => format!("SNAP · {} B", partial.bytes),
+        None => format!("{percent} % of a snapshot"),
+    };
+    let come = wide * partial.stored as f64 / partial.bytes.max(1) as f64;
+    let edge = 0.5 * sheet.letters;
+    let written = fitted(&says, wide - 2.0 * edge, sheet.letters);
+    Some(html! {
+        <g class="partial" transform={format!("translate({} 0)", num(left))} data-percent={percent.to_string()} data-says={says}>
+            <path class="cell" d={outline(wide, sheet.cell, false)} />
+            <rect class="come" width={num(come).to_string()} height={num(sheet.cell).to_string()} rx="4" />
+            <text x={num(edge).to_string()} y={middle(sheet)}>{ written }</text>
+        </g>
+    })
+}
+
+/// A line above the entries over which this log's configuration is joint.
+fn joint_phases(server: &ServerView, sheet: &Sheet) -> Html {
+    let window = sheet.window;
+    let shown = server.log.iter().filter(|entry| window.shows(entry.index));
+    let mut changes: Vec<_> = shown
+        .filter(|entry| entry.kind == "configuration")
+        .map(|entry| (entry.index, halves(entry).is_some()))
+        .collect();
+    let now = &server.configuration;
+    if changes.is_empty() && now.index < window.first {
+        changes.push((window.first, now.outgoing.is_some()));
+    }
+    let end = server.last.min(window.last());
+    let ends = changes
+        .iter()
+        .skip(1)
+        .map(|(next, _)| next - 1)
+        .chain([end]);
+    let stretches = changes.iter().zip(ends);
+    let joint = stretches.filter(|((_, joint), _)| *joint);
+    let lines = joint.filter_map(|((first, _), last)| {
+        let (left, wide) = sheet.span(*first, last)?;
+        Some(html! { <rect class="phase" x={num(left).to_string()} y="-3" width={num(wide).to_string()} height="2" /> })
+    });
+    html! { <>{ for lines }</> }
+}
+
+/// What a leader knows of this log: a dot behind the last entry known to match, an arrow under the
+/// next one to be sent, and their names where there is room.
+fn pointers(known: PeerView, server: &ServerView, sheet: &Sheet) -> Html {
+    let (matched, next) = (known.match_index, known.next_index);
+    let window = sheet.window;
+    let under = sheet.cell + 1.5;
+    let dot = (matched + 1 >= window.first && matched <= window.last())
+        .then(|| sheet.left(matched + 1) - 1.5);
+    let arrow = window
+        .shows(next)
+        .then(|| sheet.left(next) + sheet.entry() / 2.0);
+    let after = server.last.max(next) + 1;
+    let says = match server.zab {
+        Some(_) => format!("acknowledged {matched}, next {next}"),
+        None => format!("matchIndex {matched}, nextIndex {next}"),
+    };
+    let left = sheet.left(after.max(window.first));
+    let fits = left + width(&says, sheet.letters) <= sheet.width;
+    html! {
+        <>
+            { for dot.map(|x| html! { <circle class="match" cx={num(x).to_string()} cy={num(under).to_string()} r="3.2" /> }) }
+            { for arrow.map(|x| html! {
+                <path class="next" data-state={known.state} d="M0 -4l5 7h-10z" transform={format!("translate({} {})", num(x), num(under))} />
+            }) }
+            if fits {
+                <text class="says" x={num(left).to_string()} y={middle(sheet)}>{ says }</text>
+            }
+        </>
+    }
+}

@@ -1,0 +1,366 @@
+//! The stage: the ring of servers with everything that flies between them.
+//!
+//! It draws a [`View`], reports the reader's gestures as [`Intent`]s, and knows no protocol rule.
+//! Each frame moves messages and timers only: whatever else is drawn is a component that compares
+//! what it drew last with what it would draw now.
+
+mod geometry;
+mod gestures;
+mod zab_progress;
+
+mod apart;
+mod client;
+mod commit;
+mod explain;
+mod file_server;
+pub(super) mod hover;
+mod legend;
+mod link;
+mod marks;
+mod message;
+mod path;
+mod phrase;
+pub(super) mod pointed;
+mod poll;
+mod scene;
+mod server;
+mod signs;
+#[cfg(test)]
+mod small_system_tests;
+mod subject;
+mod timer;
+mod tip;
+mod zab;
+
+use std::rc::Rc;
+
+use quorumscope_core::ids::{ClientId, Endpoint, ServerId};
+use quorumscope_core::spec::Ability;
+use quorumscope_core::view::{About, PathView, View};
+use yew::prelude::*;
+
+use self::apart::Groups;
+use self::client::{ClientNode, Guest};
+use self::geometry::{Homes, Layout, rotation};
+use self::gestures::{Hands, Press};
+use self::legend::Legend;
+use self::link::Links;
+use self::marks::{Marks, Stops};
+use self::message::{MessageMark, MessageMarkProps};
+use self::server::{Face, ServerNode};
+use crate::input::intent::{Intent, Target};
+use crate::menus::offers;
+use crate::svg::number::num;
+
+use crate::svg::size::{use_resizing, use_size};
+pub(crate) use explain::thing as explained;
+use geometry::Size;
+pub(crate) use hover::{Hover, use_hover};
+pub(crate) use message::family_class;
+pub(crate) use path::step_class;
+pub(crate) use scene::tone_class;
+pub(crate) use server::CROWN;
+pub(crate) use signs::{SIGNS, Sign};
+
+pub(crate) use pointed::focus;
+
+/// The size of a stage that was never seen.
+pub(super) const UNSEEN: Size = Size {
+    width: 900.0,
+    height: 480.0,
+};
+
+/// See [`Stage`].
+#[derive(Properties, Clone)]
+pub struct StageProps {
+    /// The cluster at the instant that is shown.
+    pub view: Rc<View>,
+    /// What the inspector shows.
+    pub selected: Option<Target>,
+    /// What something pointed at, on any panel, speaks of.
+    pub lit: Rc<About>,
+    /// Whether time runs.
+    pub playing: bool,
+    /// Whether a click opens the menu of a thing, as in a figure, and not the inspector.
+    #[prop_or_default]
+    pub menus: bool,
+    /// Whether the legend is shown.
+    #[prop_or_default]
+    pub legend: bool,
+    /// The path that is followed.
+    #[prop_or_default]
+    pub path: Option<Rc<PathView>>,
+    /// The place of the step of that path at which the run stands.
+    #[prop_or_default]
+    pub step: Option<usize>,
+    /// Told what hands do.
+    pub on: Callback<Intent>,
+}
+
+/// A view is made anew for each instant, so the same one is the same instant.
+impl PartialEq for StageProps {
+    fn eq(&self, other: &Self) -> bool {
+        Rc::ptr_eq(&self.view, &other.view)
+            && self.selected == other.selected
+            && self.lit == other.lit
+            && (self.playing, self.legend, self.step) == (other.playing, other.legend, other.step)
+            && self.path.as_ref().map(Rc::as_ptr) == other.path.as_ref().map(Rc::as_ptr)
+            && self.on == other.on
+    }
+}
+
+/// The class that sets the colour of a term. Term 0 has a neutral one, which no other term has: no
+/// election has begun yet. The others follow in a cycle of five.
+pub fn term_class(term: u64) -> &'static str {
+    match term {
+        0 => "t0",
+        _ => ["t1", "t2", "t3", "t4", "t5"][((term - 1) % 5) as usize],
+    }
+}
+
+/// The class that sets the colour of a client: of all that is its own.
+pub(crate) fn client_class(client: ClientId) -> &'static str {
+    ["c0", "c1", "c2", "c3", "c4", "c5"][client.position() % 6]
+}
+
+/// The `tabindex` of one of a group, of which the tab key stops at one.
+pub(super) fn tab_index(stop: bool) -> &'static str {
+    if stop { "0" } else { "-1" }
+}
+
+/// Where the legend begins and how high a row of it is, as the style sheet has it.
+const LEGEND_TOP: f64 = 12.0;
+const LEGEND_ROW: f64 = 22.0;
+
+/// The ring as large as its container. What is drawn explains itself when it is pointed at.
+#[function_component]
+pub fn Stage(props: &StageProps) -> Html {
+    let host = use_node_ref();
+    let size = use_size(&host, UNSEEN);
+    html! {
+        <div class="stage" ref={host}>
+            if let Some(size) = size {
+                <Ring stage={props.clone()} {size} />
+                if crate::FULL && props.legend {
+                    <Legend key={props.view.protocol.name()} view={Rc::clone(&props.view)} playing={props.playing} signs={signs::shown(&props.view)} most={((size.height - LEGEND_TOP) / LEGEND_ROW) as usize} />
+                }
+            }
+        </div>
+    }
+}
+
+/// See [`Ring`].
+#[derive(Properties, Clone, PartialEq)]
+struct RingProps {
+    /// What to draw.
+    stage: StageProps,
+    /// How large.
+    size: Size,
+}
+
+/// The ring.
+#[function_component]
+fn Ring(RingProps { stage: props, size }: &RingProps) -> Html {
+    let picture = use_node_ref();
+    let resizing = use_resizing(*size);
+    let view = &props.view;
+    let homes = use_mut_ref(Homes::default);
+    let seats = homes.borrow_mut().seats(view);
+    let scene = view.scene.as_ref().filter(|_| crate::FULL);
+    let places = scene.map(|it| it.servers.iter().map(|it| it.place).collect::<Vec<_>>());
+    let layout = use_memo(
+        (*size, view.servers.len(), seats, places),
+        |(size, servers, seats, places)| match places {
+            Some(places) if crate::FULL => Layout::arranged(*size, places, seats),
+            _ => Layout::new(*size, *servers, seats),
+        },
+    );
+    let hands = Hands {
+        view: Rc::clone(view),
+        layout: Rc::clone(&layout),
+        picture: picture.clone(),
+        on: props.on.clone(),
+        menus: props.menus,
+        hover: use_hover(props.on.reform(|()| Intent::Hover(None))),
+        stops: use_state_eq(Stops::default),
+        lasso: use_state_eq(Vec::new),
+        press: use_mut_ref(Press::default),
+    };
+    let marks = Rc::new(Marks {
+        selected: props.selected.clone(),
+        lit: Rc::clone(&props.lit),
+        stops: hands.stops.in_view(view),
+    });
+    let Size { width, height } = layout.size;
+    html! {
+        <svg class={classes!("ring", props.playing.then_some("playing"), resizing.then_some("resizing"), props.path.as_ref().map(|_| "following"))} ref={picture} viewBox={format!("0 0 {} {}", num(width), num(height))}
+            role="group" aria-label={summary(view)}
+            onclick={hands.when(Hands::clicked)}
+            oncontextmenu={hands.when(Hands::menu)}
+            onkeydown={hands.when(Hands::key)}
+            onfocusin={hands.when(Hands::focused)}
+            onfocusout={hands.when(Hands::blurred)}
+            onpointerover={hands.when(Hands::over)}
+            onpointerleave={hands.when(Hands::left)}
+            onpointerdown={hands.when(Hands::pressed)}
+            onpointermove={hands.when(Hands::moved)}
+            onpointerup={hands.when(Hands::released)}
+            onpointercancel={hands.when(Hands::cancelled)}>
+            <Links view={Rc::clone(view)} layout={Rc::clone(&layout)} marks={Rc::clone(&marks)} />
+            if crate::FULL && scene.is_some() {
+                <scene::Backdrop view={Rc::clone(view)} layout={Rc::clone(&layout)} marks={Rc::clone(&marks)} />
+            }
+            { commit::commit(view, &layout) }
+            { transfers(view, &layout) }
+            if crate::FULL && view.protocol.has(Ability::Epochs) {
+                { zab::votes(view, &layout) }
+                { zab::synchronisation(view, &layout) }
+            }
+            { deaths(view, &layout) }
+            { messages(view, &layout, &marks) }
+            { timer::arcs(view, &layout) }
+            if crate::FULL && scene.is_some() {
+                <scene::Cast view={Rc::clone(view)} layout={Rc::clone(&layout)} marks={Rc::clone(&marks)} />
+            } else {
+                { servers(view, &layout, &marks) }
+            }
+            { clients(view, &layout, &marks) }
+            if let Some(path) = props.path.clone().filter(|_| crate::FULL) {
+                <path::Path {path} step={props.step} layout={Rc::clone(&layout)} on={props.on.clone()} />
+            }
+            if !hands.lasso.is_empty() {
+                <polygon class="lasso" points={outline(&hands.lasso)} />
+            }
+            if let Some(subject) = hands.hover.shown() {
+                { tip::tip(view, &layout, subject) }
+            }
+        </svg>
+    }
+}
+
+/// The cluster in one phrase.
+fn summary(view: &View) -> String {
+    let count = view.servers.len();
+    let leader = view
+        .servers
+        .iter()
+        .filter(|server| server.up && server.role == "leader")
+        .max_by_key(|server| server.term);
+    match leader {
+        Some(leader) => {
+            let era = leader.protocol.traits().term;
+            format!("{count} servers; {} leads {era} {}", leader.id, leader.term)
+        }
+        None if offers::is_system(view) => format!("{count} servers"),
+        None => format!("{count} servers; nobody leads"),
+    }
+}
+
+/// Draws each leadership transfer as an arrow with a crown, from the leader to its successor.
+fn transfers(view: &View, layout: &Layout) -> Html {
+    let handing_over = view
+        .servers
+        .iter()
+        .filter_map(|server| Some((server.id, server.transfer?)));
+    let arrows = handing_over.filter_map(|(from, to)| transfer(from, to, layout));
+    html! { <g class="transfers" aria-hidden="true">{ for arrows }</g> }
+}
+
+fn transfer(from: ServerId, to: ServerId, layout: &Layout) -> Option<Html> {
+    let way = layout.link(from.into(), to.into())?;
+    let (tip, middle) = (way.to, way.at(0.5));
+    let turn = rotation((way.to - way.from).bearing());
+    Some(html! {
+        <g key={from.number()} class="transfer" data-transfer={format!("{from}->{to}")} data-explains={format!("handover {from}")}>
+            <path class="way" d={format!("M{} {}L{} {}", num(way.from.x), num(way.from.y), num(tip.x), num(tip.y))} />
+            <path class="tip" d="M0 0l-11 -6v12z" transform={format!("translate({} {})rotate({})", num(tip.x), num(tip.y), num(turn))} />
+            <g transform={format!("translate({} {})", num(middle.x), num(middle.y))}>
+                <circle r="12" />
+                <path class="crown" d={CROWN} transform="scale(0.6)translate(0 43.5)" />
+            </g>
+        </g>
+    })
+}
+
+/// Messages in flight. Only the outer group changes from frame to frame.
+fn messages(view: &View, layout: &Layout, marks: &Marks) -> Html {
+    let era = (!offers::is_system(view)).then(|| view.protocol.traits().term);
+    let flying = view.messages.iter().filter_map(|message| {
+        let at = message::whereabouts(message, view.time, layout)?;
+        let mark = MessageMarkProps {
+            mark: marks.of_message(message.id),
+            ..MessageMarkProps::of(message, layout, era)?
+        };
+        Some(html! {
+            <g key={message.id.number()} transform={format!("translate({} {})", num(at.x), num(at.y))}>
+                <MessageMark ..mark />
+            </g>
+        })
+    });
+    html! { <g class="messages">{ for flying }</g> }
+}
+
+/// Messages that died a moment ago.
+fn deaths(view: &View, layout: &Layout) -> Html {
+    if view.deaths.is_empty() {
+        return Html::default();
+    }
+    let groups = Groups::of(view);
+    let deaths = view.deaths.iter();
+    let is_down = |end| {
+        let mut servers = view.servers.iter();
+        servers.any(|server| !server.up && end == Endpoint::from(server.id))
+    };
+    let marks =
+        deaths.filter_map(|death| message::death(death, view.time, layout, &groups, is_down));
+    html! { <g class="deaths">{ for marks }</g> }
+}
+
+/// The servers.
+fn servers(view: &View, layout: &Layout, marks: &Marks) -> Html {
+    let nodes = view.servers.iter().filter_map(|server| {
+        let endpoint = Endpoint::from(server.id);
+        Some(html! {
+            <ServerNode key={server.id.number()} face={Face::of(view, server, layout)}
+                spot={*layout.spot_of(server.id)?} scale={layout.scale()}
+                mark={marks.of(endpoint)} />
+        })
+    });
+    html! { <g class="servers">{ for nodes }</g> }
+}
+
+/// The clients.
+fn clients(view: &View, layout: &Layout, marks: &Marks) -> Html {
+    let file_server = view.file_server.as_ref().filter(|_| crate::FULL);
+    let is_ordinary = |id| file_server.is_none_or(|it| it.id != id);
+    let nodes = view.clients.iter().filter(|it| is_ordinary(it.id)).filter_map(|client| {
+        let endpoint = Endpoint::from(client.id);
+        Some(html! {
+            <ClientNode key={client.id.position()} guest={Guest::of(client, layout.spare_letters(layout.place(endpoint)?))}
+                at={layout.place(endpoint)?} terse={layout.terse}
+                mark={marks.of(endpoint)} />
+        })
+    });
+    let file_server = file_server.and_then(|it| file_server::node(it, layout, marks));
+    html! { <><g class="clients">{ for nodes }</g>{ file_server }</> }
+}
+
+/// The points of an outline, as SVG takes them.
+fn outline(points: &[geometry::Point]) -> String {
+    let corner = |point: &geometry::Point| format!("{},{}", num(point.x), num(point.y));
+    points.iter().map(corner).collect::<Vec<_>>().join(" ")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::term_class;
+
+    #[test]
+    fn no_term_looks_like_none() {
+        assert_eq!(term_class(0), "t0");
+        let classes: Vec<_> = (1..=11).map(term_class).collect();
+        assert!(!classes.contains(&"t0"));
+        assert_eq!(classes[0], classes[5]);
+        assert!(classes.windows(2).all(|pair| pair[0] != pair[1]));
+    }
+}

@@ -1,0 +1,361 @@
+//! A server: its term in its term's colour, its role by shape, and on its rim what the others have
+//! answered.
+
+use std::borrow::Cow;
+
+use quorumscope_core::ids::ServerId;
+use quorumscope_core::script::Protocol;
+use quorumscope_core::spec::Ability;
+use quorumscope_core::view::{ServerView, View};
+use quorumscope_core::zab::Phase;
+use yew::prelude::*;
+
+use super::geometry::{FACE, HALO, LINE, Layout, Point, Spot, TIMER, Words};
+use super::marks::Mark;
+use super::poll::{Answer, answers, quorums};
+use super::term_class;
+use super::zab_progress::Course;
+use crate::inspector::zab_facts;
+use crate::menus::members::{self, Standing};
+use crate::svg::number::{fine, num};
+
+/// The radius of a server that does not vote.
+const MUTE: f64 = 24.0;
+/// The least size of a term's digits and of a mark on the rim, in units of the picture.
+const LEGIBLE: f64 = 13.0;
+const VISIBLE: f64 = 3.3;
+
+/// What of a server is drawn here; its log, its timer and its client connections are not.
+#[expect(clippy::struct_excessive_bools, reason = "each is a mark of its own")]
+#[derive(Clone, PartialEq, Debug)]
+pub(crate) struct Face {
+    protocol: Protocol,
+    id: ServerId,
+    up: bool,
+    paused: bool,
+    lies: bool,
+    role: &'static str,
+    term: u64,
+    leader: Option<ServerId>,
+    /// Of a server without a leader: the candidate it voted for.
+    voted_for: Option<ServerId>,
+    disk_full: bool,
+    priority: u8,
+    transfer: Option<ServerId>,
+    holds_lease: bool,
+    reads: usize,
+    standing: Standing,
+    /// Under Zab: how far it has come.
+    zab: Option<Course>,
+    /// In a small system: its part, and what is drawn inside it.
+    system: Option<(&'static str, String)>,
+    /// What each peer has answered, at the bearing of that peer.
+    answers: Vec<(ServerId, f64, Answer)>,
+    /// Had and needed of these, in each half of a joint configuration.
+    quorums: Vec<(usize, usize)>,
+}
+
+impl Face {
+    /// What is drawn of `server`.
+    pub(crate) fn of(view: &View, server: &ServerView, layout: &Layout) -> Self {
+        // Its own answer is the server itself: it stands on no rim.
+        let answers = answers(server);
+        let others = answers.iter().filter(|(voter, _)| *voter != server.id);
+        let placed = others.filter_map(|(voter, answer)| {
+            Some((*voter, layout.bearing(server.id, *voter)?, *answer))
+        });
+        let leader = server.leader.filter(|leader| *leader != server.id);
+        Self {
+            protocol: server.protocol,
+            id: server.id,
+            up: server.up,
+            paused: server.paused,
+            lies: view.liars.contains(&server.id),
+            role: server.role,
+            term: server.term,
+            leader,
+            voted_for: server
+                .voted_for
+                .filter(|candidate| leader.is_none() && *candidate != server.id),
+            disk_full: server.disk.full,
+            priority: server.priority,
+            transfer: server.transfer,
+            holds_lease: server.lease.is_some(),
+            reads: server.pending_reads,
+            standing: members::standing(view, server),
+            zab: Course::of(view, server),
+            system: server.system.as_ref().map(|it| (it.part, it.badge.clone())),
+            answers: placed.collect(),
+            quorums: quorums(server, &answers),
+        }
+    }
+
+    /// How the count of a candidate stands, in the fewest words; under Zab also that of promises and
+    /// of acknowledgements of its history. A leader's is told by the marks alone: it counts all day.
+    fn count(&self, words: Words) -> Option<String> {
+        if self.quorums.is_empty() || self.role == "leader" && !self.is_prospective() {
+            return None;
+        }
+        // "1 of 3" would be read as a share of all servers.
+        if let [(have, need)] = self.quorums[..] {
+            return Some(match words {
+                Words::All => format!("has {have}, needs {need}"),
+                _ if have < need => format!("{} to go", need - have),
+                _ => format!("has {have}"),
+            });
+        }
+        let quorums = self.quorums.iter();
+        let counts: Vec<_> = quorums
+            .map(|(have, need)| format!("{have} of {need}"))
+            .collect();
+        Some(counts.join(" + "))
+    }
+
+    /// The server's label: its role, or under Zab its phase until broadcast begins. A follower that is not a voter is
+    /// labelled with its standing instead, such as `learner`.
+    fn says(&self, words: Words) -> Cow<'static, str> {
+        if !self.up {
+            return "crashed".into();
+        }
+        if self.lies {
+            return format!("{}, lies", self.role).into();
+        }
+        if let Some((part, _)) = &self.system {
+            // What it is, as long as it does nothing; there is no room for both.
+            return if self.role == "idle" {
+                *part
+            } else {
+                self.role
+            }
+            .into();
+        }
+        match (self.zab, words) {
+            (Some(course), Words::All) => return course.says(self.role),
+            (Some(course), _) => return course.says_briefly(self.role),
+            (None, _) => {}
+        }
+        match (self.role, self.standing.word, self.voted_for, words) {
+            ("precandidate", _, _, Words::All) => "pre-candidate".into(),
+            ("precandidate", ..) => "pre-vote".into(),
+            ("follower", word, ..) if word != "voter" => word.into(),
+            ("follower", _, Some(candidate), Words::All) => format!("voted for {candidate}").into(),
+            ("leader", ..) if self.protocol.has(Ability::Slots) => "master".into(),
+            (role, ..) => role.into(),
+        }
+    }
+
+    /// Whether it leads an epoch that has not begun.
+    fn is_prospective(&self) -> bool {
+        let begun = |course: Course| course.phase == Some(Phase::Broadcast);
+        self.role == "leader" && !self.zab.is_none_or(begun)
+    }
+
+    /// Its description for a screen reader.
+    fn name(&self) -> String {
+        let mut parts = vec![self.id.to_string(), self.role.to_owned()];
+        match &self.system {
+            Some((part, badge)) => parts.push(format!("{part} {badge}")),
+            None if self.protocol.system().is_some() => {}
+            None => parts.push(format!("{} {}", self.protocol.traits().term, self.term)),
+        }
+        parts.extend(self.zab.into_iter().flat_map(Course::names));
+        match self.standing.halves {
+            Some((true, true)) => parts.push("votes in the old and the new half".to_owned()),
+            Some((true, false)) => parts.push("votes in the old half".to_owned()),
+            Some((false, _)) => parts.push("votes in the new half".to_owned()),
+            None if self.standing.word == "voter" => {}
+            None => parts.push(members::word(self.standing.word, self.protocol).to_owned()),
+        }
+        if self.paused {
+            parts.push("paused".to_owned());
+        }
+        if self.lies {
+            parts.push("lies".to_owned());
+        }
+        if self.disk_full {
+            parts.push("disk full".to_owned());
+        }
+        if let Some(leader) = self.leader.filter(|_| self.up) {
+            parts.push(format!("follows {leader}"));
+        }
+        if let Some(candidate) = self.voted_for.filter(|_| self.up) {
+            parts.push(format!("voted for {candidate}"));
+        }
+        if let Some(to) = self.transfer {
+            parts.push(format!("hands over to {to}"));
+        }
+        if self.holds_lease {
+            parts.push("holds a lease".to_owned());
+        }
+        if self.priority > 0 {
+            parts.push(format!("priority {}", self.priority));
+        }
+        if self.reads > 0 {
+            parts.push(format!("{} reads wait", self.reads));
+        }
+        let what = match self.zab.and_then(|course| course.phase) {
+            Some(Phase::Discovery) => "promises",
+            _ if self.role == "leader" => "acknowledgements",
+            _ => "votes",
+        };
+        let quorums = self.quorums.iter();
+        parts.extend(
+            quorums.map(|(have, need)| format!("has {have} of the {need} {what} it needs")),
+        );
+        parts.join(", ")
+    }
+}
+
+/// See [`ServerNode`].
+#[derive(Properties, Clone, PartialEq)]
+pub(crate) struct ServerNodeProps {
+    /// What to draw.
+    pub(crate) face: Face,
+    /// The server's position on the stage.
+    pub(crate) spot: Spot,
+    /// How large.
+    pub(crate) scale: f64,
+    /// How it is marked.
+    pub(crate) mark: Mark,
+}
+
+/// A server.
+#[function_component]
+pub(crate) fn ServerNode(props: &ServerNodeProps) -> Html {
+    let ServerNodeProps { face, spot, .. } = props;
+    let state = if face.up { face.role } else { "crashed" };
+    let class = classes!(
+        "server",
+        state,
+        term_class(face.term),
+        face.paused.then_some("paused"),
+        face.standing.word,
+        face.is_prospective().then_some("prospective"),
+        props.mark.class(),
+    );
+    html! {
+        <g class="seat" transform={format!("translate({} {})", num(spot.at.x), num(spot.at.y))}>
+            // The label stays outside, so that the middle of the server is the middle of its disc.
+            <g {class} role="button" tabindex={props.mark.tab_index()} aria-label={face.name()}
+                data-server={face.id.to_string()} data-role={face.role}
+                data-term={face.term.to_string()} data-up={face.up.to_string()}
+                data-paused={face.paused.to_string()} data-part={face.standing.word}
+                data-phase={face.zab.and_then(|zab| zab.phase).map(zab_facts::phase)}
+                transform={format!("scale({})", fine(props.scale))}>
+                <circle class="halo" r={num(HALO).to_string()} />
+                <circle class="body" r={num(if face.standing.word == "voter" { FACE } else { MUTE }).to_string()} />
+                { marks(face, props.scale) }
+            </g>
+            { label(face, spot) }
+        </g>
+    }
+}
+
+/// What stands on the body, on its rim and above it. Inside is the term and nothing else.
+fn marks(face: &Face, scale: f64) -> Html {
+    if !face.up {
+        return html! { <><path class="cross" d="M-11 -11L11 11M11 -11L-11 11" />{ for face.standing.halves.map(|halves| half_moons(face.id, halves)) }</> };
+    }
+    let id = face.id;
+    let term = match &face.system {
+        Some((_, badge)) => badge.clone(),
+        None => face.term.to_string(),
+    };
+    let letters = term.chars().count() as f64;
+    let size = (LEGIBLE / scale).max(21.0).min(78.0 / letters);
+    html! {
+        <>
+            if face.role == "leader" {
+                <path class="crown" d={CROWN} data-explains={format!("crown {id}")} />
+            }
+            <text class="term" font-size={num(size).to_string()}>{ term }</text>
+            { for face.answers.iter().map(|(by, bearing, answer)| rim(id, *by, *bearing, *answer, scale)) }
+            { for face.standing.halves.map(|halves| half_moons(face.id, halves)) }
+            if face.priority > 0 {
+                { priority(face) }
+            }
+            if face.paused {
+                { pause() }
+            }
+        </>
+    }
+}
+
+/// What a leader wears.
+pub(crate) const CROWN: &str = "M-13 -37v-13l6.5 6 6.5 -9 6.5 9 6.5 -6v13z";
+
+/// The priority that an operator has given it.
+fn priority(face: &Face) -> Html {
+    html! {
+        <g class="badge" transform="translate(23 -22)" data-explains={format!("priority {}", face.id)}><rect x="-12" y="-8" width="24" height="16" rx="4" /><text>{ format!("p{}", face.priority) }</text></g>
+    }
+}
+
+fn pause() -> Html {
+    html! {
+        <g class="pause" transform="translate(20.5 20.5)">
+            <circle r="10.5" />
+            <path d="M-3 -4.5v9M3 -4.5v9" />
+        </g>
+    }
+}
+
+/// While joint: the left half is full for a voter of the old half, the right one for the new.
+fn half_moons(id: ServerId, (old, new): (bool, bool)) -> Html {
+    html! {
+        <g class="halves" transform="translate(-21.5 20.5)" data-explains={format!("halves {id}")}>
+            <circle r="8.5" />
+            if old {
+                <path d="M-1 -6a6 6 0 0 0 0 12z" />
+            }
+            if new {
+                <path d="M1 -6a6 6 0 0 1 0 12z" />
+            }
+        </g>
+    }
+}
+
+/// An answer, on the rim towards who gives it: a full dot agrees, one with a cross refuses, and a
+/// hollow one is awaited.
+fn rim(id: ServerId, by: ServerId, bearing: f64, answer: Answer, scale: f64) -> Html {
+    let Point { x, y } = Point::towards(bearing) * TIMER;
+    let (class, size) = match answer {
+        Answer::Yes => ("ballot have", 5.0),
+        Answer::No => ("ballot no", 5.0),
+        Answer::Open => ("ballot open", 3.4),
+    };
+    let size = (VISIBLE / scale).max(size);
+    let arm = num(size * 0.5);
+    html! {
+        <g {class} transform={format!("translate({} {})", num(x), num(y))} data-explains={format!("answer {id} {by}")}>
+            <circle r={num(size).to_string()} />
+            if answer == Answer::No {
+                <path d={format!("M-{arm} -{arm}L{arm} {arm}M{arm} -{arm}L-{arm} {arm}")} />
+            }
+        </g>
+    }
+}
+
+/// Name, role and the count of a candidate, outside.
+fn label(face: &Face, spot: &Spot) -> Html {
+    let label = spot.label;
+    let (x, y) = (num(label.at.x).to_string(), num(label.at.y).to_string());
+    let line = num(LINE).to_string();
+    let below = |class: &'static str, text: Cow<'static, str>| {
+        html! { <tspan {class} x={x.clone()} dy={line.clone()}>{ text }</tspan> }
+    };
+    let count = face.count(label.words);
+    let rest = match (label.words, count) {
+        (Words::Name, _) => Html::default(),
+        (Words::Few, Some(count)) => below("quorum", count.into()),
+        (words, None) => below("role", face.says(words)),
+        (words, Some(count)) => {
+            html! { <>{ below("role", face.says(words)) }{ below("quorum", count.into()) }</> }
+        }
+    };
+    html! {
+        <text class="name" x={x.clone()} {y} text-anchor={label.anchor.name()}>
+            <tspan>{ face.id.to_string() }</tspan>{ rest }
+        </text>
+    }
+}

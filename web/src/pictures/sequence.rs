@@ -1,0 +1,473 @@
+//! A sequence from top to bottom. Time is not to scale: each moment at which something happens gets the room that its words need.
+
+use quorumscope_core::ids::{Endpoint, MessageId};
+use quorumscope_core::scene::Tone;
+use quorumscope_core::sim::World;
+use quorumscope_core::time::{Duration, Time};
+use quorumscope_core::view::View;
+use quorumscope_core::view::form::{Entry, Happening, lanes_of};
+
+use super::form::pen::{HEAD, LINE, Pen, width};
+use super::ring::{client_class, tone_class};
+use crate::input::intent::Target;
+use crate::svg::geometry::Point;
+
+/// The most entries that are laid out, and the most lifelines.
+const MAX_ENTRIES: usize = 120;
+const MAX_LANES: usize = 8;
+/// A longer wait between two moments is written out.
+const NOTABLE: Duration = Duration::from_millis(45);
+const TOP: f64 = 58.0;
+
+#[derive(PartialEq)]
+pub(crate) struct Sequence {
+    /// Each with its role.
+    lanes: Vec<(Endpoint, &'static str)>,
+    entries: Vec<Entry>,
+    /// The messages on their way, each with its place in per cent and whether it is held back.
+    flying: Vec<(MessageId, u8, bool)>,
+}
+
+impl Sequence {
+    pub(super) fn of(world: &World, view: &View, entries: &[Entry]) -> Self {
+        let role = |end| match end {
+            Endpoint::Server(id) => view
+                .servers
+                .get(id.position())
+                .map_or("", |server| server.role),
+            Endpoint::Client(id)
+                if view
+                    .file_server
+                    .as_ref()
+                    .is_some_and(|server| server.id == id) =>
+            {
+                "file server"
+            }
+            Endpoint::Client(_) => "",
+        };
+        let lanes: Vec<_> = lanes_of(world)
+            .into_iter()
+            .take(MAX_LANES)
+            .map(|end| (end, role(end)))
+            .collect();
+        let has_lane = |end: Endpoint| lanes.iter().any(|(own, _)| *own == end);
+        let is_shown = |entry: &&Entry| match &entry.what {
+            Happening::Note(who, _) | Happening::Act(Some(who), _) => has_lane(*who),
+            // Arrows tell what a client waits for. Only a lock is news, and only beside the file that it protects.
+            Happening::Standing(_, (_, tone)) => {
+                view.file_server.is_some()
+                    && matches!(tone, Tone::Good | Tone::Warning | Tone::Quiet)
+            }
+            Happening::Majority(_) | Happening::Remark(..) => false,
+            _ => true,
+        };
+        let mut entries: Vec<_> = entries
+            .iter()
+            .rev()
+            .filter(is_shown)
+            .take(MAX_ENTRIES)
+            .cloned()
+            .collect();
+        entries.reverse();
+        let is_known = |id| {
+            entries
+                .iter()
+                .any(|entry| matches!(entry.what, Happening::Sent { id: own, .. } if own == id))
+        };
+        let flying = view
+            .messages
+            .iter()
+            .filter(|message| is_known(message.id))
+            .map(|message| {
+                let share = view.time.since(message.sent).as_micros() * 100
+                    / message.arrives.since(message.sent).as_micros().max(1);
+                (
+                    message.id,
+                    if message.held {
+                        60
+                    } else {
+                        share.clamp(12, 100) as u8
+                    },
+                    message.held,
+                )
+            });
+        Self {
+            lanes,
+            flying: flying.collect(),
+            entries,
+        }
+    }
+}
+
+/// Where the lifelines stand.
+struct Lanes<'a> {
+    all: &'a [(Endpoint, &'static str)],
+    left: f64,
+    pitch: f64,
+    /// Where the room for notes ends.
+    right: f64,
+}
+
+impl Lanes<'_> {
+    fn x(&self, end: Endpoint) -> Option<f64> {
+        Some(self.left + self.pitch * self.all.iter().position(|(own, _)| *own == end)? as f64)
+    }
+
+    /// The side of a lifeline on which its notes stand, 1 or -1, and the room there. Outer lifelines use the margins if they can.
+    fn side(&self, x: f64) -> (f64, f64) {
+        let last = self.left + self.pitch * (self.all.len() - 1) as f64;
+        match (x > last - 1.0, x < self.left + 1.0) {
+            (true, _) if self.right - x > 110.0 => (1.0, self.right - x - 14.0),
+            (true, _) => (-1.0, self.pitch - 16.0),
+            (_, true) if x > 110.0 => (-1.0, x - 14.0),
+            _ => (1.0, self.pitch - 16.0),
+        }
+    }
+}
+
+/// The words that an entry writes beside a lifeline.
+fn note(what: &Happening) -> Option<(Endpoint, &str, Tone)> {
+    match what {
+        Happening::Note(who, text) => Some((*who, text, Tone::Plain)),
+        Happening::Act(Some(who), (text, tone)) => Some((*who, text, *tone)),
+        Happening::Standing(client, (text, tone)) => Some(((*client).into(), text, *tone)),
+        _ => None,
+    }
+}
+
+/// The height of each entry, and after them that of the present. A wait before an entry gets a line of its own.
+fn heights(entries: &[Entry], lanes: &Lanes<'_>) -> Vec<f64> {
+    let (mut heights, mut y, mut before): (_, _, Option<&Entry>) = (Vec::new(), 0.0, None);
+    // The notes before an entry reach down so far below it.
+    let mut reach = 0.0;
+    for entry in entries {
+        let is_same = before.is_some_and(|before| before.moves == entry.moves);
+        let follows_arrow = matches!(
+            before,
+            Some(Entry {
+                what: Happening::Sent { .. },
+                ..
+            })
+        );
+        if before.is_some_and(|before| entry.time.since(before.time) >= NOTABLE) {
+            (y, reach) = (y + reach + LINE + 4.0, 0.0);
+        }
+        let step = match &entry.what {
+            Happening::Gauge(..) => 0.0,
+            Happening::Sent { .. } if is_same && follows_arrow => 0.0,
+            Happening::Sent { .. } if before.is_some_and(|before| note(&before.what).is_some()) => {
+                reach + 24.0
+            }
+            Happening::Sent { .. } => reach + 18.0,
+            Happening::Arrived(_) | Happening::Lost(_) => reach + 13.0,
+            _ if is_same
+                && matches!(
+                    before,
+                    Some(Entry {
+                        what: Happening::Arrived(_),
+                        ..
+                    })
+                ) =>
+            {
+                5.0
+            }
+            _ => reach + LINE + 2.0,
+        };
+        if step > 0.0 {
+            (y, reach) = (y + step, 0.0);
+        }
+        if let Some((x, text)) =
+            note(&entry.what).and_then(|(who, text, _)| Some((lanes.x(who)?, text)))
+        {
+            reach = if width(text) > lanes.side(x).1 {
+                LINE
+            } else {
+                0.0
+            };
+        }
+        heights.push(y);
+        before = before
+            .filter(|_| is_same && step == 0.0 && !follows_arrow)
+            .or(Some(entry));
+    }
+    heights.push(y + reach + 22.0);
+    heights
+}
+
+/// The arrow of the message that `entries` begins with.
+fn arrow(
+    pen: &mut Pen<'_>,
+    sequence: &Sequence,
+    lanes: &Lanes<'_>,
+    place: usize,
+    heights: &[f64],
+) -> Option<()> {
+    let Happening::Sent {
+        id,
+        ends,
+        caption: (caption, tone),
+        is_reply,
+        ..
+    } = &sequence.entries[place].what
+    else {
+        return None;
+    };
+    let (from, x) = (
+        Point::new(lanes.x(ends.0)?, heights[place]),
+        lanes.x(ends.1)?,
+    );
+    let ends_at = |entry: &Entry| matches!(entry.what, Happening::Arrived(own) | Happening::Lost(own) if own == *id);
+    let end = sequence.entries.iter().position(ends_at);
+    let is_lost = end.is_some_and(|end| matches!(sequence.entries[end].what, Happening::Lost(_)));
+    let flying = sequence.flying.iter().find(|(own, ..)| own == id);
+    let share = flying.map_or(
+        if is_lost && pen.state(ends.1) != "down" {
+            0.6
+        } else {
+            1.0
+        },
+        |(_, share, _)| f64::from(*share) / 100.0,
+    );
+    let to = Point::new(
+        from.x + (x - from.x) * share,
+        heights[end.unwrap_or(sequence.entries.len())],
+    );
+    if to.y < TOP {
+        return None;
+    }
+    // An arrow from before the top of the picture enters it on its way.
+    let from = from + (to - from) * ((TOP - from.y).max(0.0) / (to.y - from.y).max(1.0));
+    let colour = match (ends.0, ends.1) {
+        _ if *tone != Tone::Plain => tone_class(*tone),
+        (Endpoint::Client(client), _) if !is_reply => client_class(client),
+        (_, Endpoint::Client(client)) => client_class(client),
+        _ => "tone-busy",
+    };
+    let first = pen.shapes.len();
+    pen.line(
+        if *is_reply {
+            "fo-line fo-dashed"
+        } else {
+            "fo-line"
+        },
+        colour,
+        from,
+        to,
+    );
+    if is_lost {
+        pen.cross(to);
+    } else {
+        pen.tip(colour, from, to);
+    }
+    let way = (x - from.x).signum();
+    let fate = if is_lost {
+        "lost"
+    } else if flying.is_some_and(|(.., held)| *held) {
+        "held back"
+    } else {
+        ""
+    };
+    pen.text(
+        if way > 0.0 {
+            "fo-toned fo-over"
+        } else {
+            "fo-end fo-toned fo-over"
+        },
+        "tone-bad",
+        to + Point::new(10.0 * way, 1.0),
+        fate,
+        90.0,
+    );
+    // A message to several servers has its words once on each side.
+    let is_repeated = sequence.entries[..place].iter().rev().take_while(|entry| entry.moves == sequence.entries[place].moves).any(|entry| {
+        matches!(&entry.what, Happening::Sent { ends: (_, to), .. } if lanes.x(*to).is_some_and(|other| (other - from.x) * way > 0.0))
+    });
+    if !is_repeated && heights[place] > TOP + 4.0 {
+        let room = (x - from.x).abs().max(lanes.pitch) + 30.0;
+        let at = from + Point::new(8.0 * way, -7.0);
+        pen.text(
+            if way > 0.0 {
+                "fo-toned fo-over"
+            } else {
+                "fo-end fo-toned fo-over"
+            },
+            colour,
+            at,
+            caption,
+            room,
+        );
+    }
+    if flying.is_some() {
+        pen.disc("fo-halo", "", to, 14.0);
+        pen.line("fo-reach", "", from, to);
+        pen.button(first, Target::Message(*id));
+    }
+    None
+}
+
+/// The lifelines with their heads. A line is broken while its owner is down, paused or cut off.
+fn lifelines(pen: &mut Pen<'_>, lanes: &Lanes<'_>, entries: &[Entry], heights: &[f64]) {
+    for (end, role) in lanes.all {
+        let x = lanes.x(*end).unwrap_or_default();
+        let acts = entries
+            .iter()
+            .zip(heights)
+            .filter_map(|(entry, y)| match &entry.what {
+                Happening::Act(Some(who), (_, tone)) if who == end => {
+                    Some((y.max(TOP), *tone == Tone::Bad))
+                }
+                Happening::Act(None, (_, Tone::Good)) if pen.state(*end).is_empty() => {
+                    Some((y.max(TOP), false))
+                }
+                _ => None,
+            });
+        let acts: Vec<_> = acts.collect();
+        let (mut top, mut is_broken) = (TOP - 6.0, false);
+        for (y, breaks) in acts.into_iter().chain([(pen.size.height - 2.0, false)]) {
+            let (kind, colour) = if is_broken {
+                ("fo-line fo-dashed", "tone-bad")
+            } else {
+                ("fo-line", "tone-quiet")
+            };
+            pen.line(kind, colour, Point::new(x, top), Point::new(x, y));
+            (top, is_broken) = (y, breaks);
+        }
+        pen.head(Point::new(x, HEAD + 6.0), *end);
+        let state = Some(pen.state(*end)).filter(|state| !["", "leader"].contains(state));
+        pen.text(
+            "fo-middle fo-small",
+            "",
+            Point::new(x, 2.0 * HEAD + 16.0),
+            state.unwrap_or(role),
+            lanes.pitch,
+        );
+    }
+}
+
+/// All words but those on arrows: waits, notes, acts, and the gauge, which stands between `lanes.right` and `edge + wide`.
+fn words(
+    pen: &mut Pen<'_>,
+    lanes: &Lanes<'_>,
+    entries: &[Entry],
+    heights: &[f64],
+    (edge, wide): (f64, f64),
+) {
+    let (right, column) = (lanes.right, lanes.right.midpoint(edge + wide));
+    let mut last: Option<(Time, f64)> = None;
+    for (place, (entry, y)) in entries.iter().zip(heights.iter().copied()).enumerate() {
+        if let Some((time, above)) =
+            last.filter(|(time, above)| entry.time.since(*time) >= NOTABLE && *above > TOP)
+        {
+            let text = format!("{} ms later", entry.time.since(time).as_millis());
+            let at = Point::new(
+                if lanes.left - edge > 100.0 {
+                    edge + 60.0
+                } else {
+                    lanes.left + 8.0
+                },
+                (y - 24.0).max(above + 12.0),
+            );
+            pen.text("fo-small fo-over", "", at, &text, 120.0);
+        }
+        last = Some((entry.time, y));
+        match &entry.what {
+            Happening::Gauge(_, (value, tone)) => {
+                // Of the values from before the top of the picture, the last one stays there.
+                let mut later = entries.iter().zip(heights).skip(place + 1);
+                if !later.any(|(entry, next)| {
+                    matches!(entry.what, Happening::Gauge(..)) && *next < y.max(TOP) + LINE
+                }) {
+                    pen.text(
+                        "fo-middle fo-large fo-toned",
+                        tone_class(*tone),
+                        Point::new(column, y.max(TOP)),
+                        value,
+                        edge + wide - right,
+                    );
+                }
+            }
+            _ if y < TOP => {}
+            Happening::Act(None, (text, tone)) => {
+                pen.line(
+                    "fo-line fo-dashed",
+                    tone_class(*tone),
+                    Point::new(edge, y),
+                    Point::new(right, y),
+                );
+                pen.text(
+                    "fo-middle fo-bold fo-toned fo-over",
+                    tone_class(*tone),
+                    Point::new(edge.midpoint(right), y - 8.0),
+                    text,
+                    wide,
+                );
+            }
+            what => {
+                let Some((x, text, tone)) =
+                    note(what).and_then(|(who, text, tone)| Some((lanes.x(who)?, text, tone)))
+                else {
+                    continue;
+                };
+                let (side, room) = lanes.side(x);
+                pen.disc("fo-solid", tone_class(tone), Point::new(x, y), 4.0);
+                let kind = if side > 0.0 {
+                    "fo-toned fo-over"
+                } else {
+                    "fo-end fo-toned fo-over"
+                };
+                pen.lines(
+                    kind,
+                    tone_class(tone),
+                    Point::new(x + 9.0 * side, y),
+                    text,
+                    room,
+                    2,
+                );
+            }
+        }
+    }
+}
+
+pub(super) fn draw(pen: &mut Pen<'_>, sequence: &Sequence) -> &'static str {
+    let entries = &sequence.entries[..];
+    let gauge = entries.iter().rev().find_map(|entry| match &entry.what {
+        Happening::Gauge(name, _) => Some(*name),
+        _ => None,
+    });
+    let (edge, wide) = pen.centred(820.0);
+    let is_wide = wide > 560.0;
+    let right = edge + wide - gauge.map_or(0.0, |_| if is_wide { 80.0 } else { 54.0 });
+    let (before, after) = match (is_wide, gauge) {
+        (true, None) => (170.0, 170.0),
+        (true, Some(_)) => (40.0, 170.0),
+        (false, _) => (30.0, 26.0),
+    };
+    let gaps = (sequence.lanes.len().max(2) - 1) as f64;
+    let lanes = Lanes {
+        all: &sequence.lanes,
+        left: edge + before,
+        pitch: (right - edge - before - after) / gaps,
+        right,
+    };
+    let mut heights = heights(entries, &lanes);
+    // A short sequence is stretched a little. A long one loses its beginning.
+    let (room, needed) = (pen.size.height - TOP - 18.0, heights[entries.len()]);
+    let stretch = (room / needed).clamp(0.92, 1.3);
+    for y in &mut heights {
+        *y = TOP + 4.0 + *y * stretch - (needed * stretch - room).max(0.0);
+    }
+    lifelines(pen, &lanes, entries, &heights);
+    let column = right.midpoint(edge + wide);
+    pen.text(
+        "fo-middle fo-small",
+        "",
+        Point::new(column, HEAD + 6.0),
+        gauge.unwrap_or_default(),
+        80.0,
+    );
+    for place in 0..entries.len() {
+        arrow(pen, sequence, &lanes, place, &heights);
+    }
+    words(pen, &lanes, entries, &heights, (edge, wide));
+    "Sequence of messages"
+}

@@ -1,0 +1,254 @@
+//! Several runs on one time axis: a bar for each stretch in which a client holds, waits for or knows something.
+
+use quorumscope_core::ids::ClientId;
+use quorumscope_core::scene::Tone;
+use quorumscope_core::time::Time;
+use quorumscope_core::view::form::{Entry, Happening, Phrase};
+
+use super::form::pen::{LETTERS, LINE, Pen, width};
+use super::ring::{client_class, tone_class};
+use crate::svg::geometry::Point;
+use crate::svg::lettering::fitted;
+use crate::svg::maths::clamp;
+
+/// The axis shows at least so many milliseconds after the start, and at most so many in all.
+const SHORTEST: f64 = 400.0;
+const LONGEST: f64 = 6_400.0;
+/// The most clients of one run.
+const MAX_CLIENTS: usize = 6;
+
+/// Times are milliseconds after the instant at which the reader meets each run.
+#[derive(PartialEq)]
+struct Run {
+    name: String,
+    rows: Vec<(ClientId, Vec<(f64, Phrase)>)>,
+    acts: Vec<(f64, Phrase)>,
+}
+
+#[derive(PartialEq)]
+pub(crate) struct Axis {
+    from: f64,
+    now: f64,
+    to: f64,
+    runs: Vec<Run>,
+}
+
+fn offset(start: Time, time: Time) -> f64 {
+    (time.as_micros() as f64 - start.as_micros() as f64) / 1_000.0
+}
+
+impl Axis {
+    /// An axis that doubles when the present nears its end, so that the last bar always has room for its words.
+    pub(super) fn new(start: Time, now: Time) -> Self {
+        let now = offset(start, now);
+        let mut to = SHORTEST;
+        while to < LONGEST && now > 0.7 * to {
+            to *= 2.0;
+        }
+        let (from, to) = if now > 0.7 * to {
+            (now - 0.7 * to, now + 0.3 * to)
+        } else {
+            (now.min(0.0) - 0.3 * to, to)
+        };
+        // Whole pixels are enough, and spare most frames their drawing.
+        let grain = (to - from) / 600.0;
+        Self {
+            from,
+            now: (now / grain).ceil() * grain,
+            to,
+            runs: Vec::new(),
+        }
+    }
+
+    pub(super) fn add(&mut self, name: &str, start: Time, entries: &[Entry]) {
+        let mut run = Run {
+            name: name.to_owned(),
+            rows: Vec::new(),
+            acts: Vec::new(),
+        };
+        for entry in entries {
+            let time = offset(start, entry.time);
+            match &entry.what {
+                Happening::Standing(client, phrase) => {
+                    let place = run.rows.partition_point(|(own, _)| own < client);
+                    if run.rows.get(place).is_none_or(|(own, _)| own != client) {
+                        run.rows.insert(place, (*client, Vec::new()));
+                    }
+                    let bars = &mut run.rows[place].1;
+                    // What came before the start is the setting, and only its outcome is shown.
+                    if time < self.from.max(0.0) {
+                        bars.clear();
+                    }
+                    bars.push((
+                        if time < 0.0 {
+                            self.from
+                        } else {
+                            time.max(self.from)
+                        },
+                        phrase.clone(),
+                    ));
+                }
+                Happening::Act(who, (text, tone)) if time >= self.from.max(0.0) => {
+                    run.acts.push((
+                        time,
+                        (
+                            who.map_or_else(|| text.clone(), |who| format!("{who} {text}")),
+                            *tone,
+                        ),
+                    ));
+                }
+                _ => {}
+            }
+        }
+        run.rows.truncate(MAX_CLIENTS);
+        self.runs.push(run);
+    }
+}
+
+fn bar(pen: &mut Pen<'_>, client: ClientId, (text, tone): &Phrase, area: [f64; 4], room: f64) {
+    let [left, top, wide, high] = area;
+    let (y, colour) = (top + high / 2.0, tone_class(*tone));
+    let is_inside = width(text) + 10.0 <= wide || room <= wide;
+    let letters = match tone {
+        _ if text.is_empty() => return,
+        Tone::Good => {
+            pen.rect("fo-own", client_class(client), area, 4.0);
+            "fo-inverse"
+        }
+        Tone::Busy => {
+            pen.line(
+                "fo-line fo-thick fo-dashed",
+                client_class(client),
+                Point::new(left, top + high - 2.0),
+                Point::new(left + wide, top + high - 2.0),
+            );
+            ""
+        }
+        _ => {
+            pen.rect("fo-box", colour, area, 4.0);
+            ""
+        }
+    };
+    if !is_inside {
+        pen.text(
+            "",
+            "",
+            Point::new(left + wide + 5.0, y),
+            &fitted(text, room - wide - 6.0, LETTERS).unwrap_or_default(),
+            room,
+        );
+    } else if wide > 44.0 {
+        pen.text(
+            "",
+            letters,
+            Point::new(
+                left + 5.0,
+                y - f64::from(u8::from(*tone == Tone::Busy)) * 2.0,
+            ),
+            &fitted(text, wide - 8.0, LETTERS).unwrap_or_default(),
+            wide,
+        );
+    }
+}
+
+pub(super) fn draw(pen: &mut Pen<'_>, axis: &Axis) -> &'static str {
+    let (edge, wide) = pen.centred(860.0);
+    let (left, right) = (edge + 40.0, edge + wide);
+    let x = |time: f64| left + (right - left) * (time - axis.from) / (axis.to - axis.from);
+    let rows = axis.runs.iter().map(|run| run.rows.len()).sum::<usize>() as f64;
+    if rows == 0.0 {
+        pen.nothing("There is no client yet.");
+    }
+    let headings = (LINE + 8.0) * axis.runs.len() as f64;
+    let row = clamp(
+        (pen.size.height - headings - 48.0) / rows.max(1.0),
+        24.0,
+        52.0,
+    );
+    let (mut y, bottom) = (22.0, 22.0 + headings + rows * row + 4.0);
+    pen.size.height = pen.size.height.max(bottom + 22.0);
+    pen.line(
+        "fo-line fo-faint",
+        "tone-quiet",
+        Point::new(left, bottom),
+        Point::new(right, bottom),
+    );
+    let step = (axis.to - axis.from.max(0.0)).min(LONGEST) / 4.0;
+    let first = (axis.from.max(0.0) / step).ceil();
+    for time in (0..4)
+        .map(|tick| (first + f64::from(tick)) * step)
+        .filter(|time| *time < axis.to)
+    {
+        pen.line(
+            "fo-line fo-faint",
+            "tone-quiet",
+            Point::new(x(time), 22.0),
+            Point::new(x(time), bottom + 4.0),
+        );
+        pen.text(
+            "fo-middle fo-small",
+            "",
+            Point::new(x(time), bottom + 12.0),
+            &format!("{} ms", time as u64),
+            80.0,
+        );
+    }
+    for (place, run) in axis.runs.iter().enumerate() {
+        pen.text("fo-large", "", Point::new(edge, y + 11.0), &run.name, wide);
+        let top = y;
+        y += LINE + 8.0;
+        for (client, bars) in &run.rows {
+            let at = Point::new(edge + 18.0, y + row / 2.0 - 2.0);
+            // Acts go to every run, so the first run's clients are the only buttons.
+            if axis.runs.len() == 1 && row >= 30.0 {
+                pen.head(at, (*client).into());
+            } else {
+                let first = pen.shapes.len();
+                pen.rect("fo-halo", "", [at.x - 14.0, y - 2.0, 28.0, row], 6.0);
+                pen.text(
+                    "fo-middle fo-large fo-toned",
+                    client_class(*client),
+                    at,
+                    &client.to_string(),
+                    30.0,
+                );
+                if place == 0 {
+                    pen.button(first, super::form::pen::target((*client).into()));
+                }
+            }
+            for (turn, (from, phrase)) in bars.iter().enumerate() {
+                let until = bars.get(turn + 1).map(|(next, _)| *next);
+                let long = (x(until.unwrap_or(axis.now)) - x(*from) - 1.0).max(3.0);
+                let high = (row - 4.0).min(30.0);
+                bar(
+                    pen,
+                    *client,
+                    phrase,
+                    [x(*from), at.y - high / 2.0, long, high],
+                    until.map_or(right - x(*from), |_| long),
+                );
+            }
+            y += row;
+        }
+        let mut free = 0.0;
+        for (time, (text, tone)) in &run.acts {
+            pen.line(
+                "fo-line fo-dashed",
+                tone_class(*tone),
+                Point::new(x(*time), top + 4.0),
+                Point::new(x(*time), y),
+            );
+            if x(*time) >= free {
+                pen.text(
+                    "fo-toned fo-over",
+                    tone_class(*tone),
+                    Point::new(x(*time) + 5.0, top + 11.0),
+                    text,
+                    right - x(*time) - 5.0,
+                );
+                free = x(*time) + width(text) + 10.0;
+            }
+        }
+    }
+    "Clients over time"
+}

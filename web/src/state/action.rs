@@ -1,0 +1,200 @@
+//! What the page can be told to do, by a button, a key, the menu or the host page.
+
+use std::rc::Rc;
+
+use quorumscope_core::ids::{EventId, ServerId};
+use quorumscope_core::script::Protocol;
+use quorumscope_core::time::Time;
+use quorumscope_core::view::{About, Subject};
+
+use super::desk::{Filter, Refusal};
+use super::disaster::Wish;
+use super::draft::Draft;
+use super::log_window::LogWindow;
+use super::model::Notice;
+use super::pane::Pane;
+use super::playback::Speed;
+use super::scenarios::Scenario;
+use crate::input::face::Face;
+use crate::input::intent::Intent;
+use crate::menus::members::Members;
+
+pub use crate::input::Favourite;
+
+/// Something to do.
+#[derive(Clone, PartialEq, Debug)]
+pub enum Action {
+    /// Play, or pause.
+    Toggle,
+    /// To the previous event.
+    StepBack,
+    /// To the next event.
+    Step,
+    /// To the previous turn of the story.
+    PreviousTurn,
+    /// To the next turn of the story.
+    NextTurn,
+    /// To the previous step of a lesson.
+    PreviousNote,
+    /// To the next step of a lesson.
+    NextNote,
+    /// Answer the question of the script, by the place of the answer.
+    Answer(usize),
+    /// To the end of what was recorded.
+    Live,
+    /// To this instant.
+    Seek(Time),
+    /// Play at this speed.
+    Speed(Speed),
+    /// What an intent of the stage says.
+    Intent(Intent),
+    /// Run a line typed into the console.
+    Type(String),
+    /// One of the things a lecturer does all the time.
+    Do(Favourite),
+    /// Run lines that the page suggests, and watch what comes of them.
+    Try(Vec<String>),
+    /// Have the pace follow what happens again.
+    Adapt,
+    /// Show or hide the console.
+    ShowConsole,
+    /// Open a branch at this instant.
+    Branch,
+    /// Go to another branch.
+    Switch(u32),
+    /// Name the current branch.
+    Rename(String),
+    /// Show other parts, or the whole laboratory.
+    Face(Face),
+    /// Does nothing. Programs for release 0.1 may send it.
+    Complete,
+    /// Return to where the reader met the run.
+    Again,
+    /// Fill the screen with the figure, or return to the page.
+    FullScreen,
+    /// Show a panel.
+    Show(Tab),
+    /// Show or hide the panels where they do not fit beside the stage.
+    Drawer,
+    /// Explain an event, or nothing any more.
+    Why(Option<EventId>),
+    /// Look at this server's tree, or at the leader's.
+    Tree(Option<ServerId>),
+    /// Show these lines of the story.
+    Filter(Filter),
+    /// Light this up.
+    Light(Rc<About>),
+    /// Put the cursor into the console.
+    Console,
+    /// Show or hide the help.
+    Help,
+    /// Show or hide the ways to pass the run on.
+    Share,
+    /// Show the scripts that come with the page.
+    Scenarios,
+    /// Put a change of the members together: from how they are, or this far.
+    Members(Option<Members>),
+    /// Put the settings of a new cluster together: from those that are, or this far.
+    Settings(Option<Draft>),
+    /// Start over with the same servers, seed, faults and clients' operations under this protocol.
+    Protocol(Protocol),
+    /// Watch the run beside its twin under the other protocol, or alone.
+    Beside(bool),
+    /// What an intent says that is about the twin.
+    Twin(Intent),
+    /// Show this window of the twin's logs.
+    TwinLog(LogWindow),
+    /// Have the panels show the twin, or the run.
+    Side(bool),
+    /// Search for a run that shows what a rule is for, or play it.
+    Disaster(Wish),
+    /// Say why a line is not offered, where it is asked for.
+    Refuse(Refusal),
+    /// Put away what an action has to say.
+    Dismiss,
+    /// Close whatever is open, the topmost first.
+    Close,
+    /// The next of light, dark, as the system says.
+    Theme,
+    /// Start over with another script, which comes with the page under this title.
+    Load(Rc<str>, &'static str),
+    /// Fetch this script, and start over with it.
+    Scenario(&'static Scenario),
+    /// Say something above the cluster.
+    Notify(Notice),
+    /// Copy the run as a script.
+    CopyScript,
+    /// Show this window of the logs.
+    LogWindow(LogWindow),
+    /// Does nothing. Programs for release 0.1 may send it.
+    ShowClients(bool),
+    /// Begin to edit the state that the run starts from, or give that up.
+    EditState(bool),
+    /// Show this picture below the ring, or the usual one.
+    Pane(Option<Pane>),
+    /// Whether the window is tall enough for two pictures below the ring.
+    Tall(bool),
+    /// Show or hide the legend.
+    Legend,
+    /// Show every event in the story, or only requests and incidents.
+    EveryEvent,
+    /// Show the path of a row of the story, and the causes of its event.
+    Follow(Subject, EventId),
+    /// Show the path of the latest change to this znode, key or file.
+    FollowNode(String),
+    /// Go to the run without the command at this place, or without the reader's last act.
+    Undo(Option<usize>),
+    /// Play the same acts again with another value of the setting of this name.
+    Set(&'static str, String),
+    /// Play the same acts again with these settings.
+    Vary(Draft),
+    /// Watch the run beside another of its branches.
+    CompareWith(u32),
+}
+
+impl Action {
+    /// Whether it only changes what is lit up: the run and what is said of it stay as they are.
+    pub const fn only_lights(&self) -> bool {
+        matches!(
+            self,
+            Self::Light(_) | Self::Intent(Intent::Hover(_)) | Self::Twin(Intent::Hover(_))
+        )
+    }
+}
+
+/// The panels beside the stage.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Tab {
+    /// What happened and why.
+    Story,
+    /// Shows the story. Programs for release 0.1 may ask for it; the znodes stand beside the ring.
+    Znodes,
+    /// The clients and what they asked.
+    Clients,
+    /// What is selected.
+    Inspect,
+    /// Both runs compared; only while there are two.
+    Compare,
+}
+
+impl Tab {
+    /// All of them, in their order; the last only while there are two runs.
+    pub const ALL: [Self; 5] = [
+        Self::Story,
+        Self::Znodes,
+        Self::Clients,
+        Self::Inspect,
+        Self::Compare,
+    ];
+
+    /// Its name.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Story => "Story",
+            Self::Znodes => "Znodes",
+            Self::Clients => "Clients",
+            Self::Inspect => "Inspect",
+            Self::Compare => "Compare",
+        }
+    }
+}

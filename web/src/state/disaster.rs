@@ -1,0 +1,168 @@
+//! The search for a disaster: a short run that shows what happens without a rule.
+//!
+//! It works in slices between the frames, so it needs no thread, and pages that are opened as files have it,
+//! too. Nothing of it is entered before it is asked for.
+
+use quorumscope_core::script::{self, Script, Step};
+use quorumscope_core::search::{Progress, Search};
+use quorumscope_core::time::{Duration, Time};
+
+use super::model::{Complaint, Met, Model};
+use super::playback::Speed;
+use crate::browser::frames::{clock, millis};
+
+/// How long one slice takes, in milliseconds: half a frame.
+const SLICE_MS: f64 = 8.0;
+/// How many events happen between two looks at the clock.
+const EVENTS: u32 = 50;
+
+/// How long a run is watched before its first step.
+const LEAD_IN: Duration = Duration::from_millis(10);
+/// How long a disaster is watched, in milliseconds.
+const WATCHED: f64 = 10_000.0;
+
+/// What is to be done about a disaster.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Wish {
+    /// Search for one.
+    Find,
+    /// End the search, or put away what it found.
+    Stop,
+    /// Play the run that was found, with the rule or without it.
+    Play {
+        /// Whether the rule holds.
+        has_rule: bool,
+    },
+}
+
+/// A search, or what it found.
+pub struct Disaster {
+    /// How many random runs were tried.
+    pub runs: u64,
+    /// How far it is.
+    pub stage: Stage,
+    /// The run that was there before.
+    pub(super) before: Met,
+}
+
+/// How far a search is.
+pub enum Stage {
+    /// Random runs are tried, or the one that was found is made shorter.
+    Searching {
+        /// The search.
+        search: Box<Search>,
+        /// How many steps the run that was found still has.
+        steps: Option<usize>,
+    },
+    /// The shortest run.
+    Found {
+        /// The run, without the rule.
+        run: Script,
+        /// Whether it is played with the rule.
+        has_rule: bool,
+    },
+}
+
+impl Disaster {
+    /// Searches for one slice. Whether there is more to do.
+    pub(crate) fn go_on(&mut self) -> bool {
+        let deadline = clock() + SLICE_MS;
+        while clock() < deadline {
+            let Stage::Searching { search, steps } = &mut self.stage else {
+                return false;
+            };
+            match search.go_on(EVENTS) {
+                Progress::Trying(runs) => self.runs = runs,
+                Progress::Shortening(left) => *steps = Some(left),
+                Progress::Found(run) => {
+                    let has_rule = false;
+                    self.stage = Stage::Found { run, has_rule };
+                    return false;
+                }
+            }
+        }
+        true
+    }
+
+    /// Where the run that was found is met, as the attribute `start` says it: shortly before its first
+    /// step. Until then the cluster is only left alone.
+    pub fn start(&self) -> String {
+        let Stage::Found { run, .. } = &self.stage else {
+            return String::new();
+        };
+        match run.steps.first().map(|step| &step.value) {
+            Some(Step::Command { at: Some(at), .. }) => {
+                let quiet = at.since(Time::ZERO).saturating_sub(LEAD_IN);
+                quiet.to_string()
+            }
+            _ => String::new(),
+        }
+    }
+
+    /// The speed at which it can be watched from there to its end.
+    pub fn speed(&self) -> Speed {
+        let Stage::Found { run, .. } = &self.stage else {
+            return Speed::TEACHING;
+        };
+        let times = run.steps.iter().filter_map(|step| match step.value {
+            Step::Command { at, .. } => at,
+            Step::End { at, .. } => Some(at),
+            _ => None,
+        });
+        let times: Vec<Time> = times.collect();
+        let (Some(first), Some(last)) = (times.first(), times.last()) else {
+            return Speed::TEACHING;
+        };
+        let lasts = millis(*last + LEAD_IN) - millis(*first);
+        Speed::Scaled((lasts / WATCHED).log10())
+    }
+
+    /// Ends it. What was found gives way to the run that was there before.
+    pub fn end(self, model: &mut Model) {
+        if matches!(self.stage, Stage::Found { .. }) {
+            model.return_to(self.before);
+        }
+    }
+
+    /// The script of the run that was found, with the rule or without it.
+    pub fn script(&mut self, with_rule: bool) -> Option<String> {
+        let Stage::Found { run, has_rule } = &mut self.stage else {
+            return None;
+        };
+        *has_rule = with_rule;
+        let mut script = run.clone();
+        if with_rule {
+            script.header.rules_off.clear();
+        }
+        Some(script.to_string())
+    }
+}
+
+/// Gives `model` a new search. Returns whether it replaces one that was still running.
+pub(crate) fn start(model: &mut Model) -> Result<bool, Complaint> {
+    let complaint = |text: &str| Complaint {
+        column: None,
+        text: text.to_owned(),
+    };
+    let read = script::parse(model.source()).map(|script| script.header);
+    let header = read.map_err(|errors| complaint(&errors.to_string()))?;
+    if header.rules_off.is_empty() {
+        let all = "all rules hold in this cluster, so no run does harm: switch a rule off first";
+        return Err(complaint(all));
+    }
+    let search = Search::new(header).ok_or_else(|| complaint("no cluster has these settings"))?;
+    model.pause();
+    let searches = |disaster: &Disaster| matches!(disaster.stage, Stage::Searching { .. });
+    let is_searching = model.disaster.as_ref().is_some_and(searches);
+    let last = model.disaster.take();
+    let before = last.map_or_else(|| model.met(), |last| last.before);
+    model.disaster = Some(Disaster {
+        runs: 0,
+        before,
+        stage: Stage::Searching {
+            search: Box::new(search),
+            steps: None,
+        },
+    });
+    Ok(is_searching)
+}

@@ -1,0 +1,97 @@
+//! Puts what the reader last did or selected at the head of the state line.
+
+use quorumscope_core::view::{
+    About, Episode, Outcome, Part, PathView, Sentence, StepKind, Topic, Urgency, sentence,
+};
+
+use super::following::Following;
+use crate::input::intent::Target;
+
+/// Reorders `state`, or puts a row of the story before it.
+pub(crate) fn lead(
+    state: &mut Vec<Sentence>,
+    episodes: &[Episode],
+    following: &Following,
+    selected: Option<&Target>,
+) {
+    let followed = following.row(episodes);
+    let path = following.path.as_deref();
+    if let Some(path) = path.filter(|_| following.is_picked) {
+        let step = following
+            .step
+            .and_then(|step| Some((step + 1, path.steps.get(step)?)));
+        let step = step.map(|(number, step)| plain(format!("Step {number}: {}", step.text)));
+        let last = || path.steps.last().map(|step| plain(step.text.clone()));
+        let first = followed
+            .map(|episode| told(episode, Some(path)))
+            .or_else(last);
+        state.splice(..0, first.into_iter().chain(step));
+    } else if let Some(target) = selected {
+        promote(state, &target.about(), Urgency::Passing);
+    } else if let Some(act) = episodes.iter().rfind(|episode| episode.undo.is_some()) {
+        let about = &act.row.line.about;
+        let is_urgent = state
+            .first()
+            .is_some_and(|first| first.urgency <= Urgency::Deciding);
+        let latest = episodes.last().unwrap_or(act);
+        // The answer to the reader's request is the news until something happens that is not on its path.
+        let is_on_path = path.is_some_and(|path| {
+            path.steps
+                .iter()
+                .any(|step| step.time >= latest.row.line.time)
+        });
+        let answer = followed.filter(|episode| is_on_path || *episode == latest);
+        if is_urgent {
+            promote(state, about, Urgency::Deciding);
+        } else if let Some(answer) =
+            answer.filter(|episode| episode.outcome != Some(Outcome::Pending))
+        {
+            state.insert(0, told(answer, path));
+        } else if !promote(state, about, Urgency::Notable) {
+            state.insert(0, told(latest, None));
+        }
+    }
+}
+
+/// Moves the first sentence about the same things to the head, if it is urgent enough. Returns whether there is one.
+fn promote(state: &mut [Sentence], about: &About, least: Urgency) -> bool {
+    let names_it = |part: &Part| {
+        let own = part.about();
+        own.endpoints
+            .iter()
+            .any(|endpoint| about.endpoints.contains(endpoint))
+            || own.znode.is_some() && own.znode == about.znode
+    };
+    let place = state
+        .iter()
+        .position(|said| said.urgency <= least && said.parts.iter().any(names_it));
+    place
+        .inspect(|place| state[..=*place].rotate_right(1))
+        .is_some()
+}
+
+/// A row of the story with its warning, and with the watch that it has fired.
+fn told(episode: &Episode, path: Option<&PathView>) -> Sentence {
+    let mut text = sentence(&episode.row.line.text);
+    let mut steps = path.into_iter().flat_map(|path| &path.steps);
+    let notification =
+        steps.find(|step| matches!(step.kind, StepKind::Notification(_)) && step.text != text);
+    let warning = match episode.outcome {
+        Some(Outcome::Stale) if !text.contains("stale") => Some("This answer is stale."),
+        Some(Outcome::Violation) => Some("This answer is wrong."),
+        Some(Outcome::Unknown) => Some("The outcome is in doubt."),
+        _ => None,
+    };
+    if let Some(more) = warning.or(notification.map(|step| step.text.as_str())) {
+        text.extend([" ", more]);
+    }
+    plain(text)
+}
+
+fn plain(text: String) -> Sentence {
+    Sentence {
+        topic: Topic::Client,
+        urgency: Urgency::Calm,
+        parts: vec![Part::Text(text)],
+    }
+}

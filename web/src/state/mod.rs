@@ -1,0 +1,24 @@
+//! A run and how it is watched, without a screen; two of them side by side.
+
+pub mod action;
+pub mod beside;
+pub mod crossing;
+pub mod desk;
+pub(crate) mod disaster;
+pub mod draft;
+pub(crate) mod following;
+pub mod given;
+pub(crate) mod headline;
+pub(crate) mod ideas;
+pub mod keys;
+pub(crate) mod log_window;
+pub mod model;
+pub mod narrator;
+pub mod pane;
+pub mod playback;
+pub(crate) mod programs;
+pub mod scenarios;
+pub(crate) mod scribe;
+pub mod snapshot;
+pub(crate) mod store;
+pub(crate) mod zkcli;

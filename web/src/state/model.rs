@@ -1,0 +1,541 @@
+//! A run and how it is watched, without a screen.
+//!
+//! Everything that reaches the player from the page goes through here: the console, a click, a
+//! key and the host page's script take the same path, [`Model::run`].
+
+mod branches;
+mod companions;
+mod console;
+mod lesson;
+mod live;
+mod saved;
+mod start;
+mod steps;
+mod task;
+mod time;
+
+use quorumscope_core::history::{Player, Rehearsal, RunError};
+use quorumscope_core::ids::EventId;
+use quorumscope_core::script::{self, Problem, Step};
+use quorumscope_core::sim;
+use quorumscope_core::time::{Duration, Time};
+use quorumscope_core::view::{Scope, View, WholeView, state_of};
+
+use super::disaster::Disaster;
+use super::playback::Playback;
+use super::programs::Programs;
+use super::snapshot;
+use crate::input::intent::Target;
+use crate::input::settings::{self, Attribute};
+use crate::inspector::facts::{self, Fact};
+use crate::menus::offers::{self, Offer};
+
+pub(crate) use self::steps::Performance;
+pub use quorumscope_core::figure::Notice;
+
+/// As many lines as the console remembers.
+const TRANSCRIPT_LIMIT: usize = 500;
+
+/// A run being watched.
+///
+/// While `paused_by_looking` is set the run stands still only because something was inspected.
+pub struct Model {
+    player: Player,
+    /// Whether time runs, and how fast.
+    pub playback: Playback,
+    /// What was typed, clicked and called, oldest first.
+    transcript: Vec<Exchange>,
+    console: console::Console,
+    /// What the page has to say about what it was given.
+    notices: Vec<Notice>,
+    /// The warnings that the reader has put away.
+    dismissed: Vec<String>,
+    paused_by_looking: bool,
+    violations: usize,
+    before: Option<Before>,
+    /// Rises when another run begins.
+    number: u32,
+    is_compared: bool,
+    /// The branch that is watched beside the current one.
+    other_branch: Option<u32>,
+    /// The script that it began with.
+    source: String,
+    /// The run at the instant at which its reader met it.
+    origin: Player,
+    /// What is watched again when what is shown was printed.
+    set_aside: Option<Player>,
+    /// Where time stands still again.
+    stop_at: Option<Time>,
+    /// The search for a run that violates something, or what it found.
+    pub disaster: Option<Disaster>,
+    /// Where commands go, if the run happens in `quorumscope serve`.
+    remote: Option<live::Remote>,
+    /// The run of a question, until the page has judged it.
+    rehearsal: Option<Rehearsal>,
+    performance: Option<Performance>,
+    companions: companions::Companions,
+    /// How many lines have run since the start.
+    pub(crate) acts: u32,
+}
+
+/// What was known of a thing just before an event.
+struct Before {
+    event: EventId,
+    target: Target,
+    facts: Vec<Fact>,
+}
+
+/// A line that was run, and what came of it.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Exchange {
+    /// The line, as it was given.
+    pub line: String,
+    /// The command that was done, or what was wrong.
+    pub outcome: Result<String, Complaint>,
+}
+
+/// What is wrong with a line.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Complaint {
+    /// Where, in characters from 1; none when no single place is to blame.
+    pub column: Option<usize>,
+    /// What was expected.
+    pub text: String,
+}
+
+/// What became of a stretch of simulated time that was asked for.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Progress {
+    /// What was not simulated.
+    pub left: Duration,
+    /// Why it ended early, if it did and will not go on by itself.
+    pub stopped: Option<&'static str>,
+}
+
+/// A run as its reader met it.
+pub struct Met {
+    source: String,
+    origin: Player,
+    playback: Playback,
+}
+
+impl Model {
+    /// Opens a script with the settings of an element. When either is of no use, the default
+    /// cluster runs and a notice says why.
+    pub fn open(text: &str, attributes: &[Attribute]) -> Self {
+        Self::read(text, attributes).unwrap_or_else(Self::with_notice)
+    }
+
+    fn read(text: &str, attributes: &[Attribute]) -> Result<Self, Notice> {
+        let (first, companions) = companions::Companions::split(text)?;
+        let source = settings::apply(&first, attributes)?;
+        let player =
+            Player::open(&source).map_err(|error| settings::listed("The script", &error))?;
+        Ok(Self {
+            source,
+            companions,
+            ..Self::watching(player)
+        })
+    }
+
+    /// The default cluster, with a notice why it is that.
+    pub fn with_notice(mut notice: Notice) -> Self {
+        notice.title.push_str(" This is the default cluster.");
+        let player = Player::open("").expect("the empty script is the default cluster");
+        let mut model = Self::watching(player);
+        model.notices.push(notice);
+        model
+    }
+
+    fn watching(player: Player) -> Self {
+        Self {
+            source: String::new(),
+            origin: player.clone(),
+            set_aside: None,
+            stop_at: None,
+            disaster: None,
+            remote: None,
+            rehearsal: None,
+            performance: None,
+            companions: companions::Companions::default(),
+            acts: 0,
+            player,
+            playback: Playback::default(),
+            transcript: Vec::new(),
+            console: console::Console::default(),
+            notices: Vec::new(),
+            dismissed: Vec::new(),
+            paused_by_looking: false,
+            violations: 0,
+            before: None,
+            number: 0,
+            is_compared: false,
+            other_branch: None,
+        }
+    }
+
+    /// Tells one run of this model from another.
+    pub const fn number(&self) -> u32 {
+        self.number
+    }
+
+    /// Whether the run is watched beside its twin under the other protocol.
+    pub const fn is_compared(&self) -> bool {
+        self.is_compared
+    }
+
+    /// Has the run be watched beside its twin, or alone.
+    pub const fn compare(&mut self, compared: bool) {
+        self.is_compared = compared;
+        self.other_branch = None;
+    }
+
+    /// Goes on with another run, as fast as this one.
+    pub fn adopt(&mut self, player: Player) {
+        let known = (self.playback.clone(), self.number, self.is_compared);
+        let source = std::mem::take(&mut self.source);
+        let kept = (self.disaster.take(), std::mem::take(&mut self.companions));
+        *self = Self::watching(player);
+        (self.disaster, self.companions) = kept;
+        (self.playback, self.number, self.is_compared) = known;
+        self.source = source;
+        self.number += 1;
+    }
+
+    /// Returns to the instant at which the reader met the run, and forgets what was done since.
+    pub fn again(&mut self) {
+        self.adopt(self.origin.clone());
+        self.pause();
+    }
+
+    /// The run as the reader met it, to return to later.
+    pub fn met(&self) -> Met {
+        Met {
+            source: self.source.clone(),
+            origin: self.origin.clone(),
+            playback: self.playback.clone(),
+        }
+    }
+
+    /// Returns to a run that was left for another.
+    pub fn return_to(&mut self, met: Met) {
+        self.adopt(met.origin);
+        self.source = met.source;
+        self.playback = met.playback;
+        self.pause();
+    }
+
+    /// Starts over with the next seed.
+    fn reseed(&mut self, start: &str) -> Result<(), Notice> {
+        let read = script::parse(&self.source);
+        let mut script = read.map_err(|errors| settings::listed("The script", &errors))?;
+        script.header.seed = script.header.seed.wrapping_add(1);
+        // A recording says how it ended, and another seed ends differently.
+        script
+            .steps
+            .retain(|step| !matches!(step.value, Step::End { .. }));
+        self.source = script.to_string();
+        let opened = Player::open(&self.source);
+        self.adopt(opened.map_err(|error| settings::listed("The script", &error))?);
+        self.begin_at(start);
+        Ok(())
+    }
+
+    /// Does what a link in the text around a figure says: `again`, `seed next`, or a line of the
+    /// command language. `start` is where the figure begins. Time runs afterwards.
+    pub fn follow_link(&mut self, line: &str, start: &str) -> Result<String, Complaint> {
+        let done = match line.trim() {
+            "again" => {
+                // The text and its questions speak of the author's run, not of a disaster.
+                match self.disaster.take() {
+                    Some(disaster) => self.return_to(disaster.before),
+                    None => self.again(),
+                }
+                String::new()
+            }
+            "seed next" => {
+                self.reseed(start).map_err(|notice| Complaint {
+                    column: None,
+                    text: notice.errors.join(" "),
+                })?;
+                String::new()
+            }
+            line => self.run(line)?,
+        };
+        self.play();
+        Ok(done)
+    }
+
+    /// Shows the run as its reader met it, for paper, and afterwards as it was.
+    pub fn print(&mut self, prints: bool) {
+        if prints && self.set_aside.is_none() && !self.follows() {
+            let origin = self.origin.clone();
+            self.set_aside = Some(std::mem::replace(&mut self.player, origin));
+        } else if !prints && let Some(player) = self.set_aside.take() {
+            self.player = player;
+        }
+    }
+
+    /// Has `player` be the run for a moment, and looks at it.
+    pub fn with(&mut self, player: &mut Player, look: impl FnOnce(&mut Self)) {
+        std::mem::swap(&mut self.player, player);
+        self.before = None;
+        look(self);
+        self.before = None;
+        std::mem::swap(&mut self.player, player);
+    }
+
+    /// Starts over with another script. When it is of no use, the run goes on untouched.
+    pub fn load(&mut self, text: &str, attributes: &[Attribute]) -> Result<(), Notice> {
+        match Self::read(text, attributes) {
+            Ok(model) => {
+                let known = (self.playback.clone(), self.number, self.is_compared);
+                *self = model;
+                (self.playback, self.number, self.is_compared) = known;
+                self.pause();
+                self.number += 1;
+                Ok(())
+            }
+            Err(mut notice) => {
+                notice.title.push_str(" The run goes on as it was.");
+                self.notices = vec![notice.clone()];
+                Err(notice)
+            }
+        }
+    }
+
+    /// The script that it began with.
+    pub fn source(&self) -> &str {
+        &self.source
+    }
+
+    /// Whether a rule of its cluster is switched off.
+    pub fn lacks_a_rule(&self) -> bool {
+        let settings = self.player.world().settings();
+        let usual = sim::Settings::default();
+        let rules = |of: &sim::Settings| (of.rules, of.zab_rules, of.service_rules);
+        rules(settings) != rules(&usual)
+    }
+
+    /// The run.
+    pub fn player(&self) -> &Player {
+        &self.player
+    }
+
+    /// The run, to move within it.
+    pub fn player_mut(&mut self) -> &mut Player {
+        &mut self.player
+    }
+
+    /// What the page has to say about what it was given.
+    pub fn notices(&self) -> &[Notice] {
+        &self.notices
+    }
+
+    /// Has the page say something more.
+    pub fn notify(&mut self, notice: Notice) {
+        if !self.notices.contains(&notice) {
+            self.notices.push(notice);
+        }
+    }
+
+    /// Puts all notices away.
+    pub fn dismiss(&mut self) {
+        self.notices.clear();
+        self.dismissed.extend(self.warnings());
+    }
+
+    /// What the reader should know about a run that works: its release, and settings that prevent progress.
+    pub(crate) fn warnings(&self) -> Vec<String> {
+        let all = self
+            .player
+            .release_notice()
+            .into_iter()
+            .chain(self.player.warnings())
+            .chain(self.skipped_script());
+        all.filter(|line| !self.dismissed.contains(line)).collect()
+    }
+
+    /// Goes to the instant of a recording at which it was shared: its end, unless something else is said.
+    pub fn meet(&mut self, at: Option<Time>) {
+        self.go_to_end();
+        if let Some(at) = at {
+            self.seek(at);
+            self.origin = self.player.clone();
+        }
+    }
+
+    /// A script that has no end is left at its beginning.
+    fn go_to_end(&mut self) {
+        let Some(end) = self.player.script_end() else {
+            return;
+        };
+        while self.player.now() < end {
+            let before = self.player.now();
+            let stopped = self.player.advance(end.since(before)).stop.is_some();
+            if stopped || self.player.now() == before {
+                break;
+            }
+        }
+        self.origin = self.player.clone();
+    }
+
+    /// What the console shows.
+    pub fn transcript(&self) -> &[Exchange] {
+        &self.transcript
+    }
+
+    /// Runs a line of the command language; says what was done.
+    pub fn run(&mut self, line: &str) -> Result<String, Complaint> {
+        if self.follows() {
+            return self.send(line);
+        }
+        let is_unnamed =
+            crate::FULL && self.player.commands().len() == self.player.commands_inherited();
+        let outcome = self.player.run(line).map_err(|error| Complaint {
+            column: error.place().map(|(column, _)| column as usize),
+            text: match &error {
+                RunError::Line(error) => error.problem.to_string(),
+                _ => error.to_string(),
+            },
+        });
+        if is_unnamed {
+            self.name_branch();
+        }
+        self.acts += u32::from(outcome.is_ok());
+        self.note(Exchange {
+            line: line.to_owned(),
+            outcome: outcome.clone(),
+        });
+        self.attend_to_console();
+        outcome
+    }
+
+    fn note(&mut self, exchange: Exchange) {
+        if self.transcript.len() == TRANSCRIPT_LIMIT {
+            self.transcript.remove(0);
+            self.console.scroll();
+        }
+        self.transcript.push(exchange);
+    }
+
+    /// Prints the answers that have come, and stops time again if it ran only for them.
+    fn attend_to_console(&mut self) {
+        if crate::FULL && self.print_answers() {
+            self.pause();
+        }
+    }
+
+    /// Why a command cannot be carried out now: the same words that running it would give.
+    pub fn refusal(&self, line: &str) -> Option<String> {
+        let world = self.player.world();
+        let names = script::Names {
+            servers: Some(world.servers()),
+            protocol: Some(world.settings().protocol),
+            ..script::Names::default()
+        };
+        match script::parse_command_with(line, &names) {
+            Ok(command) => script::execute(&mut world.clone(), &command)
+                .err()
+                .map(|refused| refused.to_string()),
+            Err(error) => Some(error.problem.to_string()),
+        }
+    }
+
+    /// Whether only servers that run another protocol can do what a line says.
+    fn is_of_the_other_protocol(&self, line: &str) -> bool {
+        let names = script::Names {
+            protocol: Some(self.player.world().settings().protocol),
+            ..script::Names::default()
+        };
+        let read = script::parse_command_with(line, &names);
+        read.is_err_and(|error| matches!(error.problem, Problem::OtherProtocol { .. }))
+    }
+
+    /// What can be done to `target`, and what cannot be done now and why. Side by side, a message is
+    /// of one run, and its lines say of which.
+    pub fn offers(&self, view: &View, target: &Target) -> Vec<Offer> {
+        let of_program = match target {
+            Target::Client(id) if crate::FULL => {
+                Programs::of(self.player.world()).offers(view, *id)
+            }
+            _ => None,
+        };
+        let mut offers = of_program.unwrap_or_else(|| offers::offers(view, target));
+        if crate::FULL {
+            offers.splice(
+                ..0,
+                crate::menus::scene::offers(self.player.world(), target),
+            );
+        }
+        if self.is_compared && matches!(target, Target::Message(_)) {
+            for offer in &mut offers {
+                offer.line = format!("{} {}", view.protocol, offer.line);
+            }
+        }
+        offers.retain(|offer| !self.is_of_the_other_protocol(&offer.line));
+        for offer in &mut offers {
+            if offer.refused.is_none() {
+                offer.refused = self.refusal(&offer.line);
+            }
+        }
+        offers
+    }
+
+    /// How many violations came since this was asked last.
+    pub fn fresh_violations(&mut self, view: &View) -> usize {
+        let before = std::mem::replace(&mut self.violations, view.violations.len());
+        view.violations.len().saturating_sub(before)
+    }
+
+    /// The cluster now, with everything that is in its logs and all that there is to say of it.
+    pub fn whole_view(&self) -> WholeView {
+        WholeView {
+            view: self.player.view(&Scope::default()),
+            state: state_of(self.player.world()),
+            // They take milliseconds, and pages ask for the view often.
+            suggestions: Vec::new(),
+        }
+    }
+
+    /// The facts of `target` just before the last event, without those that time alone changes;
+    /// none at the beginning.
+    pub fn facts_before(&mut self, target: &Target) -> Vec<Fact> {
+        let event = self.player.world().event();
+        if let Some(known) = self
+            .before
+            .as_ref()
+            .filter(|known| known.event == event && known.target == *target)
+        {
+            return known.facts.clone();
+        }
+        let now = self.player.now();
+        while self.player.world().event() == event && self.player.step_back() {}
+        let mut facts = snapshot::facts_of(self, &self.player.view(&Scope::default()), target);
+        facts.retain(|fact| !facts::runs_down(&fact.name));
+        while self.player.world().event() < event && self.player.step() {}
+        self.player.advance(now.since(self.player.now()));
+        self.before = Some(Before {
+            event,
+            target: target.clone(),
+            facts: facts.clone(),
+        });
+        facts
+    }
+
+    /// The current branch as a script; one that is compared says `leader` where it was asked so.
+    pub fn script(&mut self) -> String {
+        if self.is_compared {
+            // The twin's leader is another server.
+            self.player.script_as_asked()
+        } else {
+            self.player.script()
+        }
+    }
+
+    /// The current branch as the fragment of a link that opens it at this instant.
+    pub fn fragment(&mut self) -> String {
+        let at = (!self.player.is_live()).then(|| self.player.now());
+        settings::fragment(&self.script(), at)
+    }
+}

@@ -1,0 +1,147 @@
+//! The branches of a run: opening, naming and comparing them, undo, and other settings.
+
+use quorumscope_core::history::RunError;
+use quorumscope_core::time::Duration;
+use quorumscope_core::view::Scope;
+
+use super::{Model, Notice};
+use crate::state::draft::Draft;
+
+/// What the name of a branch without acts begins with.
+const UNNAMED: &str = "from ";
+/// How long a run with other settings goes on at most, to answer the requests that the old run has answered.
+const MAX_CATCH_UP: Duration = Duration::from_secs(1);
+const CATCH_UP_STEP: Duration = Duration::from_millis(2);
+
+impl Model {
+    /// Goes to another branch, at the same instant where that has it.
+    pub fn switch(&mut self, branch: u32) {
+        self.pause();
+        // A branch that is offered exists.
+        let _ = self.player.switch(branch);
+    }
+
+    /// Names the current branch.
+    pub fn rename(&mut self, name: &str) {
+        let current = self
+            .player
+            .branches()
+            .into_iter()
+            .find(|branch| branch.current);
+        if let Some(branch) = current {
+            // The current branch exists.
+            let _ = self.player.rename(branch.id, name.to_owned());
+        }
+    }
+
+    /// Opens a branch at this instant.
+    pub fn branch(&mut self) {
+        let name = format!("{UNNAMED}{}", self.player.now());
+        let opened = self.player.fork(name);
+        if let Err(error) = opened {
+            self.notices.push(Notice {
+                title: "No branch can be opened here.".to_owned(),
+                errors: vec![error.to_string()],
+            });
+        }
+    }
+
+    pub(crate) fn current_branch(&self) -> u32 {
+        let mut branches = self.player.branches().into_iter();
+        branches
+            .find(|branch| branch.current)
+            .map_or(0, |branch| branch.id)
+    }
+
+    /// Names a branch that was opened empty after its first act.
+    pub(super) fn name_branch(&mut self) {
+        let mut branches = self.player.branches().into_iter();
+        let first = self.player.commands().get(self.player.commands_inherited());
+        if let Some(first) = first.map(|timed| timed.command.to_string())
+            && branches.any(|branch| branch.current && branch.name.starts_with(UNNAMED))
+        {
+            self.rename(&first);
+        }
+    }
+
+    /// The branch that is watched beside the current one.
+    pub(crate) fn other_branch(&self) -> Option<u32> {
+        self.other_branch
+            .filter(|other| *other != self.current_branch())
+    }
+
+    pub(crate) const fn compare_with(&mut self, branch: u32) {
+        (self.is_compared, self.other_branch) = (false, Some(branch));
+    }
+
+    /// Goes to the run without the command at `place`, or without the reader's last act.
+    pub(crate) fn undo(&mut self, place: Option<usize>) {
+        let Some(place) = place.or_else(|| self.player.last_act()) else {
+            return self.notify(Notice {
+                title: "There is nothing to undo.".to_owned(),
+                errors: vec!["You have not acted on this branch up to this instant.".to_owned()],
+            });
+        };
+        let outcome = self.player.undo(place);
+        self.report("This act cannot be undone.", outcome);
+    }
+
+    /// Plays the same acts again with the settings of `draft`, on a branch that is named after them.
+    pub(crate) fn vary(&mut self, draft: &Draft) {
+        const TITLE: &str = "These settings cannot be used. The run goes on as it was.";
+        if let Some(objection) = draft.objection() {
+            return self.notify(Notice {
+                title: TITLE.to_owned(),
+                errors: vec![objection],
+            });
+        }
+        let old = Draft::of(&self.script());
+        let changed = draft
+            .fields
+            .iter()
+            .filter(|field| !old.fields.contains(field));
+        let changed: Vec<_> = changed
+            .map(|field| format!("{} {}", field.name(), field.value.trim()))
+            .collect();
+        if changed.is_empty() {
+            return;
+        }
+        let waiting = self.waiting_requests();
+        let outcome = self.player.vary(&draft.script(), &changed.join(", "));
+        // A larger quorum takes longer, and the reader wants to compare the answers.
+        let limit = self.player.now() + MAX_CATCH_UP;
+        while outcome.is_ok() && self.waiting_requests() > waiting && self.player.now() < limit {
+            if self.player.advance(CATCH_UP_STEP).stop.is_some() {
+                break;
+            }
+        }
+        self.report(TITLE, outcome);
+    }
+
+    fn waiting_requests(&self) -> usize {
+        let view = self.player.view(&Scope {
+            log: (1, 0),
+            details: false,
+        });
+        let operations = view.clients.iter().flat_map(|client| &client.operations);
+        operations
+            .filter(|operation| operation.answered.is_none())
+            .count()
+    }
+
+    /// Says why no branch was opened, or which acts the new branch has refused.
+    fn report(&mut self, failure: &str, outcome: Result<Vec<String>, RunError>) {
+        self.notices.clear();
+        self.before = None;
+        let (title, errors) = match outcome {
+            Ok(refused) if refused.is_empty() => return,
+            Ok(refused) => (
+                "These acts are not possible on the new branch, so they are left out.",
+                refused,
+            ),
+            Err(error) => (failure, vec![error.to_string()]),
+        };
+        let title = title.to_owned();
+        self.notify(Notice { title, errors });
+    }
+}

@@ -1,0 +1,346 @@
+//! What the panels show: taken less often than frames are drawn, because nobody reads that fast.
+
+use std::rc::Rc;
+
+use quorumscope_core::history::{
+    BranchView, Failure, Lesson, Note, Player, Prediction, Tape, Waiting,
+};
+use quorumscope_core::ids::{EventId, ServerId};
+use quorumscope_core::script::Protocol;
+use quorumscope_core::sim::World;
+use quorumscope_core::spec::Ability;
+use quorumscope_core::time::Time;
+use quorumscope_core::view::{
+    self, Episode, LineView, RowView, Sentence, SessionView, Suggestion, ToldView, View, WatchView,
+    ZnodeView,
+};
+use yew::AttrValue;
+
+use super::action::Tab;
+use super::desk::{Desk, Dialog};
+use super::model::{Exchange, Model};
+use super::store::Store;
+use crate::input::face::Face;
+use crate::input::intent::Target;
+use crate::inspector::facts::{self, Details, Fact};
+use crate::inspector::watches;
+use crate::menus::offers::{self, Offer};
+use crate::menus::{etcd, file_server};
+
+/// How many milliseconds pass between two snapshots while the run plays.
+pub const INTERVAL_MS: f64 = 100.0;
+/// Rows of the story that are shown at most, and how many are looked through when it is searched.
+const ROWS_SHOWN: usize = 120;
+const ROWS_SEARCHED: usize = 20_000;
+
+/// Events of watches that are shown at most.
+const TOLD_SHOWN: usize = 8;
+
+/// What the panels show at one moment.
+pub struct Snapshot {
+    /// The cluster.
+    pub view: Rc<View>,
+    /// Where the run is watched.
+    pub now: Time,
+    /// Where its record ends.
+    pub end: Time,
+    /// Whether these are the same.
+    pub live: bool,
+    /// The state line, the most important sentence first.
+    pub state: Vec<Sentence>,
+    /// What to try next.
+    pub suggestions: Vec<Suggestion>,
+    /// The rows that a screen reader hears of, in the order in which they happened.
+    pub story: Vec<RowView>,
+    /// The rows that the story shows.
+    pub(crate) episodes: Rc<[Episode]>,
+    /// What the service keeps.
+    pub(crate) store: Option<Rc<Store>>,
+    /// The event that is explained, and its causal past, newest first.
+    pub why: Option<(EventId, Vec<LineView>)>,
+    /// The record's terms and marks; side by side of both runs, Raft's first.
+    pub tapes: Vec<Marked>,
+    /// Side by side: when the runs first differ.
+    pub(crate) difference: Option<Time>,
+    /// All branches.
+    pub branches: Vec<BranchView>,
+    /// The server whose tree is shown: the chosen one, or the leader.
+    pub tree_of: ServerId,
+    /// Its tree.
+    pub tree: Vec<ZnodeView>,
+    /// The watches that the chosen server holds; those of all servers if none is chosen.
+    pub watches: Vec<WatchView>,
+    /// The latest that clients were told by watches, the newest first.
+    pub told: Vec<ToldView>,
+    /// The sessions as the leader keeps them.
+    pub sessions: Vec<SessionView>,
+    /// What the inspector says.
+    pub facts: Vec<Fact>,
+    /// What can be done to what is inspected.
+    pub offers: Vec<Offer>,
+    /// What the open menu lists.
+    pub menu: Vec<Offer>,
+    /// What the thing with the open menu is at this instant.
+    pub explained: Option<String>,
+    /// Of the change of members or the settings that are being put together: why they cannot be.
+    pub objection: Option<String>,
+    /// What the script tells the reader now.
+    pub notes: Vec<Note>,
+    /// How far the reader is in what the script tells.
+    pub lesson: Option<Lesson>,
+    /// The current branch as a script and as the fragment of a link, while it is being shared.
+    pub shared: Option<(AttrValue, AttrValue)>,
+    /// What the script waits for.
+    pub waiting: Option<Waiting>,
+    /// The reader's latest answer to a question of the script, and what came of it.
+    pub prediction: Option<Prediction>,
+    /// What the script claimed or waited for, and was not so.
+    pub failures: Vec<Failure>,
+    /// What was run.
+    pub transcript: Vec<Exchange>,
+}
+
+impl Snapshot {
+    /// Whether a question waits for its answer. Time does not run before.
+    pub const fn asks(&self) -> bool {
+        matches!(self.waiting, Some(Waiting::Answer { .. }))
+    }
+}
+
+/// The terms and marks of one run's record.
+pub struct Marked {
+    /// What its servers run.
+    pub protocol: Protocol,
+    /// They.
+    pub tape: Tape,
+}
+
+impl Marked {
+    /// Those of `player`.
+    pub fn of(player: &Player) -> Self {
+        Self {
+            protocol: player.world().settings().protocol,
+            tape: player.tape().clone(),
+        }
+    }
+}
+
+/// What the ring and the tape need.
+fn plain(player: &Player, view: &Rc<View>) -> Snapshot {
+    Snapshot {
+        view: view.clone(),
+        now: player.now(),
+        end: player.end(),
+        live: player.is_live(),
+        state: Vec::new(),
+        suggestions: Vec::new(),
+        story: Vec::new(),
+        episodes: Rc::new([]),
+        store: None,
+        difference: None,
+        why: None,
+        tapes: vec![Marked::of(player)],
+        branches: player.branches(),
+        tree_of: ServerId::new(1),
+        tree: Vec::new(),
+        watches: Vec::new(),
+        told: Vec::new(),
+        sessions: Vec::new(),
+        facts: Vec::new(),
+        offers: Vec::new(),
+        menu: Vec::new(),
+        explained: None,
+        objection: None,
+        notes: player.notes().cloned().collect(),
+        lesson: player.lesson(),
+        waiting: player.waiting().cloned(),
+        prediction: player.prediction(),
+        failures: player.failures().to_vec(),
+        shared: None,
+        transcript: Vec::new(),
+    }
+}
+
+/// Takes a snapshot; of `view`, and of what the open panel needs besides.
+pub fn take(model: &mut Model, desk: &Desk, view: &Rc<View>) -> Snapshot {
+    let inspects = desk.tab == Tab::Inspect || desk.menu.is_some();
+    let facts = if crate::FULL && inspects {
+        inspected(model, desk, view)
+    } else {
+        Vec::new()
+    };
+    let tree_wanted = crate::FULL && desk.shows_tree();
+    let lists_clients = crate::FULL && desk.face == Face::Laboratory;
+    let tree_of = desk
+        .tree_of
+        .filter(|id| id.position() < view.servers.len())
+        .unwrap_or_else(|| foremost(view));
+    let shared = (desk.dialog == Some(Dialog::Share))
+        .then(|| (model.script().into(), model.fragment().into()));
+    let target = desk.menu.as_ref().map(|menu| &menu.target);
+    let menu = offered(model, view, target);
+    let player = model.player();
+    let (story, episodes) = match desk.face {
+        Face::Laboratory if crate::FULL && !desk.every_event => {
+            let episodes = player.episodes(view, ROWS_SHOWN);
+            let last = episodes.last().map(|episode| episode.row.clone());
+            (Vec::from_iter(last), episodes)
+        }
+        face => {
+            let rows = story(player, desk);
+            let is_shown = crate::FULL && face.parts().is_none_or(|parts| parts.story);
+            let episodes = is_shown.then(|| player.episodes_of(rows.clone()));
+            (rows, episodes.unwrap_or_default())
+        }
+    };
+    Snapshot {
+        state: view::state_of(player.world()),
+        story,
+        episodes: episodes.into(),
+        why: desk.why.map(|event| (event, player.causes(event))),
+        tree_of,
+        tree: if tree_wanted {
+            view::tree_of(player.world(), tree_of)
+        } else {
+            Vec::new()
+        },
+        watches: match desk.tree_of {
+            Some(server) if tree_wanted => view::watches_of(player.world(), server),
+            _ if tree_wanted || lists_clients => all_watches(player.world()),
+            _ => Vec::new(),
+        },
+        told: if tree_wanted {
+            told(player.world())
+        } else {
+            Vec::new()
+        },
+        sessions: if lists_clients {
+            sessions(player.world())
+        } else {
+            Vec::new()
+        },
+        facts,
+        offers: offered(model, view, desk.selected.as_ref()),
+        menu: match desk.face {
+            Face::Laboratory => menu,
+            Face::Figure(_) if target.is_some_and(|it| file_server::is_upload(view, it)) => menu,
+            Face::Figure(_) if matches!(target, Some(Target::Znode { .. })) => {
+                menu.into_iter().filter(|it| it.group.is_none()).collect()
+            }
+            Face::Figure(_) => offers::brief(menu),
+        },
+        // The page adds the sentence, which belongs to the stage.
+        explained: None,
+        objection: match &desk.dialog {
+            Some(Dialog::Members(members)) if crate::FULL => model.refusal(&members.line()),
+            Some(Dialog::Settings(draft)) if crate::FULL => draft.objection(),
+            _ => None,
+        },
+        shared,
+        transcript: model.transcript().to_vec(),
+        ..plain(player, view)
+    }
+}
+
+/// The leader; while nobody leads, the first of those that know the most to be committed.
+pub(crate) fn foremost(view: &View) -> ServerId {
+    let leader = offers::leader(view);
+    let most = || {
+        let servers = view.servers.iter().rev();
+        servers.max_by_key(|server| (server.up, server.commit))
+    };
+    leader
+        .or_else(most)
+        .map_or(ServerId::new(1), |server| server.id)
+}
+
+/// The watches of all connected clients. Only a client's own server holds its watches.
+pub(crate) fn all_watches(world: &World) -> Vec<WatchView> {
+    let servers = world.nodes().iter();
+    let watches = servers.flat_map(|node| view::watches_of(world, node.id()));
+    watches.filter(|watch| watch.client.is_some()).collect()
+}
+
+fn told(world: &World) -> Vec<ToldView> {
+    let mut told = view::told_since(world, Time::ZERO);
+    told.truncate(TOLD_SHOWN);
+    told
+}
+
+/// The leader's book of sessions; only the leader expires them.
+fn sessions(world: &World) -> Vec<SessionView> {
+    view::leader_of(world)
+        .map(|leader| view::sessions_of(world, leader))
+        .unwrap_or_default()
+}
+
+fn offered(model: &Model, view: &View, target: Option<&Target>) -> Vec<Offer> {
+    target
+        .map(|target| model.offers(view, target))
+        .unwrap_or_default()
+}
+
+fn story(player: &Player, desk: &Desk) -> Vec<RowView> {
+    let filter = &desk.filter;
+    let reach = if filter.searches() {
+        ROWS_SEARCHED
+    } else {
+        ROWS_SHOWN
+    };
+    let mut rows = player.story(filter.weight, reach);
+    rows.retain(|row| filter.admits(&row.line));
+    let surplus = rows.len().saturating_sub(ROWS_SHOWN);
+    rows.drain(..surplus);
+    rows
+}
+
+/// The facts of what is selected, those first that the last event changed. While the run plays
+/// there is no telling which event that was.
+fn inspected(model: &mut Model, desk: &Desk, view: &Rc<View>) -> Vec<Fact> {
+    let Some(target) = &desk.selected else {
+        return Vec::new();
+    };
+    let now = facts_of(model, view, target);
+    if model.playback.playing {
+        return now;
+    }
+    let before = model.facts_before(target);
+    facts::changed_first(now, &before)
+}
+
+/// What is to be said of `target` in `view`, the cluster where the run is watched.
+pub fn facts_of(model: &Model, view: &View, target: &Target) -> Vec<Fact> {
+    let world = model.player().world();
+    let details = details(world, target);
+    let tree = match target {
+        Target::Znode {
+            server: Some(server),
+            ..
+        } => view::tree_of(world, *server),
+        _ => Vec::new(),
+    };
+    let sessions = match target {
+        Target::Server(server) => view::sessions_of(world, *server),
+        Target::Client(_) => sessions(world),
+        _ => Vec::new(),
+    };
+    let mut facts = facts::facts(view, target, &tree, &details);
+    if crate::FULL {
+        crate::menus::scene::amend(&mut facts, view, world, target);
+    }
+    facts.extend(facts::of_sessions(view, target, &sessions));
+    if crate::FULL && view.protocol.has(Ability::Revisions) {
+        facts.extend(etcd::facts(target, &view::revisions_of(world)));
+    }
+    facts.extend(file_server::facts(view, target));
+    facts.extend(watches::fact_of(view, target, &all_watches(world)));
+    facts
+}
+
+/// What only the payload of a message knows.
+fn details(world: &World, target: &Target) -> Details {
+    match target {
+        Target::Message(message) => view::details_of_message(world, *message).unwrap_or_default(),
+        _ => Details::new(),
+    }
+}

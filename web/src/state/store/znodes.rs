@@ -1,0 +1,167 @@
+//! ZooKeeper's tree on one server, and the sessions as the leader counts them.
+
+use quorumscope_core::scene::Tone;
+use quorumscope_core::time::Duration;
+use quorumscope_core::view::{ClientView, TimerView, View, ZnodeView};
+
+use super::{Node, Session, Store, Tag, Watcher, indent};
+use crate::inspector::watches::server_of;
+use crate::state::snapshot::Snapshot;
+
+const MAX_NODES: usize = 100;
+/// How long a watch that has fired stays on its znode.
+const FIRED_FOR: Duration = Duration::from_millis(500);
+/// The digits at the end of a sequential znode's name.
+const DIGITS: usize = 10;
+
+/// `followed` is the znode of the path that is shown. Its fired watches stay.
+pub(crate) fn of_znodes(shown: &Snapshot, followed: Option<&str>) -> Store {
+    let view = &*shown.view;
+    let listed = shown.tree.iter().take(MAX_NODES);
+    let mut nodes: Vec<Node> = listed.map(|znode| node(view, &shown.tree, znode)).collect();
+    let watching = shown.watches.iter().filter_map(|watch| {
+        let place = server_of(view, watch).map(|server| format!(" at {server}"));
+        let text = format!(
+            "watches {}{}",
+            watch.kinds.join(", "),
+            place.unwrap_or_default()
+        );
+        Some((&watch.path, watch.client?, text, false))
+    });
+    let recent = shown
+        .told
+        .iter()
+        .filter(|told| shown.now.since(told.time) < FIRED_FOR || followed == Some(&told.path));
+    let fired = recent.map(|told| {
+        (
+            &told.path,
+            told.client,
+            format!("was told: {}", told.kind),
+            true,
+        )
+    });
+    for (path, client, text, has_fired) in watching.chain(fired) {
+        let exists = path == "/" || shown.tree.iter().any(|znode| znode.path == *path);
+        if nodes.iter().all(|node| node.path != *path) {
+            let tag = (
+                Tone::Quiet,
+                if has_fired {
+                    "deleted"
+                } else {
+                    "does not exist"
+                }
+                .to_owned(),
+            );
+            nodes.push(Node {
+                path: path.clone(),
+                is_absent: !exists,
+                tags: Vec::from_iter((!exists).then_some(tag)),
+                ..Node::default()
+            });
+        }
+        let node = nodes.iter_mut().find(|node| node.path == *path);
+        if let Some(node) =
+            node.filter(|node| node.watchers.iter().all(|watcher| watcher.client != client))
+        {
+            node.watchers.push(Watcher {
+                client,
+                text,
+                has_fired,
+            });
+        }
+    }
+    // A queue is in the order of its sequence numbers, whatever the names begin with.
+    nodes.sort_by_cached_key(|node| {
+        let names = node
+            .path
+            .split('/')
+            .map(|name| (sequence_number(name), name.to_owned()));
+        names.collect::<Vec<_>>()
+    });
+    indent(&mut nodes);
+    let is_down = view
+        .servers
+        .iter()
+        .any(|server| server.id == shown.tree_of && !server.up);
+    Store {
+        word: Some("znode"),
+        remark: is_down.then(|| format!("{} is down, so it has no tree.", shown.tree_of)),
+        nodes,
+        omitted: shown.tree.len().saturating_sub(MAX_NODES),
+        heading: "Sessions",
+        sessions: view
+            .clients
+            .iter()
+            .map(|client| session(shown, client))
+            .collect(),
+        ..Store::default()
+    }
+}
+
+fn sequence_number(name: &str) -> Option<u64> {
+    name.get(name.len().checked_sub(DIGITS)?..)?.parse().ok()
+}
+
+fn node(view: &View, tree: &[ZnodeView], znode: &ZnodeView) -> Node {
+    let kind = (znode.kind != "persistent").then(|| (Tone::Quiet, znode.kind.to_owned()));
+    let queued = place_in_queue(view, tree, znode);
+    let data = znode
+        .data
+        .as_ref()
+        .filter(|data| !data.is_empty() && queued.is_none());
+    Node {
+        path: znode.path.clone(),
+        value: data.map(|data| format!("{:?}", data.chars().take(80).collect::<String>())),
+        difference: znode.difference,
+        on: znode.on.clone(),
+        owner: znode.client,
+        tags: Vec::from_iter(queued.or(kind)),
+        ..Node::default()
+    }
+}
+
+/// What a znode gives its owner in the queue of a lock or an election.
+fn place_in_queue(view: &View, tree: &[ZnodeView], znode: &ZnodeView) -> Option<Tag> {
+    let (parent, name) = znode.path.rsplit_once('/')?;
+    let owner = view
+        .clients
+        .iter()
+        .find(|client| Some(client.id) == znode.client)?;
+    let recipe = owner
+        .recipes
+        .iter()
+        .find(|recipe| recipe.own.as_deref() == Some(name) && recipe.path == parent)?;
+    let siblings = tree
+        .iter()
+        .filter_map(|other| other.path.strip_prefix(parent)?.strip_prefix('/'));
+    let own = sequence_number(name)?;
+    let ahead = siblings
+        .filter_map(sequence_number)
+        .filter(|number| *number < own)
+        .count();
+    Some(match (recipe.state, ahead) {
+        ("holds", _) => (Tone::Good, recipe.held.split(" the ").next()?.to_owned()),
+        (_, 0) => (Tone::Plain, "first".to_owned()),
+        (_, 1) => (Tone::Plain, "next".to_owned()),
+        _ => (Tone::Plain, format!("no. {}", ahead + 1)),
+    })
+}
+
+fn session(shown: &Snapshot, client: &ClientView) -> Session {
+    let row = Session::of(client);
+    let kept = shown
+        .sessions
+        .iter()
+        .find(|session| Some(&session.id) == client.session.as_ref());
+    let has_leader = crate::input::leader(&shown.view).is_some();
+    let left = match kept.map(|session| (session.left, session.timeout)) {
+        Some((Some(remaining), total)) => return row.timed(TimerView { remaining, total }),
+        _ if client.session.is_none() => "no session",
+        None if has_leader => "session has ended",
+        _ => "no leader counts",
+    };
+    Session {
+        left: left.to_owned(),
+        ..row
+    }
+}
