@@ -2,12 +2,10 @@
 
 use quorumscope_core::history::{BEHAVIOUR, Player, Stop};
 use quorumscope_core::time::{Duration, Time};
-use quorumscope_core::view::{Scope, ViolationView, state_of, suggestions_of};
+use quorumscope_core::view::{Scope, ViolationView};
 
-use crate::args::Run;
-use crate::narration::Narration;
+use crate::Verdict;
 use crate::source::Source;
-use crate::{Verdict, print_line};
 
 /// How much simulated time passes between two looks at what happened.
 const STRIDE: Duration = Duration::from_millis(100);
@@ -70,102 +68,6 @@ pub(crate) fn release_notice(player: &Player) -> Option<String> {
     copy.release_notice()
 }
 
-pub(crate) fn run(task: &Run) -> Verdict {
-    let opened = Source::read(&task.file).and_then(|source| Ok((source.open()?, source)));
-    let (mut player, source) = match opened {
-        Ok(opened) => opened,
-        Err(error) => {
-            eprintln!("{error}");
-            return Verdict::Unusable;
-        }
-    };
-    // An empty script is a default cluster, but an empty file is more often a recording that was lost.
-    if source.text.trim().is_empty() {
-        if task.verdict {
-            eprintln!(
-                "{}: the file is empty, so there is nothing to judge",
-                source.name
-            );
-            return Verdict::Unusable;
-        } else if task.file != "-" {
-            eprintln!(
-                "{}: warning: the file is empty, so nothing is replayed",
-                source.name
-            );
-        }
-    }
-    if let Some(notice) = release_notice(&player) {
-        eprintln!("{}: {notice}", source.name);
-    }
-    let warnings = source.warnings(&player);
-    for line in &warnings {
-        eprintln!("{line}");
-    }
-    let mut narration = Narration::about(&task.client);
-    let tells = !task.client.is_empty() || !(task.json || task.state || task.verdict);
-    let finished = run_to_end(&mut player, task.until, |player| {
-        if tells {
-            for line in narration.go_on(player) {
-                print_line(&line);
-            }
-        }
-    });
-    if task.json {
-        let view = serde_json::to_string_pretty(&player.whole_view());
-        print_line(&view.expect("a view has no map whose keys are not text"));
-    }
-    if task.state {
-        for line in state(&player) {
-            print_line(&line);
-        }
-    }
-    if finished == Finished::Early {
-        let (done, steps) = steps_of(&source, &player);
-        eprintln!(
-            "{}: stopped at {} after {done} of {steps} steps",
-            source.name,
-            player.now()
-        );
-    }
-    let complaints = complaints(&source, &player);
-    for line in source
-        .warnings(&player)
-        .iter()
-        .skip(warnings.len())
-        .chain(&complaints)
-    {
-        eprintln!("{line}");
-    }
-    if task.verdict {
-        let (commands, now) = (player.commands_done(), player.now());
-        let word = if complaints.is_empty() {
-            "Passed"
-        } else {
-            "Failed"
-        };
-        let failures = complaints.len();
-        print_line(&format!(
-            "{word} at {now}. Commands: {commands}. Failures: {failures}."
-        ));
-    }
-    verdict(&complaints)
-}
-
-/// The state line, a sentence a line, and what could be tried next.
-fn state(player: &Player) -> Vec<String> {
-    let world = player.world();
-    let sentences = state_of(world).into_iter().map(|it| it.to_string());
-    let suggestions = suggestions_of(world);
-    let width = suggestions.iter().map(|it| it.line.len()).max();
-    let width = width.unwrap_or_default();
-    let tries = suggestions
-        .iter()
-        .map(|it| format!("  {:width$}  {}", it.line, it.label));
-    let heading = [String::new(), "Try next:".to_owned()];
-    let heading = heading.into_iter().filter(|_| !suggestions.is_empty());
-    sentences.chain(heading).chain(tries).collect()
-}
-
 /// What did not come out as it should, each with its place in the script.
 pub(crate) fn complaints(source: &Source, player: &Player) -> Vec<String> {
     let failures = player.failures().iter().map(|failure| {
@@ -207,10 +109,4 @@ pub(crate) fn verdict(complaints: &[String]) -> Verdict {
     } else {
         Verdict::Violated
     }
-}
-
-/// How many steps are done and how many there are, without the stop that [`Source::open`] adds.
-fn steps_of(source: &Source, player: &Player) -> (usize, usize) {
-    let (done, steps) = player.progress();
-    (done, steps - usize::from(!source.ends_itself()))
 }

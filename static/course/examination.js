@@ -41,7 +41,7 @@ function questionsOf({ content, dataset }) {
   }));
 }
 
-// The same as `draw` in `cli/src/examination`.
+// The same as `draw` in `cli/src/grading/examination`.
 function draw(pool, number) {
   let state = number % 2147483647;
   const below = (limit) => (state = (state * 48271) % 2147483647) % limit;

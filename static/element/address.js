@@ -1,6 +1,6 @@
 // The line under a printed figure that says where it runs.
 
-// The hosts that mean another computer for each reader. `web/src/panels/share.rs` has the same ones.
+// The hosts that mean another computer for each reader. `web/src/dialogs/share.rs` has the same ones.
 const LOCAL = /^(localhost|.*\.localhost|127\..*|0\.0\.0\.0|\[::1\]|)$/;
 
 /**

@@ -216,7 +216,7 @@ export class QuorumScope extends HTMLElement {
     return this.#here.whyUnreachable(String(condition));
   }
 
-  // The next three serve questions and tasks; see `web/src/page/task.rs`.
+  // The next three serve questions and tasks; see `web/src/app/task.rs`.
   watchGoal(until) {
     return JSON.parse(this.#here.watchGoal(String(until)));
   }

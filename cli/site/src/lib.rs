@@ -2,20 +2,20 @@
 //! `quorumscope course` builds a lecturer's.
 
 // These four files are compiled a second time here, because their packages take minutes to compile.
-#[path = "../../src/document/chapter.rs"]
+#[path = "../../src/document/syntax/chapter.rs"]
 #[expect(
     unreachable_pub,
     dead_code,
     reason = "the command-line tool exports it, and uses all of it"
 )]
 mod chapter;
-#[path = "../../src/examination/edition.rs"]
+#[path = "../../src/grading/examination/edition.rs"]
 #[expect(unreachable_pub, reason = "it is public in the command-line tool")]
 mod edition;
 #[path = "../../../core/src/view/glossary.rs"]
 #[expect(unreachable_pub, reason = "it is public in the core")]
 mod glossary;
-#[path = "../../src/document/head.rs"]
+#[path = "../../src/document/syntax/head.rs"]
 mod head;
 
 mod assignment;

@@ -18,7 +18,7 @@ const AFTERWARDS: Duration = Duration::from_secs(5);
 
 /// How a figure or a script ran.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub(super) struct Ran {
+pub(crate) struct Ran {
     /// The digest of what it was made of. An author who changes it expects another run.
     script: String,
     /// The digest of the cluster at the end.
@@ -37,14 +37,14 @@ pub(super) struct Ran {
 
 /// How all figures ran, by page and name.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub(super) struct Record {
+pub(crate) struct Record {
     behaviour: u32,
     figures: BTreeMap<String, Ran>,
 }
 
 impl Ran {
     /// How a run of `source` came out, `run` being the run at the end of its script.
-    pub(super) fn of(source: &str, run: &Player, answers: Vec<String>) -> Self {
+    pub(crate) fn of(source: &str, run: &Player, answers: Vec<String>) -> Self {
         let mut run = run.clone();
         run.go_on();
         run.advance(AFTERWARDS);
@@ -79,14 +79,14 @@ fn variant_digests(source: &str) -> Vec<String> {
 
 impl Record {
     /// A record of nothing yet, by this release.
-    pub(super) const fn new() -> Self {
+    pub(crate) const fn new() -> Self {
         Self {
             behaviour: BEHAVIOUR,
             figures: BTreeMap::new(),
         }
     }
 
-    pub(super) fn read(file: &Path) -> Result<Self, String> {
+    pub(crate) fn read(file: &Path) -> Result<Self, String> {
         let text = read_path(file, MAX_FILE_BYTES);
         let text = text.map_err(|error| format!("{}: {error}", file.display()))?;
         serde_json::from_str(&text).map_err(|error| {
@@ -95,17 +95,17 @@ impl Record {
         })
     }
 
-    pub(super) fn write(&self, file: &Path) -> Result<(), String> {
+    pub(crate) fn write(&self, file: &Path) -> Result<(), String> {
         let text = serde_json::to_string_pretty(self).expect("a record has names for all it holds");
         std::fs::write(file, text + "\n").map_err(|error| format!("{}: {error}", file.display()))
     }
 
-    pub(super) fn add(&mut self, name: String, ran: Ran) {
+    pub(crate) fn add(&mut self, name: String, ran: Ran) {
         self.figures.insert(name, Ran { world: None, ..ran });
     }
 
     /// In what a run differs from the one that was recorded under its name. Nothing if its author has changed it.
-    pub(super) fn difference(&self, name: &str, now: &Ran) -> Option<String> {
+    pub(crate) fn difference(&self, name: &str, now: &Ran) -> Option<String> {
         let then = self.figures.get(name)?;
         let saved = Digest(u64::from_str_radix(&then.digest, 16).unwrap_or_default());
         let is_same = match Replay::compare(self.behaviour, saved, now.world.as_ref()?) {

@@ -10,10 +10,10 @@ use quorumscope_site as site;
 
 use super::condition::{self, sentence};
 use super::question::told;
+use crate::course::BUILT_IN;
 use crate::document::passage::Passage;
 use crate::document::typography::normalize;
 use crate::document::{Document, Format, Link, Mistake, chapter};
-use crate::scaffold::BUILT_IN;
 use crate::source::{Decoded, MAX_FILE_BYTES};
 
 /// How long a figure may have to play until a link can be carried out, in simulated time, and how often it is tried.
@@ -256,7 +256,7 @@ pub(super) fn lead(
             ));
         }
     };
-    let format = super::format_of(file.to_str()?).filter(|_| !name.is_empty())?;
+    let format = crate::document::format_of(file.to_str()?).filter(|_| !name.is_empty())?;
     let text = Decoded::from_path(&file, MAX_FILE_BYTES).ok()?.text;
     let other = Document::read(&text, 0, format);
     let is_known = has_name(&other, name);
@@ -286,7 +286,7 @@ fn file_of(
         .flatten();
     let mut pages: Vec<_> = beside
         .filter_map(|entry| Some(entry.ok()?.path()))
-        .filter(|file| file.to_str().and_then(super::format_of) == Some(Format::Markdown))
+        .filter(|file| file.to_str().and_then(crate::document::format_of) == Some(Format::Markdown))
         .collect();
     pages.sort();
     if is_html(page)
@@ -317,7 +317,7 @@ fn file_in_course(page: &str, folder: &Path) -> Result<Option<std::path::PathBuf
     }
     // A course gets the files within its folder that a chapter links to.
     let is_within = page.split('/').all(|part| part != "..");
-    if file.is_file() && is_within && super::format_of(page) != Some(Format::Markdown) {
+    if file.is_file() && is_within && crate::document::format_of(page) != Some(Format::Markdown) {
         return Ok(Some(file));
     }
     // A link to a built-in chapter that the course leaves out becomes plain text.

@@ -1,4 +1,4 @@
-//! `quorumscope check`: whether scripts hold, and whether the pages of a course do.
+//! Checks a script, or the figures, questions and links of a page.
 
 mod changes;
 mod condition;
@@ -13,110 +13,30 @@ mod trial;
 
 use std::path::Path;
 
-use changes::{Ran, Record};
+use changes::Ran;
+pub(crate) use changes::Record;
 pub(crate) use trial::Trial;
 
-use crate::args::Check;
-use crate::document::Format;
+use crate::Verdict;
+use crate::document::{Format, place_of};
 use crate::run::{complaints, release_notice, run_to_end, verdict};
 use crate::source::{self, MAX_FILE_BYTES, Source};
-use crate::{Verdict, assignment, course, print_line};
 
 /// What was found in a file.
-struct Found {
+pub(crate) struct Found {
     /// Whether the file can be read, and whether all in it holds.
-    verdict: Verdict,
+    pub(crate) verdict: Verdict,
     /// The recordings of other releases. They come first, because they may explain the complaints.
-    notices: Vec<String>,
+    pub(crate) notices: Vec<String>,
     /// What is wrong, each with its place.
-    complaints: Vec<String>,
+    pub(crate) complaints: Vec<String>,
     /// What an author wants to know of a page that holds.
-    notes: Vec<String>,
+    pub(crate) notes: Vec<String>,
     /// How its runs came out: the place of each, its name, and the run.
-    ran: Vec<(String, String, Ran)>,
+    pub(crate) ran: Vec<(String, String, Ran)>,
 }
 
-pub(crate) fn check(task: &Check) -> Verdict {
-    let saved = match task.against.as_deref().map(Record::read).transpose() {
-        Ok(saved) => saved,
-        Err(error) => {
-            eprintln!("{error}");
-            return Verdict::Unusable;
-        }
-    };
-    let mut record = Record::new();
-    let mut worst = Verdict::Held;
-    for (file, mut found) in task.files.iter().flat_map(|file| check_path(file)) {
-        for (place, name, ran) in std::mem::take(&mut found.ran) {
-            let differs = saved
-                .as_ref()
-                .and_then(|saved| saved.difference(&name, &ran));
-            if let Some(what) = differs {
-                found.complaints.push(format!("{place}: {what}"));
-                found.verdict = found.verdict.max(Verdict::Violated);
-            }
-            record.add(name, ran);
-        }
-        let word = if found.verdict == Verdict::Held {
-            "ok"
-        } else {
-            "failed"
-        };
-        print_line(&format!("{word:<6}  {file}"));
-        for line in found
-            .notices
-            .iter()
-            .chain(&found.complaints)
-            .chain(&found.notes)
-        {
-            print_line(&format!("        {line}"));
-        }
-        worst = worst.max(found.verdict);
-    }
-    if let Some(Err(error)) = task.save.as_deref().map(|file| record.write(file)) {
-        eprintln!("{error}");
-        return Verdict::Unusable;
-    }
-    worst
-}
-
-/// Checks a file, or each page of a course folder and then the whole, one after the other.
-fn check_path(path: &str) -> Box<dyn Iterator<Item = (String, Found)> + '_> {
-    let check_file = |file: String| {
-        let found =
-            format_of(&file).map_or_else(|| check_script(&file), |how| check_page(&file, how));
-        (file, found)
-    };
-    if !Path::new(path).is_dir() {
-        let (file, mut found) = check_file(path.to_owned());
-        found.notes.extend(assignment::notes_of(Path::new(path)));
-        return Box::new(std::iter::once((file, found)));
-    }
-    let contents = course::contents(Path::new(path));
-    let pages = contents.as_ref().map(course::pages).unwrap_or_default();
-    let whole = std::iter::once_with(move || {
-        let built =
-            contents.and_then(|mut contents| course::build(&mut contents, &|_| Ok(Vec::new())));
-        let mut found = unreadable(built.as_ref().err().map_or("", String::as_str));
-        if built.is_ok() {
-            found.verdict = Verdict::Held;
-        }
-        (path.to_owned(), found)
-    });
-    Box::new(pages.into_iter().map(check_file).chain(whole))
-}
-
-/// How a file is written, by its ending; none for a script.
-pub(crate) fn format_of(file: &str) -> Option<Format> {
-    let ending = Path::new(file).extension()?.to_str()?;
-    match ending.to_ascii_lowercase().as_str() {
-        "md" | "markdown" | "mdown" | "mkd" | "mdx" | "qmd" | "rmd" => Some(Format::Markdown),
-        "html" | "htm" | "xhtml" => Some(Format::Html),
-        _ => None,
-    }
-}
-
-fn unreadable(error: &str) -> Found {
+pub(crate) fn unreadable(error: &str) -> Found {
     Found {
         verdict: Verdict::Unusable,
         notices: Vec::new(),
@@ -147,7 +67,7 @@ fn misnamed_page(source: &Source) -> Option<String> {
     Some(source.at(line as u32, what))
 }
 
-fn check_script(file: &str) -> Found {
+pub(crate) fn check_script(file: &str) -> Found {
     let opened = Source::read(file).and_then(|source| match source.open() {
         Ok(player) => Ok((player, source)),
         Err(errors) => Err(misnamed_page(&source).unwrap_or(errors)),
@@ -170,7 +90,7 @@ fn check_script(file: &str) -> Found {
     }
 }
 
-fn check_page(file: &str, format: Format) -> Found {
+pub(crate) fn check_page(file: &str, format: Format) -> Found {
     let text = match source::read_with_limit(file, MAX_FILE_BYTES) {
         Ok((_, text)) => text,
         Err(error) => return unreadable(&error),
@@ -205,12 +125,4 @@ fn check_page(file: &str, format: Format) -> Found {
         notes,
         ran,
     }
-}
-
-/// Line and column of a byte of a text, both from 1, the column in characters. A byte-order mark is none.
-pub(crate) fn place_of(text: &str, at: usize) -> (usize, usize) {
-    let before = &text[..text.floor_char_boundary(at)];
-    let start = before.rfind('\n').map_or(0, |end| end + 1);
-    let letters = before[start..].chars().filter(|c| *c != '\u{feff}');
-    (before.matches('\n').count() + 1, letters.count() + 1)
 }

@@ -210,7 +210,7 @@ fn repeated_names(document: &Document, text: &str) -> Vec<Mistake> {
     for name in &document.names {
         if let Some(at) = first.insert(name.text(), name.start()) {
             first.insert(name.text(), at);
-            let (line, _) = super::place_of(text, at);
+            let (line, _) = crate::document::place_of(text, at);
             let what = format!(
                 "The id `{}` is taken: line {line} has it, too. Choose another one.",
                 name.text()

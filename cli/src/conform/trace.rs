@@ -40,12 +40,12 @@ pub struct Scenario {
     /// The names under which its clients connect.
     clients: BTreeSet<String>,
     /// The line of each step.
-    pub(super) lines: Vec<usize>,
+    pub(crate) lines: Vec<usize>,
 }
 
 /// The service that a trace was recorded from.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Service {
+pub(crate) enum Service {
     ZooKeeper,
     Etcd,
 }
@@ -76,7 +76,7 @@ pub fn parse(text: &str) -> Result<Vec<Scenario>, TraceError> {
     parse_from(Service::ZooKeeper, text)
 }
 
-pub(super) fn parse_from(service: Service, text: &str) -> Result<Vec<Scenario>, TraceError> {
+pub(crate) fn parse_from(service: Service, text: &str) -> Result<Vec<Scenario>, TraceError> {
     let mut scenarios: Vec<Scenario> = Vec::new();
     // Some editors begin a file with a mark of its byte order.
     let text = text.trim_start_matches('\u{feff}');

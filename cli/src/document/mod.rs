@@ -3,23 +3,22 @@
 //! Markdown is turned into the HTML that a site makes of it, and HTML is read as the page's own element reads
 //! it (`static/element`): [`block`] and [`question`] follow the modules of the same names there.
 
-pub mod block;
-pub mod chapter;
-pub(crate) mod head;
 mod html;
 mod markdown;
-pub mod passage;
 pub mod question;
 pub mod settings;
-pub(crate) mod typography;
+mod syntax;
 
 use std::collections::VecDeque;
+use std::path::Path;
 
 pub use html::Attribute;
 use html::Token;
 use passage::Passage;
 use question::Question;
 use quorumscope_core::script::{FORMS, is_invisible, nearest};
+pub(crate) use syntax::typography;
+pub use syntax::{block, chapter, passage};
 
 /// The language of a fenced block that becomes a figure.
 const LANGUAGE: &str = "quorumscope";
@@ -422,4 +421,22 @@ fn take_content(element: &str, rest: &mut VecDeque<Token>) -> VecDeque<Token> {
     std::iter::from_fn(|| rest.pop_front())
         .take_while(is_inside)
         .collect()
+}
+
+/// How a file is written, by its ending; none for a script.
+pub(crate) fn format_of(file: &str) -> Option<Format> {
+    let ending = Path::new(file).extension()?.to_str()?;
+    match ending.to_ascii_lowercase().as_str() {
+        "md" | "markdown" | "mdown" | "mkd" | "mdx" | "qmd" | "rmd" => Some(Format::Markdown),
+        "html" | "htm" | "xhtml" => Some(Format::Html),
+        _ => None,
+    }
+}
+
+/// Line and column of a byte of a text, both from 1, the column in characters. A byte-order mark is none.
+pub(crate) fn place_of(text: &str, at: usize) -> (usize, usize) {
+    let before = &text[..text.floor_char_boundary(at)];
+    let start = before.rfind('\n').map_or(0, |end| end + 1);
+    let letters = before[start..].chars().filter(|c| *c != '\u{feff}');
+    (before.matches('\n').count() + 1, letters.count() + 1)
 }

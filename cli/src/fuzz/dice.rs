@@ -1,10 +1,10 @@
 //! The dice of a fuzzer, and those that it has beside them.
 
-pub(super) use quorumscope_core::search::Dice;
+pub(crate) use quorumscope_core::search::Dice;
 
 /// What has dice of its own.
 #[derive(Clone, Copy)]
-pub(super) enum Beside {
+pub(crate) enum Beside {
     Settings,
     Incidents,
     Endurance,
@@ -14,7 +14,7 @@ pub(super) enum Beside {
 
 impl Beside {
     /// Its dice. What is drawn with them changes nothing of what others draw.
-    pub(super) fn dice(self, seed: u64) -> Dice {
+    pub(crate) fn dice(self, seed: u64) -> Dice {
         Dice::beside(seed, self as u8)
     }
 }

@@ -5,31 +5,16 @@
 //! a healthy cluster, such as a silent server: `endurance`. Whatever goes wrong is a [`Finding`], with the run as a script that
 //! shows it again.
 
-mod adversary;
-mod calm;
-mod demands;
+mod clients;
 mod dice;
-mod endurance;
-mod incidents;
-mod learners;
-mod membership;
-mod merge;
-mod operations;
-mod operators;
+mod faults;
 mod plan;
-mod pool;
-mod promises;
-mod recipes;
-mod report;
-mod result;
-mod returner;
+pub(crate) mod pool;
+mod recovery;
+pub(crate) mod results;
 mod seeds;
-mod silence;
 mod small;
-mod strangers;
-mod trial;
-mod usurper;
-mod workload;
+pub(crate) mod trial;
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -38,8 +23,6 @@ use quorumscope_core::server::Protocol;
 use quorumscope_core::time::{Duration, Time};
 use serde::{Deserialize, Serialize};
 
-pub(crate) use merge::merge;
-pub(crate) use report::fuzz;
 pub use seeds::{Seeds, Share};
 pub use trial::run_seed;
 
@@ -75,7 +58,7 @@ pub struct Finding {
     /// The property that was violated.
     pub property: String,
     /// The simulated time of the violation.
-    #[serde(with = "result::millis")]
+    #[serde(with = "results::millis")]
     pub time: Time,
     /// What happened, in one sentence without its full stop.
     pub what: String,
@@ -100,7 +83,7 @@ pub struct Tally {
     /// How many events.
     pub events: u64,
     /// How much simulated time passed.
-    #[serde(with = "result::millis")]
+    #[serde(with = "results::millis")]
     pub simulated: Duration,
     /// How many faults and acts of clients.
     pub commands: u64,

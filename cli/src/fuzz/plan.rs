@@ -37,18 +37,18 @@ const DRIFTS: [u32; 4] = [1, 5, 20, 30];
 
 /// How wrong the clocks of a run are made.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) struct Clocks {
+pub(crate) struct Clocks {
     /// They run this much faster or slower than true time at most, in parts per million.
-    pub(super) drift_ppm: u32,
+    pub(crate) drift_ppm: u32,
     /// Whether leaders read under leases, which count on them.
-    pub(super) leases: bool,
+    pub(crate) leases: bool,
 }
 
 impl Clocks {
     /// A lease is worth what the clocks are: where leaders read under leases, clocks drift as far as the
     /// settings say and no further. Where nothing needs a clock for safety, clocks are bad. The time of
     /// day jumps in every run, for nothing goes by it.
-    pub(super) fn of(header: &Header) -> Self {
+    pub(crate) fn of(header: &Header) -> Self {
         let settings = header
             .world()
             .expect("the names of rules were checked before")
@@ -65,7 +65,7 @@ impl Clocks {
     }
 
     /// How fast a clock runs from now on: as wrong as it may be, or anything in between.
-    pub(super) fn drift(self, dice: &mut Dice) -> i32 {
+    pub(crate) fn drift(self, dice: &mut Dice) -> i32 {
         let most = i64::from(self.drift_ppm);
         let ppm = match dice.below(4) {
             0 => -most,
@@ -77,7 +77,7 @@ impl Clocks {
 }
 
 /// Draws a cluster.
-pub(super) fn header(seed: u64, options: &Options, dice: &mut Dice) -> Header {
+pub(crate) fn header(seed: u64, options: &Options, dice: &mut Dice) -> Header {
     let size = dice.weighted(&SIZES);
     let sizes = &options.protocol.spec().manual.servers;
     let size = size.clamp(*sizes.start(), *sizes.end());

@@ -22,7 +22,7 @@ struct Line<F> {
 /// Runs the seeds from the place `from` on. Unless `keep_going`, the lowest seed that goes wrong is
 /// the last whose outcome `take` is given, whatever the number of threads. `after_each` is told of
 /// every run as it ends.
-pub(super) fn run(
+pub(crate) fn run(
     seeds: &Seeds,
     from: u64,
     options: &Options,

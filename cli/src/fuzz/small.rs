@@ -5,8 +5,8 @@ use quorumscope_core::search::storm;
 use quorumscope_core::spec::Ability;
 use quorumscope_core::time::{Duration, Time};
 
-use super::calm::{self, Failed};
-use super::demands::demand;
+use super::recovery::calm::{self, Failed};
+use super::recovery::demands::demand;
 use super::trial::Trial;
 
 pub(super) fn run(header: Header, duration: Duration) -> (Trial, Result<(), Failed>) {

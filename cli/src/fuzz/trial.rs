@@ -15,18 +15,18 @@ use quorumscope_core::view::digest_of;
 use quorumscope_core::view::{Scope, View};
 use quorumscope_core::zookeeper::Request;
 
-use super::adversary::Adversary;
-use super::calm;
+use super::clients::recipes::Followers;
 use super::dice::Dice;
-use super::endurance;
-use super::incidents::Incidents;
-use super::recipes::Followers;
+use super::faults::adversary::Adversary;
+use super::faults::incidents::Incidents;
+use super::recovery::calm;
+use super::recovery::endurance;
 use super::{Finding, Options, Outcome, Tally, plan, small};
 
 /// A run while it is made: the world, what watches it, and what was done to it.
-pub(super) struct Trial {
-    pub(super) world: World,
-    pub(super) monitor: Monitor,
+pub(crate) struct Trial {
+    pub(crate) world: World,
+    pub(crate) monitor: Monitor,
     recording: Recording,
     tally: Tally,
     /// Whether each server led after the event before.
@@ -65,7 +65,7 @@ fn run(seed: u64, options: &Options) -> (Trial, Result<(), calm::Failed>) {
 }
 
 impl Trial {
-    pub(super) fn new(header: Header) -> Self {
+    pub(crate) fn new(header: Header) -> Self {
         let settings = header
             .world()
             .expect("the names of rules were checked before");
@@ -84,12 +84,12 @@ impl Trial {
     }
 
     /// Whether no invariant was violated.
-    pub(super) fn is_safe(&self) -> bool {
+    pub(crate) fn is_safe(&self) -> bool {
         self.monitor.violations().is_empty()
     }
 
     /// Lets the next event happen, if it is due by `until`; else it is `until`.
-    pub(super) fn event(&mut self, until: Time) -> bool {
+    pub(crate) fn event(&mut self, until: Time) -> bool {
         if self.world.step_until(until).is_none() {
             return false;
         }
@@ -100,7 +100,7 @@ impl Trial {
     }
 
     /// Lets so much time pass, or less if an invariant is violated.
-    pub(super) fn pass(&mut self, duration: Duration) {
+    pub(crate) fn pass(&mut self, duration: Duration) {
         let end = self.world.now() + duration;
         while self.is_safe() && self.event(end) {}
     }
@@ -124,7 +124,7 @@ impl Trial {
 
     /// Carries out a command after everything that is due now, as a player of the recording will;
     /// whether the cluster could.
-    pub(super) fn command(&mut self, command: &Command) -> bool {
+    pub(crate) fn command(&mut self, command: &Command) -> bool {
         self.settle();
         let Ok(command) = execute(&mut self.world, command) else {
             return false;
@@ -137,12 +137,12 @@ impl Trial {
     }
 
     /// The same, with the command as a line of the language.
-    pub(super) fn order(&mut self, line: &str) -> bool {
+    pub(crate) fn order(&mut self, line: &str) -> bool {
         let names = Names::for_grammar(self.world.settings().protocol);
         self.command(&parse_command_with(line, &names).expect("the line is well formed"))
     }
 
-    pub(super) fn outcome(mut self, seed: u64, failed: Option<calm::Failed>) -> Outcome {
+    pub(crate) fn outcome(mut self, seed: u64, failed: Option<calm::Failed>) -> Outcome {
         self.settle();
         if self.is_safe() {
             self.monitor.at_end(&self.world);
@@ -219,7 +219,7 @@ impl Trial {
 }
 
 /// Whether a script shows, in a player, what was found.
-pub(super) fn shows(finding: &Finding) -> bool {
+pub(crate) fn shows(finding: &Finding) -> bool {
     let Ok(mut player) = Player::open(&finding.script) else {
         return false;
     };

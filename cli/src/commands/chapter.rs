@@ -1,0 +1,50 @@
+//! `quorumscope chapter`: lists the built-in chapters, or writes one out.
+
+use std::path::PathBuf;
+
+use quorumscope_site::built_in_chapters;
+
+use super::new::create;
+use crate::course::{BUILT_IN, built_in};
+use crate::document::chapter;
+use crate::{Verdict, print_line};
+
+#[derive(clap::Args, Debug)]
+pub(crate) struct Chapter {
+    /// The chapter, such as elections. Without it, all are listed.
+    name: Option<String>,
+    /// Write it into this course folder, instead of the standard output.
+    #[arg(short, long, value_name = "FOLDER", requires = "name")]
+    output: Option<PathBuf>,
+}
+
+pub(crate) fn chapter(task: &Chapter) -> Result<Verdict, String> {
+    let Some(name) = &task.name else {
+        for (name, _, text) in built_in_chapters(BUILT_IN) {
+            let head = chapter::read(text).0.unwrap_or_default();
+            print_line(&format!(
+                "{name:<18} {:>2} min  {}",
+                head.minutes, head.title
+            ));
+        }
+        return Ok(Verdict::Held);
+    };
+    let (name, text) = built_in(name)?;
+    // In an own chapter every answer may vary with the seed, unless the head says otherwise.
+    let text = match chapter::field(text, "varies") {
+        Some(_) => text.to_owned(),
+        None => text.replacen("\n---\n", "\nvaries: none\n---\n", 1),
+    };
+    match &task.output {
+        None => print_line(text.trim_end()),
+        Some(folder) => {
+            let file = folder.join(format!("{name}.md"));
+            create(&file, &text)?;
+            print_line(&format!(
+                "{} now replaces the built-in chapter in this course.",
+                file.display()
+            ));
+        }
+    }
+    Ok(Verdict::Held)
+}

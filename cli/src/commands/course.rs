@@ -1,0 +1,142 @@
+//! `quorumscope course`: serves or writes this project's course, or a lecturer's own chapters.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::sync::{Mutex, PoisonError};
+use std::time::SystemTime;
+
+use quorumscope_gateway::control::Server;
+use quorumscope_site::{self as site, Files, Picture, Wanted};
+
+use super::check::{self, Check};
+use crate::built_page::{self, Page};
+use crate::course::{contents, pages};
+use crate::grading::assignment::build_course;
+use crate::{Verdict, print_line};
+
+#[derive(clap::Args, Debug)]
+pub(crate) struct Course {
+    /// A folder with your own chapters in Markdown. Without it, the course of QuorumScope.
+    folder: Option<PathBuf>,
+    /// Write the site into this folder, instead of serving it.
+    #[arg(short, long, value_name = "FOLDER")]
+    output: Option<PathBuf>,
+    /// The port on loopback. Without it, 8080 or any that is free.
+    #[arg(long, conflicts_with = "output")]
+    port: Option<u16>,
+    /// The built page, for a program that does not have it inside.
+    #[arg(long, value_name = "FOLDER")]
+    page: Option<PathBuf>,
+}
+
+pub(crate) fn course(task: &Course) -> Result<Verdict, String> {
+    let mut page = built_page::load(task.page.as_deref())?.ok_or(built_page::MISSING)?;
+    if task.folder.is_some() {
+        page.retain(|path, _| site::is_shared(path) || site::is_for_assignments(path));
+        if !cfg!(feature = "picture") {
+            eprintln!(
+                "This build cannot draw, so figures get no still pictures for paper. Build it with `--features picture`."
+            );
+        }
+    }
+    let own = task.folder.as_deref().map(Own::build).transpose()?;
+    let Some(output) = &task.output else {
+        return serve(page, own, task.port);
+    };
+    if own.as_ref().is_some_and(|own| !own.has_assignments) {
+        page.retain(|path, _| site::is_shared(path));
+    }
+    let verdict = own.as_ref().map_or(Verdict::Held, |own| own.verdict);
+    let files = built_page::files(&page).chain(own.into_iter().flat_map(|own| own.files));
+    site::write(&files.collect(), output).map_err(|error| format!("{error:#}"))?;
+    let advice = match verdict {
+        Verdict::Held => "Open its index.html, or copy the folder to any web host.",
+        _ => "It has the mistakes that are listed above.",
+    };
+    print_line(&format!("The site is in {}. {advice}", output.display()));
+    Ok(verdict)
+}
+
+fn serve(page: Page, own: Option<Own>, port: Option<u16>) -> Result<Verdict, String> {
+    let server =
+        Server::bind(port).map_err(|error| format!("{error} Choose another with --port."))?;
+    print_line(&format!(
+        "The course is at {}  (Ctrl-C ends it)",
+        server.address()
+    ));
+    let own = own.map(Mutex::new);
+    let find = move |path: &str| {
+        if let Some(own) = &own {
+            let mut own = own.lock().unwrap_or_else(PoisonError::into_inner);
+            own.refresh().inspect_err(|error| eprintln!("{error}"))?;
+            if let Some(file) = own.files.get(path) {
+                return Ok(Some(file.clone()));
+            }
+        }
+        Ok(built_page::get(&page, path))
+    };
+    server.run(find, None).map_err(|error| error.to_string())?;
+    Ok(Verdict::Held)
+}
+
+/// A lecturer's chapters, as they were last built.
+struct Own {
+    folder: PathBuf,
+    files: Files,
+    /// What `check` has found.
+    verdict: Verdict,
+    has_assignments: bool,
+    stamps: Vec<Option<SystemTime>>,
+}
+
+impl Own {
+    /// Checks and builds the chapters. A figure with a mistake does not stop the build, because its page shows the mistake.
+    fn build(folder: &Path) -> Result<Self, String> {
+        let mut contents = contents(folder)?;
+        let verdict = check::check(&Check {
+            files: pages(&contents),
+            save: None,
+            against: None,
+        });
+        let files = build_course(&mut contents, &|wanted| Ok(draw(wanted)))?;
+        Ok(Self {
+            folder: folder.to_owned(),
+            stamps: stamps(folder, &files),
+            files,
+            verdict,
+            has_assignments: contents
+                .chapters
+                .iter()
+                .any(|source| source.assignment.is_some()),
+        })
+    }
+
+    /// Builds the chapters again if a file has changed.
+    fn refresh(&mut self) -> Result<(), String> {
+        if stamps(&self.folder, &self.files) != self.stamps {
+            *self = Self::build(&self.folder)?;
+        }
+        Ok(())
+    }
+}
+
+/// When each source of a site was last changed.
+fn stamps(folder: &Path, files: &Files) -> Vec<Option<SystemTime>> {
+    let entries = fs::read_dir(folder).into_iter().flatten().flatten();
+    let attached = files.keys().map(|name| folder.join(name));
+    let paths = entries.map(|entry| entry.path()).chain(attached);
+    paths
+        .map(|path| fs::metadata(path).ok()?.modified().ok())
+        .collect()
+}
+
+#[cfg(feature = "picture")]
+fn draw(wanted: &[Wanted]) -> Vec<Option<Picture>> {
+    let draw = |(place, wanted)| quorumscope_picture::for_chapter(wanted, place).ok();
+    wanted.iter().enumerate().map(draw).collect()
+}
+
+#[cfg(not(feature = "picture"))]
+fn draw(_: &[Wanted]) -> Vec<Option<Picture>> {
+    Vec::new()
+}

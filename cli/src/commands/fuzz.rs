@@ -1,0 +1,277 @@
+//! The command `fuzz`: seeds in, findings out.
+
+use std::ops::Range;
+use std::path::{Path, PathBuf};
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::time::{Duration, Instant};
+
+use clap::value_parser;
+use indicatif::{HumanCount, ProgressBar, ProgressDrawTarget, ProgressStyle};
+use quorumscope_core::script::limits::MAX_SERVERS;
+use quorumscope_core::server::Protocol;
+use quorumscope_core::sim::Settings;
+
+use super::link;
+use super::values::{duration, one_of};
+use crate::fuzz::results::{Report, ResultError};
+use crate::fuzz::trial::shows;
+use crate::fuzz::{Finding, Options, pool};
+use crate::fuzz::{Seeds, Share};
+use crate::{Verdict, print_line};
+
+#[derive(clap::Args, Debug)]
+pub(crate) struct Fuzz {
+    /// The seeds, half open: 0..1000 is a thousand seeds.
+    #[arg(long, value_name = "A..B", value_parser = seeds)]
+    seeds: Range<u64>,
+    /// What the servers run.
+    #[arg(long, value_parser = one_of(&Protocol::NAMES), default_value_t)]
+    protocol: Protocol,
+    /// Switch this rule off; may be given more than once.
+    #[arg(long, value_name = "RULE")]
+    off: Vec<String>,
+    /// How many servers there are, instead of what each seed says.
+    #[arg(long, value_parser = value_parser!(u16).range(1..=i64::from(MAX_SERVERS)))]
+    servers: Option<u16>,
+    /// How long the faults of one run go on, in simulated time.
+    #[arg(long, value_parser = duration, default_value = "8s")]
+    duration: quorumscope_core::time::Duration,
+    /// Run all seeds, instead of ending with the lowest that goes wrong.
+    #[arg(long)]
+    keep_going: bool,
+    /// Run this share of the seeds only: 0/64 to 63/64 are a range for 64 machines.
+    #[arg(long, value_name = "I/N", default_value = "0/1")]
+    partition: Share,
+    /// Keep the result in this file while it grows; if it is there, go on where it was.
+    #[arg(long, value_name = "FILE")]
+    resume: Option<PathBuf>,
+    /// Print the result as JSON, which `merge` adds up.
+    #[arg(long)]
+    json: bool,
+    /// The address of the page, for links.
+    #[arg(long, value_name = "URL", default_value = "index.html")]
+    page: String,
+}
+
+/// How much work is lost at most when a run that keeps its result is interrupted.
+const SAVE_EVERY: Duration = Duration::from_secs(5);
+
+pub(crate) fn fuzz(task: &Fuzz) -> Verdict {
+    let mut settings = Settings {
+        protocol: task.protocol,
+        servers: task.servers.unwrap_or(task.protocol.usual_servers()),
+        ..Settings::default()
+    };
+    if let Err(error) = settings.validate() {
+        eprintln!("{error}");
+        return Verdict::Unusable;
+    }
+    for name in &task.off {
+        if let Err(error) = settings.switch_rule(name, false) {
+            eprintln!("{error}");
+            return Verdict::Unusable;
+        }
+    }
+    let options = Options {
+        protocol: task.protocol,
+        servers: task.servers,
+        duration: task.duration,
+        off: task.off.clone(),
+    };
+    let seeds = Seeds::new(&task.seeds, task.partition);
+    let report = Report::new(seeds, &options);
+    let report = match &task.resume {
+        Some(file) => go_on(report, file, &options, task.keep_going)
+            .map_err(|error| format!("{}: {error}", file.display())),
+        None => Ok(run(report, &options, task.keep_going, |_| Ok(())).0),
+    };
+    let report = match report {
+        Ok(report) => report,
+        Err(error) => {
+            eprintln!("{error}");
+            return Verdict::Unusable;
+        }
+    };
+    if task.json {
+        print_line(report.to_json().trim_end());
+    } else {
+        print(&report, &task.page);
+    }
+    verdict(&report)
+}
+
+/// Runs what a file has not got yet, and keeps the result there.
+fn go_on(
+    report: Report,
+    file: &Path,
+    options: &Options,
+    keep_going: bool,
+) -> Result<Report, ResultError> {
+    let report = report.resumed_from(file)?;
+    // A file that cannot be written is an error now, and not after hours of work.
+    report.write(file)?;
+    let (report, saved) = run(report, options, keep_going, |report| report.write(file));
+    saved?;
+    report.write(file)?;
+    Ok(report)
+}
+
+/// Runs the seeds that a result lacks, and saves it every now and then; whether that went well.
+fn run(
+    mut report: Report,
+    options: &Options,
+    keep_going: bool,
+    save: impl Fn(&Report) -> Result<(), ResultError> + Sync,
+) -> (Report, Result<(), ResultError>) {
+    let is_enough = !keep_going && !report.findings.is_empty();
+    let Some(part) = report.parts.first().copied().filter(|_| !is_enough) else {
+        return (report, Ok(()));
+    };
+    let bar = progress_bar(part.seeds.count(), part.done);
+    let violated = AtomicU64::new(report.findings.len() as u64);
+    bar.set_message(report.findings.len().to_string());
+    let (start, before) = (Instant::now(), report.took());
+    let (mut last_saved, mut saved) = (start, Ok(()));
+    pool::run(
+        &part.seeds,
+        part.done,
+        options,
+        keep_going,
+        |outcome| {
+            if outcome.finding.is_some() {
+                let before = violated.fetch_add(1, Ordering::Relaxed);
+                bar.set_message((before + 1).to_string());
+            }
+            bar.inc(1);
+        },
+        |_, outcome| {
+            report.take(outcome, keep_going);
+            report.set_took(before + start.elapsed());
+            if last_saved.elapsed() >= SAVE_EVERY && saved.is_ok() {
+                saved = save(&report);
+                last_saved = Instant::now();
+            }
+        },
+    );
+    bar.finish_and_clear();
+    (report, saved)
+}
+
+/// Draws on a terminal only.
+fn progress_bar(count: u64, done: u64) -> ProgressBar {
+    let bar = ProgressBar::with_draw_target(Some(count), ProgressDrawTarget::stderr());
+    let template = "{bar:40} {pos} of {len} seeds, {msg} violated, {eta} left";
+    if let Ok(style) = ProgressStyle::with_template(template) {
+        bar.set_style(style);
+    }
+    bar.with_position(done)
+}
+
+pub(super) fn verdict(report: &Report) -> Verdict {
+    if report.findings.is_empty() {
+        Verdict::Held
+    } else {
+        Verdict::Violated
+    }
+}
+
+/// Prints what went wrong, and how much was run.
+pub(super) fn print(report: &Report, page: &str) {
+    for finding in &report.findings {
+        print_finding(finding, page);
+    }
+    print_summary(report);
+}
+
+fn print_finding(finding: &Finding, page: &str) {
+    let Finding {
+        seed,
+        property,
+        time,
+        what,
+        script,
+    } = finding;
+    print_line(&format!(
+        "seed {seed}: {property} is violated at {time}: {what}"
+    ));
+    if !shows(finding) {
+        print_line("the script below does not show it again: this is a fault of the fuzzer");
+    }
+    print_line(&format!("\n{}\n", script.trim_end()));
+    print_line(&format!("{}\n", link::url(page, script)));
+}
+
+fn print_summary(report: &Report) {
+    let tally = &report.tally;
+    let took = report.took().as_micros().max(1);
+    let a_second = |count: u64| (u128::from(count) * 1_000_000 / took) as u64;
+    let simulated = tally.simulated.as_micros();
+    let count = |number: u64| HumanCount(number).to_string();
+    print_line(&format!(
+        "{} seeds in {:.1} s: {} events ({} a second), {} s of simulated time ({} × real time)",
+        count(tally.runs),
+        report.took().as_secs_f64(),
+        count(tally.events),
+        count(a_second(tally.events)),
+        count(simulated / 1_000_000),
+        count(a_second(simulated) / 1_000_000),
+    ));
+    if let Some(system) = report.system() {
+        // It has no leaders, entries or sessions to count.
+        print_line(&format!("{} faults and requests", count(tally.commands)));
+        if system.clients() > 0 {
+            print_line(&format!(
+                "{} requests of clients answered",
+                count(tally.answers)
+            ));
+        }
+        return print_findings(report);
+    }
+    print_line(&format!(
+        "{} faults and acts of clients, {} leaders elected, {} entries committed",
+        count(tally.commands),
+        count(tally.leaders),
+        count(tally.entries),
+    ));
+    if !report.has_znodes() {
+        let answers = count(tally.answers);
+        print_line(&format!("{answers} or more operations of clients answered"));
+        return print_findings(report);
+    }
+    print_line(&format!(
+        "{} operations of clients answered, {} of them linearizable reads",
+        count(tally.answers),
+        count(tally.reads),
+    ));
+    print_line(&format!(
+        "{} recipes at their goal at the end of a run",
+        count(tally.recipes)
+    ));
+    if tally.undecided > 0 {
+        print_line(&format!(
+            "the check of linearizability gave up in {} of the runs",
+            count(tally.undecided)
+        ));
+    }
+    print_findings(report);
+}
+
+fn print_findings(report: &Report) {
+    match report.findings.len() {
+        0 => print_line("no violation"),
+        1 => print_line("1 seed with a violation"),
+        many => print_line(&format!("{many} seeds with a violation")),
+    }
+}
+
+/// `0..1000`.
+fn seeds(text: &str) -> Result<Range<u64>, String> {
+    let ends = text
+        .split_once("..")
+        .and_then(|(first, end)| Some((first.parse().ok()?, end.parse().ok()?)));
+    match ends {
+        Some((first, end)) if first < end => Ok(first..end),
+        Some(_) => Err("a range of seeds is half open, so its end is above its beginning".into()),
+        None => Err("expected a range such as 0..1000".into()),
+    }
+}

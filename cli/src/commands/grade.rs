@@ -1,0 +1,154 @@
+//! `quorumscope grade`: judges the answers of a whole class.
+
+use std::collections::{BTreeSet, HashMap};
+use std::path::{Path, PathBuf};
+
+use quorumscope_core::history::{BEHAVIOUR, release_of};
+
+use crate::grading::archive::{self, Export};
+use crate::grading::judge::{HandIn, Judge};
+use crate::grading::papers::Wanted;
+use crate::grading::rows::{Row, Table};
+use crate::grading::{Entry, Grader, excerpt, question_report, report};
+use crate::{Verdict, course, print_line, source};
+
+#[derive(clap::Args, Debug)]
+pub(crate) struct Grade {
+    /// The links: a list, CSV or HTML, or a folder or zip archive with a file for each student; - is the standard input.
+    file: String,
+    /// Your course folder, for links to its assignments.
+    #[arg(long, value_name = "FOLDER")]
+    course: Option<PathBuf>,
+    /// The assignment that is graded. A link to any other paper gets no score. Without this option, it gets a note.
+    #[arg(long, value_name = "NAME", requires = "course")]
+    assignment: Option<String>,
+    /// Print how the class did in each question, instead of each student's result.
+    #[arg(long, conflicts_with = "keep_columns")]
+    questions: bool,
+    /// Print the results as CSV.
+    #[arg(long)]
+    csv: bool,
+    /// Print every row of the input as CSV, with the results in further columns.
+    #[arg(long)]
+    keep_columns: bool,
+    /// The line of the header row, or 0 if there is none. Without this option, the header is detected.
+    #[arg(long, value_name = "LINE")]
+    header: Option<usize>,
+}
+
+pub(crate) fn grade(task: &Grade) -> Result<Verdict, String> {
+    let course = task.course.as_deref().map(course::contents).transpose()?;
+    let (file, table, header) = read(task)?;
+    for row in &table.rows[..header.unwrap_or(0)] {
+        eprintln!(
+            "{file}:{}: skipped as a title above the header: {}",
+            row.line,
+            excerpt(row)
+        );
+    }
+    let rows = &table.rows[header.map_or(0, |index| index + 1)..];
+    let header = header.map(|index| &table.rows[index]);
+    // Files that were joined repeat their header.
+    let students = rows
+        .iter()
+        .filter(|row| header.is_none_or(|header| header.cells != row.cells));
+    let mut grader = Grader {
+        wanted: Wanted::choose(task.assignment.as_deref(), course.as_ref(), rows)?,
+        judge: Judge::new(course),
+        seen: HashMap::new(),
+    };
+    let entries: Vec<_> = students
+        .flat_map(|row| grader.grade_row(row, table.delimiter))
+        .collect();
+    for Entry { row, notes, .. } in &entries {
+        for note in notes {
+            eprintln!("{file}:{}: {note}", row.place());
+        }
+    }
+    let behaviours = grader.seen.keys().filter_map(|hand_in| match hand_in {
+        HandIn::Assignment(hand_in) => Some(hand_in.behaviour).filter(|own| *own != BEHAVIOUR),
+        HandIn::Examination(_) => None,
+    });
+    for release in behaviours
+        .collect::<BTreeSet<_>>()
+        .into_iter()
+        .map(release_of)
+    {
+        eprintln!(
+            "{file}: {release} built the page of some links, and may have run their questions differently"
+        );
+    }
+    if rows.iter().all(|row| row.codes.is_empty()) {
+        return Err(format!(
+            "{file}: there is no link of an examination in this file"
+        ));
+    }
+    if header.is_none() && task.header.is_none() && rows[0].codes.is_empty() {
+        eprintln!("{file}: if the file has a header row, give its line with `--header LINE`");
+    }
+    print_line(&results(task, header, &entries, table.delimiter));
+    let is_done = |entry: &Entry<'_>| entry.graded.is_some() || entry.row.describes_columns();
+    Ok(if entries.iter().all(is_done) {
+        Verdict::Held
+    } else {
+        Verdict::Unusable
+    })
+}
+
+/// The name of the input, its rows, and the index of its header.
+fn read(task: &Grade) -> Result<(&str, Table, Option<usize>), String> {
+    let path = Path::new(&task.file);
+    let (file, table) = if archive::is_export(path) {
+        match archive::read(path).map_err(|error| format!("{}: {error}", task.file))? {
+            Export::Files(table) => return Ok((&task.file, table, Some(0))),
+            Export::Table(table) => (&*task.file, table),
+        }
+    } else {
+        let (file, text) = source::read_with_limit(&task.file, source::MAX_FILE_BYTES)?;
+        (file, Table::parse(&text))
+    };
+    let header = find_header(&table, task.header).map_err(|error| format!("{file}: {error}"))?;
+    Ok((file, table, header))
+}
+
+/// The results in the form that the options ask for.
+fn results(task: &Grade, header: Option<&Row>, entries: &[Entry<'_>], delimiter: u8) -> String {
+    let graded = entries.iter().filter_map(|entry| entry.graded.as_ref());
+    let scores: Vec<_> = graded
+        .filter(|graded| !graded.is_repeated)
+        .map(|graded| &*graded.score)
+        .collect();
+    let heading = if task.course.is_some() {
+        "assignment"
+    } else {
+        "examination"
+    };
+    let lines = match (task.questions, task.csv) {
+        _ if task.keep_columns => return report::gradebook(header, entries, delimiter, heading),
+        (true, true) => question_report::csv(&scores),
+        (true, false) => question_report::table(&scores),
+        (false, true) => report::csv(entries, heading),
+        (false, false) if task.course.is_some() => [
+            report::table(entries, heading),
+            vec![String::new()],
+            question_report::table(&scores),
+        ]
+        .concat(),
+        (false, false) => report::table(entries, heading),
+    };
+    lines.join("\n")
+}
+
+/// The index of the header row. `line` is the value of `--header`.
+fn find_header(table: &Table, line: Option<usize>) -> Result<Option<usize>, String> {
+    match line {
+        None => Ok(table.detect_header()),
+        Some(0) => Ok(None),
+        Some(line) => {
+            let index = table.leading_rows().position(|row| row.line == line);
+            index
+                .map(Some)
+                .ok_or_else(|| format!("`--header {line}` must name a row above the first link"))
+        }
+    }
+}

@@ -1,0 +1,63 @@
+//! The command `merge`: the results of many machines, added up.
+
+use std::path::PathBuf;
+
+use super::fuzz::{print, verdict};
+use crate::fuzz::results::Report;
+use crate::{Verdict, print_line};
+
+#[derive(clap::Args, Debug)]
+pub(crate) struct Merge {
+    /// The results, as `fuzz --json` prints them or `fuzz --resume` keeps them.
+    #[arg(required = true, value_name = "FILE")]
+    files: Vec<PathBuf>,
+    /// Print the sum as JSON.
+    #[arg(long)]
+    json: bool,
+    /// The address of the page, for links.
+    #[arg(long, value_name = "URL", default_value = "index.html")]
+    page: String,
+}
+
+pub(crate) fn merge(task: &Merge) -> Verdict {
+    let mut sum: Option<Report> = None;
+    let mut is_incomplete = false;
+    for file in &task.files {
+        if std::fs::metadata(file).is_ok_and(|file| file.is_file() && file.len() == 0) {
+            eprintln!(
+                "{}: the file is empty, so its share has not started",
+                file.display()
+            );
+            is_incomplete = true;
+            continue;
+        }
+        let added = Report::read(file).and_then(|report| {
+            if let Some(sum) = &mut sum {
+                return sum.add(report);
+            }
+            sum = Some(report);
+            Ok(())
+        });
+        if let Err(error) = added {
+            eprintln!("{}: {error}", file.display());
+            return Verdict::Unusable;
+        }
+    }
+    let Some(sum) = sum else {
+        return Verdict::Unusable;
+    };
+    if task.json {
+        print_line(sum.to_json().trim_end());
+    } else {
+        print(&sum, &task.page);
+    }
+    sum.warn_of_mixed_releases();
+    let gaps = sum.gaps();
+    for gap in &gaps {
+        eprintln!("{gap}");
+    }
+    match verdict(&sum) {
+        Verdict::Held if is_incomplete || !gaps.is_empty() => Verdict::Unusable,
+        verdict => verdict,
+    }
+}

@@ -1,0 +1,107 @@
+//! The commands of the tool, each with its arguments. No other module imports these.
+
+mod bench;
+mod chapter;
+mod check;
+mod compare;
+mod conform;
+mod course;
+mod fuzz;
+mod grade;
+mod link;
+mod merge;
+mod new;
+mod picture;
+mod rules;
+mod run;
+mod serve;
+mod shrink;
+mod sweep;
+mod values;
+
+use clap::{Parser, Subcommand};
+
+use crate::{Verdict, print_error};
+
+/// Runs, checks, fuzzes and measures clusters of coordination servers without a screen.
+///
+/// Exit codes: 0 when everything held, 1 when an expectation failed or a property was violated, 2
+/// on wrong usage or a script that cannot be read.
+#[derive(Parser, Debug)]
+#[command(name = "quorumscope", version, about)]
+struct Args {
+    #[command(subcommand)]
+    task: Task,
+}
+
+#[derive(Subcommand, Debug)]
+enum Task {
+    /// Runs a script to its end and tells what happened.
+    Run(run::Run),
+    /// Runs an ensemble in real time, for real ZooKeeper clients to connect to.
+    Serve(serve::Serve),
+    /// Serves the course or your own chapters, or writes them as a site.
+    Course(course::Course),
+    /// Writes a new course folder with a working example.
+    New(new::New),
+    /// Lists the built-in chapters, or writes one out for editing.
+    Chapter(chapter::Chapter),
+    /// Checks scripts and the pages of a course, and says everything that is wrong with them.
+    Check(check::Check),
+    /// Runs a script under both protocols and says in what they differ.
+    Compare(compare::Compare),
+    /// Draws what a figure shows as SVG, PNG or PDF, for papers, slides and handouts.
+    Picture(picture::Picture),
+    /// Prints a link that opens the page with a script.
+    Link(link::Link),
+    /// Prints the script that a link holds.
+    Unlink(link::Unlink),
+    /// Runs random clusters with random faults and clients, and looks for violations.
+    Fuzz(fuzz::Fuzz),
+    /// Runs a script with each value of a setting and many seeds, and writes what it measures as CSV.
+    Sweep(sweep::Args),
+    /// Finds a much shorter script that violates the same property.
+    Shrink(shrink::Shrink),
+    /// Adds up the results of `fuzz`, one for each share of the seeds.
+    Merge(merge::Merge),
+    /// Judges the examinations or assignments of a class from the links that were handed in.
+    Grade(grade::Grade),
+    /// Lists the rules that can be switched off.
+    Rules(rules::Rules),
+    /// Measures how fast this machine simulates.
+    Bench(bench::Bench),
+    /// Replays traces recorded from ZooKeeper or etcd and says what differs.
+    Conform(conform::Conform),
+}
+
+/// Runs the command that the command line names.
+pub(crate) fn run() -> Verdict {
+    match Args::parse().task {
+        Task::Run(task) => run::run(&task),
+        Task::Serve(task) => serve::serve(&task),
+        Task::Course(task) => or_unusable(course::course(&task)),
+        Task::New(task) => or_unusable(new::new(&task)),
+        Task::Chapter(task) => or_unusable(chapter::chapter(&task)),
+        Task::Check(task) => check::check(&task),
+        Task::Compare(task) => compare::compare(&task),
+        Task::Picture(task) => picture::picture(&task),
+        Task::Link(task) => link::link(&task),
+        Task::Unlink(task) => link::unlink(&task),
+        Task::Fuzz(task) => fuzz::fuzz(&task),
+        Task::Sweep(task) => sweep::sweep(&task),
+        Task::Shrink(task) => shrink::shrink(&task),
+        Task::Merge(task) => merge::merge(&task),
+        Task::Rules(task) => rules::rules(&task),
+        Task::Grade(task) => or_unusable(grade::grade(&task)),
+        Task::Bench(task) => bench::bench(&task),
+        Task::Conform(task) => conform::conform(&task),
+    }
+}
+
+/// The verdict of a command. Its error goes to the standard error.
+fn or_unusable(outcome: Result<Verdict, String>) -> Verdict {
+    outcome.unwrap_or_else(|error| {
+        print_error(&error);
+        Verdict::Unusable
+    })
+}

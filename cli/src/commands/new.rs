@@ -1,0 +1,53 @@
+//! `quorumscope new`: a course folder for a lecturer to start from.
+
+use std::fs::{self, File};
+use std::io::Write;
+use std::path::{Path, PathBuf};
+
+use crate::{Verdict, print_line};
+
+/// The files of a new course.
+const TEMPLATE: [(&str, &str); 4] = [
+    (
+        "_chapters.txt",
+        include_str!("../../template/_chapters.txt"),
+    ),
+    ("index.md", include_str!("../../template/index.md")),
+    (
+        "far-server.md",
+        include_str!("../../template/far-server.md"),
+    ),
+    ("homework.md", include_str!("../../template/homework.md")),
+];
+
+#[derive(clap::Args, Debug)]
+pub(crate) struct New {
+    /// The folder to create. It may exist if it is empty.
+    folder: PathBuf,
+}
+
+pub(crate) fn new(New { folder }: &New) -> Result<Verdict, String> {
+    let shown = folder.display();
+    // A folder from `git init` counts as empty.
+    let entries = fs::read_dir(folder).into_iter().flatten().flatten();
+    if entries
+        .into_iter()
+        .any(|entry| !entry.file_name().to_string_lossy().starts_with('.'))
+    {
+        return Err(format!("{shown} is not empty. Name a new folder."));
+    }
+    for (name, text) in TEMPLATE {
+        create(&folder.join(name), text)?;
+    }
+    print_line(&format!(
+        "The course is in {shown}. See it with `quorumscope course {shown}`."
+    ));
+    Ok(Verdict::Held)
+}
+
+/// Writes a file that does not exist yet.
+pub(super) fn create(file: &Path, text: &str) -> Result<(), String> {
+    fs::create_dir_all(file.parent().unwrap_or(file))
+        .and_then(|()| File::create_new(file)?.write_all(text.as_bytes()))
+        .map_err(|error| format!("{} cannot be created: {error}", file.display()))
+}

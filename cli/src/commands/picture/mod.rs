@@ -1,0 +1,93 @@
+//! `quorumscope picture`: still pictures of a run, or of a chapter's figure.
+
+use std::num::NonZero;
+use std::path::PathBuf;
+
+use quorumscope_core::script::{parse_duration, parse_line};
+use quorumscope_core::server::Protocol;
+
+#[cfg(feature = "picture")]
+mod draw;
+#[cfg(feature = "picture")]
+mod export;
+
+use crate::Verdict;
+
+#[derive(clap::Args, Debug)]
+#[cfg_attr(not(feature = "picture"), allow(dead_code, reason = "nothing draws"))]
+pub(crate) struct Picture {
+    /// The script; - is the standard input. With --figure, a chapter's file or the name of a built-in chapter.
+    file: String,
+    /// Draw the figure with this id, as its chapter shows it.
+    #[arg(long, value_name = "ID")]
+    figure: Option<String>,
+    /// Draw the steps of the figure's question: as the pages of one PDF, or as numbered files.
+    #[arg(long, requires = "figure", requires = "output", conflicts_with = "at")]
+    steps: bool,
+    /// Which of the figure's questions has the steps, from 1.
+    #[arg(long, value_name = "NUMBER", requires = "steps", default_value = "1")]
+    question: NonZero<usize>,
+    /// Draw the steps of this command instead, as a link in the chapter plays them: "crash leader".
+    #[arg(
+        long,
+        value_name = "LINE",
+        requires = "steps",
+        conflicts_with = "question"
+    )]
+    act: Option<String>,
+    /// The instant that is drawn: a time such as 350ms, or the first moment of a condition such as "S2
+    /// candidate". Without it, the beginning.
+    #[arg(long, value_name = "CONDITION|TIME", value_parser = moment, default_value = "")]
+    at: String,
+    /// The parts that are drawn: state, ring, clients, history, disk, revisions, board, time, log, tree and story.
+    /// Without it, those of the figure, or else ring,log.
+    #[arg(long, value_name = "PARTS", value_delimiter = ',')]
+    show: Vec<String>,
+    /// Draw for a dark page.
+    #[arg(long)]
+    dark: bool,
+    /// The file to write, instead of the standard output. Its ending chooses the format: .svg, .png or .pdf.
+    #[arg(short, long, value_name = "OUT")]
+    output: Option<PathBuf>,
+}
+
+#[cfg(not(feature = "picture"))]
+pub(crate) fn picture(_: &Picture) -> Verdict {
+    eprintln!("This build of quorumscope cannot draw. Build it with `--features picture`.");
+    Verdict::Unusable
+}
+
+#[cfg(feature = "picture")]
+pub(crate) fn picture(task: &Picture) -> Verdict {
+    let written = draw::pictures(task).and_then(|svgs| {
+        let Some(file) = &task.output else {
+            crate::print_line(svgs[0].trim_end());
+            return Ok(());
+        };
+        export::write(&svgs, file).map_err(|error| (Verdict::Unusable, error))
+    });
+    match written {
+        Ok(()) => Verdict::Held,
+        Err((verdict, error)) => {
+            eprintln!("{error}");
+            verdict
+        }
+    }
+}
+
+/// `350ms`, `until leader`, or `leader` for short; as the setting `start` of a figure has it.
+fn moment(text: &str) -> Result<String, String> {
+    if text.is_empty() || parse_duration(text).is_ok() {
+        return Ok(text.to_owned());
+    }
+    let step = format!("until {}", text.strip_prefix("until ").unwrap_or(text));
+    // The script has not been read yet, so the condition may be of any protocol.
+    let is_read = |(_, protocol): &(_, Protocol)| {
+        use quorumscope_core::script::{Names, parse_line_with};
+        parse_line_with(&step, 1, &Names::for_grammar(*protocol)).is_ok()
+    };
+    match parse_line(&step, 1) {
+        Err(error) if !Protocol::NAMES.iter().any(is_read) => Err(error.problem.to_string()),
+        _ => Ok(step),
+    }
+}

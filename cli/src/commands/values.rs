@@ -1,0 +1,33 @@
+//! Parsers for the values that several commands take.
+
+use clap::builder::{PossibleValuesParser, TypedValueParser};
+use quorumscope_core::ids::ClientId;
+use quorumscope_core::script::parse_duration;
+use quorumscope_core::server::Protocol;
+use quorumscope_core::time::{Duration, Time};
+
+pub(super) fn client(text: &str) -> Result<ClientId, &'static str> {
+    let name = ClientId::of_programs().find(|name| name.to_string() == text);
+    name.ok_or("a client's name is a capital letter, or P27 to P255")
+}
+
+/// Reads one of these protocols by its name in the command language.
+pub(super) fn one_of(
+    protocols: &[(&'static str, Protocol)],
+) -> impl TypedValueParser<Value = Protocol> {
+    let names = protocols.iter().map(|(name, _)| *name);
+    PossibleValuesParser::new(names).try_map(named)
+}
+
+pub(super) fn named(name: String) -> Result<Protocol, String> {
+    Protocol::of_name(&name).ok_or(name)
+}
+
+/// `2s`, `350ms`.
+pub(super) fn duration(text: &str) -> Result<Duration, String> {
+    parse_duration(text).map_err(|error| error.problem.to_string())
+}
+
+pub(super) fn time(text: &str) -> Result<Time, String> {
+    duration(text).map(|since_start| Time::ZERO + since_start)
+}

@@ -1,0 +1,6 @@
+//! What a cluster must manage once its faults have ended.
+
+pub(crate) mod calm;
+pub(crate) mod demands;
+pub(crate) mod endurance;
+pub(crate) mod silence;

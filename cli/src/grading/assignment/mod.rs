@@ -1,0 +1,199 @@
+//! Assignments: a lecturer's pages whose answers are handed in. `static/course/examination.js` shows them.
+
+mod hand_in;
+mod questions;
+mod seeds;
+
+use std::ops::RangeInclusive;
+use std::path::Path;
+
+use quorumscope_site::{self as site, Contents, Draw, Exercise, Files, Source};
+
+use super::examination::checksum;
+use crate::document::chapter;
+use crate::document::place_of;
+use crate::document::question::Question;
+use crate::{course, source};
+pub(crate) use hand_in::{HandIn, Marks};
+use questions::Extracted;
+use seeds::Runs;
+
+/// The most runs that one question is asked in.
+const MAX_SEEDS: usize = 32;
+
+/// The most questions of one assignment. Each is a running figure in the student's page.
+const MAX_QUESTIONS: usize = 200;
+
+/// An assignment whose questions have been run.
+pub(crate) struct Assignment {
+    /// The address of its page.
+    pub(crate) name: String,
+    pub(crate) page: site::Assignment,
+    /// For each question, its different runs.
+    runs: Vec<Runs>,
+    /// What its author should know, each with its place.
+    pub(crate) notes: Vec<String>,
+}
+
+impl Assignment {
+    /// The chapters of a course that say `hand-in: true`.
+    pub(crate) fn all(contents: &Contents) -> Result<Vec<Self>, String> {
+        let all = contents.chapters.iter();
+        all.filter_map(|source| Self::of(source, contents).transpose())
+            .collect()
+    }
+
+    /// The assignment that a chapter is, if it is one.
+    pub(crate) fn of(source: &Source, contents: &Contents) -> Result<Option<Self>, String> {
+        let Some(field) = chapter::field(&source.text, "hand-in") else {
+            return Ok(None);
+        };
+        match &*field.text().to_lowercase() {
+            "true" | "yes" => Self::read(source, contents).map(Some),
+            "false" | "no" => Ok(None),
+            other => Err(format!(
+                "{}: `hand-in` is true or false, found `{other}`",
+                place(source, field.at)
+            )),
+        }
+    }
+
+    fn read(source: &Source, contents: &Contents) -> Result<Self, String> {
+        let mut extracted = Vec::new();
+        if let Some(from) = chapter::field(&source.text, "from") {
+            for word in from.items() {
+                let failed = |error| format!("{}: {error}", place(source, from.at));
+                let (word, figure) = word
+                    .split_once('#')
+                    .map_or((word, None), |(word, id)| (word, Some(id)));
+                let chapter = contents
+                    .find(word)
+                    .map_err(|error| failed(format!("{error:#}")))?;
+                let taken = questions::borrow(chapter, figure, &contents.folder)?;
+                if taken.is_empty() {
+                    let about = figure
+                        .map(|id| format!(" about a figure `{id}`"))
+                        .unwrap_or_default();
+                    return Err(failed(format!("`{word}` has no question or task{about}")));
+                }
+                extracted.extend(taken);
+            }
+        }
+        let ([introduction, closing], own) = questions::own(source, &contents.folder)?;
+        extracted.extend(own);
+        if !(1..=MAX_QUESTIONS).contains(&extracted.len()) {
+            return Err(format!(
+                "{}: an assignment has 1 to {MAX_QUESTIONS} questions, found {}. Write them into this file, or name their chapters with `from:`",
+                place(source, 0),
+                extracted.len()
+            ));
+        }
+        let draw = count(source, "draw", 1..=extracted.len())?.unwrap_or(extracted.len());
+        let seeds = count(source, "seeds", 1..=MAX_SEEDS)?.unwrap_or(1);
+        let structures = extracted.iter().map(|question| &*question.structure);
+        let version = checksum(&format!(
+            "{draw} {seeds}\n{}",
+            structures.collect::<Vec<_>>().join("\n\n")
+        ));
+        let mut assignment = Self {
+            name: source.name.clone(),
+            page: site::Assignment {
+                version,
+                introduction,
+                closing,
+                draw,
+                questions: Vec::new(),
+            },
+            runs: Vec::new(),
+            notes: Vec::new(),
+        };
+        for question in extracted {
+            assignment.add(question, seeds)?;
+        }
+        Ok(assignment)
+    }
+
+    fn add(&mut self, question: Extracted, seeds: usize) -> Result<(), String> {
+        let runs = Runs::find(&question, seeds)?;
+        let notes = runs.notes(seeds).into_iter();
+        let notes = notes.map(|note| format!("{}: note: in {}, {note}", question.place, self.name));
+        self.notes.extend(notes);
+        self.page.questions.push(Exercise {
+            block: runs.block.clone(),
+            variants: (0..seeds).map(|variant| runs.variant(variant)).collect(),
+            ..question.exercise
+        });
+        self.runs.push(runs);
+        Ok(())
+    }
+
+    /// Each question as it is written.
+    pub(crate) fn questions(&self) -> Vec<Question> {
+        self.runs
+            .iter()
+            .map(|runs| runs.own().question.clone())
+            .collect()
+    }
+}
+
+/// What the author of a page should know if it is an assignment. `check` of its folder reports the errors.
+pub(crate) fn notes_of(file: &Path) -> Vec<String> {
+    let notes = || {
+        chapter::field(
+            &source::read_path(file, source::MAX_FILE_BYTES).ok()?,
+            "hand-in",
+        )?;
+        let folder = file
+            .parent()
+            .filter(|folder| !folder.as_os_str().is_empty());
+        let contents = course::contents(folder.unwrap_or(Path::new("."))).ok()?;
+        let mut own = contents
+            .chapters
+            .iter()
+            .filter(|source| !source.is_built_in);
+        let source = own.find(|source| source.file.file_name() == file.file_name())?;
+        Some(Assignment::of(source, &contents).ok()??.notes)
+    };
+    notes().unwrap_or_default()
+}
+
+fn place(source: &Source, at: usize) -> String {
+    format!("{}:{}", source.file.display(), place_of(&source.text, at).0)
+}
+
+/// The number in a field of the head, if the head has that field.
+fn count(
+    source: &Source,
+    name: &str,
+    range: RangeInclusive<usize>,
+) -> Result<Option<usize>, String> {
+    let Some(field) = chapter::field(&source.text, name) else {
+        return Ok(None);
+    };
+    match field.text().parse() {
+        Ok(count) if range.contains(&count) => Ok(Some(count)),
+        _ => Err(format!(
+            "{}: `{name}` is a number from {} to {}, found `{}`",
+            place(source, field.at),
+            range.start(),
+            range.end(),
+            field.text()
+        )),
+    }
+}
+
+/// Prepares the assignments of a course, and builds its pages.
+pub(crate) fn build_course(contents: &mut Contents, draw: Draw<'_>) -> Result<Files, String> {
+    for assignment in Assignment::all(contents)? {
+        for note in &assignment.notes {
+            eprintln!("{note}");
+        }
+        let mut chapters = contents.chapters.iter_mut();
+        if let Some(source) = chapters.find(|source| source.name == assignment.name) {
+            source.assignment = Some(assignment.page);
+        }
+    }
+    contents
+        .build(&course::read, draw)
+        .map_err(|error| format!("{error:#}"))
+}

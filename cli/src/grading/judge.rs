@@ -1,0 +1,183 @@
+//! Judges one link, to the examination or to an assignment of the lecturer's course.
+
+use std::collections::HashMap;
+use std::rc::Rc;
+
+use quorumscope_core::history::release_of;
+use quorumscope_core::script::link::decode;
+use quorumscope_site::Contents;
+
+use super::assignment::{self, Assignment, Marks};
+use super::examination::{self, Answer, EDITIONS, Mark, Situations, wrong_questions};
+use super::plain;
+use crate::document::question::Question;
+
+/// What a link holds.
+#[derive(Clone, PartialEq, Eq, Hash)]
+pub(crate) enum HandIn {
+    Examination(examination::HandIn),
+    Assignment(assignment::HandIn),
+}
+
+impl HandIn {
+    pub(crate) fn read(code: &str) -> Result<Self, String> {
+        let of_assignment = decode(code)
+            .ok()
+            .and_then(|json| serde_json::from_str(&json).ok());
+        match of_assignment {
+            Some(hand_in) => Ok(Self::Assignment(hand_in)),
+            None => examination::HandIn::read(code, &EDITIONS).map(Self::Examination),
+        }
+    }
+
+    /// The name of its assignment; `None` for the examination.
+    pub(crate) fn assignment(&self) -> Option<&str> {
+        match self {
+            Self::Examination(_) => None,
+            Self::Assignment(hand_in) => Some(&hand_in.assignment),
+        }
+    }
+
+    /// The name that the student has typed.
+    pub(crate) fn name(&self) -> String {
+        plain(match self {
+            Self::Examination(hand_in) => &hand_in.name,
+            Self::Assignment(hand_in) => &hand_in.name,
+        })
+    }
+}
+
+/// All questions of an assignment, or of an edition of the examination.
+pub(crate) struct Paper {
+    pub(crate) name: String,
+    pub(crate) questions: Vec<Question>,
+}
+
+/// The score of one link.
+pub(crate) struct Score {
+    /// The number of the examination, or an assignment's name with its number.
+    pub(crate) label: String,
+    pub(crate) paper: Rc<Paper>,
+    /// For each of the student's questions: its index in the paper, and the answer.
+    pub(crate) answers: Vec<(usize, Option<Answer>)>,
+    pub(crate) marks: Vec<Mark>,
+    /// What the teacher should know about it.
+    pub(crate) notes: Vec<String>,
+}
+
+impl Score {
+    /// The numbers of the questions without a right answer, from 1.
+    pub(crate) fn wrong(&self) -> Vec<usize> {
+        wrong_questions(&self.marks)
+    }
+
+    pub(crate) fn right(&self) -> usize {
+        self.marks.len() - self.wrong().len()
+    }
+}
+
+#[derive(Default)]
+pub(crate) struct Judge {
+    /// The folder that `--course` names.
+    course: Option<Contents>,
+    /// Only the assignments that links ask for are read, so that an unfinished one harms nobody.
+    assignments: HashMap<String, Result<Assignment, String>>,
+    /// Many students of a class have the same questions.
+    situations: Situations,
+    papers: HashMap<String, Rc<Paper>>,
+}
+
+impl Judge {
+    pub(crate) fn new(course: Option<Contents>) -> Self {
+        Self {
+            course,
+            ..Self::default()
+        }
+    }
+
+    /// The error says why a link has no score.
+    pub(crate) fn score(&mut self, hand_in: &HandIn) -> Result<Score, String> {
+        let mut score = match hand_in {
+            HandIn::Examination(hand_in) => self.examination(hand_in),
+            HandIn::Assignment(hand_in) => self.assignment(hand_in)?,
+        };
+        score
+            .notes
+            .extend((1..).zip(&score.marks).filter_map(|(question, mark)| {
+                let outcome = match mark {
+                    Mark::Credited(behaviour) => format!(
+                        "{} ran it differently. It counts as right",
+                        release_of(*behaviour)
+                    ),
+                    Mark::Unreadable => "its recording is damaged. It counts as wrong".to_owned(),
+                    _ => return None,
+                };
+                Some(format!(
+                    "question {question} could not be replayed, because {outcome}"
+                ))
+            }));
+        Ok(score)
+    }
+
+    fn examination(&mut self, hand_in: &examination::HandIn) -> Score {
+        let name = format!("examination, edition {}", hand_in.edition);
+        let paper = self.papers.entry(name.clone());
+        let paper = paper.or_insert_with(|| {
+            Rc::new(Paper {
+                name,
+                questions: hand_in.questions(),
+            })
+        });
+        Score {
+            label: hand_in.number.to_string(),
+            paper: paper.clone(),
+            answers: hand_in.drawn().zip(hand_in.answers.clone()).collect(),
+            marks: hand_in.marks(&EDITIONS, &mut self.situations),
+            notes: Vec::new(),
+        }
+    }
+
+    fn assignment(&mut self, hand_in: &assignment::HandIn) -> Result<Score, String> {
+        let name = plain(&hand_in.assignment);
+        let Some(course) = &self.course else {
+            return Err(format!(
+                "the link is for the assignment {name}. Name your course folder with `--course FOLDER`"
+            ));
+        };
+        let assignment = self
+            .assignments
+            .entry(hand_in.assignment.clone())
+            .or_insert_with(|| {
+                let source = course
+                    .chapters
+                    .iter()
+                    .find(|source| source.name == hand_in.assignment);
+                let found = source.map_or(Ok(None), |source| Assignment::of(source, course))?;
+                found.ok_or_else(|| format!("the course has no assignment {name}"))
+            });
+        let assignment = assignment
+            .as_ref()
+            .map_err(|why| format!("not scored, because {why}"))?;
+        let Marks { marks, mut notes } = hand_in.marks(assignment)?;
+        let (indexes, marks): (Vec<_>, Vec<_>) = marks.into_iter().unzip();
+        let paper = self.papers.entry(name.clone()).or_insert_with(|| {
+            Rc::new(Paper {
+                name: name.clone(),
+                questions: assignment.questions(),
+            })
+        });
+        // The page stores a recording only when its task is solved.
+        for (number, (answer, mark)) in (1..).zip(hand_in.answers.iter().zip(&marks)) {
+            if matches!((answer, mark), (Some(Answer::Acts(_)), Mark::Wrong)) {
+                notes.push(format!("question {number} counts as wrong, because its recording does not reach the goal from the assigned start"));
+            }
+        }
+        Ok(Score {
+            label: format!("{name}#{}", hand_in.number),
+            paper: paper.clone(),
+            answers: indexes.into_iter().zip(hand_in.answers.clone()).collect(),
+            marks,
+            notes,
+        })
+    }
+}
