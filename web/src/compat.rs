@@ -53,3 +53,72 @@ pub(crate) mod panels {
     pub use crate::dialogs::{help, members, scenarios, settings, share};
     pub use crate::panels::state_line as state;
 }
+
+#[cfg(not(target_family = "wasm"))]
+mod still {
+    use quorumscope_core::view::form::Form;
+
+    use crate::input::face::{Face, Parts};
+
+    fn parts(show: &str) -> Parts {
+        Face::read(show).0.parts().unwrap_or_default()
+    }
+
+    impl crate::app::still::Still {
+        fn one(&self, parts: Parts, width: f64, height: f64) -> String {
+            self.pictures(parts, width, |_| Some(height)).concat()
+        }
+
+        /// The state line above the picture `clients`.
+        pub fn state_of_clients(&self) -> Vec<String> {
+            self.state_with(parts("clients"))
+        }
+
+        /// The state line above the picture `history`.
+        pub fn state_of_history(&self) -> Vec<String> {
+            self.state_with(parts("history"))
+        }
+
+        /// The state line above the picture `revisions`.
+        pub fn state_of_revisions(&self) -> Vec<String> {
+            self.state_with(parts("revisions"))
+        }
+
+        /// The state line above the picture `disk`.
+        pub fn state_of_disks(&self) -> Vec<String> {
+            self.state_with(parts("disk"))
+        }
+
+        /// The picture `clients`.
+        pub fn clients(&self, width: f64, height: f64) -> String {
+            self.one(parts("clients"), width, height)
+        }
+
+        /// The picture `revisions`.
+        pub fn revisions(&self, width: f64, height: f64) -> String {
+            self.one(parts("revisions"), width, height)
+        }
+
+        /// The picture `load`.
+        pub fn load(&self, width: f64, height: f64) -> String {
+            self.one(parts("load"), width, height)
+        }
+
+        /// The picture `disk`.
+        pub fn disks(&self, width: f64, height: f64) -> String {
+            self.one(parts("disk"), width, height)
+        }
+
+        /// The picture `history`, below the servers' copies if `copies` is set.
+        pub fn history(&self, width: f64, height: f64, copies: bool) -> String {
+            let show = if copies { "history" } else { "ring history" };
+            self.one(parts(show), width, height)
+        }
+
+        /// One of the general forms.
+        pub fn form(&self, form: Form, width: f64, height: f64) -> String {
+            let (form, none) = (Some(form), Parts::default());
+            self.one(Parts { form, ..none }, width, height)
+        }
+    }
+}

@@ -17,11 +17,7 @@ pub fn for_chapter(wanted: &Wanted, place: usize) -> Result<Picture, Problem> {
     let mut parts = parts(&wanted.show)?;
     // The page writes the state as text.
     parts.state = false;
-    let mut state = if parts.clients {
-        still.state_of_clients()
-    } else {
-        still.state(parts.tree)
-    };
+    let mut state = still.state_with(parts);
     state.truncate(SENTENCES);
     let svgs = WIDTHS.map(|width| {
         let is_higher = parts.clients && width < WIDTHS[0];

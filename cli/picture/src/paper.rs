@@ -13,8 +13,6 @@ use crate::pen::{Drawing, Pen, escaped, rounded};
 
 /// The height of a ring to its width, where nothing else is asked for.
 const RING: f64 = 0.62;
-/// The height of a form, where nothing else is asked for.
-const FORM: f64 = 400.0;
 /// The least height of a ring, in pixels.
 const LEAST: f64 = 160.0;
 /// What is kept free at the left and the right,
@@ -101,16 +99,8 @@ pub fn draw(still: &Still, parts: Parts, paper: Paper) -> String {
     let inner = width - 2.0 * EDGE;
     let state = if let Some(headline) = still.headline() {
         headline.iter().map(|text| text.replace('`', "")).collect()
-    } else if parts.clients {
-        still.state_of_clients()
-    } else if parts.history {
-        still.state_of_history()
-    } else if parts.revisions {
-        still.state_of_revisions()
-    } else if parts.disk {
-        still.state_of_disks()
     } else {
-        still.state(parts.tree)
+        still.state_with(parts)
     };
     if parts.state {
         sheet.state(&state);
@@ -183,41 +173,16 @@ impl Sheet {
         self.y += drawing.height * scale;
     }
 
-    /// The pictures of the clients, the history, the disks and the revisions. They share the room equally with the other parts.
+    /// The pictures of the page's table. They share the room equally with the other parts.
     fn pictures(&self, still: &Still, parts: Parts, width: f64) -> Vec<Drawing> {
         let others = [parts.ring, parts.time, parts.log, parts.tree, parts.story];
-        let shares = [
-            others.contains(&true),
-            parts.clients,
-            parts.history,
-            parts.disk,
-            parts.revisions,
-            parts.load,
-            parts.form.is_some(),
-        ];
-        let shares = f64::from(shares.map(u8::from).iter().sum::<u8>());
-        let room = self
-            .paper
-            .height
-            .map(|height| ((height - self.y) / shares).max(LEAST));
-        // The clients fill the height that they are given, and the others take only what they need.
-        let (least, most) = (room.unwrap_or(LEAST), room.unwrap_or(f64::MAX));
-        let markups = [
-            parts.clients.then(|| still.clients(width, least)),
-            parts
-                .form
-                .map(|form| still.form(form, width, room.unwrap_or(FORM))),
-            parts
-                .history
-                .then(|| still.history(width, most, !parts.ring)),
-            parts.load.then(|| still.load(width, least)),
-            parts.disk.then(|| still.disks(width, most)),
-            parts.revisions.then(|| still.revisions(width, most)),
-        ];
-        let markups = markups.into_iter().flatten();
-        markups
-            .filter_map(|it| self.shrunk(&it, width, room))
-            .collect()
+        let room = |count: usize| {
+            let shares = f64::from(count as u8 + u8::from(others.contains(&true)));
+            Some(((self.paper.height? - self.y) / shares).max(LEAST))
+        };
+        let markups = still.pictures(parts, width, room);
+        let shrink = |markup: &String| self.shrunk(markup, width, room(markups.len()));
+        markups.iter().filter_map(shrink).collect()
     }
 
     /// A picture that shrinks to the height `room`, if the paper has a height.

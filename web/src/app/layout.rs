@@ -189,7 +189,7 @@ fn dialog(app: &App, shell: &Shell) -> Html {
         }
         Some(Dialog::Share) => {
             let (mut script, mut fragment) = app.snapshot.shared.clone().unwrap_or_default();
-            let sweep = app.pictures.experiments.shown_sweep().map(|(own, words)| {
+            let sweep = app.experiments.shown_sweep().map(|(own, words)| {
                 fragment = format!("#run={}", quorumscope_core::script::link::encode(&own)).into();
                 script = own.into();
                 AttrValue::from(words)

@@ -53,6 +53,7 @@ impl App {
     pub(super) fn parts(&self) -> Parts {
         let shows = |pane| self.desk.panes.contains(&pane);
         self.desk.face.parts().unwrap_or(Parts {
+            load: shows(Pane::Load),
             history: shows(Pane::History),
             disk: shows(Pane::Disks),
             revisions: shows(Pane::Revisions),
@@ -82,15 +83,8 @@ impl App {
             return;
         }
         // A picture that the reader has chosen has a state line of its own.
-        let parts = self.parts();
-        let is_spoken_for = parts.history
-            || parts.disk
-            || parts.revisions
-            || self
-                .desk
-                .panes
-                .iter()
-                .any(|pane| matches!(pane, Pane::Load | Pane::Sweep));
+        let is_spoken_for =
+            self.pictures.state().is_some() || self.desk.panes.contains(&Pane::Sweep);
         self.take_store(model, taken, is_spoken_for);
         if !is_spoken_for || self.following.is_picked {
             let selected = self

@@ -12,10 +12,10 @@ use wasm_bindgen::JsValue;
 use yew::platform::{spawn_local, time::sleep};
 use yew::prelude::*;
 
+use super::experiments::Experiments;
 use super::figure;
 use super::layout;
 use super::listeners::Hands;
-use super::pictures::Pictures;
 use super::shell::Shell;
 use crate::FULL;
 use crate::browser::frames::{Frames, clock, millis};
@@ -23,8 +23,8 @@ use crate::fixed::Fixed;
 use crate::input::face::Face;
 use crate::input::intent::Intent;
 use crate::menus::offers;
-use crate::pictures::clients::Scene;
 use crate::pictures::ring::explained;
+use crate::pictures::table::Pictures;
 use crate::state::action::Action;
 use crate::state::beside::{self, Beside};
 use crate::state::desk::{Desk, Theme};
@@ -103,9 +103,7 @@ pub struct App {
     pub(crate) parameters_of: Option<(u32, u32)>,
     /// Whether a scenario has set the speed, so that the next run must not keep it.
     pub(crate) has_scenario_speed: bool,
-    /// What the picture of the clients shows, while it is on the screen.
-    pub(crate) scene: Option<Fixed<Scene>>,
-    /// The history and the disks, while they are on the screen.
+    pub(super) experiments: Experiments,
     pub(crate) pictures: Pictures,
     /// What the current step of a figure marks.
     pub(super) marked: Option<Rc<About>>,
@@ -159,7 +157,7 @@ impl Component for App {
             parameters: Rc::new([]),
             parameters_of: None,
             has_scenario_speed: false,
-            scene: None,
+            experiments: Experiments::default(),
             pictures: Pictures::default(),
             marked: None,
             snapped_at: 0.0,
@@ -249,13 +247,6 @@ fn is_eventful(view: &View) -> bool {
     view.messages.iter().any(tells) || view.servers.iter().any(runs_out)
 }
 
-/// Takes the picture of the clients, and gives the snapshot its state line.
-fn scene(model: &Model, snapshot: &mut Snapshot) -> Fixed<Scene> {
-    let scene = Scene::of(model.player().world(), snapshot.view.clone());
-    snapshot.state.clone_from(&scene.view.state);
-    Fixed::new(scene)
-}
-
 impl App {
     /// The cluster in one sentence, for those who cannot see it.
     pub(crate) fn summary(&self) -> String {
@@ -286,11 +277,13 @@ impl App {
         let before = progress(&shell.model.borrow());
         let (moved, playing) = {
             let mut model = shell.model.borrow_mut();
-            let has_ring = self.desk.face.parts().is_some_and(|parts| parts.ring);
-            model.playback.adapt(match &self.scene {
-                Some(scene) if !has_ring => scene.is_eventful(),
-                _ => is_eventful(&self.view),
-            });
+            let own = self
+                .pictures
+                .shown()
+                .find_map(|picture| picture.is_eventful);
+            model
+                .playback
+                .adapt(own.unwrap_or_else(|| is_eventful(&self.view)));
             let moved = match &mut self.beside {
                 Some(beside) if FULL => beside.frame(&mut model, now, clock),
                 _ => model.frame(now, clock),
@@ -305,8 +298,7 @@ impl App {
             let model = shell.model.borrow();
             self.look(&model, false);
             if FULL {
-                self.pictures
-                    .take_form(self.parts().form, &model, &self.view);
+                self.update_pictures(&model, Pictures::take_form);
             }
         }
         moved
@@ -403,14 +395,13 @@ impl App {
             taken.explained = menu.and_then(|menu| explained(&taken.view, &menu.target));
             taken.suggestions = self.suggest(&model, &taken);
             if FULL {
-                let parts = self.parts();
                 self.take_parameters(&model);
-                self.pictures.take_form(parts.form, &model, &self.view);
-                self.pictures.take(parts, model.player(), &mut taken);
-                self.pictures
-                    .experiments
+                self.update_pictures(&model, Pictures::take);
+                if let Some(state) = self.pictures.state() {
+                    taken.state.clone_from(state);
+                }
+                self.experiments
                     .take(&self.desk, sweep.as_deref(), &model, &mut taken);
-                self.scene = parts.clients.then(|| scene(&model, &mut taken));
             }
             if is_laboratory {
                 self.complete(&model, &mut taken);

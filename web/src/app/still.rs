@@ -9,26 +9,23 @@ use std::task::{Context, Poll, Waker};
 use quorumscope_core::explain::Weight;
 use quorumscope_core::history::{Goal, Tracer};
 use quorumscope_core::view::{
-    About, Scope, View, WatchView, ZnodeView, clients_first, coordination_of, revisions_of,
-    state_of, storage_of, tree_of,
+    About, Scope, View, WatchView, ZnodeView, clients_first, state_of, tree_of,
 };
 use yew::prelude::*;
 
 use crate::fixed::Fixed;
+use crate::input::face::Parts;
 use crate::panels::parts::clock;
-use crate::pictures::clients::{Coordination, Scene};
 use crate::pictures::diagram::{TimeDiagram, height_of};
-use crate::pictures::form::{FormPicture, Source};
 use crate::pictures::log::LogGrid;
 use crate::pictures::log::sheet::columns_of;
 use crate::pictures::ring::Stage;
-use crate::pictures::{Disks, History, HistoryScene, Revisions, RevisionsScene};
+use crate::pictures::table::{Input, Picture, Pictures, Room};
 use crate::state::log_window::{LogWindow, end_of};
 use crate::state::model::Model;
 use crate::state::snapshot::{all_watches, foremost};
 use crate::svg::geometry::Size;
 use crate::svg::lettering;
-use quorumscope_core::view::form::Form;
 
 /// From lane to lane in a space-time diagram, in pixels.
 const PITCH: f64 = 27.0;
@@ -157,93 +154,47 @@ impl Still {
         ring_of(&self.view, self.lit.clone(), Size { width, height })
     }
 
-    /// The state line above the picture of the clients.
-    pub fn state_of_clients(&self) -> Vec<String> {
-        let state = coordination_of(self.model.player().world()).state;
-        state.iter().map(ToString::to_string).collect()
-    }
-
-    /// The tree with a card for each client. It is higher than `height` if it needs to be.
-    pub fn clients(&self, width: f64, height: f64) -> String {
-        let scene = Fixed::new(Scene::of(self.model.player().world(), self.view.clone()));
-        let (lit, on) = (self.lit.clone(), Callback::noop());
-        drawn(
-            html! { <Coordination {scene} {lit} {on} /> },
-            Size { width, height },
-        )
-    }
-
-    /// The state line above a history.
-    pub fn state_of_history(&self) -> Vec<String> {
-        let state = self.model.player().history_view(&self.view).state;
-        state.iter().map(ToString::to_string).collect()
-    }
-
-    /// The clients' operations as bars, below the servers' copies if `copies` is set.
-    pub fn history(&self, width: f64, height: f64, copies: bool) -> String {
-        let scene = Fixed::new(HistoryScene {
-            cluster: self.view.clone(),
-            view: self.model.player().history_view(&self.view),
+    fn take(&self, parts: Parts) -> Pictures {
+        let mut pictures = Pictures::default();
+        pictures.take(&Input {
+            model: &self.model,
+            view: &self.view,
+            parts,
+            is_laboratory: false,
         });
-        let (lit, on) = (self.lit.clone(), Callback::noop());
-        drawn(
-            html! { <History {scene} {copies} {lit} {on} /> },
-            Size { width, height },
-        )
+        pictures
     }
 
-    /// The state line above the revisions.
-    pub fn state_of_revisions(&self) -> Vec<String> {
-        let state = revisions_of(self.model.player().world()).state;
-        state.iter().map(ToString::to_string).collect()
+    /// The state line of a figure with these parts.
+    pub fn state_with(&self, parts: Parts) -> Vec<String> {
+        match self.take(parts).state() {
+            Some(state) => state.iter().map(ToString::to_string).collect(),
+            None => self.state(parts.tree),
+        }
     }
 
-    /// The keys on a timeline of revisions, with leases and watches.
-    pub fn revisions(&self, width: f64, height: f64) -> String {
-        let scene = Fixed::new(RevisionsScene {
-            cluster: self.view.clone(),
-            view: revisions_of(self.model.player().world()),
-        });
-        let (lit, on) = (self.lit.clone(), Callback::noop());
-        drawn(
-            html! { <Revisions {scene} {lit} {on} /> },
-            Size { width, height },
-        )
-    }
-
-    /// One of the general forms.
-    pub fn form(&self, form: Form, width: f64, height: f64) -> String {
-        let picture = Source::default().take(form, &self.model, &self.view);
-        let (lit, on) = (self.lit.clone(), Callback::noop());
-        drawn(
-            html! { <FormPicture {picture} {lit} {on} /> },
-            Size { width, height },
-        )
-    }
-
-    /// The rates of the load, and the queue of each server.
-    pub fn load(&self, width: f64, height: f64) -> String {
-        use crate::pictures::load::Load;
-        let world = self.model.player().world();
-        let view = Fixed::new(quorumscope_core::experiments::load_of(world));
-        let (lit, on) = (self.lit.clone(), Callback::noop());
-        drawn(html! { <Load {view} {lit} {on} /> }, Size { width, height })
-    }
-
-    /// The state line above the disks.
-    pub fn state_of_disks(&self) -> Vec<String> {
-        let state = storage_of(self.model.player().world()).state;
-        state.iter().map(ToString::to_string).collect()
-    }
-
-    /// The memory and the disk of each server.
-    pub fn disks(&self, width: f64, height: f64) -> String {
-        let view = Fixed::new(storage_of(self.model.player().world()));
-        let (lit, on) = (self.lit.clone(), Callback::noop());
-        drawn(
-            html! { <Disks {view} {lit} {on} /> },
-            Size { width, height },
-        )
+    /// The drawings among `parts`, except the ring, the log and the diagram. `height` is told their number, and may fix
+    /// the height of each.
+    pub fn pictures(
+        &self,
+        mut parts: Parts,
+        width: f64,
+        height: impl Fn(usize) -> Option<f64>,
+    ) -> Vec<String> {
+        parts.board = false;
+        let pictures = self.take(parts);
+        let height = height(pictures.shown().count());
+        let draw = |picture: &Picture| {
+            // Cards and charts grow beyond a height that is too low, and rows take only what they need.
+            let height = height.unwrap_or(match picture.room {
+                Room::Form => 400.0,
+                Room::Cards | Room::Chart => 160.0,
+                Room::Rows | Room::Tables => f64::MAX,
+            });
+            let part = (picture.draw)(self.lit.clone(), Callback::noop());
+            drawn(part, Size { width, height })
+        };
+        pictures.shown().map(draw).collect()
     }
 
     /// The tables of a service.

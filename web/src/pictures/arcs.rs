@@ -5,7 +5,7 @@ use std::f64::consts::TAU;
 use quorumscope_core::ids::ServerId;
 use quorumscope_core::view::form::{Arcs, Stop};
 
-use super::form::pen::{LINE, Pen, way, width};
+use super::form::shapes::{LINE, Pen, way, width};
 use super::ring::term_class;
 use crate::input::intent::Target;
 use crate::svg::geometry::{Area, Point};

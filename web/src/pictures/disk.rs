@@ -5,16 +5,15 @@ use std::rc::Rc;
 use quorumscope_core::view::{About, CompartmentView, MachineView, RecordView, StorageView};
 use yew::prelude::*;
 
-use super::clients::{label, menu_button, rect, title, translate};
 use super::ring::term_class;
-use super::{Canvas, DEFAULT_SIZE, LINE_HEIGHT, MARGIN, MIN_SCALE, NARROW, paragraph, scales};
+use super::{Canvas, LINE_HEIGHT, MARGIN, MIN_SCALE, NARROW, paragraph, scales};
 use crate::fixed::Fixed;
 use crate::input::intent::{Intent, Target};
 use crate::svg::geometry::Size;
 use crate::svg::lettering;
+use crate::svg::lettering::{elide, wrap};
 use crate::svg::number::num;
-use crate::svg::size::use_size;
-use crate::svg::text::{elide, wrap};
+use crate::svg::pen::{label, menu_button, rect, title, translate, use_picture};
 
 const HEADER: f64 = 24.0;
 const PADDING: f64 = 7.0;
@@ -32,9 +31,7 @@ pub(crate) struct Props {
 /// The picture, as large as its container.
 #[function_component]
 pub(crate) fn Disks(props: &Props) -> Html {
-    let host = use_node_ref();
-    let size = use_size(&host, DEFAULT_SIZE);
-    html! { <div class="co-host" ref={host}><div>{ for size.map(|size| picture(props, size)) }</div></div> }
+    use_picture(|size| picture(props, size))
 }
 
 /// The measures of a row. There is room for the usual sentences, so rows seldom move when one changes.

@@ -4,7 +4,7 @@ use quorumscope_core::ids::Endpoint;
 use quorumscope_core::scene::Tone;
 use quorumscope_core::view::form::{Bracket, Card, Edge, Flow, Overlap};
 
-use super::form::pen::{HEAD, LINE, Pen, target, way, width};
+use super::form::shapes::{HEAD, LINE, Pen, target, way, width};
 use super::ring::{term_class, tone_class};
 use crate::input::intent::Target;
 use crate::svg::geometry::Point;

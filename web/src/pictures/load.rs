@@ -8,13 +8,12 @@ use quorumscope_core::view::About;
 use yew::prelude::*;
 
 use super::chart::scale::{Scale, round_up};
-use super::chart::{DEFAULT_SIZE, chart, curve, legend, units_of};
-use super::clients::{label, menu_button, rect, title};
+use super::chart::{chart, legend, units_of};
 use crate::fixed::Fixed;
 use crate::input::intent::{Intent, Target};
 use crate::svg::geometry::Size;
 use crate::svg::maths::clamp;
-use crate::svg::size::use_size;
+use crate::svg::pen::{curve, label, menu_button, rect, title, use_picture};
 
 const LEFT: f64 = 50.0;
 /// The heights of a server's row: the least, and the usual one.
@@ -42,9 +41,7 @@ pub(crate) struct Props {
 /// The picture, as large as its container.
 #[function_component]
 pub(crate) fn Load(props: &Props) -> Html {
-    let host = use_node_ref();
-    let size = use_size(&host, DEFAULT_SIZE);
-    html! { <div class="co-host" ref={host}><div>{ for size.map(|size| picture(props, size)) }</div></div> }
+    use_picture(|size| picture(props, size))
 }
 
 fn picture(props: &Props, room: Size) -> Html {

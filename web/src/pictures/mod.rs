@@ -21,25 +21,16 @@ mod sequence;
 mod slots;
 mod spans;
 pub(crate) mod sweep;
+pub(crate) mod table;
 
 use quorumscope_core::ids::{Endpoint, ServerId};
 use quorumscope_core::view::View;
 use yew::prelude::*;
 
-pub(crate) use self::board::Board;
-use self::clients::{label, translate};
-pub(crate) use self::disk::Disks;
-pub(crate) use self::history::{History, HistoryScene};
-pub(crate) use self::revisions::{Revisions, RevisionsScene};
 use crate::menus::offers;
 use crate::svg::geometry::Size;
-use crate::svg::number::num;
+use crate::svg::pen::{label, svg, translate};
 
-/// The size of a picture that was never laid out.
-const DEFAULT_SIZE: Size = Size {
-    width: 760.0,
-    height: 400.0,
-};
 /// A picture that is too high shrinks this far. Below that it would be illegible, so it scrolls.
 const MIN_SCALE: f64 = 0.85;
 const LINE_HEIGHT: f64 = 17.0;
@@ -66,12 +57,9 @@ impl Canvas {
         let width = self.room.width / self.scale;
         let height = self.drawn.height;
         let left = (width - self.drawn.width) / 2.0;
-        html! {
-            <svg class={classes!("picture", class)} role="group" aria-label={label}
-                height={num((height * self.scale).floor()).to_string()} viewBox={format!("0 0 {} {}", num(width), num(height))}>
-                <g transform={translate(left, 0.0)}>{ content }</g>
-            </svg>
-        }
+        let content = html! { <g transform={translate(left, 0.0)}>{ content }</g> };
+        let (units, pixels) = (Size { width, height }, (height * self.scale).floor());
+        svg(classes!("picture", class), label, units, pixels, content)
     }
 }
 

@@ -8,17 +8,16 @@ use quorumscope_core::view::{
 };
 use yew::prelude::*;
 
-use super::clients::{label, menu_button, rect, title, translate};
 use super::ring::client_class;
-use super::{Canvas, DEFAULT_SIZE, LINE_HEIGHT, MARGIN, MIN_SCALE, NARROW, paragraph, scales};
+use super::{Canvas, LINE_HEIGHT, MARGIN, MIN_SCALE, NARROW, paragraph, scales};
 use crate::fixed::Fixed;
 use crate::input::intent::{Intent, Target};
 use crate::menus::offers;
 use crate::svg::geometry::Size;
 use crate::svg::lettering::width;
+use crate::svg::lettering::{elide, wrap};
 use crate::svg::number::num;
-use crate::svg::size::use_size;
-use crate::svg::text::{elide, wrap};
+use crate::svg::pen::{label, menu_button, rect, title, translate, use_picture};
 
 const MAX_WIDTH: f64 = 980.0;
 const ROW: f64 = 30.0;
@@ -46,9 +45,7 @@ pub(crate) struct Props {
 /// The picture, as large as its container.
 #[function_component]
 pub(crate) fn Revisions(props: &Props) -> Html {
-    let host = use_node_ref();
-    let size = use_size(&host, DEFAULT_SIZE);
-    html! { <div class="co-host" ref={host}><div>{ for size.map(|it| picture(props, it)) }</div></div> }
+    use_picture(|it| picture(props, it))
 }
 
 fn picture(props: &Props, room: Size) -> Html {

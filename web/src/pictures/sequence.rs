@@ -7,7 +7,7 @@ use quorumscope_core::time::{Duration, Time};
 use quorumscope_core::view::View;
 use quorumscope_core::view::form::{Entry, Happening, lanes_of};
 
-use super::form::pen::{HEAD, LINE, Pen, width};
+use super::form::shapes::{HEAD, LINE, Pen, width};
 use super::ring::{client_class, tone_class};
 use crate::input::intent::Target;
 use crate::svg::geometry::Point;

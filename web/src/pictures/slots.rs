@@ -4,7 +4,7 @@ use quorumscope_core::ids::ServerId;
 use quorumscope_core::view::form::{Entry, Happening, Phrase};
 use quorumscope_core::view::{EntryView, Family, ServerView, View};
 
-use super::form::pen::{HEAD, LINE, Pen, target, way, width};
+use super::form::shapes::{HEAD, LINE, Pen, target, way, width};
 use super::form::source::states;
 use super::log::heads;
 use super::ring::{term_class, tone_class};

@@ -5,7 +5,7 @@ use quorumscope_core::scene::Tone;
 use quorumscope_core::time::Time;
 use quorumscope_core::view::form::{Entry, Happening, Phrase};
 
-use super::form::pen::{LETTERS, LINE, Pen, width};
+use super::form::shapes::{LETTERS, LINE, Pen, width};
 use super::ring::{client_class, tone_class};
 use crate::svg::geometry::Point;
 use crate::svg::lettering::fitted;
@@ -213,7 +213,7 @@ pub(super) fn draw(pen: &mut Pen<'_>, axis: &Axis) -> &'static str {
                     30.0,
                 );
                 if place == 0 {
-                    pen.button(first, super::form::pen::target((*client).into()));
+                    pen.button(first, super::form::shapes::target((*client).into()));
                 }
             }
             for (turn, (from, phrase)) in bars.iter().enumerate() {

@@ -4,5 +4,5 @@ pub(crate) mod geometry;
 pub(crate) mod lettering;
 pub(crate) mod maths;
 pub(crate) mod number;
+pub(crate) mod pen;
 pub(crate) mod size;
-pub(crate) mod text;

@@ -6,13 +6,7 @@ use yew::prelude::*;
 
 use crate::svg::geometry::Size;
 use crate::svg::maths::clamp;
-use crate::svg::number::num;
-
-/// The size of a chart that was never laid out.
-pub(super) const DEFAULT_SIZE: Size = Size {
-    width: 760.0,
-    height: 340.0,
-};
+use crate::svg::pen::{curve, label, svg};
 
 /// The room in the units of a chart. They are larger than pixels on a projector, so that the text grows.
 pub(super) fn units_of(room: Size) -> Size {
@@ -26,19 +20,7 @@ pub(super) fn units_of(room: Size) -> Size {
 /// A chart that is as wide as its room.
 pub(super) fn chart(room: Size, drawn: Size, label: String, content: Html) -> Html {
     let height = (drawn.height * room.width / drawn.width).floor();
-    html! {
-        <svg class="picture chart" role="group" aria-label={label} height={num(height).to_string()}
-            viewBox={format!("0 0 {} {}", num(drawn.width), num(drawn.height))}>{ content }</svg>
-    }
-}
-
-/// A line through points.
-pub(super) fn curve(class: Classes, points: impl IntoIterator<Item = (f64, f64)>) -> Html {
-    let steps = points.into_iter().enumerate().map(|(place, (x, y))| {
-        let verb = if place == 0 { 'M' } else { 'L' };
-        format!("{verb}{} {}", num(x), num(y))
-    });
-    html! { <path {class} d={steps.collect::<String>()} /> }
+    svg("picture chart".into(), label, drawn, height, content)
 }
 
 /// The names of the curves, in rows between `left` and `right`. Returns the drawing and the middle of its last row.
@@ -58,7 +40,7 @@ pub(super) fn legend(
         html! {
             <>
                 { curve(class, [(start, y), (start + 20.0, y)]) }
-                { super::clients::label("pi-small", start + 25.0, y, &name) }
+                { label("pi-small", start + 25.0, y, &name) }
             </>
         }
     };

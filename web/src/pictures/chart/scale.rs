@@ -2,8 +2,7 @@
 
 use yew::prelude::*;
 
-use super::curve;
-use crate::pictures::clients::label;
+use crate::svg::pen::{curve, label};
 
 /// Numbers that differ by more than this factor get a logarithmic axis.
 const LOG_RATIO: f64 = 25.0;

@@ -5,12 +5,13 @@ use quorumscope_core::view::{CardView, SessionStatus, TimerView};
 use yew::prelude::*;
 
 use super::layout::{Card, LINE_HEIGHT, PADDING};
-use super::{Props, button, label, rect, title, translate};
+use super::{Props, button};
 use crate::input::intent::Target;
 use crate::pictures::ring::client_class;
 use crate::svg::lettering;
+use crate::svg::lettering::{abbreviate, wrap};
 use crate::svg::number::num;
-use crate::svg::text::{abbreviate, wrap};
+use crate::svg::pen::{label, rect, title, translate};
 
 const HEADER: f64 = 36.0;
 /// The width of the column of headings. A card below `NARROW` runs its text on after the heading.

@@ -7,7 +7,7 @@ use super::Scene;
 use super::card::{self, Row};
 use super::lines::{PORT_PITCH, connectors};
 use crate::svg::geometry::Size;
-use crate::svg::text::wrap;
+use crate::svg::lettering::wrap;
 
 pub(super) const NODE_HEIGHT: f64 = 38.0;
 pub(super) const SERVER_PITCH: f64 = 38.0;

@@ -5,10 +5,10 @@ use quorumscope_core::view::{CardView, CoordinationView, WatchStatus};
 use yew::prelude::*;
 
 use super::layout::Layout;
-use super::{label, rect, title, translate};
 use crate::pictures::ring::client_class;
 use crate::svg::lettering;
 use crate::svg::number::num;
+use crate::svg::pen::{label, rect, title, translate};
 
 /// The distance between two lines where they meet a card.
 pub(super) const PORT_PITCH: f64 = 26.0;

@@ -9,23 +9,14 @@ use std::rc::Rc;
 
 use quorumscope_core::sim::World;
 use quorumscope_core::view::{About, CoordinationView, View, WatchStatus, coordination_of};
-use web_sys::Element;
 use yew::prelude::*;
 
 use self::layout::Layout;
+use super::MIN_SCALE;
 use crate::fixed::Fixed;
 use crate::input::intent::{Intent, Target};
 use crate::svg::geometry::Size;
-use crate::svg::number::num;
-use crate::svg::size::use_size;
-
-/// The size of a picture that was never laid out.
-const DEFAULT_SIZE: Size = Size {
-    width: 760.0,
-    height: 400.0,
-};
-/// A picture that is too high shrinks this far. Below that it would be illegible, so it scrolls.
-const MIN_SCALE: f64 = 0.85;
+use crate::svg::pen::{menu_button, svg, translate, use_picture};
 
 /// What the picture shows, taken at one instant.
 pub(crate) struct Scene {
@@ -63,9 +54,7 @@ pub(crate) struct Props {
 /// The picture, as large as its container.
 #[function_component]
 pub(crate) fn Coordination(props: &Props) -> Html {
-    let host = use_node_ref();
-    let size = use_size(&host, DEFAULT_SIZE);
-    html! { <div class="co-host" ref={host}><div>{ for size.map(|size| picture(props, size)) }</div></div> }
+    use_picture(|size| picture(props, size))
 }
 
 fn picture(props: &Props, size: Size) -> Html {
@@ -79,74 +68,20 @@ fn picture(props: &Props, size: Size) -> Html {
         view.node_word,
         news.unwrap_or_default()
     );
-    html! {
-        <svg class="coordination" role="group" aria-label={label} height={num(height).to_string()}
-            viewBox={format!("0 0 {} {}", num(layout.width), num(layout.height))}>
-            <g transform={translate(layout.margin, 0.0)}>
-                { service::service(props, &layout) }
-                { for view.clients.iter().zip(&layout.cards).map(|(client, card)| card::card(props, client, card)) }
-                { lines::lines(view, &layout) }
-            </g>
-        </svg>
-    }
+    let content = html! {
+        <g transform={translate(layout.margin, 0.0)}>
+            { service::service(props, &layout) }
+            { for view.clients.iter().zip(&layout.cards).map(|(client, card)| card::card(props, client, card)) }
+            { lines::lines(view, &layout) }
+        </g>
+    };
+    let units = Size {
+        width: layout.width,
+        height: layout.height,
+    };
+    svg("coordination".into(), label, units, height, content)
 }
 
 fn button(props: &Props, target: Target, class: Classes, content: Html) -> Html {
     menu_button(&props.lit, &props.on, target, class, content)
-}
-
-/// A shape that opens the menu of `target` by pointer or keyboard.
-pub(crate) fn menu_button(
-    lit: &About,
-    on: &Callback<Intent>,
-    target: Target,
-    class: Classes,
-    content: Html,
-) -> Html {
-    let about = target.about();
-    let is_lit = match about.znode {
-        Some(_) => about.znode == lit.znode,
-        None => about.endpoints.iter().all(|it| lit.endpoints.contains(it)),
-    };
-    let name = target.name();
-    let open = on.reform(move |(x, y)| Intent::Menu {
-        target: target.clone(),
-        x,
-        y,
-    });
-    let onclick = open.reform(|event: MouseEvent| {
-        event.prevent_default();
-        (f64::from(event.client_x()), f64::from(event.client_y()))
-    });
-    let onkeydown = move |event: KeyboardEvent| {
-        if matches!(event.key().as_str(), "Enter" | " ") {
-            event.prevent_default();
-            let place = event
-                .target_unchecked_into::<Element>()
-                .get_bounding_client_rect();
-            open.emit((place.left(), place.bottom()));
-        }
-    };
-    html! {
-        <g class={classes!("co-button", class, is_lit.then_some("co-lit"))} data-target={name} role="button" tabindex="0"
-            aria-haspopup="menu" oncontextmenu={onclick.clone()} {onclick} {onkeydown}>{ content }</g>
-    }
-}
-
-pub(crate) fn rect(class: &'static str, [x, y, width, height]: [f64; 4], radius: f64) -> Html {
-    let [x, y, width, height, rx] = [x, y, width, height, radius].map(|it| num(it).to_string());
-    html! { <rect {class} {x} {y} {width} {height} {rx} /> }
-}
-
-pub(crate) fn label(class: &'static str, x: f64, y: f64, text: &str) -> Html {
-    html! { <text {class} x={num(x).to_string()} y={num(y).to_string()}>{ text }</text> }
-}
-
-/// The tooltip of the enclosing shape, which is also its name for screen readers.
-pub(crate) fn title(text: &str) -> Html {
-    html! { <title>{ text }</title> }
-}
-
-pub(crate) fn translate(x: f64, y: f64) -> String {
-    format!("translate({} {})", num(x), num(y))
 }

@@ -7,11 +7,12 @@ use yew::prelude::*;
 
 use super::card::tone_class;
 use super::layout::{Frame, LINE_HEIGHT, Layout, NODE_HEIGHT, PADDING, SERVER_PITCH, node_text};
-use super::{Props, button, label, rect, title, translate};
+use super::{Props, button};
 use crate::input::intent::Target;
 use crate::pictures::ring::{CROWN, client_class};
+use crate::svg::lettering::{abbreviate, elide};
 use crate::svg::number::num;
-use crate::svg::text::{abbreviate, elide};
+use crate::svg::pen::{label, rect, title, translate};
 
 pub(super) fn service(props: &Props, layout: &Layout) -> Html {
     let (frame, root) = (layout.service, layout.root);

@@ -1,6 +1,6 @@
 //! The general forms of picture. Each lays out the plain data of [`quorumscope_core::view::form`] with the same [`Pen`].
 
-pub(super) mod pen;
+pub(super) mod shapes;
 pub(super) mod source;
 
 use std::rc::Rc;
@@ -8,22 +8,16 @@ use std::rc::Rc;
 use quorumscope_core::view::{About, Parameter};
 use yew::prelude::*;
 
-use self::pen::Pen;
+use self::shapes::Pen;
 use self::source::Data;
 pub(crate) use self::source::{Picture, Source};
 use super::{arcs, flow_and_overlap, sequence, slots, spans};
 use crate::input::intent::Intent;
 use crate::state::action::Action;
 use crate::svg::geometry::Size;
-use crate::svg::number::num;
-use crate::svg::size::use_size;
+use crate::svg::pen::{svg, use_picture};
 use crate::widgets::typed;
 
-/// The size of a picture that was never laid out.
-const DEFAULT_SIZE: Size = Size {
-    width: 760.0,
-    height: 400.0,
-};
 /// A form is laid out for at least this size, and shrinks to a smaller room,
 const LEAST: Size = Size {
     width: 370.0,
@@ -44,9 +38,7 @@ pub(crate) struct Props {
 
 #[function_component]
 pub(crate) fn FormPicture(props: &Props) -> Html {
-    let host = use_node_ref();
-    let size = use_size(&host, DEFAULT_SIZE);
-    html! { <div class="co-host" ref={host}><div>{ for size.map(|size| draw(props, size)) }</div></div> }
+    use_picture(|size| draw(props, size))
 }
 
 fn draw(props: &Props, room: Size) -> Html {
@@ -66,11 +58,15 @@ fn draw(props: &Props, room: Size) -> Html {
         Data::Spans(axis) => spans::draw(&mut pen, axis),
     };
     // A form that needs more height scrolls.
-    let height = pen.size.height;
-    html! {
-        <svg class="picture form" role="group" aria-label={name} height={num((height * scale).floor()).to_string()}
-            viewBox={format!("0 0 {} {}", num(size.width), num(height))}>{ for pen.shapes }</svg>
-    }
+    let height = (pen.size.height * scale).floor();
+    let shapes = pen.shapes.into_iter().collect();
+    svg(
+        "picture form".into(),
+        name.to_owned(),
+        pen.size,
+        height,
+        shapes,
+    )
 }
 
 /// A slider for each parameter whose values are the numbers from 1 on. It repeats the run with the new value.

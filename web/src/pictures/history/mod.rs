@@ -11,17 +11,16 @@ use quorumscope_core::view::{About, BarView, CopyView, HistoryView, Judgement, V
 use yew::prelude::*;
 
 use self::timeline::{BOLD, Placed, Timeline};
-use super::clients::{label, menu_button, rect, title, translate};
 use super::ring::client_class;
-use super::{Canvas, DEFAULT_SIZE, LINE_HEIGHT, MARGIN, MIN_SCALE, NARROW, paragraph, scales};
+use super::{Canvas, LINE_HEIGHT, MARGIN, MIN_SCALE, NARROW, paragraph, scales};
 use crate::fixed::Fixed;
 use crate::input::intent::{Intent, Target};
 use crate::menus::offers;
 use crate::svg::geometry::Size;
 use crate::svg::lettering;
+use crate::svg::lettering::{elide, wrap};
 use crate::svg::number::num;
-use crate::svg::size::use_size;
-use crate::svg::text::{elide, wrap};
+use crate::svg::pen::{label, menu_button, rect, title, translate, use_picture};
 
 /// Where the bars begin, right of the clients' names.
 const LEFT: f64 = MARGIN + 38.0;
@@ -66,8 +65,6 @@ const fn id_of(bar: &BarView) -> Id {
 /// The picture, as large as its container.
 #[function_component]
 pub(crate) fn History(props: &Props) -> Html {
-    let host = use_node_ref();
-    let size = use_size(&host, DEFAULT_SIZE);
     let view = &props.scene.view;
     // A reader's choice lasts until there is a new subject.
     let choice = use_state_eq(|| None::<(Id, Option<Id>)>);
@@ -77,7 +74,7 @@ pub(crate) fn History(props: &Props) -> Html {
         .and_then(|(id, _)| view.operations.iter().position(|it| id_of(it) == id));
     let choose = Callback::from(move |id| choice.set(Some((id, subject))));
     let draw = |size| Layout::fit(props, size).picture(props, chosen.or(view.subject), &choose);
-    html! { <div class="co-host" ref={host}><div>{ for size.map(draw) }</div></div> }
+    use_picture(draw)
 }
 
 struct Layout {

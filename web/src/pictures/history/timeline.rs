@@ -11,7 +11,7 @@ use quorumscope_core::time::Time;
 use quorumscope_core::view::{BarView, Judgement};
 
 use crate::svg::lettering;
-use crate::svg::text::elide;
+use crate::svg::lettering::elide;
 
 /// The width of a stretch in which no operation runs, and the least and most that any other stretch gets.
 const IDLE: f64 = 16.0;

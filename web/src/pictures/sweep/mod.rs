@@ -16,8 +16,8 @@ use yew::prelude::*;
 
 use self::bench::{Bench, Handle};
 use self::plot::{RUN, plot};
-use super::chart::DEFAULT_SIZE;
 use crate::browser::frames::{clock, window};
+use crate::svg::pen::DEFAULT_SIZE;
 use crate::svg::size::use_size;
 
 /// How often the plot is drawn while the sweep runs, in milliseconds.

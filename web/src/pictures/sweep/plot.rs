@@ -4,11 +4,11 @@ use quorumscope_core::experiments::{Amount, Outcome, Sample, Summary, Sweep};
 use yew::prelude::*;
 
 use crate::pictures::chart::scale::{Scale, places_of};
-use crate::pictures::chart::{chart, curve, legend, units_of};
-use crate::pictures::clients::{label, title};
+use crate::pictures::chart::{chart, legend, units_of};
 use crate::svg::geometry::Size;
 use crate::svg::lettering;
 use crate::svg::number::num;
+use crate::svg::pen::{curve, label, title};
 
 const LEFT: f64 = 52.0;
 const MIN_HEIGHT: f64 = 190.0;

@@ -1,4 +1,4 @@
-//! The few shapes of which every form is made.
+//! Collects the shapes of a form, and composes heads, arrows and wrapped text from those of [`crate::svg::pen`].
 
 use quorumscope_core::ids::Endpoint;
 use quorumscope_core::view::About;
@@ -7,12 +7,12 @@ use yew::prelude::*;
 use super::Props;
 use super::source::Picture;
 use crate::input::intent::{Intent, Target};
-use crate::pictures::clients::{menu_button, title};
 use crate::pictures::ring::client_class;
 use crate::svg::geometry::{Point, Size};
 use crate::svg::lettering;
+use crate::svg::lettering::{elide, wrap};
 use crate::svg::number::num;
-use crate::svg::text::{elide, wrap};
+use crate::svg::pen::{label, menu_button, path, rect, title};
 
 /// The size of the letters, and the distance between two lines.
 pub(crate) const LETTERS: f64 = 12.5;
@@ -81,12 +81,8 @@ impl<'a> Pen<'a> {
     }
 
     pub(crate) fn rect(&mut self, kind: &str, colour: &str, area: [f64; 4], radius: f64) {
-        let [x, y, width, height] = area;
-        let [x, y, width, height, rx] =
-            [x, y, width.max(0.0), height.max(0.0), radius].map(|length| num(length).to_string());
-        self.shapes.push(
-            html! { <rect class={format!("{kind} {colour}")} {x} {y} {width} {height} {rx} /> },
-        );
+        self.shapes
+            .push(rect(format!("{kind} {colour}"), area, radius));
     }
 
     pub(crate) fn disc(&mut self, kind: &str, colour: &str, at: Point, radius: f64) {
@@ -99,8 +95,7 @@ impl<'a> Pen<'a> {
     }
 
     pub(crate) fn path(&mut self, kind: &str, colour: &str, d: String) {
-        self.shapes
-            .push(html! { <path class={format!("{kind} {colour}")} {d} /> });
+        self.shapes.push(path(format!("{kind} {colour}"), d));
     }
 
     pub(crate) fn line(&mut self, kind: &str, colour: &str, from: Point, to: Point) {
@@ -130,8 +125,8 @@ impl<'a> Pen<'a> {
     /// One line of text, which loses its middle if it is wider than `room`.
     pub(crate) fn text(&mut self, kind: &str, colour: &str, at: Point, text: &str, room: f64) {
         if !text.is_empty() {
-            let (x, y) = (num(at.x).to_string(), num(at.y).to_string());
-            self.shapes.push(html! { <text class={format!("{kind} {colour}")} {x} {y}>{ elide(text, room, LETTERS) }</text> });
+            let (class, text) = (format!("{kind} {colour}"), elide(text, room, LETTERS));
+            self.shapes.push(label(class, at.x, at.y, &text));
         }
     }
 

@@ -1,0 +1,103 @@
+//! The shapes of which pictures are made, and the frame around them.
+
+use quorumscope_core::view::About;
+use web_sys::Element;
+use yew::prelude::*;
+
+use super::geometry::Size;
+use super::number::num;
+use super::size::use_size;
+use crate::input::intent::{Intent, Target};
+
+/// The size of a picture that was never laid out.
+pub(crate) const DEFAULT_SIZE: Size = Size {
+    width: 760.0,
+    height: 400.0,
+};
+
+/// Draws a picture as large as its container.
+#[hook]
+pub(crate) fn use_picture<F: FnOnce(Size) -> Html>(draw: F) -> Html {
+    let host = use_node_ref();
+    let size = use_size(&host, DEFAULT_SIZE);
+    html! { <div class="co-host" ref={host}><div>{ for size.map(draw) }</div></div> }
+}
+
+/// The `<svg>` of a picture. `units` is its size in its own units, and `height` is in pixels.
+pub(crate) fn svg(class: Classes, name: String, units: Size, height: f64, content: Html) -> Html {
+    html! {
+        <svg {class} role="group" aria-label={name} height={num(height).to_string()}
+            viewBox={format!("0 0 {} {}", num(units.width), num(units.height))}>{ content }</svg>
+    }
+}
+
+pub(crate) fn rect(class: impl Into<Classes>, area: [f64; 4], radius: f64) -> Html {
+    let [x, y, width, height] = area;
+    let lengths = [x, y, width.max(0.0), height.max(0.0), radius];
+    let [x, y, width, height, rx] = lengths.map(|length| num(length).to_string());
+    html! { <rect class={class.into()} {x} {y} {width} {height} {rx} /> }
+}
+
+pub(crate) fn label(class: impl Into<Classes>, x: f64, y: f64, text: &str) -> Html {
+    html! { <text class={class.into()} x={num(x).to_string()} y={num(y).to_string()}>{ text }</text> }
+}
+
+pub(crate) fn path(class: impl Into<Classes>, d: String) -> Html {
+    html! { <path class={class.into()} {d} /> }
+}
+
+/// A line through points.
+pub(crate) fn curve(class: Classes, points: impl IntoIterator<Item = (f64, f64)>) -> Html {
+    let steps = points.into_iter().enumerate().map(|(place, (x, y))| {
+        let verb = if place == 0 { 'M' } else { 'L' };
+        format!("{verb}{} {}", num(x), num(y))
+    });
+    path(class, steps.collect())
+}
+
+/// The tooltip of the enclosing shape, which is also its name for screen readers.
+pub(crate) fn title(text: &str) -> Html {
+    html! { <title>{ text }</title> }
+}
+
+pub(crate) fn translate(x: f64, y: f64) -> String {
+    format!("translate({} {})", num(x), num(y))
+}
+
+/// A shape that opens the menu of `target` by pointer or keyboard.
+pub(crate) fn menu_button(
+    lit: &About,
+    on: &Callback<Intent>,
+    target: Target,
+    class: Classes,
+    content: Html,
+) -> Html {
+    let about = target.about();
+    let is_lit = match about.znode {
+        Some(_) => about.znode == lit.znode,
+        None => about.endpoints.iter().all(|it| lit.endpoints.contains(it)),
+    };
+    let name = target.name();
+    let open = on.reform(move |(x, y)| Intent::Menu {
+        target: target.clone(),
+        x,
+        y,
+    });
+    let onclick = open.reform(|event: MouseEvent| {
+        event.prevent_default();
+        (f64::from(event.client_x()), f64::from(event.client_y()))
+    });
+    let onkeydown = move |event: KeyboardEvent| {
+        if matches!(event.key().as_str(), "Enter" | " ") {
+            event.prevent_default();
+            let place = event
+                .target_unchecked_into::<Element>()
+                .get_bounding_client_rect();
+            open.emit((place.left(), place.bottom()));
+        }
+    };
+    html! {
+        <g class={classes!("co-button", class, is_lit.then_some("co-lit"))} data-target={name} role="button" tabindex="0"
+            aria-haspopup="menu" oncontextmenu={onclick.clone()} {onclick} {onkeydown}>{ content }</g>
+    }
+}
