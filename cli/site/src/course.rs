@@ -5,7 +5,7 @@
 //! is written like a chapter, and its page draws questions from it.
 
 use anyhow::{Context, Result, anyhow, ensure};
-use pulldown_cmark::{Event, Tag, TagEnd, html};
+use pulldown_cmark::{Event, TagEnd, html};
 use std::fmt::Write as _;
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -147,7 +147,8 @@ fn fill(chapters: &mut [Chapter], draw: Draw<'_>) -> Result<Vec<String>> {
 fn cover(part: &[Chapter]) -> Result<Option<&Block>> {
     for chapter in part {
         if let Some(id) = &chapter.placement.cover {
-            let figure = chapter.blocks.iter().find(|block| block.option("id") == id);
+            let mut figures = chapter.blocks.iter().filter(|block| block.is_figure());
+            let figure = figures.find(|block| block.option("id") == id);
             let place = place_of(&chapter.file, &chapter.source, "cover");
             return figure
                 .map(Some)
@@ -202,7 +203,10 @@ impl Chapter {
             .map_or(&text[length..], |assignment| &assignment.introduction);
         let events = plan::relink(markdown::events(body, ""), contents);
         let events = workshop::replace_blocks(events);
-        let mut text: Vec<_> = without_blocks(events.into_iter(), &mut chapter.blocks).collect();
+        let mut text = markdown::replace_blocks(events, figures::is_figure, |block| {
+            chapter.blocks.push(Block::read(block));
+            PLACE.to_owned()
+        });
         for block in chapter
             .blocks
             .iter_mut()
@@ -400,30 +404,6 @@ pub(crate) fn whole(title: &str, files: &str, body: &str, main: &str) -> String 
 </html>
 "#
     ))
-}
-
-/// Takes the figures and questions out of a text, and leaves [`PLACE`] for each.
-fn without_blocks<'a>(
-    text: impl Iterator<Item = Event<'a>>,
-    blocks: &mut Vec<Block>,
-) -> impl Iterator<Item = Event<'a>> {
-    let mut within: Option<String> = None;
-    text.filter_map(move |event| match (&event, &mut within) {
-        (Event::Start(Tag::CodeBlock(kind)), _) if figures::is_figure(kind) => {
-            within = Some(String::new());
-            None
-        }
-        (Event::Text(text), Some(block)) => {
-            block.push_str(text);
-            None
-        }
-        (Event::End(TagEnd::CodeBlock), Some(block)) => {
-            blocks.push(Block::read(block));
-            within = None;
-            Some(Event::Html(PLACE.into()))
-        }
-        _ => Some(event),
-    })
 }
 
 /// A text in which each word of the glossary is explained where it first stands: not in headings,

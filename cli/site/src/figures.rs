@@ -6,13 +6,12 @@ use pulldown_cmark::CodeBlockKind;
 use serde::{Deserialize, Serialize};
 use std::fmt::Write as _;
 
-/// The options of a figure that a block may begin with.
-const OPTIONS: [&str; 13] = [
-    "src", "subject", "sweep", "id", "show", "height", "start", "caption", "speed", "autoplay",
-    "paused", "theme", "compare",
-];
-/// The words that begin a line of a question or task, once it has begun.
-const QUESTION: [&str; 6] = ["choice", "in", "run", "until", "hint", "lost"];
+use crate::markdown::language_of;
+use crate::syntax::block::{self, Line, SETTINGS, listed};
+use crate::syntax::markdown::LANGUAGE;
+use crate::syntax::passage::Passage;
+use crate::syntax::typography;
+
 /// What a figure has below its picture, in pixels: its bar.
 const BAR: f64 = 36.0;
 /// What it has above: its state line.
@@ -22,13 +21,10 @@ const STATE: f64 = 74.0;
 const COVER: f64 = 250.0;
 
 /// A fenced block `quorumscope`, taken apart as the element does it.
-#[derive(Default)]
 pub(crate) struct Block {
     /// All of it.
     text: String,
-    options: Vec<(String, String)>,
-    question: Vec<(String, String)>,
-    script: String,
+    parts: block::Block,
 }
 
 /// A still picture that a page needs.
@@ -58,70 +54,84 @@ pub type Draw<'a> = &'a dyn Fn(&[Wanted]) -> Result<Vec<Option<Picture>>>;
 
 /// Whether a code block is a figure or a question.
 pub(crate) fn is_figure(kind: &CodeBlockKind<'_>) -> bool {
-    matches!(kind, CodeBlockKind::Fenced(name) if name.trim_matches(['{', '.', '}']) == "quorumscope")
+    language_of(kind) == LANGUAGE
 }
 
 impl Block {
     /// The same block with this script in place of its `src`, because a page on a disk cannot fetch a file.
     pub(crate) fn with_script(&self, script: &str) -> Self {
-        let head = self.text.lines().take_while(|line| !line.trim().is_empty());
-        let head =
-            head.filter(|line| line.trim_start().split([' ', ':', '=']).next() != Some("src"));
-        let head: Vec<_> = head.collect();
+        let (before, rest) = self
+            .text
+            .split_at(self.line("src").map_or(0, |line| line.at));
+        let after = rest
+            .lines()
+            .skip(1)
+            .take_while(|line| !line.trim().is_empty());
+        let head: Vec<_> = before.trim_end().lines().chain(after).collect();
         Self::read(&format!("{}\n\n{script}", head.join("\n")))
     }
 
     pub(crate) fn read(text: &str) -> Self {
-        let mut block = Self {
+        Self {
             text: text.to_owned(),
-            ..Self::default()
-        };
-        let mut lines = text.lines();
-        for line in lines.by_ref().take_while(|line| !line.trim().is_empty()) {
-            let (word, value) = line.trim().split_once(' ').unwrap_or((line.trim(), ""));
-            // `height: 300` is as good as `height 300`.
-            let word = word.trim_end_matches(':');
-            let pair = || (word.to_owned(), value.trim().to_owned());
-            let asks = ["ask", "task"].contains(&word);
-            if asks || (!block.question.is_empty() && QUESTION.contains(&word)) {
-                block.question.push(pair());
-            } else if OPTIONS.contains(&word) {
-                block.options.push(pair());
-            } else {
-                block.script += line;
-                block.script.push('\n');
-            }
+            parts: block::read(&Passage::new(text, 0)),
         }
-        block.script.extend(lines.flat_map(|line| [line, "\n"]));
-        block
+    }
+
+    fn line(&self, name: &str) -> Option<&Line> {
+        self.parts.options.iter().rfind(|line| line.word == name)
     }
 
     pub(crate) fn option(&self, name: &str) -> &str {
-        let mut options = self.options.iter();
-        let found = options.find(|(option, _)| option == name);
-        let value = found.map_or("", |(_, value)| value);
-        let inner = value.strip_prefix('"').and_then(|it| it.strip_suffix('"'));
-        inner.unwrap_or(value)
+        self.line(name).map_or("", |line| line.value.text())
     }
 
-    /// Whether it is a question about another figure.
     pub(crate) fn is_figure(&self) -> bool {
-        let mut lines = self.script.lines().map(str::trim);
-        lines.any(|line| !line.is_empty() && !line.starts_with('#')) || !self.options.is_empty()
+        self.parts.is_figure()
     }
 
     /// `ask` or `task`, if the block has a question.
     pub(crate) fn question_kind(&self) -> Option<&str> {
-        self.question.first().map(|(kind, _)| kind.as_str())
+        self.parts.question.first().map(|line| &*line.word)
     }
 
     fn shows(&self, part: &str) -> bool {
-        self.option("show").split(' ').any(|shown| shown == part)
+        self.option("show")
+            .split_whitespace()
+            .any(|shown| shown == part)
     }
 
     /// Whether it shows the same run under Raft and under Zab.
     fn compares(&self) -> bool {
-        self.options.iter().any(|(option, _)| option == "compare")
+        self.line("compare").is_some()
+    }
+
+    /// The script, in which `protocol` and settings such as `servers 3` replace the header's own lines.
+    fn script(&self, protocol: Option<&str>) -> Option<String> {
+        let (mut script, mut replaced) = (String::new(), vec![LANGUAGE]);
+        for name in listed(SETTINGS, "HEADER") {
+            let own = self.line(name).map(|line| line.value.text());
+            if let Some(value) = protocol.filter(|_| name == "protocol").or(own) {
+                let is_plain = matches!(name, "protocol" | "servers" | "seed");
+                script.extend([if is_plain { "" } else { "set " }, name, " ", value, "\n"]);
+                replaced.push(name);
+            }
+        }
+        let own = self.parts.script.text().trim_start();
+        if script.is_empty() {
+            return Some(own.to_owned());
+        }
+        for line in own.lines() {
+            match line.split_whitespace().find(|word| *word != "set") {
+                // Settings count only for the first of several runs, which no script can say. Such a figure gets no picture.
+                Some("---") => return None,
+                Some(name) if replaced.contains(&name) => {}
+                // The protocol decides which settings exist, so it comes before them.
+                Some("protocol") => script.insert_str(0, &format!("{line}\n")),
+                _ => script.extend([line, "\n"]),
+            }
+        }
+        Some(script)
     }
 
     /// Its picture, or one for each protocol.
@@ -131,15 +141,15 @@ impl Block {
         }
         // `quorumscope check` and the element report a height that is no number.
         let height: f64 = self.option("height").parse().unwrap_or(340.0);
-        let protocols: &[&str] = if self.compares() {
-            &["", "protocol zab\n"]
+        let protocols: &[_] = if self.compares() {
+            &[None, Some("zab")]
         } else {
-            &[""]
+            &[None]
         };
         let has_words = self.compares() || self.shows("state") || !self.option("sweep").is_empty();
         let above = if has_words { STATE } else { 0.0 };
-        let picture = |protocol: &&str| Wanted {
-            script: format!("{protocol}{}", self.script),
+        let picture = |script| Wanted {
+            script,
             start: self.option("start").to_owned(),
             show: match self.option("show") {
                 "laboratory" => "ring log",
@@ -148,7 +158,8 @@ impl Block {
             .to_owned(),
             height: height / if self.compares() { 2.0 } else { 1.0 } - above - BAR,
         };
-        protocols.iter().map(picture).collect()
+        let scripts = protocols.iter().filter_map(|name| self.script(*name));
+        scripts.map(picture).collect()
     }
 
     /// What stands in the page.
@@ -193,30 +204,34 @@ impl Block {
 
     /// The question or the task in words.
     fn asked(&self) -> String {
-        let Some((kind, text)) = self.question.first() else {
+        let Some(first) = self.parts.question.first() else {
             return String::new();
         };
-        let heading = if kind == "task" {
+        let heading = if first.word == "task" {
             "Your turn."
         } else {
             "Before you go on."
         };
-        let choices = self.question.iter().filter(|(word, _)| word == "choice");
-        let choices = choices.map(|(_, choice)| format!("<li>{}</li>", escaped(quoted(choice))));
+        let choices = self
+            .parts
+            .question
+            .iter()
+            .filter(|line| line.word == "choice");
+        let choices = choices.map(|choice| format!("<li>{}</li>", quoted(choice)));
         let choices: String = choices.collect();
         let list = if choices.is_empty() {
             choices
         } else {
             format!("<ul>{choices}</ul>")
         };
-        let text = escaped(quoted(text));
+        let text = quoted(first);
         format!("<div class=\"asked\"><p><b>{heading}</b> {text}</p>{list}</div>\n")
     }
 }
 
-/// What stands between the first quotation marks.
-fn quoted(text: &str) -> &str {
-    text.split('"').nth(1).unwrap_or(text)
+/// The text with which a line of a question begins, as HTML.
+fn quoted(line: &Line) -> String {
+    escaped(typography::quoted(&line.value).0.text())
 }
 
 pub(crate) fn escaped(text: &str) -> String {
@@ -231,7 +246,10 @@ pub(crate) fn html(
     draw: Draw<'_>,
 ) -> Result<[Vec<String>; 2]> {
     let mut wanted: Vec<_> = blocks.iter().flat_map(|block| block.wanted()).collect();
-    let small = covers.iter().flatten().map(|block| Wanted {
+    let covers = covers
+        .iter()
+        .map(|block| block.filter(|block| !block.wanted().is_empty()));
+    let small = covers.clone().flatten().map(|block| Wanted {
         height: COVER,
         ..block.wanted().swap_remove(0)
     });
@@ -242,7 +260,7 @@ pub(crate) fn html(
         block.html(&drawn.collect::<Vec<_>>())
     });
     let each = each.collect();
-    let covers = covers.iter().map(|block| {
+    let covers = covers.map(|block| {
         let picture = block.and_then(|_| pictures.next()?);
         picture.map_or_else(String::new, |picture| {
             crate::colours::lower_svg(&picture.svgs[1])
@@ -260,7 +278,7 @@ mod tests {
         let text = "id five\nshow state ring\nheight 440\nstart until leader\ncaption \"Five & one\"\ntask \"Do it.\"\nuntil leader\n\nservers 5\n\nuntil leader\n";
         let block = Block::read(text);
         assert!(block.is_figure());
-        assert_eq!(block.script, "servers 5\n\nuntil leader\n");
+        assert_eq!(block.script(None).unwrap(), "servers 5\n\nuntil leader\n");
         let wanted = &block.wanted()[0];
         assert_eq!((&*wanted.start, wanted.height), ("until leader", 330.0));
         let picture = Picture {
@@ -282,6 +300,17 @@ mod tests {
         );
         assert!(!block.is_figure());
         assert!(block.html(&[]).contains("<ul><li>S1</li></ul>"));
+    }
+
+    #[test]
+    fn a_picture_has_the_settings_of_its_figure() {
+        let block = Block::read(
+            "latency: 9ms\nservers 3\nshow ring\n\nquorumscope 1\nprotocol zab\nservers 7\nwait 1s",
+        );
+        assert_eq!(
+            block.wanted()[0].script,
+            "protocol zab\nservers 3\nset latency 9ms\nwait 1s\n"
+        );
     }
 
     #[test]

@@ -1,22 +1,20 @@
 //! Turns chapters in Markdown into the pages of a course. `cargo xtask` builds this project's course with it, and
 //! `quorumscope course` builds a lecturer's.
 
-// These four files are compiled a second time here, because their packages take minutes to compile.
-#[path = "../../src/document/syntax/chapter.rs"]
-#[expect(
-    unreachable_pub,
-    dead_code,
-    reason = "the command-line tool exports it, and uses all of it"
-)]
-mod chapter;
+// These modules are compiled a second time here, because their packages take minutes to compile.
 #[path = "../../src/grading/examination/edition.rs"]
 #[expect(unreachable_pub, reason = "it is public in the command-line tool")]
 mod edition;
 #[path = "../../../core/src/view/glossary.rs"]
 #[expect(unreachable_pub, reason = "it is public in the core")]
 mod glossary;
-#[path = "../../src/document/syntax/head.rs"]
-mod head;
+#[path = "../../src/document/syntax/mod.rs"]
+#[expect(
+    unreachable_pub,
+    dead_code,
+    reason = "the command-line tool exports it, and uses all of it"
+)]
+mod syntax;
 
 mod assignment;
 mod colours;
@@ -51,6 +49,7 @@ pub use links::missing_files;
 pub use markdown::unreadable_formulas;
 pub use own::{build_own, is_for_assignments, is_shared};
 pub use release::{RELEASE, with_release};
+use syntax::{chapter, head};
 pub use workshop::workshop_mistakes;
 
 /// The files of a site by their paths, which have `/` between their parts.

@@ -11,8 +11,9 @@ use html5gum::{Token, Tokenizer};
 use percent_encoding::percent_decode_str;
 use pulldown_cmark::{Event, Tag};
 
+use crate::Files;
 use crate::figures::Block;
-use crate::{Files, markdown};
+use crate::syntax::markdown;
 
 /// An address in a page.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -98,7 +99,8 @@ fn reachable(text: &str, folder: &Path) -> BTreeSet<Reference> {
 
 fn of_markdown(text: &str) -> Vec<Reference> {
     let mut references = Vec::new();
-    for (event, range) in markdown::parse(text) {
+    let mut events = markdown::parse(text).into_iter();
+    while let Some((event, range)) = events.next() {
         let addresses = match &event {
             Event::Start(Tag::Link { dest_url, .. }) => vec![(dest_url.to_string(), false)],
             Event::Start(Tag::Image { dest_url, .. }) => vec![(dest_url.to_string(), true)],
@@ -106,8 +108,8 @@ fn of_markdown(text: &str) -> Vec<Reference> {
             Event::Start(Tag::HtmlBlock) => in_html(&text[range.clone()]),
             Event::InlineHtml(html) => in_html(html),
             Event::Start(Tag::CodeBlock(kind)) if crate::figures::is_figure(kind) => {
-                let lines = text[range.clone()].split_once('\n').unwrap_or_default().1;
-                vec![(Block::read(lines).option("src").to_owned(), false)]
+                let lines = markdown::code(events.by_ref().map(|(event, _)| event));
+                vec![(Block::read(&lines).option("src").to_owned(), false)]
             }
             _ => Vec::new(),
         };

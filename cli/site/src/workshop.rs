@@ -2,10 +2,11 @@
 
 use std::fmt::Write as _;
 
-use pulldown_cmark::{CodeBlockKind, Event, Tag, TagEnd};
+use pulldown_cmark::{CodeBlockKind, Event};
 
 use crate::figures::escaped;
 use crate::markdown;
+use crate::syntax::markdown::code_blocks;
 
 /// What a page with such a block loads beside the files of every chapter.
 const FILES: &str = r#"
@@ -40,12 +41,10 @@ pub(crate) fn files(html: &str) -> &'static str {
 /// The byte of each mistake in the workshops of a text, with its sentence.
 pub fn workshop_mistakes(text: &str) -> Vec<(usize, String)> {
     let (mut mistakes, mut ids) = (Vec::new(), Vec::new());
-    let mut events = markdown::parse(text).into_iter();
-    while let Some((event, range)) = events.next() {
-        if !is_start(&event) {
+    for (range, kind, block) in code_blocks(text) {
+        if !is_workshop(&kind) {
             continue;
         }
-        let block = content(&mut events.by_ref().map(|(event, _)| event));
         // The block's line 0 is its fence.
         let place = |line| {
             let lines = text[range.start..].split_inclusive('\n').take(line);
@@ -67,30 +66,13 @@ pub fn workshop_mistakes(text: &str) -> Vec<(usize, String)> {
 
 /// Replaces each block by its element. [`workshop_mistakes`] must have found nothing.
 pub(crate) fn replace_blocks(events: Vec<Event<'_>>) -> Vec<Event<'_>> {
-    let (mut events, mut replaced) = (events.into_iter(), Vec::new());
-    while let Some(event) = events.next() {
-        if !is_start(&event) {
-            replaced.push(event);
-        } else if let Ok(workshop) = Workshop::read(&content(&mut events)) {
-            replaced.push(Event::Html(workshop.html().into()));
-        }
-    }
-    replaced
+    markdown::replace_blocks(events, is_workshop, |block| {
+        Workshop::read(block).map_or_else(|_| String::new(), |workshop| workshop.html())
+    })
 }
 
-fn is_start(event: &Event<'_>) -> bool {
-    matches!(event, Event::Start(Tag::CodeBlock(CodeBlockKind::Fenced(name)))
-        if name.trim_matches(['{', '.', '}']).eq_ignore_ascii_case("quorumscope-workshop"))
-}
-
-/// Takes the events of a block up to its end, and returns its text.
-fn content<'a>(events: &mut impl Iterator<Item = Event<'a>>) -> String {
-    let inner = events.take_while(|event| *event != Event::End(TagEnd::CodeBlock));
-    let texts = inner.filter_map(|event| match event {
-        Event::Text(text) => Some(text.into_string()),
-        _ => None,
-    });
-    texts.collect()
+fn is_workshop(kind: &CodeBlockKind<'_>) -> bool {
+    markdown::language_of(kind).eq_ignore_ascii_case("quorumscope-workshop")
 }
 
 struct Workshop {

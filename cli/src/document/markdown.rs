@@ -2,15 +2,18 @@
 
 use std::collections::HashMap;
 
-use pulldown_cmark::{CodeBlockKind, Event, Options, Parser, Tag, TagEnd};
-use quorumscope_core::script::nearest;
+use pulldown_cmark::{CodeBlockKind, Event, Tag, TagEnd};
 
 use super::passage::Passage;
-use super::{LANGUAGE, Mistake};
+use super::syntax::markdown::{language, parse};
+use super::{Mistake, chapter};
 
 /// The HTML of a Markdown text whose first byte is the byte `from` of its file. An attribute `data-heading` has the
 /// name by which links on most sites lead to a heading.
 pub(super) fn to_html(text: &str, from: usize, mistakes: &mut Vec<Mistake>) -> Passage {
+    // Only the beginning of a file can be its head.
+    let head = if from == 0 { chapter::read(text).1 } else { 0 };
+    let (text, from) = (&text[head..], from + head);
     let mut writer = Writer {
         html: Passage::new("", from),
         source: text,
@@ -18,20 +21,19 @@ pub(super) fn to_html(text: &str, from: usize, mistakes: &mut Vec<Mistake>) -> P
         heading: None,
         names: HashMap::new(),
     };
-    let options = Options::ENABLE_TABLES
-        | Options::ENABLE_FOOTNOTES
-        | Options::ENABLE_STRIKETHROUGH
-        | Options::ENABLE_HEADING_ATTRIBUTES
-        | Options::ENABLE_YAML_STYLE_METADATA_BLOCKS;
-    let mut in_head = false;
-    for (event, range) in Parser::new_ext(text, options).into_offset_iter() {
+    for (event, range) in parse(text) {
+        let written = &text[range.clone()];
         match event {
-            Event::Start(Tag::MetadataBlock(_)) => in_head = true,
-            Event::End(TagEnd::MetadataBlock(_)) => in_head = false,
-            _ if in_head => {}
-            Event::Start(Tag::CodeBlock(CodeBlockKind::Fenced(_)))
-                if !is_closed(&text[range.clone()]) =>
+            // Other sites may leave formulas, quotes and dashes as they are written, and a script needs them so.
+            Event::InlineMath(_) | Event::DisplayMath(_) => {
+                writer.write(Event::Text(written.into()), range.start, range.end);
+            }
+            Event::Text(smart)
+                if !smart.is_ascii() && written.chars().all(|mark| "\"'-.".contains(mark)) =>
             {
+                writer.write(Event::Text(written.into()), range.start, range.end);
+            }
+            Event::Start(Tag::CodeBlock(CodeBlockKind::Fenced(_))) if !is_closed(written) => {
                 mistakes.push(Mistake::new(
                     from + range.start,
                     "This block is never closed, so the rest of the page belongs to it. Put ``` on a line of its own after the block.",
@@ -52,28 +54,6 @@ fn is_closed(block: &str) -> bool {
     let last = block.trim_end().lines().skip(1).last().unwrap_or_default();
     let last = last.trim_start_matches([' ', '\t', '>']);
     last.len() >= count && last.chars().all(|c| c == fence)
-}
-
-/// The opening tags of a code block, from the text after its fence.
-///
-/// Sites differ in how they name the language: `lang`, `lang{1,3}`, `lang:line-numbers`, `lang,ignore`,
-/// `{#id .lang}` (pandoc) and `{code-block} lang` (`MyST`).
-fn code_tags(info: &str) -> String {
-    let directives = ["{code-block}", "{code}", "{sourcecode}"];
-    let rest = directives.iter().find_map(|name| info.strip_prefix(name));
-    let info = rest.unwrap_or(info).trim_start();
-    let ends_word = |c: char| c.is_whitespace() || matches!(c, '{' | '}' | ',' | ':');
-    let classes = info
-        .split(ends_word)
-        .filter_map(|word| word.strip_prefix('.'));
-    let mut classes = classes.filter(|class| nearest(class, [LANGUAGE.to_owned()]).is_some());
-    let first = if info.starts_with('{') {
-        info.split_whitespace().next()
-    } else {
-        info.split(ends_word).next()
-    };
-    let language = escaped(classes.next().or(first).unwrap_or_default());
-    format!("<pre><code class=\"language-{language}\">")
 }
 
 struct Writer<'a> {
@@ -107,10 +87,8 @@ impl Writer<'_> {
             }
             Event::SoftBreak | Event::HardBreak => self.html.push_for("\n", at),
             Event::Start(Tag::CodeBlock(kind)) => {
-                let tags = match &kind {
-                    CodeBlockKind::Fenced(info) => code_tags(info),
-                    CodeBlockKind::Indented => code_tags(""),
-                };
+                let language = escaped(language(&kind));
+                let tags = format!("<pre><code class=\"language-{language}\">");
                 self.html.push_for(&tags, at);
             }
             Event::End(TagEnd::CodeBlock) => self.html.push_for("</code></pre>", at),
@@ -162,7 +140,7 @@ impl Writer<'_> {
 
     /// The name of a heading in addresses: small letters, digits and hyphens, with a number where it comes again.
     fn name_of(&mut self, words: &str) -> String {
-        let name = super::chapter::anchor(words);
+        let name = chapter::anchor(words);
         let seen = self.names.entry(name.clone()).or_default();
         *seen += 1;
         match *seen {

@@ -7,7 +7,7 @@ mod html;
 mod markdown;
 pub mod question;
 pub mod settings;
-mod syntax;
+pub(crate) mod syntax;
 
 use std::collections::VecDeque;
 use std::path::Path;
@@ -17,11 +17,9 @@ use html::Token;
 use passage::Passage;
 use question::Question;
 use quorumscope_core::script::{FORMS, is_invisible, nearest};
+use syntax::markdown::LANGUAGE;
 pub(crate) use syntax::typography;
 pub use syntax::{block, chapter, passage};
-
-/// The language of a fenced block that becomes a figure.
-const LANGUAGE: &str = "quorumscope";
 
 /// Marks those mistakes that only are warnings, while a page is being read.
 const WARNING: &str = "warning: ";
@@ -249,17 +247,9 @@ impl Document {
         let question = question::read(&block.question);
         self.mistakes
             .extend(block.question.iter().filter_map(question::wrong_delay));
-        let is_command = |line: &str| {
-            let words = line.trim_start_matches(|c: char| c.is_whitespace() || is_invisible(c));
-            !words.is_empty() && !words.starts_with('#')
-        };
-        let has_script = block.script.text().lines().any(is_command);
-        let is_about_another = question.as_ref().is_some_and(|question| {
-            !has_script && (question.figure.is_some() || block.options.is_empty())
-        });
         if let Some(named) = question.as_ref().and_then(|asked| asked.figure.as_ref()) {
             let figure = named.text();
-            if has_script {
+            if block.has_script() {
                 let what = format!(
                     "these lines never run in the figure `{figure}`: they make a new figure. Put `run` before each line, and no empty line above them."
                 );
@@ -273,7 +263,7 @@ impl Document {
                 }
             }
         }
-        let own = (!is_about_another).then_some(self.figures.len());
+        let own = block.is_figure().then_some(self.figures.len());
         if own.is_some() {
             let options = block.options.into_iter();
             let settings = options.map(|line| Attribute {

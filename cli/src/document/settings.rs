@@ -53,22 +53,27 @@ static OF_SERVICES: LazyLock<Vec<&'static str>> = LazyLock::new(|| {
 
 #[cfg(test)]
 mod tests {
-    use super::super::block::{LOST, WORDS};
+    use super::super::block::{self, LOST, WORDS};
     use super::*;
     use quorumscope_core::script::FORMS;
     use std::collections::BTreeSet;
 
-    /// The words of a list in a module of the page.
     fn listed(module: &'static str, name: &str) -> BTreeSet<&'static str> {
-        let start = format!("const {name} = [");
-        let (_, rest) = module.split_once(&start).expect("the page has this list");
-        let (list, _) = rest.split_once(']').expect("it ends");
-        list.split('"').skip(1).step_by(2).collect()
+        block::listed(module, name).into_iter().collect()
+    }
+
+    #[test]
+    fn blocks_and_scripts_ignore_the_same_characters() {
+        use crate::document::typography::is_invisible;
+        let differs = |letter: &char| {
+            is_invisible(*letter) != quorumscope_core::script::is_invisible(*letter)
+        };
+        assert_eq!((char::MIN..=char::MAX).find(differs), None);
     }
 
     #[test]
     fn the_page_knows_the_same_words() {
-        let settings = include_str!("../../../static/element/settings.js");
+        let settings = block::SETTINGS;
         let questions = include_str!("../../../static/element/questions.js");
         assert_eq!(listed(settings, "SHOWN"), shown().collect());
         assert_eq!(listed(settings, "HEADER"), headers().collect());

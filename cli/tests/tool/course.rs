@@ -265,3 +265,19 @@ fn a_served_chapter_follows_its_file() {
     fs::write(folder.join("lectures/2-b.md"), chapter("Second", "")).unwrap();
     assert!(get("/a.html").contains("Next: Second"));
 }
+
+#[test]
+fn a_figure_that_check_finds_can_be_the_cover() {
+    let head = "---\ntitle: T\npart: P\nminutes: 1\ncover: f\nquestion: Q?\n---\n";
+    for start in [
+        "\n\nid f",
+        "\nid=f",
+        "\nID: “f”",
+        " {1}\nid f",
+        "\n# Note\n\nid f",
+    ] {
+        let text = format!("{head}\n```quorumscope{start}\nshow log\n\nservers 3\n```\n");
+        let (output, code) = build(&folder("any-cover", &[("1-a.md", &text)]));
+        assert_eq!(code, Some(0), "{start}: {output}");
+    }
+}

@@ -284,19 +284,6 @@ fn as_checked(document: &Document) -> Value {
     json!({ "figures": figures.collect::<Vec<_>>(), "questions": questions.collect::<Vec<_>>() })
 }
 
-/// Blocks as people write them, and write them wrong.
-const ODD: [&str; 9] = [
-    "id: odd-1\nSHOW = ring\nheight\t300\ncaption “Two \\\"of\\\" three”\n\nservers 3",
-    "# a comment\n\nquorumscope 1\nservers 3\nshwo ring\nheight 300",
-    "quorumscope 1\nservers 3\n\nuntil leader",
-    "shwo ring\n\nservers 3",
-    "show ring\ntask “Go \\“on\\”.” # now\nhint Try it after 7s\nuntil S1 crashed for 2s  because  “{leader} is gone”\nhint \"Again\"\nhint \"Not so\"  if  znode /a = \"after 7s\" ",
-    "ask \"Who?\"\nchoice \"S1\"   if  S1 leader  because  \"It says \\\"because\\\".\"\nchoice S2\nchoice \"S3\" if znode /a = \"b\"\nin odd-1\nrun crash S1\nrun restart all\nuntil leader",
-    "ask \"Who?\" choice \"S1\" if S1 leader choice \"S2\" if S2 leader",
-    "task \"Wait\"\nuntil leader\nhint \"a\" after 1.5s\nhint \"b\" after 2500 ms # c\nhint \"c\" after 700µs\nhint \"d\" after 9 seconds.\nhint \"e\" after 2m\nhint \"f\" 30s",
-    "-id x\nservers 3\n  until leader\n\n\nwait 1s  ",
-];
-
 #[test]
 fn the_check_reads_blocks_as_the_page_does() {
     let site = Site::dist();
@@ -326,11 +313,23 @@ fn the_check_reads_blocks_as_the_page_does() {
             block.append(Object.assign(document.createElement('code'), { className: 'language-quorumscope', textContent: text }));
             return block;
         }))";
-    browser.execute(add, &[json!(ODD)]);
+    let cases: Vec<Value> = serde_json::from_str(include_str!("../../data/blocks.json")).unwrap();
+    let column =
+        |name: &str| -> Vec<_> { cases.iter().filter_map(|case| case.get(name)).collect() };
+    browser.execute(add, &[json!(column("block"))]);
     browser.wait_until("$$('quorum-scope').length > 0");
-    let blocks = ODD.map(|text| format!("```quorumscope\n{text}\n```\n"));
-    let document = Document::read(&blocks.concat(), 0, Format::Markdown);
-    assert_eq!(browser.eval(READ), as_checked(&document));
+    let read = browser.eval(READ);
+    assert_eq!(read["figures"], json!(column("figure")));
+    let kinds = browser.eval("$$('quorum-question').map(({ question }) => question.kind)");
+    assert_eq!(kinds, json!(column("question")));
+    let blocks = column("block").into_iter();
+    let page: String = blocks
+        .flat_map(|block| ["```quorumscope\n", block.as_str().unwrap(), "\n```\n"])
+        .collect();
+    assert_eq!(
+        read,
+        as_checked(&Document::read(&page, 0, Format::Markdown))
+    );
 }
 
 /// A quick build leaves the pictures out that nobody has drawn yet.

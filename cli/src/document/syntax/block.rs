@@ -1,13 +1,20 @@
 //! The head of a fenced block: settings of its figure, and the lines of a question.
 //!
-//! The page reads blocks with `static/element/blocks.js`. A browser test compares what both make of the same
-//! blocks.
-
-use quorumscope_core::script;
+//! The page reads blocks with `static/element/blocks.js`. Both pass the cases in `tests/data/blocks.json`.
 
 use super::passage::Passage;
-use super::typography::{is_quote, normalize, unquoted};
-use crate::document::settings::{header, shown};
+use super::typography::{is_invisible, is_quote, normalize, unquoted};
+
+/// The page's lists of words. A test holds them against the core.
+pub(crate) const SETTINGS: &str = include_str!("../../../../static/element/settings.js");
+
+/// The words of a list in a module of the page.
+pub(crate) fn listed(module: &'static str, name: &str) -> Vec<&'static str> {
+    let start = format!("const {name} = [");
+    let (_, rest) = module.split_once(&start).expect("the page has this list");
+    let (list, _) = rest.split_once(']').expect("a list ends");
+    list.split('"').skip(1).step_by(2).collect()
+}
 
 /// The words that begin a line of a question.
 pub const WORDS: [&str; 7] = ["ask", "task", "choice", "in", "run", "until", "hint"];
@@ -37,6 +44,23 @@ pub struct Block {
     pub script: Passage,
 }
 
+impl Block {
+    /// Whether the script has a line that is no comment.
+    pub(crate) fn has_script(&self) -> bool {
+        let is_blank = |letter: char| letter.is_whitespace() || is_invisible(letter);
+        let lines = self.script.text().lines();
+        lines
+            .map(|line| line.trim_start_matches(is_blank))
+            .any(|line| !line.is_empty() && !line.starts_with('#'))
+    }
+
+    /// Whether the block makes a figure. Otherwise it is a question about another one.
+    pub(crate) fn is_figure(&self) -> bool {
+        let names_another = self.question.iter().any(|line| line.word == "in");
+        self.question.is_empty() || self.has_script() || !(names_another || self.options.is_empty())
+    }
+}
+
 /// Reads a block. Its head ends at its first empty line: settings of the figure, and the lines of a question.
 /// The script is the rest.
 pub fn read(block: &Passage) -> Block {
@@ -53,16 +77,18 @@ pub fn read(block: &Passage) -> Block {
         .iter()
         .map(parted)
         .collect();
-    let is_option = |word: &str| word == "id" || shown().any(|it| it == word);
+    let [shown, header, commands] = ["SHOWN", "HEADER", "LINES"].map(|name| listed(SETTINGS, name));
+    let is_option = |word: &str| word == "id" || shown.contains(&word);
     let last = head.iter().rposition(|line| is_option(&line.word));
     let is_before_last = |place| last.is_some_and(|last| place < last);
     let mut read = Block::default();
     let mut is_taken = vec![false; lines.len()];
     for (place, line) in head.into_iter().enumerate() {
         let word = line.word.as_str();
+        // A line without a word cannot be a setting. It stays in the script, where its error gets a place.
         if place < first
             || is_comment(&lines[place])
-            || (word == "quorumscope" && is_before_last(place))
+            || (matches!(word, "quorumscope" | "") && is_before_last(place))
         {
             continue;
         }
@@ -72,11 +98,10 @@ pub fn read(block: &Passage) -> Block {
         } else {
             WORDS.contains(&word) || word == LOST
         };
-        let begins_line = || script::FORMS.iter().any(|form| form.word() == word);
         // Before the last option, and where the language has no such word, it is an option that is mistyped.
         let is_set = is_option(word)
             || is_before_last(place)
-            || (!word.is_empty() && !header(word) && !begins_line());
+            || (!word.is_empty() && !header.contains(&word) && !commands.contains(&word));
         if asks {
             read.question.push(line);
         } else if is_set {
@@ -91,7 +116,8 @@ pub fn read(block: &Passage) -> Block {
         if place > 0 {
             read.script.push_for("\n", line.start());
         }
-        if !is_taken[place] {
+        // The line that ends the head may hold invisible characters.
+        if !is_taken[place] && Some(place) != end {
             read.script.push_part(line, 0..line.text().len());
         }
     }
@@ -169,21 +195,23 @@ mod tests {
     }
 
     #[test]
-    fn a_block_without_settings_is_a_script_and_a_slip_before_a_setting_is_one() {
-        let block = read(&Passage::new("quorumscope 1\nservers 3\nuntil leader", 0));
-        assert_eq!(words(&block.options), []);
-        assert_eq!(
-            block.script.text(),
-            "quorumscope 1\nservers 3\nuntil leader"
-        );
-        let block = read(&Passage::new("servers 3\nshwo ring\nheight 300", 0));
-        let options = [("servers", "3"), ("shwo", "ring"), ("height", "300")];
-        assert_eq!(words(&block.options), options);
-    }
-
-    #[test]
-    fn a_question_of_the_language_stays_in_the_script() {
-        let text = "ask \"Who?\" choice \"S1\" if S1 leader choice \"S2\" if S2 leader";
-        assert_eq!(read(&Passage::new(text, 0)).script.text(), text);
+    fn every_case_is_read_as_its_file_says() {
+        use serde_json::{Map, Value, json};
+        let cases = include_str!("../../../../tests/data/blocks.json");
+        for case in serde_json::from_str::<Vec<Value>>(cases).unwrap() {
+            let block = read(&Passage::new(case["block"].as_str().unwrap(), 0));
+            let settings = words(&block.options).into_iter();
+            let settings: Map<_, _> = settings
+                .map(|(name, value)| (name.into(), json!(value)))
+                .collect();
+            let figure = json!({ "settings": settings, "script": block.script.text().trim() });
+            assert_eq!(
+                json!(block.is_figure().then_some(figure)),
+                case["figure"],
+                "{case}"
+            );
+            let kind = block.question.first().map(|line| &line.word);
+            assert_eq!(json!(kind), case["question"], "{case}");
+        }
     }
 }

@@ -1,6 +1,4 @@
 //! The head of a chapter of the course: its title, part, length and question, between two lines `---`.
-//!
-//! The program that builds the course compiles this file, too, so that both read heads and name pages alike.
 
 use std::ops::Range;
 

@@ -1,8 +1,12 @@
 //! Undoes what word processors and copying do to the head of a block, as `static/element/typography.js` does.
 
-use quorumscope_core::script::is_invisible;
-
 use super::passage::Passage;
+
+/// Whether a character takes no room on the screen. A test holds this against the core's function of the same name.
+pub(crate) fn is_invisible(character: char) -> bool {
+    "\u{1a}\u{ad}\u{fe0e}\u{fe0f}\u{feff}".contains(character)
+        || matches!(character, '\u{200b}'..='\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2060}'..='\u{2069}')
+}
 
 /// Whether a character is a quotation mark, straight or from a word processor.
 pub(crate) fn is_quote(character: char) -> bool {

@@ -3,13 +3,14 @@
 use std::ops::Range;
 use std::path::Path;
 
-use pulldown_cmark::{Event, Options, Parser, Tag, TagEnd};
+use pulldown_cmark::{Event, Tag};
 use quorumscope_core::script::limits::MAX_SCRIPT_BYTES;
 use quorumscope_site::{Exercise, Source};
 
 use super::place;
 use crate::document::passage::Passage;
 use crate::document::question::Question;
+use crate::document::syntax::markdown;
 use crate::document::{Document, Figure, Format, block, chapter, settings};
 use crate::source::read_path;
 
@@ -118,7 +119,7 @@ pub(super) fn own(source: &Source, folder: &Path) -> Result<([String; 2], Vec<Ex
 
 /// The bytes of each footnote and each definition of a link, from the byte `start` on.
 fn definitions(text: &str, start: usize) -> Vec<Range<usize>> {
-    let parser = Parser::new_ext(&text[start..], Options::ENABLE_FOOTNOTES);
+    let parser = markdown::parser(&text[start..]);
     let links = parser
         .reference_definitions()
         .iter()
@@ -160,7 +161,10 @@ fn relink(text: &str, id: &str) -> String {
 fn locate(source: &Source, folder: &Path) -> Result<Vec<Located>, String> {
     let start = chapter::read(&source.text).1;
     let document = Document::read(&source.text[start..], start, Format::Markdown);
-    let blocks = code_blocks(&source.text, start);
+    let blocks = markdown::code_blocks(&source.text[start..]).into_iter();
+    let blocks: Vec<_> = blocks
+        .map(|(range, _, lines)| (start + range.start..start + range.end, lines))
+        .collect();
     let block_at = |at| blocks.iter().find(|(range, _)| range.contains(&at));
     let id_of = |index: usize| {
         let id = document.figures[index].setting("id");
@@ -236,24 +240,6 @@ fn varying(source: &Source, ids: &[String]) -> Result<Vec<String>, String> {
         })
     });
     named.collect()
-}
-
-/// The bytes and the lines of each code block from the byte `start` on.
-fn code_blocks(text: &str, start: usize) -> Vec<(Range<usize>, String)> {
-    let mut blocks: Vec<(_, String)> = Vec::new();
-    let mut is_inside = false;
-    for (event, range) in Parser::new(&text[start..]).into_offset_iter() {
-        match (event, blocks.last_mut()) {
-            (Event::Start(Tag::CodeBlock(_)), _) => {
-                blocks.push((start + range.start..start + range.end, String::new()));
-                is_inside = true;
-            }
-            (Event::End(TagEnd::CodeBlock), _) => is_inside = false,
-            (Event::Text(more), Some((_, lines))) if is_inside => *lines += &more,
-            _ => {}
-        }
-    }
-    blocks
 }
 
 /// One block with the settings and the script of a figure, and the question of the block `asking`.

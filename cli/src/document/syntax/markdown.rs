@@ -1,0 +1,117 @@
+//! Markdown as every command parses it.
+
+use std::ops::Range;
+
+use pulldown_cmark::{CodeBlockKind, Event, Options, Parser, Tag, TagEnd};
+
+/// The language of a fenced block that becomes a figure.
+pub(crate) const LANGUAGE: &str = "quorumscope";
+
+/// The extensions of Markdown that a chapter may use.
+const OPTIONS: Options = Options::ENABLE_TABLES
+    .union(Options::ENABLE_SMART_PUNCTUATION)
+    .union(Options::ENABLE_FOOTNOTES)
+    .union(Options::ENABLE_STRIKETHROUGH)
+    .union(Options::ENABLE_HEADING_ATTRIBUTES)
+    .union(Options::ENABLE_MATH);
+
+pub(crate) fn parser(text: &str) -> Parser<'_> {
+    Parser::new_ext(text, OPTIONS)
+}
+
+/// Parses a text, and takes back the readings that its author has probably not meant.
+pub(crate) fn parse(text: &str) -> Vec<(Event<'_>, Range<usize>)> {
+    let mut events = Vec::new();
+    let mut braces = None;
+    for (mut event, range) in parser(text).into_offset_iter() {
+        let next = text[range.end..].chars().next().unwrap_or(' ');
+        let ends_price = text[..range.start].ends_with(|last: char| last.is_ascii_digit())
+            && ["$/", "$,", "$.", "$;", "$)", "$-"]
+                .iter()
+                .any(|start| text[range.start..].starts_with(start));
+        match &mut event {
+            // One tilde means "about".
+            Event::Start(Tag::Strikethrough) | Event::End(TagEnd::Strikethrough)
+                if !text[range.start..].starts_with("~~") =>
+            {
+                event = Event::Text("~".into());
+            }
+            // As in Pandoc, `$5-$10` is no formula. Nor are `5$/h or 6$/h` and `$HOME/$USER`.
+            Event::InlineMath(_)
+                if ends_price || next.is_ascii_digit() || next.is_ascii_uppercase() =>
+            {
+                event = Event::Text(text[range.clone()].into());
+            }
+            // The braces of a heading such as "The set {a, b}" name no id.
+            Event::Start(Tag::Heading {
+                id: None,
+                classes,
+                attrs,
+                ..
+            }) if !classes.is_empty() || !attrs.is_empty() => {
+                classes.clear();
+                attrs.clear();
+                let line = text[range.clone()].lines().next().unwrap_or_default();
+                braces = line
+                    .rfind('{')
+                    .map(|at| format!(" {}", line[at..].trim_end()));
+            }
+            Event::End(TagEnd::Heading(_)) if let Some(braces) = braces.take() => {
+                events.push((Event::Text(braces.into()), range.clone()));
+            }
+            _ => {}
+        }
+        events.push((event, range));
+    }
+    events
+}
+
+/// The language of a code block.
+///
+/// Sites differ in how they name it: `lang`, `lang{1,3}`, `lang:line-numbers`, `lang,ignore`, `{#id .lang}` (pandoc)
+/// and `{code-block} lang` (`MyST`).
+pub(crate) fn language<'a>(kind: &'a CodeBlockKind<'_>) -> &'a str {
+    let CodeBlockKind::Fenced(info) = kind else {
+        return "";
+    };
+    let directives = ["{code-block}", "{code}", "{sourcecode}"];
+    let rest = directives.iter().find_map(|name| info.strip_prefix(name));
+    let info = rest.unwrap_or(info).trim_start();
+    let ends_word = |letter: char| letter.is_whitespace() || "{},:".contains(letter);
+    let words = || info.split(ends_word);
+    // A mistyped class counts too, so that `check` can name it.
+    let is_ours = |class: &&str| {
+        let class = class.to_lowercase();
+        class.starts_with(LANGUAGE) || strsim::osa_distance(&class, LANGUAGE) <= 2
+    };
+    let class = words()
+        .filter_map(|word| word.strip_prefix('.'))
+        .find(is_ours);
+    let first = if info.starts_with('{') {
+        info.split_whitespace().next()
+    } else {
+        words().next()
+    };
+    class.or(first).unwrap_or_default()
+}
+
+/// Takes the events of a code block that has just begun, and returns its text.
+pub(crate) fn code<'a>(events: impl Iterator<Item = Event<'a>>) -> String {
+    let inner = events.take_while(|event| *event != Event::End(TagEnd::CodeBlock));
+    let texts = inner.filter_map(|event| match event {
+        Event::Text(text) => Some(text.into_string()),
+        _ => None,
+    });
+    texts.collect()
+}
+
+/// Each code block of a text: its bytes, its kind and its lines.
+pub(crate) fn code_blocks(text: &str) -> Vec<(Range<usize>, CodeBlockKind<'_>, String)> {
+    let (mut events, mut blocks) = (parse(text).into_iter(), Vec::new());
+    while let Some((event, range)) = events.next() {
+        if let Event::Start(Tag::CodeBlock(kind)) = event {
+            blocks.push((range, kind, code(events.by_ref().map(|(event, _)| event))));
+        }
+    }
+    blocks
+}
