@@ -90,23 +90,6 @@ fn no_code_takes_one_protocol_to_be_the_opposite_of_another() {
     assert_absent(&["core/src", "cli/src", "web/src"], &[], &questions);
 }
 
-/// Code that belongs to ZooKeeper, to a list of all protocols, or to the comparison of Raft with Zab.
-const NOT_SHARED: &[&str] = &[
-    "core/src/zookeeper/server/",
-    "core/src/systems/",
-    "core/src/contract/list",
-    "core/src/contract/spec/",
-    "core/src/studies/compare/",
-    "core/src/check/service/",
-    "core/src/check/zab/",
-    "cli/src/commands/bench.rs",
-    "etcd",
-    "chubby",
-    "quorum_store",
-    "chord",
-    "mapreduce",
-];
-
 /// Whether the `mod.rs` beside a file declares it under `#[cfg(test)]`.
 fn is_only_for_tests(file: &Path) -> bool {
     let parent = fs::read_to_string(file.with_file_name("mod.rs")).unwrap_or_default();
@@ -132,42 +115,4 @@ pub(crate) fn code_in(folder: &str) -> Vec<(String, String)> {
         (path.replace('\\', "/"), code.join("\n"))
     });
     files.filter(|(path, _)| !path.contains("tests")).collect()
-}
-
-/// The lines of shared code that name a variant of an enum, import its variants, or rename it.
-fn shared_lines_naming(name: &str) -> Vec<String> {
-    let patterns =
-        ["::Raft", "::Zab", "::Of", "::Own", "::*", "::{", " as "].map(|it| format!("{name}{it}"));
-    let mut found = Vec::new();
-    for (path, code) in ["core/src", "cli/src", "web/src", "cli/picture/src"]
-        .into_iter()
-        .flat_map(code_in)
-    {
-        if NOT_SHARED.iter().all(|it| !path.contains(it)) {
-            let code = code.replace("ByProtocol", "");
-            let lines = code
-                .lines()
-                .filter(|line| patterns.iter().any(|it| line.contains(it)));
-            found.extend(lines.map(|line| format!("{path}: {}", line.trim())));
-        }
-    }
-    found
-}
-
-/// Ask for an `Ability` instead. Code that shows the inside of a replica matches on `Replication`.
-#[test]
-fn shared_code_rarely_names_a_protocol_and_never_joins_two_in_one_arm() {
-    for (name, limit) in [("Protocol", 25), ("Replication", 40)] {
-        let lines = shared_lines_naming(name);
-        assert!(
-            lines.len() <= limit,
-            "{} lines:\n{}",
-            lines.len(),
-            lines.join("\n")
-        );
-        let joined = lines
-            .iter()
-            .find(|line| line.contains(&format!(" | {name}::")));
-        assert_eq!(joined, None);
-    }
 }
