@@ -1,4 +1,4 @@
-// The search on the first page. Its index is a script, which is loaded when the reader first uses the field.
+// The search on the first page and in the manual. Its index is a script, which is loaded when the reader first uses the field.
 
 // The query of this script's address, which names the release.
 const RELEASE_QUERY = new URL(/** @type {HTMLScriptElement} */ (document.currentScript).src).search;
@@ -18,6 +18,7 @@ const RELEASE_QUERY = new URL(/** @type {HTMLScriptElement} */ (document.current
   const QUOTE = 190;
 
   const field = /** @type {HTMLInputElement} */ (document.querySelector(".search input"));
+  const { unit = "chapters", within = "the chapters or the glossary" } = field.dataset;
   const results = /** @type {HTMLElement} */ (document.querySelector(".results"));
   /** @type {Index | undefined} */
   let index;
@@ -118,8 +119,8 @@ const RELEASE_QUERY = new URL(/** @type {HTMLScriptElement} */ (document.current
       ...chapters.slice(0, MAX_CHAPTERS).map((chapter) => chapterResult(chapter, patterns)),
     ];
     const notes = [];
-    if (items.length === 0) notes.push(`Nothing in the chapters or the glossary matches “${field.value.trim()}”.`);
-    if (chapters.length > MAX_CHAPTERS) notes.push(`These are the best ${MAX_CHAPTERS} of ${chapters.length} chapters. Add a word to narrow the search.`);
+    if (items.length === 0) notes.push(`Nothing in ${within} matches “${field.value.trim()}”.`);
+    if (chapters.length > MAX_CHAPTERS) notes.push(`These are the best ${MAX_CHAPTERS} of ${chapters.length} ${unit}. Add a word to narrow the search.`);
     results.replaceChildren(element("ul", ...items), ...notes.map((note) => element("p", note)));
   }
 

@@ -8,6 +8,7 @@ mod figures;
 mod harness;
 mod hosts;
 mod laboratory;
+mod manual;
 mod page;
 mod releases;
 mod smoke;

@@ -63,7 +63,15 @@ fn try_out(program: &Path) -> Result<()> {
     }
     let has_picture = fs::read_to_string(folder.join("site/trial.html"))?.contains("<svg");
     let has_page = folder.join("site/quorumscope-web_bg.wasm").exists();
+    let mut ours = std::process::Command::new(program);
+    run(ours
+        .args(["course", "--output", "ours"])
+        .current_dir(&folder))?;
+    let has_manual = folder.join("ours/manual/index.html").exists();
     fs::remove_dir_all(&folder)?;
-    ensure!(has_picture && has_page, "the program builds no whole site");
+    ensure!(
+        has_picture && has_page && has_manual,
+        "the program builds no whole site"
+    );
     Ok(())
 }

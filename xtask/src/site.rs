@@ -78,6 +78,8 @@ fn kind(extension: &str) -> &'static str {
         "json" => "application/json",
         "svg" => "image/svg+xml",
         "png" => "image/png",
+        "gif" => "image/gif",
+        "webp" => "image/webp",
         "scope" | "txt" => "text/plain; charset=utf-8",
         _ => "application/octet-stream",
     }

@@ -383,6 +383,11 @@ fn split_questions(html: &str) -> Result<(&str, &str)> {
 
 /// A page with its head and the links at its top.
 pub(crate) fn whole(title: &str, files: &str, body: &str, main: &str) -> String {
+    whole_below("", title, files, body, main)
+}
+
+/// The same for a page from which the path `root` leads to the site's folder.
+pub(crate) fn whole_below(root: &str, title: &str, files: &str, body: &str, main: &str) -> String {
     crate::with_release(&format!(
         r#"<!doctype html>
 <html lang="en">
@@ -391,14 +396,14 @@ pub(crate) fn whole(title: &str, files: &str, body: &str, main: &str) -> String 
     <meta name="viewport" content="width=device-width, initial-scale=1">
     <meta name="color-scheme" content="light dark">
     <title>{title} · QuorumScope</title>
-    <link rel="icon" href="icon.svg">
-    <link rel="stylesheet" href="site.css">
-    <link rel="stylesheet" href="chapter.css">
+    <link rel="icon" href="{root}icon.svg">
+    <link rel="stylesheet" href="{root}site.css">
+    <link rel="stylesheet" href="{root}chapter.css">
     {files}
-    <script src="disk.js"></script>
+    <script src="{root}disk.js"></script>
   </head>
   {body}
-    <header><a href="index.html">Quorum<b>Scope</b></a><a href="index.html">Course</a><a href="laboratory.html">Laboratory</a></header>
+    <header><a href="{root}index.html">Quorum<b>Scope</b></a><a href="{root}index.html">Course</a><a href="{root}laboratory.html">Laboratory</a></header>
     {main}
   </body>
 </html>

@@ -23,6 +23,7 @@ mod course;
 mod exercises;
 mod figures;
 mod links;
+mod manual;
 mod map;
 mod markdown;
 mod own;
@@ -46,6 +47,7 @@ pub use contents::{
 pub use course::build;
 pub use figures::{Draw, Picture, Wanted};
 pub use links::missing_files;
+pub use manual::manual;
 pub use markdown::unreadable_formulas;
 pub use own::{build_own, is_for_assignments, is_shared};
 pub use release::{RELEASE, with_release};

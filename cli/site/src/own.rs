@@ -113,7 +113,7 @@ impl Contents {
 }
 
 /// The first heading or paragraph of a text, as HTML without markup.
-fn title(events: &[Event<'_>]) -> String {
+pub(crate) fn title(events: &[Event<'_>]) -> String {
     let is_end =
         |event: &Event| matches!(event, Event::End(TagEnd::Heading(_) | TagEnd::Paragraph));
     let first = events.iter().take_while(|event| !is_end(event));

@@ -1,7 +1,7 @@
 //! The sections of the chapters, and the index that `search.js` reads.
 
 use pulldown_cmark::{Event, HeadingLevel, Tag, TagEnd};
-use serde_json::json;
+use serde_json::{Value, json};
 
 use crate::course::Chapter;
 use crate::glossary::glossary;
@@ -10,7 +10,7 @@ use crate::glossary::glossary;
 pub(crate) const INDEX: &str = "search-index.js";
 
 /// A heading, and the words below it.
-#[derive(Default)]
+#[derive(Default, serde::Serialize)]
 pub(crate) struct Section {
     anchor: String,
     heading: String,
@@ -53,20 +53,23 @@ pub(crate) fn index(chapters: &[Chapter]) -> String {
     let chapters = chapters.iter().filter(|chapter| !chapter.is_examination);
     let chapters = chapters.map(|chapter| {
         let head = &chapter.head;
-        let sections = chapter.sections.iter();
-        let sections = sections.map(|section| json!({ "anchor": section.anchor, "heading": section.heading, "text": section.text }));
         let short = chapter.placement.short.as_deref().unwrap_or_default();
-        json!({
-            "page": format!("{}.html", chapter.name),
-            "title": plain(&head.title),
-            "about": plain(&format!("{short} {} {}", head.part, head.question)),
-            "sections": sections.collect::<Vec<_>>(),
-        })
+        let about = format!("{short} {} {}", head.part, head.question);
+        let page = format!("{}.html", chapter.name);
+        entry(&page, &head.title, &about, &chapter.sections)
     });
     let words =
         glossary().map(|word| json!({ "name": word.name, "also": word.also, "text": word.text }));
-    let index =
-        json!({ "chapters": chapters.collect::<Vec<_>>(), "glossary": words.collect::<Vec<_>>() });
+    script(&chapters.collect::<Vec<_>>(), &words.collect::<Vec<_>>())
+}
+
+/// One page of the index. `title` and `about` are HTML.
+pub(crate) fn entry(page: &str, title: &str, about: &str, sections: &[Section]) -> Value {
+    json!({ "page": page, "title": plain(title), "about": plain(about), "sections": sections })
+}
+
+pub(crate) fn script(pages: &[Value], glossary: &[Value]) -> String {
+    let index = json!({ "chapters": pages, "glossary": glossary });
     format!(
         "document.dispatchEvent(new CustomEvent(\"quorum-search-index\", {{ detail: {index} }}));\n"
     )

@@ -14,6 +14,8 @@ use crate::course::{contents, pages};
 use crate::grading::assignment::build_course;
 use crate::{Verdict, print_line};
 
+const MANUAL: &str = "manual/index.html";
+
 #[derive(clap::Args, Debug)]
 pub(crate) struct Course {
     /// A folder with your own chapters in Markdown. Without it, the course of QuorumScope.
@@ -32,7 +34,11 @@ pub(crate) struct Course {
 pub(crate) fn course(task: &Course) -> Result<Verdict, String> {
     let mut page = built_page::load(task.page.as_deref())?.ok_or(built_page::MISSING)?;
     if task.folder.is_some() {
-        page.retain(|path, _| site::is_shared(path) || site::is_for_assignments(path));
+        // The manual helps the lecturer during the preview, and is no part of the students' site.
+        let is_help = |path: &str| task.output.is_none() && path.starts_with("manual/");
+        page.retain(|path, _| {
+            site::is_shared(path) || site::is_for_assignments(path) || is_help(path)
+        });
         if !cfg!(feature = "picture") {
             eprintln!(
                 "This build cannot draw, so figures get no still pictures for paper. Build it with `--features picture`."
@@ -64,6 +70,9 @@ fn serve(page: Page, own: Option<Own>, port: Option<u16>) -> Result<Verdict, Str
         "The course is at {}  (Ctrl-C ends it)",
         server.address()
     ));
+    if page.contains_key(MANUAL) {
+        print_line(&format!("The manual is at {}{MANUAL}", server.address()));
+    }
     let own = own.map(Mutex::new);
     let find = move |path: &str| {
         if let Some(own) = &own {

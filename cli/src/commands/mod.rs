@@ -40,7 +40,7 @@ enum Task {
     Run(run::Run),
     /// Runs an ensemble in real time, for real ZooKeeper clients to connect to.
     Serve(serve::Serve),
-    /// Serves the course or your own chapters, or writes them as a site.
+    /// Serves the course or your own chapters, and the manual. It can also write the site.
     Course(course::Course),
     /// Writes a new course folder with a working example.
     New(new::New),

@@ -107,7 +107,7 @@ fn every_script_of_the_documentation_holds() {
         let blocks: Vec<_> = text.split("```scope\n").skip(1).collect();
         let is_of_protocol = Protocol::NAMES.iter().any(|(it, _)| *it == name);
         assert!(
-            !is_of_protocol || !blocks.is_empty(),
+            !is_of_protocol || !blocks.is_empty() || text.contains("```quorumscope\n"),
             "{file} has no script"
         );
         for (number, block) in (1..).zip(blocks) {

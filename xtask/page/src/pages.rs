@@ -44,6 +44,7 @@ pub(crate) fn lay_out(folder: &Path, draws: bool) -> Result<()> {
     }
     copy_all(folder)?;
     add_course(folder, draws)?;
+    rewrite_pages(&folder.join("manual"), with_policy)?;
     rewrite_pages(folder, with_policy)
 }
 
@@ -72,6 +73,10 @@ pub(crate) fn complete(folder: &Path) -> Result<()> {
 /// Writes the chapters beside the first page, and their map into it. Only a build that `draws` waits for new pictures.
 fn add_course(folder: &Path, draws: bool) -> Result<()> {
     let index = fs::read_to_string(folder.join("index.html"))?;
+    let index = index.replace(
+        "<!-- manual -->",
+        "<a href=\"manual/index.html\">Manual</a>",
+    );
     let draw = if draws { stills::draw } else { stills::cached };
     let files = quorumscope_site::build(&root().join("course"), &index, &draw)?;
     quorumscope_site::write(&files, folder)
@@ -91,6 +96,12 @@ fn copy_all(folder: &Path) -> Result<()> {
     rewrite_pages(folder, with_release)?;
     fs::write(folder.join(RELEASE_FILE), RELEASE)?;
     package::copy_licences(folder)?;
+    let mut manual = quorumscope_site::manual(&root().join("docs"))?;
+    manual.insert(
+        "manual.css".into(),
+        element::styles("css/manual.css")?.into(),
+    );
+    quorumscope_site::write(&manual, &folder.join("manual"))?;
     for sheet in SHEETS {
         let name = Path::new(sheet).file_name().unwrap_or_default();
         fs::write(folder.join(name), element::styles(sheet)?)?;
