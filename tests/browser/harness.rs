@@ -131,8 +131,11 @@ fn a_site_answers_every_connection_though_all_stay_open() {
 fn an_error_that_the_page_logs_is_noticed() {
     let site = site();
     let browser = visit(&site);
-    browser.execute("setTimeout(() => { throw new Error('on purpose'); })", &[]);
-    browser.eval("await new Promise(done => setTimeout(done, 50))");
+    browser.execute(
+        "setTimeout(() => { window.thrown = true; throw new Error('on purpose'); })",
+        &[],
+    );
+    browser.wait_until("window.thrown");
     let errors = browser.errors();
     assert!(
         errors.iter().any(|error| error.contains("on purpose")),

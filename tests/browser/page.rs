@@ -243,10 +243,7 @@ impl Page {
     /// Waits until what was done is drawn.
     #[track_caller]
     pub(crate) fn next_frame(&self) {
-        self.execute(
-            "for (let i = 0; i < 2; i++) await new Promise(requestAnimationFrame);",
-            &[],
-        );
+        self.eval("await afterFrames(2)");
     }
 
     /// Opens the console, if it is closed.

@@ -263,9 +263,11 @@ fn a_tip_goes_when_the_pointer_leaves_or_the_page_is_scrolled() {
             }
             page.wait_until(&format!("$('{tip}') === null"));
             if leave == "scroll" {
-                // The page comes back under the pointer, which has not moved. Half a second is longer than a browser takes to tell.
+                // The page comes back under the pointer, which has not moved.
                 page.ask("scrollTo(0, 0)");
-                page.execute("await new Promise(done => setTimeout(done, 500))", &[]);
+                page.wait_until(&format!(
+                    "$(\"{thing}:hover\") !== null && await afterFrames(2)"
+                ));
                 assert_eq!(page.eval(&format!("$('{tip}')")), Value::Null);
             }
             page.ask("scrollTo(0, 0)");
@@ -463,11 +465,8 @@ fn a_figure_that_nobody_sees_stands_still() {
         ("$('details').open = false", "$('details').open = true"),
     ] {
         page.ask(hide);
-        // It is looked at four times a second.
-        page.ask("await new Promise(done => setTimeout(done, 600))");
+        page.wait_until_time_stands();
         let time = page.ask("figure.time");
-        page.ask("await new Promise(done => setTimeout(done, 300))");
-        assert_eq!(page.ask("figure.time"), time, "{hide}");
         page.ask(show);
         page.until(&format!("figure.time > {time}"));
     }

@@ -11,7 +11,9 @@ until S1 crashed
 hint "Click it." after 0s
 </code></pre>"#,
     );
-    page.execute("await new Promise(done => setTimeout(done, 300))", &[]);
+    page.see("quorum-question");
+    // Timers fire in their order, so a hint that was due has come by then.
+    page.eval("await afterFrames(2) && await new Promise(done => setTimeout(done))");
     let hints = "$$('quorum-question >>> .hint').length";
     assert_eq!(page.eval(hints), 0);
     page.ask("figure.play()");

@@ -76,7 +76,7 @@ pub(super) fn it_turns_dark_with_its_host(course: &Course, name: &str, turn: imp
     turn();
     course.wait_until("$('quorum-scope >>> .scope').dataset.theme === 'dark'");
     // Themes fade from one to the other.
-    course.eval("await new Promise(done => setTimeout(done, 500))");
+    course.wait_for_transitions();
     course.screenshot(&format!("host-{name}-dark"));
 }
 

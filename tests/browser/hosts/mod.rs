@@ -69,16 +69,8 @@ fn it_stands_still_while_hidden(course: &Course, hide: impl FnOnce(), show: impl
     let passes = |since: &serde_json::Value| format!("$('quorum-scope').time > {since}");
     course.wait_until(&passes(&start));
     hide();
-    // Longer than the element takes to notice.
-    let pause = "await new Promise(done => setTimeout(done, 600))";
-    course.eval(pause);
+    course.wait_until_time_stands();
     let hidden = course.figure("figure.time");
-    course.eval(pause);
-    assert_eq!(
-        course.figure("figure.time"),
-        hidden,
-        "it played while hidden"
-    );
     show();
     course.wait_until(&passes(&hidden));
     course.figure("figure.pause()");

@@ -187,22 +187,13 @@ fn a_client_that_changes_its_server_glides_there() {
     page.advance(300);
     page.see("[data-client=A][data-state=connected]");
     let place = "(box => [box.x, box.y])($('[data-client=A] .body').getBoundingClientRect())";
-    // Until it has come to rest.
-    page.eval("await new Promise(done => setTimeout(done, 500))");
+    page.wait_for_transitions();
     let before = page.eval(place);
-    let soon = page.execute(
-        &format!(
-            "$('quorum-scope').run('client A connect S3');
-             await $('quorum-scope').advance(1);
-             for (let i = 0; i < 3; i++) await new Promise(requestAnimationFrame);
-             return {place};"
-        ),
-        &[],
-    );
-    page.eval("await new Promise(done => setTimeout(done, 500))");
-    let after = page.eval(place);
-    assert_ne!(before, after);
-    assert_ne!(soon, after, "it jumped");
+    page.eval("$('[data-client=A]').parentNode.addEventListener('transitionend', event => window.glided = event.propertyName)");
+    page.run("client A connect S3");
+    page.advance(1);
+    page.wait_until("window.glided === 'transform'");
+    assert_ne!(page.eval(place), before);
 }
 
 #[test]

@@ -238,7 +238,9 @@ fn the_page_shows_what_a_script_says_and_keeps_its_verdict() {
         let _ = Program::connect(&gateway).create("/a");
         gateway.wait(drop).unwrap();
         page.see(&format!("quorum-scope[data-live={state}]"));
-        page.execute("await new Promise(done => setTimeout(done, 1500))", &[]);
+        // The verdict must outlast a whole attempt to connect again.
+        page.eval("(plain => { window.attempts = 0; window.fetch = (...request) => (attempts++, plain(...request)); })(fetch)");
+        page.wait_until("attempts >= 2");
         let is_safe_shown = page.ask("getComputedStyle($('.lamps')).visibility === 'visible'");
         assert_eq!(is_safe_shown, state == "passed");
         assert!(page.text("#live-notice").starts_with(notice));

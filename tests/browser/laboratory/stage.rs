@@ -150,7 +150,7 @@ fn a_client_is_added_by_a_click_and_dragged_to_another_server() {
     let page = watched();
     page.push("+ Client");
     page.see("[data-client=C]");
-    page.eval("await new Promise(done => setTimeout(done, 500))");
+    page.wait_for_transitions();
     page.drag("[data-client=A]", "[data-server=S5]");
     page.advance(200);
     assert_eq!(one(&page.view(), "clients", "id", "A")["server"], "S5");

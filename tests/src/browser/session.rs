@@ -34,6 +34,7 @@ const HELPERS: &str = "
             one => [...(one.shadowRoot ?? one).querySelectorAll(part.trim())]), [document])
         : [document, ...figures()].flatMap(root => [...root.querySelectorAll(selector)]);
     const $ = selector => $$(selector)[0] ?? null;
+    const afterFrames = async count => count === 0 || (await new Promise(requestAnimationFrame), afterFrames(count - 1));
     const focused = () => {
         let focused = document.activeElement;
         while (focused?.shadowRoot?.activeElement) focused = focused.shadowRoot.activeElement;
@@ -139,6 +140,22 @@ impl Browser {
         );
         let result = self.client().execute(&script, arguments.to_vec());
         self.ask(&format!("running `{statements}`"), result)
+    }
+
+    /// Waits until nothing in the page or its figures glides or fades.
+    #[track_caller]
+    pub fn wait_for_transitions(&self) {
+        self.wait_until(
+            "await afterFrames(2) && ![document, ...figures()].some(root => root.getAnimations().some(one => one instanceof CSSTransition))",
+        );
+    }
+
+    /// Waits until the first figure's time stands still. A figure that plays moves on in every frame.
+    #[track_caller]
+    pub fn wait_until_time_stands(&self) {
+        self.wait_until(
+            "$('quorum-scope').time === (await afterFrames(20) && $('quorum-scope').time)",
+        );
     }
 
     /// Waits until a JavaScript expression holds.
