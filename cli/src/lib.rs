@@ -36,6 +36,12 @@ pub enum Verdict {
     Unusable,
 }
 
+impl Verdict {
+    const fn of(has_held: bool) -> Self {
+        if has_held { Self::Held } else { Self::Violated }
+    }
+}
+
 impl From<Verdict> for ExitCode {
     fn from(verdict: Verdict) -> Self {
         Self::from(verdict as u8)

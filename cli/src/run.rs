@@ -4,7 +4,6 @@ use quorumscope_core::history::{BEHAVIOUR, Player, Stop};
 use quorumscope_core::time::{Duration, Time};
 use quorumscope_core::view::{Scope, ViolationView};
 
-use crate::Verdict;
 use crate::source::Source;
 
 /// How much simulated time passes between two looks at what happened.
@@ -101,12 +100,4 @@ fn told(violation: &ViolationView) -> String {
         ..
     } = violation;
     format!("at {time}, event {event}: {invariant} is violated: {what}")
-}
-
-pub(crate) fn verdict(complaints: &[String]) -> Verdict {
-    if complaints.is_empty() {
-        Verdict::Held
-    } else {
-        Verdict::Violated
-    }
 }

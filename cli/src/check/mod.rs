@@ -19,7 +19,7 @@ pub(crate) use trial::Trial;
 
 use crate::Verdict;
 use crate::document::{Format, place_of};
-use crate::run::{complaints, release_notice, run_to_end, verdict};
+use crate::run::{complaints, release_notice, run_to_end};
 use crate::source::{self, MAX_FILE_BYTES, Source};
 
 /// What was found in a file.
@@ -79,7 +79,7 @@ pub(crate) fn check_script(file: &str) -> Found {
             let notice = release_notice(&player).map(|notice| format!("{}: {notice}", source.name));
             let ran = Ran::of(&source.text, &player, Vec::new());
             Found {
-                verdict: verdict(&complaints),
+                verdict: Verdict::of(complaints.is_empty()),
                 notices: notice.into_iter().collect(),
                 complaints,
                 notes: source.warnings(&player),
@@ -119,7 +119,7 @@ pub(crate) fn check_page(file: &str, format: Format) -> Found {
     });
     let ran = ran.collect();
     Found {
-        verdict: verdict(&complaints),
+        verdict: Verdict::of(complaints.is_empty()),
         notices,
         complaints,
         notes,

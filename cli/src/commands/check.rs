@@ -20,14 +20,8 @@ pub(crate) struct Check {
     pub(crate) against: Option<PathBuf>,
 }
 
-pub(crate) fn check(task: &Check) -> Verdict {
-    let saved = match task.against.as_deref().map(Record::read).transpose() {
-        Ok(saved) => saved,
-        Err(error) => {
-            eprintln!("{error}");
-            return Verdict::Unusable;
-        }
-    };
+pub(crate) fn check(task: &Check) -> Result<Verdict, String> {
+    let saved = task.against.as_deref().map(Record::read).transpose()?;
     let mut record = Record::new();
     let mut worst = Verdict::Held;
     for (file, mut found) in task.files.iter().flat_map(|file| check_path(file)) {
@@ -57,11 +51,10 @@ pub(crate) fn check(task: &Check) -> Verdict {
         }
         worst = worst.max(found.verdict);
     }
-    if let Some(Err(error)) = task.save.as_deref().map(|file| record.write(file)) {
-        eprintln!("{error}");
-        return Verdict::Unusable;
+    if let Some(file) = &task.save {
+        record.write(file)?;
     }
-    worst
+    Ok(worst)
 }
 
 /// Checks a file, or each page of a course folder and then the whole, one after the other.

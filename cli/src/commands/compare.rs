@@ -17,20 +17,11 @@ pub(crate) struct Compare {
     until: Option<Time>,
 }
 
-pub(crate) fn compare(task: &Compare) -> Verdict {
-    let opened = Source::read(&task.file).and_then(|source| {
-        let player = source.open()?;
-        let comparison = Comparison::beside(&player);
-        let comparison = comparison.map_err(|error| format!("{}: {error}", source.name))?;
-        Ok((source, player, comparison))
-    });
-    let (source, mut player, mut comparison) = match opened {
-        Ok(opened) => opened,
-        Err(error) => {
-            eprintln!("{error}");
-            return Verdict::Unusable;
-        }
-    };
+pub(crate) fn compare(task: &Compare) -> Result<Verdict, String> {
+    let source = Source::read(&task.file)?;
+    let mut player = source.open()?;
+    let comparison = Comparison::beside(&player);
+    let mut comparison = comparison.map_err(|error| format!("{}: {error}", source.name))?;
     let mut violated = false;
     run_to_end(&mut player, task.until, |player| {
         violated |= comparison.meet(player) == Standing::Violated;
@@ -47,7 +38,7 @@ pub(crate) fn compare(task: &Compare) -> Verdict {
         );
     }
     let Some(figures) = comparison.figures(&player) else {
-        return Verdict::Unusable;
+        return Ok(Verdict::Unusable);
     };
     print_line(&format!("{:<18}{:>14}{:>14}", "", "Raft", "Zab"));
     for row in &ROWS {
@@ -66,9 +57,5 @@ pub(crate) fn compare(task: &Compare) -> Verdict {
         let at = left.at.map(|at| format!("at {at} ")).unwrap_or_default();
         eprintln!("not done to the other: {at}{}: {}", left.line, left.why);
     }
-    if violated {
-        Verdict::Violated
-    } else {
-        Verdict::Held
-    }
+    Ok(Verdict::of(!violated))
 }

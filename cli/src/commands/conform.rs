@@ -51,18 +51,12 @@ fn protocols() -> Vec<(&'static str, Protocol)> {
     Protocol::OF_SERVICE.into_iter().chain([etcd]).collect()
 }
 
-pub(crate) fn conform(task: &Conform) -> Verdict {
+pub(crate) fn conform(task: &Conform) -> Result<Verdict, String> {
     let service = match task.protocol {
         quorumscope_core::etcd::trace::PROTOCOL => Service::Etcd,
         _ => Service::ZooKeeper,
     };
-    let scenarios = match read(service, &task.file, task.only.as_deref()) {
-        Ok(scenarios) => scenarios,
-        Err(error) => {
-            eprintln!("{error}");
-            return Verdict::Unusable;
-        }
-    };
+    let scenarios = read(service, &task.file, task.only.as_deref())?;
     let mut tally = Tally::default();
     let mut seen = Vec::new();
     for scenario in &scenarios {
@@ -96,17 +90,14 @@ pub(crate) fn conform(task: &Conform) -> Verdict {
             _ => format!("; not replayed: {damaged}"),
         }
     ));
-    if let Some(file) = &task.trace
-        && let Err(error) = write_trace(file, &seen)
-    {
-        eprintln!("{file}: {error}");
-        return Verdict::Unusable;
+    if let Some(file) = &task.trace {
+        write_trace(file, &seen).map_err(|error| format!("{file}: {error}"))?;
     }
-    match (failed, damaged) {
+    Ok(match (failed, damaged) {
         (0, 0) => Verdict::Held,
         (0, _) => Verdict::Unusable,
         _ => Verdict::Violated,
-    }
+    })
 }
 
 fn read(service: Service, file: &str, only: Option<&str>) -> Result<Vec<Scenario>, String> {

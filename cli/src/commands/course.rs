@@ -106,7 +106,7 @@ impl Own {
             files: pages(&contents),
             save: None,
             against: None,
-        });
+        })?;
         let files = build_course(&mut contents, &|wanted| Ok(draw(wanted)))?;
         Ok(Self {
             folder: folder.to_owned(),

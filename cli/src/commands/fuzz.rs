@@ -56,21 +56,16 @@ pub(crate) struct Fuzz {
 /// How much work is lost at most when a run that keeps its result is interrupted.
 const SAVE_EVERY: Duration = Duration::from_secs(5);
 
-pub(crate) fn fuzz(task: &Fuzz) -> Verdict {
+pub(crate) fn fuzz(task: &Fuzz) -> Result<Verdict, String> {
     let mut settings = Settings {
         protocol: task.protocol,
         servers: task.servers.unwrap_or(task.protocol.usual_servers()),
         ..Settings::default()
     };
-    if let Err(error) = settings.validate() {
-        eprintln!("{error}");
-        return Verdict::Unusable;
-    }
+    settings.validate().map_err(|error| error.to_string())?;
     for name in &task.off {
-        if let Err(error) = settings.switch_rule(name, false) {
-            eprintln!("{error}");
-            return Verdict::Unusable;
-        }
+        let switched = settings.switch_rule(name, false);
+        switched.map_err(|error| error.to_string())?;
     }
     let options = Options {
         protocol: task.protocol,
@@ -82,22 +77,11 @@ pub(crate) fn fuzz(task: &Fuzz) -> Verdict {
     let report = Report::new(seeds, &options);
     let report = match &task.resume {
         Some(file) => go_on(report, file, &options, task.keep_going)
-            .map_err(|error| format!("{}: {error}", file.display())),
-        None => Ok(run(report, &options, task.keep_going, |_| Ok(())).0),
+            .map_err(|error| format!("{}: {error}", file.display()))?,
+        None => run(report, &options, task.keep_going, |_| Ok(())).0,
     };
-    let report = match report {
-        Ok(report) => report,
-        Err(error) => {
-            eprintln!("{error}");
-            return Verdict::Unusable;
-        }
-    };
-    if task.json {
-        print_line(report.to_json().trim_end());
-    } else {
-        print(&report, &task.page);
-    }
-    verdict(&report)
+    print(&report, task.json, &task.page);
+    Ok(Verdict::of(report.findings.is_empty()))
 }
 
 /// Runs what a file has not got yet, and keeps the result there.
@@ -167,16 +151,11 @@ fn progress_bar(count: u64, done: u64) -> ProgressBar {
     bar.with_position(done)
 }
 
-pub(super) fn verdict(report: &Report) -> Verdict {
-    if report.findings.is_empty() {
-        Verdict::Held
-    } else {
-        Verdict::Violated
-    }
-}
-
 /// Prints what went wrong, and how much was run.
-pub(super) fn print(report: &Report, page: &str) {
+pub(super) fn print(report: &Report, as_json: bool, page: &str) {
+    if as_json {
+        return print_line(report.to_json().trim_end());
+    }
     for finding in &report.findings {
         print_finding(finding, page);
     }

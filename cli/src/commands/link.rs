@@ -28,36 +28,19 @@ pub(crate) fn url(page: &str, text: &str) -> String {
     format!("{page}#{FRAGMENT}{}", encode(text))
 }
 
-pub(crate) fn link(task: &Link) -> Verdict {
-    let opened = Source::read(&task.file).and_then(|source| {
-        if task.page.contains('#') {
-            return Err(format!("{}: the address of a page holds no #", task.page));
-        }
-        source.open().map(|_| source)
-    });
-    match opened {
-        Ok(source) => {
-            print_line(&url(&task.page, &source.text));
-            Verdict::Held
-        }
-        Err(error) => {
-            eprintln!("{error}");
-            Verdict::Unusable
-        }
+pub(crate) fn link(task: &Link) -> Result<Verdict, String> {
+    let source = Source::read(&task.file)?;
+    if task.page.contains('#') {
+        return Err(format!("{}: the address of a page holds no #", task.page));
     }
+    source.open()?;
+    print_line(&url(&task.page, &source.text));
+    Ok(Verdict::Held)
 }
 
-pub(crate) fn unlink(task: &Unlink) -> Verdict {
-    match script_of(&task.url) {
-        Ok(text) => {
-            print_line(text.trim_end());
-            Verdict::Held
-        }
-        Err(error) => {
-            eprintln!("{error}");
-            Verdict::Unusable
-        }
-    }
+pub(crate) fn unlink(task: &Unlink) -> Result<Verdict, String> {
+    print_line(script_of(&task.url)?.trim_end());
+    Ok(Verdict::Held)
 }
 
 /// The script that a link, or the part of it after `#run=`, holds.

@@ -2,9 +2,9 @@
 
 use std::path::PathBuf;
 
-use super::fuzz::{print, verdict};
+use super::fuzz::print;
+use crate::Verdict;
 use crate::fuzz::results::Report;
-use crate::{Verdict, print_line};
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct Merge {
@@ -19,7 +19,7 @@ pub(crate) struct Merge {
     page: String,
 }
 
-pub(crate) fn merge(task: &Merge) -> Verdict {
+pub(crate) fn merge(task: &Merge) -> Result<Verdict, String> {
     let mut sum: Option<Report> = None;
     let mut is_incomplete = false;
     for file in &task.files {
@@ -38,26 +38,19 @@ pub(crate) fn merge(task: &Merge) -> Verdict {
             sum = Some(report);
             Ok(())
         });
-        if let Err(error) = added {
-            eprintln!("{}: {error}", file.display());
-            return Verdict::Unusable;
-        }
+        added.map_err(|error| format!("{}: {error}", file.display()))?;
     }
     let Some(sum) = sum else {
-        return Verdict::Unusable;
+        return Ok(Verdict::Unusable);
     };
-    if task.json {
-        print_line(sum.to_json().trim_end());
-    } else {
-        print(&sum, &task.page);
-    }
+    print(&sum, task.json, &task.page);
     sum.warn_of_mixed_releases();
     let gaps = sum.gaps();
     for gap in &gaps {
         eprintln!("{gap}");
     }
-    match verdict(&sum) {
+    Ok(match Verdict::of(sum.findings.is_empty()) {
         Verdict::Held if is_incomplete || !gaps.is_empty() => Verdict::Unusable,
         verdict => verdict,
-    }
+    })
 }

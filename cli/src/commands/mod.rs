@@ -74,32 +74,28 @@ enum Task {
     Conform(conform::Conform),
 }
 
-/// Runs the command that the command line names.
+/// Runs the command that the command line names. Its error goes to the standard error.
 pub(crate) fn run() -> Verdict {
-    match Args::parse().task {
+    let outcome = match Args::parse().task {
         Task::Run(task) => run::run(&task),
         Task::Serve(task) => serve::serve(&task),
-        Task::Course(task) => or_unusable(course::course(&task)),
-        Task::New(task) => or_unusable(new::new(&task)),
-        Task::Chapter(task) => or_unusable(chapter::chapter(&task)),
+        Task::Course(task) => course::course(&task),
+        Task::New(task) => new::new(&task),
+        Task::Chapter(task) => chapter::chapter(&task),
         Task::Check(task) => check::check(&task),
         Task::Compare(task) => compare::compare(&task),
-        Task::Picture(task) => picture::picture(&task),
+        Task::Picture(task) => Ok(picture::picture(&task)),
         Task::Link(task) => link::link(&task),
         Task::Unlink(task) => link::unlink(&task),
         Task::Fuzz(task) => fuzz::fuzz(&task),
         Task::Sweep(task) => sweep::sweep(&task),
         Task::Shrink(task) => shrink::shrink(&task),
         Task::Merge(task) => merge::merge(&task),
-        Task::Rules(task) => rules::rules(&task),
-        Task::Grade(task) => or_unusable(grade::grade(&task)),
-        Task::Bench(task) => bench::bench(&task),
+        Task::Rules(task) => Ok(rules::rules(&task)),
+        Task::Grade(task) => grade::grade(&task),
+        Task::Bench(task) => Ok(bench::bench(&task)),
         Task::Conform(task) => conform::conform(&task),
-    }
-}
-
-/// The verdict of a command. Its error goes to the standard error.
-fn or_unusable(outcome: Result<Verdict, String>) -> Verdict {
+    };
     outcome.unwrap_or_else(|error| {
         print_error(&error);
         Verdict::Unusable

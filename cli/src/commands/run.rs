@@ -7,7 +7,7 @@ use quorumscope_core::view::{state_of, suggestions_of};
 
 use super::values::{client, time};
 use crate::narration::Narration;
-use crate::run::{Finished, complaints, release_notice, run_to_end, verdict};
+use crate::run::{Finished, complaints, release_notice, run_to_end};
 use crate::source::Source;
 use crate::{Verdict, print_line};
 
@@ -33,28 +33,17 @@ pub(crate) struct Run {
     verdict: bool,
 }
 
-pub(crate) fn run(task: &Run) -> Verdict {
-    let opened = Source::read(&task.file).and_then(|source| Ok((source.open()?, source)));
-    let (mut player, source) = match opened {
-        Ok(opened) => opened,
-        Err(error) => {
-            eprintln!("{error}");
-            return Verdict::Unusable;
-        }
-    };
+pub(crate) fn run(task: &Run) -> Result<Verdict, String> {
+    let source = Source::read(&task.file)?;
+    let (mut player, name) = (source.open()?, &source.name);
     // An empty script is a default cluster, but an empty file is more often a recording that was lost.
     if source.text.trim().is_empty() {
         if task.verdict {
-            eprintln!(
-                "{}: the file is empty, so there is nothing to judge",
-                source.name
-            );
-            return Verdict::Unusable;
+            return Err(format!(
+                "{name}: the file is empty, so there is nothing to judge"
+            ));
         } else if task.file != "-" {
-            eprintln!(
-                "{}: warning: the file is empty, so nothing is replayed",
-                source.name
-            );
+            eprintln!("{name}: warning: the file is empty, so nothing is replayed");
         }
     }
     if let Some(notice) = release_notice(&player) {
@@ -111,7 +100,7 @@ pub(crate) fn run(task: &Run) -> Verdict {
             "{word} at {now}. Commands: {commands}. Failures: {failures}."
         ));
     }
-    verdict(&complaints)
+    Ok(Verdict::of(complaints.is_empty()))
 }
 
 /// The state line, a sentence a line, and what could be tried next.

@@ -19,17 +19,7 @@ pub(crate) struct Shrink {
 /// How many events happen between two looks at the progress.
 const EVENTS: u32 = 10_000;
 
-pub(crate) fn shrink(task: &Shrink) -> Verdict {
-    match shortened(task) {
-        Ok(()) => Verdict::Held,
-        Err(error) => {
-            eprintln!("{error}");
-            Verdict::Unusable
-        }
-    }
-}
-
-fn shortened(task: &Shrink) -> Result<(), String> {
+pub(crate) fn shrink(task: &Shrink) -> Result<Verdict, String> {
     let source = Source::read(&task.file)?;
     let script = source.script()?;
     let expects = |step: &Step| matches!(step, Step::ExpectViolated(_));
@@ -51,5 +41,5 @@ fn shortened(task: &Shrink) -> Result<(), String> {
         Some(file) => std::fs::write(file, text).map_err(|error| format!("{file}: {error}"))?,
         None => print_line(text.trim_end()),
     }
-    Ok(())
+    Ok(Verdict::Held)
 }

@@ -29,14 +29,7 @@ pub(crate) struct Args {
     script: Option<u64>,
 }
 
-pub(crate) fn sweep(args: &Args) -> Verdict {
-    try_sweep(args).unwrap_or_else(|error| {
-        eprintln!("{error}");
-        Verdict::Unusable
-    })
-}
-
-fn try_sweep(args: &Args) -> Result<Verdict, String> {
+pub(crate) fn sweep(args: &Args) -> Result<Verdict, String> {
     let source = Source::read(&args.file)?;
     source.script()?;
     let sweep = Sweep::new(&source.text, &args.words.join(" "))

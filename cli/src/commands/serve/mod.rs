@@ -19,7 +19,6 @@ use quorumscope_gateway::{Gateway, Handle, Notice, Options, Plan, PlanError};
 
 use serde_json::{Map, json};
 
-use super::or_unusable;
 use super::values::client;
 use crate::{Verdict, built_page, print_error, print_line, source};
 
@@ -95,11 +94,7 @@ fn program(text: &str) -> Result<ClientId, &'static str> {
     name.ok_or("a program's name is one capital letter, such as A")
 }
 
-pub(crate) fn serve(task: &Serve) -> Verdict {
-    or_unusable(try_serve(task))
-}
-
-fn try_serve(task: &Serve) -> Result<Verdict, String> {
+pub(crate) fn serve(task: &Serve) -> Result<Verdict, String> {
     let (name, text) = match &task.file {
         Some(file) => source::read(file)?,
         None => ("", String::new()),
