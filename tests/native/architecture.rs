@@ -116,3 +116,12 @@ pub(crate) fn code_in(folder: &str) -> Vec<(String, String)> {
     });
     files.filter(|(path, _)| !path.contains("tests")).collect()
 }
+
+#[test]
+fn no_library_of_the_tool_imports_a_command() {
+    assert_absent(
+        &["cli/src"],
+        &["commands", "lib.rs"],
+        &["commands::", "clap"],
+    );
+}

@@ -6,6 +6,8 @@ use quorumscope_core::search::{draw_service_settings, storm};
 use quorumscope_core::time::{Duration, Time};
 use quorumscope_core::view::state_of;
 
+use crate::play::run;
+
 const HOLDS: &str = "client A acquire /l; until client A holds /l";
 
 fn state(player: &Player) -> String {
@@ -18,20 +20,11 @@ fn open(settings: &str) -> Player {
     Player::open(&format!("protocol chubby\nservers 3\n{settings}\n")).unwrap()
 }
 
-#[track_caller]
-fn go_on(player: &mut Player, lines: &str) {
-    for line in lines.split("; ") {
-        player
-            .run(line)
-            .unwrap_or_else(|error| panic!("{line}: {error}"));
-    }
-}
-
 /// Runs lines in a cell whose master is S1, and looks for the words in the state line.
 #[track_caller]
 fn assert_says(lines: &str, words: &str) -> Player {
     let mut player = open("");
-    go_on(&mut player, &format!("timeout S1; until serving; {lines}"));
+    run(&mut player, &format!("timeout S1; until serving; {lines}"));
     assert!(state(&player).contains(words), "{}", state(&player));
     player
 }
@@ -98,7 +91,7 @@ fn links_that_are_too_slow_for_the_master_lease_are_named() {
     );
     let lines = "link S1 S2 latency 80ms; link S1 S3 latency 80ms; wait 250ms";
     let mut player = assert_says(lines, &format!("It answers nothing: {slow}"));
-    go_on(&mut player, "until epoch = 2 within 1s");
+    run(&mut player, "until epoch = 2 within 1s");
     let story = player.lines(1_000);
     assert!(
         story
@@ -118,7 +111,7 @@ fn settings_that_leave_no_master_lease_get_a_warning() {
     ] {
         let mut player = open(settings);
         assert_eq!(player.warnings(), [""; 0]);
-        go_on(
+        run(
             &mut player,
             "until serving; client A write /f x; until file /f = x; wait 3s; expect epoch = 1",
         );
@@ -166,7 +159,7 @@ fn watch_a_storm(seed: u64) -> bool {
         })
         .peekable();
     let mut player = Player::open(&script.to_string()).unwrap();
-    go_on(&mut player, "client K acquire /0");
+    run(&mut player, "client K acquire /0");
     let mut is_granted = false;
     while player.now() < Time::ZERO + length {
         while let Some((_, command)) = commands.next_if(|(at, _)| *at <= player.now()) {
@@ -193,7 +186,7 @@ fn watch_a_storm(seed: u64) -> bool {
     for line in disks.chain(["heal all", "network normal", "restart all"].map(String::from)) {
         let _ = player.run(&line);
     }
-    go_on(&mut player, "wait 4s");
+    run(&mut player, "wait 4s");
     let keeps = player.run("expect client K holds /0 and locked /0 by K");
     assert!(keeps.is_ok(), "seed {seed}");
     is_granted

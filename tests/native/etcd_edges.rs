@@ -5,7 +5,9 @@ use quorumscope_core::script::{self, Step, execute};
 use quorumscope_core::search::storm;
 use quorumscope_core::sim::World;
 use quorumscope_core::time::{Duration, Time};
-use quorumscope_core::view::{Scope, View, state_of};
+use quorumscope_core::view::{Scope, View};
+
+use crate::play::{run, state_line};
 
 /// Runs lines that are separated by semicolons. S1 leads when they begin.
 #[track_caller]
@@ -17,19 +19,6 @@ pub(crate) fn play(lines: &str) -> Player {
     );
     run(&mut player, lines);
     player
-}
-
-#[track_caller]
-pub(crate) fn run(player: &mut Player, lines: &str) {
-    for line in lines.split(';') {
-        let outcome = player.run(line.trim());
-        outcome.unwrap_or_else(|error| panic!("{line}: {error}"));
-    }
-}
-
-fn state_line(world: &World) -> String {
-    let sentences: Vec<_> = state_of(world).iter().map(ToString::to_string).collect();
-    sentences.join(" ")
 }
 
 #[test]

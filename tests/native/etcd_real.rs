@@ -12,7 +12,8 @@ use std::time::{Duration, Instant};
 use quorumscope_core::history::Player;
 use quorumscope_core::view::Scope;
 
-use crate::etcd_edges::{play, run};
+use crate::etcd_edges::play;
+use crate::play::run;
 
 /// How long a real `etcdctl` may run. With the election timeout below, that is twelve of them.
 const PATIENCE: Duration = Duration::from_secs(6);

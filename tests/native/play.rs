@@ -2,6 +2,8 @@
 
 use quorumscope_cli::{Finished, Narration, run_to_end};
 use quorumscope_core::history::Player;
+use quorumscope_core::sim::World;
+use quorumscope_core::view::state_of;
 
 /// The run at its end, and its story.
 pub(crate) fn play(script: &str) -> (Player, String) {
@@ -32,4 +34,18 @@ pub(crate) fn failures(script: &str) -> Vec<String> {
 #[track_caller]
 pub(crate) fn assert_passes(script: &str) {
     assert_eq!(failures(script), [""; 0], "{script}");
+}
+
+/// Runs lines that are separated by semicolons. Each must succeed.
+#[track_caller]
+pub(crate) fn run(player: &mut Player, lines: &str) {
+    for line in lines.split(';') {
+        let outcome = player.run(line.trim());
+        outcome.unwrap_or_else(|error| panic!("{line}: {error}"));
+    }
+}
+
+pub(crate) fn state_line(world: &World) -> String {
+    let sentences: Vec<_> = state_of(world).iter().map(ToString::to_string).collect();
+    sentences.join(" ")
 }

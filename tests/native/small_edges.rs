@@ -7,7 +7,9 @@ use quorumscope_core::history::Player;
 use quorumscope_core::script::{Step, parse};
 use quorumscope_core::search::storm;
 use quorumscope_core::time::Duration;
-use quorumscope_core::view::{OperationView, Scope, View, state_of};
+use quorumscope_core::view::{OperationView, Scope, View};
+
+use crate::play::state_line;
 
 /// Plays a script whose lines are separated by semicolons, until its end or a violation.
 fn play(script: &str) -> Player {
@@ -16,12 +18,6 @@ fn play(script: &str) -> Player {
     run_to_end(&mut player, None, |_| {});
     assert!(player.failures().is_empty(), "{script}");
     player
-}
-
-fn state_line(player: &Player) -> String {
-    let sentences = state_of(player.world());
-    let texts: Vec<_> = sentences.iter().map(ToString::to_string).collect();
-    texts.join(" ")
 }
 
 /// Each script must end with a text in what `tell` makes of it. All mismatches are reported together.
@@ -63,7 +59,7 @@ fn the_state_line_names_the_silent_server_and_the_limit() {
         ("quorum-store; set last-writer-wins on; clock S3 -1s", "The clock of S3 is about 1 s behind."),
         ("chord; client A open S4; wait 1s; isolate A; client A get apple; wait 1s", "is cut. A waits up to 5s for each server"),
         ("chord; until settled; pause S2; wait 1ms", "takes a node for dead after 200ms of silence (peer-timeout)."),
-    ], state_line);
+    ], |player| state_line(player.world()));
 }
 
 #[test]
@@ -80,7 +76,7 @@ fn the_state_line_tells_absence_from_values() {
             "chord; servers 6; seed 33; crash S6; until fingers right; isolate S2; until violated silence_is_death",
             "for dead and points past it",
         ),
-    ], state_line);
+    ], |player| state_line(player.world()));
 }
 
 #[test]
@@ -132,7 +128,7 @@ fn sample(protocol: &str, judge: impl Fn(&str, &View) -> usize) {
             };
             player.advance(at.since(player.now()));
             assert_eq!(player.now(), at, "seed {seed} has stopped");
-            claims += judge(&state_line(&player), &player.view(&Scope::default()));
+            claims += judge(&state_line(player.world()), &player.view(&Scope::default()));
             // Without `set`, the balances of RPC only rise. A storm also holds commands that its world refuses.
             player
                 .run(&command.to_string().replace(" set ", " deposit "))
@@ -142,7 +138,7 @@ fn sample(protocol: &str, judge: impl Fn(&str, &View) -> usize) {
         player.run("restart all").ok();
         for _ in 0..100 {
             player.advance(Duration::from_millis(150));
-            claims += judge(&state_line(&player), &player.view(&Scope::default()));
+            claims += judge(&state_line(player.world()), &player.view(&Scope::default()));
         }
     }
     assert!(claims > 100, "{claims}");

@@ -10,6 +10,16 @@ use super::recovery::demands::demand;
 use super::trial::Trial;
 
 pub(super) fn run(header: Header, duration: Duration) -> (Trial, Result<(), Failed>) {
+    let mut trial = run_faults(header, duration);
+    let end = if trial.is_safe() {
+        recover(&mut trial)
+    } else {
+        Ok(())
+    };
+    (trial, end)
+}
+
+fn run_faults(header: Header, duration: Duration) -> Trial {
     let script = storm(&header, header.seed, duration);
     let mut trial = Trial::new(header);
     for step in script.steps {
@@ -22,12 +32,8 @@ pub(super) fn run(header: Header, duration: Duration) -> (Trial, Result<(), Fail
             trial.command(&command);
         }
     }
-    let end = if advance(&mut trial, Time::ZERO + duration) {
-        recover(&mut trial)
-    } else {
-        Ok(())
-    };
-    (trial, end)
+    advance(&mut trial, Time::ZERO + duration);
+    trial
 }
 
 /// Runs until a time or a violation. Returns whether all invariants hold.
@@ -54,8 +60,9 @@ mod tests {
     use quorumscope_core::systems::System;
 
     use super::*;
+    use crate::fuzz::dice::Dice;
     use crate::fuzz::trial::shows;
-    use crate::fuzz::{Options, run_seed, run_seeds};
+    use crate::fuzz::{Options, plan, run_seed, run_seeds};
 
     fn options(system: System) -> Options {
         Options {
@@ -185,8 +192,17 @@ mod tests {
     #[test]
     fn a_refusal_that_outlasts_one_transaction_is_no_finding() {
         for seed in [3_000_167, 3_003_663, 3_004_939] {
-            let outcome = run_seed(seed, &options(System::TwoPhaseCommit));
-            assert_eq!(outcome.finding, None);
+            let options = options(System::TwoPhaseCommit);
+            assert_eq!(run_seed(seed, &options).finding, None);
+
+            // The seed is only of use while the second transaction after its faults aborts.
+            let header = plan::header(seed, &options, &mut Dice::new(seed));
+            let mut trial = run_faults(header, options.duration);
+            calm::end_faults(&mut trial);
+            let mut lines = trial.world.recovery_check();
+            lines.truncate(3 * trial.world.nodes().len() + 2);
+            lines.push("expect S1 aborted".to_owned());
+            assert!(demand(&mut trial, &lines).is_ok(), "seed {seed}");
         }
     }
 

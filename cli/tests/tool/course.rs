@@ -6,6 +6,8 @@ use std::net::TcpStream;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 
+use crate::process::{command, joined};
+
 pub(crate) const FIGURE: &str = "```quorumscope\nid four\nshow ring\n\nservers 3\n```\n\n\
                       Up to [300](<#four: election-timeout 150ms..{150..600}ms>) ms.\n";
 
@@ -37,18 +39,14 @@ pub(crate) fn folder(name: &str, files: &[(&str, &str)]) -> PathBuf {
 }
 
 fn course(folder: &Path) -> Command {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_quorumscope"));
-    command
-        .current_dir(folder)
-        .args(["course", "lectures", "--page", "page"]);
-    command
+    let mut course = command("course lectures --page page");
+    course.current_dir(folder);
+    course
 }
 
 /// What a build into `site/` says, and its exit code.
 pub(crate) fn build(folder: &Path) -> (String, Option<i32>) {
-    let run = course(folder).args(["--output", "site"]).output().unwrap();
-    let said = [run.stdout, run.stderr].concat();
-    (String::from_utf8(said).unwrap(), run.status.code())
+    joined(course(folder).args(["--output", "site"]))
 }
 
 #[test]

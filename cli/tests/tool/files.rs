@@ -2,16 +2,17 @@
 
 use std::fs;
 use std::path::Path;
-use std::process::Command;
+
+use crate::process::{FILES, command};
 
 const SCRIPT: &str = "servers 3\nsay \"Café €\"\nuntil leader\n";
 
 /// The exit code and the output of a command in `tests/data/files`. Both streams keep the order in which they were written.
 fn tool(arguments: &[&str]) -> (i32, String) {
     let (reader, writer) = std::io::pipe().unwrap();
-    let mut child = Command::new(env!("CARGO_BIN_EXE_quorumscope"))
+    let mut child = command("")
         .args(arguments)
-        .current_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../tests/data/files"))
+        .current_dir(FILES)
         .stdout(writer.try_clone().unwrap())
         .stderr(writer)
         .spawn()
@@ -182,19 +183,20 @@ fn a_script_may_reach_its_limits_but_not_exceed_them() {
 }
 
 #[test]
-fn scripts_of_709ade7_pass() {
-    for name in [
-        "brackets",
-        "data-like-options",
-        "slow-client",
-        "slow-disks-under-zab",
-        "slow-votes",
+fn scripts_of_709ade7_pass_and_do_what_they_say() {
+    for (name, option, outcome) in [
+        ("brackets", "--client=A", "→ /f(x)"),
+        ("data-like-options", "--json", r#""data": "containers""#),
+        ("data-like-options", "--json", r#""data": "watch""#),
+        ("data-like-options", "--json", r#""data": "-x""#),
+        ("data-like-options", "--json", r#""data": "version2""#),
+        ("slow-client", "--state", "A is connecting to"),
+        ("slow-disks-under-zab", "--state", "No leader yet."),
+        ("slow-votes", "--state", "links or disks are too slow"),
     ] {
-        assert_output(
-            &["check", &format!("../../released/709ade7/{name}.scope")],
-            0,
-            "ok",
-        );
+        let file = format!("../../released/709ade7/{name}.scope");
+        assert_output(&["check", &file], 0, "ok");
+        assert_output(&["run", &file, option], 0, outcome);
     }
 }
 

@@ -1,10 +1,9 @@
 //! `quorumscope grade` on class files as teachers receive them.
 
-use std::io::Write;
-use std::process::{Command, Stdio};
-
 use quorumscope_cli::examination::{Answer, HandIn};
 use quorumscope_core::script::link::encode;
+
+use crate::process::{FILES, Output, command, output};
 
 const CLASS: &str = include_str!("../../../tests/released/ac2cf1b/examination/class.txt");
 
@@ -15,13 +14,6 @@ const THREE: &str = "\"Three, Student\",1,4,1 2 5 7 9 10";
 
 fn link(index: usize) -> &'static str {
     CLASS.lines().nth(index).unwrap()
-}
-
-#[derive(Debug)]
-struct Output {
-    code: i32,
-    out: String,
-    err: String,
 }
 
 impl Output {
@@ -41,24 +33,8 @@ impl Output {
 }
 
 fn run(arguments: &str, input: &str) -> Output {
-    let mut child = Command::new(env!("CARGO_BIN_EXE_quorumscope"))
-        .args(["grade", "--csv"])
-        .args(arguments.split(' '))
-        .current_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../tests/data/files"))
-        .stdin(Stdio::piped())
-        .stdout(Stdio::piped())
-        .stderr(Stdio::piped())
-        .spawn()
-        .unwrap();
-    // A tool that refuses its input may be gone already.
-    let _ = child.stdin.take().unwrap().write_all(input.as_bytes());
-    let output = child.wait_with_output().unwrap();
-    let [out, err] = [output.stdout, output.stderr].map(|bytes| String::from_utf8(bytes).unwrap());
-    Output {
-        code: output.status.code().unwrap(),
-        out,
-        err,
-    }
+    let mut grade = command(&format!("grade --csv {arguments}"));
+    output(grade.current_dir(FILES), input)
 }
 
 /// Grades a text in which `$2` and `$3` stand for the second and the third link.
@@ -228,15 +204,8 @@ fn recordings_count_by_what_the_student_did_in_any_release() {
 
 #[test]
 fn equal_names_and_equal_headings_are_told_apart() {
-    let file = concat!(
-        env!("CARGO_MANIFEST_DIR"),
-        "/../tests/data/files/06-same-link-twice.csv"
-    );
-    let output = Command::new(env!("CARGO_BIN_EXE_quorumscope"))
-        .args(["grade", file])
-        .output()
-        .unwrap();
-    let table = String::from_utf8(output.stdout).unwrap();
+    let mut grade = command("grade 06-same-link-twice.csv");
+    let table = output(grade.current_dir(FILES), "").out;
     assert!(
         table.contains("One (line 2)") && table.contains("One (line 3)"),
         "{table}"

@@ -8,6 +8,7 @@ use serde_json::{Value, json};
 
 use crate::course::{build, folder, placed};
 use crate::own_course::tool;
+use crate::process::{command, output};
 
 fn case(name: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR"))
@@ -175,18 +176,9 @@ fn an_empty_folder_is_a_student_and_a_repeated_link_has_one_vote() {
     )
     .unwrap();
     let grade = |input: &str| {
-        let mut tool = std::process::Command::new(env!("CARGO_BIN_EXE_quorumscope"));
-        let output = tool
-            .arg("grade")
-            .arg(folder.join(input))
-            .arg("--course")
-            .arg(case("other-paper/course"))
-            .output()
-            .unwrap();
-        (
-            String::from_utf8(output.stderr).unwrap(),
-            output.status.code(),
-        )
+        let paths = [case("other-paper/course"), folder.join(input)];
+        let run = output(command("grade --course").args(paths), "");
+        (run.err, Some(run.code))
     };
     let (said, code) = grade("lectures");
     assert!(
@@ -214,19 +206,8 @@ fn an_unfinished_sheet_and_a_receipt_harm_nobody() {
 #[test]
 #[cfg(feature = "picture")]
 fn a_picture_waits_for_its_condition_through_a_pause() {
-    let picture = |at| {
-        let mut tool = std::process::Command::new(env!("CARGO_BIN_EXE_quorumscope"));
-        let output = tool
-            .arg("picture")
-            .arg(case("picture-pause.scope"))
-            .args(["--at", at])
-            .output()
-            .unwrap();
-        (
-            String::from_utf8([output.stdout, output.stderr].concat()).unwrap(),
-            output.status.code(),
-        )
-    };
+    let script = case("picture-pause.scope");
+    let picture = |at| crate::process::joined(command("picture --at").arg(at).arg(&script));
     let (drawn, code) = picture("S2 crashed");
     assert!(drawn.contains(">crashed<") && code == Some(0), "{drawn}");
     let (said, code) = picture("znode /never");

@@ -9,6 +9,7 @@ mod lecture;
 mod lecturers;
 mod own_course;
 mod pages;
+mod process;
 mod released;
 mod serve;
 #[cfg(feature = "picture")]

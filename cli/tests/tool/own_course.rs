@@ -2,22 +2,14 @@
 
 use std::fs;
 use std::path::Path;
-use std::process::Command;
 
 use crate::course::{build, chapter, folder, placed};
+use crate::process::{command, output};
 
 /// What the tool says on both of its outputs, and its exit code.
 pub(crate) fn tool(folder: &Path, arguments: &str) -> (String, i32) {
-    let mut tool = Command::new(env!("CARGO_BIN_EXE_quorumscope"));
-    let output = tool
-        .current_dir(folder)
-        .args(arguments.split(' '))
-        .output()
-        .unwrap();
-    (
-        String::from_utf8([output.stdout, output.stderr].concat()).unwrap(),
-        output.status.code().unwrap(),
-    )
+    let run = output(command(arguments).current_dir(folder), "");
+    (run.out + &run.err, run.code)
 }
 
 /// Builds the site, and asserts that `check` has the same exit code.

@@ -1,19 +1,14 @@
 //! `quorumscope check` on pages of a course: what an author is told, and that our own pages hold.
 
 use std::path::{Path, PathBuf};
-use std::process::Command;
 
 use quorumscope_core::server::Protocol;
 
+use crate::process::{command, joined};
+
 /// What the tool says of some files, and its exit code.
 fn check(arguments: &[&str]) -> (String, Option<i32>) {
-    let run = Command::new(env!("CARGO_BIN_EXE_quorumscope"))
-        .arg("check")
-        .args(arguments)
-        .output()
-        .unwrap();
-    let said = [run.stdout, run.stderr].concat();
-    (String::from_utf8(said).unwrap(), run.status.code())
+    joined(command("check").args(arguments))
 }
 
 /// Writes a page into a folder of its own.

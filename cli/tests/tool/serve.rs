@@ -2,10 +2,9 @@
 
 use std::process::{Command, Stdio};
 
-fn tool(arguments: &[&str]) -> Command {
-    let mut tool = Command::new(env!("CARGO_BIN_EXE_quorumscope"));
-    tool.args(arguments)
-        .current_dir(env!("CARGO_TARGET_TMPDIR"));
+fn tool(line: &str) -> Command {
+    let mut tool = crate::process::command(line);
+    tool.current_dir(env!("CARGO_TARGET_TMPDIR"));
     tool
 }
 
@@ -21,15 +20,8 @@ fn ctrl_c_saves_a_recording_that_replays() {
     )
     .unwrap();
     std::fs::write(folder.join("interrupted.scope"), "").unwrap();
-    let arguments = [
-        "serve",
-        "faults.scope",
-        "--port",
-        "0",
-        "--save",
-        "interrupted.scope",
-    ];
-    let mut serve = tool(&arguments).stdout(Stdio::piped()).spawn().unwrap();
+    let arguments = "serve faults.scope --port 0 --save interrupted.scope";
+    let mut serve = tool(arguments).stdout(Stdio::piped()).spawn().unwrap();
     let mut lines = BufReader::new(serve.stdout.take().unwrap()).lines();
     assert!(lines.any(|line| line.unwrap().ends_with(" crash S3")));
     let id = serve.id().to_string();
@@ -41,7 +33,7 @@ fn ctrl_c_saves_a_recording_that_replays() {
 
     let recording = std::fs::read_to_string(folder.join("interrupted.scope")).unwrap();
     assert!(recording.contains(" crash S3\nend ") && !recording.contains("end 60s"));
-    let replay = tool(&["run", "interrupted.scope"]).output().unwrap();
+    let replay = tool("run interrupted.scope").output().unwrap();
     assert!(replay.status.success(), "{replay:?}");
 }
 
@@ -53,7 +45,7 @@ fn a_script_that_ends_at_once_is_saved() {
     // The ensemble's thread may end before or after it is given the file.
     for _ in 0..10 {
         std::fs::write(folder.join("brief-run.scope"), "").unwrap();
-        let output = tool(&line.split(' ').collect::<Vec<_>>()).output().unwrap();
+        let output = tool(line).output().unwrap();
         assert!(output.status.success(), "{output:?}");
         let saved = std::fs::read_to_string(folder.join("brief-run.scope")).unwrap();
         assert!(saved.contains("\nend "), "{saved}");
@@ -62,15 +54,8 @@ fn a_script_that_ends_at_once_is_saved() {
 
 #[test]
 fn a_recording_that_cannot_be_saved_is_refused_at_the_start() {
-    let arguments = [
-        "serve",
-        "--port",
-        "0",
-        "--console",
-        "--save",
-        "missing/run.scope",
-    ];
-    let output = tool(&arguments).stdin(Stdio::null()).output().unwrap();
+    let arguments = "serve --port 0 --console --save missing/run.scope";
+    let output = tool(arguments).stdin(Stdio::null()).output().unwrap();
     let errors = String::from_utf8_lossy(&output.stderr);
     assert!(errors.starts_with("cannot save the recording to missing"));
     assert_eq!((output.status.code(), output.stdout), (Some(2), vec![]));
@@ -84,7 +69,7 @@ fn a_killed_run_leaves_a_recording_and_json_keeps_the_console_to_its_answers() {
     std::fs::write(folder.join("talks.scope"), "set tick 1s\nsay \"Hello\"").unwrap();
     std::fs::write(folder.join("killed.scope"), "older and longer\n".repeat(99)).unwrap();
     let line = "serve talks.scope --port 0 --json --console --program B --set tick=200ms --save killed.scope";
-    let mut serve = tool(&line.split(' ').collect::<Vec<_>>());
+    let mut serve = tool(line);
     let serve = serve.stdin(Stdio::piped()).stdout(Stdio::piped());
     let mut serve = serve.stderr(Stdio::null()).spawn().unwrap();
     let mut lines = BufReader::new(serve.stdout.take().unwrap()).lines();
@@ -100,9 +85,7 @@ fn a_killed_run_leaves_a_recording_and_json_keeps_the_console_to_its_answers() {
 
     let recording = std::fs::read_to_string(folder.join("killed.scope")).unwrap();
     assert!(recording.contains("\nset tick 200ms\n") && !recording.contains("tick 1s"));
-    let replay = tool(&["run", "killed.scope", "--verdict"])
-        .output()
-        .unwrap();
+    let replay = tool("run killed.scope --verdict").output().unwrap();
     let verdict = String::from_utf8_lossy(&replay.stdout);
     assert!(
         verdict.starts_with("Passed at ") && verdict.ends_with("Commands: 1. Failures: 0.\n"),
@@ -118,7 +101,7 @@ fn wrong_options_are_refused_with_their_names() {
         ("--program=a", "one capital letter"),
         ("--again", "<FILE>"),
     ] {
-        let mut serve = tool(&["serve", "--port", "0", "--console", option]);
+        let mut serve = tool(&format!("serve --port 0 --console {option}"));
         let output = serve.stdin(Stdio::null()).output().unwrap();
         assert_eq!(output.status.code(), Some(2), "{option}");
         assert!(
@@ -134,10 +117,7 @@ fn run_tells_one_client_with_its_data_and_gives_an_empty_file_no_verdict() {
     let recording = "protocol zab\nservers 3\nat 1s program A connect S1 timeout 9s\nat 1s program B connect S1 timeout 9s\n\
                      at 1500ms program A create /a \"one\"\nat 1500ms program B create /b \"two\"\nend 2s";
     std::fs::write(folder.join("two.scope"), recording).unwrap();
-    let told = tool(&["run", "two.scope", "--client", "A"])
-        .output()
-        .unwrap()
-        .stdout;
+    let told = tool("run two.scope --client A").output().unwrap().stdout;
     let told = String::from_utf8(told).unwrap();
     assert!(
         told.contains("create /a \"one\"") && told.contains("→ /a"),
@@ -146,10 +126,7 @@ fn run_tells_one_client_with_its_data_and_gives_an_empty_file_no_verdict() {
     assert!(!told.contains("/b") && !told.contains("proposes"), "{told}");
 
     std::fs::write(folder.join("lost.scope"), "").unwrap();
-    for (arguments, code) in [
-        (&["run", "lost.scope"][..], 0),
-        (&["run", "lost.scope", "--verdict"], 2),
-    ] {
+    for (arguments, code) in [("run lost.scope", 0), ("run lost.scope --verdict", 2)] {
         let output = tool(arguments).output().unwrap();
         assert!(String::from_utf8_lossy(&output.stderr).contains("the file is empty"));
         assert_eq!(output.status.code(), Some(code));
@@ -160,7 +137,7 @@ fn run_tells_one_client_with_its_data_and_gives_an_empty_file_no_verdict() {
 fn served(options: &str, input: &str) -> std::process::Output {
     use std::io::Write;
 
-    let mut serve = tool(&["serve", "--port", "0", "--console"]);
+    let mut serve = tool("serve --port 0 --console");
     serve.args(options.split_whitespace()).stdin(Stdio::piped());
     let serve = serve.stdout(Stdio::piped()).stderr(Stdio::piped());
     let serve = serve.spawn().unwrap();
@@ -204,7 +181,7 @@ fn closed_outputs_do_not_change_the_exit_code() {
     ] {
         let (reader, writer) = std::io::pipe().unwrap();
         drop(reader);
-        let mut serve = tool(&["serve", "unheard.scope", "--port", "0", options]);
+        let mut serve = tool(&format!("serve unheard.scope --port 0 {options}"));
         serve
             .stdin(Stdio::null())
             .stdout(writer.try_clone().unwrap());
@@ -219,7 +196,7 @@ fn a_fault_that_fires_is_announced_only_with_a_flag_that_asks_for_it() {
     let script = "set tick 100ms\nuntil leader\nisolate S1\nuntil fired within 5s\nend 500ms";
     std::fs::write(folder.join("fires.scope"), script).unwrap();
     for flags in [&[][..], &["--strict"]] {
-        let mut serve = tool(&["serve", "fires.scope", "--port", "0"]);
+        let mut serve = tool("serve fires.scope --port 0");
         let output = serve.args(flags).output().unwrap();
         let is_announced = String::from_utf8_lossy(&output.stdout).contains("has fired");
         assert!(output.status.success(), "{output:?}");
@@ -233,14 +210,7 @@ fn a_recording_that_was_deleted_during_the_run_is_written_again() {
     use std::io::{BufRead, BufReader};
 
     let path = std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join("deleted.scope");
-    let mut serve = tool(&[
-        "serve",
-        "--port",
-        "0",
-        "--console",
-        "--save",
-        "deleted.scope",
-    ]);
+    let mut serve = tool("serve --port 0 --console --save deleted.scope");
     let mut serve = serve
         .stdin(Stdio::piped())
         .stdout(Stdio::piped())
@@ -271,7 +241,7 @@ fn set_says_how_to_choose_the_servers_and_the_protocol() {
 fn a_stop_answers_a_waiting_caller_and_a_strict_run_misses_its_fault() {
     use std::io::{BufRead, BufReader, Read, Write};
 
-    let mut serve = tool(&["serve", "--port", "0", "--console", "--json", "--strict"]);
+    let mut serve = tool("serve --port 0 --console --json --strict");
     let mut serve = serve
         .stdin(Stdio::piped())
         .stdout(Stdio::piped())

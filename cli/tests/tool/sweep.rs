@@ -1,29 +1,15 @@
 //! `quorumscope sweep` as a person uses it: its CSV, its summary, its exit code, and what an interrupt leaves.
 
-use std::io::{BufRead, BufReader, Write};
-use std::process::{Child, Command, Stdio};
+use std::io::{BufRead, BufReader};
+
+use crate::process::{command, output, start};
 
 const CRASH: &str = "until leader\ncrash leader\nuntil leader\n";
 
-fn start(words: &str, script: &str) -> Child {
-    let mut child = Command::new(env!("CARGO_BIN_EXE_quorumscope"))
-        .args(["sweep", "-"])
-        .args(words.split(' '))
-        .stdin(Stdio::piped())
-        .stdout(Stdio::piped())
-        .stderr(Stdio::piped())
-        .spawn()
-        .unwrap();
-    let mut input = child.stdin.take().unwrap();
-    input.write_all(script.as_bytes()).unwrap();
-    child
-}
-
 /// The exit code, the standard output and the standard error.
 fn sweep(words: &str, script: &str) -> (i32, String, String) {
-    let output = start(words, script).wait_with_output().unwrap();
-    let [out, err] = [output.stdout, output.stderr].map(|it| String::from_utf8(it).unwrap());
-    (output.status.code().unwrap(), out, err)
+    let run = output(&mut command(&format!("sweep - {words}")), script);
+    (run.code, run.out, run.err)
 }
 
 #[test]
@@ -53,7 +39,10 @@ fn rows_come_in_order_and_the_exit_code_tells_a_broken_run_from_a_refused_sweep(
 
 #[test]
 fn a_sweep_that_is_ended_early_has_written_whole_rows_for_every_value() {
-    let mut child = start("downtime by servers 3 5 seeds 50000", CRASH);
+    let mut child = start(
+        &mut command("sweep - downtime by servers 3 5 seeds 50000"),
+        CRASH,
+    );
     let mut rows = BufReader::new(child.stdout.take().unwrap()).lines().skip(1);
     let mut kept: Vec<_> = rows.by_ref().take(4).map(Result::unwrap).collect();
     child.kill().unwrap();
