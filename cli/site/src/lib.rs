@@ -51,7 +51,7 @@ pub use manual::manual;
 pub use markdown::unreadable_formulas;
 pub use own::{build_own, is_for_assignments, is_shared};
 pub use release::{RELEASE, with_release};
-use syntax::{chapter, head};
+use syntax::chapter;
 pub use workshop::workshop_mistakes;
 
 /// The files of a site by their paths, which have `/` between their parts.

@@ -10,7 +10,7 @@ use crate::chapter;
 use crate::contents::{Contents, Source};
 use crate::course::Chapter;
 use crate::figures::escaped;
-use crate::head::Field;
+use crate::syntax::front_matter::Field;
 
 /// The optional file with a course's routes.
 const ROUTES: &str = "_routes.txt";

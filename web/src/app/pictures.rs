@@ -7,7 +7,7 @@ use super::experiments;
 use super::root::App;
 use crate::input::face::Face;
 use crate::pictures::form::sliders;
-use crate::pictures::table::{Input, Picture, Pictures, Room};
+use crate::pictures::registry::{Input, Picture, Pictures, Room};
 use crate::state::model::Model;
 
 impl App {

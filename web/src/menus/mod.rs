@@ -2,11 +2,12 @@
 
 pub mod asks;
 pub(crate) mod chubby;
+pub(crate) mod data;
 pub(crate) mod etcd;
 pub(crate) mod examples;
 pub(crate) mod file_server;
 pub mod members;
-pub(crate) mod nodes;
 pub mod offers;
 pub mod operators;
 pub(crate) mod scene;
+mod server;

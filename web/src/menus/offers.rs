@@ -9,10 +9,10 @@ use quorumscope_core::view::{ClientView, LinkView, MessageView, ServerView, Syst
 
 use super::asks::RECIPES;
 use super::chubby;
+use super::data;
 use super::etcd;
 use super::file_server;
-use super::nodes;
-use super::operators;
+use super::server::for_server;
 use crate::input::Favourite;
 use crate::input::intent::Target;
 pub use crate::input::leader;
@@ -152,70 +152,8 @@ pub fn free_client(view: &View) -> Option<ClientId> {
     names.find(|id| client(view, *id).is_none())
 }
 
-fn for_server(view: &View, server: &ServerView) -> Vec<Offer> {
-    let id = server.id;
-    let mut offers = Vec::new();
-    if !server.up {
-        offers.push(gentle("Restart", format!("restart {id}")));
-        offers.extend(of_links(view, id.into()));
-        if view.scene.is_some() {
-            return offers;
-        }
-        offers.push(harmful("Wipe its disk", format!("wipe {id}")).in_group(DISK));
-        if server.system.is_none() {
-            offers.extend(operators::offers(view, server));
-        }
-        return offers;
-    }
-    offers.extend(requests(id.into(), server.system.as_ref()));
-    offers.push(harmful("Crash", format!("crash {id}")));
-    if server.paused {
-        offers.push(gentle("Resume", format!("resume {id}")));
-    } else {
-        offers.push(harmful("Pause", format!("pause {id}")));
-    }
-    offers.extend(of_links(view, id.into()));
-    let clock = [
-        harmful("Set it 200 ms ahead", format!("clock {id} +200ms")),
-        harmful("Set it 200 ms back", format!("clock {id} -200ms")),
-        harmful(
-            "Let it run 10 % fast",
-            format!("clock {id} drift +100000ppm"),
-        ),
-        gentle("Set it right", format!("clock {id} +0ms drift +0ppm")),
-    ];
-    let is_right = server.clock.offset_us == 0 && server.clock.drift_ppm == 0;
-    let clock = clock.into_iter().filter(|offer| offer.harmful || !is_right);
-    offers.extend(clock.map(|offer| offer.in_group("Its clock")));
-    if view.scene.is_some() {
-        return offers;
-    }
-    let disk = [
-        if server.disk.full {
-            gentle("Make room on its disk", format!("disk {id} ok"))
-        } else {
-            harmful("Fill its disk", format!("disk {id} full"))
-        },
-        harmful("Slow writes to 50 ms", format!("disk {id} 50ms")),
-        harmful(
-            "Limit it to 100 kB/s",
-            format!("disk {id} bandwidth 100kB/s"),
-        ),
-    ];
-    let normal = (!server.disk.full).then(|| gentle("Restore its speed", format!("disk {id} ok")));
-    offers.extend(
-        disk.into_iter()
-            .chain(normal)
-            .map(|offer| offer.in_group(DISK)),
-    );
-    if server.system.is_none() {
-        offers.extend(operators::offers(view, server));
-    }
-    offers
-}
-
 /// What a server or client of a small system can be asked to do.
-fn requests(who: Endpoint, system: Option<&SystemView>) -> impl Iterator<Item = Offer> {
+pub(super) fn requests(who: Endpoint, system: Option<&SystemView>) -> impl Iterator<Item = Offer> {
     let requests = system.into_iter().flat_map(|system| &system.requests);
     requests.map(move |(name, _)| {
         let line = format!("request {who} {name}");
@@ -243,7 +181,7 @@ pub(super) fn cut_off(view: &View, end: Endpoint) -> bool {
 }
 
 /// Isolating, while a link to a server is whole, and healing, while a link is cut.
-fn of_links(view: &View, end: Endpoint) -> impl Iterator<Item = Offer> {
+pub(super) fn of_links(view: &View, end: Endpoint) -> impl Iterator<Item = Offer> {
     let mut others = view
         .servers
         .iter()
@@ -387,8 +325,8 @@ fn for_message(message: &MessageView) -> Vec<Offer> {
 
 /// Read, watch, change and delete, as each running client or as a new one.
 fn for_znode(view: &View, path: &str) -> Vec<Offer> {
-    let mut offers = nodes::rows(view, path);
-    let Some(&(id, _)) = nodes::askers(view).first().filter(|_| has_znodes(view)) else {
+    let mut offers = data::rows(view, path);
+    let Some(&(id, _)) = data::askers(view).first().filter(|_| has_znodes(view)) else {
         return offers;
     };
     let path = path_argument(path);

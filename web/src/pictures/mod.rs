@@ -15,13 +15,13 @@ pub(crate) mod form;
 mod history;
 pub(crate) mod load;
 pub(crate) mod log;
+pub(crate) mod registry;
 mod revisions;
 pub(crate) mod ring;
 mod sequence;
 mod slots;
 mod spans;
 pub(crate) mod sweep;
-pub(crate) mod table;
 
 use quorumscope_core::ids::{Endpoint, ServerId};
 use quorumscope_core::view::View;

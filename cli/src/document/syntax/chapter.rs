@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use super::head::{self, Field};
+use super::front_matter::{self, Field};
 
 /// The fields that mean something here. All others are ignored.
 const FIELDS: [&str; 11] = [
@@ -32,7 +32,7 @@ pub fn read(text: &str) -> (Result<Head, Vec<Wrong>>, usize) {
         let what = "A chapter begins with its head: a line `---`, then `title: …`, `part: …`, `minutes: …` and `question: …`, then a line `---`.";
         return (Err(vec![(0, what.to_owned())]), 0);
     };
-    let (fields, unreadable) = head::fields(&text[lines.clone()], lines.start);
+    let (fields, unreadable) = front_matter::fields(&text[lines.clone()], lines.start);
     let what = "This line of the head is no YAML. Write `name: value`.";
     let mut wrong: Vec<_> = unreadable
         .into_iter()
@@ -87,7 +87,8 @@ pub(crate) fn field(text: &str, name: &str) -> Option<Field> {
 
 /// All fields in the head of a text.
 pub(crate) fn fields(text: &str) -> Vec<Field> {
-    let read = |(lines, _): (Range<usize>, _)| head::fields(&text[lines.clone()], lines.start).0;
+    let read =
+        |(lines, _): (Range<usize>, _)| front_matter::fields(&text[lines.clone()], lines.start).0;
     extent(text).map(read).unwrap_or_default()
 }
 

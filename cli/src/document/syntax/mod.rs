@@ -5,7 +5,7 @@
 
 pub mod block;
 pub mod chapter;
-pub(crate) mod head;
+pub(crate) mod front_matter;
 pub(crate) mod markdown;
 pub mod passage;
 pub(crate) mod typography;

@@ -8,7 +8,7 @@ use yew::prelude::*;
 
 use super::{Open, Props};
 use crate::input::intent::{Intent, Target};
-use crate::menus::{nodes, offers};
+use crate::menus::{data, offers};
 use crate::panels::offer;
 use crate::panels::parts::typed;
 use crate::state::action::{Action, Tab};
@@ -16,7 +16,7 @@ use crate::state::store::Store;
 
 /// The client that acts, and a button for each client. A choice that no longer runs gives way to the first.
 fn asker(view: &View, chosen: &UseStateHandle<Option<ClientId>>) -> Option<(ClientId, Html)> {
-    let askers = nodes::askers(view);
+    let askers = data::askers(view);
     let (client, _) = *askers
         .iter()
         .find(|(id, _)| Some(*id) == **chosen)
@@ -55,7 +55,7 @@ pub(super) fn NodeActs(props: &NodeActsProps) -> Html {
     let Some((client, askers)) = asker(view, &chosen) else {
         return Html::default();
     };
-    let acts = nodes::acts(
+    let acts = data::acts(
         view,
         path,
         client,
@@ -126,7 +126,7 @@ fn CreateForm(props: &CreateProps) -> Html {
         use_state_eq(|| props.path.clone()),
         use_state_eq(|| "v1".to_owned()),
     );
-    let kinds = nodes::kinds(&props.view);
+    let kinds = data::kinds(&props.view);
     let picked = use_state_eq(String::new);
     // Enter takes the proposal. A focused text field would open a phone's keyboard.
     let submit = use_node_ref();
@@ -142,7 +142,7 @@ fn CreateForm(props: &CreateProps) -> Html {
     let Some((client, askers)) = asker(&props.view, &chosen) else {
         return Html::default();
     };
-    let lines = nodes::create(&props.view, client, &path, &value, kind);
+    let lines = data::create(&props.view, client, &path, &value, kind);
     let is_sent = use_state_eq(|| false);
     // A form that is refused stays open, with what the reader has typed.
     use_effect_with((*is_sent, props.is_refused), {

@@ -1,0 +1,68 @@
+//! The menu of a server.
+
+use quorumscope_core::view::{ServerView, View};
+
+use super::offers::{DISK, Offer, gentle, harmful, of_links, requests};
+use super::operators;
+
+pub(super) fn for_server(view: &View, server: &ServerView) -> Vec<Offer> {
+    let id = server.id;
+    let mut offers = Vec::new();
+    if !server.up {
+        offers.push(gentle("Restart", format!("restart {id}")));
+        offers.extend(of_links(view, id.into()));
+        if view.scene.is_some() {
+            return offers;
+        }
+        offers.push(harmful("Wipe its disk", format!("wipe {id}")).in_group(DISK));
+        if server.system.is_none() {
+            offers.extend(operators::offers(view, server));
+        }
+        return offers;
+    }
+    offers.extend(requests(id.into(), server.system.as_ref()));
+    offers.push(harmful("Crash", format!("crash {id}")));
+    if server.paused {
+        offers.push(gentle("Resume", format!("resume {id}")));
+    } else {
+        offers.push(harmful("Pause", format!("pause {id}")));
+    }
+    offers.extend(of_links(view, id.into()));
+    let clock = [
+        harmful("Set it 200 ms ahead", format!("clock {id} +200ms")),
+        harmful("Set it 200 ms back", format!("clock {id} -200ms")),
+        harmful(
+            "Let it run 10 % fast",
+            format!("clock {id} drift +100000ppm"),
+        ),
+        gentle("Set it right", format!("clock {id} +0ms drift +0ppm")),
+    ];
+    let is_right = server.clock.offset_us == 0 && server.clock.drift_ppm == 0;
+    let clock = clock.into_iter().filter(|offer| offer.harmful || !is_right);
+    offers.extend(clock.map(|offer| offer.in_group("Its clock")));
+    if view.scene.is_some() {
+        return offers;
+    }
+    let disk = [
+        if server.disk.full {
+            gentle("Make room on its disk", format!("disk {id} ok"))
+        } else {
+            harmful("Fill its disk", format!("disk {id} full"))
+        },
+        harmful("Slow writes to 50 ms", format!("disk {id} 50ms")),
+        harmful(
+            "Limit it to 100 kB/s",
+            format!("disk {id} bandwidth 100kB/s"),
+        ),
+    ];
+    let normal = (!server.disk.full).then(|| gentle("Restore its speed", format!("disk {id} ok")));
+    offers.extend(
+        disk.into_iter()
+            .chain(normal)
+            .map(|offer| offer.in_group(DISK)),
+    );
+    if server.system.is_none() {
+        offers.extend(operators::offers(view, server));
+    }
+    offers
+}
