@@ -4,7 +4,7 @@ use anyhow::Result;
 use std::path::PathBuf;
 use std::process::Stdio;
 use xtask::shell::{build_pictures, command, root, run, target};
-use xtask::tools::{self, BOTH, FIGURE, FULL, WORKSHOP, compile, linked};
+use xtask::tools::{self, BOTH, FIGURE, FULL, compile, linked};
 
 /// How Cargo is asked for the program that makes the page.
 pub(crate) const PAGE: &[&str] = &["--package", "xtask-page"];
@@ -17,10 +17,7 @@ pub(crate) fn build() -> Result<()> {
     run(compile(&[FULL]).args(["--profile", "web", "--no-default-features"]))?;
     // Cargo gives both modules the same file name.
     std::fs::copy(linked("web", FULL), linked("web", FIGURE))?;
-    // Compiled apart, the workshop gets a core without the other systems.
-    for package in [FULL, WORKSHOP] {
-        run(compile(&[package]).args(["--profile", "web"]))?;
-    }
+    run(compile(&BOTH).args(["--profile", "web"]))?;
     page("small")?;
     println!("The page is in dist/: any web host, or a folder on one, can serve it.");
     Ok(())
