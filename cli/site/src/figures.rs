@@ -67,7 +67,14 @@ impl Block {
             .lines()
             .skip(1)
             .take_while(|line| !line.trim().is_empty());
-        let head: Vec<_> = before.trim_end().lines().chain(after).collect();
+        // Settings such as `seed 5` count only before an option, so one takes the place of `src`.
+        let show = format!("show {}", self.option("show"));
+        let header = listed(SETTINGS, "HEADER");
+        let show = header
+            .iter()
+            .find_map(|name| self.line(name))
+            .map(|_| &*show);
+        let head: Vec<_> = before.trim_end().lines().chain(show).chain(after).collect();
         Self::read(&format!("{}\n\n{script}", head.join("\n")))
     }
 
@@ -311,6 +318,8 @@ mod tests {
             block.wanted()[0].script,
             "protocol zab\nservers 3\nset latency 9ms\nwait 1s\n"
         );
+        let block = Block::read("\nseed 5\nsrc a.scope").with_script("quorumscope 1\nseed 6");
+        assert_eq!(block.wanted()[0].script, "seed 5\n");
     }
 
     #[test]

@@ -5,14 +5,22 @@ use std::collections::HashMap;
 use pulldown_cmark::{CodeBlockKind, Event, Tag, TagEnd};
 
 use super::passage::Passage;
-use super::syntax::markdown::{language, parse};
+use super::syntax::markdown::{language, parser};
 use super::{Mistake, chapter};
 
 /// The HTML of a Markdown text whose first byte is the byte `from` of its file. An attribute `data-heading` has the
 /// name by which links on most sites lead to a heading.
 pub(super) fn to_html(text: &str, from: usize, mistakes: &mut Vec<Mistake>) -> Passage {
-    // Only the beginning of a file can be its head.
-    let head = if from == 0 { chapter::read(text).1 } else { 0 };
+    // Only the beginning of a file can be its head. Before an empty line, `---` is a rule.
+    let is_rule = text
+        .lines()
+        .nth(1)
+        .is_none_or(|line| line.trim().is_empty());
+    let head = if from == 0 && !is_rule {
+        chapter::read(text).1
+    } else {
+        0
+    };
     let (text, from) = (&text[head..], from + head);
     let mut writer = Writer {
         html: Passage::new("", from),
@@ -21,18 +29,9 @@ pub(super) fn to_html(text: &str, from: usize, mistakes: &mut Vec<Mistake>) -> P
         heading: None,
         names: HashMap::new(),
     };
-    for (event, range) in parse(text) {
+    for (event, range) in parser(text).into_offset_iter() {
         let written = &text[range.clone()];
         match event {
-            // Other sites may leave formulas, quotes and dashes as they are written, and a script needs them so.
-            Event::InlineMath(_) | Event::DisplayMath(_) => {
-                writer.write(Event::Text(written.into()), range.start, range.end);
-            }
-            Event::Text(smart)
-                if !smart.is_ascii() && written.chars().all(|mark| "\"'-.".contains(mark)) =>
-            {
-                writer.write(Event::Text(written.into()), range.start, range.end);
-            }
             Event::Start(Tag::CodeBlock(CodeBlockKind::Fenced(_))) if !is_closed(written) => {
                 mistakes.push(Mistake::new(
                     from + range.start,

@@ -50,16 +50,9 @@ fn files(folder: &str, ending: &str) -> Vec<String> {
     files
 }
 
-/// Every page of the manual.
+/// The pages in the folders of the manual.
 fn manual() -> Vec<String> {
-    let parts = [
-        "",
-        "guide",
-        "teaching",
-        "reference",
-        "systems",
-        "development",
-    ];
+    let parts = ["guide", "teaching", "reference", "systems", "development"];
     parts
         .map(|part| files(&format!("docs/{part}"), "md"))
         .concat()
@@ -80,6 +73,7 @@ fn every_chapter_of_the_course_holds() {
 fn every_page_of_the_documentation_and_the_example_hold() {
     let pages = [
         manual(),
+        files("docs", "md"),
         files(".", "md"),
         files("static/pages", "html"),
         files("static/live", "html"),
@@ -90,7 +84,7 @@ fn every_page_of_the_documentation_and_the_example_hold() {
     assert_eq!(code, Some(0), "{said}");
 }
 
-/// A block of the language `scope` is a whole script. Each page that is named after a protocol needs one.
+/// A block of the language `scope` is a whole script. Each page that is named after a protocol needs one, or a figure.
 #[test]
 fn every_script_of_the_documentation_holds() {
     // The page about the language shows where a digest stands, and makes one up.
@@ -390,4 +384,10 @@ fn the_check_prints_the_steps_of_a_question_and_warns_if_there_is_nothing_to_wat
 fn a_mistake_in_a_further_run_has_its_own_line() {
     let text = "```quorumscope\nshow slots\n\n--- Raft\nuntil leader\n--- Zab\nprotocol zab\ncrash S9\n```\n";
     assert_wrong(&page("runs", "runs.md", text), &[("8:7", "S9")]);
+}
+
+#[test]
+fn a_page_of_another_site_is_not_typeset_like_a_chapter() {
+    let text = "---\n\n```quorumscope\nid f\n```\n\n---\n\n## Votes {.unnumbered}\n\n[a](#votes) $5 [b](<#f: crash S1>) US$6";
+    assert_wrong(&page("other-site", "notes.md", text), &[]);
 }

@@ -9,21 +9,21 @@ pub(crate) const LANGUAGE: &str = "quorumscope";
 
 /// The extensions of Markdown that a chapter may use.
 const OPTIONS: Options = Options::ENABLE_TABLES
-    .union(Options::ENABLE_SMART_PUNCTUATION)
     .union(Options::ENABLE_FOOTNOTES)
     .union(Options::ENABLE_STRIKETHROUGH)
-    .union(Options::ENABLE_HEADING_ATTRIBUTES)
-    .union(Options::ENABLE_MATH);
+    .union(Options::ENABLE_HEADING_ATTRIBUTES);
 
+/// Parses a text, and leaves its formulas, quotes and dashes as they are written, as many other sites do.
 pub(crate) fn parser(text: &str) -> Parser<'_> {
     Parser::new_ext(text, OPTIONS)
 }
 
-/// Parses a text, and takes back the readings that its author has probably not meant.
+/// The same blocks, typeset for a course. It takes back the readings that its author has probably not meant.
 pub(crate) fn parse(text: &str) -> Vec<(Event<'_>, Range<usize>)> {
     let mut events = Vec::new();
     let mut braces = None;
-    for (mut event, range) in parser(text).into_offset_iter() {
+    let typeset = OPTIONS | Options::ENABLE_SMART_PUNCTUATION | Options::ENABLE_MATH;
+    for (mut event, range) in Parser::new_ext(text, typeset).into_offset_iter() {
         let next = text[range.end..].chars().next().unwrap_or(' ');
         let ends_price = text[..range.start].ends_with(|last: char| last.is_ascii_digit())
             && ["$/", "$,", "$.", "$;", "$)", "$-"]
@@ -107,7 +107,7 @@ pub(crate) fn code<'a>(events: impl Iterator<Item = Event<'a>>) -> String {
 
 /// Each code block of a text: its bytes, its kind and its lines.
 pub(crate) fn code_blocks(text: &str) -> Vec<(Range<usize>, CodeBlockKind<'_>, String)> {
-    let (mut events, mut blocks) = (parse(text).into_iter(), Vec::new());
+    let (mut events, mut blocks) = (parser(text).into_offset_iter(), Vec::new());
     while let Some((event, range)) = events.next() {
         if let Event::Start(Tag::CodeBlock(kind)) = event {
             blocks.push((range, kind, code(events.by_ref().map(|(event, _)| event))));
