@@ -18,6 +18,9 @@ const FILES: &str = r#"<link rel="stylesheet" href="manual.css">
 const SEARCH: &str = r#"<div class="search" role="search"><input type="search" aria-label="Search the manual" placeholder="Search the manual" data-unit="pages" data-within="the manual"></div>
 <div class="results" aria-live="polite"></div>"#;
 
+const ABOUT_BLOCK: &str =
+    "<small>The settings of this figure, and after the first empty line its script:</small>";
+
 struct Page {
     file: PathBuf,
     address: String,
@@ -35,6 +38,13 @@ pub fn manual(folder: &Path) -> Result<Files> {
         let mut events = adapt(markdown::events(&text, ""), page, &pages, &mut files)?;
         markdown::name_headings(&mut events, &["contents"]);
         let title = own::title(&events);
+        // The element turns the first copy into a figure, and the second shows how it is written.
+        let events = markdown::replace_blocks(events, is_figure, |block| {
+            let block = escaped(block);
+            format!(
+                "<pre hidden><code class=\"language-quorumscope\">{block}</code></pre>\n{ABOUT_BLOCK}\n<pre><code>{block}</code></pre>\n"
+            )
+        });
         if !page.part.is_empty() {
             let about = format!("{} {}", page.part, page.name);
             entries.push(search::entry(
@@ -44,13 +54,6 @@ pub fn manual(folder: &Path) -> Result<Files> {
                 &search::sections(&events),
             ));
         }
-        // The element turns the first copy into a figure, and the second shows how it is written.
-        let events = markdown::replace_blocks(events, is_figure, |block| {
-            let block = escaped(block);
-            format!(
-                "<pre hidden><code class=\"language-quorumscope\">{block}</code></pre>\n<pre><code>{block}</code></pre>\n"
-            )
-        });
         let mut body = String::new();
         html::push_html(&mut body, events.into_iter());
         // What scrolls sideways must be within the keyboard's reach.

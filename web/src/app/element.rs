@@ -1,4 +1,4 @@
-//! The element for its host page: what `static/quorum-scope.js` holds and calls.
+//! The element for its host page: what `static/element` holds and calls.
 
 use std::cell::{OnceCell, RefCell};
 use std::rc::Rc;
