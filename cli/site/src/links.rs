@@ -11,9 +11,9 @@ use html5gum::{Token, Tokenizer};
 use percent_encoding::percent_decode_str;
 use pulldown_cmark::{Event, Tag};
 
-use crate::Files;
 use crate::figures::Block;
-use crate::syntax::markdown;
+use crate::syntax::markdown::code;
+use crate::{Files, markdown};
 
 /// An address in a page.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -108,7 +108,7 @@ fn of_markdown(text: &str) -> Vec<Reference> {
             Event::Start(Tag::HtmlBlock) => in_html(&text[range.clone()]),
             Event::InlineHtml(html) => in_html(html),
             Event::Start(Tag::CodeBlock(kind)) if crate::figures::is_figure(kind) => {
-                let lines = markdown::code(events.by_ref().map(|(event, _)| event));
+                let lines = code(events.by_ref().map(|(event, _)| event));
                 vec![(Block::read(&lines).option("src").to_owned(), false)]
             }
             _ => Vec::new(),

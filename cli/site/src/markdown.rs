@@ -1,13 +1,14 @@
 //! The Markdown of a chapter: footnotes, struck text, formulas and the anchors of headings.
 
 use std::collections::HashMap;
+use std::ops::Range;
 use std::thread;
 
 use math_core::{LatexToMathML, MathCoreConfig, MathDisplay};
-use pulldown_cmark::{CodeBlockKind, Event, Tag, TagEnd};
+use pulldown_cmark::{CodeBlockKind, Event, Options, Parser, Tag, TagEnd};
 
 use crate::chapter;
-use crate::syntax::markdown::{code, language, parse};
+use crate::syntax::markdown::{OPTIONS, code, language};
 
 /// The converter recurses into each group. It gets a stack that holds the deepest formula of this length.
 const MAX_FORMULA_BYTES: usize = 1_000;
@@ -47,6 +48,54 @@ pub fn unreadable_formulas(text: &str) -> Vec<(usize, String)> {
     formulas
         .filter_map(|(event, range)| Some((range.start, mathml(&event).err()?)))
         .collect()
+}
+
+/// Parses a text with formulas and curly quotes, and takes back the readings that its author has probably not meant.
+pub(crate) fn parse(text: &str) -> Vec<(Event<'_>, Range<usize>)> {
+    let mut events = Vec::new();
+    let mut braces = None;
+    let typeset = OPTIONS | Options::ENABLE_SMART_PUNCTUATION | Options::ENABLE_MATH;
+    for (mut event, range) in Parser::new_ext(text, typeset).into_offset_iter() {
+        let next = text[range.end..].chars().next().unwrap_or(' ');
+        let ends_price = text[..range.start].ends_with(|last: char| last.is_ascii_digit())
+            && ["$/", "$,", "$.", "$;", "$)", "$-"]
+                .iter()
+                .any(|start| text[range.start..].starts_with(start));
+        match &mut event {
+            // One tilde means "about".
+            Event::Start(Tag::Strikethrough) | Event::End(TagEnd::Strikethrough)
+                if !text[range.start..].starts_with("~~") =>
+            {
+                event = Event::Text("~".into());
+            }
+            // As in Pandoc, `$5-$10` is no formula. Nor are `5$/h or 6$/h` and `$HOME/$USER`.
+            Event::InlineMath(_)
+                if ends_price || next.is_ascii_digit() || next.is_ascii_uppercase() =>
+            {
+                event = Event::Text(text[range.clone()].into());
+            }
+            // The braces of a heading such as "The set {a, b}" name no id.
+            Event::Start(Tag::Heading {
+                id: None,
+                classes,
+                attrs,
+                ..
+            }) if !classes.is_empty() || !attrs.is_empty() => {
+                classes.clear();
+                attrs.clear();
+                let line = text[range.clone()].lines().next().unwrap_or_default();
+                braces = line
+                    .rfind('{')
+                    .map(|at| format!(" {}", line[at..].trim_end()));
+            }
+            Event::End(TagEnd::Heading(_)) if let Some(braces) = braces.take() => {
+                events.push((Event::Text(braces.into()), range.clone()));
+            }
+            _ => {}
+        }
+        events.push((event, range));
+    }
+    events
 }
 
 fn mathml(formula: &Event<'_>) -> Result<String, String> {

@@ -8,7 +8,7 @@ use pulldown_cmark::{CodeBlockKind, Event, Options, Parser, Tag, TagEnd};
 pub(crate) const LANGUAGE: &str = "quorumscope";
 
 /// The extensions of Markdown that a chapter may use.
-const OPTIONS: Options = Options::ENABLE_TABLES
+pub(crate) const OPTIONS: Options = Options::ENABLE_TABLES
     .union(Options::ENABLE_FOOTNOTES)
     .union(Options::ENABLE_STRIKETHROUGH)
     .union(Options::ENABLE_HEADING_ATTRIBUTES);
@@ -16,54 +16,6 @@ const OPTIONS: Options = Options::ENABLE_TABLES
 /// Parses a text, and leaves its formulas, quotes and dashes as they are written, as many other sites do.
 pub(crate) fn parser(text: &str) -> Parser<'_> {
     Parser::new_ext(text, OPTIONS)
-}
-
-/// The same blocks, typeset for a course. It takes back the readings that its author has probably not meant.
-pub(crate) fn parse(text: &str) -> Vec<(Event<'_>, Range<usize>)> {
-    let mut events = Vec::new();
-    let mut braces = None;
-    let typeset = OPTIONS | Options::ENABLE_SMART_PUNCTUATION | Options::ENABLE_MATH;
-    for (mut event, range) in Parser::new_ext(text, typeset).into_offset_iter() {
-        let next = text[range.end..].chars().next().unwrap_or(' ');
-        let ends_price = text[..range.start].ends_with(|last: char| last.is_ascii_digit())
-            && ["$/", "$,", "$.", "$;", "$)", "$-"]
-                .iter()
-                .any(|start| text[range.start..].starts_with(start));
-        match &mut event {
-            // One tilde means "about".
-            Event::Start(Tag::Strikethrough) | Event::End(TagEnd::Strikethrough)
-                if !text[range.start..].starts_with("~~") =>
-            {
-                event = Event::Text("~".into());
-            }
-            // As in Pandoc, `$5-$10` is no formula. Nor are `5$/h or 6$/h` and `$HOME/$USER`.
-            Event::InlineMath(_)
-                if ends_price || next.is_ascii_digit() || next.is_ascii_uppercase() =>
-            {
-                event = Event::Text(text[range.clone()].into());
-            }
-            // The braces of a heading such as "The set {a, b}" name no id.
-            Event::Start(Tag::Heading {
-                id: None,
-                classes,
-                attrs,
-                ..
-            }) if !classes.is_empty() || !attrs.is_empty() => {
-                classes.clear();
-                attrs.clear();
-                let line = text[range.clone()].lines().next().unwrap_or_default();
-                braces = line
-                    .rfind('{')
-                    .map(|at| format!(" {}", line[at..].trim_end()));
-            }
-            Event::End(TagEnd::Heading(_)) if let Some(braces) = braces.take() => {
-                events.push((Event::Text(braces.into()), range.clone()));
-            }
-            _ => {}
-        }
-        events.push((event, range));
-    }
-    events
 }
 
 /// The language of a code block.
