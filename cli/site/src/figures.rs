@@ -60,21 +60,21 @@ pub(crate) fn is_figure(kind: &CodeBlockKind<'_>) -> bool {
 impl Block {
     /// The same block with this script in place of its `src`, because a page on a disk cannot fetch a file.
     pub(crate) fn with_script(&self, script: &str) -> Self {
-        let (before, rest) = self
-            .text
-            .split_at(self.line("src").map_or(0, |line| line.at));
-        let after = rest
-            .lines()
-            .skip(1)
-            .take_while(|line| !line.trim().is_empty());
-        // Settings such as `seed 5` count only before an option, so one takes the place of `src`.
-        let show = format!("show {}", self.option("show"));
+        let row = |name| Some(self.text[..self.line(name)?.at].matches('\n').count());
+        let src = row("src").unwrap_or_default();
+        let mut head: Vec<_> = self.text.lines().collect();
+        let end = (src..head.len()).find(|row| head[*row].trim().is_empty());
+        head.truncate(end.unwrap_or(head.len()));
+        // Settings such as `seed 5` count only before an option, so `show` takes the place of `src`.
         let header = listed(SETTINGS, "HEADER");
-        let show = header
-            .iter()
-            .find_map(|name| self.line(name))
-            .map(|_| &*show);
-        let head: Vec<_> = before.trim_end().lines().chain(show).chain(after).collect();
+        match row("show") {
+            Some(show) if show < src => {
+                head.swap(show, src);
+                head.remove(show);
+            }
+            None if header.iter().any(|name| self.line(name).is_some()) => head[src] = "show",
+            _ => _ = head.remove(src),
+        }
         Self::read(&format!("{}\n\n{script}", head.join("\n")))
     }
 
@@ -320,6 +320,8 @@ mod tests {
         );
         let block = Block::read("\nseed 5\nsrc a.scope").with_script("quorumscope 1\nseed 6");
         assert_eq!(block.wanted()[0].script, "seed 5\n");
+        let block = Block::read("show ring\nseed 5\nsrc a.scope").with_script("wait 1s");
+        assert_eq!(block.text, "seed 5\nshow ring\n\nwait 1s");
     }
 
     #[test]
