@@ -46,7 +46,7 @@ pub use base::{
     bandwidth, digest, explain, ids, message_kinds, quorum, random, rules, scene, sentence, time,
     traits,
 };
-use base::{defaults, dice, erased, sorted};
+use base::{concern, defaults, dice, erased, gist, sorted};
 // Only the page needs it.
 #[doc(hidden)]
 pub use base::sorting;

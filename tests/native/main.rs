@@ -9,6 +9,7 @@ mod digests;
 mod errors;
 mod etcd_edges;
 mod etcd_real;
+mod explanations;
 mod fuzz;
 mod goals;
 mod impossible;

@@ -34,6 +34,7 @@ impl Judged {
         let mut lines = vec![format!("right is {}", self.right)];
         for (place, cue) in cues.iter().enumerate() {
             lines.push(format!("          {}. {}", place + 1, cue.text));
+            lines.extend(cue.why.iter().map(|why| format!("             {why}")));
         }
         let mut notes = vec![lines.join("\n")];
         if !is_eventful {
@@ -138,7 +139,7 @@ pub(super) fn judge(
         at: question.at,
         right: right.iter().map(quoted).collect::<Vec<_>>().join(" and "),
         choices,
-        direction: rehearsal.explain(&run, evidence, first.because.text()),
+        direction: rehearsal.explain(&run, evidence, ""),
         run,
     })
 }

@@ -11,6 +11,7 @@ mod grade;
 mod link;
 mod merge;
 mod new;
+mod path;
 mod picture;
 mod rules;
 mod run;
@@ -38,6 +39,8 @@ struct Args {
 enum Task {
     /// Runs a script to its end and tells what happened.
     Run(run::Run),
+    /// Runs a script, and follows the requests of a client to their ends.
+    Path(path::Path),
     /// Runs an ensemble in real time, for real ZooKeeper clients to connect to.
     Serve(serve::Serve),
     /// Serves the course or your own chapters, and the manual. It can also write the site.
@@ -78,6 +81,7 @@ enum Task {
 pub(crate) fn run() -> Verdict {
     let outcome = match Args::parse().task {
         Task::Run(task) => run::run(&task),
+        Task::Path(task) => path::run(&task),
         Task::Serve(task) => serve::serve(&task),
         Task::Course(task) => course::course(&task),
         Task::New(task) => new::new(&task),

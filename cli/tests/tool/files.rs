@@ -191,7 +191,11 @@ fn scripts_of_709ade7_pass_and_do_what_they_say() {
         ("data-like-options", "--json", r#""data": "-x""#),
         ("data-like-options", "--json", r#""data": "version2""#),
         ("slow-client", "--state", "A is connecting to"),
-        ("slow-disks-under-zab", "--state", "No leader yet."),
+        (
+            "slow-disks-under-zab",
+            "--state",
+            "The disk of S5 takes 2000 ms.",
+        ),
         ("slow-votes", "--state", "links or disks are too slow"),
     ] {
         let file = format!("../../released/709ade7/{name}.scope");

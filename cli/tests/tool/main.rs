@@ -9,6 +9,7 @@ mod lecture;
 mod lecturers;
 mod own_course;
 mod pages;
+mod path;
 mod process;
 mod released;
 mod serve;

@@ -6,6 +6,7 @@
 
 use serde::Serialize;
 
+pub use crate::gist::Gist;
 use crate::ids::ServerId;
 
 /// A rule that a fact follows, and where it is written down.
@@ -79,6 +80,11 @@ pub trait Explain {
         None
     }
 
+    /// The kind and the subjects of the fact.
+    fn gist(&self) -> Gist {
+        Gist::default()
+    }
+
     /// How much a reader who steps through a run cares.
     fn weight(&self) -> Weight;
 }
@@ -128,6 +134,10 @@ macro_rules! explain_by {
 
             fn rule(&self) -> Option<$crate::explain::Rule> {
                 self.$inner().rule()
+            }
+
+            fn gist(&self) -> $crate::explain::Gist {
+                self.$inner().gist()
             }
 
             fn weight(&self) -> $crate::explain::Weight {

@@ -1,11 +1,13 @@
 //! The vocabulary that all other folders share: time, ids, chance, digests, rules, sentences and scenes.
 
 pub mod bandwidth;
+pub(crate) mod concern;
 pub(crate) mod defaults;
 pub(crate) mod dice;
 pub mod digest;
 pub(crate) mod erased;
 pub mod explain;
+pub(crate) mod gist;
 pub mod ids;
 pub mod message_kinds;
 pub mod quorum;

@@ -3,6 +3,7 @@
 use std::fmt::Display;
 
 use super::service::{DiskWrite, Kind, Message, Storage};
+use crate::concern::Concern;
 use crate::erased::Value;
 use crate::paxos::{self, Entry, Header, Payload, Report, Slot, Slots};
 
@@ -115,6 +116,16 @@ impl<P: Payload + Display> Message for paxos::Message<P> {
             }
             _ => 0,
         }
+    }
+
+    fn concerns(&self) -> Vec<Concern> {
+        let Self::Accept { first, values, .. } = self else {
+            return Vec::new();
+        };
+        (first.number()..)
+            .zip(values.iter())
+            .map(|(slot, value)| Concern::Entry(value.id(slot)))
+            .collect()
     }
 }
 

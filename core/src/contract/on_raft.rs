@@ -3,6 +3,7 @@
 use std::fmt::Display;
 
 use super::service::{DiskWrite, Kind, Message, Storage};
+use crate::concern::Concern;
 use crate::erased::Value;
 use crate::raft::{self, AppendOutcome, Index, Payload};
 
@@ -67,6 +68,16 @@ impl<P: Payload + Display> Message for raft::Message<P> {
             raft::Message::InstallSnapshot { length, .. } => *length,
             _ => 0,
         }
+    }
+
+    fn concerns(&self) -> Vec<Concern> {
+        let Self::AppendEntries { entries, .. } = self else {
+            return Vec::new();
+        };
+        entries
+            .iter()
+            .map(|entry| Concern::Entry(entry.id()))
+            .collect()
     }
 }
 

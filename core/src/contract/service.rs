@@ -1,6 +1,7 @@
 //! The messages, disks and facts of services, as the world carries them. `sim::host` has the rest of the contract.
 
 use super::{MessageKind, System};
+use crate::concern::Concern;
 use crate::erased::{Value, erased};
 use crate::explain::Explain;
 use crate::ids::ConnectionId;
@@ -31,6 +32,11 @@ pub(crate) trait Message {
     /// Its size without headers.
     fn payload_bytes(&self) -> u64 {
         0
+    }
+
+    /// The calls, entries and changes that it carries. Without any, it belongs to the request that has caused it.
+    fn concerns(&self) -> Vec<Concern> {
+        Vec::new()
     }
 }
 

@@ -14,8 +14,8 @@ use super::release::Replay;
 use super::tape::{MarkKind, Tape};
 use crate::check::Violation;
 use crate::digest::Digest;
-use crate::ids::EventId;
-use crate::script::{Command, Header, Located, Refused, Step, warning};
+use crate::ids::{ClientId, EventId};
+use crate::script::{ClientAction, Command, Header, Located, Refused, Step, warning};
 use crate::sim::{Record, World};
 use crate::time::Time;
 use crate::view::digest_of;
@@ -59,6 +59,10 @@ pub(super) struct Deed {
     before: EventId,
     pub(super) last: EventId,
     pub(super) is_readers: bool,
+    /// The client and the number of the operation that it has asked for.
+    pub(super) operation: Option<(ClientId, u64)>,
+    /// Whether that client was paused, so that the operation begins later.
+    pub(super) is_delayed: bool,
 }
 
 impl Deed {
@@ -320,7 +324,24 @@ impl Branch {
             self.frontier.cursor.world.event(),
         );
         let done = self.frontier.command(command)?;
+        let world = &self.frontier.cursor.world;
+        let client = match done {
+            Command::Client {
+                client,
+                action: ClientAction::Request(_),
+            } => Some(client),
+            Command::Client {
+                client,
+                action: ClientAction::Close,
+            } if world.client(client).is_some() => Some(client),
+            Command::Call { client, ref call } if !crate::file_server::language::owns(call) => {
+                Some(client)
+            }
+            _ => None,
+        };
         self.deeds.push(Deed {
+            operation: client.and_then(|client| Some((client, world.latest_operation(client)?))),
+            is_delayed: client.is_some_and(|client| world.is_client_paused(client)),
             moves,
             before,
             last: self.frontier.cursor.world.event(),

@@ -8,6 +8,7 @@ mod direction;
 mod episodes;
 mod follow;
 mod paths;
+mod replay;
 mod tasks;
 mod telling;
 mod tracing;

@@ -3,7 +3,7 @@
 use std::fmt;
 
 use super::{Ballot, Configuration, Slot, rules};
-use crate::explain::{Explain, Rule, Weight};
+use crate::explain::{Explain, Gist, Rule, Weight};
 use crate::ids::ServerId;
 use crate::sentence::{verb, words};
 use crate::time::Duration;
@@ -385,5 +385,9 @@ impl Explain for Fact {
             | Self::MembersChange { .. } => Weight::Step,
             _ => Weight::Turn,
         }
+    }
+
+    fn gist(&self) -> Gist {
+        super::gist::of(self).in_protocol()
     }
 }

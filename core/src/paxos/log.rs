@@ -6,6 +6,7 @@ use std::sync::Arc;
 use imbl::Vector;
 
 use super::{Ballot, Configuration, Payload, Slot};
+use crate::concern::EntryId;
 use crate::ids::ServerId;
 
 /// What can be chosen for a slot.
@@ -35,6 +36,17 @@ pub enum Value<P> {
         /// How many disks it has lost.
         disk: u32,
     },
+}
+
+impl<P> Value<P> {
+    /// A value keeps its identity when a later master proposes it again under another ballot.
+    pub(crate) const fn id(&self, slot: u64) -> EntryId {
+        let term = match self {
+            Self::Command { epoch, .. } => *epoch,
+            _ => 0,
+        };
+        EntryId { term, index: slot }
+    }
 }
 
 impl<P: Payload> Value<P> {

@@ -34,6 +34,7 @@ mod durable;
 mod election;
 mod erased;
 mod fact;
+mod gist;
 mod inspect;
 pub(crate) mod invariants;
 mod io;

@@ -5,10 +5,11 @@
 use std::fmt::{self, Display};
 
 use super::{
-    AppendOutcome, Ballot, Configuration, Content, Durable, ForgetError, HardState, Index, Log,
-    LogPosition, Message, MessageKind, PartialSnapshot, Payload, Progress, Reconfiguration,
+    AppendOutcome, Ballot, Configuration, Content, Durable, Entry, ForgetError, HardState, Index,
+    Log, LogPosition, Message, MessageKind, PartialSnapshot, Payload, Progress, Reconfiguration,
     ReconfigureError, Replica, Role, Rules, Settings, Snapshot, Term, TransferError,
 };
+use crate::concern::EntryId;
 use crate::ids::ServerId;
 use crate::time::{Duration, Time};
 
@@ -190,6 +191,15 @@ impl<P: Display> Display for Content<P> {
             Self::Noop => f.write_str("no-op"),
             Self::Command(command) => command.fmt(f),
             Self::Configuration(configuration) => configuration.fmt(f),
+        }
+    }
+}
+
+impl<P> Entry<P> {
+    pub(crate) const fn id(&self) -> EntryId {
+        EntryId {
+            term: self.term.number(),
+            index: self.index.number(),
         }
     }
 }

@@ -31,6 +31,7 @@ use crate::time::{Duration, Time};
 mod election;
 mod fact;
 mod fields;
+mod gist;
 mod inspect;
 mod io;
 mod log;

@@ -10,7 +10,7 @@ use super::reasons::{
 };
 use super::role::Role;
 use super::rules;
-use crate::explain::{Explain, Rule, Weight};
+use crate::explain::{Explain, Gist, Rule, Weight};
 use crate::ids::ServerId;
 
 const ELECTION_TIMEOUT: Rule = Rule {
@@ -304,6 +304,10 @@ impl Explain for RaftFact {
             Self::Campaign(fact) => fact.weight(),
             Self::Read(fact) => fact.weight(),
         }
+    }
+
+    fn gist(&self) -> Gist {
+        super::gist::of(self).in_protocol()
     }
 }
 

@@ -99,6 +99,9 @@ impl World {
         let Some(machine) = self.clients.get_mut(&id).filter(|it| !it.killed) else {
             return;
         };
+        if let Some(probe) = &mut self.probe {
+            probe.client = Some(id);
+        }
         let random = Bits(machine.random.draw());
         for output in machine.program.step(self.now, random, input) {
             self.carry_out_for_client(id, output);

@@ -8,6 +8,7 @@ use super::fact::{Fact, Record, WorldFact};
 use super::world::World;
 use crate::bandwidth::Bandwidth;
 use crate::explain::{Explain, Rule, Weight};
+use crate::gist::{FactKind, Gist};
 use crate::ids::{Endpoint, ServerId};
 use crate::time::Duration;
 
@@ -140,5 +141,13 @@ impl Explain for Diagnosis {
 
     fn weight(&self) -> Weight {
         Weight::Turn
+    }
+
+    fn gist(&self) -> Gist {
+        match &*self.0 {
+            Finding::SlowLink { peer, .. } => FactKind::Timeout.gist().peer(*peer),
+            Finding::Watches { path, .. } => FactKind::Other.gist().key(Some(path)),
+            Finding::Remark(_) => FactKind::Other.gist(),
+        }
     }
 }

@@ -7,6 +7,7 @@ use crate::client::ClientFact;
 use crate::contract;
 use crate::contract::gated;
 use crate::explain::{Explain, Weight, explain_by};
+use crate::gist::{FactKind, Gist};
 use crate::ids::{ClientId, Endpoint, EventId, MessageId, ServerId};
 use crate::raft::{Configuration, RaftFact};
 use crate::server::ServerFact;
@@ -225,6 +226,18 @@ impl Death {
             Self::ConnectionClosed => "connection closed",
         }
     }
+
+    /// Why a message from `from` to `to` was lost, as a clause.
+    pub(crate) fn reason(self, from: Endpoint, to: Endpoint) -> String {
+        match self {
+            Self::Lost => "the network loses messages".into(),
+            Self::Cut => format!("the link {from} → {to} is cut"),
+            Self::Dropped => "it was dropped".into(),
+            Self::DeadServer => format!("{to} is down"),
+            Self::StaleTerm => "its term is over".into(),
+            Self::ConnectionClosed => "the connection is closed".into(),
+        }
+    }
 }
 
 /// `S1`, `client A`.
@@ -392,14 +405,7 @@ impl Explain for WorldFact {
             Self::AskedWhilePaused { .. } => Some("it is paused".into()),
             Self::SessionTakenOver { .. } => Some("it knows the session's id and password".into()),
             Self::ConfigurationWritten { .. } => Some("it reads the file when it starts".into()),
-            Self::MessageDied { from, to, why, .. } => Some(match why {
-                Death::Lost => "the network loses messages".into(),
-                Death::Cut => format!("the link {from} → {to} is cut"),
-                Death::Dropped => "you dropped it".into(),
-                Death::DeadServer => format!("{to} is down"),
-                Death::StaleTerm => "its term is over".into(),
-                Death::ConnectionClosed => "the connection is closed".into(),
-            }),
+            Self::MessageDied { from, to, why, .. } => Some(why.reason(*from, *to)),
             _ => None,
         }
     }
@@ -411,6 +417,13 @@ impl Explain for WorldFact {
             } if *told_before || kind.row().is_routine => Weight::Quiet,
             Self::MessageDied { .. } => Weight::Step,
             _ => Weight::Turn,
+        }
+    }
+
+    fn gist(&self) -> Gist {
+        match self {
+            Self::MessageDied { to, .. } => FactKind::Loss.gist().peer(*to),
+            _ => FactKind::Act.gist(),
         }
     }
 }

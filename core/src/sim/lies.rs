@@ -147,6 +147,7 @@ impl World {
         self.check_server(server)?;
         self.begin_act();
         self.nodes[server.position()].lie.0 = lie;
+        self.has_had_liar = true;
         self.remark(format!("from now on, {server} {}", lie.deed()));
         Ok(())
     }
@@ -155,5 +156,9 @@ impl World {
     pub(crate) fn liars(&self) -> impl Iterator<Item = (ServerId, Lie)> {
         let all = self.nodes.iter().map(|node| (node.id, node.lie.0));
         all.filter(|(_, lie)| *lie != Lie::None)
+    }
+
+    pub(crate) const fn has_had_liar(&self) -> bool {
+        self.has_had_liar
     }
 }

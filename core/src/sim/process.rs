@@ -3,6 +3,7 @@
 //! There are three adapters: for ZooKeeper's server (`service`), for every `Program` (`systems`), and for every
 //! `Service` (`host`).
 
+use crate::concern::{CallKey, Executions};
 use crate::erased::erased;
 use crate::ids::ServerId;
 use crate::machine::{Clocks, Input, Output};
@@ -33,6 +34,16 @@ pub(crate) trait Process {
     }
 
     fn take_snapshot(&mut self, _clocks: Clocks, _random: &mut Random, _out: &mut Vec<Output>) {}
+
+    /// Where the server lists the entries that it applies, if it has a log.
+    fn executions(&mut self) -> Option<&mut Executions> {
+        None
+    }
+
+    /// Whether the server keeps a call that it may still put into the log.
+    fn holds(&self, _call: CallKey) -> bool {
+        false
+    }
 }
 
 erased! {

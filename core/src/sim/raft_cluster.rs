@@ -3,7 +3,8 @@
 use std::fmt::{Debug, Display};
 use std::sync::Arc;
 
-use super::{Node, World, ZooKeeperOnRaft};
+use super::{LogEntry, Node, World, ZooKeeperOnRaft};
+use crate::concern::CallKey;
 use crate::contract::{Record, ServiceWrite};
 use crate::erased::Value;
 use crate::ids::ServerId;
@@ -26,6 +27,9 @@ pub(crate) trait RaftCluster: Copy + Default + Debug + Sync + 'static {
     fn write(write: raft::Write<Self::Command>) -> Write {
         Write::System(Record::Service(ServiceWrite::new(write)))
     }
+
+    /// The client's call that a command carries.
+    fn call(command: &Self::Command) -> Option<CallKey>;
 }
 
 /// A [`RaftCluster`] for code that does not look into commands.
@@ -35,6 +39,8 @@ pub(crate) trait AnyRaftCluster: Sync {
     fn any_message<'a>(&self, message: &'a PeerMessage) -> Option<&'a dyn AnyMessage>;
     /// The writes that leave this term and vote on a disk, and no-ops of these terms.
     fn given_writes(&self, hard: HardState, terms: &[u16]) -> Vec<Write>;
+
+    fn entry(&self, node: &Node, index: u64) -> Option<LogEntry>;
 }
 
 impl<C: RaftCluster> AnyRaftCluster for C {
@@ -62,6 +68,23 @@ impl<C: RaftCluster> AnyRaftCluster for C {
             raft::Write::Append { entries },
         ];
         writes.map(C::write).into()
+    }
+
+    fn entry(&self, node: &Node, index: u64) -> Option<LogEntry> {
+        let log = match C::server(node) {
+            Some(server) => server.replica().log(),
+            None => &C::disk(node)?.log,
+        };
+        let entry = log.get(raft::Index::new(index))?;
+        let call = match &entry.content {
+            raft::Content::Command(command) => C::call(command),
+            _ => None,
+        };
+        Some(LogEntry {
+            id: entry.id(),
+            call,
+            result: None,
+        })
     }
 }
 

@@ -46,6 +46,11 @@ impl Settings {
         }
         Ok(())
     }
+
+    pub(crate) fn is_off(&self, name: &str) -> bool {
+        let mut restored = self.clone();
+        restored.switch_rule(name, true).is_ok() && restored != *self
+    }
 }
 
 #[cfg(test)]

@@ -51,6 +51,11 @@ impl Standstill {
         self.received.iter().map(|(input, _)| input)
     }
 
+    /// The commands that wait for the process.
+    pub(super) fn asked(&self) -> impl Iterator<Item = &ClientInput> {
+        self.asked.iter().map(|(input, _)| input)
+    }
+
     /// Whether it takes in what has waited.
     pub(super) fn catches_up(&self) -> bool {
         self.pace == Pace::CatchesUp
@@ -113,25 +118,32 @@ impl World {
 
     /// Something that a client's application wants: done at once, or when the process goes on.
     pub(super) fn ask_process(&mut self, id: ClientId, input: ClientInput) {
-        let cause = self.cause;
-        match self.clients.get_mut(&id) {
-            Some(node) if node.standstill.holds_up() => {
-                node.standstill.asked.push_back((input, cause));
+        match self.held_up(id) {
+            Some((standstill, cause)) => {
+                standstill.asked.push_back((input, cause));
                 self.tell(None, WorldFact::AskedWhilePaused { client: id });
             }
-            _ => self.step_client(id, input),
+            None => self.step_client(id, input),
         }
     }
 
     /// Something arrives at a client: read at once, or when the process goes on.
     pub(super) fn reach_process(&mut self, id: ClientId, input: ClientInput) {
-        let cause = self.cause;
-        match self.clients.get_mut(&id) {
-            Some(node) if node.standstill.holds_up() => {
-                node.standstill.received.push_back((input, cause));
-            }
-            _ => self.step_client(id, input),
+        match self.held_up(id) {
+            Some((standstill, cause)) => standstill.received.push_back((input, cause)),
+            None => self.step_client(id, input),
         }
+    }
+
+    /// The queues of a client that cannot take an input now, and the cause to store with that input.
+    fn held_up(&mut self, id: ClientId) -> Option<(&mut Standstill, Option<EventId>)> {
+        let cause = self
+            .clients
+            .get(&id)?
+            .standstill
+            .holds_up()
+            .then(|| self.defer())?;
+        Some((&mut self.clients.get_mut(&id)?.standstill, cause))
     }
 
     /// A timer of a client came up in the queue; whether it rings now.

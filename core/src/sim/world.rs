@@ -15,6 +15,7 @@ use super::network::in_flight::{Body, Death, Fate, InFlight, Parcel, Tag};
 use super::network::messages::BodyKind;
 use super::network::peer_wires::{PeerEnd, PeerWires};
 use super::node::{Node, Waiting, place_of, timer_at};
+use super::probe::Probe;
 use super::queue::{Due, Queue};
 use super::settings::Settings;
 use super::zookeeper::sockets::Socket;
@@ -64,6 +65,10 @@ pub struct World {
     /// The message that the event brought.
     pub(super) arrived: Option<Tag>,
     observed: bool,
+    /// Whether a server has ever been told to lie.
+    pub(super) has_had_liar: bool,
+    /// Present in a replay that looks for exact causes.
+    pub(super) probe: Option<Box<Probe>>,
     /// The last command that set an election timer. No link is to blame for that timeout.
     pub(super) forced_timeout: Option<EventId>,
     commit: Option<Commit>,
@@ -103,6 +108,8 @@ impl World {
             touched: None,
             arrived: None,
             observed: true,
+            has_had_liar: false,
+            probe: None,
             forced_timeout: None,
             commit: None,
             foremost: None,
@@ -259,7 +266,7 @@ impl World {
 
     /// What later events that follow from the present one name as their cause.
     pub(crate) fn origin(&self) -> Option<EventId> {
-        if self.recorded {
+        if self.recorded || self.probe.is_some() {
             Some(self.event)
         } else {
             self.cause
@@ -369,10 +376,9 @@ impl World {
         if self.load.queues(&input) {
             return self.enqueue(server, Waiting::Input(Box::new(input)));
         }
-        let node = &mut self.nodes[server.position()];
-        if node.is_busy() {
-            let waiting = Waiting::Input(Box::new(input));
-            node.backlog.push_back((waiting, self.cause));
+        if self.nodes[server.position()].is_busy() {
+            let waiting = (Waiting::Input(Box::new(input)), self.defer());
+            self.nodes[server.position()].backlog.push_back(waiting);
         } else {
             self.step_server(server, input);
         }
@@ -394,9 +400,19 @@ impl World {
         if self.network.has_bandwidth {
             process.enable_pacing();
         }
+        if self.probe.is_some()
+            && let Some(executions) = process.executions()
+        {
+            executions.start();
+        }
         match node.lie.0 {
             Lie::None => process.step(clocks, random, input, &mut outputs),
             lie => lie.step(process, clocks, random, input, &mut outputs),
+        }
+        if let Some(probe) = &mut self.probe
+            && let Some(executions) = process.executions()
+        {
+            probe.executions.extend(executions.finish());
         }
         self.touched = Some(Touched {
             server: id,

@@ -7,6 +7,7 @@ use super::{SystemView, TimerView};
 use crate::client::recipes::{Progress, Running};
 use crate::client::{self, Operation};
 use crate::ids::{ClientId, ServerId};
+use crate::sim::host::OperationOutline;
 use crate::sim::{ClientNode, World};
 use crate::time::{Duration, Time};
 use crate::zookeeper::{ErrorCode, Reply, Request};
@@ -131,6 +132,45 @@ pub(super) fn client(world: &World, id: ClientId, node: ClientNode<'_>) -> Clien
             .collect(),
         system: None,
     }
+}
+
+/// The latest operations of a client of any system, without the verdicts.
+pub(crate) fn operations_of(world: &World, id: ClientId) -> Vec<OperationOutline> {
+    if let Some(node) = world.client(id) {
+        let outline = |operation: &Operation| {
+            let request = operation.request.as_ref();
+            let result = |reply| {
+                ErrorCode::reported(reply)
+                    .map_or_else(|| Ok(outcome(reply)), |code| Err(code.name().into()))
+            };
+            OperationOutline {
+                number: operation.number,
+                text: request.map_or("close".into(), asked),
+                key: request
+                    .and_then(|request| Some((request.path()?.to_string(), request.is_write()))),
+                invoked: operation.invoked,
+                answer: operation
+                    .answer
+                    .as_ref()
+                    .map(|(at, reply)| (*at, result(reply))),
+            }
+        };
+        return node.process().operations().map(outline).collect();
+    }
+    let Some(running) = world.running(id.into()) else {
+        return world.client_operations(id);
+    };
+    running
+        .operations()
+        .iter()
+        .map(|operation| OperationOutline {
+            number: operation.number,
+            text: operation.request.into(),
+            key: None,
+            invoked: operation.asked,
+            answer: operation.done.clone().map(|(at, text)| (at, Ok(text))),
+        })
+        .collect()
 }
 
 pub(super) fn state_name(node: ClientNode<'_>) -> &'static str {

@@ -1,19 +1,20 @@
 //! A row of the story that stands for a whole request, act or incident.
 
 use super::{BarView, ClientView, Judgement, LineView, OperationView, RequestId, RowView, Subject};
-use crate::contract;
+use super::{Effect, Ending};
+use crate::client::ClientFact;
+use crate::client::recipes::Running;
 use crate::ids::{ClientId, Endpoint};
-use crate::machine::Protocol;
-use crate::paxos;
-use crate::raft::{CampaignFact, RaftFact, Role, StepDownReason};
-use crate::sim::Fact;
-use crate::zab::ZabFact;
+use crate::sim::{Fact, World};
+use crate::time::Time;
+use crate::zookeeper::{ErrorCode, Request};
 
 /// A request, an act or an incident.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub struct Episode {
-    /// Its words. A request stands at the time of its answer, or of its call while it has none.
+    /// Its words. A request stands at the time of its answer, or of its call while it has none. A change of a znode stands
+    /// at the time of its commit.
     pub row: RowView,
     /// What a reader follows to see its steps.
     pub subject: Subject,
@@ -25,6 +26,14 @@ pub struct Episode {
     pub undo: Option<usize>,
     /// The requests that a recipe has made for it.
     pub inside: Vec<LineView>,
+    /// When the client got its answer.
+    pub answered: Option<Time>,
+    /// Whether the request asks for a change.
+    pub is_write: bool,
+    /// What has really come of a request that is in doubt, as sentences: see [`Self::conclude`].
+    pub effect: Option<String>,
+    /// The first fact of its row.
+    pub(crate) fact: Option<Fact>,
 }
 
 /// What has come of a request.
@@ -50,6 +59,7 @@ impl Outcome {
         client: &ClientView,
         operation: &OperationView,
         bar: Option<&BarView>,
+        fact: Option<&Fact>,
     ) -> Self {
         let verdict = operation.verdict.as_ref().map(|verdict| verdict.word);
         match (verdict, bar.map(|bar| bar.judgement), operation.ok) {
@@ -62,7 +72,17 @@ impl Outcome {
             (.., Some(false)) => match operation.outcome.as_deref() {
                 // The server may have run the request, and its answer was lost.
                 Some("TIMEOUT" | "BROKEN_BINDING") => Self::Unknown,
-                Some("NONODE") if operation.text.starts_with("exists ") => Self::Answered,
+                _ if matches!(
+                    fact,
+                    Some(Fact::Client(ClientFact::Answered {
+                        request: Some(Request::Exists { .. }),
+                        reply: Err(ErrorCode::NoNode),
+                        ..
+                    }))
+                ) =>
+                {
+                    Self::Answered
+                }
                 _ => Self::Failed,
             },
         }
@@ -90,6 +110,10 @@ impl Episode {
             is_asked: false,
             undo: None,
             inside: Vec::new(),
+            answered: None,
+            is_write: false,
+            effect: None,
+            fact: None,
         }
     }
 
@@ -97,38 +121,48 @@ impl Episode {
     pub const fn request(&self) -> Option<RequestId> {
         match self.subject {
             Subject::Request(request) => Some(request),
-            Subject::Event(..) => None,
+            Subject::Event(..) | Subject::Entry(..) => None,
+        }
+    }
+
+    /// Adds what has come of its request, unless that is still open or lies after `now`.
+    pub fn conclude(&mut self, ending: &Ending, now: Time) {
+        if ending.time <= now && ending.effect != Effect::Open {
+            self.effect.clone_from(&ending.effect_text);
         }
     }
 
     /// Puts the requests that a recipe makes into the row of their result: `A holds the lock`.
-    pub(crate) fn fold_recipes(episodes: Vec<Self>, clients: &[ClientView]) -> Vec<Self> {
+    pub(crate) fn fold_recipes(episodes: Vec<Self>, world: &World) -> Vec<Self> {
         let mut folded: Vec<Self> = Vec::new();
         // For each client, the place in `folded` of the row that collects its recipe's requests.
         let mut open: Vec<(ClientId, usize)> = Vec::new();
         for mut episode in episodes {
             let line = &episode.row.line;
-            let client = clients
-                .iter()
-                .find(|client| line.who == Some(Endpoint::from(client.id)));
+            let client = world
+                .clients()
+                .find(|(id, _)| line.who == Some(Endpoint::from(*id)));
             let is_about = |path: &str| {
                 line.about
                     .znode
                     .as_ref()
                     .is_some_and(|own| own.starts_with(path) || path.starts_with(own))
             };
-            let recipe = client
-                .and_then(|client| client.recipes.iter().rfind(|recipe| is_about(&recipe.path)));
+            let recipe = client.and_then(|(id, node)| {
+                Some((
+                    id,
+                    node.process()
+                        .recipes()
+                        .map(Running::call)
+                        .filter(|call| is_about(&call.path))
+                        .last()?,
+                ))
+            });
             let is_step = matches!(episode.outcome, Some(Outcome::Answered | Outcome::Failed))
                 && !episode.is_asked;
-            let is_result = episode
-                .row
-                .exact
-                .as_ref()
-                .zip(recipe)
-                .is_some_and(|(exact, recipe)| exact.contains(&recipe.text));
-            if let Some((client, recipe)) = client.zip(recipe).filter(|_| is_step || is_result) {
-                if let Some(nth) = open.iter().position(|(id, _)| *id == client.id) {
+            let is_result = matches!(episode.fact, Some(Fact::Client(ClientFact::Recipe { .. })));
+            if let Some((client, recipe)) = recipe.filter(|_| is_step || is_result) {
+                if let Some(nth) = open.iter().position(|(id, _)| *id == client) {
                     let (_, place) = open.remove(nth);
                     episode.inside = folded.remove(place).inside;
                     open.iter_mut()
@@ -137,78 +171,24 @@ impl Episode {
                 }
                 if is_step {
                     episode.inside.push(episode.row.line.clone());
-                    let watches = episode
-                        .row
-                        .line
-                        .why
-                        .take()
-                        .is_some_and(|why| why.contains("watch"));
-                    let (id, path) = (client.id, recipe.path.escape_default());
-                    episode.row.line.text = match (watches, recipe.held) {
-                        (true, "holds the lock") => format!("{id} waits for the lock {path}"),
-                        (true, _) => format!("{id} waits in the recipe {} at {path}", recipe.kind),
-                        (false, _) => format!("{id} works on the recipe {} at {path}", recipe.kind),
+                    episode.row.line.why = None;
+                    let watches =
+                        matches!(&episode.fact, Some(Fact::Client(fact)) if fact.sets_watch());
+                    let (name, path) = (recipe.name(), recipe.path.escape_default());
+                    episode.row.line.text = match watches {
+                        true if recipe.kind.is_lock() => {
+                            format!("{client} waits for the lock {path}")
+                        }
+                        true => format!("{client} waits in the recipe {name} at {path}"),
+                        false => format!("{client} works on the recipe {name} at {path}"),
                     };
                     episode.outcome = Some(Outcome::Answered);
                     // A wait keeps its row.
-                    open.extend((!watches).then_some((id, folded.len())));
+                    open.extend((!watches).then_some((client, folded.len())));
                 }
             }
             folded.push(episode);
         }
         folded
-    }
-}
-
-/// The part of a key moment in the work of a protocol.
-#[derive(PartialEq, Eq)]
-pub(crate) enum Phase {
-    /// A majority has an entry.
-    Commit,
-    /// A candidate gives way to the winner.
-    Defeat,
-    /// A server tries to be elected.
-    Campaign,
-    /// A server is elected.
-    Victory,
-    Other,
-}
-
-pub(crate) fn phase_of(fact: &Fact, protocol: Protocol) -> Phase {
-    match fact {
-        Fact::Raft(RaftFact::Committed { .. }) | Fact::Zab(ZabFact::Committed { .. }) => {
-            Phase::Commit
-        }
-        Fact::Raft(RaftFact::SteppedDown {
-            role: Role::Candidate | Role::PreCandidate,
-            reason: StepDownReason::LeaderElected { .. },
-            ..
-        }) => Phase::Defeat,
-        Fact::Raft(
-            RaftFact::StoodForElection { .. }
-            | RaftFact::Campaign(CampaignFact::AsksForPreVotes { .. }),
-        )
-        | Fact::Zab(
-            ZabFact::ElectionStarted { .. }
-            | ZabFact::ElectionEnded { .. }
-            | ZabFact::EpochChosen { .. },
-        ) => Phase::Campaign,
-        Fact::Raft(RaftFact::BecameLeader { .. }) | Fact::Zab(ZabFact::Established { .. }) => {
-            Phase::Victory
-        }
-        Fact::System(contract::Fact::Service(fact)) => {
-            match protocol.paxos().and_then(|paxos| paxos.any_fact(fact)) {
-                Some(paxos::Fact::Chosen { .. }) => Phase::Commit,
-                Some(
-                    paxos::Fact::Campaigns { .. }
-                    | paxos::Fact::SteppedDown {
-                        was_master: false, ..
-                    },
-                ) => Phase::Campaign,
-                Some(paxos::Fact::Elected { .. }) => Phase::Victory,
-                _ => Phase::Other,
-            }
-        }
-        _ => Phase::Other,
     }
 }

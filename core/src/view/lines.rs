@@ -191,7 +191,7 @@ fn about(record: &Record) -> About {
     };
     match &record.fact {
         Fact::Raft(fact) => about_raft(fact, &mut about),
-        Fact::System(_) => {}
+        Fact::System(fact) => about.znode = fact.explain().gist().key,
         Fact::Diagnosis(it) => about.endpoints.extend(it.slow_peer().map(Endpoint::from)),
         Fact::Zab(fact) => about.endpoints.extend(other_of(fact).map(Endpoint::from)),
         Fact::Server(fact) => {

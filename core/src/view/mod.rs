@@ -10,6 +10,7 @@
 
 mod actual;
 mod build;
+pub(crate) mod causes;
 mod client;
 pub(crate) mod coordination;
 mod diagram;
@@ -26,6 +27,7 @@ pub(crate) mod operations;
 pub(crate) mod path;
 mod paxos;
 mod pictures;
+pub(crate) mod reasons;
 mod revisions;
 mod server;
 mod service;
@@ -51,11 +53,13 @@ use crate::ids::{Endpoint, EventId, ServerId};
 use crate::machine::Protocol;
 use crate::time::{Duration, Time};
 
+pub use crate::concern::EntryId;
 pub use crate::message_kinds::Family;
 pub use crate::sentence::{About, Part, Sentence, Topic, Urgency};
 pub use crate::sim::ground::leader_of;
 pub use actual::what_is_so;
 pub use build::Scope;
+pub(crate) use client::operations_of;
 pub use client::{ClientView, OperationView, RecipeView, VerdictView};
 pub use coordination::{
     BeliefView, CardView, ClientWatchView, CoordinationView, EventView, NodeView, SessionStatus,
@@ -72,7 +76,7 @@ pub use glossary::{Piece, Reader, Word, glossary, meaning_of};
 pub use lines::{LineView, Tone, line_of};
 pub use message::{CommitView, DeathView, MessageView};
 pub use operations::{BarView, CopyView, HistoryView, Judgement};
-pub use path::{Hop, PathView, RequestId, StepKind, StepView, Subject};
+pub use path::{Answer, Effect, Ending, Hop, PathView, RequestId, StepKind, StepView, Subject};
 pub use pictures::Parameter;
 pub(crate) use pictures::Pictures;
 pub use revisions::{
@@ -85,7 +89,7 @@ pub use server::{
 pub use service::{MAX_MESH, acts_of, board_of, details_of, parameters_of};
 pub use state::{clients_first, has_left, state_of};
 pub use storage::{CompartmentView, MachineView, RecordView, StorageView, storage_of};
-pub(crate) use story::{List, annotated_story_of, is_heard};
+pub(crate) use story::{Folded, List, effect_words, fold_story, is_heard, is_told, plain_line};
 pub use story::{RowView, sentence, story_of};
 pub use suggest::{Suggestion, suggestions_of};
 pub use system::SystemView;

@@ -29,7 +29,7 @@ impl Places {
         let logs = world
             .nodes()
             .iter()
-            .filter_map(|node| log_of(world, node.id()));
+            .filter_map(|node| world.zab_log(node.id()));
         for end in logs.flat_map(TxnLog::ends_of_epochs) {
             let length = lengths.get_or_default(end.epoch());
             *length = (*length).max(end.counter());
@@ -54,17 +54,8 @@ impl Places {
 }
 
 /// The place of a transaction in the log, as a screen counts it.
-pub(super) fn place_of(world: &World, zxid: Zxid) -> u64 {
+pub(crate) fn place_of(world: &World, zxid: Zxid) -> u64 {
     Places::of(world).at(zxid)
-}
-
-/// The log that a server has, or would boot with.
-fn log_of(world: &World, id: ServerId) -> Option<&TxnLog<ZabTxn>> {
-    let node = world.node(id)?;
-    match node.server() {
-        Some(server) => server.zab().map(Replica::log),
-        None => node.disk().image().zab().map(|image| &image.log),
-    }
 }
 
 pub(super) fn server(
@@ -161,7 +152,7 @@ pub(super) fn known_committed(replica: &Replica<ZabTxn>) -> Option<Zxid> {
     })
 }
 
-/// The last transaction of a log that a quorum has in its logs: an onlooker knows that no election
+/// The last transaction of a log that a quorum has on its disks: an onlooker knows that no election
 /// can lose it.
 fn held_by_a_quorum(world: &World, id: ServerId, log: &TxnLog<ZabTxn>) -> Zxid {
     let Some(members) = world.configuration_of(id) else {
@@ -170,7 +161,7 @@ fn held_by_a_quorum(world: &World, id: ServerId, log: &TxnLog<ZabTxn>) -> Zxid {
     let voters = members.voters();
     let others: Vec<_> = voters
         .iter()
-        .filter_map(|voter| log_of(world, *voter))
+        .filter_map(|voter| Some(&world.node(*voter)?.disk().image().zab()?.log))
         .collect();
     log.last_where(|zxid| {
         let holders = others.iter().filter(|other| other.contains(zxid)).count();

@@ -42,6 +42,7 @@ mod discovery;
 mod election;
 mod epoch;
 mod fact;
+mod gist;
 mod io;
 mod liveness;
 mod log;

@@ -8,7 +8,7 @@ use super::epoch::Pair;
 use super::fact::{DropReason, LookingReason, SyncPlan, ZabFact};
 use super::reasons;
 use super::role::SyncMode;
-use crate::explain::{Explain, Rule, Weight};
+use crate::explain::{Explain, Gist, Rule, Weight};
 use crate::ids::ServerId;
 
 impl Explain for ZabFact {
@@ -75,6 +75,10 @@ impl Explain for ZabFact {
             | Self::StateDiscarded { .. } => Weight::Turn,
             _ => Weight::Step,
         }
+    }
+
+    fn gist(&self) -> Gist {
+        super::gist::of(self).in_protocol()
     }
 }
 

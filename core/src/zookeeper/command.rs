@@ -4,6 +4,7 @@ use std::fmt;
 use std::sync::Arc;
 
 use super::{Identities, Password, Request, Seat, SessionId, Xid};
+use crate::concern::CallKey;
 use crate::ids::{ConnectionId, ServerId};
 use crate::time::{Duration, Time};
 
@@ -82,6 +83,18 @@ impl Command {
     pub fn is_same(&self, other: &Self) -> bool {
         let name = |it: &Self| (it.session, it.connection, it.xid);
         name(self) == name(other) && self.update == other.update
+    }
+
+    /// Names a client's request. A client sends each request to one server, once. Other commands have no positive xid.
+    pub(crate) fn key(session: SessionId, origin: ServerId, xid: Xid) -> Option<CallKey> {
+        (xid > Xid::ZERO).then(|| CallKey {
+            scope: [session.number() as u64, origin.number().into(), 0],
+            number: xid.number() as u64,
+        })
+    }
+
+    pub(crate) fn call(&self) -> Option<CallKey> {
+        Self::key(self.session, self.origin, self.xid)
     }
 }
 

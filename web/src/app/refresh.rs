@@ -79,6 +79,11 @@ impl App {
             .map_or(model.player(), |beside| beside.player());
         let run = (model.number(), model.current_branch());
         self.following.refresh(player, run, &taken.episodes);
+        if let Some(episodes) = Rc::get_mut(&mut taken.episodes) {
+            self.following
+                .endings
+                .conclude(player, (run.0, run.1, self.desk.of_twin), episodes);
+        }
         if self.beside.is_some() {
             return;
         }
@@ -92,7 +97,13 @@ impl App {
                 .selected
                 .as_ref()
                 .filter(|_| self.desk.tab == Tab::Inspect);
-            headline::lead(&mut taken.state, &taken.episodes, &self.following, selected);
+            headline::lead(
+                &mut taken.state,
+                &taken.episodes,
+                &self.following,
+                selected,
+                model.player().now(),
+            );
         }
     }
 

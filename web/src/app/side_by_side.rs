@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use quorumscope_core::compare::Figures;
+use quorumscope_core::compare::Aftermath;
 use quorumscope_core::view::{About, PathView, View};
 use yew::prelude::*;
 
@@ -97,7 +97,7 @@ pub(crate) fn rooms(app: &App, beside: &Beside, playing: bool) -> Html {
     }
     html! {
         <>
-            <div class="pair" data-crowded={(app.view.servers.len() > 5).then_some("")}>{ for halves.into_iter().enumerate().map(|(place, half)| run(half, &beside.shown.stories.names[place], beside.shown.figures.iter().flatten().nth(place), playing)) }</div>
+            <div class="pair" data-crowded={(app.view.servers.len() > 5).then_some("")}>{ for halves.into_iter().enumerate().map(|(place, half)| run(half, &beside.shown.stories.names[place], beside.shown.aftermath.iter().flatten().nth(place), playing)) }</div>
             { diagrams(app, beside) }
         </>
     }
@@ -130,14 +130,14 @@ fn diagrams(app: &App, beside: &Beside) -> Option<Html> {
 }
 
 /// One of the two: its ring, and its logs below.
-fn run(half: Half, name: &str, figures: Option<&Figures>, playing: bool) -> Html {
+fn run(half: Half, name: &str, aftermath: Option<&Aftermath>, playing: bool) -> Html {
     let followed = half
         .path
         .as_ref()
         .and_then(|path| Some(path.about.entries?.0));
     html! {
         <section class="half" key={half.handle.clone()} data-half={half.handle} aria-label={name.to_owned()}>
-            <div class="which"><h2>{ name }</h2>{ half.state }{ for figures.map(|figures| summary(&half.view, figures)) }</div>
+            <div class="which"><h2>{ name }</h2>{ half.state }{ for aftermath.map(|aftermath| summary(&half.view, aftermath)) }</div>
             <section class="room-stage" aria-label={format!("Cluster under {name}")}>
                 <Stage view={half.view.clone()} selected={half.selected.clone()} lit={half.lit.clone()} {playing} path={half.path} step={half.step} on={half.on_intent.clone()} />
             </section>
@@ -158,9 +158,8 @@ fn run(half: Half, name: &str, figures: Option<&Figures>, playing: bool) -> Html
     }
 }
 
-/// The longest time without a leader, and where a client is connected, which explains a difference in reply times.
-fn summary(view: &View, figures: &Figures) -> Html {
-    let gap = (figures.longest_leaderless.as_micros() + 500) / 1_000;
+/// What has followed the last fault, and where a client is connected, which explains a difference in reply times.
+fn summary(view: &View, aftermath: &Aftermath) -> Html {
     let route = offers::working_client(view).and_then(|client| {
         let (id, server) = (client.id, client.server?);
         Some(if server == offers::leader(view)?.id {
@@ -171,7 +170,7 @@ fn summary(view: &View, figures: &Figures) -> Html {
     });
     html! {
         <p class="summary">
-            { "Longest gap without a leader: " }<b>{ format!("{gap} ms") }</b><br />
+            { &aftermath.text }{ " " }<b>{ aftermath.figure.clone() }</b><br />
             { route }
         </p>
     }

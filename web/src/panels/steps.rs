@@ -28,5 +28,10 @@ pub(super) fn steps(path: &PathView, current: Option<usize>, on: &Callback<Actio
             </li>
         }
     };
-    html! { <ol class="steps" aria-label="Steps">{ for path.steps.iter().enumerate().map(item) }</ol> }
+    html! {
+        <>
+            <ol class="steps" aria-label="Steps">{ for path.steps.iter().enumerate().map(item) }</ol>
+            { for path.conclusion().map(|text| html! { <p class="conclusion">{ text }</p> }) }
+        </>
+    }
 }

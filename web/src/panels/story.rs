@@ -159,10 +159,16 @@ fn Row(props: &RowProps) -> Html {
         }
     });
     let mut words = Words::in_button();
-    let took = episode
-        .request()
-        .filter(|_| episode.is_asked && episode.outcome != Some(Outcome::Pending));
-    let took = took.map(|request| line.time.since(request.invoked).as_millis());
+    let took = episode.request().filter(|_| {
+        episode.is_asked && episode.effect.is_none() && episode.outcome != Some(Outcome::Pending)
+    });
+    let took = took.map(|request| {
+        episode
+            .answered
+            .unwrap_or(line.time)
+            .since(request.invoked)
+            .as_millis()
+    });
     let undo = episode.undo.filter(|_| props.undoes).map(|place| {
         let onclick = props.on.reform(move |_: MouseEvent| Action::Undo(Some(place)));
         html! { <button type="button" class="undo" data-undo={place.to_string()} aria-label={format!("Undo: {}", line.text.replace('`', ""))} {onclick}>{ "Undo" }</button> }
@@ -173,7 +179,9 @@ fn Row(props: &RowProps) -> Html {
             <span class="what">
                 <b>{ words.html(&sentence(&line.text)) }</b>
                 { warning(episode) }
-                if let Some(why) = &line.why {
+                if let Some(effect) = &episode.effect {
+                    <span class="effect">{ " " }{ effect }</span>
+                } else if let Some(why) = &line.why {
                     <span class="why">{ " " }{ words.html(&sentence(why)) }</span>
                 }
                 { for took.map(|ms| html! { <span class="why took">{ format!(" {ms} ms") }</span> }) }

@@ -7,7 +7,7 @@
 use std::rc::Rc;
 
 use quorumscope_core::compare::{
-    Comparison, Difference, Figures, Left, NoTwin, Standing, first_difference,
+    Aftermath, Comparison, Difference, Figures, Left, NoTwin, Standing, first_difference,
 };
 use quorumscope_core::history::{BranchView, Player};
 use quorumscope_core::script::{self, Header, Names, Protocol};
@@ -108,6 +108,7 @@ pub struct Beside {
 pub struct Compared {
     /// Both runs in numbers, Raft's first.
     pub figures: Option<[Figures; 2]>,
+    pub(crate) aftermath: Option<[Aftermath; 2]>,
     /// The changes of leader of both, the newest first.
     pub story: Vec<Difference>,
     /// The twin's state line.
@@ -379,6 +380,7 @@ fn compared(other: &Other, model: &Model) -> Compared {
     let first = model.player();
     Compared {
         figures: comparison.and_then(|comparison| comparison.figures(first)),
+        aftermath: comparison.and_then(|comparison| comparison.aftermath(first)),
         story: comparison
             .map(|comparison| comparison.story(first))
             .unwrap_or_default(),

@@ -2,13 +2,16 @@
 
 use std::rc::Rc;
 
+use super::endings::Endings;
 use quorumscope_core::history::{Follower, Player};
-use quorumscope_core::view::{Episode, LineView, Outcome, PathView, Subject};
+use quorumscope_core::time::{Duration, Time};
+use quorumscope_core::view::{Answer, Episode, LineView, Outcome, PathView, Subject};
 
 /// What is followed, and how far the reader has stepped along it.
 #[derive(Default)]
 pub(crate) struct Following {
     follower: Option<Follower>,
+    pub(crate) endings: Endings,
     /// Whether the reader has picked it. Otherwise it is the reader's latest request.
     pub(crate) is_picked: bool,
     /// The place of the step at which the run stands.
@@ -83,17 +86,7 @@ impl Following {
 
 /// The latest row that has changed a znode, key or file, or else the latest that names it.
 pub(crate) fn latest_about(episodes: &[Episode], path: &str) -> Option<Subject> {
-    const READS: [&str; 6] = [
-        " reads ",
-        " finds ",
-        " lists ",
-        " watches ",
-        "`get ",
-        "`ls ",
-    ];
-    let names_it = |line: &LineView| {
-        line.about.znode.as_deref() == Some(path) || line.text.split(' ').any(|word| word == path)
-    };
+    let names_it = |line: &LineView| line.about.znode.as_deref() == Some(path);
     let about = || {
         episodes.iter().filter(|episode| {
             episode
@@ -103,14 +96,27 @@ pub(crate) fn latest_about(episodes: &[Episode], path: &str) -> Option<Subject> 
                 .any(names_it)
         })
     };
-    let is_change = |episode: &&Episode| {
-        episode.request().is_some()
-            && !READS
-                .iter()
-                .any(|verb| episode.row.line.text.contains(verb))
-    };
+    let is_change =
+        |episode: &&Episode| episode.is_write && episode.outcome != Some(Outcome::Failed);
     let row = about().rfind(is_change).or_else(|| about().next_back())?;
     // A recipe has created the znode with one of its requests.
     let inner = row.inside.iter().find(|line| names_it(line));
     Some(inner.map_or(row.subject, |line| Subject::Event(line.event, line.time)))
+}
+
+/// `Earlier` or `Later`, if a path does not belong to the moment that the picture shows.
+pub(crate) fn tense(path: &PathView, now: Time) -> Option<&'static str> {
+    /// The last message of a path is in flight for about so long.
+    const FLIGHT: Duration = Duration::from_millis(30);
+    let last = path.steps.iter().map(|step| step.time).max()?;
+    let is_waiting = !path.is_cut
+        && path
+            .ending
+            .as_ref()
+            .is_some_and(|ending| ending.answer == Answer::Waiting);
+    if now < path.steps[0].time {
+        Some("Later")
+    } else {
+        (now > last + FLIGHT && !is_waiting).then_some("Earlier")
+    }
 }

@@ -1,10 +1,11 @@
 //! Puts what the reader last did or selected at the head of the state line.
 
+use quorumscope_core::time::Time;
 use quorumscope_core::view::{
     About, Episode, Outcome, Part, PathView, Sentence, StepKind, Topic, Urgency, sentence,
 };
 
-use super::following::Following;
+use super::following::{Following, tense};
 use crate::input::intent::Target;
 
 /// Reorders `state`, or puts a row of the story before it.
@@ -13,6 +14,7 @@ pub(crate) fn lead(
     episodes: &[Episode],
     following: &Following,
     selected: Option<&Target>,
+    now: Time,
 ) {
     let followed = following.row(episodes);
     let path = following.path.as_deref();
@@ -25,6 +27,11 @@ pub(crate) fn lead(
         let first = followed
             .map(|episode| told(episode, Some(path)))
             .or_else(last);
+        // The head of the state line otherwise speaks of the present.
+        let first = first.map(|first| match tense(path, now).filter(|_| step.is_none()) {
+            Some(tense) => plain(format!("{tense}: {first}")),
+            None => first,
+        });
         state.splice(..0, first.into_iter().chain(step));
     } else if let Some(target) = selected {
         promote(state, &target.about(), Urgency::Passing);
@@ -77,9 +84,12 @@ fn told(episode: &Episode, path: Option<&PathView>) -> Sentence {
     let notification =
         steps.find(|step| matches!(step.kind, StepKind::Notification(_)) && step.text != text);
     let warning = match episode.outcome {
-        Some(Outcome::Stale) if !text.contains("stale") => Some("This answer is stale."),
+        Some(Outcome::Stale) if episode.row.exact.is_none() => Some("This answer is stale."),
         Some(Outcome::Violation) => Some("This answer is wrong."),
-        Some(Outcome::Unknown) => Some("The outcome is in doubt."),
+        Some(Outcome::Unknown) => episode
+            .effect
+            .as_deref()
+            .or(Some("The outcome is in doubt.")),
         _ => None,
     };
     if let Some(more) = warning.or(notification.map(|step| step.text.as_str())) {

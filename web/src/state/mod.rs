@@ -6,6 +6,7 @@ pub mod crossing;
 pub mod desk;
 pub(crate) mod disaster;
 pub mod draft;
+pub(crate) mod endings;
 pub(crate) mod following;
 pub mod given;
 pub(crate) mod headline;

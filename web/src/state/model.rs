@@ -4,6 +4,7 @@
 //! key and the host page's script take the same path, [`Model::run`].
 
 mod branches;
+mod causes;
 mod companions;
 mod console;
 mod lesson;
@@ -72,6 +73,7 @@ pub struct Model {
     remote: Option<live::Remote>,
     /// The run of a question, until the page has judged it.
     rehearsal: Option<Rehearsal>,
+    causes: causes::Cache,
     performance: Option<Performance>,
     companions: companions::Companions,
     /// How many lines have run since the start.
@@ -156,6 +158,7 @@ impl Model {
             disaster: None,
             remote: None,
             rehearsal: None,
+            causes: causes::Cache::new(),
             performance: None,
             companions: companions::Companions::default(),
             acts: 0,

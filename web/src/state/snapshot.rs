@@ -179,6 +179,7 @@ pub fn take(model: &mut Model, desk: &Desk, view: &Rc<View>) -> Snapshot {
         .then(|| (model.script().into(), model.fragment().into()));
     let target = desk.menu.as_ref().map(|menu| &menu.target);
     let menu = offered(model, view, target);
+    let why = desk.why.map(|event| (event, model.causes(event)));
     let player = model.player();
     let (story, episodes) = match desk.face {
         Face::Laboratory if crate::FULL && !desk.every_event => {
@@ -197,7 +198,7 @@ pub fn take(model: &mut Model, desk: &Desk, view: &Rc<View>) -> Snapshot {
         state: view::state_of(player.world()),
         story,
         episodes: episodes.into(),
-        why: desk.why.map(|event| (event, player.causes(event))),
+        why,
         tree_of,
         tree: if tree_wanted {
             view::tree_of(player.world(), tree_of)

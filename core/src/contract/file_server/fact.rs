@@ -2,6 +2,7 @@
 
 use super::{ID, Refusal, Upload};
 use crate::explain::{Explain, Rule, Weight};
+use crate::gist::{FactKind, Gist};
 
 /// How many characters of a file a sentence quotes.
 const QUOTED: usize = 40;
@@ -93,6 +94,18 @@ impl Explain for Fact {
         match self {
             Self::Answered { .. } | Self::Asked(_) => Weight::Step,
             _ => Weight::Turn,
+        }
+    }
+
+    fn gist(&self) -> Gist {
+        match self {
+            Self::Sent(_) => FactKind::Request.gist(),
+            Self::Answered { .. } => FactKind::Routine.gist(),
+            Self::Asked(upload) => FactKind::Wait.gist().peer(upload.client),
+            Self::Stored(upload) | Self::Overwrote(upload, _) => {
+                FactKind::Effect.gist().peer(upload.client)
+            }
+            Self::Refused(upload, _) => FactKind::Refusal.gist().peer(upload.client),
         }
     }
 }

@@ -518,6 +518,13 @@ macro_rules! list {
                 }
             }
 
+            /// The latest operations of a client.
+            pub(crate) fn operations(&self) -> &std::collections::VecDeque<$crate::contract::hosted::Operation> {
+                match self {
+                    $(Self::$Name(hosted) => hosted.operations(),)*
+                }
+            }
+
             /// What the first timer was last set to.
             pub(crate) fn patience(&self) -> $crate::time::Duration {
                 match self {

@@ -3,7 +3,8 @@
 use std::sync::Arc;
 
 use crate::explain::{Explain, Rule, Weight};
-use crate::ids::{ConnectionId, ServerId};
+use crate::gist::{FactKind, Gist};
+use crate::ids::{ClientId, ConnectionId, ServerId};
 use crate::zookeeper::{SessionId, WatchEvent};
 
 /// What happened between a server and its clients.
@@ -139,7 +140,7 @@ impl Explain for ServerFact {
     fn why(&self) -> Option<String> {
         Some(match self {
             Self::SessionSilent { .. } => {
-                "its client has been silent for the whole session timeout".into()
+                "it has had no news of its client for the whole session timeout".into()
             }
             Self::Revalidated { is_alive: true, .. } => {
                 "the session is alive, and its client has connected there".into()
@@ -235,6 +236,31 @@ impl Explain for ServerFact {
             | Self::GlobalSessionRefused { .. }
             | Self::Sweeps { .. }
             | Self::WatchesFired { .. } => Weight::Step,
+        }
+    }
+
+    fn gist(&self) -> Gist {
+        match self {
+            Self::SessionSilent { .. } => FactKind::Expiry.gist(),
+            Self::Sweeps { path } => FactKind::Expiry.gist().key(Some(path)),
+            Self::SessionExpired { .. } => FactKind::Effect.gist(),
+            Self::WatchesFired { event, .. } => FactKind::Routine.gist().key(Some(&event.path)),
+            Self::EventWithheld { event } => FactKind::Refusal.gist().key(Some(&event.path)),
+            Self::ClosedConnection {
+                connection,
+                reason: CloseReason::ClientIsAhead,
+            } => Gist {
+                peer: ClientId::from_position(connection.client_position() as usize)
+                    .map(Into::into),
+                ..FactKind::Refusal.gist()
+            },
+            Self::ClosedConnection { .. } | Self::Revalidated { is_alive: true, .. } => {
+                FactKind::Routine.gist()
+            }
+            Self::Revalidated { .. } | Self::GlobalSessionRefused { .. } => {
+                FactKind::Refusal.gist()
+            }
+            Self::VotedFalsely { .. } | Self::ConfirmedFalsely { .. } => FactKind::Other.gist(),
         }
     }
 }

@@ -72,6 +72,8 @@ pub(crate) struct ClientOutline {
 pub(crate) struct OperationOutline {
     pub(crate) number: u64,
     pub(crate) text: String,
+    /// The key or file that it names, and whether it asks to change it.
+    pub(crate) key: Option<(String, bool)>,
     pub(crate) invoked: Time,
     pub(crate) answer: Option<(Time, Result<String, String>)>,
 }
@@ -81,6 +83,12 @@ pub(crate) trait ClientProcess {
     fn step(&mut self, now: Time, random: Bits, event: ClientEvent) -> Vec<ClientOutput>;
     fn outline(&self) -> ClientOutline;
     fn operations(&self) -> Vec<OperationOutline>;
+
+    /// The number of its latest operation.
+    fn issued(&self) -> u64;
+
+    /// The operation for which it has just sent `request`.
+    fn operation_of(&self, request: &AnyMessage) -> Option<u64>;
 }
 
 erased! {

@@ -286,4 +286,12 @@ impl Call {
             _ => &[],
         }
     }
+
+    /// Its arguments that are texts, such as keys and values.
+    pub(crate) fn texts(&self) -> impl Iterator<Item = &str> {
+        self.arguments.iter().filter_map(|argument| match argument {
+            Some(Argument::Text(text)) => Some(text.as_str()),
+            _ => None,
+        })
+    }
 }

@@ -7,7 +7,7 @@ use crate::explain::Explain;
 use crate::ids::{ClientId, Endpoint, ServerId};
 use crate::server::ServerFact;
 use crate::sim::{Fact, Record, WorldFact};
-use crate::view::{LineView, line_of};
+use crate::view::{LineView, line_of, reasons};
 
 impl Player {
     pub(super) fn annotated_line(&self, record: &Record) -> LineView {
@@ -17,19 +17,7 @@ impl Player {
     }
 
     pub(super) fn annotate(&self, record: &Record, line: &mut LineView) {
-        let keeps_ephemerals = !self
-            .world()
-            .settings()
-            .service_rules
-            .close_deletes_ephemerals;
-        if keeps_ephemerals
-            && matches!(record.fact, Fact::Server(ServerFact::SessionExpired { .. }))
-        {
-            line.text = line.text.replace(
-                "and its ephemeral znodes are deleted",
-                "but its ephemeral znodes stay",
-            );
-        }
+        reasons::amend(self.world(), record, line);
         let (Fact::Client(fact), Some(Endpoint::Client(client))) = (&record.fact, record.who)
         else {
             return;

@@ -129,7 +129,12 @@ impl Direction {
             .and_then(|place| acted.asked(place));
         if let (Some(first), Some(command)) = (
             self.cues.first_mut(),
-            command.filter(|command| command.to_string().contains("leader")),
+            command.filter(|command| {
+                acted
+                    .commands()
+                    .last()
+                    .is_some_and(|done| done.command != **command)
+            }),
         ) {
             first.text = format!("Every run gets `{command}`.");
         }

@@ -1,19 +1,20 @@
-//! Follows a request or an event by a replay that goes along beside the run.
+//! Follows a request, an entry or an event to its end.
 
 use super::super::cursor::Cursor;
 use super::Player;
-use crate::ids::{ClientId, ServerId};
-use crate::sim::World;
+use super::replay::{MAX_MOVES, Replay};
+use crate::ids::{ClientId, EventId, ServerId};
 use crate::time::{Duration, Time};
-use crate::view::path::{Trace, entry_at, is_same_request, path_of_event, path_of_request};
-use crate::view::{ClientView, OperationView, PathView, RequestId, Scope, StepView, Subject, View};
+use crate::view::causes::{Entry, Trace};
+use crate::view::path::{Origin, position_at};
+use crate::view::{Effect, Ending, EntryId, PathView, RequestId, Subject, operations_of};
 
-/// So many moves before an event are searched for its causes, at least.
-const BEHIND: u64 = 1_024;
-/// The most moves that are replayed for one path.
-const MAX_MOVES: usize = 40_000;
-/// How long after an answer or an event its consequences are still collected.
+/// How many events before a subject its origin is searched for: first nearby, and then as far as a trace allows.
+const BEHIND: [u64; 2] = [1_024, MAX_MOVES * 3 / 4];
+/// How long after the end of a request its watch events are still collected.
 const AFTERMATH: Duration = Duration::from_millis(400);
+/// How long a fault, or a request that has failed, is followed.
+const RECOVERY: Duration = Duration::from_secs(5);
 
 /// Keeps the path of one subject up to date while its branch grows. The path reaches to the end of the branch, wherever
 /// the reader is.
@@ -21,37 +22,58 @@ const AFTERMATH: Duration = Duration::from_millis(400);
 pub struct Follower {
     subject: Subject,
     branch: usize,
-    place: Cursor,
-    trace: Trace,
-    /// The operation as it was seen last. A client remembers only its latest operations.
-    request: Option<(ClientId, OperationView)>,
+    replay: Replay,
+    origin: Origin,
+    /// Whether the true origin lies further back than a trace can reach.
+    lacks_beginning: bool,
     /// The last path, with the end of the branch at that time.
-    known: Option<(Time, u64, PathView)>,
+    known: Option<((Time, u64), PathView)>,
     /// Whether the replay has gone as far as it ever will.
     is_complete: bool,
+    /// The ending, once the replay is complete.
+    ending: Option<Ending>,
 }
 
 impl Follower {
     /// Begins to follow `subject` on the player's current branch.
     pub fn new(player: &Player, subject: Subject) -> Self {
-        let keyframes = &player.branch().keyframes;
-        let begin = match subject {
-            Subject::Request(request) => keyframes.before(request.invoked),
-            Subject::Event(_, time) => {
-                let moves = keyframes.before(time).cursor.moves;
-                keyframes.before_move(moves.saturating_sub(BEHIND))
+        let (replay, origin, fallback) = match subject {
+            Subject::Request(request) => (
+                Replay::before_time(player, request.invoked),
+                None,
+                Origin::Request(request),
+            ),
+            Subject::Event(event, _) | Subject::Entry(_, event) => {
+                let entry = if let Subject::Entry(entry, _) = subject {
+                    Some(entry)
+                } else {
+                    None
+                };
+                let (mut replay, origin) = find_origin(player, event, entry);
+                if let Some(Origin::Request(request)) = origin {
+                    replay = Replay::before_time(player, request.invoked);
+                    replay.reach(player, event);
+                }
+                (
+                    replay,
+                    origin,
+                    entry.map_or(Origin::Chain, |entry| Origin::Entries(vec![entry])),
+                )
             }
         };
-        let mut place = begin.cursor.clone();
-        place.world.observe(true);
+        // The requests of a load have no client, so their entries have no beginning to find.
+        let lacks_beginning = origin.is_none()
+            && replay.trace.len() as u64 > BEHIND[0]
+            && replay.world().load().is_none();
         Self {
             subject,
             branch: player.current,
-            trace: Trace::begin(&place.world),
-            place,
-            request: None,
+            origin: origin.unwrap_or(fallback),
+            replay,
+            lacks_beginning,
             known: None,
             is_complete: false,
+            ending: None,
         }
     }
 
@@ -66,112 +88,162 @@ impl Follower {
             return None;
         }
         let end = (player.end(), player.branch().frontier.cursor.moves);
-        let is_current = self
+        if !self
             .known
             .as_ref()
-            .is_some_and(|(time, moves, _)| self.is_complete || (*time, *moves) == end);
-        if !is_current {
-            self.known = self.trace(player).map(|path| (end.0, end.1, path));
-        }
-        self.known.as_ref().map(|(.., path)| path.clone())
-    }
-
-    fn trace(&mut self, player: &Player) -> Option<PathView> {
-        match self.subject {
-            Subject::Request(request) => {
-                self.replay(player, request.invoked);
-                self.find(player, |client, operation| {
-                    RequestId::of(client, operation) == request
-                });
-                self.request.as_ref()?;
-            }
-            Subject::Event(event, time) => {
-                self.replay(player, time + AFTERMATH);
-                let asker = self.trace.asker_of(event);
-                self.find(player, |client, operation| {
-                    asker.is_some_and(|(asker, sent, number)| {
-                        client == asker
-                            && number.is_none_or(|number| number == operation.number)
-                            && operation.invoked <= sent
-                            && operation.answered.is_none_or(|at| at > sent)
-                    })
-                });
-                if self.request.is_none() {
-                    let mut path = path_of_event(&self.trace, &self.place.world, event);
-                    path.steps
-                        .iter_mut()
-                        .for_each(|step| player.attribute_step(step));
-                    return Some(path);
-                }
-            }
-        }
-        let answered = self.request.as_ref()?.1.answered;
-        self.replay(player, answered.map_or(Time::MAX, |at| at + AFTERMATH));
-        let (client, operation) = self.request.as_ref()?;
-        Some(path_of_request(
-            &self.trace,
-            &self.place.world,
-            *client,
-            operation,
-        ))
-    }
-
-    /// Looks the operation up at the end of the branch, where the reader is, or where the replay is.
-    fn find(&mut self, player: &Player, is_wanted: impl Fn(ClientId, &OperationView) -> bool) {
-        if self
-            .request
-            .as_ref()
-            .is_some_and(|(_, operation)| operation.answered.is_some())
+            .is_some_and(|(known, _)| self.is_complete || *known == end)
         {
-            return;
+            self.advance(player);
+            self.known = self.tell(player).map(|path| (end, path));
         }
-        let worlds = [
-            &player.branch().frontier.cursor.world,
-            player.world(),
-            &self.place.world,
-        ];
-        self.request = worlds.into_iter().find_map(|world| {
-            clients_of(world).into_iter().find_map(|client| {
-                let mut operations = client.operations.into_iter();
-                Some((
-                    client.id,
-                    operations.find(|operation| is_wanted(client.id, operation))?,
-                ))
-            })
+        let mut path = self.known.as_ref()?.1.clone();
+        path.mark_entry(player.world());
+        Some(path)
+    }
+
+    /// What has come of a request so far. This is faster than its whole path.
+    pub fn ending(&mut self, player: &Player) -> Option<Ending> {
+        let (Origin::Request(id), true) = (self.origin.clone(), self.branch == player.current)
+        else {
+            return None;
+        };
+        if self.ending.is_some() {
+            return self.ending.clone();
+        }
+        self.advance(player);
+        let trace = &self.replay.trace;
+        let ending = Ending::of(
+            trace,
+            self.replay.world(),
+            trace.request(id)?,
+            self.is_cut(),
+        );
+        self.ending = self.is_complete.then(|| ending.clone());
+        Some(ending)
+    }
+
+    fn advance(&mut self, player: &Player) {
+        while !self.is_complete {
+            let (deadline, now) = (self.deadline(), self.replay.world().now());
+            let until = deadline.unwrap_or(now + AFTERMATH);
+            self.replay.run_until(player, until);
+            self.is_complete = self.replay.is_full()
+                || until < player.end() && deadline.is_some() && deadline == self.deadline();
+            if until >= player.end() || self.replay.world().now() == now && deadline.is_none() {
+                break;
+            }
+        }
+    }
+
+    /// The time after which nothing more belongs to the path. `None` while its outcome is open.
+    fn deadline(&self) -> Option<Time> {
+        let (trace, world) = (&self.replay.trace, self.replay.world());
+        match &self.origin {
+            Origin::Request(id) => {
+                let Some(request) = trace.request(*id) else {
+                    // A client lists only the first of many waiting operations.
+                    return (world.now() > id.invoked
+                        && !trace
+                            .requests
+                            .iter()
+                            .any(|other| other.id.client == id.client && other.ended.is_none()))
+                    .then_some(id.invoked);
+                };
+                let settled = trace.moments[request
+                    .settled
+                    .or(request.ended.filter(|_| request.is_ok()))?]
+                .time;
+                let ending = Ending::of(trace, world, request, false);
+                let is_over =
+                    request.is_ok() || matches!(ending.effect, Effect::Refused | Effect::Dropped);
+                (ending.effect != Effect::Open)
+                    .then(|| ending.time.max(settled) + if is_over { AFTERMATH } else { RECOVERY })
+            }
+            Origin::Entries(ids) => {
+                let mut decisions = entries(trace, ids).into_iter().map(|entry| entry.decision);
+                decisions.try_fold(Time::ZERO, |latest, decision| {
+                    Some(latest.max(trace.moments[decision?.1].time + AFTERMATH))
+                })
+            }
+            Origin::Act => Some(
+                self.moment()
+                    .map_or(Time::ZERO, |moment| trace.moments[moment].time + RECOVERY),
+            ),
+            Origin::Chain => Some(Time::ZERO),
+        }
+    }
+
+    fn moment(&self) -> Option<usize> {
+        let Subject::Event(event, _) = self.subject else {
+            return None;
+        };
+        self.replay.trace.moment_of(event)
+    }
+
+    fn is_cut(&self) -> bool {
+        self.lacks_beginning
+            || self.replay.is_full() && (self.deadline().is_none() || self.origin == Origin::Act)
+    }
+
+    fn tell(&self, player: &Player) -> Option<PathView> {
+        let (trace, world, is_cut) = (&self.replay.trace, self.replay.world(), self.is_cut());
+        let path = match (&self.origin, self.moment()) {
+            (Origin::Request(id), _) => {
+                PathView::of_request(trace, world, trace.request(*id)?, is_cut)
+            }
+            (Origin::Entries(ids), _) => PathView::of_entries(trace, world, entries(trace, ids)),
+            (Origin::Act, Some(moment)) => {
+                PathView::of_act(trace, world, moment, &|record, text| {
+                    player.name_actor(record.event, text)
+                })
+            }
+            (Origin::Chain, Some(moment)) => PathView::of_moment(trace, world, moment),
+            (_, None) => PathView::default(),
+        };
+        Some(PathView { is_cut, ..path })
+    }
+}
+
+fn entries<'a>(trace: &'a Trace, ids: &[EntryId]) -> Vec<&'a Entry> {
+    trace
+        .entries
+        .iter()
+        .filter(|entry| ids.contains(&entry.id))
+        .collect()
+}
+
+/// Replays up to an event, and finds what it belongs to, or what an entry that it has created belongs to.
+fn find_origin(
+    player: &Player,
+    event: EventId,
+    entry: Option<EntryId>,
+) -> (Replay, Option<Origin>) {
+    let search = |behind| {
+        let mut replay = Replay::before_event(player, event, behind);
+        let origin = replay.reach(player, event).and_then(|moment| match entry {
+            Some(id) => Origin::of_entry(&replay.trace, entries(&replay.trace, &[id]).last()?),
+            None => Origin::of_moment(&replay.trace, replay.world(), moment),
         });
-    }
-
-    fn replay(&mut self, player: &Player, until: Time) {
-        let (branch, place) = (player.branch(), &mut self.place);
-        let (is_past, until) = (until < player.end(), until.min(player.end()));
-        while place.moves < branch.frontier.cursor.moves
-            && self.trace.len() < MAX_MOVES
-            && place.world.now() <= until
-            && place.replay(&branch.recording.commands, until)
-        {
-            let records = place.world.take_records();
-            self.trace.take(&place.world, records);
-        }
-        self.is_complete = is_past || self.trace.len() == MAX_MOVES;
+        (replay, origin)
+    };
+    match search(BEHIND[0]) {
+        (_, None) if event.number() > BEHIND[0] => search(BEHIND[1]),
+        found => found,
     }
 }
 
 impl Player {
-    /// Tells an act of the script as the script's.
-    fn attribute_step(&self, step: &mut StepView) {
-        let mut acts = self.commands().iter().zip(&self.branch().deeds);
-        let is_readers =
-            self.follows || acts.any(|(timed, deed)| timed.at == step.time && deed.is_readers);
-        if let Some(rest) = step.text.strip_prefix("You ").filter(|_| !is_readers) {
-            step.text = format!("The script {rest}");
-        }
-    }
-
-    /// The request or event that created the entry at `index` of a server's log. `None` if the log has no such entry, or began with it.
+    /// The request that the entry at `index` of a server's log carries, or else that entry. `None` if the log has no such
+    /// entry, or began with it.
     pub fn subject_of_entry(&self, server: ServerId, index: u64) -> Option<Subject> {
-        let entry = Some(entry_at(self.world(), server, index)?);
-        // A follower gets an entry in a batch that another request may have caused, so the first copy counts.
-        let holds_it = |place: &Cursor, server| entry_at(&place.world, server, index) == entry;
+        let position = position_at(self.world(), server, index)?;
+        let entry = self.world().log_entry(server, position)?;
+        let holds_it = |cursor: &Cursor, server| {
+            cursor
+                .world
+                .log_entry(server, position)
+                .is_some_and(|own| (own.id, own.call) == (entry.id, entry.call))
+        };
         let (branch, end) = (self.branch(), self.cursor().moves);
         let mut begin = &branch.keyframes.before_move(end).cursor;
         while begin
@@ -185,40 +257,59 @@ impl Player {
                 .before_move(begin.moves.checked_sub(1)?)
                 .cursor;
         }
-        let mut place = begin.clone();
-        place.world.observe(false);
-        while place.moves < end && place.replay(&branch.recording.commands, Time::MAX) {
-            if place
+        let mut cursor = begin.clone();
+        cursor.world.observe(false);
+        while cursor.moves < end && cursor.replay(&branch.recording.commands, Time::MAX) {
+            if cursor
                 .world
                 .touched()
-                .is_some_and(|touched| holds_it(&place, touched.server))
+                .is_some_and(|touched| holds_it(&cursor, touched.server))
             {
-                let event = Subject::Event(place.world.event(), place.world.now());
-                return Some(waiting_for(&place.world, &entry?.1).map_or(event, Subject::Request));
+                let event = cursor.world.event();
+                return Some(match find_origin(self, event, Some(entry.id)).1 {
+                    Some(Origin::Request(request)) => Subject::Request(request),
+                    _ => Subject::Entry(entry.id, event),
+                });
             }
         }
         None
     }
-}
 
-/// The only waiting request that an entry's `label` describes. One event can append the entries of several requests.
-fn waiting_for(world: &World, label: &str) -> Option<RequestId> {
-    let clients = clients_of(world);
-    let mut waiting = clients.iter().flat_map(|client| {
-        let operations = client.operations.iter();
-        operations
-            .filter(|operation| {
-                operation.answered.is_none() && is_same_request(label, &operation.text)
-            })
-            .map(|operation| RequestId::of(client.id, operation))
-    });
-    waiting.next().filter(|_| waiting.next().is_none())
-}
-
-fn clients_of(world: &World) -> Vec<ClientView> {
-    let scope = Scope {
-        log: (1, 0),
-        details: false,
-    };
-    View::of(world, &scope).clients
+    /// All requests that a client has made on this branch, each with its text. This replays the whole branch.
+    pub fn requests(&self, client: ClientId) -> Vec<(RequestId, String)> {
+        let branch = self.branch();
+        let mut cursor = branch.keyframes.before_move(0).cursor.clone();
+        cursor.world.observe(true);
+        let (mut requests, mut commands) = (Vec::<(RequestId, String)>::new(), 0);
+        while cursor.moves < branch.frontier.cursor.moves
+            && cursor.replay(&branch.recording.commands, Time::MAX)
+        {
+            let is_command = std::mem::replace(&mut commands, cursor.commands) < cursor.commands;
+            if cursor
+                .world
+                .take_records()
+                .iter()
+                .any(|record| record.who == Some(client.into()))
+                || is_command
+            {
+                for operation in operations_of(&cursor.world, client) {
+                    let (number, invoked) = (operation.number, operation.invoked);
+                    if requests
+                        .last()
+                        .is_none_or(|(last, _)| (last.invoked, last.number) < (invoked, number))
+                    {
+                        requests.push((
+                            RequestId {
+                                client,
+                                number,
+                                invoked,
+                            },
+                            operation.text,
+                        ));
+                    }
+                }
+            }
+        }
+        requests
+    }
 }

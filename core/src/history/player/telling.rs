@@ -7,8 +7,8 @@ use crate::ids::EventId;
 use crate::script::{Command, Header};
 use crate::sim::{Record, World};
 use crate::view::{
-    HistoryView, InvariantView, LineView, RowView, Scope, VerdictView, View, ViolationView,
-    WholeView, annotated_story_of, digest_of, is_heard, state_of, suggestions_of,
+    Folded, HistoryView, InvariantView, LineView, RowView, Scope, VerdictView, View, ViolationView,
+    WholeView, digest_of, fold_story, is_heard, state_of, suggestions_of,
 };
 
 use super::super::recording::{BEHAVIOUR, Timed};
@@ -136,17 +136,20 @@ impl Player {
             replayed.iter().rev().take(rows * FACTS).collect()
         };
         self.fold(&mut told.into_iter().rev(), least, rows)
+            .into_iter()
+            .map(|folded| folded.row)
+            .collect()
     }
 
     /// The story of some records of this branch.
-    pub(super) fn fold(
+    pub(super) fn fold<'a>(
         &self,
-        records: &mut dyn Iterator<Item = &Record>,
+        records: &mut dyn Iterator<Item = &'a Record>,
         least: Weight,
         rows: usize,
-    ) -> Vec<RowView> {
-        annotated_story_of(records, least, rows, |record, line| {
-            self.annotate(record, line);
+    ) -> Vec<Folded<'a>> {
+        fold_story(records, least, rows, &|record, line| {
+            self.annotate(record, line)
         })
     }
 

@@ -9,6 +9,7 @@ use crate::ids::ServerId;
 use crate::raft::log::position::Index;
 use crate::raft::narrate::Servers;
 use crate::raft::rules;
+use crate::sentence::verb;
 
 /// An event that concerns the cluster's membership.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize)]
@@ -203,9 +204,9 @@ impl Explain for MembershipFact {
             Self::NewcomersCaughtUp { round, .. } => {
                 format!("round {round} took less than an election timeout")
             }
-            Self::NewcomersTooSlow { round, .. } => {
-                format!("after {round} rounds they are still too slow")
-            }
+            Self::NewcomersTooSlow { newcomers, .. } => {
+let stay = verb(newcomers.len(), "has not caught up in time, and stays a learner", "have not all caught up in time, and stay learners");
+format!("{} {stay}", Servers(newcomers)) }
             Self::StoodAside { learner: true } => "it is a learner".into(),
             Self::StoodAside { learner: false } => "it is no member of a cluster".into(),
             Self::Refused { error } => error.to_string(),

@@ -49,7 +49,7 @@ impl Configuration {
 
 impl Shares {
     /// What they come to: `a majority of the 5 voters`; while joint, of each half.
-    pub(in crate::raft) fn extent(self) -> impl fmt::Display {
+    pub(crate) fn extent(self) -> impl fmt::Display {
         let Self { voters, outgoing } = self;
         fmt::from_fn(move |f| match (outgoing, voters) {
             (Some(old), new) => {

@@ -3,6 +3,7 @@
 use std::marker::PhantomData;
 
 use super::{ClientEvent, ClientOutline, OperationOutline, Service, Value, envelope};
+use crate::contract::service::AnyMessage;
 use crate::contract::{Fact, ServiceFact};
 use crate::ids::{ClientId, ConnectionId, ServerId};
 use crate::machine::ClientOutput;
@@ -18,6 +19,12 @@ pub(crate) trait Client<S: Service>: Value {
     fn outline(&self) -> ClientOutline;
     /// The latest operations, oldest first.
     fn operations(&self) -> Vec<OperationOutline>;
+
+    /// The number of its latest operation.
+    fn issued(&self) -> u64;
+
+    /// The operation for which it has just sent `request`.
+    fn operation_of(&self, request: &S::Request) -> Option<u64>;
 }
 
 pub(crate) type ClientInput<S> = ClientEvent<<S as Service>::Operation, <S as Service>::Response>;
@@ -105,5 +112,13 @@ impl<S: Service> ClientProcess for HostedClient<S> {
 
     fn operations(&self) -> Vec<OperationOutline> {
         self.0.operations()
+    }
+
+    fn issued(&self) -> u64 {
+        self.0.issued()
+    }
+
+    fn operation_of(&self, request: &AnyMessage) -> Option<u64> {
+        self.0.operation_of(request.downcast()?)
     }
 }

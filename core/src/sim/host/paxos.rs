@@ -4,6 +4,7 @@ use std::fmt::{Debug, Display};
 use std::sync::Arc;
 
 use super::{Context, Service, Storage, Value};
+use crate::concern::CallKey;
 use crate::contract::{Log, Record, ServiceDisk, ServiceFact, ServiceWrite};
 use crate::ids::ServerId;
 use crate::machine::{Durable, Operator, Protocol, Timer, Token, Write};
@@ -11,7 +12,7 @@ use crate::paxos::{self, AnyLog, AnyReplica, Ballot, Configuration, Payload, Rol
 use crate::raft::{Reconfiguration, ReconfigureError};
 use crate::rules::Switches;
 use crate::server::{ServerOutline, ServerRole};
-use crate::sim::{Given, Node, Settings, World};
+use crate::sim::{Given, LogEntry, Node, Settings, World};
 use crate::spec::SettingSpec;
 use crate::time::Duration;
 
@@ -90,6 +91,9 @@ pub(crate) trait PaxosCluster: Copy + Default + Debug + Sync + 'static {
             world.settings().paxos().alpha,
         )
     }
+
+    /// The client's call that a command carries.
+    fn call(command: &Self::Command) -> Option<CallKey>;
 }
 
 /// What a disk holds, without the commands.
@@ -113,6 +117,8 @@ pub(crate) trait AnyPaxosCluster: Sync {
     fn replacement(&self, node: &Node) -> Option<Durable>;
     /// The writes that leave a given promise and given slots on a disk.
     fn given_writes(&self, given: &Given) -> Vec<Write>;
+
+    fn entry(&self, node: &Node, slot: u64) -> Option<LogEntry>;
 }
 
 impl<C: PaxosCluster> AnyPaxosCluster for C {
@@ -173,6 +179,23 @@ impl<C: PaxosCluster> AnyPaxosCluster for C {
         });
         let write = |write| Write::System(Record::Service(ServiceWrite::new(write)));
         accepted.chain(promise).map(write).collect()
+    }
+
+    fn entry(&self, node: &Node, slot: u64) -> Option<LogEntry> {
+        let log = match C::replica(node) {
+            Some(replica) => replica.log(),
+            None => &C::disk(node)?.log,
+        };
+        let value = &*log.get(Slot::new(slot))?.value;
+        let call = match value {
+            paxos::Value::Command { command, .. } => C::call(command),
+            _ => None,
+        };
+        Some(LogEntry {
+            id: value.id(slot),
+            call,
+            result: None,
+        })
     }
 }
 

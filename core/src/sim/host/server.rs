@@ -3,6 +3,7 @@
 use std::marker::PhantomData;
 
 use super::{Service, Storage, Value, envelope};
+use crate::concern::{CallKey, Executions};
 use crate::contract::{self, Record, ServiceFact, ServiceWrite};
 use crate::ids::{ClientId, ConnectionId, ServerId};
 use crate::machine::{Clocks, Fact, Input, Operator, Output, PeerMessage, Timer, Token, Write};
@@ -33,6 +34,16 @@ pub(crate) trait Server<S: Service>: Value {
 
     /// See [`Process::note_uptime`].
     fn note_uptime(&mut self, _server: ServerId, _since: Time) {}
+
+    /// Where the server lists the entries that it applies, if it has a log.
+    fn executions(&mut self) -> Option<&mut Executions> {
+        None
+    }
+
+    /// Whether the server keeps a call that it may still put into the log.
+    fn holds(&self, _call: CallKey) -> bool {
+        false
+    }
 }
 
 pub(crate) struct Boot<'a> {
@@ -209,5 +220,13 @@ impl<S: Service> Process for HostedServer<S> {
     fn take_snapshot(&mut self, clocks: Clocks, random: &mut Random, out: &mut Vec<Output>) {
         let mut cx = Context::new(clocks, Bits(random.draw()), out);
         self.0.step(ServerInput::Snapshot, &mut cx);
+    }
+
+    fn executions(&mut self) -> Option<&mut Executions> {
+        self.0.executions()
+    }
+
+    fn holds(&self, call: CallKey) -> bool {
+        self.0.holds(call)
     }
 }

@@ -84,7 +84,7 @@ impl World {
     pub(in crate::sim) fn enqueue(&mut self, server: ServerId, waiting: Waiting) {
         let is_request =
             matches!(&waiting, Waiting::Input(input) if !matches!(**input, Input::Peer { .. }));
-        let job = Job::Other(waiting, self.cause);
+        let job = Job::Other(waiting, self.defer());
         self.with_load(|load, _| {
             let processor = load.processor_mut(server);
             if is_request {

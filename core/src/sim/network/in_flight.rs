@@ -116,7 +116,7 @@ impl InFlight {
     }
 
     /// The connection it travels over, in order, if it does.
-    pub(in crate::sim) fn connection(&self) -> Option<ConnectionId> {
+    pub(crate) fn connection(&self) -> Option<ConnectionId> {
         match self.body {
             Body::Peer(ref message) => message.of_service()?.connection,
             Body::ToServer(connection, _)

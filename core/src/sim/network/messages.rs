@@ -113,7 +113,7 @@ fn row_of_zab(kind: zab::MessageKind) -> &'static Row {
 }
 
 /// The bytes of a message that carries nothing: the headers of the network and of the protocol.
-const HEADER_BYTES: u64 = 80;
+pub(crate) const HEADER_BYTES: u64 = 80;
 
 impl Packet {
     /// The words that follow the name of the packet in a sentence.

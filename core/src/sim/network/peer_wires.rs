@@ -189,12 +189,12 @@ impl World {
             return;
         };
         let lane = message.lane();
-        let node = &mut self.nodes[end.me.position()];
+        let node = &self.nodes[end.me.position()];
         if self.load.queues_messages() && node.is_up() {
             self.enqueue(end.me, Waiting::Packet(Box::new(message)));
         } else if node.is_busy() {
-            let waiting = Waiting::Packet(Box::new(message));
-            node.backlog.push_back((waiting, self.cause));
+            let waiting = (Waiting::Packet(Box::new(message)), self.defer());
+            self.nodes[end.me.position()].backlog.push_back(waiting);
         } else {
             self.take_packet(message);
         }

@@ -64,6 +64,8 @@ impl Hash for World {
             arrived: _,
             // For those who watch.
             observed: _,
+            has_had_liar: _,
+            probe: _,
             forced_timeout: _,
             commit: _,
             foremost: _,

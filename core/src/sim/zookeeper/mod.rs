@@ -3,6 +3,7 @@
 pub(super) mod clients;
 pub(super) mod fuzzy;
 pub(super) mod given;
+mod identities;
 pub(super) mod on_raft;
 mod programs;
 mod servers;

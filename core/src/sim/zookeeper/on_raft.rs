@@ -1,5 +1,6 @@
 //! ZooKeeper's service as a [`RaftCluster`].
 
+use crate::concern::CallKey;
 use crate::raft::{self, Index, RaftServer, ReadsOutline, Replica};
 use crate::server::{PeerMessage, Server};
 use crate::sim::{Node, RaftCluster};
@@ -29,6 +30,10 @@ impl RaftCluster for ZooKeeperOnRaft {
             PeerMessage::Raft(message) => Some(message),
             _ => None,
         }
+    }
+
+    fn call(command: &Self::Command) -> Option<CallKey> {
+        command.call()
     }
 }
 

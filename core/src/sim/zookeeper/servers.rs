@@ -1,5 +1,6 @@
 //! ZooKeeper's servers in the world: how they boot, and how they take a snapshot.
 
+use crate::concern::{CallKey, Executions};
 use crate::ids::ServerId;
 use crate::machine::{Clocks, Durable, Input, Output};
 use crate::raft::CompactError;
@@ -94,5 +95,13 @@ impl Process for Server {
         let random = Bits(self.zab().map_or(0, |_| random.draw()));
         let taken = self.take_snapshot(clocks, random, out);
         debug_assert_eq!(taken, Ok(()), "asked for only where there is something");
+    }
+
+    fn executions(&mut self) -> Option<&mut Executions> {
+        Some(&mut self.executions)
+    }
+
+    fn holds(&self, call: CallKey) -> bool {
+        self.holds(call)
     }
 }

@@ -13,7 +13,7 @@ pub struct Figures {
     pub leaders: usize,
     /// Terms that somebody stood in, or rounds of elections.
     pub attempts: usize,
-    /// How long nobody led.
+    /// How long nobody led, since the first leader.
     pub leaderless: Duration,
     /// The longest of these times.
     pub longest_leaderless: Duration,
@@ -51,12 +51,12 @@ pub const ROWS: [Row; 8] = [
     },
     Row {
         name: "Time without a leader",
-        means: "simulated time in which nobody led, from the beginning; under Zab a leader leads once its epoch is established",
+        means: "simulated time in which nobody led, since the first leader; under Zab a leader leads once its epoch is established",
         write: |it| millis(it.leaderless),
     },
     Row {
         name: "Longest gap",
-        means: "the longest time at a stretch in which nobody led",
+        means: "the longest time at a stretch in which nobody led, since the first leader",
         write: |it| millis(it.longest_leaderless),
     },
     Row {

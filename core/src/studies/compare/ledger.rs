@@ -108,6 +108,8 @@ pub struct Ledger {
     pub(super) cuts: Vec<Cut>,
     pub(super) syncs: Vec<Sync>,
     calls: Vec<Call>,
+    /// The acts that have stopped a server or cut a link.
+    pub(super) faults: Vec<Moment>,
 }
 
 impl Ledger {
@@ -139,6 +141,7 @@ impl Ledger {
             leadership.until = leadership.until.filter(by);
         }
         early.commits.retain(|commit| by(&commit.at));
+        early.faults.retain(by);
         early.cuts.retain(|cut| by(&cut.at));
         early.syncs.retain(|sync| by(&sync.at));
         early.calls.retain(|call| by(&call.asked));
@@ -150,6 +153,18 @@ impl Ledger {
 
     fn hear(&mut self, record: &Record) {
         let at = Moment::of(record);
+        if let Fact::World(
+            WorldFact::Crashed { .. }
+            | WorldFact::Paused {
+                who: Endpoint::Server(_),
+            }
+            | WorldFact::Isolated { .. }
+            | WorldFact::Cut { .. }
+            | WorldFact::Partitioned { .. },
+        ) = record.fact
+        {
+            self.faults.push(at);
+        }
         match (&record.fact, record.who) {
             (Fact::Raft(fact), Some(Endpoint::Server(who))) => self.hear_raft(at, who, fact),
             (Fact::Zab(fact), Some(Endpoint::Server(who))) => self.hear_zab(at, who, fact),
@@ -303,7 +318,11 @@ impl Ledger {
     /// How long nobody led until `now`: in all, and at a stretch.
     pub(super) fn without_leader(&self, now: Moment) -> (Duration, Duration) {
         let (mut all, mut longest) = (Duration::ZERO, Duration::ZERO);
-        let mut led_until = Time::ZERO;
+        // The start-up is no answer to any fault, so it does not count.
+        let mut led_until = self
+            .leaderships
+            .first()
+            .map_or(now.time, |first| first.from.time);
         let mut gap = |from: Time, to: Time| {
             let gap = to.since(from);
             all = all + gap;

@@ -15,6 +15,7 @@
 //! | `tail` | what a new leader made of the entries that were not committed |
 //! | `figures`, `story` | the ledger as numbers and as sentences |
 
+mod aftermath;
 mod clock;
 mod crossing;
 mod divergence;
@@ -26,6 +27,7 @@ mod tail;
 mod tests;
 mod twin;
 
+pub use aftermath::Aftermath;
 pub use crossing::{Crossing, under};
 pub use divergence::first_difference;
 pub use figures::{Figures, ROWS, Row};

@@ -2,6 +2,7 @@
 
 use thiserror::Error;
 
+use super::aftermath::Aftermath;
 use super::crossing;
 use super::figures::Figures;
 use super::ledger::Ledger;
@@ -295,6 +296,23 @@ impl Comparison {
         let (own, twins) = self.ledgers(first)?;
         let figures = [Figures::of(own, first), Figures::of(twins, &self.twin)];
         Some(in_order(first, figures))
+    }
+
+    /// What has followed the latest fault, under Raft and under Zab.
+    pub fn aftermath(&self, first: &Player) -> Option<[Aftermath; 2]> {
+        let (own, twins) = self.ledgers(first)?;
+        let fault = own
+            .faults
+            .iter()
+            .rfind(|fault| fault.event <= first.world().event())
+            .map(|fault| fault.time);
+        Some(in_order(
+            first,
+            [
+                Aftermath::of(own, first.world(), fault),
+                Aftermath::of(twins, self.twin.world(), fault),
+            ],
+        ))
     }
 
     /// The changes of leader of both runs, the newest first.

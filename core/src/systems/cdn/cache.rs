@@ -4,6 +4,7 @@ use super::rules::{COLLAPSE_MISSES, EXPIRE_COPIES, SHARE_NOTHING_PRIVATE};
 use super::server::Context;
 use super::wire::{Content, Message, Page, Request, RequestId};
 use super::{EDGE_HEARTBEAT, MAPPER, ORIGIN, PARENT, REQUEST_TIMEOUT, Rules, STALE_IF_ERROR, TTL};
+use crate::gist::FactKind;
 use crate::ids::ServerId;
 use crate::kit::{DEADLINE, Note, TICK};
 use crate::sim::host::Boot;
@@ -110,7 +111,11 @@ impl Cache {
 
     fn purge(&mut self, page: &Page, cx: &mut Context<'_>) {
         if let Some(copy) = self.copies.remove(page) {
-            cx.tell(Note::turn(format!("drops {}", copy.content)).because("it is purged"));
+            cx.tell(
+                Note::turn(format!("drops {}", copy.content))
+                    .kind(FactKind::Effect)
+                    .because("it is purged"),
+            );
         }
         // The answer to an open fetch may be the old version, so the cache asks again under a new name.
         let mut waiters = Vec::new();
@@ -130,7 +135,8 @@ impl Cache {
             |copy: &&Cached| is_allowed && copy.age(cx.now) < self.ttl + self.stale_if_error;
         if let Some(copy) = self.copies.get(&fetch.request.page).filter(is_usable) {
             for (request, _) in fetch.waiters.drain(..) {
-                let note = Note::turn(format!("gives {} its expired copy", request.asker));
+                let note = Note::turn(format!("gives {} its expired copy", request.asker))
+                    .kind(FactKind::Timeout);
                 cx.tell(note.because(format!(
                     "{} has not answered, and stale-if-error allows it",
                     fetch.from
@@ -153,14 +159,17 @@ impl Cache {
         let copy = self.copies.get(page);
         if let Some(copy) = copy.filter(|it| self.is_fresh(it, cx.now)) {
             self.hits += 1;
-            let why = format!("its copy is only {} ms old", copy.age(cx.now).as_millis());
+            let why = format!(
+                "its copy is {} ms old, and counts as fresh",
+                copy.age(cx.now).as_millis()
+            );
             cx.tell(Note::turn(format!("gives {} to {asker}", copy.content)).because(why));
             return self.serve(&request, copy, cx);
         }
         self.misses += 1;
         let open = self.fetches.iter_mut().find(|it| it.request.page == *page);
         if let Some(fetch) = open.filter(|_| self.rules.collapse_misses) {
-            let note = Note::turn(format!("lets {asker} wait for {page}"));
+            let note = Note::turn(format!("lets {asker} wait for {page}")).kind(FactKind::Wait);
             cx.tell(
                 note.because("it is fetching that page already")
                     .by(COLLAPSE_MISSES),
@@ -231,7 +240,8 @@ impl Cache {
             let note = Note::step(format!(
                 "gives up a fetch of {} after {REQUEST_TIMEOUT}",
                 fetch.request.page
-            ));
+            ))
+            .kind(FactKind::Timeout);
             cx.tell(note.because(format!(
                 "{} has not answered, and no client waits longer",
                 fetch.from
@@ -250,7 +260,11 @@ impl Cache {
             if fetch.attempts >= ATTEMPTS_AT_PARENT {
                 fetch.from = ORIGIN;
             }
-            let note = Note::step(format!("asks {} for {}", fetch.from, fetch.request.page));
+            let note = Note::step(format!(
+                "repeats its fetch of {} at {}",
+                fetch.request.page, fetch.from
+            ))
+            .kind(FactKind::Retry);
             cx.tell(note.because(format!("{silent} has not answered")));
             (fetch.attempts, fetch.due) = (fetch.attempts + 1, now + FETCH_TIMEOUT);
             cx.send(fetch.from, Message::Get(fetch.request.clone()));
@@ -282,7 +296,8 @@ impl Cache {
                 let note = Note::step(format!(
                     "fetches {} again for {}",
                     request.page, request.user
-                ));
+                ))
+                .kind(FactKind::Retry);
                 cx.tell(
                     note.because("the answer is private")
                         .by(SHARE_NOTHING_PRIVATE),
@@ -308,7 +323,7 @@ impl Cache {
         {
             next.waiters.extend(late);
         } else if !late.is_empty() {
-            let note = Note::step(format!("fetches {page} again"));
+            let note = Note::step(format!("fetches {page} again")).kind(FactKind::Retry);
             cx.tell(
                 note.because("the answer is too old for the later requests")
                     .by(EXPIRE_COPIES),
@@ -321,7 +336,9 @@ impl Cache {
             |kept: &Cached| kept.asked > copy.asked || kept.content.version > copy.content.version;
         let is_superseded = is_overdue && self.copies.get(page).is_some_and(is_older);
         if owner.is_none() && !is_superseded {
-            cx.tell(Note::step(format!("keeps a copy of {}", copy.content)));
+            cx.tell(
+                Note::step(format!("keeps a copy of {}", copy.content)).kind(FactKind::Routine),
+            );
             self.keep(copy, cx.now);
         }
         self.set_deadline(cx);

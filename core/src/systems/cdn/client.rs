@@ -4,6 +4,7 @@ use super::language::page;
 use super::purge::Purge;
 use super::wire::{Content, Message, Request, RequestId};
 use super::{CNAME, Cdn, FIRST_EDGE, MAPPER, MAPPING_TTL, ORIGIN, REQUEST_TIMEOUT, Rules};
+use crate::gist::FactKind;
 use crate::ids::ServerId;
 use crate::kit::{Note, Operation, Reaction, Stub};
 use crate::rules::Switches;
@@ -110,10 +111,13 @@ impl Stub for Browser {
     ) -> Reaction<Content> {
         match response {
             Message::Mapping(edge) if self.mapping.is_none() && operation.call.name() == "get" => {
-                cx.tell(Note::step(format!(
-                    "uses the edge {edge} for the next {}",
-                    self.mapping_ttl
-                )));
+                cx.tell(
+                    Note::step(format!(
+                        "uses the edge {edge} for the next {}",
+                        self.mapping_ttl
+                    ))
+                    .kind(FactKind::Routine),
+                );
                 self.mapping = Some((edge, cx.now + self.mapping_ttl));
                 Reaction::Proceed
             }

@@ -6,6 +6,7 @@ use super::cache::Cache;
 use super::rules::MAP_TO_LIVE_EDGES;
 use super::wire::{Content, Message, Page, is_private};
 use super::{Cdn, EDGE_CAPACITY, EDGE_TIMEOUT, FIRST_EDGE, MAPPER, MAPPING_TTL, ORIGIN, Rules};
+use crate::gist::FactKind;
 use crate::ids::{ClientId, ServerId};
 use crate::kit::{self, Mirror, Note, Record, TICK, Ticket};
 use crate::rules::Switches;
@@ -169,9 +170,11 @@ impl Origin {
                             version,
                             owner: None,
                         };
-                        cx.tell(Note::turn(format!(
-                            "has stored {content}, and tells no cache"
-                        )));
+                        cx.tell(
+                            Note::turn(format!("has stored {content}, and tells no cache"))
+                                .kind(FactKind::Effect)
+                                .of(ticket),
+                        );
                         cx.send_datagram(ticket.client, Message::Published(ticket, content));
                     }
                 }

@@ -3,6 +3,7 @@
 use std::fmt;
 use std::sync::Arc;
 
+use crate::concern::{CallKey, Concern};
 use crate::ids::{ClientId, Endpoint, ServerId};
 use crate::kit::Ticket;
 use crate::message_kinds::message_kinds;
@@ -38,6 +39,18 @@ impl Request {
         match self.asker {
             Endpoint::Server(cache) => cx.send(cache, message),
             Endpoint::Client(client) => cx.send_datagram(client, message),
+        }
+    }
+
+    const fn key(&self) -> CallKey {
+        // The last part keeps these keys apart from those of tickets.
+        let (asker, side) = match self.asker {
+            Endpoint::Client(client) => (client.position(), 1),
+            Endpoint::Server(server) => (server.position(), 2),
+        };
+        CallKey {
+            scope: [asker as u64, self.id.0.as_micros(), side],
+            number: self.id.1,
         }
     }
 }
@@ -162,5 +175,17 @@ impl host::Message for Message {
 
     fn summary(&self) -> Option<String> {
         self.fields().first().map(|(_, value)| format!("({value})"))
+    }
+
+    fn concerns(&self) -> Vec<Concern> {
+        match self {
+            Self::Publish(ticket, _) | Self::Purge(ticket, ..) => vec![Concern::Call(ticket.key())],
+            Self::Published(ticket, _) | Self::Purged(ticket, ..) => {
+                vec![Concern::Reply(ticket.key())]
+            }
+            Self::Get(request) => vec![Concern::Subcall(request.key())],
+            Self::Content((_, number), ..) => vec![Concern::ReplyTo(*number)],
+            _ => Vec::new(),
+        }
     }
 }

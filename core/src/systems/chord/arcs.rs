@@ -4,6 +4,7 @@ use super::circle::Key;
 use super::node::Node;
 use super::picture::{latest, path, per_cent};
 use super::survey::{Survey, nodes_of};
+use super::wire::Verb;
 use crate::ids::ServerId;
 use crate::sim::World;
 use crate::view::form::{Arcs, Stop};
@@ -48,9 +49,9 @@ pub(super) fn arcs(world: &World) -> Arcs {
     }
     let number = |id: ServerId| survey.config.place(id, 0);
     // A lookup's path stays until the ring changes under it. A `put` is about its key, and its path would distract.
-    let lookup = latest(world, 1).pop().filter(|(_, job)| {
-        job.end.is_none() || job.request.operation.to_string().starts_with("lookup")
-    });
+    let lookup = latest(world, 1)
+        .pop()
+        .filter(|(_, job)| job.end.is_none() || job.request.operation.verb == Verb::Lookup);
     let Some((client, job)) = lookup else {
         "Share of the circle".clone_into(&mut arcs.title);
         let servers = world

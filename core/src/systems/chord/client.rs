@@ -143,11 +143,23 @@ impl host::Client<Chord> for Client {
         let outline = |job: &Job| OperationOutline {
             number: job.request.number,
             text: job.request.operation.to_string(),
+            key: Some((
+                job.request.operation.key.to_string(),
+                matches!(job.request.operation.verb, Verb::Put(_)),
+            )),
             invoked: job.invoked,
             answer: job.end.as_ref().map(|(at, _)| *at).zip(job.outcome()),
         };
         let waiting = self.waiting.iter().take(REMEMBERED);
         self.finished.iter().chain(waiting).map(outline).collect()
+    }
+
+    fn issued(&self) -> u64 {
+        self.issued
+    }
+
+    fn operation_of(&self, request: &Request) -> Option<u64> {
+        Some(request.number)
     }
 }
 

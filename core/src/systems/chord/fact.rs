@@ -2,9 +2,11 @@
 
 use super::circle::Key;
 use super::client::Job;
+use super::node::Errand;
 use super::settings::{HAND_OVER_KEYS, REPLACE_DEAD_PREDECESSOR};
 use super::wire::Failure;
 use crate::explain::{Explain, Rule, Weight};
+use crate::gist::{FactKind, Gist};
 use crate::ids::ServerId;
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -21,9 +23,9 @@ pub(crate) enum Fact {
         old: ServerId,
         is_old_dead: bool,
     },
-    Asked(ServerId, Key),
+    Asked(ServerId, Errand),
     /// A lookup leaves out a silent owner.
-    PassedOver(ServerId, Key),
+    PassedOver(ServerId, Errand),
     Stored(Key),
     HandedOver(usize, ServerId),
     Retries(Failure),
@@ -46,8 +48,14 @@ impl Explain for Fact {
             Self::Dropped(dead, Some(next)) => format!("replaces its successor {dead} with {next}"),
             Self::Dropped(dead, None) => format!("drops {dead}, the last successor that it knows"),
             Self::Rectified { new, .. } => format!("takes {new} as its predecessor"),
-            Self::Asked(next, key) => format!("asks {next} for the owner of `{key}`"),
-            Self::PassedOver(dead, key) => format!("passes over {dead} as the owner of `{key}`"),
+            Self::Asked(next, errand) => format!(
+                "asks {next} for the owner of `{}`",
+                errand.request.operation.key
+            ),
+            Self::PassedOver(dead, errand) => format!(
+                "passes over {dead} as the owner of `{}`",
+                errand.request.operation.key
+            ),
             Self::Stored(key) => format!("stores `{key}`"),
             Self::HandedOver(keys, to) => format!("hands {} to {to}", count(*keys, "key")),
             Self::Retries(_) => "will repeat its request".into(),
@@ -69,8 +77,8 @@ impl Explain for Fact {
                 old, is_old_dead, ..
             } if *is_old_dead => format!("{old} does not answer"),
             Self::Rectified { new, old, .. } => format!("{new} is closer than {old}"),
-            Self::Asked(next, key) => {
-                let number = key.number();
+            Self::Asked(next, errand) => {
+                let number = errand.request.operation.key.number();
                 format!("{next} is the next known node on the way to {number}")
             }
             Self::Stored(key) => format!("{} lies on its arc", key.number()),
@@ -115,6 +123,26 @@ impl Explain for Fact {
         match self {
             Self::Rectified { .. } | Self::Asked(..) | Self::Stored(_) => Weight::Step,
             _ => Weight::Turn,
+        }
+    }
+
+    fn gist(&self) -> Gist {
+        let of = |kind: FactKind, errand: &Errand| {
+            kind.gist()
+                .peer(crate::kit::sender(errand.connection))
+                .operation(errand.request.number)
+        };
+        match self {
+            Self::Asked(_, errand) => of(FactKind::Other, errand),
+            Self::PassedOver(_, errand) => of(FactKind::Timeout, errand),
+            Self::Dropped(server, _) => FactKind::Timeout.gist().peer(*server),
+            Self::Stored(key) => FactKind::Effect.gist().key(Some(key)),
+            Self::Retries(_) => FactKind::Retry.gist(),
+            Self::Finished(job) => FactKind::Answer.gist().operation(job.request.number),
+            Self::Joined(..)
+            | Self::Adopted(..)
+            | Self::Rectified { .. }
+            | Self::HandedOver(..) => FactKind::Recovery.gist(),
         }
     }
 }

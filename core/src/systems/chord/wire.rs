@@ -4,6 +4,7 @@ use std::fmt;
 use std::sync::Arc;
 
 use super::circle::{Key, Peer, Position};
+use crate::concern::Concern;
 use crate::digest::Unhashed;
 use crate::ids::ServerId;
 use crate::message_kinds::message_kinds;
@@ -261,5 +262,9 @@ impl Message for Response {
 
     fn says_yes(&self) -> Option<bool> {
         Some(self.result.is_ok())
+    }
+
+    fn concerns(&self) -> Vec<Concern> {
+        vec![Concern::ReplyTo(self.number)]
     }
 }

@@ -8,6 +8,7 @@ use imbl::OrdSet;
 
 pub(crate) use super::error::Error;
 pub(crate) use super::path::Path;
+use crate::concern::CallKey;
 use crate::digest::Digest;
 use crate::ids::ClientId;
 use crate::time::Duration;
@@ -208,6 +209,16 @@ pub(crate) enum Action {
     CheckSequencer,
 }
 
+impl Action {
+    /// Whether it always asks for a change. Opening and closing a handle change the database only sometimes.
+    pub(crate) const fn is_write(&self) -> bool {
+        !matches!(
+            self,
+            Self::Read | Self::CheckSequencer | Self::Open(_) | Self::Close
+        )
+    }
+}
+
 /// A request without a handle opens the node, acts on it and closes it, in one step.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(crate) struct Request {
@@ -248,6 +259,20 @@ pub(crate) struct Call {
     pub(crate) session: SessionId,
     pub(crate) number: u64,
     pub(crate) request: Arc<Request>,
+}
+
+impl Call {
+    pub(crate) const fn key(&self) -> CallKey {
+        let SessionId {
+            client,
+            process,
+            number,
+        } = self.session;
+        CallKey {
+            scope: [client.position() as u64, process, number],
+            number: self.number,
+        }
+    }
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]

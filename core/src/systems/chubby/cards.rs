@@ -71,6 +71,7 @@ fn statement(topic: &'static str, tone: Tone, text: impl Into<String>) -> Statem
         text,
         tone,
         timer: None,
+        is_minor: false,
     }
 }
 
@@ -187,6 +188,8 @@ impl Cell<'_> {
                 }
             }),
             exists: node.is_some(),
+            is_empty_file: node
+                .is_some_and(|node| !node.stat.is_directory && node.contents.length == 0),
             owner: None,
             position: None,
             grant: None,
@@ -427,7 +430,12 @@ impl Cell<'_> {
             (0, _) if matches!(client.phase(), Phase::Jeopardy { .. }) => {
                 "emptied and switched off".to_owned()
             }
-            (0, _) => "empty".to_owned(),
+            (0, _) => {
+                return vec![StatementView {
+                    is_minor: true,
+                    ..statement("cache", Tone::Quiet, "empty")
+                }];
+            }
             (shown, all) if all > shown => format!("and {} more", all - shown),
             _ => return rows,
         };
@@ -444,7 +452,10 @@ fn numbers(node: &Node) -> StatementView {
         "{kind}instance\u{a0}{}, generations: content\u{a0}{}, lock\u{a0}{}, ACL\u{a0}{}",
         stat.instance, stat.content_generation, stat.lock_generation, stat.acl_generation
     );
-    statement("numbers", Tone::Quiet, text)
+    StatementView {
+        is_minor: !stat.is_ephemeral,
+        ..statement("numbers", Tone::Quiet, text)
+    }
 }
 
 fn handles(client: &Client) -> Option<StatementView> {

@@ -46,6 +46,7 @@ mod workload;
 
 use std::borrow::Cow;
 
+use crate::concern::CallKey;
 use crate::file_server::Token;
 use crate::ids::{ClientId, ServerId};
 use crate::paxos;
@@ -218,6 +219,13 @@ impl PaxosCluster for Chubby {
     fn fact(fact: &ServiceFact) -> Option<&paxos::Fact> {
         match fact.downcast()? {
             fact::Fact::Paxos(fact) => Some(fact),
+            _ => None,
+        }
+    }
+
+    fn call(command: &Self::Command) -> Option<CallKey> {
+        match command {
+            database::Command::Call(call) => Some(call.key()),
             _ => None,
         }
     }

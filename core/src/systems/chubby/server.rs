@@ -6,6 +6,7 @@ use super::master::Master;
 use super::settings::Timing;
 use super::wire::{ToClient, ToServer};
 use super::{Chubby, Rules};
+use crate::concern::{Applied, CallKey, Executions};
 use crate::ids::{ConnectionId, ServerId};
 use crate::machine::Timer;
 use crate::paxos::{self, Configuration, Durable, Input, Output, Replica};
@@ -31,6 +32,7 @@ pub(crate) struct Server {
     outputs: Vec<Output<Command>>,
     /// When the service's one timer rings.
     alarm: Option<Time>,
+    executions: Executions,
 }
 
 impl host::Server<Chubby> for Server {
@@ -56,6 +58,7 @@ impl host::Server<Chubby> for Server {
             timing: Timing::of(settings),
             outputs,
             alarm: None,
+            executions: Executions::default(),
         };
         server.settle(cx);
         server
@@ -103,6 +106,14 @@ impl host::Server<Chubby> for Server {
 
     fn would_snapshot(&self) -> Result<(), CompactError> {
         self.replica.may_compact()
+    }
+
+    fn executions(&mut self) -> Option<&mut Executions> {
+        Some(&mut self.executions)
+    }
+
+    fn holds(&self, call: CallKey) -> bool {
+        self.master().is_some_and(|master| master.holds(call))
     }
 }
 
@@ -210,8 +221,13 @@ impl Server {
         let mut outputs = std::mem::take(&mut self.outputs);
         for output in outputs.drain(..) {
             match cx.paxos(output) {
-                Some(Output::Execute { command, .. }) => {
+                Some(Output::Execute { command, slot }) => {
                     let (outcome, changes) = self.database.apply(&command, self.rules);
+                    let result = outcome
+                        .as_ref()
+                        .map_or_else(|error| Applied::Refused(error.name()), |_| Applied::Done);
+                    self.executions
+                        .push(slot.number(), result, Some(self.database.revision()));
                     if let Some(master) = &mut self.master {
                         master.on_executed(&command, outcome, &changes, &self.database, cx);
                     }

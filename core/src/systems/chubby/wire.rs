@@ -2,6 +2,7 @@
 
 use super::api::{Call, Event, Handle, Outcome, Path, Response, SessionId, describe};
 use super::fact::list;
+use crate::concern::Concern;
 use crate::digest::HashedIfSet;
 use crate::ids::ServerId;
 use crate::message_kinds::message_kinds;
@@ -179,6 +180,15 @@ impl Message for ToServer {
             _ => 0,
         }
     }
+
+    fn concerns(&self) -> Vec<Concern> {
+        match self {
+            Self::Call { call, .. } => {
+                vec![Concern::request(call.key(), call.request.action.is_write())]
+            }
+            _ => Vec::new(),
+        }
+    }
 }
 
 impl Lease {
@@ -268,6 +278,23 @@ impl Message for ToClient {
                 ..
             }) => node.contents.length,
             _ => 0,
+        }
+    }
+
+    fn concerns(&self) -> Vec<Concern> {
+        let change = |notice: &Notice| match notice {
+            // A conflict changes nothing, so its revision is that of an unrelated write.
+            Notice::Event {
+                event, revision, ..
+            } if *event != Event::ConflictingLock => Some(Concern::Change(*revision)),
+            _ => None,
+        };
+        match self {
+            Self::Return(Return { number, .. }) | Self::Queued { number } => {
+                vec![Concern::ReplyTo(*number)]
+            }
+            Self::Lease(lease) => lease.notices.iter().filter_map(change).collect(),
+            _ => Vec::new(),
         }
     }
 }

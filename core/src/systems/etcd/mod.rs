@@ -39,6 +39,7 @@ pub mod trace;
 mod wire;
 mod workload;
 
+use crate::concern::CallKey;
 use crate::file_server::Token;
 use crate::ids::{ClientId, ServerId};
 use crate::machine::PeerMessage;
@@ -235,6 +236,10 @@ impl RaftCluster for Etcd {
             Peer::Raft(message) => Some(message),
             _ => None,
         }
+    }
+
+    fn call(command: &Self::Command) -> Option<CallKey> {
+        Some(command.call?.key())
     }
 }
 

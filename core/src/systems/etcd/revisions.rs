@@ -2,6 +2,7 @@
 
 use std::cmp::Reverse;
 
+use super::bytes::KeyRange;
 use crate::etcd::api::{Bytes, KeyValue, Revision};
 use crate::etcd::client::Client;
 use crate::etcd::store::Store;
@@ -52,7 +53,10 @@ pub(super) fn fill(world: &World, empty: RevisionsView) -> RevisionsView {
         first,
         revision: store.revision(),
         compacted: store.compacted(),
-        keys: keys.iter().map(|it| key(world, it.0, &it.1)).collect(),
+        keys: keys
+            .iter()
+            .map(|it| key(world, store, it.0, &it.1))
+            .collect(),
         omitted_keys,
         servers: servers.collect(),
         leases: leases(world, store),
@@ -69,7 +73,7 @@ fn shortened(text: &impl ToString) -> String {
     text
 }
 
-fn key(world: &World, key: &Bytes, versions: &[&KeyValue]) -> KeyView {
+fn key(world: &World, store: &Store, key: &Bytes, versions: &[&KeyValue]) -> KeyView {
     let version = |kv: &&KeyValue| {
         // A value can have a megabyte, and four bytes hold any character.
         let head = &kv.value[..kv.value.len().min(4 * MAX_TEXT + 4)];
@@ -80,11 +84,37 @@ fn key(world: &World, key: &Bytes, versions: &[&KeyValue]) -> KeyView {
         }
     };
     let mut clients = world.clients_of::<Etcd>();
-    let owner = clients.find(|(_, it)| it.locks().any(|(_, lock)| lock.fence.key == *key));
+    let owner = clients.find_map(|(id, client)| {
+        Some((
+            id,
+            client.locks().find(|(_, lock)| lock.fence.key == *key)?.0,
+        ))
+    });
+    let ahead = |name: &Bytes| {
+        let (own, line) = (store.get(key)?.create_revision, [name, &b"/"[..]].concat());
+        Some(
+            store
+                .pairs(&KeyRange::prefix(Bytes::new(&line)), store.revision())
+                .filter(|other| other.create_revision < own)
+                .count(),
+        )
+    };
+    let living = world
+        .clients_of::<Etcd>()
+        .filter(|(id, _)| !world.is_client_killed(*id));
+    let watchers = living.filter_map(|(id, client)| {
+        let range = client
+            .watchers()
+            .map(|watcher| watcher.watch.range())
+            .find(|range| range.contains(key))?;
+        Some((id, shortened(&range.label())))
+    });
     KeyView {
         key: key.to_string(),
         versions: versions.iter().map(version).collect(),
         owner: owner.map(|(id, _)| id),
+        watchers: watchers.collect(),
+        ahead: owner.and_then(|(_, name)| ahead(name)),
     }
 }
 
@@ -112,7 +142,11 @@ fn reader(
         let (text, wrong) = ("was killed".to_owned(), true);
         return ReaderView {
             id,
-            notes: vec![NoteView { text, wrong }],
+            notes: vec![NoteView {
+                text,
+                wrong,
+                is_lock: false,
+            }],
             cursors: Vec::new(),
         };
     }
@@ -130,7 +164,11 @@ fn distinct(revisions: impl Iterator<Item = Revision>) -> Vec<Revision> {
 }
 
 fn notes(store: &Store, client: &Client) -> Vec<NoteView> {
-    let note = |text, wrong| NoteView { text, wrong };
+    let note = |text, wrong| NoteView {
+        text,
+        wrong,
+        is_lock: false,
+    };
     let held = client.locks().filter(|(_, lock)| lock.is_held());
     let mut notes: Vec<_> = held
         .take(MAX_WATCHES)
@@ -147,6 +185,10 @@ fn notes(store: &Store, client: &Client) -> Vec<NoteView> {
                     false,
                 )
             }
+        })
+        .map(|note| NoteView {
+            is_lock: true,
+            ..note
         })
         .collect();
     if let Some((_, why)) = client.lost_watch() {

@@ -8,6 +8,7 @@ use imbl::OrdSet;
 use super::api::{Delete, Error, LeaseId, Op, Reply, Request, Txn};
 use super::fact::brief;
 use super::store::Store;
+use crate::concern::CallKey;
 use crate::ids::ClientId;
 use crate::raft::Payload;
 
@@ -19,6 +20,19 @@ pub(crate) struct CallId {
     pub(crate) process: u64,
     pub(crate) number: u64,
     pub(crate) attempt: u8,
+}
+
+impl CallId {
+    pub(crate) const fn key(self) -> CallKey {
+        CallKey {
+            scope: [
+                self.client.position() as u64,
+                self.process,
+                self.attempt as u64,
+            ],
+            number: self.number,
+        }
+    }
 }
 
 /// A write in the log.

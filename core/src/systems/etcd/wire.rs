@@ -5,6 +5,7 @@ use std::sync::Arc;
 use super::api::{Error, Notice, Reply, Request, WatchRequest, WatchResponse};
 use super::fact::{brief, list_events};
 use super::state::{CallId, Command};
+use crate::concern::Concern;
 use crate::message_kinds::message_kinds;
 use crate::raft::{self, Index, Payload, Term};
 use crate::sim::host::{Kind, Message};
@@ -184,6 +185,23 @@ impl Message for Peer {
             Self::Refusal { .. } | Self::Removed { .. } | Self::Redial => 0,
         }
     }
+
+    fn concerns(&self) -> Vec<Concern> {
+        match self {
+            Self::Raft(message) => message.concerns(),
+            Self::Propose {
+                command: Command {
+                    call: Some(call), ..
+                },
+                ..
+            }
+            | Self::LeaseQuery { call, .. } => vec![Concern::Call(call.key())],
+            Self::LeaseAnswer { call, .. } | Self::Refusal { call, .. } => {
+                vec![Concern::Reply(call.key())]
+            }
+            _ => Vec::new(),
+        }
+    }
 }
 
 impl Message for ToServer {
@@ -226,6 +244,15 @@ impl Message for ToServer {
             Self::Watch(WatchRequest::Create(watch)) => Some(format!("for {}", watch.range())),
             _ => None,
         }
+    }
+
+    fn concerns(&self) -> Vec<Concern> {
+        let Self::Call { call, request } = self else {
+            return Vec::new();
+        };
+        // The entry of a change of members does not name its call.
+        let is_logged = request.is_write() && !matches!(**request, Request::Member(_));
+        vec![Concern::request(call.key(), is_logged)]
     }
 }
 
@@ -281,6 +308,20 @@ impl Message for ToClient {
                 ..
             }) => Some(format!("with {}", list_events(events))),
             _ => None,
+        }
+    }
+
+    fn concerns(&self) -> Vec<Concern> {
+        match self {
+            Self::Return { call, .. } => vec![Concern::Reply(call.key())],
+            Self::Watch(WatchResponse {
+                notice: Notice::Events(events),
+                ..
+            }) => events
+                .iter()
+                .map(|event| Concern::Change(event.revision() as u64))
+                .collect(),
+            _ => Vec::new(),
         }
     }
 }

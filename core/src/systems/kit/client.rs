@@ -4,6 +4,7 @@ use std::fmt::Display;
 use std::sync::Arc;
 
 use super::{Journal, Note, Ticket, brief};
+use crate::gist::FactKind;
 use crate::ids::{ClientId, ServerId};
 use crate::sim::host::{
     Client, ClientContext, ClientEvent, ClientInput, ClientOutline, ClientStart, ClientState,
@@ -127,7 +128,7 @@ impl<T: Stub> Requester<T> {
         let ticket = Ticket {
             client: self.id,
             life: self.life,
-            number: (self.history.len() + self.queue.len()) as u64 + 1,
+            number: self.issued() + 1,
             began: cx.now,
         };
         self.queue.push_back(Operation {
@@ -147,7 +148,11 @@ impl<T: Stub> Requester<T> {
             return cx.cancel_timer(0);
         };
         operation.ticket.began = cx.now;
-        cx.tell(Note::step(format!("begins `{}`", operation.label)));
+        cx.tell(
+            Note::step(format!("begins `{}`", operation.label))
+                .kind(FactKind::Request)
+                .of(operation.ticket),
+        );
         self.transmit(cx);
     }
 
@@ -155,7 +160,9 @@ impl<T: Stub> Requester<T> {
         let (server, request) = self.stub.request(&self.queue[0], cx.now);
         if self.unanswered > 0 && server == self.server {
             cx.tell(
-                Note::step(format!("asks {server} again")).because("it still lacks the answer"),
+                Note::step(format!("asks {server} again"))
+                    .kind(FactKind::Retry)
+                    .because("it still lacks the answer"),
             );
         }
         self.server = server;
@@ -181,7 +188,9 @@ impl<T: Stub> Requester<T> {
         let note = Note::turn(match finished.result {
             Ok(_) => format!("gets the answer to `{label}`: {text}"),
             Err(_) => format!("ends `{label}` with the error {text}"),
-        });
+        })
+        .kind(FactKind::Answer)
+        .of(finished.operation.ticket);
         cx.tell(match &finished.limit {
             Some(limit) => note.because(format!("it gives up after {limit}")),
             None => note,
@@ -256,6 +265,11 @@ impl<T: Stub> Client<T::Service> for Requester<T> {
         let outline = |operation: &Operation, answer| OperationOutline {
             number: operation.ticket.number,
             text: operation.label.to_string(),
+            key: operation
+                .call
+                .texts()
+                .next()
+                .map(|key| (key.to_owned(), false)),
             invoked: operation.invoked,
             answer,
         };
@@ -269,5 +283,13 @@ impl<T: Stub> Client<T::Service> for Requester<T> {
         });
         let waiting = self.queue.iter().take(SHOWN).map(|it| outline(it, None));
         finished.chain(waiting).collect()
+    }
+
+    fn issued(&self) -> u64 {
+        (self.history.len() + self.queue.len()) as u64
+    }
+
+    fn operation_of(&self, _: &<T::Service as Service>::Request) -> Option<u64> {
+        Some(self.open()?.ticket.number)
     }
 }

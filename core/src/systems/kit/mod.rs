@@ -16,7 +16,9 @@ mod silence;
 
 use std::fmt;
 
+use crate::concern::CallKey;
 use crate::explain::{Explain, Rule, RuleInfo, Weight};
+use crate::gist::{FactKind, Gist};
 use crate::ids::{ClientId, ConnectionId, ServerId};
 use crate::machine::Timer;
 use crate::server::{ServerOutline, ServerRole};
@@ -111,6 +113,15 @@ pub(crate) struct Ticket {
     pub(crate) began: Time,
 }
 
+impl Ticket {
+    pub(crate) const fn key(self) -> CallKey {
+        CallKey {
+            scope: [self.client.position() as u64, self.life, 0],
+            number: self.number,
+        }
+    }
+}
+
 impl fmt::Display for Ticket {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}{}", self.client, self.number)?;
@@ -128,6 +139,7 @@ pub(crate) struct Note {
     why: Option<String>,
     rule: Option<Rule>,
     weight: Weight,
+    gist: Gist,
 }
 
 impl Note {
@@ -137,6 +149,7 @@ impl Note {
             why: None,
             rule: None,
             weight: Weight::Step,
+            gist: Gist::default(),
         }
     }
 
@@ -157,6 +170,28 @@ impl Note {
         let rule = Some(rule.rule());
         Self { rule, ..self }
     }
+
+    /// Sets the part that the fact plays in explanations.
+    pub(crate) const fn kind(mut self, kind: FactKind) -> Self {
+        self.gist.kind = kind;
+        self
+    }
+
+    /// Names the operation that the fact belongs to.
+    pub(crate) fn of(self, ticket: Ticket) -> Self {
+        let gist = self
+            .gist
+            .peer(ticket.client)
+            .call(ticket.key())
+            .operation(ticket.number);
+        Self { gist, ..self }
+    }
+
+    /// Names the key that the fact is about.
+    pub(crate) fn key(self, key: &str) -> Self {
+        let gist = self.gist.key(Some(key));
+        Self { gist, ..self }
+    }
 }
 
 impl Explain for Note {
@@ -174,5 +209,9 @@ impl Explain for Note {
 
     fn weight(&self) -> Weight {
         self.weight
+    }
+
+    fn gist(&self) -> Gist {
+        self.gist.clone()
     }
 }

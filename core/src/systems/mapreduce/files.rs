@@ -5,6 +5,7 @@ use super::rules::WRITE_THEN_RENAME;
 use super::server::Context;
 use super::wire::{Attempt, FileStep, Message};
 use super::words::Counts;
+use crate::gist::FactKind;
 use crate::ids::{ClientId, ServerId};
 use crate::kit::{Mirror, Note, Record, Ticket};
 use crate::sim::host::{ServerInput, Storage};
@@ -112,7 +113,8 @@ pub(super) fn step(
                     .of(it.job)
                     .is_none_or(|directory| directory.visible.contains_key(&it.reduce));
                 if it.half.is_none() && it.is_temporary && is_there {
-                    let note = Note::step(format!("shows output file {}", it.reduce + 1));
+                    let note = Note::step(format!("shows output file {}", it.reduce + 1))
+                        .kind(FactKind::Routine);
                     cx.tell(
                         note.because(format!("{worker} has renamed it"))
                             .by(WRITE_THEN_RENAME),

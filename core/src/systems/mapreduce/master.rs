@@ -7,6 +7,7 @@ use super::wire::{Attempt, JobState, Message, Stall, Submission, Task};
 use super::{
     FILES, FIRST_WORKER, MapReduce, Rules, TASK_TIME, WORKER_PING, WORKER_TIMEOUT, stall_timeout,
 };
+use crate::gist::FactKind;
 use crate::ids::{ClientId, ServerId};
 use crate::kit::{self, Note, TICK, Ticket};
 use crate::rules::Switches;
@@ -154,7 +155,7 @@ impl Master {
                 self.known(from).run = None;
                 self.on_done(from, task, cx);
                 if let Some(map) = self.running().and_then(|job| job.next_repeat(from)) {
-                    cx.tell(Note::step(format!("gives {map} to {from}")));
+                    cx.tell(Note::step(format!("gives {map} to {from}")).kind(FactKind::Routine));
                     self.assign(from, map, cx);
                 }
             }
@@ -201,7 +202,10 @@ impl Master {
         match self.known(worker).boot {
             Some(known) if boot < known => return None,
             Some(known) if boot > known => {
-                cx.tell(Note::step(format!("notices that {worker} has restarted")));
+                cx.tell(
+                    Note::step(format!("notices that {worker} has restarted"))
+                        .kind(FactKind::Recovery),
+                );
                 self.write_off(worker, cx);
             }
             _ => {}
@@ -223,7 +227,8 @@ impl Master {
             .filter(|it| it.took.is_none() && self.rules.redo_lost_maps);
         for (map, place) in job.into_iter().flat_map(|it| &mut it.sources) {
             if place.take_if(|it| *it == worker).is_some() {
-                let note = Note::turn(format!("will run {} again", Task::Map(*map)));
+                let note =
+                    Note::turn(format!("will run {} again", Task::Map(*map))).kind(FactKind::Retry);
                 cx.tell(
                     note.because(format!("its output was on {worker}"))
                         .by(REDO_LOST_MAPS),
@@ -241,7 +246,7 @@ impl Master {
                     .extend(maps.into_iter().map(|map| ((worker, map), false)));
                 if let Some(map) = job.next_repeat(worker) {
                     let note = format!("gives {map} to {worker}, in place of {}", run.task);
-                    cx.tell(Note::turn(note).because(format!(
+                    cx.tell(Note::turn(note).kind(FactKind::Retry).because(format!(
                         "{worker} has failed for {} to fetch that map's output",
                         self.stall_timeout
                     )));
@@ -276,23 +281,28 @@ impl Master {
                 job.sources.push((map, Some(worker)));
             }
             (_, Some(first)) => {
-                let note = Note::turn(format!("ignores that {worker} has finished {task}"));
+                let note = Note::turn(format!("ignores that {worker} has finished {task}"))
+                    .kind(FactKind::Refusal);
                 return cx.tell(
                     note.because(format!("{first} was first"))
                         .by(IGNORE_SECOND_COMPLETION),
                 );
             }
         }
-        cx.tell(Note::turn(format!(
-            "records that {worker} has finished {task}"
-        )));
+        cx.tell(
+            Note::turn(format!("records that {worker} has finished {task}")).kind(FactKind::Commit),
+        );
         if job.reduced() == job.reducers.len() {
             let (ticket, took) = (job.ticket, cx.now.since(job.began));
             job.took = Some(took);
-            cx.tell(Note::turn(format!(
-                "has finished job {ticket} in {} ms",
-                took.as_millis()
-            )));
+            cx.tell(
+                Note::turn(format!(
+                    "has finished job {ticket} in {} ms",
+                    took.as_millis()
+                ))
+                .kind(FactKind::Effect)
+                .of(ticket),
+            );
             self.workers.values_mut().for_each(|it| it.run = None);
             self.finished.insert(ticket.client, ticket);
             cx.send_datagram(ticket.client, Message::Status(ticket, JobState::Finished));
@@ -307,6 +317,7 @@ impl Master {
                 known.is_dead = true;
                 cx.tell(
                     Note::turn(format!("takes {id} for dead"))
+                        .kind(FactKind::Timeout)
                         .because(format!("{id} has answered no ping for {timeout}")),
                 );
                 self.write_off(id, cx);
@@ -344,8 +355,9 @@ impl Master {
                     "gives {task} to {worker}, in place of {}",
                     run.task
                 ))
+                .kind(FactKind::Retry)
                 .because("every worker has a reduce, and the map is needed first"),
-                None => Note::step(format!("gives {task} to {worker}")),
+                None => Note::step(format!("gives {task} to {worker}")).kind(FactKind::Routine),
             });
             self.assign(worker, task, cx);
         }
@@ -379,7 +391,7 @@ impl Master {
         if (is_slow || cannot_write)
             && let Some(worker) = self.worker_for(task, is_stuck)
         {
-            let note = Note::turn(format!("gives {task} to {worker}, too"));
+            let note = Note::turn(format!("gives {task} to {worker}, too")).kind(FactKind::Retry);
             cx.tell(if cannot_write {
                 let timeout = self.stall_timeout;
                 note.because(format!(

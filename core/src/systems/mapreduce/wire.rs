@@ -4,6 +4,7 @@ use std::fmt;
 use std::sync::Arc;
 
 use super::words::Counts;
+use crate::concern::Concern;
 use crate::ids::ServerId;
 use crate::kit::{Ticket, brief};
 use crate::message_kinds::message_kinds;
@@ -234,6 +235,19 @@ impl host::Message for Message {
                 half: Some(counts), ..
             }) => counts.bytes(),
             _ => 0,
+        }
+    }
+
+    fn concerns(&self) -> Vec<Concern> {
+        match self {
+            Self::Submit(Submission { ticket, .. })
+            | Self::Poll(ticket)
+            | Self::Read(ticket)
+            | Self::Assign(Assignment { job: ticket, .. })
+            | Self::Fetch { job: ticket, .. }
+            | Self::Write(FileStep { job: ticket, .. }) => vec![Concern::Call(ticket.key())],
+            Self::Status(ticket, _) | Self::Output(ticket, _) => vec![Concern::Reply(ticket.key())],
+            _ => Vec::new(),
         }
     }
 }

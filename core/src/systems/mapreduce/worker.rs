@@ -5,6 +5,7 @@ use super::server::Context;
 use super::wire::{Assignment, Attempt, FileStep, Message, Sources, Stall, Task};
 use super::words::{self, Counts};
 use super::{FILES, MASTER, MapReduce, Rules, TASK_TIME, WORKER_PING, stall_timeout};
+use crate::gist::FactKind;
 use crate::ids::ServerId;
 use crate::kit::{DEADLINE, Note, Record, Ticket};
 use crate::machine::Token;
@@ -331,10 +332,13 @@ impl Worker {
                 words::map(&work.assignment.input, reduces, salt)
             }
             Task::Reduce(_) => {
-                cx.tell(Note::step(format!(
-                    "adds up the output of {} maps for {task}",
-                    work.fetched.len()
-                )));
+                cx.tell(
+                    Note::step(format!(
+                        "adds up the output of {} maps for {task}",
+                        work.fetched.len()
+                    ))
+                    .kind(FactKind::Routine),
+                );
                 words::reduce(work.fetched.values()).halves()
             }
         };

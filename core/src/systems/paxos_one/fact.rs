@@ -5,6 +5,7 @@ use super::rules::{
 };
 use super::{Ballot, Value};
 use crate::explain::{Explain, Rule, Weight};
+use crate::gist::{FactKind, Gist};
 use crate::ids::ServerId;
 
 /// Something that happened in a server.
@@ -168,6 +169,17 @@ impl Explain for Fact {
             Self::PromiseCounted { .. } | Self::AcceptedCounted { .. } => Weight::Step,
             Self::IsRefused { .. } => Weight::Quiet,
             _ => Weight::Turn,
+        }
+    }
+
+    fn gist(&self) -> Gist {
+        match self {
+            Self::Tries { .. } => FactKind::Campaign.gist(),
+            Self::Promises { .. } => FactKind::Vote.gist(),
+            Self::Refuses { .. } | Self::IsRefused { .. } => FactKind::Refusal.gist(),
+            Self::PromiseCounted { .. } | Self::AcceptedCounted { .. } => FactKind::Routine.gist(),
+            Self::Chosen { .. } | Self::AssumesChosen { .. } => FactKind::Effect.gist(),
+            _ => FactKind::Other.gist(),
         }
     }
 }

@@ -4,6 +4,7 @@ use super::Reading;
 use super::invariants::SAME_RESULTS;
 use super::rules::{LOSER_HALTS, OUTPUT_RULE, TEST_AND_SET};
 use crate::explain::{Explain, Rule, Weight};
+use crate::gist::{FactKind, Gist};
 use crate::ids::{ClientId, ServerId};
 
 /// Something that happened in a server.
@@ -175,6 +176,22 @@ impl Explain for Fact {
         match self {
             Self::Follows { .. } | Self::Got { .. } | Self::Interrupted { .. } => Weight::Step,
             _ => Weight::Turn,
+        }
+    }
+
+    fn gist(&self) -> Gist {
+        match self {
+            Self::Buys { .. } => FactKind::Request.gist(),
+            Self::Got { .. } => FactKind::Answer.gist(),
+            Self::Misses { .. } => FactKind::Timeout.gist(),
+            Self::Denied { .. } => FactKind::Refusal.gist(),
+            Self::GoesAlone { .. } | Self::GoesOnAnyway { .. } => FactKind::Victory.gist(),
+            Self::Halts { .. } => FactKind::StepDown.gist(),
+            Self::Joins { .. } | Self::SendsState { .. } | Self::HasState { .. } => {
+                FactKind::Recovery.gist()
+            }
+            Self::GivesTicket { .. } | Self::GivesTicketEarly { .. } => FactKind::Effect.gist(),
+            _ => FactKind::Other.gist(),
         }
     }
 }

@@ -5,6 +5,7 @@ use super::rules::{REPAIR_BEFORE_ANSWER, WAIT_FOR_QUORUM};
 use super::server::{Context, Outbox};
 use super::version::{Text, Versions};
 use super::wire::Message;
+use crate::gist::FactKind;
 use crate::ids::{ClientId, ServerId};
 use crate::kit::{DEADLINE, Note, Ticket};
 use crate::sorted::SortedMap;
@@ -85,6 +86,7 @@ impl Request {
             {
                 cx.tell(
                     Note::turn(format!("chooses {spare} to stand in for {replica}"))
+                        .kind(FactKind::Timeout)
                         .because(format!("{asked} is silent")),
                 );
                 *asked = spare;
@@ -96,6 +98,7 @@ impl Request {
     fn answer(&self, cx: &mut Context<'_>) {
         let (client, count) = (self.ticket.client, self.replies.len());
         let note = Note::step(format!("answers {client}"))
+            .kind(FactKind::Reply)
             .because(format!("it has {count} of {} replies", self.targets.len()));
         cx.tell(note.by(WAIT_FOR_QUORUM));
         cx.send_datagram(
@@ -188,7 +191,8 @@ impl Coordinator {
         }
         let is_behind = |copy: &Versions| copy.lacks(&request.versions, by).is_some();
         if let Some((behind, _)) = request.replies.iter().find(|(_, it)| is_behind(it)) {
-            let note = Note::turn(format!("repairs {} on {behind}", request.key));
+            let note =
+                Note::turn(format!("repairs {} on {behind}", request.key)).kind(FactKind::Recovery);
             cx.tell(
                 note.because(format!(
                     "the read has found {}, which {behind} lacks",
@@ -223,6 +227,7 @@ impl Coordinator {
                 );
                 cx.tell(
                     Note::turn(format!("gives up the request of {client}"))
+                        .kind(FactKind::Timeout)
                         .because(why)
                         .by(WAIT_FOR_QUORUM),
                 );

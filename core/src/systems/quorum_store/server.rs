@@ -10,6 +10,7 @@ use super::disk::{Change, Disk};
 use super::rules::{COMPARE_IN_BACKGROUND, HAND_BACK_HINTS, KEEP_CONFLICTING_VERSIONS};
 use super::version::{Resolution, Text, Version, Versions};
 use super::wire::{CopyId, Message};
+use crate::gist::FactKind;
 use crate::ids::ServerId;
 use crate::kit::{self, Mirror, Note, Record, TICK};
 use crate::server::ServerOutline;
@@ -64,7 +65,11 @@ impl host::Server<QuorumStore> for Server {
             ServerInput::Stored(token) => {
                 while let Some(Record(change)) = self.disk.confirm(token) {
                     if let Change::Merge { id, reply, .. } = change {
-                        cx.tell(self.describe(&id));
+                        let note = self.describe(&id).key(&id.0);
+                        cx.tell(match reply {
+                            Some((_, Message::Stored(ticket))) => note.of(ticket),
+                            _ => note,
+                        });
                         self.changed.push(id.0);
                         outbox.extend(reply);
                     }
@@ -112,7 +117,8 @@ impl Server {
                         let note = Note::turn(match missing.value {
                             Some(_) => format!("gets the version {missing} of {key} from {from}"),
                             None => format!("gets a deletion of {key} from {from}"),
-                        });
+                        })
+                        .kind(FactKind::Recovery);
                         cx.tell(
                             note.because("replicas compare their copies in the background")
                                 .by(COMPARE_IN_BACKGROUND),
@@ -126,7 +132,8 @@ impl Server {
                 self.store((key, self.id), versions, Some((from, reply)), cx);
             }
             Message::HandedOff(key, versions) => {
-                let note = Note::turn(format!("has handed {key} back to {from}"));
+                let note =
+                    Note::turn(format!("has handed {key} back to {from}")).kind(FactKind::Recovery);
                 cx.tell(
                     note.because(format!("it only stood in for {from}"))
                         .by(HAND_BACK_HINTS),
@@ -163,7 +170,8 @@ impl Server {
                 "discards {} in favour of {}",
                 stamped(new),
                 stamped(kept)
-            ));
+            ))
+            .kind(FactKind::Refusal);
             cx.tell(note.because("the version with the highest time wins"));
         }
         self.disk.write(
@@ -181,12 +189,13 @@ impl Server {
         let copy = self.disk.stored.copy(key, *replica);
         if *replica != self.id {
             Note::turn(format!("keeps {} as a hint for {replica}", copy.of(key)))
+                .kind(FactKind::Effect)
         } else if copy.0.len() > 1 && copy.values().next().is_some() {
-            let note = Note::turn(format!("keeps {copy} for {key}"));
+            let note = Note::turn(format!("keeps {copy} for {key}")).kind(FactKind::Effect);
             note.because("no writer had seen the others' versions")
                 .by(KEEP_CONFLICTING_VERSIONS)
         } else {
-            Note::step(format!("has {} on its disk", copy.of(key)))
+            Note::step(format!("has {} on its disk", copy.of(key))).kind(FactKind::Effect)
         }
     }
 
@@ -224,7 +233,9 @@ impl Server {
             }
         }
         for id in expired {
-            let note = Note::turn(format!("purges its tombstone of {}", id.0));
+            let note = Note::turn(format!("purges its tombstone of {}", id.0))
+                .kind(FactKind::Expiry)
+                .key(&id.0);
             cx.tell(note.because("the tombstone is older than tombstone-grace"));
             self.disk.write(Record(Change::Purge(id, horizon)), cx);
         }

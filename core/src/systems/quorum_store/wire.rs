@@ -1,6 +1,7 @@
 //! The messages. All of them are datagrams.
 
 use super::version::{Text, Version, Versions};
+use crate::concern::Concern;
 use crate::ids::ServerId;
 use crate::kit::Ticket;
 use crate::message_kinds::message_kinds;
@@ -110,5 +111,18 @@ impl host::Message for Message {
 
     fn summary(&self) -> Option<String> {
         self.fields().first().map(|(_, value)| format!("({value})"))
+    }
+
+    fn concerns(&self) -> Vec<Concern> {
+        match self {
+            Self::Get(ticket, ..)
+            | Self::Put(_, Version { ticket, .. }, _)
+            | Self::Read(ticket, _)
+            | Self::Store(ticket, ..) => vec![Concern::Call(ticket.key())],
+            Self::Result(ticket, _) | Self::Copy(ticket, _) | Self::Stored(ticket) => {
+                vec![Concern::Reply(ticket.key())]
+            }
+            _ => Vec::new(),
+        }
     }
 }

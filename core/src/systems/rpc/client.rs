@@ -4,6 +4,7 @@ use super::language::{account, may_repeat, procedure};
 use super::rules::RESTART_BREAKS_BINDINGS;
 use super::wire::{Export, Invocation, Message, is_same};
 use super::{CALL_ATTEMPTS, CALL_TIMEOUT, REGISTRY, Rpc, Rules};
+use crate::gist::FactKind;
 use crate::ids::ServerId;
 use crate::kit::{Note, Operation, Reaction, Stub, Ticket};
 use crate::rules::Switches;
@@ -88,9 +89,12 @@ impl Stub for Caller {
                 Reaction::Proceed
             }
             (Message::Bound(account, export), Some((server, None))) if account == wanted => {
-                cx.tell(Note::step(format!(
-                    "binds to {account} on {server}, with export number {export}"
-                )));
+                cx.tell(
+                    Note::step(format!(
+                        "binds to {account} on {server}, with export number {export}"
+                    ))
+                    .kind(FactKind::Connection),
+                );
                 self.bindings.insert(account, (server, Some(export)));
                 Reaction::Proceed
             }
@@ -107,6 +111,7 @@ impl Stub for Caller {
                 }
                 cx.tell(
                     Note::step("binds again")
+                        .kind(FactKind::Retry)
                         .because("its call must run at least once")
                         .by(RESTART_BREAKS_BINDINGS),
                 );

@@ -3,6 +3,7 @@
 use super::rules::{RECOGNISE_DUPLICATES, REFUSE_FORGOTTEN_CALLS, RESTART_BREAKS_BINDINGS};
 use super::wire::{Export, Invocation, Message, Procedure, is_same};
 use super::{ACCOUNTS, FORGET_AFTER, REGISTRY, Rpc, Rules};
+use crate::gist::FactKind;
 use crate::ids::{ClientId, ServerId};
 use crate::kit::{self, DEADLINE, Journal, Mirror, Note, Record, TICK, Ticket};
 use crate::machine::Token;
@@ -92,10 +93,13 @@ impl host::Server<Rpc> for Server {
             running: Vec::new(),
             disk: Mirror::of(disk),
         };
-        cx.tell(Note::step(format!(
-            "exports {} with export number {}",
-            exporter.account, exporter.export
-        )));
+        cx.tell(
+            Note::step(format!(
+                "exports {} with export number {}",
+                exporter.account, exporter.export
+            ))
+            .kind(FactKind::Recovery),
+        );
         exporter.tick(cx);
         Self::Exporter(Box::new(exporter))
     }
@@ -151,7 +155,9 @@ impl Exporter {
     fn on_call(&mut self, call: Invocation, cx: &mut Context<'_>) {
         let ticket = call.ticket;
         if call.export != self.export && self.rules.restart_breaks_bindings {
-            let note = Note::turn(format!("refuses call {ticket}"));
+            let note = Note::turn(format!("refuses call {ticket}"))
+                .kind(FactKind::Refusal)
+                .of(ticket);
             cx.tell(
                 note.because("it has restarted, and cannot know whether the call ran before")
                     .by(RESTART_BREAKS_BINDINGS),
@@ -169,7 +175,10 @@ impl Exporter {
     /// Whether a call is surely new. If it is not, its caller gets the answer that it is due.
     fn admit(&mut self, ticket: Ticket, cx: &mut Context<'_>) -> bool {
         let skips = || {
-            Note::turn(format!("does not run this copy of call {ticket}")).by(RECOGNISE_DUPLICATES)
+            Note::turn(format!("does not run this copy of call {ticket}"))
+                .kind(FactKind::Refusal)
+                .of(ticket)
+                .by(RECOGNISE_DUPLICATES)
         };
         match self.callers.get_mut(&ticket.client) {
             Some(last) if is_same(last.ticket, ticket) => {
@@ -188,7 +197,9 @@ impl Exporter {
                 cx.tell(skips().because("the caller has made a later call"));
             }
             None if self.rules.refuse_forgotten_calls && Some(ticket.began) <= self.forgotten => {
-                let note = Note::turn(format!("refuses call {ticket}"));
+                let note = Note::turn(format!("refuses call {ticket}"))
+                    .kind(FactKind::Refusal)
+                    .of(ticket);
                 cx.tell(
                     note.because("it has forgotten calls that are as old")
                         .by(REFUSE_FORGOTTEN_CALLS),
@@ -231,10 +242,14 @@ impl Exporter {
         })) = self.disk.confirm(token)
         {
             let balance = self.disk.stored.balance();
-            cx.tell(Note::turn(format!(
-                "has run call {ticket}, {procedure}: {} has {balance}",
-                self.account
-            )));
+            cx.tell(
+                Note::turn(format!(
+                    "has run call {ticket}, {procedure}: {} has {balance}",
+                    self.account
+                ))
+                .kind(FactKind::Effect)
+                .of(ticket),
+            );
             if let Some(last) = self.callers.get_mut(&ticket.client)
                 && is_same(last.ticket, ticket)
             {
@@ -251,6 +266,7 @@ impl Exporter {
                 self.forgotten = self.forgotten.max(Some(last.ticket.began));
                 cx.tell(
                     Note::step(format!("forgets call {}", last.ticket))
+                        .kind(FactKind::Routine)
                         .because(format!("{client} has been silent")),
                 );
             }

@@ -2,6 +2,7 @@
 
 use std::fmt;
 
+use crate::concern::Concern;
 use crate::ids::ServerId;
 use crate::kit::Ticket;
 use crate::message_kinds::message_kinds;
@@ -146,5 +147,15 @@ impl host::Message for Message {
         self.fields()
             .first()
             .map(|(name, value)| format!("({name} {value})"))
+    }
+
+    fn concerns(&self) -> Vec<Concern> {
+        match self {
+            Self::Call(Invocation { ticket, .. }) => vec![Concern::Call(ticket.key())],
+            Self::Working(ticket) | Self::Result(ticket, _) | Self::Refused(ticket, _) => {
+                vec![Concern::Reply(ticket.key())]
+            }
+            _ => Vec::new(),
+        }
     }
 }

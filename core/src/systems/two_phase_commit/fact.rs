@@ -3,6 +3,7 @@
 use super::Txn;
 use super::rules::{LOG_BEFORE_DECISION, LOG_BEFORE_VOTE, UNANIMOUS_VOTE, WAIT_FOR_DECISION};
 use crate::explain::{Explain, Rule, Weight};
+use crate::gist::{FactKind, Gist};
 use crate::ids::ServerId;
 
 /// Something that happened in a server.
@@ -154,6 +155,17 @@ impl Explain for Fact {
             Self::VoteCounted { .. } | Self::Ended { .. } => Weight::Step,
             Self::CannotAnswer { .. } => Weight::Quiet,
             _ => Weight::Turn,
+        }
+    }
+
+    fn gist(&self) -> Gist {
+        match self {
+            Self::VotedYes { .. } => FactKind::Vote.gist(),
+            Self::VotedNo { .. } | Self::CannotAnswer { .. } => FactKind::Refusal.gist(),
+            Self::VoteCounted { .. } | Self::Ended { .. } => FactKind::Routine.gist(),
+            Self::Decided { .. } => FactKind::Effect.gist(),
+            Self::AsksForDecision { .. } | Self::GaveUp { .. } => FactKind::Timeout.gist(),
+            _ => FactKind::Other.gist(),
         }
     }
 }

@@ -74,6 +74,7 @@ pub(super) fn card(
         let is_used_up = !card.inbox.is_empty() && client.watched_paths().next().is_none();
         if is_used_up && client.recipes().next().is_none() {
             card.statements.push(StatementView {
+                is_minor: false,
                 topic: "watch",
                 text: "used up, so no event will come".to_owned(),
                 tone: Tone::Warning,

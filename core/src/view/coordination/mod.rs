@@ -65,6 +65,9 @@ pub struct NodeView {
     /// What else its service keeps about it.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub statements: Vec<StatementView>,
+    /// Whether `value` only says that a file is empty.
+    #[serde(skip)]
+    pub is_empty_file: bool,
 }
 
 /// A line on a node or a card, in the words of its service.
@@ -79,6 +82,9 @@ pub struct StatementView {
     pub tone: Tone,
     /// The timer that it speaks of, which is drawn as a bar.
     pub timer: Option<TimerView>,
+    /// Whether it only says what is usual, such as an empty cache. A short list leaves it out.
+    #[serde(skip)]
+    pub is_minor: bool,
 }
 
 /// What the service knows that a client has to do with a node.

@@ -64,6 +64,7 @@ fn node(world: &World, tree: &DataTree, path: &str) -> NodeView {
         })
     });
     NodeView {
+        is_empty_file: false,
         path: path.to_owned(),
         value: znode.and_then(Znode::data).map(quoted),
         exists: znode.is_some(),

@@ -17,6 +17,7 @@ use std::cmp::Ordering;
 use imbl::Vector;
 
 use super::Family;
+use super::causes::Deliveries;
 use crate::ids::{Endpoint, MessageId, ServerId};
 use crate::sim::BodyKind;
 use crate::sorting::SharedSort;
@@ -62,8 +63,7 @@ pub struct Diagram {
     running_leases: Vec<LeaseBar>,
     /// When something other than a heartbeat happened last.
     news: Time,
-    /// The message that will be sent next.
-    next: MessageId,
+    deliveries: Deliveries,
 }
 
 /// What one server or client was, from the beginning to the end.

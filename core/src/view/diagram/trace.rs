@@ -15,11 +15,11 @@ use crate::ids::{Endpoint, ServerId};
 use crate::raft::{self, Index, RaftFact};
 use crate::server::{Server, ServerRole, Timer};
 use crate::sim::host::ClientState;
-use crate::sim::{ClientNode, DeadMessage, Fact, InFlight, Node, Record, World, WorldFact};
-use crate::sorting::SharedSort;
+use crate::sim::{ClientNode, Fact, InFlight, Node, Record, World, WorldFact};
 use crate::spec::Ability;
 use crate::spec::Replication;
 use crate::time::Time;
+use crate::view::causes::Deliveries;
 use crate::view::{Family, Pictures};
 use crate::zab::{self, Phase, ZabFact};
 use crate::zookeeper::Zxid;
@@ -47,7 +47,7 @@ impl Diagram {
             leases: Vector::new(),
             running_leases: Vec::new(),
             news: now,
-            next: crate::ids::MessageId::new(0),
+            deliveries: Deliveries::default(),
         };
         diagram.take_lanes(world);
         diagram.take_sent(world);
@@ -66,8 +66,8 @@ impl Diagram {
         self.to = world.now();
         let changed = self.take_lanes(world) | self.take_leases(world);
         self.take_timers(world);
-        let sent = self.take_sent(world);
         let ended = self.take_ended(world);
+        let sent = self.take_sent(world);
         let mut acts = false;
         for record in told {
             self.take_record(world, record);
@@ -211,17 +211,7 @@ impl Diagram {
 
     /// Whether anything but heartbeats was sent.
     fn take_sent(&mut self, world: &World) -> bool {
-        let next = world.network().next_message();
-        if next == self.next {
-            return false;
-        }
-        let flying = world.network().flying();
-        let mut sent: Vec<Arrow> = flying
-            .filter(|message| message.id >= self.next)
-            .map(arrow)
-            .collect();
-        sent.shared_sort_by_key(|arrow| arrow.id);
-        self.next = next;
+        let sent: Vec<_> = self.deliveries.sent(world).into_iter().map(arrow).collect();
         let is_news = sent.iter().any(|arrow| arrow.family != Family::Beat);
         self.arrows.extend(sent);
         is_news
@@ -239,35 +229,27 @@ impl Diagram {
                 is_news |= arrow.family != Family::Beat;
             }
         };
-        if let Some(arrived) = world.arrived() {
-            end(arrived.id, Fate::Arrived);
-        }
-        let deaths = world.network().deaths().rev();
-        for DeadMessage {
-            message,
-            place,
-            why,
-            ..
-        } in deaths.take_while(|dead| dead.at == now)
-        {
-            let why = why.word();
-            end(message.id, Fate::Died { place: *place, why });
+        for (id, loss) in self.deliveries.ended(world) {
+            end(
+                id,
+                loss.map_or(Fate::Arrived, |(place, why)| Fate::Died {
+                    place,
+                    why: why.word(),
+                }),
+            );
         }
         is_news
     }
 
-    /// An act may have changed when messages arrive, or taken them away.
+    /// An act can delay or hurry the messages in flight.
     fn take_plans(&mut self, world: &World) {
-        let now = self.to;
-        for arrow in &mut self.arrows {
-            if arrow.fate != Fate::Flies {
-                continue;
-            }
+        for arrow in self
+            .arrows
+            .iter_mut()
+            .filter(|arrow| arrow.fate == Fate::Flies)
+        {
             if let Some(message) = world.network().message(arrow.id) {
                 arrow.ends = message.arrives;
-            } else {
-                let (place, why) = (500, "connection closed");
-                (arrow.ends, arrow.fate) = (now, Fate::Died { place, why });
             }
         }
     }

@@ -1,14 +1,16 @@
 //! What has happened in a run, in the few words that a sequence or a time axis has room for.
 
 use super::{Bracket, Feeds, Fields, Phrase, majorities, remarks, standing};
+use crate::contract::MessageKind;
 use crate::explain::{Explain, Weight};
 use crate::file_server;
+use crate::gist::FactKind;
 use crate::ids::{ClientId, Endpoint, MessageId, ServerId};
 use crate::scene::Tone;
-use crate::sim::{Fact, Record, World, WorldFact};
-use crate::sorting::SharedSort;
+use crate::sim::{BodyKind, Fact, Record, World, WorldFact};
 use crate::time::Time;
 use crate::view::build::kind;
+use crate::view::causes::Deliveries;
 use crate::view::{Family, Scope, ServerView, View, details_of_message};
 
 /// The most entries that are kept. Then the older half goes.
@@ -70,7 +72,8 @@ pub(crate) struct Chronicle {
     entries: Vec<Entry>,
     /// The messages with an entry that are still on their way.
     flying: Vec<MessageId>,
-    next: Option<MessageId>,
+    deliveries: Deliveries,
+    has_begun: bool,
     /// The present gauge and standings.
     levels: Vec<Happening>,
     last_ack: Option<String>,
@@ -95,7 +98,7 @@ impl Chronicle {
             self.entries.drain(..MAX_ENTRIES / 2);
             self.levels.clear();
         }
-        let (feeds, network) = (Feeds::of(world), world.network());
+        let feeds = Feeds::of(world);
         let mut add = |what| {
             self.entries.push(Entry {
                 moves,
@@ -103,19 +106,11 @@ impl Chronicle {
                 what,
             });
         };
-        self.flying.retain(|id| {
-            let flies = network.message(*id).is_some();
-            if !flies {
-                let is_dead = network.deaths().any(|dead| dead.message.id == *id);
-                let has_arrived = !is_dead && world.arrived().is_some_and(|tag| tag.id == *id);
-                add(if has_arrived {
-                    Happening::Arrived(*id)
-                } else {
-                    Happening::Lost(*id)
-                });
+        for (id, loss) in self.deliveries.ended(world) {
+            if self.flying.extract_if(.., |shown| *shown == id).count() > 0 {
+                add(loss.map_or(Happening::Arrived(id), |_| Happening::Lost(id)));
             }
-            flies
-        });
+        }
         for record in told {
             let majority = majorities::bracket(record).map(Happening::Majority);
             [news(world, record), majority, remarks::of(world, record)]
@@ -127,7 +122,7 @@ impl Chronicle {
         let is_from_client = world
             .arrived()
             .is_some_and(|tag| matches!(tag.from, Endpoint::Client(_)));
-        if !told.is_empty() || is_from_client || self.next.is_none() {
+        if !told.is_empty() || is_from_client || !self.has_begun {
             let gauge = (feeds.gauge)(world).map(|(name, value)| Happening::Gauge(name, value));
             let standings = standing::all(world)
                 .into_iter()
@@ -140,18 +135,17 @@ impl Chronicle {
                 .for_each(&mut add);
             self.levels = levels;
         }
-        let mut sent: Vec<_> = network
-            .flying()
-            .filter(|message| Some(message.id) >= self.next)
-            .collect();
-        sent.shared_sort_by_key(|message| message.id);
-        self.next = Some(network.next_message());
-        for message in sent {
+        self.has_begun = true;
+        for message in self.deliveries.sent(world) {
             let (id, name, about) = (message.id, message.body.kind().name(), kind(&message.body));
             // Beside a file server, the lock service's own messages would bury the uploads.
             if about.family == Family::Beat
                 || message.from == message.to
-                || world.file_server().is_some() && !name.starts_with("Upload")
+                || world.file_server().is_some()
+                    && !matches!(
+                        message.body.kind(),
+                        BodyKind::System(MessageKind::FileServer(_))
+                    )
             {
                 continue;
             }
@@ -259,7 +253,7 @@ fn news(world: &World, record: &Record) -> Option<Happening> {
         fact => {
             let who = record.who?;
             let is_told = match world.file_server() {
-                Some(_) => who == file_server::ID.into() && fact.what().contains(" token "),
+                Some(_) => who == file_server::ID.into() && fact.gist().kind == FactKind::Wait,
                 // An arrow tells a client's news, and a change of state that of a small system.
                 None => {
                     fact.weight() == Weight::Turn

@@ -1,55 +1,140 @@
 //! Puts a route into words: one step for each visit to a server or client.
 
 use super::route::Route;
-use super::trace::{Message, Moment, Trace, entry_at};
-use super::{Hop, PathView, StepKind, StepView, is_same_request, key_of};
-use crate::client::ClientFact;
-use crate::explain::Weight;
-use crate::ids::{ClientId, Endpoint};
+use super::{Hop, PathView, StepKind, StepView};
+use crate::concern::Concern;
+use crate::explain::{Explain, Weight};
+use crate::gist::FactKind;
+use crate::ids::Endpoint;
 use crate::sentence::{Topic, Urgency};
-use crate::server::ServerFact;
-use crate::sim::{Fact, Record, World};
+use crate::sim::{Record, World};
 use crate::sorting::SharedSort;
 use crate::time::Duration;
+use crate::view::causes::{Delivery, Message, Request, Trace, Trigger};
 use crate::view::story::{List, sentence};
-use crate::view::{About, LineView, OperationView, line_of, state_of, story_of};
+use crate::view::{LineView, plain_line, state_of, story_of};
 
 /// The most steps before the notifications. A longer path loses its middle.
-const MAX_STEPS: usize = 12;
-const MAX_NOTIFICATIONS: usize = 3;
+const MAX_STEPS: usize = 15;
+const MAX_NOTIFICATIONS: usize = 8;
 /// A step says how long the request waited before it, from this long on.
 const LONG_WAIT: Duration = Duration::from_millis(20);
 
-type Request<'a> = (ClientId, &'a OperationView);
-
-struct Teller<'a> {
-    trace: &'a Trace,
-    world: &'a World,
-    route: &'a Route,
-    request: Option<Request<'a>>,
+pub(super) struct Teller<'a> {
+    pub(super) trace: &'a Trace,
+    pub(super) world: &'a World,
+    pub(super) route: &'a Route<'a>,
 }
 
-pub(super) fn tell(
-    trace: &Trace,
-    world: &World,
-    route: &Route,
-    request: Option<Request<'_>>,
-) -> PathView {
-    let teller = Teller {
-        trace,
-        world,
-        route,
-        request,
-    };
-    let at = |place: &usize| trace.moments[*place].at;
-    let visits: Vec<&[usize]> = route
-        .spine
-        .chunk_by(|one, next| at(one) == at(next))
-        .collect();
-    let mut steps: Vec<StepView> = (0..visits.len())
-        .filter_map(|nth| teller.visit(&visits, nth))
-        .collect();
-    if steps.len() > MAX_STEPS {
+/// The order of the steps of one moment.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Stage {
+    Deletion,
+    Request,
+    Replication,
+    Commit,
+    Answer,
+}
+
+/// A step with its moment.
+pub(super) type Placed = ((usize, Stage), StepView);
+
+impl StepView {
+    pub(super) fn new(trace: &Trace, moment: usize, at: Endpoint, clause: &str) -> Self {
+        Self {
+            time: trace.moments[moment].time,
+            at,
+            text: sentence(clause),
+            notes: Vec::new(),
+            hops: Vec::new(),
+            kind: StepKind::Forward,
+        }
+    }
+
+    pub(super) fn because(mut self, why: Option<String>) -> Self {
+        self.notes.extend(why.map(|why| sentence(&why)));
+        self
+    }
+
+    pub(super) fn stops(self) -> Self {
+        Self {
+            kind: StepKind::Stop,
+            ..self
+        }
+    }
+
+    /// Adds the hops of messages, and says which of them are lost.
+    pub(super) fn sending(mut self, messages: &[&Message]) -> Self {
+        let lost: Vec<_> = messages
+            .iter()
+            .filter(|message| message.is_lost())
+            .collect();
+        let is_fan = messages.iter().any(|message| message.to != messages[0].to);
+        if is_fan && messages.iter().all(|message| message.from == self.at) {
+            self.notes.push(format!(
+                "It sends {} to {}.",
+                messages[0].kind,
+                names(messages.iter().map(|message| message.to))
+            ));
+        }
+        let way = if is_fan || messages.len() == 1 {
+            format!("to {}", names(lost.iter().map(|message| message.to)))
+        } else {
+            format!("from {}", names(lost.iter().map(|message| message.from)))
+        };
+        match lost[..] {
+            [] => {}
+            [
+                Message {
+                    from,
+                    to,
+                    delivery: Delivery::Lost(_, why),
+                    ..
+                },
+            ] => self.notes.push(format!(
+                "The message {way} is lost, because {}.",
+                why.reason(*from, *to)
+            )),
+            _ => self.notes.push(format!("The messages {way} are lost.")),
+        }
+        self.hops
+            .extend(messages.iter().map(|message| Hop::of(message)));
+        self
+    }
+}
+
+impl Hop {
+    pub(super) const fn of(message: &Message) -> Self {
+        Self {
+            from: message.from,
+            to: message.to,
+            is_lost: message.is_lost(),
+        }
+    }
+}
+
+/// `S1, S2 and S4`.
+pub(super) fn names(ends: impl Iterator<Item = Endpoint>) -> String {
+    let mut ends: Vec<_> = ends.collect();
+    ends.shared_sort();
+    ends.dedup();
+    List(&ends).to_string()
+}
+
+/// Keeps the first message to each receiver.
+pub(super) fn one_each<'a>(messages: impl Iterator<Item = &'a Message>) -> Vec<&'a Message> {
+    let mut kept: Vec<&Message> = Vec::new();
+    for message in messages {
+        if kept.iter().all(|other| other.to != message.to) {
+            kept.push(message);
+        }
+    }
+    kept
+}
+
+/// Leaves out the middle of a long list of steps.
+pub(super) fn shorten(steps: &mut Vec<StepView>) {
+    if steps.len() > MAX_STEPS + 1 {
         let surplus = steps
             .drain(MAX_STEPS / 3..steps.len() - 2 * MAX_STEPS / 3)
             .count();
@@ -57,390 +142,371 @@ pub(super) fn tell(
             .notes
             .push(format!("The next {surplus} steps are left out."));
     }
-    steps.extend(teller.stop(steps.last()));
-    steps.extend(teller.notifications());
-    for step in &mut steps {
-        step.text = teller.with_clients(&step.text);
-    }
-    PathView {
-        request: None,
-        steps,
-        about: teller.about(),
-    }
-}
-
-/// The row that says most about these records.
-fn best_line<'a>(records: impl Iterator<Item = &'a Record>) -> Option<LineView> {
-    let records: Vec<&Record> = records.collect();
-    let is_of_client = records
-        .iter()
-        .all(|record| matches!(record.who, Some(Endpoint::Client(_))));
-    // Only the key moments of a client are told in plain words.
-    let plain = story_of(
-        records.iter().copied().filter(|_| is_of_client),
-        Weight::Turn,
-        1,
-    )
-    .pop();
-    let rows = story_of(records, Weight::Step, MAX_STEPS).into_iter().rev();
-    let row = plain.or_else(|| rows.max_by_key(|row| (row.line.weight, row.all.len())));
-    row.map(|row| row.line)
 }
 
 impl Teller<'_> {
-    fn moment(&self, place: usize) -> &Moment {
-        &self.trace.moments[place]
-    }
-
-    fn arrival(&self, place: usize) -> Option<&Message> {
-        Some(&self.trace.messages[self.moment(place).arrived?])
-    }
-
-    fn is_lost(&self, message: &Message) -> bool {
-        !message.has_arrived && self.world.network().message(message.id).is_none()
-    }
-
-    fn hop(&self, message: &Message) -> Hop {
-        Hop {
-            from: message.from,
-            to: message.to,
-            is_lost: self.is_lost(message),
-        }
-    }
-
-    fn visit(&self, visits: &[&[usize]], nth: usize) -> Option<StepView> {
-        let (visit, is_last) = (visits[nth], nth + 1 == visits.len());
-        let at = self.moment(visit[0]).at?;
-        // The step before has told the answer.
-        if is_last && nth > 0 && self.request.is_some() && self.route.is_complete {
-            return None;
-        }
-        let sent = self.sent(visits, nth);
-        let line = best_line(
-            self.moments_of(visits, nth)
-                .flat_map(|moment| &moment.records),
-        );
-        let receivers: Vec<Endpoint> = sent.iter().map(|message| message.to).collect();
-        let mut all = receivers.clone();
-        all.shared_sort();
-        all.dedup();
-        let all = List(&all).to_string();
-        let mut notes = Vec::new();
-        let asker = self.request.map(|(client, _)| Endpoint::from(client));
-        let text = match (line, self.request, receivers.first()) {
-            (_, Some((_, operation)), Some(to)) if nth == 0 => {
-                let waited = self.moment(visit[0]).time.since(operation.invoked);
-                if waited >= LONG_WAIT {
-                    notes.push(format!(
-                        "Before that, the request waited {} ms at {at}.",
-                        waited.as_millis()
-                    ));
-                }
-                format!("{at} sends `{}` to {to}.", operation.text)
-            }
-            (Some(line), _, to) => {
-                notes.extend(
-                    line.why
-                        .filter(|_| line.weight == Weight::Turn)
-                        .map(|why| sentence(&why)),
-                );
-                match to.filter(|to| Some(**to) == asker && !line.text.contains(" answers ")) {
-                    Some(to) => sentence(&format!("{}, and answers {to}", line.text)),
-                    None => sentence(&line.text),
-                }
-            }
-            (None, _, to) => {
-                sent.first()?
-                    .kind
-                    .sentence(sent[0].says_yes, &at.to_string(), &to?.to_string())
-            }
+    pub(super) fn path(&self) -> PathView {
+        let moments = &self.trace.moments;
+        // A write to the disk goes on with the visit that has asked for it.
+        let goes_on = |one: &usize, next: &usize| {
+            !self.route.is_logged
+                && moments[*one].at == moments[*next].at
+                && moments[*next].trigger == Trigger::Local
+                && self.sent(*one).is_empty()
         };
-        notes.extend(
-            sent.get(1)
-                .map(|message| format!("It sends {} to {all}.", message.kind)),
+        let mut placed: Vec<_> = self
+            .route
+            .moments
+            .chunk_by(goes_on)
+            .filter_map(|visit| self.visit(visit))
+            .collect();
+        placed.extend(
+            self.route
+                .entries
+                .iter()
+                .flat_map(|entry| self.replication(entry)),
         );
-        notes.extend(self.losses(&sent));
-        let last = sent
-            .first()
-            .map_or(visit[visit.len() - 1], |message| message.sender);
-        Some(StepView {
-            time: self.moment(last).time,
-            at,
-            text,
-            notes,
-            hops: sent.iter().map(|message| self.hop(message)).collect(),
-            kind: StepKind::Forward,
-        })
-    }
-
-    /// The moments of a visit. If a server has asked several others, their moments before its next visit belong to it.
-    fn moments_of(&self, visits: &[&[usize]], nth: usize) -> impl Iterator<Item = &Moment> {
-        let at = |nth: usize| visits.get(nth).map(|visit| self.moment(visit[0]).at);
-        let mut places = visits[nth].to_vec();
-        if nth > 0 && at(nth - 1) == at(nth + 1) {
-            let asked = self.sent(visits, nth - 1);
-            let is_peer = |place: &usize| {
-                let mut peers = asked.iter().skip(1);
-                self.route.caused[*place]
-                    && peers.any(|message| Some(message.to) == self.moment(*place).at)
-            };
-            places.extend((visits[nth - 1][0]..visits[nth + 1][0]).filter(is_peer));
+        placed.extend(
+            self.route
+                .request
+                .and_then(|request| self.local_end(request)),
+        );
+        placed.shared_sort_by_key(|(order, _)| *order);
+        placed.dedup_by(|(_, later), (_, earlier)| later == earlier);
+        let mut steps = placed.into_iter().map(|(_, step)| step).collect();
+        shorten(&mut steps);
+        steps.extend(self.notifications());
+        PathView {
+            steps,
+            entries: self.route.entries.iter().map(|entry| entry.id).collect(),
+            ..PathView::default()
         }
-        places.into_iter().map(|place| self.moment(place))
     }
 
-    /// The message with which the path leaves a visit. Its copies to other servers follow if their replies count.
-    fn sent(&self, visits: &[&[usize]], nth: usize) -> Vec<&Message> {
-        let of = |place: usize| &self.trace.messages[self.moment(place).sent.clone()];
-        let own = self.moment(visits[nth][0]).at;
-        let first = match visits.get(nth + 1) {
-            Some(next) => self
-                .arrival(next[0])
-                .filter(|message| Some(message.from) == own),
-            None if self.route.is_complete => None,
-            None => {
-                let all = visits[nth].iter().flat_map(|place| of(*place));
-                let news = all.filter(|message| !message.is_routine());
-                news.max_by_key(|message| matches!(message.to, Endpoint::Client(_)))
+    fn visit(&self, visit: &[usize]) -> Option<Placed> {
+        let (trace, last) = (self.trace, *visit.last()?);
+        let (at, sent, line) = (trace.moments[last].at?, self.sent(last), self.line(visit));
+        let request = self.route.request;
+        let answer = sent.first().filter(|message| {
+            message.is_reply()
+                && request.is_some_and(|request| message.to == request.id.client.into())
+        });
+        let applies = self
+            .route
+            .entries
+            .iter()
+            .find(|entry| entry.executions.contains(&last));
+        let (clause, why) = match (line, request, sent.first()) {
+            (_, Some(request), Some(first)) if at == request.id.client.into() => {
+                self.attempt(request, last, first)
             }
+            (Some((line, names_client)), ..) => match answer.filter(|_| !names_client) {
+                Some(answer) => (format!("{}. It answers {}", line.text, answer.to), line.why),
+                None => (line.text, line.why),
+            },
+            (None, ..) if let Some((entry, answer)) = applies.zip(answer) => (
+                format!(
+                    "{at} applies {}, and answers {}",
+                    trace.naming.name(entry),
+                    answer.to
+                ),
+                None,
+            ),
+            (None, _, first) => (message_words(first?), None),
         };
-        let Some(first) = first else {
+        let stage = if answer.is_some() || applies.is_some() {
+            Stage::Answer
+        } else {
+            Stage::Request
+        };
+        Some((
+            (last, stage),
+            StepView::new(trace, last, at, &clause)
+                .because(why)
+                .sending(&sent),
+        ))
+    }
+
+    /// What a client does when it sends a message for its request, and why.
+    fn attempt(
+        &self,
+        request: &Request,
+        moment: usize,
+        message: &Message,
+    ) -> (String, Option<String>) {
+        let (client, text, to) = (request.id.client, &request.operation.text, message.to);
+        let earlier: Vec<_> = self
+            .trace
+            .messages
+            .iter()
+            .filter(|other| {
+                other.sender < Some(moment) && other.from == message.from && request.owns(other)
+            })
+            .collect();
+        let is_same = |other: &&Message| {
+            other.kind == message.kind
+                && other
+                    .calls()
+                    .map(|call| call.number)
+                    .eq(message.calls().map(|call| call.number))
+        };
+        let waited = self.trace.moments[moment].time.since(request.id.invoked);
+        let why = (earlier.is_empty() && waited >= LONG_WAIT).then(|| {
+            format!(
+                "before that, the request waited {} ms at {client}",
+                waited.as_millis()
+            )
+        });
+        let mut all = self
+            .trace
+            .messages
+            .iter()
+            .filter(|other| other.from == message.from && request.owns(other));
+        let proceeds = self
+            .trace
+            .arrival(moment)
+            .is_some_and(|reply| reply.says_yes && request.owns(reply));
+        let clause = if earlier.iter().any(is_same) && !proceeds {
+            format!("{client} tries again, at {to}")
+        } else if self.route.is_logged && !earlier.is_empty() {
+            format!("{client} sends the next call for `{text}` to {to}")
+        } else if all.all(|other| other.kind == message.kind) && !request.calls[0].is_anonymous() {
+            format!("{client} sends `{text}` to {to}")
+        } else if earlier.is_empty() {
+            // The first message may only look for a server.
+            format!("for `{text}`, {}", message_words(message))
+        } else {
+            message_words(message)
+        };
+        (clause, why)
+    }
+
+    /// The weightiest fact of a visit, and whether that fact says what the client is told.
+    fn line(&self, visit: &[usize]) -> Option<(LineView, bool)> {
+        let facts = |moment: &usize| {
+            self.trace.moments[*moment]
+                .facts
+                .iter()
+                .filter(|fact| self.route.may_tell(fact))
+        };
+        let (record, gist) = visit
+            .iter()
+            .flat_map(facts)
+            .rev()
+            .max_by_key(|(record, gist)| (record.fact.weight(), gist.kind != FactKind::Routine))?;
+        let mut line = plain_line(self.world, record);
+        let peers = self.peers(visit);
+        let alike = peers
+            .iter()
+            .flat_map(facts)
+            .filter(|(_, other)| other.kind == gist.kind)
+            .map(|(record, _)| record);
+        let records: Vec<&Record> = std::iter::once(record).chain(alike).collect();
+        if let Some(row) = story_of(records, Weight::Step, usize::MAX)
+            .into_iter()
+            .next()
+            .filter(|row| row.all.len() > 1)
+        {
+            line = row.line;
+        }
+        Some((line, matches!(gist.kind, FactKind::Reply | FactKind::Wait)))
+    }
+
+    /// The moments, up to the end of a visit, at which other servers have handled copies of its message.
+    fn peers(&self, visit: &[usize]) -> Vec<usize> {
+        let Some((asked, sender)) = self
+            .trace
+            .arrival(visit[0])
+            .and_then(|asked| Some((asked, asked.sender?)))
+        else {
             return Vec::new();
         };
-        let returns = visits
-            .get(nth + 2)
-            .map_or(!self.route.is_complete, |visit| {
-                self.moment(visit[0]).at == own
-            });
-        let is_copy = |other: &&Message| {
-            returns
-                && other.kind == first.kind
-                && other.to != first.to
-                && matches!(other.to, Endpoint::Server(_))
-        };
-        std::iter::once(first)
-            .chain(of(first.sender).iter().filter(is_copy))
-            .collect()
-    }
-
-    fn losses(&self, sent: &[&Message]) -> Option<String> {
-        let lost: Vec<&&Message> = sent
-            .iter()
-            .filter(|message| self.is_lost(message))
-            .collect();
-        let why = |message: &Message| {
-            message
-                .loss
-                .clone()
-                .unwrap_or_else(|| "the connection is closed".into())
-        };
-        let mut receivers: Vec<Endpoint> = lost.iter().map(|message| message.to).collect();
-        receivers.shared_sort();
-        receivers.dedup();
-        let receivers = List(&receivers);
-        Some(match lost[..] {
-            [] => return None,
-            [one] => format!("The message to {receivers} is lost, because {}.", why(one)),
-            _ => format!("The messages to {receivers} are lost."),
-        })
-    }
-
-    /// The last step of a request that has no answer: where it has stopped, and why.
-    fn stop(&self, last: Option<&StepView>) -> Option<StepView> {
-        let (client, operation) = self.request.filter(|_| !self.route.is_complete)?;
-        let is_flying = |(place, moment): (usize, &Moment)| {
-            let mut sent = self.trace.messages[moment.sent.clone()].iter();
-            self.route.caused[place]
-                && sent.any(|message| {
-                    !message.is_routine() && !message.has_arrived && !self.is_lost(message)
-                })
-        };
-        let reached = self.route.spine.last().map(|place| self.moment(*place));
-        let at = reached
-            .and_then(|moment| moment.at)
-            .unwrap_or(client.into());
-        let (time, text, notes) = if let Some(end) =
-            self.route.given_up.map(|place| self.moment(place))
-        {
-            let outcome = operation.outcome.as_deref().unwrap_or_default();
-            let text = match at {
-                Endpoint::Server(_) => format!(
-                    "The request gets no further than {at}, and {client} gives up with {outcome}."
-                ),
-                Endpoint::Client(_) => {
-                    format!("No server answers, and {client} gives up with {outcome}.")
-                }
-            };
-            let why = best_line(end.records.iter()).and_then(|line| line.why);
-            (
-                end.time,
-                text,
-                Vec::from_iter(why.map(|why| sentence(&why))),
-            )
-        } else if self.trace.moments.iter().enumerate().any(is_flying) {
-            return None;
+        let copies = self.trace.sent(sender).filter(|copy| {
+            copy.kind == asked.kind && copy.to != asked.to && copy.concerns == asked.concerns
+        });
+        let end = if self.route.is_logged {
+            0
         } else {
-            let text = match (last, at) {
-                (Some(_), Endpoint::Server(_)) => {
-                    format!("The request has got no further than {at}.")
-                }
-                (Some(_), Endpoint::Client(_)) => format!("{client} still waits for the result."),
-                (None, _) => format!("{client} has not sent the request yet."),
-            };
-            let mut state = state_of(self.world);
-            state.retain(|said| {
-                let names = |endpoint| {
-                    said.parts
-                        .iter()
-                        .any(|part| part.about().endpoints.contains(&endpoint))
-                };
-                let is_near = names(at) || names(client.into()) || said.topic == Topic::Leadership;
-                said.urgency == Urgency::Stuck || said.urgency < Urgency::Calm && is_near
-            });
-            // A disk that is writing is no obstacle.
-            if state.is_empty()
-                && reached.is_some_and(|moment| self.world.now().since(moment.time) < LONG_WAIT)
-            {
-                return None;
-            }
-            let notes = state.iter().take(2).map(ToString::to_string).collect();
-            (
-                reached.map_or(operation.invoked, |moment| moment.time),
-                text,
-                notes,
-            )
+            visit[visit.len() - 1]
         };
-        Some(StepView {
+        let mut peers: Vec<_> = copies
+            .filter_map(Message::receiver)
+            .filter(|peer| *peer < end)
+            .collect();
+        for index in sender..end {
+            let moment = &self.trace.moments[index];
+            if moment.trigger == Trigger::Local
+                && moment.parent.is_some_and(|parent| peers.contains(&parent))
+            {
+                peers.push(index);
+            }
+        }
+        peers.retain(|peer| !self.route.moments.contains(peer));
+        peers
+    }
+
+    /// The message with which the path leaves a moment, and its copies to other servers.
+    fn sent(&self, moment: usize) -> Vec<&Message> {
+        let (route, all) = (self.route, || self.trace.sent(moment));
+        let is_own = |message: &&Message| route.owns(message);
+        let leads_on = |message: &&Message| {
+            let is_foreign = route.request.is_some() && route.is_logged
+                || route.is_logged && matches!(message.concerns[..], [Concern::Entry(_), ..]);
+            !is_foreign
+                && message
+                    .receiver()
+                    .is_some_and(|receiver| route.moments.contains(&receiver))
+        };
+        let is_attempt = |message: &&Message| {
+            route.request.is_some()
+                && !route.is_logged
+                && message.concerns.is_empty()
+                && !message.is_close
+                && (!message.is_routine() || message.is_lost())
+        };
+        let answer = all()
+            .filter(is_own)
+            .find(|message| matches!(message.to, Endpoint::Client(_)));
+        let first = answer
+            .or_else(|| all().filter(is_own).find(leads_on))
+            .or_else(|| all().find(leads_on))
+            .or_else(|| all().find(is_own))
+            .or_else(|| all().find(is_attempt));
+        let is_copy = |other: &&Message| {
+            first.is_some_and(|first| {
+                other.kind == first.kind
+                    && other.concerns == first.concerns
+                    && matches!(other.to, Endpoint::Server(_))
+            })
+        };
+        one_each(first.into_iter().chain(all().filter(is_copy)))
+    }
+
+    /// The last step of a request that its client ends without a reply.
+    fn local_end(&self, request: &Request) -> Option<Placed> {
+        let end = request.ended.filter(|end| {
+            !self
+                .trace
+                .arrival(*end)
+                .is_some_and(|reply| request.owns(reply))
+        })?;
+        let (client, moment) = (request.id.client, &self.trace.moments[end]);
+        let own = moment
+            .facts
+            .iter()
+            .rfind(|fact| request.is_named_by(fact) == Some(true));
+        let line = own.map(|(record, _)| plain_line(self.world, record));
+        let step = |clause: &str| StepView::new(self.trace, end, client.into(), clause);
+        let step = match &request.operation.answer {
+            None => step(&format!("{client} stops before it has an answer")).stops(),
+            Some((_, Err(error))) if !request.calls.is_empty() => {
+                step(&format!("{client} gives up with {error}"))
+                    .because(line.and_then(|line| line.why))
+                    .stops()
+            }
+            Some(_) => line.map(|line| step(&line.text).because(line.why))?,
+        };
+        Some(((end, Stage::Answer), step))
+    }
+
+    /// The last step of a request that has waited for long, with what the state line says about that.
+    pub(super) fn obstacle(&self) -> Option<StepView> {
+        let request = self
+            .route
+            .request
+            .filter(|request| request.ended.is_none())?;
+        let client = request.id.client;
+        let entry = self
+            .route
+            .entries
+            .last()
+            .filter(|entry| entry.commit().is_none() && !entry.holders.is_empty());
+        let (at, time, clause) = match (entry, self.route.moments.last()) {
+            (Some(entry), _) => {
+                let last = entry.copies.last().map_or(entry.created, |(_, copy)| *copy);
+                (
+                    entry.leader.into(),
+                    self.trace.moments[last].time,
+                    format!("{} is not committed", self.trace.naming.name(entry)),
+                )
+            }
+            (None, Some(last)) => (
+                client.into(),
+                self.trace.moments[*last].time,
+                format!("{client} waits"),
+            ),
+            (None, None) => (
+                client.into(),
+                request.id.invoked,
+                format!("{client} has not sent the request yet"),
+            ),
+        };
+        let mut state = state_of(self.world);
+        state.retain(|said| {
+            let is_near =
+                said.names(at) || said.names(client.into()) || said.topic == Topic::Leadership;
+            said.urgency == Urgency::Stuck || said.urgency < Urgency::Calm && is_near
+        });
+        let is_stuck = !state.is_empty() && self.world.now().since(time) >= LONG_WAIT;
+        (is_stuck || self.route.moments.is_empty()).then(|| StepView {
             time,
             at,
-            text,
-            notes,
+            text: sentence(&clause),
+            notes: state.iter().take(2).map(ToString::to_string).collect(),
             hops: Vec::new(),
             kind: StepKind::Stop,
         })
     }
 
-    /// A step for each other client that hears of the change, such as a watcher.
-    fn notifications(&self) -> impl Iterator<Item = StepView> {
-        let asker = self.request.map(|(client, _)| client);
-        let step = move |(place, moment): (usize, &Moment)| {
-            let is_news =
-                self.route.caused[place] && moment.has_turn() && !self.route.spine.contains(&place);
-            let client = moment
-                .client()
-                .filter(|client| is_news && Some(*client) != asker)?;
-            let message = self.arrival(place)?;
-            // A commit can complete the requests of several clients.
-            if self.is_answer(client, moment) {
-                return None;
-            }
-            let line = best_line(moment.records.iter())?;
-            let before = self
-                .arrival(message.sender)
-                .filter(|_| !self.route.spine.contains(&message.sender));
-            let sender = self.moment(message.sender).records.iter();
-            let mut fired = sender.filter(|record| {
-                matches!(record.fact, Fact::Server(ServerFact::WatchesFired { .. }))
-            });
-            let cause = fired.next().map(|_| {
-                format!(
-                    "{} sends the event when it applies the change",
-                    message.from
-                )
-            });
-            Some(StepView {
-                time: moment.time,
-                at: client.into(),
-                text: sentence(&line.text),
-                notes: Vec::from_iter(cause.or(line.why).map(|why| sentence(&why))),
-                hops: std::iter::once(message)
-                    .chain(before)
-                    .map(|message| self.hop(message))
-                    .collect(),
-                kind: StepKind::Notification(client),
-            })
-        };
-        self.trace
-            .moments
-            .iter()
-            .enumerate()
-            .filter_map(step)
-            .take(MAX_NOTIFICATIONS)
-    }
-
-    fn is_answer(&self, client: ClientId, moment: &Moment) -> bool {
-        let mut answers = self
-            .world
-            .client_operations(client)
-            .into_iter()
-            .filter_map(|operation| operation.answer);
-        let mut facts = moment.records.iter().map(|record| &record.fact);
-        answers.any(|(at, _)| at == moment.time)
-            || facts.any(|fact| matches!(fact, Fact::Client(ClientFact::Answered { .. })))
-    }
-
-    /// The first new entry that describes the request. In a batch, the event of another request can append it.
-    fn own_entry<'a>(&self, mut moments: impl Iterator<Item = &'a Moment>) -> Option<u64> {
-        let (_, operation) = self.request?;
-        moments.find_map(|moment| {
-            let (Endpoint::Server(server), last) = moment.at.zip(moment.appended)? else {
-                return None;
+    /// A step for each watch that an entry of the path has fired.
+    fn notifications(&self) -> Vec<StepView> {
+        let trace = self.trace;
+        let step = |index: usize| {
+            let moment = &trace.moments[index];
+            let (client, message) = (moment.client()?, trace.arrival(index)?);
+            let entry = trace
+                .changes(index)
+                .flatten()
+                .find(|entry| self.route.entries.iter().any(|own| own.id == entry.id))?;
+            let mut events = moment
+                .facts
+                .iter()
+                .filter(|(_, gist)| gist.kind == FactKind::Notification);
+            let clause = match (events.next()?, events.next()) {
+                ((record, _), None) => plain_line(self.world, record).text,
+                _ => format!("{client} hears of the change, among other events"),
             };
-            (moment.log_end + 1..=last).find(|index| {
-                entry_at(self.world, server, *index)
-                    .is_some_and(|(_, label)| is_same_request(&label, &operation.text))
-            })
-        })
-    }
-
-    /// All moments from the first of the spine to its last.
-    fn meanwhile(&self) -> impl Iterator<Item = &Moment> {
-        let ends = self.route.spine.first().zip(self.route.spine.last());
-        ends.into_iter()
-            .flat_map(|(first, last)| &self.trace.moments[*first..=*last])
-    }
-
-    fn about(&self) -> About {
-        let spine = || self.route.spine.iter().map(|place| self.moment(*place));
-        let mut caused =
-            (self.trace.moments.iter().zip(&self.route.caused)).filter(|(_, caused)| **caused);
-        let key = self
-            .request
-            .and_then(|(_, operation)| key_of(&operation.text));
-        let mut named = || {
-            caused.find_map(|(moment, _)| {
-                moment
-                    .records
-                    .iter()
-                    .find_map(|record| line_of(record).about.znode)
+            let why = format!("{} has applied {}", message.from, trace.naming.name(entry));
+            let step = StepView::new(trace, index, client.into(), &clause)
+                .because(Some(why))
+                .sending(&[message]);
+            Some(StepView {
+                kind: StepKind::Notification(client),
+                ..step
             })
         };
-        let on_spine = spine().find_map(|moment| moment.appended);
-        // Two clients can ask for the same at once, and then only the spine tells their entries apart.
-        let entry = self
-            .own_entry(spine())
-            .or_else(|| self.own_entry(self.meanwhile()))
-            .or(on_spine);
-        About {
-            entries: entry.map(|index| (index, index)),
-            znode: key
-                .map(str::to_owned)
-                .or_else(|| entry.and_then(|_| named())),
-            ..About::default()
+        let mut steps: Vec<_> = (0..trace.len()).filter_map(step).collect();
+        if steps.len() > MAX_NOTIFICATIONS + 1 {
+            let surplus = steps.drain(MAX_NOTIFICATIONS..).count();
+            steps[MAX_NOTIFICATIONS - 1]
+                .notes
+                .push(format!("{surplus} more watches fire."));
         }
+        steps
     }
+}
 
-    /// Names the client in place of the number of its session.
-    fn with_clients(&self, text: &str) -> String {
-        let mut text = text.to_owned();
-        for (client, node) in self.world.clients() {
-            if let Some(credentials) = node.process().session() {
-                text = text.replace(
-                    &format!("session {}", credentials.session),
-                    &format!("{client}'s session"),
-                );
-            }
-        }
-        text
+/// What a message does, as a clause.
+fn message_words(message: &Message) -> String {
+    // On a path, a heartbeat has another purpose than its usual one: it confirms a read.
+    if message.is_routine() {
+        return format!("{} sends {} to {}", message.from, message.kind, message.to);
     }
+    let mut words = message.kind.sentence(
+        message.says_yes,
+        &message.from.to_string(),
+        &message.to.to_string(),
+    );
+    words.pop();
+    words
 }

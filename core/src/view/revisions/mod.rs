@@ -43,6 +43,12 @@ pub struct KeyView {
     pub versions: Vec<VersionView>,
     /// The client that has put the key to wait for a lock.
     pub owner: Option<ClientId>,
+    /// The clients whose watches cover it, each with the range that it watches.
+    #[serde(skip)]
+    pub watchers: Vec<(ClientId, String)>,
+    /// For the key of a lock: how many older keys stand in its line.
+    #[serde(skip)]
+    pub ahead: Option<usize>,
 }
 
 /// What one revision did to a key.
@@ -77,6 +83,9 @@ pub struct NoteView {
     pub text: String,
     /// Whether they report a failure, or a belief that is no longer true.
     pub wrong: bool,
+    /// Whether it is about a lock that the client counts on.
+    #[serde(skip)]
+    pub is_lock: bool,
 }
 
 /// A watch, as its client knows it.

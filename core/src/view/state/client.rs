@@ -13,12 +13,11 @@ use crate::zookeeper::{Request, Session, Zxid};
 const LONG: Duration = Duration::from_millis(5_000);
 
 pub(super) fn tell(ground: Ground<'_>, out: &mut Vec<Sentence>) {
-    let leader = ground.leaders().last().copied();
-    let leader = leader.filter(|leader| ground.can_commit(*leader));
     for (id, node) in ground.world.clients() {
         if has_left(ground.world, id) {
             continue;
         }
+        let leader = ground.leader_for(node.process().server());
         let ends = leader.and_then(|leader| session(ground, leader, id, node));
         let waits = if node.is_killed() {
             None
@@ -199,8 +198,7 @@ pub(in crate::view) fn has_session_ended(world: &World, client: &Client) -> bool
         || client.state() == State::Expired
         || (ground.leaders().last())
             .is_some_and(|it| ground.can_commit(*it) && is_current(ground, *it));
-    let services = ground.nodes().filter_map(Node::server).map(Server::service);
-    let newest = services.max_by_key(|it| it.last_zxid());
+    let newest = ground.newest_service(client.server());
     knows_opening
         && newest.is_some_and(|it| {
             it.last_zxid() >= client.last_zxid() && it.session(own.session).is_none()

@@ -20,7 +20,7 @@ pub(super) fn tell(ground: Ground<'_>, out: &mut Vec<Sentence>) {
     };
     let (urgency, parts) = if let Some(why) = votes_too_late(ground) {
         (Urgency::Stuck, why)
-    } else if let Some(parts) = under_way {
+    } else if let Some(parts) = super::delays::epoch_too_late(ground).or(under_way) {
         (Urgency::Deciding, parts)
     } else if let Some(why) = impossible(ground) {
         (Urgency::Stuck, why)
@@ -170,11 +170,10 @@ fn votes_too_late(ground: Ground<'_>) -> Option<Vec<Part>> {
     let timeout = world.settings().raft.election_timeout.1;
     // Candidate and voter each write to their disk before they send.
     let one_way = |from: ServerId, to: ServerId| {
-        let link = world.network().link(from.into(), to.into());
         world
             .node(from)
             .map_or(Duration::ZERO, |it| it.disk().latency())
-            + link.latency.0
+            + super::delays::latency(ground, from, to)
     };
     let is_in_time = |candidate: &Node, voter| {
         let (id, clock) = (candidate.id(), candidate.clock());
@@ -190,14 +189,20 @@ fn votes_too_late(ground: Ground<'_>) -> Option<Vec<Part>> {
                 && ground.decide(id, |voter| could_ask(ground, id, voter))
         })
         .peekable();
-    able.peek()?;
+    let first = able.peek()?.id();
     let can_win = |node: &Node| {
         ground.decide(node.id(), |voter| {
             could_ask(ground, node.id(), voter) && is_in_time(node, voter)
         })
     };
     let why = "No leader: links or disks are too slow. The votes of a majority cannot come back within the longest election timeout, ";
-    (!able.any(can_win)).then(|| words![why, format!("{} ms.", timeout.as_millis())])
+    (!able.any(can_win)).then(|| {
+        words![
+            why,
+            format!("{} ms. ", timeout.as_millis()),
+            super::delays::slowest(ground, first, &ground.voters(first))
+        ]
+    })
 }
 
 /// Whether no server can find a majority, and why.

@@ -9,6 +9,7 @@ use crate::server::{PeerMessage, ServerRole};
 use crate::sim::{Body, InFlight, Node, Packet};
 use crate::sorted::SortedSet;
 use crate::sorting::SharedSort;
+use crate::zookeeper::Service;
 
 pub(super) use crate::sim::ground::{Ground, Obstacle};
 
@@ -172,6 +173,39 @@ impl<'a> Ground<'a> {
             Some(reached) => words![called, reaches_only(&reached)],
             None => hindrances(&self.hindered(of), of, self.term_word()),
         }
+    }
+
+    /// Whether two servers belong to separate ensembles. Under Zab, different configuration files can make two of one.
+    pub(super) fn are_apart(self, one: ServerId, other: ServerId) -> bool {
+        let ensemble = |id| {
+            let leader = self
+                .zab(id)?
+                .leader()
+                .filter(|leader| self.world.leads(*leader) && self.can_commit(*leader))?;
+            Some(self.voters(leader))
+        };
+        ensemble(one)
+            .zip(ensemble(other))
+            .is_some_and(|(own, theirs)| !own.iter().any(|voter| theirs.contains(voter)))
+    }
+
+    /// The latest leader of a server's ensemble, if that leader can commit.
+    pub(super) fn leader_for(self, server: ServerId) -> Option<ServerId> {
+        let leader = self
+            .leaders()
+            .into_iter()
+            .rfind(|leader| !self.are_apart(server, *leader));
+        leader.filter(|leader| self.can_commit(*leader))
+    }
+
+    /// The newest tree within a server's ensemble.
+    pub(super) fn newest_service(self, server: ServerId) -> Option<&'a Service> {
+        let members = self
+            .nodes()
+            .filter(|node| !self.are_apart(server, node.id()));
+        members
+            .filter_map(|node| Some(node.server()?.service()))
+            .max_by_key(|service| service.last_zxid())
     }
 }
 

@@ -30,6 +30,7 @@ pub(super) fn tell(ground: Ground<'_>, out: &mut Vec<Sentence>) {
         }
         out.extend(reserve(ground, latest));
         out.extend(left_out(ground, latest));
+        out.extend(super::delays::not_serving(ground, latest));
     } else if leaders.len() == 1 && !has_entry {
         out.push(powerless(ground, latest));
     }
@@ -121,6 +122,10 @@ fn superseded(ground: Ground<'_>, leader: ServerId, latest: ServerId) -> Sentenc
         " yet. When it does, it steps down"
     ];
     let parts = match commit::doomed(ground, leader, latest) {
+        _ if ground.are_apart(leader, latest) => words![
+            &[leader, latest][..],
+            " have different configurations. Each leads its own ensemble, so neither steps down."
+        ],
         // This happens only while a rule is off.
         _ if ground.term(leader) == ground.term(latest) => {
             let same = words![" lead in the same ", ground.term_word()];

@@ -5,8 +5,7 @@ use crate::client::Client;
 use crate::client::recipes::{Kind, Progress, Running};
 use crate::ids::ClientId;
 use crate::sentence::{Part, Sentence, Topic, Urgency, verb, words};
-use crate::server::Server;
-use crate::sim::{Node, World};
+use crate::sim::World;
 use crate::sorted::SortedMap;
 
 /// The clients that hold a lock or wait for it.
@@ -24,21 +23,15 @@ struct Line {
     has_lock: bool,
     /// The holders that have taken the simple lock, which does not look at the line.
     simple: Vec<ClientId>,
+    /// The holders that share it for reading.
+    readers: Vec<ClientId>,
+    /// The waiting clients that ask to read.
+    waiting_readers: Vec<ClientId>,
 }
 
 /// Whether a recipe gives something that others have to wait for.
 pub(in crate::view) const fn is_exclusive(kind: Kind) -> bool {
-    matches!(
-        kind,
-        Kind::Lock
-            | Kind::SimpleLock
-            | Kind::RevocableLock
-            | Kind::ReadLock
-            | Kind::WriteLock
-            | Kind::RevocableReadLock
-            | Kind::RevocableWriteLock
-            | Kind::Election
-    )
+    kind.is_lock() || matches!(kind, Kind::Election)
 }
 
 pub(super) fn tell(ground: Ground<'_>, out: &mut Vec<Sentence>) {
@@ -51,6 +44,11 @@ pub(super) fn tell(ground: Ground<'_>, out: &mut Vec<Sentence>) {
                 Progress::Done | Progress::Failed(_) => continue,
                 _ => lines.get_or_default(&running.call().path),
             };
+            let reader = matches!(
+                running.call().kind,
+                Kind::ReadLock | Kind::RevocableReadLock
+            )
+            .then_some(id);
             line.has_lock |= running.call().kind != Kind::Election;
             match running.progress() {
                 Progress::Holds if super::has_session_ended(ground.world, node.process()) => {
@@ -61,11 +59,15 @@ pub(super) fn tell(ground: Ground<'_>, out: &mut Vec<Sentence>) {
                 }
                 Progress::Holds => {
                     line.holds.push(id);
+                    line.readers.extend(reader);
                     line.simple
                         .extend((running.call().kind == Kind::SimpleLock).then_some(id));
                 }
                 Progress::Unsure if running.had_it() => line.unsure.push(id),
-                _ => line.waits.push(id),
+                _ => {
+                    line.waits.push(id);
+                    line.waiting_readers.extend(reader);
+                }
             }
         }
     }
@@ -77,12 +79,7 @@ pub(in crate::view) fn is_deleted(world: &World, client: &Client, running: &Runn
     if running.progress() != Progress::Holds || !is_exclusive(running.call().kind) {
         return false;
     }
-    let services = world
-        .nodes()
-        .iter()
-        .filter_map(Node::server)
-        .map(Server::service);
-    let newest = services.max_by_key(|service| service.last_zxid());
+    let newest = Ground { world }.newest_service(client.server());
     let (Some(service), Some(own)) = (newest, running.own()) else {
         return false;
     };
@@ -123,7 +120,12 @@ impl Line {
         } else {
             words!["the leadership at ", Part::Znode(path.into())]
         };
-        let has = words![verb(holds.len(), " holds ", " hold "), what.clone()];
+        let mode = if self.readers == holds {
+            " for reading"
+        } else {
+            ""
+        };
+        let has = words![verb(holds.len(), " holds ", " hold "), what.clone(), mode];
         let wait = verb(waits.len(), " waits for ", " wait for ");
         let doubts = verb(
             self.unsure.len(),
@@ -146,6 +148,13 @@ impl Line {
                 let parts = words![lost, still, what, over];
                 let now = match holds {
                     [] => Vec::new(),
+                    _ if !mode.is_empty() => words![
+                        " ",
+                        holds,
+                        verb(holds.len(), " holds", " hold"),
+                        " it for reading.",
+                        self.waiters()
+                    ],
                     _ => words![" ", holds, verb(holds.len(), " holds", " hold"), " it now."],
                 };
                 (Urgency::Notable, words![parts, now])
@@ -160,10 +169,7 @@ impl Line {
             }
             ([], _, _) => (Urgency::Notable, words![waits, wait, what, "."]),
             (_, _, []) => (Urgency::Calm, words![holds, has, "."]),
-            _ => (
-                Urgency::Notable,
-                words![holds, has, ". ", waits, wait, "it."],
-            ),
+            _ => (Urgency::Notable, words![holds, has, ".", self.waiters()]),
         };
         if !self.unsure.is_empty() && (holds, lost, waits) != (&[], &[], &[]) {
             parts = words![parts, " ", &self.unsure[..], doubts, "it."];
@@ -173,5 +179,45 @@ impl Line {
             urgency,
             parts,
         })
+    }
+
+    /// The sentences about the clients that wait behind the holders.
+    fn waiters(&self) -> Vec<Part> {
+        let (own, others): (Vec<_>, Vec<_>) = self
+            .waits
+            .iter()
+            .copied()
+            .partition(|id| self.holds.contains(id));
+        let (readers, writers): (Vec<_>, Vec<_>) = others
+            .into_iter()
+            .partition(|id| self.waiting_readers.contains(id));
+        let write = if self.readers.is_empty() {
+            " for it."
+        } else {
+            " to write."
+        };
+        let mut parts = Vec::new();
+        for (clients, end) in [(writers, write), (readers, " to read.")]
+            .into_iter()
+            .filter(|(clients, _)| !clients.is_empty())
+        {
+            parts = words![
+                parts,
+                " ",
+                &clients[..],
+                verb(clients.len(), " waits", " wait"),
+                end
+            ];
+        }
+        for id in own {
+            let is_upgrade = self.readers.contains(&id) && !self.waiting_readers.contains(&id);
+            let end = if is_upgrade {
+                "'s request to write waits behind its own read lock."
+            } else {
+                " has asked for it again, and that request waits."
+            };
+            parts = words![parts, " ", id, end];
+        }
+        parts
     }
 }

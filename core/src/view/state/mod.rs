@@ -11,6 +11,7 @@ mod challenge;
 mod claim_tests;
 mod client;
 mod commit;
+mod delays;
 mod election;
 mod ground;
 mod leadership;
@@ -75,7 +76,9 @@ fn of_processes(world: &World) -> Vec<Sentence> {
     }
     let own = (super::Pictures::of(world).state_line)(world);
     if protocol.paxos().is_some() {
-        return paxos::tell(world, own);
+        let mut sentences = paxos::tell(world, own);
+        sentences.splice(1..1, delays::promises_too_late(Ground { world }));
+        return sentences;
     }
     if protocol.service().is_some() && !protocol.runs_raft() {
         return own;

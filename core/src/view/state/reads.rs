@@ -51,6 +51,9 @@ pub(super) fn tell(ground: Ground<'_>, out: &mut Vec<Sentence>) {
 
 /// The last committed change of the tree that a server has not applied.
 fn missing(ground: Ground<'_>, leader: ServerId, server: ServerId) -> Option<Part> {
+    if ground.are_apart(leader, server) {
+        return None;
+    }
     let (there, applied) = (ground.server(leader)?, ground.server(server)?.applied());
     if let Some(replica) = there.zab() {
         let last = replica.last_zxid();

@@ -129,7 +129,7 @@ impl Alike {
             }
             Self::Together { .. } | Self::Echo { .. } => None,
             Self::Commits { span, .. } => {
-                let why = "enough servers have each of them on disk";
+                let why = "enough servers have confirmed each of them";
                 Some((format!("{who} commits {span}"), Some(why.into())))
             }
             Self::Again { what, .. } if all.len() > 1 => {
@@ -162,17 +162,20 @@ pub(super) fn alike(record: &Record) -> Option<Alike> {
         Fact::Server(fact @ ServerFact::SessionExpired { .. }) => {
             Some(Alike::Echo { what: fact.what() })
         }
-        Fact::World(
-            fact @ WorldFact::MessageDied {
-                to,
-                why: Death::Cut,
-                ..
-            },
-        ) => {
-            let told = fact.what();
-            let what = told.strip_suffix(&format!(" to {to} is lost"))?;
+        Fact::World(WorldFact::MessageDied {
+            kind,
+            cargo,
+            from,
+            to,
+            why: Death::Cut,
+            ..
+        }) => {
+            let cargo = cargo
+                .as_ref()
+                .map(|cargo| format!(" {cargo}"))
+                .unwrap_or_default();
             Some(Alike::LostAtCuts {
-                what: what.to_owned(),
+                what: format!("{kind}{cargo} from {from}"),
                 whom: vec![*to],
             })
         }

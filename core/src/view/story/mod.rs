@@ -20,13 +20,15 @@ use super::lines::{LineView, line_of};
 use crate::explain::{Explain, Weight};
 use crate::ids::Endpoint;
 use crate::raft::RaftFact;
-use crate::sim::{Fact, Record, WorldFact};
+use crate::server::ServerFact;
+use crate::sim::{Fact, Record, World, WorldFact};
 use crate::sorting::SharedSort;
 use crate::zab::ZabFact;
 
 pub(crate) use alike::List;
 use alike::{Alike, alike, is_routine};
 use plain::Memory;
+pub(crate) use plain::effect_words;
 
 /// How many rows back a fact may still join one that is alike.
 const REACH: usize = 16;
@@ -65,9 +67,26 @@ pub fn sentence(text: &str) -> String {
     first.chain(letters).chain(['.']).collect()
 }
 
+/// A row with the first and the last fact that it stands for.
+pub(crate) struct Folded<'a> {
+    pub(crate) row: RowView,
+    pub(crate) first: &'a Record,
+    pub(crate) last: &'a Record,
+}
+
+/// One fact in the words of a key moment.
+pub(crate) fn plain_line(world: &World, record: &Record) -> LineView {
+    let mut line = line_of(record);
+    if let Some(told) = Memory::of(world).tell(record) {
+        (line.text, line.why) = told;
+    }
+    super::reasons::amend(world, record, &mut line);
+    line
+}
+
 /// A row while facts may still join it.
-struct Open {
-    row: RowView,
+struct Open<'a> {
+    folded: Folded<'a>,
     alike: Option<Alike>,
     /// Nothing later is told with what stands before it.
     is_break: bool,
@@ -79,16 +98,19 @@ pub fn story_of<'a>(
     least: Weight,
     rows: usize,
 ) -> Vec<RowView> {
-    annotated_story_of(records, least, rows, |_, _| {})
+    fold_story(records, least, rows, &|_, _| {})
+        .into_iter()
+        .map(|folded| folded.row)
+        .collect()
 }
 
 /// Like [`story_of`], but `annotate` may add to the line of each row.
-pub(crate) fn annotated_story_of<'a>(
+pub(crate) fn fold_story<'a>(
     records: impl IntoIterator<Item = &'a Record>,
     least: Weight,
     rows: usize,
-    annotate: impl Fn(&Record, &mut LineView),
-) -> Vec<RowView> {
+    annotate: &dyn Fn(&Record, &mut LineView),
+) -> Vec<Folded<'a>> {
     let mut open: VecDeque<Open> = VecDeque::new();
     let mut memory = Memory::default();
     for record in records {
@@ -111,11 +133,15 @@ pub(crate) fn annotated_story_of<'a>(
         });
         annotate(record, &mut line);
         open.push_back(Open {
-            row: RowView {
-                line,
-                all: record.who.into_iter().collect(),
-                facts: 1,
-                exact,
+            folded: Folded {
+                first: record,
+                last: record,
+                row: RowView {
+                    line,
+                    all: record.who.into_iter().collect(),
+                    facts: 1,
+                    exact,
+                },
             },
             alike,
             is_break: is_break(&record.fact),
@@ -127,7 +153,7 @@ pub(crate) fn annotated_story_of<'a>(
     let surplus = open.len().saturating_sub(rows);
     open.into_iter()
         .skip(surplus)
-        .map(|open| open.row)
+        .map(|open| open.folded)
         .collect()
 }
 
@@ -152,18 +178,28 @@ fn is_break(fact: &Fact) -> bool {
 }
 
 /// Lets a fact join a row that is alike, if there is one near.
-fn join(open: &mut VecDeque<Open>, record: &Record, alike: &Alike) -> bool {
+fn join<'a>(open: &mut VecDeque<Open<'a>>, record: &'a Record, alike: &Alike) -> bool {
     let reach = if alike.follows_directly() { 1 } else { REACH };
     let near = open.iter_mut().rev().take(reach);
-    let mut joinable = near.take_while(|row| !row.is_break);
+    // A session ends once, even if a server that was cut off applies its end much later.
+    let is_once = matches!(record.fact, Fact::Server(ServerFact::SessionExpired { .. }));
+    let mut joinable = near.take_while(|row| is_once || !row.is_break);
     let same = |row: &&mut Open| row.alike.as_ref().is_some_and(|it| it.is_like(alike));
     let Some(Open {
-        row, alike: told, ..
+        folded: Folded { row, last, .. },
+        alike: told,
+        ..
     }) = joinable.find(same)
     else {
         return false;
     };
     row.facts += 1;
+    if alike.follows_directly()
+        || !matches!(alike, Alike::Echo { .. })
+            && record.who.is_none_or(|who| !row.all.contains(&who))
+    {
+        *last = record;
+    }
     // The row's sentence is true only from its last fact on.
     if alike.follows_directly() {
         (row.line.event, row.line.time, row.line.cause) = (record.event, record.time, record.cause);

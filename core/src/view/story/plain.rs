@@ -7,9 +7,9 @@ use crate::client::recipes::{Call, Progress};
 use crate::ids::{ClientId, Endpoint, ServerId};
 use crate::raft::{RaftFact, Role, StepDownReason, Term, VoteRefusal};
 use crate::server::ServerFact;
-use crate::sim::{Fact, Record, WorldFact};
+use crate::sim::{Fact, Record, World, WorldFact};
 use crate::sorted::SortedMap;
-use crate::zookeeper::{CreateMode, Data, ErrorCode, Reply, Request, Response, SessionId};
+use crate::zookeeper::{Data, ErrorCode, Reply, Request, Response, SessionId};
 
 /// The news and the reason.
 type Told = (String, Option<String>);
@@ -37,6 +37,13 @@ pub(super) const fn is_remembered(fact: &Fact) -> bool {
 }
 
 impl Memory {
+    pub(super) fn of(world: &World) -> Self {
+        Self {
+            sessions: world.clients_by_session().into_iter().collect(),
+            ..Self::default()
+        }
+    }
+
     pub(super) fn hear(&mut self, record: &Record) {
         match (&record.fact, record.who) {
             (
@@ -118,7 +125,7 @@ impl Memory {
         Some(match fact {
             ServerFact::SessionSilent { session } => (
                 format!("{server} proposes to end {}", whose(session)),
-                Some("it has not heard from the client for the whole session timeout".into()),
+                Some("it has had no news of the client for the whole session timeout".into()),
             ),
             ServerFact::SessionExpired { session } => (
                 format!(
@@ -177,10 +184,8 @@ fn recipe(client: ClientId, call: &Call, progress: Progress) -> Option<Told> {
         Progress::Unsure if call.is_cache() => {
             format!("{client} has lost its connection, and keeps its copy of {path}")
         }
-        Progress::Holds => match call.kind.held() {
-            lock @ "holds the lock" => format!("{client} {lock} {path}"),
-            held => format!("{client} {held} at {path}"),
-        },
+        Progress::Holds if call.kind.is_lock() => format!("{client} holds the lock {path}"),
+        Progress::Holds => format!("{client} {} at {path}", call.kind.held()),
         Progress::Unsure => {
             format!("{client} has lost its connection, and maybe what it held at {path}")
         }
@@ -204,12 +209,10 @@ fn answered(client: ClientId, request: Option<&Request>, reply: &Reply) -> Optio
     }
     let path = request.path()?.escape_default();
     let news = match (request, reply) {
-        (Request::Create { mode, .. }, Ok(Response::Created { path, .. })) => {
-            return Some(created(client, &path.escape_default().to_string(), *mode));
-        }
-        (Request::Delete { .. }, Ok(_)) => format!("{client} deletes {path}"),
-        (Request::Set { data, .. }, Ok(_)) => {
-            format!("{client} changes {path} to {}", quoted(data.as_ref()))
+        (_, Ok(response))
+            if let Some((verb, (object, why))) = change(client, request, response) =>
+        {
+            return Some((format!("{client} learns that it has {verb}d {object}"), why));
         }
         (Request::Get { .. }, Ok(Response::Data { data, .. })) => {
             format!("{client} reads {path}: {}", quoted(data.as_ref()))
@@ -240,15 +243,46 @@ fn answered(client: ClientId, request: Option<&Request>, reply: &Reply) -> Optio
     Some((news, watching(client, request)))
 }
 
-fn created(client: ClientId, path: &str, mode: CreateMode) -> Told {
-    if !mode.is_ephemeral() {
-        return (format!("{client} creates {path}"), None);
-    }
-    let until = format!("it will be deleted when {client}'s session ends");
-    (
-        format!("{client} creates the ephemeral znode {path}"),
-        Some(until),
-    )
+/// What a successful write has done: a verb that ends in `e`, its object, and a remark.
+fn change(
+    client: ClientId,
+    request: &Request,
+    response: &Response,
+) -> Option<(&'static str, Told)> {
+    Some(match (request, response) {
+        (Request::Create { mode, .. }, Response::Created { path, .. }) if mode.is_ephemeral() => {
+            let until = format!("it will be deleted when {client}'s session ends");
+            (
+                "create",
+                (
+                    format!("the ephemeral znode {}", path.escape_default()),
+                    Some(until),
+                ),
+            )
+        }
+        (_, Response::Created { path, .. }) => {
+            ("create", (path.escape_default().to_string(), None))
+        }
+        (Request::Delete { path, .. }, _) => ("delete", (path.escape_default().to_string(), None)),
+        (Request::Set { path, data, .. }, _) => (
+            "change",
+            (
+                format!("{} to {}", path.escape_default(), quoted(data.as_ref())),
+                None,
+            ),
+        ),
+        _ => return None,
+    })
+}
+
+/// The words for a successful write at the time of its commit: `A creates /app`.
+pub(crate) fn effect_words(
+    client: ClientId,
+    request: &Request,
+    response: &Response,
+) -> Option<String> {
+    let (verb, (object, _)) = change(client, request, response)?;
+    Some(format!("{client} {verb}s {object}"))
 }
 
 fn quoted(data: Option<&Data>) -> String {

@@ -66,7 +66,7 @@ fn of_a_write_the_commit_and_the_answer_are_told() {
         commit.starts_with("S3 commits entry 3. S3, S4 and S5 have it: "),
         "{commit}"
     );
-    assert_eq!(answer, "A creates /app.");
+    assert_eq!(answer, "A learns that it has created /app.");
     assert!(
         moments
             .iter()
@@ -178,11 +178,11 @@ fn key_moments_are_in_words_and_keep_the_exact_form_beside_them() {
     ];
     let moments = told("seed 3", &lines, Weight::Turn);
     for sentence in [
-        "A creates /app.",
+        "A learns that it has created /app.",
         "B reads /app: \"hello\". It also sets a watch, so B will be told when it changes next.",
-        "B creates the ephemeral znode /app/alive. It will be deleted when B's session ends.",
+        "B learns that it has created the ephemeral znode /app/alive. It will be deleted when B's session ends.",
         "B's watch on /app fires: its data changed.",
-        "A changes /app to \"bye\".",
+        "A learns that it has changed /app to \"bye\".",
         "A cannot delete /none. There is no such znode, or its parent is missing.",
         "B's session ends, and its ephemeral znodes are deleted. A majority has agreed that the session has expired.",
     ] {

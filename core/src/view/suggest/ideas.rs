@@ -194,9 +194,8 @@ fn locks(world: &World) -> Vec<Suggestion> {
         let clients = world.clients();
         clients.filter(|(_, node)| !node.is_killed() && !node.is_paused())
     };
-    let held = |running: &&Running| {
-        running.progress() == Progress::Holds && running.call().kind.held().contains("lock")
-    };
+    let held =
+        |running: &&Running| running.progress() == Progress::Holds && running.call().kind.is_lock();
     let mut locks = clients().filter_map(|(id, node)| {
         let mut locks = node.process().recipes().filter(held);
         let lock = locks.find(|running| !is_deleted(world, node.process(), running))?;

@@ -2,6 +2,7 @@
 
 use super::recipes::{Call, Progress};
 use crate::explain::{Explain, Rule, Weight};
+use crate::gist::{FactKind, Gist};
 use crate::ids::ServerId;
 use crate::zookeeper::{ErrorCode, Reply, Request, SessionId, WatchEvent};
 
@@ -81,6 +82,30 @@ pub enum ConnectionEnd {
 /// An operation as the command language writes it.
 fn name(request: Option<&Request>) -> String {
     request.map_or_else(|| "close".into(), ToString::to_string)
+}
+
+impl ClientFact {
+    /// Whether it is the answer to a read that has left a watch.
+    pub(crate) const fn sets_watch(&self) -> bool {
+        let Self::Answered {
+            request: Some(request),
+            reply,
+            ..
+        } = self
+        else {
+            return false;
+        };
+        matches!(
+            (request, reply),
+            (
+                Request::Exists { watch: true, .. },
+                Ok(_) | Err(ErrorCode::NoNode)
+            ) | (
+                Request::Get { watch: true, .. } | Request::Children { watch: true, .. },
+                Ok(_)
+            )
+        )
+    }
 }
 
 impl Explain for ClientFact {
@@ -203,6 +228,33 @@ impl Explain for ClientFact {
                 ..
             } => Weight::Step,
             _ => Weight::Turn,
+        }
+    }
+
+    fn gist(&self) -> Gist {
+        let operation = |kind: FactKind, number: u64, request: Option<&Request>| {
+            kind.gist()
+                .operation(number)
+                .key(request.and_then(Request::path))
+        };
+        match self {
+            Self::Connected { server, .. } | Self::Disconnected { server, .. } => {
+                FactKind::Connection.gist().peer(*server)
+            }
+            Self::Moves { .. }
+            | Self::Recipe {
+                progress: Progress::Running,
+                ..
+            } => FactKind::Routine.gist(),
+            Self::Notified { event } => FactKind::Notification.gist().key(Some(&event.path)),
+            Self::Recipe { call, .. } => FactKind::Status.gist().key(Some(&call.path)),
+            Self::Expired | Self::Denied => FactKind::Status.gist(),
+            Self::Invoked { number, request } => {
+                operation(FactKind::Request, *number, request.as_ref())
+            }
+            Self::Answered {
+                number, request, ..
+            } => operation(FactKind::Answer, *number, request.as_ref()),
         }
     }
 }

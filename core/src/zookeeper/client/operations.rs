@@ -199,4 +199,9 @@ impl Client {
     pub fn waiting(&self) -> usize {
         self.unsent.len() + self.sent.len()
     }
+
+    /// The number of the operation that was sent with `xid`, while it has no answer.
+    pub(crate) fn operation_of(&self, xid: Xid) -> Option<u64> {
+        Some(self.sent.iter().rfind(|pending| pending.xid == xid)?.number)
+    }
 }

@@ -6,6 +6,7 @@ use std::hash::{Hash, Hasher};
 use imbl::{OrdMap, OrdSet};
 
 use super::{ByProtocol, CloseReason, Fact, Output, PeerMessage, Server, ServerFact};
+use crate::concern::CallKey;
 use crate::ids::ConnectionId;
 use crate::random::Bits;
 use crate::time::Time;
@@ -329,6 +330,18 @@ impl Server {
         let leading = self.leading.as_ref();
         let owner = leading.and_then(|leading| leading.owner(service, session));
         owner.is_some_and(|owner| service.rules().bars(owner, self.protocol.id()))
+    }
+
+    /// Whether the server keeps a request that it may still pass on to a leader.
+    pub(crate) fn holds(&self, call: CallKey) -> bool {
+        let is_held = |connection: &Connection| {
+            let key = |xid| Command::key(connection.session?, self.protocol.id(), xid);
+            connection
+                .waiting
+                .iter()
+                .any(|waiting| matches!(waiting, Waiting::Held(xid, _) if key(*xid) == Some(call)))
+        };
+        self.outbox.holds(call) || self.connections.values().any(is_held)
     }
 
     pub(super) fn answer_write(

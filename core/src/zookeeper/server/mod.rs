@@ -22,6 +22,7 @@ mod sides;
 mod tests;
 mod watches;
 
+use crate::concern::{self, Executions};
 use crate::contract::gated;
 use crate::ids::{ConnectionId, ServerId};
 use crate::raft::{self, CompactError, Index, Replica};
@@ -29,7 +30,7 @@ use crate::random::Bits;
 use crate::sorted::SortedMap;
 use crate::time::{Duration, Time};
 use crate::zab::{self, RestartError};
-use crate::zookeeper::{self, Command, Service, SessionId, WatchTable};
+use crate::zookeeper::{self, Command, ErrorCode, Service, SessionId, WatchTable};
 
 pub use crate::machine::payload::{Asked, Boot, Effect, Forward, Ticket, ZabTxn};
 pub use crate::machine::server_fact::{CloseReason, ServerFact};
@@ -93,6 +94,7 @@ pub struct Server {
     /// What its clocks showed when it last took something in.
     clocks: Clocks,
     ticking: bool,
+    pub(crate) executions: Executions,
     settings: Settings,
 }
 
@@ -143,6 +145,7 @@ impl Server {
             next_session: SessionId::first_of(id, clocks.wall),
             clocks,
             ticking: false,
+            executions: Executions::default(),
             settings,
         };
         server.follow_replica(now, random, out);
@@ -328,6 +331,11 @@ impl Server {
         while let ByProtocol::Raft(side) = &mut self.protocol
             && let Some(content) = side.next_to_apply(through)
         {
+            if self.executions.is_on() && side.is_duplicate(&content) {
+                // A replay goes by the first report of an entry.
+                self.executions
+                    .push(side.applied().number(), concern::Applied::Duplicate, None);
+            }
             if let Some(applied) = side.apply(&content, &mut self.outbox) {
                 self.publish(now, applied, out);
             }
@@ -340,6 +348,14 @@ impl Server {
     /// Answers the client that waits for an applied transaction, and fires the watches on its changes.
     fn publish(&mut self, now: Time, mut applied: Applied, out: &mut Vec<Output>) {
         let (changes, zxid) = (std::mem::take(&mut applied.changes), applied.zxid);
+        // With a rule off, a write can fail and still change the tree.
+        let result = ErrorCode::reported(&applied.reply)
+            .filter(|_| changes.is_empty())
+            .map_or(concern::Applied::Done, |code| {
+                concern::Applied::Refused(code.name())
+            });
+        self.executions
+            .push(zxid.number(), result, Some(zxid.number()));
         if self.protocol.service().rules().event_before_reply {
             self.fire_watches(&changes, zxid, out);
             self.after_apply(now, applied, out);

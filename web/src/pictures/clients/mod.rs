@@ -29,9 +29,7 @@ impl Scene {
     pub(crate) fn of(world: &World, cluster: Rc<View>) -> Self {
         let mut view = coordination_of(world);
         for node in &mut view.nodes {
-            node.statements.retain(|statement| {
-                statement.topic != "numbers" || statement.text.starts_with("ephemeral")
-            });
+            node.statements.retain(|statement| !statement.is_minor);
         }
         Self { cluster, view }
     }

@@ -34,6 +34,7 @@ mod zab;
 
 use std::rc::Rc;
 
+use crate::state::following::tense;
 use quorumscope_core::ids::{ClientId, Endpoint, ServerId};
 use quorumscope_core::spec::Ability;
 use quorumscope_core::view::{About, PathView, View};
@@ -226,7 +227,7 @@ fn Ring(RingProps { stage: props, size }: &RingProps) -> Html {
             }
             { clients(view, &layout, &marks) }
             if let Some(path) = props.path.clone().filter(|_| crate::FULL) {
-                <path::Path {path} step={props.step} layout={Rc::clone(&layout)} on={props.on.clone()} />
+                <path::Path tense={tense(&path, view.time).filter(|_| props.step.is_none())} path={path.clone()} step={props.step} layout={Rc::clone(&layout)} on={props.on.clone()} />
             }
             if !hands.lasso.is_empty() {
                 <polygon class="lasso" points={outline(&hands.lasso)} />

@@ -22,6 +22,8 @@ const FURTHER: f64 = 16.0;
 pub(super) struct Props {
     pub(super) path: Rc<PathView>,
     pub(super) step: Option<usize>,
+    /// `Earlier` or `Later`, if the ring shows another time than the path.
+    pub(super) tense: Option<&'static str>,
     pub(super) layout: Rc<Layout>,
     pub(super) on: Callback<Intent>,
 }
@@ -30,7 +32,7 @@ impl PartialEq for Props {
     fn eq(&self, other: &Self) -> bool {
         Rc::ptr_eq(&self.path, &other.path)
             && Rc::ptr_eq(&self.layout, &other.layout)
-            && self.step == other.step
+            && (self.step, self.tense) == (other.step, other.tense)
     }
 }
 
@@ -126,7 +128,11 @@ pub(super) fn Path(props: &Props) -> Html {
         arrows.push(html! { <g class={class.clone()}>{ for lines }</g> });
         numbers.push(number(props, place, at, class));
     }
-    html! { <g class="path"><g aria-hidden="true">{ for arrows }</g>{ for numbers }</g> }
+    let caption = props.tense.zip(props.path.steps.first()).map(|(tense, first)| {
+        let millis = first.time.as_micros() / 1_000;
+        html! { <text class="tense" x="16" y="12">{ format!("{tense} path, from {}.{:03} s", millis / 1_000, millis % 1_000) }</text> }
+    });
+    html! { <g class={classes!("path", props.tense.map(|_| "dated"))}>{ caption }<g aria-hidden="true">{ for arrows }</g>{ for numbers }</g> }
 }
 
 /// The class that gives a step its colour, on the ring and in the story.

@@ -2,7 +2,7 @@
 
 use quorumscope_core::scene::Tone;
 use quorumscope_core::view::{
-    CardView, CoordinationView, CursorView, KeyView, LeaseView, NodeView, RevisionsView, View,
+    CardView, CoordinationView, KeyView, LeaseView, NodeView, RevisionsView, View,
 };
 
 use super::{Node, Session, Store, Watcher, indent};
@@ -15,7 +15,7 @@ pub(crate) fn of_keys(view: &View, store: &RevisionsView) -> Store {
                 let notes = reader
                     .notes
                     .iter()
-                    .filter(|note| note.wrong || note.text.starts_with("holds"));
+                    .filter(|note| note.wrong || note.is_lock);
                 row.notes.extend(notes.map(|note| {
                     (
                         if note.wrong { Tone::Bad } else { Tone::Good },
@@ -43,11 +43,7 @@ pub(crate) fn of_keys(view: &View, store: &RevisionsView) -> Store {
             0 => format!("Revision {}", store.revision),
             compacted => format!("Revision {}, compacted before {compacted}", store.revision),
         }),
-        nodes: store
-            .keys
-            .iter()
-            .filter_map(|key| node_of_key(store, key))
-            .collect(),
+        nodes: store.keys.iter().filter_map(node_of_key).collect(),
         omitted: store.omitted_keys,
         revision: store.revision,
         heading: "Clients and leases",
@@ -55,24 +51,14 @@ pub(crate) fn of_keys(view: &View, store: &RevisionsView) -> Store {
     }
 }
 
-fn node_of_key(store: &RevisionsView, key: &KeyView) -> Option<Node> {
+fn node_of_key(key: &KeyView) -> Option<Node> {
     let version = key.versions.last()?;
-    let is_ahead = |other: &&KeyView| {
-        let is_rival = other.owner.is_some()
-            && other.key.rsplit_once('/').map(|parts| parts.0)
-                == key.key.rsplit_once('/').map(|parts| parts.0);
-        is_rival
-            && other
-                .versions
-                .last()
-                .is_some_and(|own| own.value.is_some() && own.revision < version.revision)
-    };
-    let tag = match (&version.value, key.owner, &version.lease) {
+    let tag = match (&version.value, key.ahead, &version.lease) {
         (None, ..) => (
             Tone::Quiet,
             format!("deleted in revision {}", version.revision),
         ),
-        (_, Some(_), _) => match store.keys.iter().filter(is_ahead).count() {
+        (_, Some(ahead), _) => match ahead {
             0 => (Tone::Good, "holds".to_owned()),
             1 => (Tone::Plain, "next".to_owned()),
             ahead => (Tone::Plain, format!("no. {}", ahead + 1)),
@@ -80,20 +66,10 @@ fn node_of_key(store: &RevisionsView, key: &KeyView) -> Option<Node> {
         (.., Some(lease)) => (Tone::Quiet, format!("lease {lease}")),
         _ => (Tone::Quiet, format!("revision {}", version.revision)),
     };
-    let covers = |cursor: &&CursorView| {
-        let prefix = cursor
-            .keys
-            .strip_suffix('…')
-            .or((cursor.keys == "all keys").then_some(""));
-        prefix.map_or(cursor.keys == key.key, |prefix| key.key.starts_with(prefix))
-    };
-    let watchers = store.clients.iter().filter_map(|reader| {
-        let cursor = reader.cursors.iter().find(covers)?;
-        Some(Watcher {
-            client: reader.id,
-            text: format!("watches {}", cursor.keys),
-            has_fired: false,
-        })
+    let watchers = key.watchers.iter().map(|(client, range)| Watcher {
+        client: *client,
+        text: format!("watches {range}"),
+        has_fired: false,
     });
     Some(Node {
         path: key.key.clone(),
@@ -153,7 +129,7 @@ pub(crate) fn of_files(view: &View, cell: &CoordinationView) -> Store {
         );
         Node {
             path: file.path.clone(),
-            value: file.value.clone().filter(|value| value != "empty file"),
+            value: file.value.clone().filter(|_| !file.is_empty_file),
             is_absent: !file.exists,
             tags,
             ..Node::default()
@@ -198,10 +174,9 @@ fn session(mut row: Session, card: &CardView) -> Session {
         (
             Tone::Quiet,
             format!(
-                "lease {}",
-                lease
-                    .text
-                    .replace("no master counts it", "not counted: no master")
+                "lease{} {}",
+                if lease.timer.is_some() { "" } else { ":" },
+                lease.text
             ),
         )
     }));
@@ -219,7 +194,7 @@ fn session(mut row: Session, card: &CardView) -> Session {
     let cache = card
         .statements
         .iter()
-        .filter(|statement| statement.topic == "cache" && statement.text != "empty");
+        .filter(|statement| statement.topic == "cache" && !statement.is_minor);
     row.notes
         .extend(cache.map(|copy| (copy.tone, format!("cache: {}", copy.text))));
     row.notes.extend(

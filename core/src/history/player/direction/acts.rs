@@ -2,6 +2,7 @@
 
 use crate::ids::Endpoint;
 use crate::sim::WorldFact;
+use crate::time::Duration;
 use crate::view::List;
 
 /// A server or client, and its verb in the singular and in the plural.
@@ -16,7 +17,10 @@ fn deed(fact: &WorldFact) -> Option<Deed> {
         WorldFact::Paused { who } => (who, "is paused", "are paused"),
         WorldFact::Resumed { who, .. } => (who, "wakes up", "wake up"),
         WorldFact::Isolated { end } => (end, "is cut off", "are cut off"),
-        WorldFact::TimerSet { server, .. } => (server.into(), "gets a new timer", "get new timers"),
+        WorldFact::TimerSet {
+            server,
+            rings_in: Duration::ZERO,
+        } => (server.into(), "times out", "time out"),
         _ => return None,
     })
 }
@@ -32,21 +36,29 @@ pub(super) fn is_fault(fact: &WorldFact) -> bool {
 
 /// The clause for one act. `told` is the story's.
 fn clause(fact: Option<&WorldFact>, told: &str) -> String {
-    let passive = |verb: &str, rest: &str| Some(format!("{} {rest}", told.strip_prefix(verb)?));
     let own = match fact {
         Some(WorldFact::HealedAll) => Some("the network heals".to_owned()),
-        Some(WorldFact::Cut { .. }) => {
-            passive("you cut ", "is cut").map(|link| format!("the link {link}"))
+        Some(WorldFact::Cut {
+            from,
+            to,
+            both: true,
+        }) => Some(format!("the link between {from} and {to} is cut")),
+        Some(WorldFact::Cut { from, to, .. }) => {
+            Some(format!("the link from {from} to {to} is cut"))
         }
         Some(WorldFact::Partitioned { groups }) => {
             let groups: Vec<_> = groups.iter().map(|group| List(group).to_string()).collect();
             Some(format!("the network separates {}", groups.join(" from ")))
         }
-        Some(WorldFact::MessageDropped { .. }) => passive("you dropped ", "is lost"),
-        Some(WorldFact::MessageReleased { .. }) => passive("you released ", "moves on"),
-        Some(WorldFact::Requested { who, .. }) => told
-            .split_once(" to ")
-            .map(|(_, task)| format!("{who} is asked to {task}")),
+        Some(WorldFact::MessageDropped { kind, from, to, .. }) => {
+            Some(format!("{kind} from {from} to {to} is lost"))
+        }
+        Some(WorldFact::MessageReleased { kind, from, to, .. }) => {
+            Some(format!("{kind} from {from} to {to} moves on"))
+        }
+        Some(WorldFact::Requested { who, name }) => {
+            Some(format!("{who} is asked to {}", name.replace('-', " ")))
+        }
         _ => None,
     };
     own.unwrap_or_else(|| told.to_owned())

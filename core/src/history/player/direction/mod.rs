@@ -1,25 +1,38 @@
 //! Turns a stretch of a run into the few numbered steps that a figure plays.
 //!
-//! The stretch is simulated first. Its steps are then chosen from the story, and the figure replays the run from one to the next.
+//! The stretch is simulated first. Its steps are then chosen from the record of causes, and the figure replays the run
+//! from one to the next.
 
 mod acts;
 mod choice;
+mod horizon;
+mod outcome;
 mod reach;
+mod rows;
+mod subjects;
 #[cfg(test)]
 mod tests;
 
-use self::choice::{Act, LAST_MOMENT, MAX_ROWS, Row};
+use self::choice::Choice;
+use self::rows::{Row, Rows, caller};
+use self::subjects::Subjects;
+use super::replay::{self, Replay};
 use super::{Player, RunError};
-use crate::client::ClientFact;
-use crate::explain::Weight;
-use crate::ids::EventId;
-use crate::script::{Step, parse_line_with};
+use crate::explain::{Explain, Weight};
+use crate::gist::FactKind;
+use crate::ids::{Endpoint, EventId};
+use crate::script::{Condition, Step, parse_line_with};
 use crate::sentence::{About, Part, Sentence, Urgency};
-use crate::sim::{Fact, Record};
-use crate::sorting::SharedSort;
+use crate::sim::Record;
+use crate::spec::Ability;
 use crate::time::{Duration, Time};
-use crate::view::{Scope, sentence, state_of};
+use crate::view::causes::Trace;
+use crate::view::sentence;
 
+/// A step tells the outcome only if it lies at most so long before the verdict: about one round trip.
+const LAST_MOMENT: Duration = Duration::from_millis(40);
+/// How many events before a question its causes are searched for.
+const BEHIND: u64 = 4_096;
 /// The most steps of a figure.
 pub const MAX_CUES: usize = 6;
 /// How far the consequences of a link are followed,
@@ -88,9 +101,10 @@ pub struct Rehearsal {
     event: EventId,
     /// The steps that the author has named with `say`.
     named: Vec<Cue>,
-    acts: Vec<Act>,
+    /// The places of its own commands.
+    acts: Vec<usize>,
     /// What the story would also tell without the act of a link.
-    usual: Vec<String>,
+    usual: Vec<Record>,
 }
 
 impl Rehearsal {
@@ -128,64 +142,50 @@ impl Rehearsal {
 
     /// Notes a line that has just run, in the form that [`Player::run`] has returned.
     pub fn note(&mut self, player: &Player, done: &str) {
-        let (word, rest) = done.split_once(' ').unwrap_or((done, ""));
-        if ["", "wait", "until", "expect", "say", "title"].contains(&word) {
-            return;
+        if let Ok(Some(Step::Command { .. })) =
+            parse_line_with(done, 1, &Player::names(player.world()))
+        {
+            let deeds = &player.branch().deeds[..player.commands_done()];
+            self.acts
+                .extend(deeds.iter().rposition(|deed| deed.is_readers));
         }
-        let request = rest.split_once(' ').filter(|_| word == "client");
-        let request = request
-            .filter(|(_, call)| !["kill", "pause", "resume", "release-upload"].contains(call));
-        self.acts.push(Act {
-            event: player.world().event(),
-            time: player.now(),
-            request: request.map(|(client, call)| format!("{client} calls `{call}`")),
-        });
     }
 
-    /// The steps that lead to the present. `evidence` is the condition of the right answer, and `reason` its explanation.
-    pub fn explain(self, player: &Player, evidence: &str, reason: &str) -> Direction {
-        let end = player.position();
-        let records = player.records_after(self.event);
-        let rows = self.rows(player, &records);
-        let is_eventful = rows.iter().any(|row| !row.is_act);
-        let mut marked = Part::named_in(evidence);
-        let mut replay = player.clone();
-        replay.go_to(self.start);
-        let before = replay.state_cue(&marked);
-        let (is_named, mut cues) = (!self.named.is_empty(), self.named);
-        if cues.is_empty() {
-            let decided = replay.clone().last_became_true(evidence, end);
-            let decided = decided.unwrap_or(player.world().event());
-            for row in choice::choose(
-                rows,
-                &records,
-                decided,
-                &marked,
-                &format!("{evidence} {reason}"),
-            ) {
-                while replay.world().event() < row.event && replay.step() {}
-                cues.push(Cue {
-                    at: replay.position(),
-                    text: sentence(&row.text),
-                    why: row.why.as_deref().map(sentence),
-                    about: row.about,
-                });
+    /// The steps that lead to the present. `evidence` is the condition of the right answer. The author's `_reason` has no
+    /// part in the choice, so rewording or translating a question changes no step.
+    pub fn explain(self, player: &Player, evidence: &str, _reason: &str) -> Direction {
+        let mut subjects = Subjects::default();
+        match parse_line_with(
+            &format!("until {evidence}"),
+            1,
+            &Player::names(player.world()),
+        ) {
+            Ok(Some(Step::Until { condition, .. })) => {
+                subjects.add(&condition, true, &|part| player.holds(part))
             }
+            _ => subjects = Subjects::named_in(evidence),
         }
-        // If time has passed since the last news, the evidence is the state itself: something has not happened.
-        // An author's sentence may describe a state, so it stays at its own place.
-        let is_over =
-            |cue: &Cue| cue.at == end || !is_named && end.time.since(cue.at.time) < LAST_MOMENT;
-        if cues.len() < 2 || !is_eventful || !cues.last().is_some_and(is_over) {
-            cues.push(player.state_cue(&marked));
+        self.direct(player, subjects)
+    }
+
+    fn direct(mut self, player: &Player, mut subjects: Subjects) -> Direction {
+        let (end, mut marked) = (player.position(), subjects.about());
+        let mut beginning = player.clone();
+        beginning.go_to(self.start);
+        let is_eventful = !self.news(player).is_empty();
+        let mut cues = std::mem::take(&mut self.named);
+        if cues.is_empty() {
+            cues = self.choose(player, &beginning, &mut subjects);
+        } else if cues.len() < 2 || !is_eventful || cues.last().is_some_and(|last| last.at != end) {
+            // An author's sentence may describe a state, so it stays at its own place.
+            cues.push(player.state_cue(&subjects, &[], &[]));
         }
         if cues.len() < 2 {
-            cues.insert(0, before);
+            cues.insert(0, beginning.state_cue(&subjects, &[], &[]));
         }
         if let Some(last) = cues.last_mut() {
             last.at = end;
             last.about.endpoints.truncate(1);
-            // A condition such as `S1 leader or S2 leader` names more than the evidence.
             if marked.endpoints.len() <= 2 {
                 last.about.endpoints.append(&mut marked.endpoints);
             }
@@ -196,6 +196,116 @@ impl Rehearsal {
             cues,
             is_eventful,
         }
+    }
+
+    /// The automatic steps from `beginning` to where `player` is.
+    fn choose(&self, player: &Player, beginning: &Player, subjects: &mut Subjects) -> Vec<Cue> {
+        let last = player.world().event();
+        let behind = last.number().saturating_sub(self.event.number()) + BEHIND;
+        let mut replay = Replay::before_event(
+            player,
+            self.event,
+            BEHIND.min(replay::MAX_MOVES.saturating_sub(behind)),
+        );
+        replay.reach(player, last);
+        let trace = &replay.trace;
+        let start = trace.moment_of(self.event).map_or(0, |before| before + 1);
+        let changes = beginning.clone().last_changes(subjects, player.position());
+        let mut outcomes = Vec::from_iter(self.add_requests(player, trace, subjects));
+        outcomes.extend(
+            changes
+                .into_iter()
+                .filter_map(|event| trace.moment_of(event?)),
+        );
+        // The question has waited for its last moment. If a client has news then, that news ends the steps.
+        outcomes.extend(
+            trace.len().checked_sub(1).filter(|last| {
+                trace.moments[*last].client().is_some() && !subjects.is_about_events()
+            }),
+        );
+        let mut earlier = Rows {
+            player,
+            trace,
+            start,
+        }
+        .all(&self.acts, &self.usual, subjects);
+        let rows = earlier.split_off(earlier.partition_point(|row| row.moment() < start));
+        let standing: Vec<_> = subjects
+            .claims
+            .iter()
+            .filter(|(fact, is_so)| beginning.holds(&fact.clone().into()) == *is_so)
+            .collect();
+        let choice = Choice {
+            trace,
+            subjects,
+            has_layers: player.header().protocol.has(Ability::Leader),
+            outcomes: &outcomes,
+        };
+        let rows = choice.choose(rows, MAX_CUES - 1);
+        // What does not happen has no row, so a last step says what is so.
+        let is_recent = |row: &Row| {
+            !row.is_own
+                && (outcomes.contains(&row.moment())
+                    || player.now().since(trace.moments[row.moment()].time) < LAST_MOMENT)
+        };
+        let needs_state =
+            !rows.last().is_some_and(is_recent) || player.has_untold_outcome(subjects, &standing);
+        let room = if subjects.claims.is_empty() {
+            0
+        } else {
+            MAX_CUES - rows.len() - usize::from(needs_state)
+        };
+        let background = choice
+            .background(earlier, &rows, room)
+            .into_iter()
+            .map(|row| Row {
+                text: format!("earlier: {}", row.text),
+                ..row
+            });
+        let mut cursor = beginning.clone();
+        let cue = |row: Row| {
+            while cursor.world().event() < trace.moments[row.moment()].event && cursor.step() {}
+            Cue {
+                at: cursor.position(),
+                text: sentence(&row.text),
+                why: row.why.as_deref().map(sentence),
+                about: row.about,
+            }
+        };
+        let state =
+            needs_state.then(|| player.state_cue(subjects, &standing, &trace.moments[start..]));
+        background.chain(rows).map(cue).chain(state).collect()
+    }
+
+    /// Adds the clients and keys of the question's own requests to its subjects, and returns the moment of the last answer.
+    fn add_requests(
+        &self,
+        player: &Player,
+        trace: &Trace,
+        subjects: &mut Subjects,
+    ) -> Option<usize> {
+        let callers = self
+            .acts
+            .iter()
+            .filter_map(|place| caller(&player.commands()[*place].command));
+        let callers: Vec<_> = callers.map(Endpoint::from).collect();
+        // Without a condition, a fault is followed into the protocol, and a request stays at the layer of its service.
+        subjects.is_protocol |= subjects.claims.is_empty() && callers.is_empty();
+        subjects.endpoints.extend(callers);
+        let own: Vec<_> = trace
+            .requests
+            .iter()
+            .filter(|request| {
+                self.acts
+                    .iter()
+                    .any(|place| player.asks_for(*place, request.id))
+            })
+            .collect();
+        subjects.keys.extend(
+            own.iter()
+                .filter_map(|request| Some(request.operation.key.clone()?.0)),
+        );
+        own.last()?.ended.filter(|_| !subjects.is_about_events())
     }
 
     /// The steps that follow from an act. `acted` is the run just after it, and `untouched` the same run without it.
@@ -214,47 +324,41 @@ impl Rehearsal {
                 && player.violations() == acted.violations()
                 && player.move_on(until)
             {}
-            let rows = rehearsal.rows(&player, &player.records_after(rehearsal.event));
-            (player, rows)
+            let news = rehearsal.news(&player);
+            (player, news)
         };
-        let usual = untouched.map(|player| ahead(&self, player).1);
-        self.usual = usual.into_iter().flatten().map(|row| row.text).collect();
-        let (mut future, rows) = ahead(&self, acted);
-        let last = choice::last_consequence(&rows, &Part::named_in(subject));
+        self.usual = untouched
+            .map(|player| ahead(&self, player).1)
+            .unwrap_or_default();
+        let (mut future, news) = ahead(&self, acted);
+        let subjects = Subjects::named_in(subject);
+        let last = horizon::last_consequence(&news, &subjects.endpoints);
         future.go_to(acted.position());
         while last.is_some_and(|event| future.world().event() < event) && future.step() {}
         if future.violations() == acted.violations() {
             future.advance(AFTERMATH);
         }
-        // A request is about the client that has sent it.
-        let request = self
-            .acts
-            .iter()
-            .find_map(|act| act.request.clone())
-            .unwrap_or_default();
-        let client = request.split(' ').next().unwrap_or_default();
-        self.explain(&future, &format!("{subject} {client}"), "")
+        self.direct(&future, subjects)
     }
 
-    /// The acts, the key moments in their plain words, and the smaller steps between them.
-    fn rows(&self, player: &Player, records: &[Record]) -> Vec<Row> {
-        // The story can say whose session ends only if it has heard of its beginning.
-        let earlier = player.branch().journal.until(self.event);
-        let mut heard: Vec<_> = earlier
-            .filter(|record| matches!(record.fact, Fact::Client(ClientFact::Connected { .. })))
-            .collect();
-        heard.reverse();
-        heard.extend(records);
-        let mut rows = Row::of_acts(&self.acts, records);
-        for weight in [Weight::Step, Weight::Turn] {
-            let story = player.fold(&mut heard.iter().copied(), weight, MAX_ROWS);
-            let own = story.into_iter().filter(|row| row.line.weight == weight);
-            rows.extend(own.filter_map(|row| Row::of_story(row, records)));
-        }
-        rows.retain(|row| row.is_act || !self.usual.contains(&row.text));
-        rows.shared_sort_by_key(|row| row.event);
-        rows
+    /// What has happened since the start, without the acts, the routine, and what would have happened anyway.
+    fn news(&self, player: &Player) -> Vec<Record> {
+        let (mut records, now) = (Vec::new(), player.world().event());
+        player.tell_after(Some(self.event), |record| {
+            let is_news =
+                record.fact.weight() > Weight::Quiet && record.fact.gist().kind != FactKind::Act;
+            if record.event <= now && is_news && !is_among(&self.usual, record) {
+                records.push(record.clone());
+            }
+        });
+        records
     }
+}
+
+fn is_among(records: &[Record], record: &Record) -> bool {
+    records
+        .iter()
+        .any(|other| other.who == record.who && other.fact == record.fact)
 }
 
 impl Player {
@@ -289,61 +393,24 @@ impl Player {
         self.branch().frontier.monitor.violations().len()
     }
 
-    /// The records after an event up to now, the oldest first.
-    fn records_after(&self, event: EventId) -> Vec<Record> {
-        let (mut records, now) = (Vec::new(), self.world().event());
-        self.tell_after(Some(event), |record| {
-            if record.event <= now {
-                records.push(record.clone());
-            }
-        });
-        records
-    }
-
-    /// Replays up to `end`, and returns the last event with which a condition became true.
-    fn last_became_true(mut self, condition: &str, end: Position) -> Option<EventId> {
-        let step = parse_line_with(&format!("until {condition}"), 1, &Self::names(self.world()));
-        let Ok(Some(Step::Until { condition, .. })) = step else {
-            return None;
-        };
-        let (mut held, mut event) = (self.holds(&condition), None);
-        while self.cursor().moves < end.moves && self.step() {
-            let holds = self.holds(&condition);
-            if holds && !held {
-                event = Some(self.world().event());
-            }
-            held = holds;
-        }
-        event
-    }
-
-    /// The present as a step: the answer that a client of `subject` still lacks, or else a sentence of the state line.
-    fn state_cue(&self, subject: &About) -> Cue {
-        let clients = self.view(&Scope::default()).clients;
-        let mut named = clients
+    /// Replays up to `end`, and returns for each claim the last event with which its truth changed.
+    fn last_changes(mut self, subjects: &Subjects, end: Position) -> Vec<Option<EventId>> {
+        let claims: Vec<Condition> = subjects
+            .claims
             .iter()
-            .filter(|client| subject.endpoints.contains(&client.id.into()));
-        let unanswered = named.find_map(|client| {
-            let open = client
-                .operations
-                .iter()
-                .find(|operation| operation.answered.is_none())?;
-            Some(format!(
-                "{} still has no answer to `{}`.",
-                client.id, open.text
-            ))
-        });
-        let mut state = state_of(self.world());
-        Sentence::lead_with(&mut state, subject);
-        let mut texts = unanswered
-            .into_iter()
-            .chain(state.iter().map(ToString::to_string));
-        let text = texts.next().unwrap_or_default();
-        Cue {
-            at: self.position(),
-            about: Part::named_in(&text),
-            why: texts.next(),
-            text,
+            .map(|(fact, _)| fact.clone().into())
+            .collect();
+        let mut known: Vec<_> = claims
+            .iter()
+            .map(|claim| (self.holds(claim), None))
+            .collect();
+        while !claims.is_empty() && self.cursor().moves < end.moves && self.step() {
+            for (claim, known) in claims.iter().zip(&mut known) {
+                if self.holds(claim) != known.0 {
+                    *known = (!known.0, Some(self.world().event()));
+                }
+            }
         }
+        known.into_iter().map(|(_, change)| change).collect()
     }
 }

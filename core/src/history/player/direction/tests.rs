@@ -1,6 +1,7 @@
 use super::*;
 use crate::history::{Companion, figure};
 use crate::script::Names;
+use crate::view::Scope;
 
 fn met(script: &str, start: &str) -> Player {
     let mut player = Player::open(script).unwrap();

@@ -235,8 +235,7 @@ impl Node {
                 }
                 return self.confirm_owner(errand.clone(), lookup.path, &lookup.owners.0, io);
             };
-            let key = errand.request.operation.key.clone();
-            io.tell(Fact::Asked(next.server, key));
+            io.tell(Fact::Asked(next.server, errand.clone()));
         }
         if let Some(next) = next {
             self.call(next, lookup.question(), Task::Hop(lookup), io);

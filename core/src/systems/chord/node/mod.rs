@@ -233,10 +233,7 @@ impl Node {
             Task::Hop(lookup) => self.next_hop(lookup, io),
             Task::Access(errand, ..) => errand.fail(io),
             Task::Confirm(errand, path, owners) => {
-                io.tell(Fact::PassedOver(
-                    call.server,
-                    errand.request.operation.key.clone(),
-                ));
+                io.tell(Fact::PassedOver(call.server, errand.clone()));
                 self.confirm_owner(errand, path, &owners[1..], io);
             }
         }

@@ -23,7 +23,7 @@ use super::api::{Call, Error, Handle, Node, Outcome, Path, Sequencer, SessionId}
 use super::fact::{ClientFact, Fact};
 use super::journal::Journal;
 use super::settings::Timing;
-use super::wire::ToClient;
+use super::wire::{ToClient, ToServer};
 use super::{Chubby, Rules};
 use crate::rules::Switches;
 use crate::sim::host::{
@@ -231,6 +231,17 @@ impl host::Client<Chubby> for Client {
         let mut outlines: Vec<_> = self.records().map(Record::outline).collect();
         outlines.shared_sort_by_key(|it| it.number);
         outlines
+    }
+
+    fn issued(&self) -> u64 {
+        self.operations
+    }
+
+    fn operation_of(&self, request: &ToServer) -> Option<u64> {
+        let ToServer::Call { call, .. } = request else {
+            return None;
+        };
+        Some(self.calls.get(&call.number)?.operation)
     }
 }
 

@@ -57,6 +57,10 @@ impl Record {
         OperationOutline {
             number: self.number,
             text: self.operation.to_string(),
+            key: Some((
+                self.operation.path.to_string(),
+                !matches!(self.operation.verb, Verb::Read(_)),
+            )),
             invoked: self.invoked,
             answer: answer.map(|(it, text)| {
                 (

@@ -6,6 +6,7 @@ use crate::chubby::client::{Answer, Record, Source};
 use crate::chubby::language::{Aspect, Verb};
 use crate::chubby::rules;
 use crate::explain::{Explain, Rule, Weight};
+use crate::gist::{FactKind, Gist};
 use crate::ids::ServerId;
 use crate::sentence::verb;
 use crate::time::Duration;
@@ -177,6 +178,26 @@ impl Explain for ClientFact {
                 Weight::Step
             }
             _ => Weight::Turn,
+        }
+    }
+
+    fn gist(&self) -> Gist {
+        match self {
+            Self::FoundMaster(server) | Self::LostMaster(server) | Self::AsksAll(server) => {
+                FactKind::Connection.gist().peer(*server)
+            }
+            Self::SessionOpened | Self::LeaseRenewed { .. } => FactKind::Routine.gist(),
+            Self::Jeopardy { .. }
+            | Self::Safe { .. }
+            | Self::Expired { .. }
+            | Self::SessionEnded { .. } => FactKind::Status.gist(),
+            Self::FailOver { .. } => FactKind::Recovery.gist(),
+            Self::Invalidated(path) => FactKind::Other.gist().key(Some(path)),
+            Self::Event(path, _) => FactKind::Notification.gist().key(Some(path)),
+            Self::Answered(record) => FactKind::Answer
+                .gist()
+                .operation(record.number)
+                .key(Some(&record.operation.path)),
         }
     }
 }

@@ -5,6 +5,7 @@ use crate::chubby::api::{Call, Error, Outcome, Path, Response, Sequencer, Sessio
 use crate::chubby::database::{Change, Command};
 use crate::chubby::rules;
 use crate::explain::{Explain, Rule, Weight};
+use crate::gist::{FactKind, Gist};
 use crate::ids::ClientId;
 use crate::sentence::verb;
 use crate::sorted::SortedSet;
@@ -243,6 +244,43 @@ impl Explain for MasterFact {
             | Self::LockGranted { .. }
             | Self::Repeated { .. } => Weight::Step,
             _ => Weight::Turn,
+        }
+    }
+
+    fn gist(&self) -> Gist {
+        let of = |kind: FactKind, call: &Call| {
+            kind.gist()
+                .call(call.key())
+                .peer(call.session.client)
+                .key(Some(&call.request.path))
+        };
+        match self {
+            Self::TookOver { .. } | Self::Serving => FactKind::Recovery.gist(),
+            Self::SessionExpired { session } => FactKind::Expiry.gist().peer(session.client),
+            Self::Invalidates {
+                command: Command::Call(call),
+                ..
+            }
+            | Self::LockWaits { call, .. } => of(FactKind::Wait, call),
+            Self::Uncachable { call } | Self::Repeated { call } => of(FactKind::Refusal, call),
+            Self::Executed { call } => of(FactKind::Effect, call),
+            Self::LockGranted { session, sequencer } => FactKind::Effect
+                .gist()
+                .peer(session.client)
+                .key(Some(&sequencer.path)),
+            Self::LocksFreed { session, locks, .. } => FactKind::Effect
+                .gist()
+                .peer(session.client)
+                .key(locks.first()),
+            Self::DelayEnded(path) | Self::Collected(path) => {
+                FactKind::Effect.gist().key(Some(path))
+            }
+            Self::Invalidates { .. } | Self::LeaseAllowed(_) | Self::SessionClosed { .. } => {
+                FactKind::Other.gist()
+            }
+            Self::RejectedEpoch { .. } | Self::SteppedDown | Self::LeaseGranted { .. } => {
+                FactKind::Routine.gist()
+            }
         }
     }
 }

@@ -6,6 +6,7 @@ use crate::chubby::database::{Command, Database};
 use crate::chubby::fact::MasterFact;
 use crate::chubby::server::Context;
 use crate::chubby::wire::{Notice, Return, ToClient};
+use crate::concern::CallKey;
 use crate::ids::ConnectionId;
 use crate::sorted::SortedSet;
 
@@ -81,6 +82,13 @@ impl Master {
             .iter()
             .filter(|it| it.stage == Stage::Queued)
             .filter_map(Job::call)
+    }
+
+    pub(crate) fn holds(&self, key: CallKey) -> bool {
+        self.jobs
+            .iter()
+            .filter_map(Job::call)
+            .any(|call| call.key() == key)
     }
 
     /// The sessions that wait for a lock, in their order.

@@ -128,6 +128,17 @@ impl Client {
         self.calls.values().map(|it| it.deadline).min()
     }
 
+    /// The operation that waits for a call. Renewals and other background calls have none.
+    pub(super) fn operation_of_call(&self, number: u64) -> Option<u64> {
+        match &self.calls.get(&number)?.purpose {
+            Purpose::Operation | Purpose::Fenced(_) | Purpose::Unlock(_) | Purpose::Keep(_) => {
+                self.running
+            }
+            Purpose::Lock(name) => Some(self.locks.get(name)?.operation),
+            Purpose::Renew(_) | Purpose::Observe(_) | Purpose::Revoke => None,
+        }
+    }
+
     pub(super) fn on_return(
         &mut self,
         id: CallId,

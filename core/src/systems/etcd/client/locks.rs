@@ -25,7 +25,7 @@ pub(crate) struct Lock {
     pub(crate) fence: Fence,
     stage: Stage,
     /// The operation that waits for the lock.
-    operation: u64,
+    pub(super) operation: u64,
 }
 
 /// A contender's key and its create revision. Every later holder of the lock has a higher revision.

@@ -182,6 +182,28 @@ impl host::Client<Etcd> for Client {
         outlines.shared_sort_by_key(|it| it.number);
         outlines
     }
+
+    fn issued(&self) -> u64 {
+        self.operations
+    }
+
+    fn operation_of(&self, request: &ToServer) -> Option<u64> {
+        let running = self.running().map(|record| &record.operation);
+        match (request, running) {
+            (ToServer::Call { call, .. }, _) => self.operation_of_call(call.number),
+            (ToServer::Watch(WatchRequest::Create(sent)), Some(Operation::Watch(asked)))
+                if sent.keys == asked.keys =>
+            {
+                self.running
+            }
+            (ToServer::Watch(WatchRequest::Progress), Some(Operation::Progress))
+            | (
+                ToServer::Watch(WatchRequest::Cancel(_)),
+                Some(Operation::CancelWatch(_) | Operation::CancelWatchNumber(_)),
+            ) => self.running,
+            _ => None,
+        }
+    }
 }
 
 impl Client {
@@ -302,6 +324,7 @@ impl Client {
         tell(
             cx,
             ClientFact::Answered {
+                number,
                 operation: record.operation.clone(),
                 result: result.clone(),
             },

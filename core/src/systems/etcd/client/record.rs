@@ -112,11 +112,32 @@ impl Record {
         OperationOutline {
             number: self.number,
             text: self.operation.to_string(),
+            key: self
+                .operation
+                .key()
+                .map(|(key, is_write)| (key.to_string(), is_write)),
             invoked: self.invoked,
             answer: self
                 .answer
                 .as_ref()
                 .map(|(at, result)| (*at, words(result))),
+        }
+    }
+}
+
+impl Operation {
+    /// The key or lock that it names, and whether it asks to change it.
+    pub(crate) fn key(&self) -> Option<(&Bytes, bool)> {
+        match self {
+            Self::Request(request) => Some((request.key()?, request.is_write())),
+            Self::Fenced { put, .. } => Some((&put.key, true)),
+            Self::Lock { name, .. }
+            | Self::Elect { name, .. }
+            | Self::Unlock { name }
+            | Self::Resign { name } => Some((name, true)),
+            Self::Watch(watch) => Some((&watch.keys.key, false)),
+            Self::Observe { name } => Some((name, false)),
+            _ => None,
         }
     }
 }

@@ -13,6 +13,7 @@ use crate::etcd::rules::{
     RESUME_FROM_NEXT_REVISION, WAITER_CHECKS_OWN_KEY,
 };
 use crate::explain::{Explain, Rule, Weight};
+use crate::gist::{FactKind, Gist};
 use crate::ids::ServerId;
 use crate::sentence::verb;
 
@@ -40,6 +41,7 @@ pub(crate) enum ClientFact {
         error: Error,
     },
     Answered {
+        number: u64,
         operation: Operation,
         result: Result<Answer, Failure>,
     },
@@ -129,10 +131,12 @@ impl Explain for ClientFact {
             Self::Answered {
                 operation,
                 result: Ok(answer),
+                ..
             } => success(operation, answer),
             Self::Answered {
                 operation,
                 result: Err(failure),
+                ..
             } => format!("gets {} for `{}`", failure.name(), brief(operation)),
             Self::Received { events } => format!("receives {}", list_events(events)),
             Self::Resumed { keys, from: 0 } => {
@@ -171,7 +175,7 @@ impl Explain for ClientFact {
                 server,
                 loss: Loss::Unavailable,
                 ..
-            } => format!("{server} cannot reach a leader in time"),
+            } => format!("{server} could not complete its request"),
             Self::Left {
                 server,
                 loss: Loss::Learner,
@@ -195,6 +199,7 @@ impl Explain for ClientFact {
             Self::Answered {
                 operation: Operation::Request(request),
                 result: Err(Failure::Etcd(error)),
+                ..
             } if error.is_unavailable() && !request.is_write() => {
                 "none of its attempts got an answer from the cluster".into()
             }
@@ -230,7 +235,9 @@ impl Explain for ClientFact {
     fn rule(&self) -> Option<Rule> {
         Some(match self {
             Self::Retried { .. } => NEVER_RETRY_WRITES.rule(),
-            Self::Answered { operation, result } => match (operation, result) {
+            Self::Answered {
+                operation, result, ..
+            } => match (operation, result) {
                 (_, Ok(Answer::Holds(_)))
                 | (Operation::Unlock { .. } | Operation::Resign { .. }, Ok(_)) => LOCKS,
                 (Operation::Fenced { .. }, _) => FENCE_CHECKS_REVISION.rule(),
@@ -264,6 +271,36 @@ impl Explain for ClientFact {
             }
             Self::Sent { .. } | Self::Left { was_up: false, .. } => Weight::Step,
             _ => Weight::Turn,
+        }
+    }
+
+    fn gist(&self) -> Gist {
+        match self {
+            Self::Connected { server } | Self::Left { server, .. } => {
+                FactKind::Connection.gist().peer(*server)
+            }
+            Self::Sent {
+                server, request, ..
+            } => FactKind::Request.gist().peer(*server).key(request.key()),
+            Self::Retried { request, .. } => FactKind::Retry.gist().key(request.key()),
+            Self::Answered {
+                number, operation, ..
+            } => FactKind::Answer
+                .gist()
+                .operation(*number)
+                .key(operation.key().map(|(key, _)| key)),
+            Self::Received { events } => FactKind::Notification
+                .gist()
+                .key(events.first().map(|event| &event.kv.key)),
+            Self::Resumed { keys, .. } => FactKind::Recovery.gist().key(Some(&keys.key)),
+            Self::WatchCompacted { keys, .. } | Self::WatchFailed { keys, .. } => {
+                FactKind::Refusal.gist().key(Some(&keys.key))
+            }
+            Self::Queued { name, .. } => FactKind::Wait.gist().key(Some(name)),
+            Self::LockLost { name, .. } | Self::Observed { name, .. } => {
+                FactKind::Status.gist().key(Some(name))
+            }
+            Self::Closed { .. } | Self::LeaseLost { .. } => FactKind::Status.gist(),
         }
     }
 }

@@ -9,7 +9,9 @@ use crate::etcd::api::{Bytes, Error, LeaseId, Request, Revision};
 use crate::etcd::rules::{
     NEW_LEADER_EXTENDS_LEASES, ONLY_LEADER_EXPIRES_LEASES, READS_ASK_MAJORITY,
 };
+use crate::etcd::state::CallId;
 use crate::explain::{Explain, Rule, Weight};
+use crate::gist::{FactKind, Gist};
 use crate::ids::{ClientId, ServerId};
 use crate::time::Duration;
 
@@ -21,6 +23,7 @@ pub(crate) enum ServerFact {
     },
     /// A request that changes a key has a revision.
     Applied {
+        call: Option<CallId>,
         request: Arc<Request>,
         outcome: Result<Option<Revision>, Error>,
         comparison_failed: bool,
@@ -37,7 +40,7 @@ pub(crate) enum ServerFact {
     },
     /// `sent` says whether a leader was given the request.
     TimedOut {
-        client: ClientId,
+        call: CallId,
         request: Arc<Request>,
         after: Duration,
         sent: bool,
@@ -95,7 +98,7 @@ impl Explain for ServerFact {
                 format!("answers {client} from its own store, at revision {revision}")
             }
             Self::TimedOut {
-                client,
+                call: CallId { client, .. },
                 request,
                 after,
                 ..
@@ -156,7 +159,9 @@ impl Explain for ServerFact {
                 missing: Some(key),
                 outcome: Ok(_),
                 ..
-            } => format!("{key} does not exist, so a comparison fails and the second branch runs"),
+            } => format!(
+                "the key {key} does not exist, so a comparison fails and the second branch runs"
+            ),
             Self::Applied {
                 comparison_failed: true,
                 ..
@@ -178,7 +183,7 @@ impl Explain for ServerFact {
                 request,
                 sent: true,
                 ..
-            } if request.is_write() => "it has not seen the write committed".into(),
+            } if request.is_write() => "it has not seen this call committed".into(),
             Self::TimedOut { request, .. } if request.is_write() => {
                 "no leader took the write".into()
             }
@@ -226,6 +231,40 @@ impl Explain for ServerFact {
             | Self::LeaseRenewed { .. }
             | Self::EventsSent { .. } => Weight::Step,
             _ => Weight::Turn,
+        }
+    }
+
+    fn gist(&self) -> Gist {
+        let of = |kind: FactKind, call: &CallId| kind.gist().call(call.key()).peer(call.client);
+        match self {
+            Self::Applied {
+                call: Some(call),
+                request,
+                outcome: Err(_),
+                ..
+            }
+            | Self::Applied {
+                call: Some(call),
+                request,
+                outcome: Ok(None),
+                comparison_failed: true,
+                ..
+            } => of(FactKind::Refusal, call).key(request.key()),
+            Self::Applied {
+                call: Some(call),
+                request,
+                ..
+            } => of(FactKind::Effect, call).key(request.key()),
+            Self::TimedOut { call, .. } => of(FactKind::Timeout, call),
+            Self::LeaseEnded { keys, .. } => FactKind::Effect.gist().key(keys.first()),
+            Self::Compacted { .. } => FactKind::Effect.gist(),
+            Self::LeaseExpired { .. } => FactKind::Expiry.gist(),
+            Self::LeasesExtended { .. } => FactKind::Recovery.gist(),
+            Self::HoldsBack => FactKind::Wait.gist(),
+            Self::ReadsAlone { client, .. } => FactKind::Reply.gist().peer(*client),
+            Self::EventsSent { client, .. } => FactKind::Other.gist().peer(*client),
+            Self::Forwarded { .. } | Self::Applied { .. } => FactKind::Routine.gist(),
+            Self::LeaseRenewed { .. } | Self::ShutDown => FactKind::Other.gist(),
         }
     }
 }

@@ -23,6 +23,7 @@ use super::store::Store;
 use super::timing::Timing;
 use super::wire::Peer;
 use super::{Etcd, Rules};
+use crate::concern::{Applied, CallKey, Executions};
 use crate::ids::{ClientId, ConnectionId};
 use crate::machine::Timer;
 use crate::raft::{
@@ -65,6 +66,7 @@ pub(crate) struct Server {
     health_check: Option<HealthCheck>,
     /// When the server's one timer rings.
     alarm: Option<Time>,
+    executions: Executions,
 }
 
 impl host::Server<Etcd> for Server {
@@ -106,6 +108,7 @@ impl host::Server<Etcd> for Server {
             admission,
             health_check: None,
             alarm: None,
+            executions: Executions::default(),
         };
         server.postpone_redial(cx);
         server.settle(cx);
@@ -164,6 +167,14 @@ impl host::Server<Etcd> for Server {
 
     fn enable_pacing(&mut self) {
         self.replica.enable_pacing();
+    }
+
+    fn executions(&mut self) -> Option<&mut Executions> {
+        Some(&mut self.executions)
+    }
+
+    fn holds(&self, call: CallKey) -> bool {
+        self.pending.keys().any(|pending| pending.key() == call)
     }
 }
 
@@ -307,7 +318,18 @@ impl Server {
         };
         let revision = Some(self.store().revision()).filter(|after| *after > before);
         let response = result.as_ref().map(|reply| &reply.response);
+        let applied = match (&result, &*command.request) {
+            (Err(error), _) => Applied::Refused(error.name()),
+            (_, Request::Delete(_) | Request::Txn(_)) if revision.is_none() => Applied::Unchanged,
+            _ => Applied::Done,
+        };
+        self.executions.push(
+            self.applied.number(),
+            applied,
+            revision.map(|revision| revision as u64),
+        );
         let mut fact = ServerFact::Applied {
+            call: command.call,
             comparison_failed: matches!(
                 response,
                 Ok(Response::Txn {

@@ -192,7 +192,7 @@ impl Server {
                 self.answer(call, Err(Error::NoLeader), cx);
             } else if pending.deadline <= cx.now {
                 cx.tell(Fact::Server(ServerFact::TimedOut {
-                    client: call.client,
+                    call,
                     request: pending.request.clone(),
                     after: self.timing.request(),
                     sent: pending.sent_in.is_some(),

@@ -69,6 +69,20 @@ impl Request {
             _ => false,
         }
     }
+
+    /// The key that it names first.
+    pub(crate) fn key(&self) -> Option<&Bytes> {
+        match self {
+            Self::Range(range) => Some(&range.keys.key),
+            Self::Delete(delete) => Some(&delete.keys.key),
+            Self::Put(put) => Some(&put.key),
+            Self::Txn(txn) => txn.success.iter().find_map(|op| match op {
+                Op::Put(put) => Some(&put.key),
+                _ => None,
+            }),
+            _ => None,
+        }
+    }
 }
 
 impl Txn {

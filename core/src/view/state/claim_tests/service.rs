@@ -139,6 +139,9 @@ const CLAIMS: &[Claim] = &[
     ("@ is paused and does not notice|@ is paused. Its", |c| {
         c.client(0).is_paused()
     }),
+    ("@ serves no clients|@ serve no clients", |c| {
+        c.now("$0 up and not $0 serving")
+    }),
     ("@ was killed", |c| c.now("client $0 closed")),
     ("@ waits for an answer", |c| {
         c.now("client $0 connected and not client $0 idle")

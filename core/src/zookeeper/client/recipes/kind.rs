@@ -231,6 +231,19 @@ impl Kind {
             _ => "is at work",
         }
     }
+
+    pub(crate) const fn is_lock(self) -> bool {
+        matches!(
+            self,
+            Self::Lock
+                | Self::SimpleLock
+                | Self::RevocableLock
+                | Self::ReadLock
+                | Self::WriteLock
+                | Self::RevocableReadLock
+                | Self::RevocableWriteLock
+        )
+    }
 }
 
 impl Call {

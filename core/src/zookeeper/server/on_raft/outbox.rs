@@ -15,6 +15,7 @@
 use std::collections::VecDeque;
 use std::hash::Hash;
 
+use crate::concern::CallKey;
 use crate::ids::{ConnectionId, ServerId};
 use crate::machine::payload::{Boot, Forward, Ticket};
 use crate::server::{ByProtocol, Output, PeerMessage, Server};
@@ -54,6 +55,12 @@ impl Outbox {
 
     pub(in crate::zookeeper::server) fn is_empty(&self) -> bool {
         self.commands.is_empty()
+    }
+
+    pub(in crate::zookeeper::server) fn holds(&self, call: CallKey) -> bool {
+        self.commands
+            .iter()
+            .any(|waiting| waiting.command.call() == Some(call))
     }
 
     fn push(&mut self, command: Command, connection: Option<ConnectionId>, now: Time) -> Ticket {

@@ -271,6 +271,12 @@ impl RaftSide {
         })
     }
 
+    /// Whether applying an entry would only repeat the answer of an earlier one.
+    pub(in crate::zookeeper::server) fn is_duplicate(&self, content: &Content<Command>) -> bool {
+        self.replica.rules().deduplicate
+            && matches!(content, Content::Command(command) if self.service.remembered(command).is_some())
+    }
+
     /// The zxid of the entry that was applied last: its place in the log.
     pub(in crate::zookeeper::server) fn zxid(&self) -> Zxid {
         Zxid::new(0, self.applied.number() as u32)

@@ -1,0 +1,110 @@
+//! `quorumscope path`: follows the requests of a client to their ends.
+
+use quorumscope_core::history::{Follower, Player};
+use quorumscope_core::ids::ClientId;
+use quorumscope_core::time::Time;
+use quorumscope_core::view::{PathView, RequestId, Subject};
+use serde::Serialize;
+
+use super::values::{client, time};
+use crate::run::{complaints, release_notice, run_to_end};
+use crate::source::Source;
+use crate::{Verdict, print_line};
+
+#[derive(clap::Args, Debug)]
+pub(crate) struct Path {
+    /// The script; - is the standard input.
+    file: String,
+    /// The client, such as A.
+    #[arg(value_parser = client)]
+    client: ClientId,
+    /// Follow only this request. The client's first request is 1.
+    request: Option<usize>,
+    /// Run until this simulated time, such as 2s or 350ms, whether the script ends before or after.
+    #[arg(long, value_name = "TIME", value_parser = time)]
+    until: Option<Time>,
+    /// Print the paths as JSON.
+    #[arg(long)]
+    json: bool,
+}
+
+#[derive(Serialize)]
+struct Followed {
+    /// Its place among the client's requests. A restart of the client does not reset it.
+    place: usize,
+    operation: String,
+    #[serde(flatten)]
+    path: PathView,
+}
+
+pub(crate) fn run(task: &Path) -> Result<Verdict, String> {
+    let source = Source::read(&task.file)?;
+    let (mut player, name, client) = (source.open()?, &source.name, task.client);
+    if let Some(notice) = release_notice(&player) {
+        eprintln!("{name}: {notice}");
+    }
+    run_to_end(&mut player, task.until, |_| {});
+    let complaints = complaints(&source, &player);
+    for line in &complaints {
+        eprintln!("{line}");
+    }
+    let requests = player.requests(client);
+    match (requests.len(), task.request) {
+        (0, _) => {
+            return Err(format!(
+                "{name}: client {client} has made no request by {}",
+                player.now()
+            ));
+        }
+        (last, Some(asked)) if !(1..=last).contains(&asked) => {
+            return Err(format!(
+                "{name}: client {client} has no request {asked}; choose one from 1 to {last}"
+            ));
+        }
+        _ => {}
+    }
+    let wanted = (1..)
+        .zip(requests)
+        .filter(|(place, _)| task.request.is_none_or(|asked| asked == *place));
+    let paths = wanted.map(|(place, (id, operation))| Followed {
+        place,
+        operation,
+        path: follow(&player, id),
+    });
+    if task.json {
+        print_line(
+            &serde_json::to_string_pretty(&paths.collect::<Vec<_>>()).expect("a path has no map"),
+        );
+    } else {
+        paths.for_each(|followed| print(client, &followed));
+    }
+    Ok(Verdict::of(complaints.is_empty()))
+}
+
+fn follow(player: &Player, request: RequestId) -> PathView {
+    Follower::new(player, Subject::Request(request))
+        .path(player)
+        .unwrap_or_default()
+}
+
+fn print(
+    client: ClientId,
+    Followed {
+        place,
+        operation,
+        path,
+    }: &Followed,
+) {
+    print_line(&format!("Request {place} of {client}: {operation}"));
+    for (number, step) in (1..).zip(&path.steps) {
+        print_line(&format!(
+            "{:>12}  {number:>2}. {}",
+            step.time.to_string(),
+            step.text
+        ));
+        for note in &step.notes {
+            print_line(&format!("{:18}{note}", ""));
+        }
+    }
+    print_line(&format!("{}\n", path.conclusion().unwrap_or_default()));
+}

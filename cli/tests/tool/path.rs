@@ -1,0 +1,48 @@
+//! `quorumscope path`.
+
+use serde_json::{Value, json};
+
+use crate::process::{command, output};
+
+const CUT_OFF: &str = "seed 5\nat 200ms client A create /app old\nat 350ms client A connect S1\nat 500ms partition S1 A | S2 S3 S4 S5\n\
+                       at 510ms client A set /app new\nat 850ms heal all\nwait 400ms\n";
+
+#[test]
+fn a_path_ends_with_what_the_client_knows_and_what_has_happened() {
+    let told = output(&mut command("path - A 2"), CUT_OFF).out;
+    assert!(
+        told.starts_with("Request 2 of A: set /app\n") && told.contains("S1 deletes entry 5."),
+        "{told}"
+    );
+    assert!(
+        told.ends_with("A got no answer. The write took effect as entry 6.\n\n"),
+        "{told}"
+    );
+
+    let paths: Value =
+        serde_json::from_str(&output(&mut command("path - A --json"), CUT_OFF).out).unwrap();
+    let ending = &paths[1]["ending"];
+    assert_eq!(
+        [&ending["answer"], &ending["effect"]],
+        ["missing", "applied"]
+    );
+    assert_eq!(
+        paths[1]["entries"],
+        json!([{"term": 1, "index": 5}, {"term": 2, "index": 6}])
+    );
+}
+
+#[test]
+fn a_request_that_was_not_made_is_refused_with_those_that_were() {
+    for (line, words) in [
+        ("path - A 3", "choose one from 1 to 2"),
+        ("path - B", "client B has made no request"),
+    ] {
+        let refused = output(&mut command(line), CUT_OFF);
+        assert!(
+            refused.code == 2 && refused.err.contains(words),
+            "{}",
+            refused.err
+        );
+    }
+}

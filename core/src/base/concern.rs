@@ -1,0 +1,126 @@
+//! The identities by which a replay joins requests, messages and log entries.
+//!
+//! The services have these identities anyway, so no message grows and no digest changes.
+
+use serde::Serialize;
+
+use crate::digest::Unhashed;
+
+/// Names one call of a client, in the terms of its service.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+pub(crate) struct CallKey {
+    /// The session or process within which calls are numbered.
+    pub(crate) scope: [u64; 3],
+    pub(crate) number: u64,
+}
+
+impl CallKey {
+    /// A name for a call that has none in its service. `request` tells the requests of a replay apart.
+    pub(crate) const fn anonymous(request: usize, number: u64) -> Self {
+        Self {
+            scope: [u64::MAX, request as u64, 0],
+            number,
+        }
+    }
+
+    pub(crate) const fn is_anonymous(self) -> bool {
+        self.scope[0] == u64::MAX
+    }
+}
+
+/// Names a log entry on every server.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize)]
+#[non_exhaustive]
+pub struct EntryId {
+    /// Raft's term, or the epoch of Zab and Multi-Paxos.
+    pub term: u64,
+    /// Raft's index, the counter of a zxid, or the slot of Multi-Paxos.
+    pub index: u64,
+}
+
+/// What a message carries.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Concern {
+    /// A call, or work that is done for it.
+    Call(CallKey),
+    /// A call that can take effect only through the log.
+    Write(CallKey),
+    /// A server's own call, such as the fetch of a cache. It belongs to the request that first caused it.
+    Subcall(CallKey),
+    Reply(CallKey),
+    /// A reply that names its call only by the number that it had on this connection.
+    ReplyTo(u64),
+    /// A copy of an entry.
+    Entry(EntryId),
+    /// A watch event, with the revision or zxid of its change.
+    Change(u64),
+}
+
+impl Concern {
+    pub(crate) const fn request(call: CallKey, is_write: bool) -> Self {
+        if is_write {
+            Self::Write(call)
+        } else {
+            Self::Call(call)
+        }
+    }
+
+    pub(crate) const fn call(self) -> Option<CallKey> {
+        match self {
+            Self::Call(call) | Self::Write(call) | Self::Subcall(call) | Self::Reply(call) => {
+                Some(call)
+            }
+            Self::ReplyTo(_) | Self::Entry(_) | Self::Change(_) => None,
+        }
+    }
+}
+
+/// What a state machine made of a committed command.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Applied {
+    Done,
+    /// The command was valid, and had nothing to change.
+    Unchanged,
+    /// An earlier entry has carried the same call.
+    Duplicate,
+    /// The name of the error.
+    Refused(&'static str),
+}
+
+/// A server has applied an entry.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) struct Execution {
+    /// The entry's index, slot or zxid.
+    pub(crate) position: u64,
+    pub(crate) result: Applied,
+    /// The number by which watch events name this change.
+    pub(crate) revision: Option<u64>,
+}
+
+/// The executions of a server's present step. Only a traced world collects them.
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
+pub(crate) struct Executions(Unhashed<Option<Vec<Execution>>>);
+
+impl Executions {
+    pub(crate) fn start(&mut self) {
+        self.0.0 = Some(Vec::new());
+    }
+
+    pub(crate) const fn is_on(&self) -> bool {
+        self.0.0.is_some()
+    }
+
+    pub(crate) fn push(&mut self, position: u64, result: Applied, revision: Option<u64>) {
+        if let Some(executions) = &mut self.0.0 {
+            executions.push(Execution {
+                position,
+                result,
+                revision,
+            });
+        }
+    }
+
+    pub(crate) fn finish(&mut self) -> Vec<Execution> {
+        self.0.0.take().unwrap_or_default()
+    }
+}

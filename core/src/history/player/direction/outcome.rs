@@ -1,0 +1,179 @@
+//! The last step of a question whose answer is a state, or is that something does not happen.
+
+use super::super::Player;
+use super::Cue;
+use super::subjects::Subjects;
+use crate::gist::FactKind;
+use crate::ids::{ClientId, Endpoint};
+use crate::script::{Condition, Fact, Seen};
+use crate::sentence::{About, Sentence, Topic, Urgency, verb};
+use crate::view::causes::Moment;
+use crate::view::{List, operations_of, sentence, state_of, watches_of, what_is_so};
+
+impl Player {
+    /// The present as a step. `standing` are the claims that no step has made true, and `moments` those of the question.
+    pub(super) fn state_cue(
+        &self,
+        subjects: &Subjects,
+        standing: &[&(Fact, bool)],
+        moments: &[Moment],
+    ) -> Cue {
+        let (world, mut about) = (self.world(), subjects.about());
+        let mut state = state_of(world);
+        Sentence::lead_with(&mut state, &about);
+        // A lock, or the advice about plain reads, is not what a request waits for.
+        let troubles = || {
+            state.iter().filter(|said| {
+                said.urgency < Urgency::Calm && !matches!(said.topic, Topic::Lock | Topic::Read)
+            })
+        };
+        let znode = subjects
+            .claims
+            .iter()
+            .find(|(fact, _)| matches!(fact, Fact::Znode { .. }));
+        let lock = standing_lock(&state, subjects, standing);
+        let (text, why) = if let Some(silence) = self.without_event(standing, moments, &mut about) {
+            silence
+        } else if let Some((client, open)) = self.open_request(subjects).filter(|_| lock.is_none())
+        {
+            let is_own =
+                |said: &&Sentence| said.urgency == Urgency::Stuck || said.names(client.into());
+            (
+                open,
+                troubles()
+                    .filter(is_own)
+                    .min_by_key(|said| said.urgency)
+                    .or_else(|| troubles().next())
+                    .map(ToString::to_string),
+            )
+        } else if let Some((fact, is_so)) = znode {
+            // `what_is_so` describes the parts of a condition that do not hold.
+            let claim = Condition::from(fact.clone());
+            let denial = if *is_so {
+                Condition::Not(Box::new(claim))
+            } else {
+                claim
+            };
+            (sentence(&what_is_so(&denial, Seen::from(world))), None)
+        } else {
+            let said = lock.or(state.first());
+            about.endpoints.splice(
+                ..0,
+                said.into_iter()
+                    .flat_map(|said| &said.parts)
+                    .flat_map(|part| part.about().endpoints),
+            );
+            let text = said.map(ToString::to_string).unwrap_or_default();
+            let why = troubles()
+                .map(ToString::to_string)
+                .find(|why| *why != text)
+                .filter(|_| lock.is_none());
+            (text, why)
+        };
+        Cue {
+            at: self.position(),
+            text,
+            why,
+            about,
+        }
+    }
+
+    /// The answer that a client of the question still waits for.
+    fn open_request(&self, subjects: &Subjects) -> Option<(ClientId, String)> {
+        subjects.endpoints.iter().find_map(|end| {
+            let Endpoint::Client(client) = *end else {
+                return None;
+            };
+            let open = operations_of(self.world(), client)
+                .into_iter()
+                .find(|operation| operation.answer.is_none())?;
+            (!self.world().is_client_killed(client)).then(|| {
+                (
+                    client,
+                    format!("{client} still has no answer to `{}`.", open.text),
+                )
+            })
+        })
+    }
+
+    /// The clients that the answer says are not notified, and what they watch.
+    fn without_event(
+        &self,
+        standing: &[&(Fact, bool)],
+        moments: &[Moment],
+        about: &mut About,
+    ) -> Option<(String, Option<String>)> {
+        let unnotified = standing.iter().filter_map(|claim| match claim {
+            (Fact::Notified { client, .. }, false) => Some(Endpoint::from(*client)),
+            _ => None,
+        });
+        let clients: Vec<_> = unnotified
+            .filter(|client| {
+                !moments
+                    .iter()
+                    .any(|moment| moment.at == Some(*client) && moment.has(FactKind::Notification))
+            })
+            .collect();
+        let (world, first) = (self.world(), *clients.first()?);
+        let watches = world
+            .nodes()
+            .iter()
+            .flat_map(|node| watches_of(world, node.id()));
+        let paths: Vec<_> = watches
+            .filter(|watch| watch.client.map(Endpoint::from) == Some(first))
+            .map(|watch| watch.path)
+            .collect();
+        let why = match &paths[..] {
+            [] => Some(format!(
+                "No server has a watch of {first}. A watch that has fired is gone."
+            )),
+            [path] => Some(format!("{first} watches only {path}.")),
+            _ => None,
+        };
+        let text = format!(
+            "{} {} no event.",
+            List(&clients),
+            verb(clients.len(), "gets", "get")
+        );
+        about.endpoints = clients;
+        Some((text, why))
+    }
+
+    /// Whether the answer rests on a state, or on something that has not happened.
+    pub(super) fn has_untold_outcome(
+        &self,
+        subjects: &Subjects,
+        standing: &[&(Fact, bool)],
+    ) -> bool {
+        let is_state = |claim: &(Fact, bool)| match claim {
+            (Fact::Znode { .. } | Fact::Notified { .. } | Fact::Leader, false)
+            | (Fact::System { .. } | Fact::Violated(_), _) => true,
+            (Fact::Znode { data: None, .. }, true) => standing.contains(&claim),
+            _ => false,
+        };
+        let may_wait =
+            subjects.claims.is_empty() || subjects.claims.iter().any(|(_, is_so)| !is_so);
+        subjects.claims.iter().any(is_state)
+            || may_wait && self.open_request(subjects).is_some()
+            || standing_lock(&state_of(self.world()), subjects, standing).is_some()
+    }
+}
+
+/// The state line's sentence about a lock of the question, if the answer says that something stays as it is.
+fn standing_lock<'a>(
+    state: &'a [Sentence],
+    subjects: &Subjects,
+    standing: &[&(Fact, bool)],
+) -> Option<&'a Sentence> {
+    let stays = standing
+        .iter()
+        .any(|(fact, _)| matches!(fact, Fact::Holds { .. } | Fact::Service { .. }));
+    state.iter().find(|said| {
+        stays
+            && matches!(said.topic, Topic::Lock | Topic::System)
+            && said
+                .parts
+                .iter()
+                .any(|part| subjects.has_key(part.about().znode.as_ref()))
+    })
+}

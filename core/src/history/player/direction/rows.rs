@@ -1,0 +1,434 @@
+//! The candidates for the steps of a figure: acts, facts, and what happens to the entries of requests.
+
+use super::super::Player;
+use super::super::episodes::request_of;
+use super::acts;
+use super::subjects::Subjects;
+use crate::client::ClientFact;
+use crate::concern::Applied;
+use crate::explain::{Explain, Weight};
+use crate::gist::{FactKind, Gist};
+use crate::ids::{ClientId, Endpoint};
+use crate::script::{ClientAction, Command};
+use crate::sentence::{About, verb};
+use crate::server::ServerFact;
+use crate::sim::{Fact, Record, WorldFact};
+use crate::sorting::SharedSort;
+use crate::spec::Ability;
+use crate::view::causes::{Entry, Request, Trace};
+use crate::view::path::commit_words;
+use crate::view::{LineView, List, fold_story, line_of, plain_line};
+
+/// The most facts that are looked at, before the question and after it. A longer stretch loses its beginning.
+const MAX_FACTS: usize = 2_000;
+
+pub(super) struct Row {
+    /// Its moments. The row is true from the last one on.
+    pub(super) moments: Vec<usize>,
+    pub(super) text: String,
+    pub(super) why: Option<String>,
+    /// Its endpoints begin with the one that acts.
+    pub(super) about: About,
+    pub(super) gist: Gist,
+    pub(super) is_turn: bool,
+    /// Whether the question or the reader has done it.
+    pub(super) is_own: bool,
+}
+
+impl Row {
+    pub(super) fn moment(&self) -> usize {
+        self.moments[self.moments.len() - 1]
+    }
+
+    pub(super) fn actor(&self) -> Option<Endpoint> {
+        self.about.endpoints.first().copied()
+    }
+}
+
+pub(super) struct Rows<'a> {
+    pub(super) player: &'a Player,
+    pub(super) trace: &'a Trace,
+    /// The first moment of the question.
+    pub(super) start: usize,
+}
+
+/// The client that a command tells to do something.
+pub(super) fn caller(command: &Command) -> Option<ClientId> {
+    match command {
+        Command::Client {
+            action: ClientAction::Kill,
+            ..
+        } => None,
+        Command::Call { call, .. } if crate::file_server::language::owns(call) => None,
+        Command::Client { client, .. } | Command::Call { client, .. } => Some(*client),
+        _ => None,
+    }
+}
+
+impl Rows<'_> {
+    /// All rows in order. `own` are the places of the question's commands, and `usual` the facts to leave out.
+    pub(super) fn all(&self, own: &[usize], usual: &[Record], subjects: &Subjects) -> Vec<Row> {
+        let mut rows = self.acts(own);
+        for request in &self.trace.requests {
+            rows.extend(
+                self.trace
+                    .entries_of(request)
+                    .flat_map(|entry| self.of_entry(request, entry, subjects)),
+            );
+        }
+        rows.extend(
+            [0..self.start, self.start..self.trace.len()]
+                .into_iter()
+                .flat_map(|moments| self.facts(moments, usual, subjects)),
+        );
+        rows.shared_sort_by_key(Row::moment);
+        self.merge_notifications(&mut rows);
+        rows
+    }
+
+    /// A row for each instant at which the question or the figure's script has done something.
+    fn acts(&self, own: &[usize]) -> Vec<Row> {
+        let (trace, mut all) = (self.trace, Vec::new());
+        for (place, deed) in self
+            .player
+            .branch()
+            .deeds
+            .iter()
+            .enumerate()
+            .take(self.player.commands_done())
+        {
+            let Some(moment) = trace
+                .moment_of(deed.last)
+                .filter(|moment| *moment >= self.start)
+            else {
+                continue;
+            };
+            let (command, is_own) = (&self.player.commands()[place].command, own.contains(&place));
+            if let Some(client) = caller(command) {
+                let text = format!("{client} calls `{}`", request_of(command, client));
+                all.extend(is_own.then(|| (moment, true, vec![client.into()], (None, text))));
+                continue;
+            }
+            for (record, gist) in &trace.moments[moment].facts {
+                // A script sets timers and disks to stage what follows, and that is the news.
+                if let Fact::World(fact) = &record.fact
+                    && gist.kind == FactKind::Act
+                    && (is_own || acts::is_fault(fact))
+                    && !matches!(fact, WorldFact::AskedWhilePaused { .. })
+                {
+                    all.push((
+                        moment,
+                        is_own,
+                        line_of(record).about.endpoints,
+                        (Some(fact.clone()), fact.what()),
+                    ));
+                }
+            }
+        }
+        let instants =
+            all.chunk_by(|one, next| trace.moments[one.0].time == trace.moments[next.0].time);
+        instants
+            .map(|group| Row {
+                moments: group.iter().map(|(moment, ..)| *moment).collect(),
+                text: acts::tell(
+                    &group
+                        .iter()
+                        .map(|(.., act)| act.clone())
+                        .collect::<Vec<_>>(),
+                ),
+                why: None,
+                about: About {
+                    endpoints: group
+                        .iter()
+                        .flat_map(|(_, _, ends, _)| ends.clone())
+                        .collect(),
+                    ..About::default()
+                },
+                gist: FactKind::Act.gist(),
+                is_turn: true,
+                is_own: group.iter().any(|(_, is_own, ..)| *is_own),
+            })
+            .collect()
+    }
+
+    fn facts(
+        &self,
+        moments: std::ops::Range<usize>,
+        usual: &[Record],
+        subjects: &Subjects,
+    ) -> Vec<Row> {
+        let (trace, world) = (self.trace, self.player.world());
+        let facts = moments.flat_map(|moment| {
+            trace.moments[moment]
+                .facts
+                .iter()
+                .filter(move |fact| self.is_candidate(moment, fact, subjects))
+        });
+        let mut records: Vec<_> = facts
+            .map(|(record, _)| record)
+            .filter(|record| !super::is_among(usual, record))
+            .collect();
+        records.drain(..records.len().saturating_sub(MAX_FACTS));
+        let words = |record: &Record, line: &mut LineView| {
+            *line = plain_line(world, record);
+            self.player.annotate(record, line);
+        };
+        let mut rows = Vec::new();
+        // A change counts from the first server that makes it, so it is not folded with the others.
+        let (effects, others): (Vec<_>, Vec<_>) = records.into_iter().partition(|record| {
+            let gist = record.fact.gist();
+            gist.kind == FactKind::Effect || gist.kind == FactKind::Refusal && gist.call.is_some()
+        });
+        let firsts = effects.iter().enumerate().filter(|(nth, record)| {
+            effects[..*nth]
+                .iter()
+                .all(|earlier| earlier.fact != record.fact)
+        });
+        let firsts = fold_story(
+            firsts.map(|(_, record)| *record),
+            Weight::Quiet,
+            usize::MAX,
+            &words,
+        );
+        for folded in fold_story(others, Weight::Step, usize::MAX, &words)
+            .into_iter()
+            .chain(firsts)
+        {
+            let (line, mut gist) = (folded.row.line, folded.first.fact.gist());
+            if let Fact::Server(
+                ServerFact::SessionSilent { session } | ServerFact::SessionExpired { session },
+            ) = &folded.first.fact
+            {
+                gist.peer = world
+                    .clients_by_session()
+                    .get(session)
+                    .map(|client| (*client).into());
+            }
+            let moments = [folded.first, folded.last]
+                .iter()
+                .filter_map(|record| trace.moment_of(record.event))
+                .collect();
+            rows.push(Row {
+                moments,
+                text: line.text,
+                why: line.why,
+                about: line.about,
+                gist,
+                is_turn: line.weight == Weight::Turn,
+                is_own: false,
+            });
+        }
+        rows.retain(|row| row.gist.kind != FactKind::Act);
+        rows
+    }
+
+    fn is_candidate(
+        &self,
+        moment: usize,
+        fact @ (record, gist): &(Record, Gist),
+        subjects: &Subjects,
+    ) -> bool {
+        let trace = self.trace;
+        match (gist.kind, &record.fact) {
+            (FactKind::Routine | FactKind::Defeat | FactKind::Proposal | FactKind::Learn, _) => {
+                false
+            }
+            (FactKind::Request, fact) => fact.weight() == Weight::Turn,
+            // The entry of a request has rows of its own, which name the request.
+            (FactKind::Append | FactKind::Commit, _)
+                if gist.is_protocol && !subjects.claims.is_empty() =>
+            {
+                false
+            }
+            (FactKind::Append | FactKind::Commit | FactKind::Discard, _) => {
+                !trace.entries.iter().any(|entry| {
+                    entry.is_touched_at(moment)
+                        && entry.call.and_then(|call| trace.request_of(call)).is_some()
+                })
+            }
+            // Of the requests that a recipe makes, only those with which it begins to wait are news.
+            (FactKind::Answer, Fact::Client(answer)) => {
+                answer.sets_watch() && !subjects.is_about_events()
+                    || trace.requests.iter().any(|request| {
+                        request.is_named_by(fact) == Some(true) && self.is_asked(request)
+                    })
+            }
+            _ => true,
+        }
+    }
+
+    /// Whether a command has asked for a request, and not a recipe.
+    fn is_asked(&self, request: &Request) -> bool {
+        (0..self.player.commands_done()).any(|place| self.player.asks_for(place, request.id))
+    }
+
+    fn of_entry(&self, request: &Request, entry: &Entry, subjects: &Subjects) -> Vec<Row> {
+        let (trace, world, client) = (self.trace, self.player.world(), request.id.client);
+        let has_znodes = world.settings().protocol.has(Ability::Znodes);
+        let is_done = entry.result.is_none_or(|result| result == Applied::Done);
+        if request.write.is_none() || !is_done && !self.is_asked(request) {
+            return Vec::new();
+        }
+        let (name, call) = (
+            trace.naming.name(entry),
+            format!("{client}'s `{}`", request.operation.text),
+        );
+        let key = request.operation.key.as_ref().map(|(key, _)| key);
+        let row = |kind: FactKind, who: Vec<Endpoint>, moments: Vec<usize>, text, why| Row {
+            moments,
+            text,
+            why,
+            about: About {
+                endpoints: who,
+                znode: key.cloned(),
+                entries: world
+                    .settings()
+                    .protocol
+                    .runs_raft()
+                    .then_some((entry.position, entry.position)),
+                message: None,
+            },
+            // The other services tell their own effects. An entry that is stuck explains why there is none.
+            gist: Gist {
+                call: entry.call,
+                is_protocol: !matches!(kind, FactKind::Effect | FactKind::Refusal)
+                    && (entry.commit().is_some() || !has_znodes),
+                ..kind.gist().peer(client).key(key)
+            },
+            is_turn: true,
+            is_own: false,
+        };
+        let is_again = trace
+            .entries_of(request)
+            .any(|first| first.call == entry.call && first.created < entry.created);
+        let (kind, again, why) = if is_again {
+            (
+                FactKind::Retry,
+                " again",
+                Some("the request was passed on a second time".into()),
+            )
+        } else {
+            (FactKind::Proposal, "", None)
+        };
+        let mut rows = vec![row(
+            kind,
+            vec![entry.leader.into()],
+            vec![entry.created],
+            format!("{} appends {call}{again} as {name}", entry.leader),
+            why,
+        )];
+        for (kind, servers, verbs) in [
+            (FactKind::Append, &entry.copies, ["appends", "append"]),
+            (FactKind::Discard, &entry.deletions, ["deletes", "delete"]),
+        ] {
+            let (mut who, moments): (Vec<_>, Vec<_>) = servers
+                .iter()
+                .filter(|(_, moment)| *moment >= self.start)
+                .map(|(server, moment)| (Endpoint::from(*server), *moment))
+                .unzip();
+            let Some(last) = moments.last().map(|last| &trace.moments[*last]) else {
+                continue;
+            };
+            who.shared_sort();
+            who.dedup();
+            let ([one, many], why) = match last.fact(FactKind::Discard) {
+                None if kind == FactKind::Discard => (
+                    ["loses", "lose"],
+                    last.has(FactKind::Act).then(|| "it was not on disk".into()),
+                ),
+                deletion => (
+                    verbs,
+                    deletion
+                        .filter(|_| kind == FactKind::Discard)
+                        .map(|_| "the leader's log does not have it".into()),
+                ),
+            };
+            let text = format!(
+                "{} {} {name}, {call}",
+                List(&who),
+                verb(who.len(), one, many)
+            );
+            rows.push(row(kind, who, moments, text, why));
+        }
+        let at = |moment: usize| Vec::from_iter(trace.moments[moment].at);
+        if let Some((commit, (clause, why))) = entry.commit().zip(commit_words(trace, world, entry))
+        {
+            let (text, why) = match entry.result {
+                Some(Applied::Refused(error)) => (
+                    format!("{clause}, but {call} fails with {error}"),
+                    Some("so the entry changes nothing".into()),
+                ),
+                Some(Applied::Done) if has_znodes => {
+                    (format!("{clause}: {call} takes effect{again}"), why)
+                }
+                Some(Applied::Duplicate) => (
+                    format!("{clause}, but does not apply {call} again"),
+                    Some("it recognises the duplicate".into()),
+                ),
+                _ => (format!("{clause}: {call}"), why),
+            };
+            let kind = match (has_znodes, is_done) {
+                (true, true) => FactKind::Effect,
+                (true, false) => FactKind::Refusal,
+                (false, _) => FactKind::Commit,
+            };
+            rows.push(row(kind, at(commit), vec![commit], text, why));
+            // A question about one server's copy turns on when that server applies the entry.
+            let is_watched = |moment: &&usize| {
+                has_znodes
+                    && is_done
+                    && trace.moments[**moment].time > trace.moments[commit].time
+                    && at(**moment)
+                        .iter()
+                        .any(|server| subjects.endpoints.contains(server))
+            };
+            for moment in entry.executions.iter().filter(is_watched) {
+                rows.push(row(
+                    FactKind::Effect,
+                    at(*moment),
+                    vec![*moment],
+                    format!("{} applies {name}, {call}", List(&at(*moment))),
+                    None,
+                ));
+            }
+        }
+        rows
+    }
+
+    /// Makes one row of the watches that one change has fired on one znode.
+    fn merge_notifications(&self, rows: &mut Vec<Row>) {
+        let change = |row: &Row| {
+            let record = self.trace.moments[row.moment()]
+                .fact(FactKind::Notification)
+                .filter(|_| row.gist.kind == FactKind::Notification)?;
+            let Fact::Client(ClientFact::Notified { event }) = &record.fact else {
+                return None;
+            };
+            Some((
+                self.trace.changes(row.moment()).next()??.id,
+                &event.path,
+                row.moment() >= self.start,
+            ))
+        };
+        let mut merged: Vec<Row> = Vec::new();
+        for mut row in rows.drain(..) {
+            if let Some(own @ (_, path, _)) = change(&row)
+                && let Some(earlier) = merged
+                    .iter()
+                    .rposition(|earlier| change(earlier) == Some(own))
+            {
+                let earlier = merged.remove(earlier);
+                row.moments.splice(..0, earlier.moments);
+                row.about.endpoints.extend(earlier.about.endpoints);
+                row.about.endpoints.shared_sort();
+                row.text = format!(
+                    "the watches of {} on {} fire",
+                    List(&row.about.endpoints),
+                    path.escape_default()
+                );
+            }
+            merged.push(row);
+        }
+        *rows = merged;
+    }
+}

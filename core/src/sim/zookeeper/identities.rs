@@ -1,0 +1,139 @@
+//! The calls and entries that ZooKeeper's frames, messages and logs carry.
+
+use crate::client::Input;
+use crate::concern::{Applied, Concern, EntryId};
+use crate::contract::gated;
+use crate::contract::service::Message;
+use crate::ids::{ClientId, Endpoint, ServerId, Zxid};
+use crate::machine::payload::ZabTxn;
+use crate::machine::{ClientInput, PeerMessage, ToClient, ToServer};
+use crate::sim::{Body, InFlight, LogEntry, Packet, World};
+use crate::zab::{self, ToLeader, ToLearner};
+use crate::zookeeper::{Command, Txn};
+
+impl World {
+    /// The log of a server under Zab: in memory while it runs, and else on its disk.
+    pub(crate) fn zab_log(&self, server: ServerId) -> Option<&zab::TxnLog<ZabTxn>> {
+        let node = self.node(server)?;
+        match node.server() {
+            Some(server) => server.zab().map(zab::Replica::log),
+            None => node.disk().image().zab().map(|image| &image.log),
+        }
+    }
+
+    /// A transaction that a server has logged, or has queued behind an earlier write.
+    pub(in crate::sim) fn zab_entry(&self, server: ServerId, position: u64) -> Option<LogEntry> {
+        let zxid = Zxid::of_number(position);
+        let entry = self
+            .zab_log(server)?
+            .iter_from(|other| other >= zxid)
+            .next();
+        let queued = self
+            .server(server)
+            .and_then(|server| server.zab())
+            .into_iter()
+            .flat_map(zab::Replica::queued);
+        let txn = &entry
+            .into_iter()
+            .chain(queued)
+            .find(|entry| entry.zxid == zxid)?
+            .txn;
+        Some(LogEntry {
+            id: zab_id(zxid),
+            call: Command::key(txn.session, txn.origin, txn.xid),
+            result: Some(match txn.txn {
+                Txn::Error(code) => Applied::Refused(code.name()),
+                Txn::MultiFailed(failure) => Applied::Refused(failure.code.name()),
+                _ => Applied::Done,
+            }),
+        })
+    }
+
+    /// What a message that has just been sent carries.
+    pub(in crate::sim) fn zookeeper_concerns(&self, message: &InFlight) -> Vec<Concern> {
+        match &message.body {
+            Body::Peer(peer) | Body::Wire(_, Packet::Frame(peer)) => match peer {
+                PeerMessage::Raft(message) => message.concerns(),
+                PeerMessage::Zab(message) => Vec::from_iter(gated!("zab", zab_concern(message))),
+                PeerMessage::Forward(forward) => forward
+                    .commands
+                    .iter()
+                    .filter_map(Command::call)
+                    .map(Concern::Call)
+                    .collect(),
+                PeerMessage::Touch(_) | PeerMessage::System(_) => Vec::new(),
+            },
+            Body::ToServer(_, frame) => Vec::from_iter(self.frame_concern(message, frame)),
+            Body::ToClient(_, frame) => match **frame {
+                ToClient::Reply { xid, .. } => vec![Concern::ReplyTo(xid.number() as u64)],
+                ToClient::Event {
+                    zxid: Some(zxid), ..
+                } => vec![Concern::Change(zxid.number())],
+                _ => Vec::new(),
+            },
+            Body::Wire(..) | Body::Closed(_) => Vec::new(),
+        }
+    }
+
+    fn frame_concern(&self, message: &InFlight, frame: &ToServer) -> Option<Concern> {
+        let (xid, is_write) = match frame {
+            ToServer::Request { xid, request } => (*xid, request.is_write()),
+            ToServer::Close { xid } => (*xid, true),
+            ToServer::Connect { .. } | ToServer::Ping => return None,
+        };
+        let (Endpoint::Client(client), Endpoint::Server(server)) = (message.from, message.to)
+        else {
+            return None;
+        };
+        let session = self.client(client)?.process().session()?.session;
+        Some(Concern::request(
+            Command::key(session, server, xid)?,
+            is_write,
+        ))
+    }
+
+    pub(in crate::sim) fn operation_of_frame(&self, id: ClientId, frame: &ToServer) -> Option<u64> {
+        let (ToServer::Request { xid, .. } | ToServer::Close { xid }) = frame else {
+            return None;
+        };
+        self.client(id)?.process().operation_of(*xid)
+    }
+
+    /// The number that a client's latest request has, or will have once the client has worked through `asked`.
+    pub(in crate::sim) fn latest_request<'a>(
+        &self,
+        id: ClientId,
+        mut asked: impl Iterator<Item = &'a ClientInput>,
+    ) -> Option<u64> {
+        let last = self.client(id)?.process().operations().next_back();
+        asked.try_fold(
+            last.map_or(0, |last| last.number),
+            |number, input| match input {
+                ClientInput::Service(Input::Request(_) | Input::Close) => Some(number + 1),
+                ClientInput::Service(Input::Recipe(_) | Input::Release(_)) => None,
+                _ => Some(number),
+            },
+        )
+    }
+}
+
+fn zab_id(zxid: Zxid) -> EntryId {
+    EntryId {
+        term: zxid.epoch().into(),
+        index: zxid.counter().into(),
+    }
+}
+
+fn zab_concern(message: &zab::Message<ZabTxn>) -> Option<Concern> {
+    match message {
+        zab::Message::ToLeader(ToLeader::Request { request }) => {
+            request.command.call().map(Concern::Call)
+        }
+        zab::Message::ToLearner(
+            ToLearner::Proposal { entry }
+            | ToLearner::Inform { entry }
+            | ToLearner::InformAndActivate { entry, .. },
+        ) => Some(Concern::Entry(zab_id(entry.zxid))),
+        _ => None,
+    }
+}

@@ -1,0 +1,275 @@
+//! Follows each log entry from its leader to its commit, or until it is overruled.
+
+use super::{Request, Trace};
+use crate::concern::{Applied, CallKey, Concern, EntryId, Execution};
+use crate::gist::FactKind;
+use crate::ids::{Endpoint, ServerId, Zxid};
+use crate::sim::{World, WorldFact};
+use crate::spec::Ability;
+use crate::zab::Pair;
+
+/// The life of an entry. Each `usize` is a moment.
+#[derive(Clone, Debug)]
+pub(crate) struct Entry {
+    pub(crate) id: EntryId,
+    /// Its index, slot or zxid.
+    pub(crate) position: u64,
+    pub(crate) call: Option<CallKey>,
+    pub(crate) leader: ServerId,
+    pub(crate) created: usize,
+    /// The servers that copied it before its commit.
+    pub(crate) copies: Vec<(ServerId, usize)>,
+    pub(crate) deletions: Vec<(ServerId, usize)>,
+    /// The servers that are known to have it now.
+    pub(crate) holders: Vec<ServerId>,
+    pub(crate) decision: Option<(Decision, usize)>,
+    /// What applying it does. Under Zab, that is known before the commit.
+    pub(crate) result: Option<Applied>,
+    pub(crate) executions: Vec<usize>,
+    pub(crate) revision: Option<u64>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Decision {
+    Committed,
+    /// A leader has committed a history without it.
+    Overruled,
+    /// A snapshot hides whether the committed history has it.
+    Hidden,
+}
+
+/// How a protocol names the places of its log.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Naming {
+    Index,
+    Zxid,
+    Slot,
+}
+
+impl Naming {
+    pub(crate) fn of(world: &World) -> Self {
+        match world.settings().protocol {
+            protocol if protocol.has(Ability::Slots) => Self::Slot,
+            protocol if protocol.has(Ability::Epochs) => Self::Zxid,
+            _ => Self::Index,
+        }
+    }
+
+    /// `entry 5`, `⟨1, 5⟩` or `slot 5`.
+    pub(crate) fn name(self, entry: &Entry) -> String {
+        match self {
+            Self::Index => format!("entry {}", entry.position),
+            Self::Zxid => Pair(Zxid::of_number(entry.position)).to_string(),
+            Self::Slot => format!("slot {}", entry.position),
+        }
+    }
+}
+
+impl Entry {
+    pub(crate) const fn commit(&self) -> Option<usize> {
+        match self.decision {
+            Some((Decision::Committed, moment)) => Some(moment),
+            _ => None,
+        }
+    }
+
+    /// Whether a moment creates, copies, commits, applies or deletes it.
+    pub(crate) fn is_touched_at(&self, moment: usize) -> bool {
+        self.created == moment
+            || self.commit() == Some(moment)
+            || self.executions.contains(&moment)
+            || self
+                .copies
+                .iter()
+                .chain(&self.deletions)
+                .any(|(_, at)| *at == moment)
+    }
+
+    /// Whether a server's log has it. `None` if a snapshot has replaced that part of the log.
+    fn is_in_log(&self, world: &World, server: ServerId) -> Option<bool> {
+        match world.log_entry(server, self.position) {
+            Some(entry) => Some((entry.id, entry.call) == (self.id, self.call)),
+            None => (world.log_base(server) < self.position).then_some(false),
+        }
+    }
+
+    fn update_holder(&mut self, world: &World, server: ServerId, now: usize) {
+        let holds = self
+            .is_in_log(world, server)
+            .unwrap_or(self.commit().is_some());
+        match (self.holders.contains(&server), holds) {
+            (false, true) => {
+                self.holders.push(server);
+                self.copies
+                    .extend(self.commit().is_none().then_some((server, now)));
+            }
+            (true, false) if self.decision.is_some() || self.is_in_log(world, server).is_some() => {
+                self.holders.retain(|holder| *holder != server);
+                self.deletions.push((server, now));
+            }
+            _ => {}
+        }
+    }
+
+    /// What it means for this entry that a leader has committed the positions from `first` to `last`.
+    fn decide(
+        &self,
+        world: &World,
+        leader: ServerId,
+        (first, last): (u64, u64),
+    ) -> Option<Decision> {
+        if !(first..=last).contains(&self.position) {
+            return self
+                .is_overruled_at(world, leader)
+                .then_some(Decision::Overruled);
+        }
+        Some(match self.is_in_log(world, leader) {
+            Some(true) => Decision::Committed,
+            Some(false) => Decision::Overruled,
+            None => Decision::Hidden,
+        })
+    }
+
+    /// Whether what a server knows to be committed leaves no place for this entry, which is not committed so far.
+    fn is_overruled_at(&self, world: &World, server: ServerId) -> bool {
+        let Some(outline) = world
+            .outline(server)
+            .filter(|_| self.is_in_log(world, server) != Some(true))
+        else {
+            return false;
+        };
+        if Naming::of(world) == Naming::Zxid {
+            return outline.leads && outline.term > self.id.term;
+        }
+        // Terms never fall along a log (Raft §5.3). Under Multi-Paxos, only commands have one.
+        outline.committed >= self.position
+            || self.id.term > 0
+                && world
+                    .log_entry(server, outline.committed)
+                    .is_some_and(|last| last.id.term > self.id.term)
+    }
+}
+
+impl Trace {
+    pub(crate) fn entries_of<'a>(
+        &'a self,
+        request: &'a Request,
+    ) -> impl Iterator<Item = &'a Entry> {
+        self.entries
+            .iter()
+            .filter(|entry| entry.call.is_some_and(|call| request.calls.contains(&call)))
+    }
+
+    /// The entries whose changes a moment's message reports to a watcher. `None` stands for one from before the trace.
+    pub(crate) fn changes(&self, moment: usize) -> impl Iterator<Item = Option<&Entry>> {
+        let concerns = self
+            .arrival(moment)
+            .into_iter()
+            .flat_map(|message| &message.concerns);
+        concerns.filter_map(move |concern| match *concern {
+            Concern::Change(revision) => Some(
+                self.entries
+                    .iter()
+                    .rfind(|entry| entry.revision == Some(revision) && entry.created < moment),
+            ),
+            _ => None,
+        })
+    }
+
+    /// Notes what the last moment has done to the logs.
+    pub(super) fn take_entries(&mut self, world: &World, executions: &[Execution]) {
+        let now = self.len() - 1;
+        let (moment, entries) = (&self.moments[now], &mut self.entries);
+        let Some(Endpoint::Server(server)) = moment.at else {
+            return;
+        };
+        let is_destructive = moment.has(FactKind::Discard)
+            || moment
+                .world_facts()
+                .any(|fact| matches!(fact, WorldFact::Crashed { .. } | WorldFact::Wiped { .. }));
+        if is_destructive {
+            // With a rule off, even a committed entry can vanish.
+            for node in world.nodes() {
+                entries
+                    .iter_mut()
+                    .for_each(|entry| entry.update_holder(world, node.id(), now));
+            }
+        } else if !moment.facts.is_empty() {
+            entries
+                .iter_mut()
+                .filter(|entry| entry.commit().is_none())
+                .for_each(|entry| entry.update_holder(world, server, now));
+        }
+        for (_, gist) in &moment.facts {
+            match (gist.kind, gist.positions) {
+                (FactKind::Proposal, Some((first, last))) => {
+                    (first..=last).for_each(|position| add(entries, world, server, position, now))
+                }
+                (FactKind::Commit | FactKind::Victory, Some(positions)) => {
+                    for entry in entries.iter_mut().filter(|entry| entry.commit().is_none()) {
+                        // With a rule off, a second leader can commit what the first has overruled.
+                        if let Some(decision) = entry.decide(world, server, positions)
+                            && (entry.decision.is_none() || decision == Decision::Committed)
+                        {
+                            entry.decision = Some((decision, now));
+                        }
+                    }
+                }
+                // Multi-Paxos skips a chosen command of an earlier epoch.
+                (FactKind::Refusal, Some((slot, _))) => {
+                    for entry in entries
+                        .iter_mut()
+                        .filter(|entry| entry.position == slot && entry.commit().is_some())
+                    {
+                        entry.decision = Some((Decision::Overruled, now));
+                    }
+                }
+                _ => {}
+            }
+        }
+        for execution in executions {
+            let is_it = |entry: &&mut Entry| {
+                entry.position == execution.position
+                    && entry
+                        .is_in_log(world, server)
+                        .unwrap_or(entry.commit().is_some())
+            };
+            if let Some(entry) = entries.iter_mut().rfind(is_it) {
+                entry.result.get_or_insert(execution.result);
+                entry.revision = entry.revision.or(execution.revision);
+                entry.executions.push(now);
+            }
+        }
+    }
+}
+
+fn add(entries: &mut Vec<Entry>, world: &World, leader: ServerId, position: u64, now: usize) {
+    // A new master of Multi-Paxos proposes old values again.
+    if let Some(new) = world.log_entry(leader, position)
+        && !entries
+            .iter()
+            .any(|known| (known.id, known.call) == (new.id, new.call))
+    {
+        let mut entry = Entry {
+            id: new.id,
+            position,
+            call: new.call,
+            leader,
+            created: now,
+            copies: Vec::new(),
+            deletions: Vec::new(),
+            holders: vec![leader],
+            decision: None,
+            result: new.result,
+            executions: Vec::new(),
+            revision: None,
+        };
+        // A deposed leader may not have heard of its successor yet.
+        let is_late = world
+            .nodes()
+            .iter()
+            .any(|node| entry.is_overruled_at(world, node.id()));
+        entry.decision = is_late.then_some((Decision::Overruled, now));
+        entries.push(entry);
+    }
+}

@@ -1,0 +1,304 @@
+//! The record of causes: a replayed stretch of a run in which every event knows its trigger, and every message and fact
+//! knows the requests and entries that it concerns.
+
+mod deliveries;
+mod entries;
+mod past;
+mod requests;
+
+use std::ops::Range;
+
+use super::Family;
+use super::build::kind;
+use crate::concern::Concern;
+use crate::explain::{Explain, Weight};
+use crate::gist::{FactKind, Gist};
+use crate::ids::{ClientId, ConnectionId, Endpoint, EventId, MessageId};
+use crate::sim::{Body, BodyKind, Death, Fact, Record, World, WorldFact};
+use crate::time::Time;
+
+pub(crate) use deliveries::Deliveries;
+pub(crate) use entries::{Decision, Entry, Naming};
+pub(crate) use requests::Request;
+
+/// The moves of a replay, in order. An index into `moments` or `messages` names its item.
+#[derive(Clone, Debug)]
+pub(crate) struct Trace {
+    pub(crate) moments: Vec<Moment>,
+    /// In the order of their ids.
+    pub(crate) messages: Vec<Message>,
+    pub(crate) requests: Vec<Request>,
+    /// The entries that were created within the trace.
+    pub(crate) entries: Vec<Entry>,
+    pub(crate) naming: Naming,
+    /// The messages that no process has handled yet, and that are not lost.
+    under_way: Vec<usize>,
+    deliveries: Deliveries,
+    /// The last event before the trace.
+    before: EventId,
+}
+
+/// One event, or one command with all its events.
+#[derive(Clone, Debug)]
+pub(crate) struct Moment {
+    /// Its last event.
+    pub(crate) event: EventId,
+    pub(crate) time: Time,
+    /// The process that took a step.
+    pub(crate) at: Option<Endpoint>,
+    pub(crate) trigger: Trigger,
+    /// The moment that sent the message, asked for the disk write, or set the timer.
+    pub(crate) parent: Option<usize>,
+    pub(crate) sent: Range<usize>,
+    /// Its facts, without the quiet ones.
+    pub(crate) facts: Vec<(Record, Gist)>,
+    /// Whether its input was only queued. The moment that handles the input takes over its trigger.
+    is_deferred: bool,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Trigger {
+    Command,
+    Message(usize),
+    Timer,
+    /// A finished disk write, or other work that goes on within a process.
+    Local,
+}
+
+#[derive(Clone, Debug)]
+pub(crate) struct Message {
+    id: MessageId,
+    /// `None` if it was sent before the trace.
+    pub(crate) sender: Option<usize>,
+    pub(crate) from: Endpoint,
+    pub(crate) to: Endpoint,
+    connection: Option<ConnectionId>,
+    pub(crate) kind: BodyKind,
+    pub(crate) says_yes: bool,
+    /// Whether it only says that a connection has ended.
+    pub(crate) is_close: bool,
+    pub(crate) concerns: Vec<Concern>,
+    pub(crate) delivery: Delivery,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Delivery {
+    InFlight,
+    /// It has reached a process that is paused or busy.
+    Queued,
+    Handled(usize),
+    Lost(usize, Death),
+}
+
+impl Message {
+    pub(crate) fn is_routine(&self) -> bool {
+        self.kind.row().family == Family::Beat
+    }
+
+    pub(crate) const fn receiver(&self) -> Option<usize> {
+        match self.delivery {
+            Delivery::Handled(moment) => Some(moment),
+            _ => None,
+        }
+    }
+
+    pub(crate) const fn is_lost(&self) -> bool {
+        matches!(self.delivery, Delivery::Lost(..))
+    }
+}
+
+impl Moment {
+    pub(crate) fn fact(&self, kind: FactKind) -> Option<&Record> {
+        Some(&self.facts.iter().find(|(_, gist)| gist.kind == kind)?.0)
+    }
+
+    pub(crate) fn has(&self, kind: FactKind) -> bool {
+        self.fact(kind).is_some()
+    }
+
+    pub(crate) const fn client(&self) -> Option<ClientId> {
+        match self.at {
+            Some(Endpoint::Client(client)) => Some(client),
+            _ => None,
+        }
+    }
+
+    pub(crate) fn world_facts(&self) -> impl Iterator<Item = &WorldFact> {
+        self.facts
+            .iter()
+            .filter_map(|(record, _)| match &record.fact {
+                Fact::World(fact) => Some(fact),
+                _ => None,
+            })
+    }
+}
+
+impl Trace {
+    /// Begins to trace `world`, which must be a copy: see [`World::start_tracing`].
+    pub(crate) fn begin(world: &mut World) -> Self {
+        world.start_tracing();
+        let mut trace = Self {
+            moments: Vec::new(),
+            messages: Vec::new(),
+            requests: Vec::new(),
+            entries: Vec::new(),
+            naming: Naming::of(world),
+            under_way: Vec::new(),
+            deliveries: Deliveries::default(),
+            before: world.event(),
+        };
+        trace.take_sent(world, None);
+        trace
+    }
+
+    pub(crate) const fn len(&self) -> usize {
+        self.moments.len()
+    }
+
+    /// Takes in the move that `world` has just made.
+    pub(crate) fn take(&mut self, world: &mut World, is_command: bool) {
+        let (probe, records, now) = (world.take_probe(), world.take_records(), self.len());
+        let at = (world.touched().map(|touched| touched.server.into()))
+            .or(probe.client.map(Endpoint::from))
+            .or_else(|| records.iter().find_map(|record| record.who));
+        let (trigger, parent) = if is_command {
+            (Trigger::Command, None)
+        } else {
+            self.trigger(world, at)
+        };
+        if let Trigger::Message(message) = trigger {
+            self.messages[message].delivery = if probe.is_deferred {
+                Delivery::Queued
+            } else {
+                Delivery::Handled(now)
+            };
+        }
+        self.take_losses(world, &records);
+        let facts = records
+            .into_iter()
+            .filter(|record| record.fact.weight() > Weight::Quiet);
+        self.moments.push(Moment {
+            event: world.event(),
+            time: world.now(),
+            at,
+            trigger,
+            parent,
+            sent: 0..0,
+            facts: facts
+                .map(|record| {
+                    let gist = record.fact.gist();
+                    (record, gist)
+                })
+                .collect(),
+            is_deferred: probe.is_deferred,
+        });
+        self.take_operations(world);
+        self.moments[now].sent = self.take_sent(world, Some(now));
+        self.take_entries(world, &probe.executions);
+        self.settle_requests(world);
+    }
+
+    fn trigger(&self, world: &World, at: Option<Endpoint>) -> (Trigger, Option<usize>) {
+        if let Some(message) = world.arrived().and_then(|tag| self.message(tag.id)) {
+            return (Trigger::Message(message), self.messages[message].sender);
+        }
+        let parent = world.cause().and_then(|event| self.moment_of(event));
+        // A client has no disk, so its other events are timers that a pause has delayed.
+        let is_timer = world.is_timer() || matches!(at, Some(Endpoint::Client(_)));
+        match parent.map(|parent| &self.moments[parent]) {
+            Some(queued) if queued.is_deferred => (queued.trigger, queued.parent.or(parent)),
+            // A timer that fires at once only goes on with the work of its cause.
+            Some(setter) if setter.time == world.now() => (Trigger::Local, parent),
+            _ if is_timer => (Trigger::Timer, parent),
+            _ => (Trigger::Local, parent),
+        }
+    }
+
+    fn take_losses(&mut self, world: &World, records: &[Record]) {
+        let ended = self.deliveries.ended(world).into_iter();
+        let mut lost: Vec<_> = ended.filter_map(|(id, loss)| Some((id, loss?.1))).collect();
+        for record in records {
+            let dead: Endpoint = match record.fact {
+                Fact::World(WorldFact::Crashed { server, .. }) => server.into(),
+                Fact::World(WorldFact::ClientKilled { client }) => client.into(),
+                Fact::World(WorldFact::MessageDied { message, why, .. }) => {
+                    lost.push((message, why));
+                    continue;
+                }
+                _ => continue,
+            };
+            let queued = self
+                .under_way()
+                .filter(|message| message.to == dead && message.delivery == Delivery::Queued);
+            lost.extend(queued.map(|message| (message.id, Death::DeadServer)));
+        }
+        // A message of an old term does reach its receiver, which ignores it.
+        for (id, why) in lost.into_iter().filter(|(_, why)| *why != Death::StaleTerm) {
+            if let Some(message) = self.message(id) {
+                self.messages[message].delivery = Delivery::Lost(self.len(), why);
+            }
+        }
+        self.under_way.retain(|message| {
+            matches!(
+                self.messages[*message].delivery,
+                Delivery::InFlight | Delivery::Queued
+            )
+        });
+    }
+
+    fn take_sent(&mut self, world: &World, sender: Option<usize>) -> Range<usize> {
+        let first = self.messages.len();
+        for flying in self.deliveries.sent(world) {
+            let mut message = Message {
+                id: flying.id,
+                sender,
+                from: flying.from,
+                to: flying.to,
+                connection: flying.connection(),
+                kind: flying.body.kind(),
+                says_yes: kind(&flying.body).positive != Some(false),
+                is_close: matches!(flying.body, Body::Closed(_)),
+                concerns: world.concerns(flying),
+                delivery: Delivery::InFlight,
+            };
+            self.bind(world, &flying.body, &mut message);
+            self.under_way.push(self.messages.len());
+            self.messages.push(message);
+        }
+        first..self.messages.len()
+    }
+
+    fn message(&self, id: MessageId) -> Option<usize> {
+        self.messages
+            .binary_search_by_key(&id, |message| message.id)
+            .ok()
+    }
+
+    pub(crate) fn under_way(&self) -> impl Iterator<Item = &Message> {
+        self.under_way
+            .iter()
+            .map(|message| &self.messages[*message])
+    }
+
+    /// The moment that an event belongs to, if it lies within the trace.
+    pub(crate) fn moment_of(&self, event: EventId) -> Option<usize> {
+        let moment = self.moments.partition_point(|moment| moment.event < event);
+        (event > self.before && moment < self.len()).then_some(moment)
+    }
+
+    /// The message that a moment has handled.
+    pub(crate) fn arrival(&self, moment: usize) -> Option<&Message> {
+        let Trigger::Message(message) = self.moments[moment].trigger else {
+            return None;
+        };
+        Some(&self.messages[message]).filter(|message| message.receiver() == Some(moment))
+    }
+
+    /// The messages that the process of a moment has sent. The network's own, such as a reset, are left out.
+    pub(crate) fn sent(&self, moment: usize) -> impl Iterator<Item = &Message> {
+        let Moment { sent, at, .. } = &self.moments[moment];
+        self.messages[sent.clone()]
+            .iter()
+            .filter(|message| Some(message.from) == *at)
+    }
+}

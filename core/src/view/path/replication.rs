@@ -1,0 +1,206 @@
+//! The steps of a log entry: its proposal, its copies, and its commit or deletion.
+
+use super::StepView;
+use super::steps::{Placed, Stage, Teller, names, one_each};
+use crate::concern::{Applied, Concern};
+use crate::gist::FactKind;
+use crate::ids::{Endpoint, ServerId};
+use crate::sentence::verb;
+use crate::sim::World;
+use crate::sorting::SharedSort;
+use crate::view::causes::{Entry, Message, Naming, Trace, Trigger};
+use crate::view::plain_line;
+
+impl Teller<'_> {
+    pub(super) fn replication(&self, entry: &Entry) -> Vec<Placed> {
+        let trace = self.trace;
+        // The path is drawn through the follower whose acknowledgement has completed the quorum.
+        let decider = entry
+            .commit()
+            .and_then(|commit| trace.arrival(commit))
+            .map(|ack| ack.from);
+        let mut steps = vec![self.proposal(entry, decider)];
+        if entry.result != Some(Applied::Duplicate) {
+            let source = |copy: usize| trace.arrival(copy).map(|message| message.from);
+            let rounds = entry
+                .copies
+                .chunk_by(|one, next| source(one.1) == source(next.1) && one.0 != next.0);
+            steps.extend(rounds.map(|copies| self.copies(entry, copies, decider)));
+        }
+        steps.extend(entry.commit().and_then(|commit| self.commit(entry, commit)));
+        // A copy that one server loses after the commit changes nothing.
+        let matters = |moment: usize| {
+            entry.holders.is_empty() || entry.commit().is_none_or(|commit| moment < commit)
+        };
+        let deletions = entry
+            .deletions
+            .iter()
+            .filter(|(_, moment)| matters(*moment));
+        steps.extend(deletions.map(|(server, moment)| self.deletion(entry, *server, *moment)));
+        steps
+    }
+
+    fn proposal(&self, entry: &Entry, decider: Option<Endpoint>) -> Placed {
+        let (trace, leader, name) = (
+            self.trace,
+            Endpoint::from(entry.leader),
+            self.trace.naming.name(entry),
+        );
+        let clause = match trace.naming {
+            Naming::Index => format!("{leader} appends {name} of term {}", entry.id.term),
+            Naming::Zxid => format!("{leader} proposes {name}"),
+            Naming::Slot => format!("{leader} proposes a value for {name}"),
+        };
+        let end = entry.commit().unwrap_or(trace.len());
+        let carries_it = |message: &&Message| {
+            message.from == leader && message.concerns.contains(&Concern::Entry(entry.id))
+        };
+        let mut sent = one_each(
+            (entry.created..end)
+                .flat_map(|moment| trace.sent(moment))
+                .filter(carries_it),
+        );
+        sent.shared_sort_by_key(|message| Some(message.to) != decider);
+        let why = (entry.result == Some(Applied::Duplicate)).then(|| {
+            "this is a second copy of the request, and applying it changes nothing".to_owned()
+        });
+        (
+            (entry.created, Stage::Replication),
+            StepView::new(trace, entry.created, leader, &clause)
+                .because(why)
+                .sending(&sent),
+        )
+    }
+
+    fn copies(
+        &self,
+        entry: &Entry,
+        copies: &[(ServerId, usize)],
+        decider: Option<Endpoint>,
+    ) -> Placed {
+        let (trace, (server, last)) = (self.trace, copies[copies.len() - 1]);
+        let (who, name) = (
+            names(copies.iter().map(|(server, _)| (*server).into())),
+            trace.naming.name(entry),
+        );
+        let append = verb(copies.len(), "appends", "append");
+        let clause = match trace.naming {
+            Naming::Index => format!("{who} {append} {name} of term {}", entry.id.term),
+            Naming::Zxid => format!("{who} {append} {name}"),
+            Naming::Slot => format!(
+                "{who} {} the value for {name}",
+                verb(copies.len(), "accepts", "accept")
+            ),
+        };
+        let source = trace
+            .arrival(last)
+            .map(|message| message.from)
+            .filter(|source| *source != entry.leader.into());
+        let mut acks: Vec<_> = copies
+            .iter()
+            .filter_map(|(_, copy)| self.acknowledgement(*copy))
+            .collect();
+        acks.shared_sort_by_key(|ack| Some(ack.from) != decider);
+        let step = StepView::new(trace, last, server.into(), &clause)
+            .because(source.map(|source| format!("the copy comes from {source}")));
+        ((last, Stage::Replication), step.sending(&acks))
+    }
+
+    /// The reply that a follower sends once a copy is on its disk.
+    fn acknowledgement(&self, copy: usize) -> Option<&Message> {
+        let (trace, leader) = (self.trace, self.trace.arrival(copy)?.from);
+        let is_stored = |index: &usize| {
+            *index == copy
+                || (trace.moments[*index].trigger, trace.moments[*index].parent)
+                    == (Trigger::Local, Some(copy))
+        };
+        (copy..trace.len())
+            .filter(is_stored)
+            .flat_map(|moment| trace.sent(moment))
+            .find(|reply| reply.to == leader && reply.kind.row().is_reply)
+    }
+
+    fn commit(&self, entry: &Entry, commit: usize) -> Option<Placed> {
+        let (trace, at) = (self.trace, self.trace.moments[commit].at?);
+        let (clause, why) = commit_words(trace, self.world, entry)?;
+        let answers = entry
+            .executions
+            .iter()
+            .filter(|moment| **moment > commit && self.route.moments.contains(moment));
+        let news: Vec<_> = answers
+            .filter_map(|moment| trace.arrival(*moment))
+            .filter(|message| message.from == at)
+            .take(1)
+            .collect();
+        let successor = (at != entry.leader.into())
+            .then(|| format!("{at} has taken over from {}", entry.leader));
+        Some((
+            (commit, Stage::Commit),
+            StepView::new(trace, commit, at, &clause)
+                .because(successor)
+                .because(why)
+                .sending(&news),
+        ))
+    }
+
+    fn deletion(&self, entry: &Entry, server: ServerId, index: usize) -> Placed {
+        let (moment, name) = (&self.trace.moments[index], self.trace.naming.name(entry));
+        let (clause, why) = match self.trace.naming {
+            _ if moment.trigger == Trigger::Command => (
+                format!("{server} loses {name}"),
+                Some("it is down, and its disk has no copy".into()),
+            ),
+            Naming::Slot => (format!("{server} replaces its value for {name}"), None),
+            _ => (
+                format!("{server} deletes {name}"),
+                moment
+                    .fact(FactKind::Discard)
+                    .and_then(|record| plain_line(self.world, record).why),
+            ),
+        };
+        (
+            (index, Stage::Deletion),
+            StepView::new(self.trace, index, server.into(), &clause).because(why),
+        )
+    }
+}
+
+/// The commit of one entry as a clause, and its reason. The leader's own fact may cover a whole batch.
+pub(crate) fn commit_words(
+    trace: &Trace,
+    world: &World,
+    entry: &Entry,
+) -> Option<(String, Option<String>)> {
+    let (moment, name) = (&trace.moments[entry.commit()?], trace.naming.name(entry));
+    let (record, gist) = moment.facts.iter().find(|(_, gist)| {
+        matches!(gist.kind, FactKind::Commit | FactKind::Victory)
+            && gist
+                .positions
+                .is_some_and(|(first, last)| (first..=last).contains(&entry.position))
+    })?;
+    let (at, line) = (moment.at?, plain_line(world, record));
+    Some(match trace.naming {
+        _ if gist.kind == FactKind::Victory => (
+            format!("{}, and so commits {name}", line.text),
+            Some("a new leader commits its whole history".into()),
+        ),
+        Naming::Slot => (format!("{at} sees that {name} is chosen"), None),
+        Naming::Index
+            if let Some((_, last)) = gist.positions
+                && trace.entries.iter().any(|later| {
+                    later.position == last
+                        && later.commit() == entry.commit()
+                        && later.id.term > entry.id.term
+                }) =>
+        {
+            (
+                format!("{at} commits {name}"),
+                Some(
+                    "it commits a later entry of its own term, and with that all earlier ones"
+                        .into(),
+                ),
+            )
+        }
+        _ => (format!("{at} commits {name}"), line.why),
+    })
+}

@@ -1,0 +1,58 @@
+//! Reasons that are true only under certain rules and settings, or while no server lies. A fact does not know those.
+
+use super::{LineView, List};
+use crate::ids::{Endpoint, ServerId};
+use crate::raft::{RaftFact, ReadFact};
+use crate::server::ServerFact;
+use crate::sim::{Fact, Record, World, rules};
+use crate::zab::ZabFact;
+use crate::{contract, file_server};
+
+/// Makes a line say what the server has decided by in this run.
+pub(crate) fn amend(world: &World, record: &Record, line: &mut LineView) {
+    let settings = world.settings();
+    if let Some(why) = reason(world, &record.fact) {
+        line.why = Some(why);
+    }
+    if matches!(record.fact, Fact::Server(ServerFact::SessionExpired { .. }))
+        && !settings.service_rules.close_deletes_ephemerals
+    {
+        let who = record.who.map(|who| who.to_string()).unwrap_or_default();
+        (line.text, line.rule) = (
+            format!("{who} ends an expired session, but its ephemeral znodes stay"),
+            None,
+        );
+    }
+    line.rule.take_if(|cited| {
+        rules(settings.protocol).any(|rule| rule.rule() == *cited && settings.is_off(rule.name))
+    });
+}
+
+fn reason(world: &World, fact: &Fact) -> Option<String> {
+    let settings = world.settings();
+    let (raft, zab) = (&settings.rules, &settings.zab_rules);
+    let listed = |servers: &[ServerId]| {
+        List(
+            &servers
+                .iter()
+                .copied()
+                .map(Endpoint::from)
+                .collect::<Vec<_>>(),
+        )
+        .to_string()
+    };
+    Some(match fact {
+        Fact::Raft(RaftFact::VoteGranted { again: false, .. }) if !raft.up_to_date_vote => "it remembers no other vote in this term, and with the rule off it does not compare the logs".into(),
+        Fact::Raft(RaftFact::VoteGranted { again: false, .. }) if !(raft.persist_vote && raft.term_and_vote_together && raft.sync_before_reply) => {
+            "it remembers no other vote in this term, but with the rule off a crash can make it forget one".into()
+        }
+        Fact::Raft(RaftFact::Read(ReadFact::Confirmed { .. })) if !raft.read_fresh_acks => "with the rule off, it does not wait until a majority confirms that it still leads".into(),
+        Fact::Raft(RaftFact::Read(ReadFact::Leased { .. })) if !raft.lease_bounds_drift => "its lease is still valid by its own clock".into(),
+        Fact::Raft(RaftFact::NoopAppended { .. }) if !raft.commit_only_own_term => "every leader begins its term with one".into(),
+        Fact::Raft(RaftFact::Committed { holders, shares, .. }) if world.has_had_liar() => format!("it counts the confirmations of {}: {}", listed(holders), shares.extent()),
+        Fact::Zab(ZabFact::Committed { acks, .. }) if !zab.sync_before_ack || !zab.retract_lost_acks => format!("it counts the acknowledgements of {}: a quorum", listed(acks)),
+        Fact::Zab(ZabFact::Established { quorum, .. }) if !(zab.newleader_after_payload && zab.log_before_newleader_ack) => format!("a quorum has acknowledged NEWLEADER ({})", listed(quorum)),
+        Fact::System(contract::Fact::Service(fact)) if matches!(fact.downcast(), Some(file_server::Fact::Stored(_))) && settings.file_server.compares && !settings.file_server.asks => "it has seen no higher token so far".into(),
+_ => return None,
+    })
+}
