@@ -77,9 +77,13 @@ impl Sentence {
     /// Moves the first sentence that names a part of `subject` to the front.
     pub fn lead_with(sentences: &mut [Self], subject: &About) {
         let is_about = |sentence: &Self| {
-            let names_key = |part: &Part| matches!(part, Part::Znode(path) if Some(path) == subject.znode.as_ref());
-            subject.endpoints.iter().any(|end| sentence.names(*end))
-                || sentence.parts.iter().any(names_key)
+            let text = sentence.to_string();
+            let named = Part::named_in(&text).endpoints;
+            subject.endpoints.iter().any(|end| named.contains(end))
+                || subject
+                    .znode
+                    .as_ref()
+                    .is_some_and(|path| text.contains(path))
         };
         if let Some(place) = sentences.iter().position(is_about) {
             sentences[..=place].rotate_right(1);

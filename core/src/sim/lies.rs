@@ -147,7 +147,7 @@ impl World {
         self.check_server(server)?;
         self.begin_act();
         self.nodes[server.position()].lie.0 = lie;
-        self.has_had_liar = true;
+        self.first_lie.get_or_insert(self.event);
         self.remark(format!("from now on, {server} {}", lie.deed()));
         Ok(())
     }
@@ -159,6 +159,6 @@ impl World {
     }
 
     pub(crate) const fn has_had_liar(&self) -> bool {
-        self.has_had_liar
+        self.first_lie.is_some()
     }
 }

@@ -8,6 +8,7 @@ use crate::concern::{Applied, CallKey, Concern, EntryId, Execution};
 use crate::ids::{ClientId, EventId, ServerId};
 use crate::machine::service_client::ClientEvent;
 use crate::machine::{ClientInput, ClientProgram};
+use crate::{paxos, raft};
 
 /// What the last move of a traced world has done besides its records.
 #[derive(Clone, Debug, Default)]
@@ -66,12 +67,12 @@ impl World {
     pub(crate) fn log_base(&self, server: ServerId) -> u64 {
         let raft = || {
             self.replica(server)
-                .map(|replica| replica.log())
+                .map(raft::AnyReplica::log)
                 .or_else(|| Some(self.raft_disk(server)?.log))
         };
         let paxos = || {
             self.paxos_replica(server)
-                .map(|replica| replica.log())
+                .map(paxos::AnyReplica::log)
                 .or_else(|| Some(self.paxos_disk(server)?.log))
         };
         raft()

@@ -65,8 +65,8 @@ pub struct World {
     /// The message that the event brought.
     pub(super) arrived: Option<Tag>,
     observed: bool,
-    /// Whether a server has ever been told to lie.
-    pub(super) has_had_liar: bool,
+    /// The first command that told a server to lie.
+    pub(super) first_lie: Option<EventId>,
     /// Present in a replay that looks for exact causes.
     pub(super) probe: Option<Box<Probe>>,
     /// The last command that set an election timer. No link is to blame for that timeout.
@@ -108,7 +108,7 @@ impl World {
             touched: None,
             arrived: None,
             observed: true,
-            has_had_liar: false,
+            first_lie: None,
             probe: None,
             forced_timeout: None,
             commit: None,

@@ -32,9 +32,7 @@ pub(super) fn of(fact: &ZabFact) -> Gist {
         ZabFact::SyncChosen {
             learner, ref plan, ..
         } if *plan != SyncPlan::EmptyDiff => FactKind::Recovery.gist().peer(learner),
-        ZabFact::SnapshotInstalled { .. } | ZabFact::LogReplayed { .. } => {
-            FactKind::Recovery.gist()
-        }
+        ZabFact::SnapshotInstalled { .. } => FactKind::Recovery.gist(),
         ZabFact::UpToDate { leader, .. } => FactKind::Connection.gist().peer(leader),
         ZabFact::LearnerDropped { learner, .. } => FactKind::Timeout.gist().peer(learner),
         ZabFact::Reconfigured { version, .. } if version.counter() > 0 => FactKind::Other.gist(),

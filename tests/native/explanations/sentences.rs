@@ -75,8 +75,14 @@ fn a_path_beyond_the_limit_of_the_replay_claims_no_outcome() {
 
 #[test]
 fn a_crash_leads_to_an_election_only_if_it_has_caused_one() {
-    for protocol in ["raft", "zab", "etcd", "chubby"] {
-        let (mut player, _) = play(&format!("protocol {protocol}; servers 5; wait 1s"));
+    for (protocol, seed) in ["raft", "zab", "etcd", "chubby"]
+        .into_iter()
+        .cycle()
+        .zip(0..24)
+    {
+        let (mut player, _) = play(&format!(
+            "protocol {protocol}; seed {seed}; servers 5; wait 1s"
+        ));
         let servers = player.view(&Scope::default()).servers;
         let follower = servers
             .iter()
@@ -107,6 +113,39 @@ fn a_crash_leads_to_an_election_only_if_it_has_caused_one() {
             paths.iter().map(elects).collect::<Vec<_>>(),
             [false, true],
             "{protocol}: {paths:#?}"
+        );
+    }
+}
+
+#[test]
+fn a_repair_is_not_blamed_for_what_came_before_or_after_it() {
+    for (script, act, told, untold) in [
+        (
+            "crash S2; wait 1s; restart S2; wait 500ms; pause leader; wait 1s",
+            "restarted S2",
+            "S2 follows S1",
+            "becomes leader",
+        ),
+        (
+            "partition S1 A | S2 S3 S4 S5; wait 2s; heal all; wait 1s",
+            "healed",
+            "S1 steps down",
+            "session ends",
+        ),
+    ] {
+        let (player, _) = play(&format!("{LED}; {script}"));
+        let row = episodes(&player)
+            .into_iter()
+            .find(|episode| episode.row.line.text.contains(act))
+            .unwrap();
+        let steps = Follower::new(&player, row.subject)
+            .path(&player)
+            .unwrap()
+            .steps;
+        assert_eq!(
+            [told, untold].map(|words| steps.iter().any(|step| step.text.contains(words))),
+            [true, false],
+            "{steps:#?}"
         );
     }
 }

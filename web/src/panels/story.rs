@@ -54,7 +54,7 @@ pub fn Story(props: &StoryProps) -> Html {
     let followed = shown
         .episodes
         .iter()
-        .rposition(|episode| Some(episode.subject) == subject);
+        .position(|episode| Some(episode.subject) == subject);
     let rows = keyed(&shown.episodes)
         .enumerate()
         .map(|(place, (key, episode))| {

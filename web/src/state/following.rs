@@ -75,7 +75,7 @@ impl Following {
     /// The row of the story that the path belongs to.
     pub(crate) fn row<'a>(&self, episodes: &'a [Episode]) -> Option<&'a Episode> {
         let (subject, request) = (self.subject()?, self.path.as_ref()?.request);
-        let own = episodes.iter().rfind(|episode| episode.subject == subject);
+        let own = episodes.iter().find(|episode| episode.subject == subject);
         own.or_else(|| {
             episodes
                 .iter()

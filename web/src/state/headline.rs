@@ -29,7 +29,12 @@ pub(crate) fn lead(
             .or_else(last);
         // The head of the state line otherwise speaks of the present.
         let first = first.map(|first| match tense(path, now).filter(|_| step.is_none()) {
-            Some(tense) => plain(format!("{tense}: {first}")),
+            Some(tense) => {
+                if let Some(present) = state.first_mut() {
+                    present.parts.insert(0, Part::Text("Now: ".into()));
+                }
+                plain(format!("{tense}: {first}"))
+            }
             None => first,
         });
         state.splice(..0, first.into_iter().chain(step));

@@ -194,7 +194,7 @@ impl Follower {
             (Origin::Entries(ids), _) => PathView::of_entries(trace, world, entries(trace, ids)),
             (Origin::Act, Some(moment)) => {
                 PathView::of_act(trace, world, moment, &|record, text| {
-                    player.name_actor(record.event, text)
+                    player.name_actor(record.event, text);
                 })
             }
             (Origin::Chain, Some(moment)) => PathView::of_moment(trace, world, moment),

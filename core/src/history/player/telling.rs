@@ -149,7 +149,7 @@ impl Player {
         rows: usize,
     ) -> Vec<Folded<'a>> {
         fold_story(records, least, rows, &|record, line| {
-            self.annotate(record, line)
+            self.annotate(record, line);
         })
     }
 

@@ -64,7 +64,7 @@ impl Hash for World {
             arrived: _,
             // For those who watch.
             observed: _,
-            has_had_liar: _,
+            first_lie: _,
             probe: _,
             forced_timeout: _,
             commit: _,

@@ -190,9 +190,9 @@ impl Trace {
         if is_destructive {
             // With a rule off, even a committed entry can vanish.
             for node in world.nodes() {
-                entries
-                    .iter_mut()
-                    .for_each(|entry| entry.update_holder(world, node.id(), now));
+                for entry in entries.iter_mut() {
+                    entry.update_holder(world, node.id(), now);
+                }
             }
         } else if !moment.facts.is_empty() {
             entries
@@ -203,7 +203,7 @@ impl Trace {
         for (_, gist) in &moment.facts {
             match (gist.kind, gist.positions) {
                 (FactKind::Proposal, Some((first, last))) => {
-                    (first..=last).for_each(|position| add(entries, world, server, position, now))
+                    (first..=last).for_each(|position| add(entries, world, server, position, now));
                 }
                 (FactKind::Commit | FactKind::Victory, Some(positions)) => {
                     for entry in entries.iter_mut().filter(|entry| entry.commit().is_none()) {

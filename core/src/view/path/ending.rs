@@ -150,24 +150,27 @@ fn in_log(trace: &Trace, request: &Request) -> Option<Finding> {
         None if entries.is_empty() => return None,
         None => "The request",
     };
-    let place = |entry: &Entry| {
-        format!(
-            "{} {}",
-            if trace.naming == Naming::Slot {
-                "in"
-            } else {
-                "as"
-            },
-            trace.naming.name(entry)
-        )
+    committed(trace, subject, &entries).or_else(|| uncommitted(trace, request, subject, &entries))
+}
+
+/// `as entry 5`, `in slot 5`.
+fn place(trace: &Trace, entry: &Entry) -> String {
+    let word = if trace.naming == Naming::Slot {
+        "in"
+    } else {
+        "as"
     };
+    format!("{word} {}", trace.naming.name(entry))
+}
+
+fn committed(trace: &Trace, subject: &str, entries: &[&Entry]) -> Option<Finding> {
     let committed = || entries.iter().filter(|entry| entry.commit().is_some());
     let found = |effect, entry: &Entry, text| Some((effect, Some(entry.id), entry.commit(), text));
     let done: Vec<_> = committed()
         .filter(|entry| entry.result == Some(Applied::Done))
         .collect();
     if let Some((first, last)) = done.first().zip(done.last()) {
-        let places: Vec<_> = done.iter().map(|entry| place(entry)).collect();
+        let places: Vec<_> = done.iter().map(|entry| place(trace, entry)).collect();
         let loss = last
             .deletions
             .last()
@@ -185,7 +188,7 @@ fn in_log(trace: &Trace, request: &Request) -> Option<Finding> {
         ));
     }
     for entry in committed() {
-        let opening = format!("{subject} was committed {}", place(entry));
+        let opening = format!("{subject} was committed {}", place(trace, entry));
         match entry.result {
             Some(Applied::Refused(error)) => {
                 return found(
@@ -216,6 +219,15 @@ fn in_log(trace: &Trace, request: &Request) -> Option<Finding> {
             Some(Applied::Done | Applied::Duplicate) => {}
         }
     }
+    None
+}
+
+fn uncommitted(
+    trace: &Trace,
+    request: &Request,
+    subject: &str,
+    entries: &[&Entry],
+) -> Option<Finding> {
     let decisions = || entries.iter().map(|entry| entry.decision);
     if request.is_ok()
         || decisions()
@@ -242,7 +254,7 @@ fn in_log(trace: &Trace, request: &Request) -> Option<Finding> {
             moment,
             format!(
                 "{subject} was discarded: it was proposed {}, but a later leader went on without it.",
-                place(entry)
+                place(trace, entry)
             ),
         ),
         None => (

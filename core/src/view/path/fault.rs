@@ -6,14 +6,15 @@
 use super::steps::{names, shorten};
 use super::{Answer, Ending, Hop, PathView, StepView};
 use crate::concern::Concern;
-use crate::explain::{Explain, Weight};
+use crate::explain::Weight;
 use crate::gist::FactKind;
 use crate::ids::{Endpoint, ServerId};
 use crate::server::ServerFact;
 use crate::sim::{Death, Fact, Record, World, WorldFact};
 use crate::sorting::SharedSort;
+use crate::spec::Ability;
 use crate::view::causes::{Delivery, Message, Request, Trace, Trigger};
-use crate::view::{LineView, fold_story, line_of, plain_line, state_of};
+use crate::view::{LineView, fold_story, is_told, line_of, plain_line, state_of};
 
 const MAX_REQUESTS: usize = 3;
 
@@ -45,13 +46,22 @@ impl PathView {
             .flat_map(|moment| &trace.moments[moment].facts);
         let told = facts.filter(|(record, gist)| match gist.kind {
             FactKind::Act | FactKind::Recovery => true,
+            // A server that catches up repeats a change that others have long made.
+            FactKind::Effect
+                if world.settings().protocol.has(Ability::Leader)
+                    && !trace.entries.iter().any(|entry| {
+                        entry.executions.first().copied() == trace.moment_of(record.event)
+                    }) =>
+            {
+                false
+            }
             FactKind::Routine
             | FactKind::Commit
             | FactKind::Defeat
             | FactKind::Answer
             | FactKind::Loss => false,
             _ => {
-                record.fact.weight() == Weight::Turn
+                is_told(record, Weight::Turn)
                     || gist.kind == FactKind::Connection && gist.is_protocol
             }
         });
@@ -90,7 +100,9 @@ impl PathView {
         steps.shared_sort_by_key(|(moment, _)| *moment);
         let mut steps: Vec<_> = steps.into_iter().map(|(_, step)| step).collect();
         shorten(&mut steps);
-        if let Some((last, state)) = steps.last_mut().zip(state_of(world).first()) {
+        if let Some((last, state)) = steps.last_mut().zip(state_of(world).first())
+            && !(start..trace.len()).any(|moment| fault.is_other_act(moment))
+        {
             last.notes.push(format!("Afterwards: {state}"));
         }
         Self {
@@ -178,52 +190,95 @@ impl Fault<'_> {
     fn consequences(&self) -> Vec<bool> {
         let trace = self.trace;
         let mut caused = vec![false; trace.len()];
-        let lost = trace
-            .messages
-            .iter()
-            .filter_map(|message| Some((self.loss(message)?, [message.from, message.to])));
-        let lost: Vec<_> = lost.collect();
-        let mut reopened = Vec::new();
-        for index in self.start..trace.len() {
-            let moment = &trace.moments[index];
+        let (mut reopened, mut candidates) = (Vec::new(), Vec::new());
+        for (index, moment) in trace.moments.iter().enumerate().skip(self.start) {
             let inherits = moment.parent.is_some_and(|parent| caused[parent]);
             caused[index] = match (moment.trigger, moment.at) {
-                (Trigger::Command, _) => index == self.start || Some(index) == self.repair,
+                (Trigger::Command, _) => self.is_own(index),
+                // An election that the fault has begun is its consequence until it is decided.
+                (_, Some(at)) if candidates.contains(&at) => true,
                 (Trigger::Timer, Some(at)) if moment.has(FactKind::Expiry) => {
                     self.silences_client(index, at, &caused)
                 }
                 (Trigger::Timer, Some(at)) => {
-                    let last_heard = moment.parent.and_then(|setter| trace.arrival(setter));
-                    let gives_up = moment.facts.iter().any(|(_, gist)| {
-                        !gist.is_protocol
-                            || matches!(gist.kind, FactKind::StepDown | FactKind::Timeout)
-                    });
-                    let has_missed = || {
-                        last_heard.is_some_and(|message| self.blocks(index, message.from, at))
-                            || gives_up
-                                && self.repair.is_none_or(|repair| index < repair)
-                                && lost
-                                    .iter()
-                                    .any(|(loss, ends)| *loss < index && ends.contains(&at))
-                    };
-                    // Heartbeats would carry the fault on for ever, so only a timer with news passes it on.
-                    let goes_on = inherits
-                        && moment
-                            .parent
-                            .is_some_and(|setter| !trace.moments[setter].facts.is_empty());
-                    goes_on || !moment.facts.is_empty() && has_missed() || self.is_slowed(index)
+                    inherits && self.goes_on(index)
+                        || !moment.facts.is_empty()
+                            && (self.silences_peer(index, at) || self.is_slowed(index))
                 }
                 (Trigger::Message(message), _) => {
+                    let lost = self.loss(&trace.messages[message]).is_some();
                     let Message { from, to, .. } = trace.messages[message];
-                    inherits || reopened.extract_if(.., |way| *way == (from, to)).count() > 0
+                    reopened.extract_if(.., |way| *way == (from, to)).count() > 0
+                        || inherits
+                        || lost
                 }
                 _ => inherits,
             };
-            if moment.trigger == Trigger::Command && caused[index] {
-                reopened.extend(self.reopened_by(index));
+            if self.is_own(index) {
+                reopened = self.reopened_by(index);
+            } else if self.is_other_act(index) {
+                reopened.clear();
+            }
+            for (record, gist) in moment.facts.iter().filter(|(_, gist)| gist.is_protocol) {
+                match gist.kind {
+                    FactKind::Campaign if caused[index] => candidates.extend(record.who),
+                    FactKind::Victory | FactKind::Connection => {
+                        candidates.retain(|candidate| Some(*candidate) != record.who)
+                    }
+                    _ => {}
+                }
             }
         }
         caused
+    }
+
+    fn is_own(&self, moment: usize) -> bool {
+        moment == self.start || Some(moment) == self.repair
+    }
+
+    /// Whether a moment is another fault or repair.
+    fn is_other_act(&self, moment: usize) -> bool {
+        let mut acts = self.trace.moments[moment].world_facts();
+        !self.is_own(moment)
+            && acts.any(|fact| {
+                !matches!(
+                    fact,
+                    WorldFact::MessageDied { .. } | WorldFact::ClientStarted { .. }
+                )
+            })
+    }
+
+    /// Whether a timer continues the work of the moment that set it. Heartbeats and election timers would do so for ever.
+    fn goes_on(&self, timer: usize) -> bool {
+        let moments = &self.trace.moments;
+        moments[timer].parent.is_some_and(|setter| {
+            self.is_own(setter)
+                || !moments[setter].facts.is_empty() && !moments[timer].has(FactKind::Campaign)
+        })
+    }
+
+    /// Whether a timer runs out at a process because the fault keeps a peer's messages from it.
+    fn silences_peer(&self, timer: usize, at: Endpoint) -> bool {
+        use FactKind::{Answer, Connection, Retry, Status, StepDown, Timeout};
+        let (trace, moment) = (self.trace, &self.trace.moments[timer]);
+        let last_heard = moment.parent.and_then(|setter| trace.arrival(setter));
+        let gives_up = moment.facts.iter().any(|(_, gist)| {
+            matches!(gist.kind, StepDown | Timeout)
+                || !gist.is_protocol && matches!(gist.kind, Retry | Status | Connection | Answer)
+        });
+        let peer = moment
+            .facts
+            .iter()
+            .find_map(|(_, gist)| gist.peer.filter(|peer| matches!(peer, Endpoint::Server(_))));
+        let is_missed = |message: &Message| {
+            let ends = [message.from, message.to];
+            ends.contains(&at)
+                && peer.is_none_or(|peer| ends.contains(&peer))
+                && self.loss(message).is_some_and(|loss| loss < timer)
+                && self.blocks(timer, message.from, message.to)
+        };
+        last_heard.is_some_and(|message| self.blocks(timer, message.from, at))
+            || gives_up && trace.messages.iter().any(is_missed)
     }
 
     /// The ways that a repair opens. The first message on each is its consequence.
@@ -307,7 +362,18 @@ impl Fault<'_> {
                 self.loss(message).is_some_and(|moment| moment > self.start) && !message.is_close
             })
             .collect();
-        let first = *lost.iter().min_by_key(|message| self.loss(message))?;
+        // The sender that has lost the most receivers says most about the fault.
+        let mut ways: Vec<_> = lost
+            .iter()
+            .map(|message| (message.from, message.to))
+            .collect();
+        ways.shared_sort();
+        ways.dedup();
+        let (sender, _) = ways
+            .chunk_by(|one, next| one.0 == next.0)
+            .rev()
+            .max_by_key(|ways| ways.len())?[0];
+        let first = *lost.iter().find(|message| message.from == sender)?;
         let moment = self.loss(first)?;
         let same: Vec<_> = lost
             .iter()

@@ -96,13 +96,23 @@ impl Teller<'_> {
             .arrival(last)
             .map(|message| message.from)
             .filter(|source| *source != entry.leader.into());
+        let is_resent = (entry.created..last)
+            .flat_map(|moment| trace.sent(moment))
+            .any(|message| {
+                message.to == server.into()
+                    && message.is_lost()
+                    && message.concerns.contains(&Concern::Entry(entry.id))
+            });
         let mut acks: Vec<_> = copies
             .iter()
             .filter_map(|(_, copy)| self.acknowledgement(*copy))
             .collect();
         acks.shared_sort_by_key(|ack| Some(ack.from) != decider);
-        let step = StepView::new(trace, last, server.into(), &clause)
-            .because(source.map(|source| format!("the copy comes from {source}")));
+        let step = StepView::new(trace, last, server.into(), &clause).because(
+            source
+                .map(|source| format!("the copy comes from {source}"))
+                .or_else(|| is_resent.then(|| format!("{} has sent it again", entry.leader))),
+        );
         ((last, Stage::Replication), step.sending(&acks))
     }
 

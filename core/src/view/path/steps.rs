@@ -350,8 +350,9 @@ impl Teller<'_> {
         let (route, all) = (self.route, || self.trace.sent(moment));
         let is_own = |message: &&Message| route.owns(message);
         let leads_on = |message: &&Message| {
-            let is_foreign = route.request.is_some() && route.is_logged
-                || route.is_logged && matches!(message.concerns[..], [Concern::Entry(_), ..]);
+            let is_foreign = route.is_logged
+                && (route.request.is_some()
+                    || matches!(message.concerns[..], [Concern::Entry(_), ..]));
             !is_foreign
                 && message
                     .receiver()

@@ -216,13 +216,15 @@ fn plural(what: &str) -> String {
     let (verb, rest) = what.split_once(' ').unwrap_or((what, ""));
     let mut before = "";
     let words = rest.split(' ').map(|word| {
-        let is_object = matches!(before, "for" | "to" | "with" | "from" | "of" | "grants");
+        let is_object = matches!(before, "for" | "to" | "with" | "from" | "of");
+        let is_master = before == "grants";
         let is_verb = before == "and";
         before = word;
         match word {
             "has" if is_verb => "have",
             "grants" if is_verb => "grant",
             "its" => "their",
+            "it" if is_master => "it",
             "it" if is_object => "them",
             "it" => "they",
             word => word,

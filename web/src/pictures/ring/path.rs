@@ -128,10 +128,9 @@ pub(super) fn Path(props: &Props) -> Html {
         arrows.push(html! { <g class={class.clone()}>{ for lines }</g> });
         numbers.push(number(props, place, at, class));
     }
-    let caption = props.tense.zip(props.path.steps.first()).map(|(tense, first)| {
-        let millis = first.time.as_micros() / 1_000;
-        html! { <text class="tense" x="16" y="12">{ format!("{tense} path, from {}.{:03} s", millis / 1_000, millis % 1_000) }</text> }
-    });
+    let caption = props
+        .tense
+        .map(|tense| html! { <text class="tense" x="16" y="10">{ tense }{ " path" }</text> });
     html! { <g class={classes!("path", props.tense.map(|_| "dated"))}>{ caption }<g aria-hidden="true">{ for arrows }</g>{ for numbers }</g> }
 }
 

@@ -3,6 +3,7 @@
 //! Which rows *can* explain it is exact: those in its causal past. Which of them fit into six steps is a ranking, by the
 //! kind of each fact and by its subjects.
 
+use super::MAX_CUES;
 use super::rows::Row;
 use super::subjects::Subjects;
 use crate::gist::FactKind;
@@ -25,8 +26,8 @@ pub(super) struct Choice<'a> {
 }
 
 impl Choice<'_> {
-    /// The question's acts, a row for each outcome, and the most telling of their causes: at most `room` rows, in order.
-    pub(super) fn choose(&self, rows: Vec<Row>, room: usize) -> Vec<Row> {
+    /// The question's acts, a row for each outcome, and the most telling of their causes: their places in `rows`, the best first.
+    pub(super) fn choose(&self, rows: &[Row]) -> Vec<usize> {
         let trace = self.trace;
         // The question was judged at the last moment, on what its subjects had heard by then.
         let mut goals = self.outcomes.to_vec();
@@ -41,8 +42,12 @@ impl Choice<'_> {
         let past = trace.past(&goals);
         let is_in = |marks: &[bool], row: &Row| row.moments.iter().any(|moment| marks[*moment]);
         let points = |row: &Row| {
-            // A fault or a lost message acts by silence, so it is in nobody's past.
-            let may_matter = is_in(&past, row)
+            // A fault or a lost message acts by silence, so it is in nobody's past. A violation can join facts
+            // that know nothing of each other.
+            let may_matter = self
+                .subjects
+                .has_claim(|fact| matches!(fact, Fact::Violated(_)))
+                || is_in(&past, row)
                 || matches!(row.gist.kind, FactKind::Act | FactKind::Loss)
                 || self.relevance(row) > 0;
             Some(
@@ -61,7 +66,7 @@ impl Choice<'_> {
             }
         }
         let mut chosen = Vec::new();
-        while chosen.len() < room
+        while chosen.len() < MAX_CUES
             && let Some(best) = (0..rows.len()).max_by_key(|row| points[*row])
             && points[best]
                 .take()
@@ -72,11 +77,7 @@ impl Choice<'_> {
                 *points = points.map(|points| points - repetition(&rows[best], row));
             }
         }
-        rows.into_iter()
-            .enumerate()
-            .filter(|(row, _)| chosen.contains(row))
-            .map(|(_, row)| row)
-            .collect()
+        chosen
     }
 
     /// The latest rows from before the question that explain the chosen ones, such as the write that a read returns.
@@ -94,6 +95,7 @@ impl Choice<'_> {
                             && is_subject(vote.gist.peer)
                     })
             }
+            FactKind::Wait if of_kind(FactKind::Refusal).next().is_none() => false,
             FactKind::Wait | FactKind::Expiry if row.gist.key.is_some() => {
                 self.subjects.has_key(row.gist.key.as_ref())
             }
@@ -108,8 +110,12 @@ impl Choice<'_> {
             _ => false,
         };
         let mut rows: Vec<_> = earlier.into_iter().filter(explains).collect();
-        // Only changes of the data come in a series: a value, and the one that has replaced it.
-        let is_change = |row: &&Row| row.gist.kind == FactKind::Effect && row.gist.key.is_some();
+        // Versions and events turn on a series of changes: a value, and the one that has replaced it.
+        let is_series = self
+            .subjects
+            .has_claim(|fact| matches!(fact, Fact::Service { .. } | Fact::Notified { .. }));
+        let is_change =
+            |row: &&Row| is_series && row.gist.kind == FactKind::Effect && row.gist.key.is_some();
         let series = rows
             .iter()
             .rev()
@@ -172,9 +178,10 @@ impl Choice<'_> {
             Wait => 10,
             Refusal => 8,
             Act if row.is_own => 60,
-            Act | Victory | Discard | Expiry | Notification | Retry => 7,
+            Act => 9,
+            Victory | Discard | Expiry | Notification | Retry => 7,
             Status | Timeout | StepDown | Effect => 6,
-            Recovery | Answer | Request => 5,
+            Recovery | Answer | Request | Vote => 5,
             Other
                 if row.gist.is_protocol
                     && !self.subjects.is_protocol
@@ -183,8 +190,8 @@ impl Choice<'_> {
                 return None;
             }
             Other | Reply => 4 + i32::from(row.is_turn),
-            Campaign | Vote => 4,
-            Connection if row.gist.is_protocol => -1,
+            Campaign => 4,
+            Connection if row.gist.is_protocol && !self.subjects.claims.is_empty() => return None,
             Proposal | Append | Connection => 3,
             Commit | Loss => 2,
             _ => return None,
@@ -212,7 +219,7 @@ fn repetition(chosen: &Row, row: &Row) -> i32 {
         kind if kind != chosen.gist.kind || row.gist.is_protocol != chosen.gist.is_protocol => 0,
         FactKind::Act | FactKind::Other => 0,
         FactKind::Effect | FactKind::Answer | FactKind::Status | FactKind::Recovery => 1,
-        FactKind::Retry => 4,
+        FactKind::Retry | FactKind::Vote | FactKind::Campaign => 4,
         _ if chosen.actor() == row.actor() => 4,
         _ => 2,
     }

@@ -12,6 +12,7 @@ mod rows;
 mod subjects;
 #[cfg(test)]
 mod tests;
+mod writes;
 
 use self::choice::Choice;
 use self::rows::{Row, Rows, caller};
@@ -21,13 +22,13 @@ use super::{Player, RunError};
 use crate::explain::{Explain, Weight};
 use crate::gist::FactKind;
 use crate::ids::{Endpoint, EventId};
-use crate::script::{Condition, Step, parse_line_with};
+use crate::script::{Condition, Fact, Step, parse_line_with};
 use crate::sentence::{About, Part, Sentence, Urgency};
 use crate::sim::Record;
 use crate::spec::Ability;
 use crate::time::{Duration, Time};
 use crate::view::causes::Trace;
-use crate::view::sentence;
+use crate::view::{leader_of, sentence};
 
 /// A step tells the outcome only if it lies at most so long before the verdict: about one round trip.
 const LAST_MOMENT: Duration = Duration::from_millis(40);
@@ -161,7 +162,7 @@ impl Rehearsal {
             &Player::names(player.world()),
         ) {
             Ok(Some(Step::Until { condition, .. })) => {
-                subjects.add(&condition, true, &|part| player.holds(part))
+                subjects.add(&condition, true, &|part| player.holds(part));
             }
             _ => subjects = Subjects::named_in(evidence),
         }
@@ -217,6 +218,12 @@ impl Rehearsal {
                 .into_iter()
                 .filter_map(|event| trace.moment_of(event?)),
         );
+        // If a znode comes or goes while nobody does anything, an election explains that.
+        subjects.is_protocol |= self.acts.is_empty()
+            && subjects.endpoints.is_empty()
+            && trace.moments[start..]
+                .iter()
+                .any(|moment| moment.has(FactKind::Victory));
         // The question has waited for its last moment. If a client has news then, that news ends the steps.
         outcomes.extend(
             trace.len().checked_sub(1).filter(|last| {
@@ -241,16 +248,24 @@ impl Rehearsal {
             has_layers: player.header().protocol.has(Ability::Leader),
             outcomes: &outcomes,
         };
-        let rows = choice.choose(rows, MAX_CUES - 1);
+        let mut chosen = choice.choose(&rows);
         // What does not happen has no row, so a last step says what is so.
         let is_recent = |row: &Row| {
             !row.is_own
                 && (outcomes.contains(&row.moment())
                     || player.now().since(trace.moments[row.moment()].time) < LAST_MOMENT)
         };
-        let needs_state =
-            !rows.last().is_some_and(is_recent) || player.has_untold_outcome(subjects, &standing);
-        let room = if subjects.claims.is_empty() {
+        let needs_state = !chosen
+            .iter()
+            .max()
+            .is_some_and(|last| is_recent(&rows[*last]))
+            || player.has_untold_outcome(subjects, &standing);
+        chosen.truncate(MAX_CUES - usize::from(needs_state));
+        let rows: Vec<_> = (0..)
+            .zip(rows)
+            .filter_map(|(place, row)| chosen.contains(&place).then_some(row))
+            .collect();
+        let room = if subjects.claims.is_empty() || rows.iter().all(|row| row.is_own) {
             0
         } else {
             MAX_CUES - rows.len() - usize::from(needs_state)
@@ -406,7 +421,10 @@ impl Player {
             .collect();
         while !claims.is_empty() && self.cursor().moves < end.moves && self.step() {
             for (claim, known) in claims.iter().zip(&mut known) {
-                if self.holds(claim) != known.0 {
+                // A condition on the leader's tree says nothing while there is no leader.
+                let is_void = matches!(claim, Condition::Is(Fact::Znode { server: None, .. }))
+                    && leader_of(self.world()).is_none();
+                if !is_void && self.holds(claim) != known.0 {
                     *known = (!known.0, Some(self.world().event()));
                 }
             }

@@ -5,7 +5,7 @@ use super::Cue;
 use super::subjects::Subjects;
 use crate::gist::FactKind;
 use crate::ids::{ClientId, Endpoint};
-use crate::script::{Condition, Fact, Seen};
+use crate::script::{Condition, Fact, Seen, ServerState};
 use crate::sentence::{About, Sentence, Topic, Urgency, verb};
 use crate::view::causes::Moment;
 use crate::view::{List, operations_of, sentence, state_of, watches_of, what_is_so};
@@ -148,7 +148,14 @@ impl Player {
         let is_state = |claim: &(Fact, bool)| match claim {
             (Fact::Znode { .. } | Fact::Notified { .. } | Fact::Leader, false)
             | (Fact::System { .. } | Fact::Violated(_), _) => true,
-            (Fact::Znode { data: None, .. }, true) => standing.contains(&claim),
+            (
+                Fact::Znode { data: None, .. }
+                | Fact::Server {
+                    state: ServerState::Leader,
+                    ..
+                },
+                true,
+            ) => standing.contains(&claim),
             _ => false,
         };
         let may_wait =

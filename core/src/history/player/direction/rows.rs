@@ -4,19 +4,18 @@ use super::super::Player;
 use super::super::episodes::request_of;
 use super::acts;
 use super::subjects::Subjects;
+use super::writes::Write;
 use crate::client::ClientFact;
 use crate::concern::Applied;
 use crate::explain::{Explain, Weight};
 use crate::gist::{FactKind, Gist};
 use crate::ids::{ClientId, Endpoint};
 use crate::script::{ClientAction, Command};
-use crate::sentence::{About, verb};
+use crate::sentence::About;
 use crate::server::ServerFact;
 use crate::sim::{Fact, Record, WorldFact};
 use crate::sorting::SharedSort;
-use crate::spec::Ability;
-use crate::view::causes::{Entry, Request, Trace};
-use crate::view::path::commit_words;
+use crate::view::causes::{Request, Trace};
 use crate::view::{LineView, List, fold_story, line_of, plain_line};
 
 /// The most facts that are looked at, before the question and after it. A longer stretch loses its beginning.
@@ -70,11 +69,21 @@ impl Rows<'_> {
     pub(super) fn all(&self, own: &[usize], usual: &[Record], subjects: &Subjects) -> Vec<Row> {
         let mut rows = self.acts(own);
         for request in &self.trace.requests {
-            rows.extend(
-                self.trace
-                    .entries_of(request)
-                    .flat_map(|entry| self.of_entry(request, entry, subjects)),
-            );
+            for entry in self.trace.entries_of(request) {
+                // A recipe expects some of its writes to fail, such as the creation of a parent that exists.
+                if request.write.is_some()
+                    && (entry.result.is_none_or(|result| result == Applied::Done)
+                        || self.is_asked(request))
+                {
+                    let write = Write {
+                        trace: self.trace,
+                        world: self.player.world(),
+                        request,
+                        entry,
+                    };
+                    rows.extend(write.rows(self.start, subjects));
+                }
+            }
         }
         rows.extend(
             [0..self.start, self.start..self.trace.len()]
@@ -88,7 +97,7 @@ impl Rows<'_> {
 
     /// A row for each instant at which the question or the figure's script has done something.
     fn acts(&self, own: &[usize]) -> Vec<Row> {
-        let (trace, mut all) = (self.trace, Vec::new());
+        let (trace, mut all, mut last_call) = (self.trace, Vec::new(), None);
         for (place, deed) in self
             .player
             .branch()
@@ -105,7 +114,13 @@ impl Rows<'_> {
             };
             let (command, is_own) = (&self.player.commands()[place].command, own.contains(&place));
             if let Some(client) = caller(command) {
-                let text = format!("{client} calls `{}`", request_of(command, client));
+                let now = Some((client, trace.moments[moment].time));
+                let verb = if std::mem::replace(&mut last_call, now) == now {
+                    "then calls"
+                } else {
+                    "calls"
+                };
+                let text = format!("{client} {verb} `{}`", request_of(command, client));
                 all.extend(is_own.then(|| (moment, true, vec![client.into()], (None, text))));
                 continue;
             }
@@ -194,7 +209,15 @@ impl Rows<'_> {
             .into_iter()
             .chain(firsts)
         {
-            let (line, mut gist) = (folded.row.line, folded.first.fact.gist());
+            let (mut line, mut gist) = (folded.row.line, folded.first.fact.gist());
+            // A row of several servers has no common reason, so it gives that of the first.
+            if let (None, Some(who), FactKind::Refusal | FactKind::Vote) =
+                (&line.why, folded.first.who, gist.kind)
+            {
+                line.why = plain_line(world, folded.first)
+                    .why
+                    .map(|why| format!("{who}'s reason: {why}"));
+            }
             if let Fact::Server(
                 ServerFact::SessionSilent { session } | ServerFact::SessionExpired { session },
             ) = &folded.first.fact
@@ -260,139 +283,6 @@ impl Rows<'_> {
     /// Whether a command has asked for a request, and not a recipe.
     fn is_asked(&self, request: &Request) -> bool {
         (0..self.player.commands_done()).any(|place| self.player.asks_for(place, request.id))
-    }
-
-    fn of_entry(&self, request: &Request, entry: &Entry, subjects: &Subjects) -> Vec<Row> {
-        let (trace, world, client) = (self.trace, self.player.world(), request.id.client);
-        let has_znodes = world.settings().protocol.has(Ability::Znodes);
-        let is_done = entry.result.is_none_or(|result| result == Applied::Done);
-        if request.write.is_none() || !is_done && !self.is_asked(request) {
-            return Vec::new();
-        }
-        let (name, call) = (
-            trace.naming.name(entry),
-            format!("{client}'s `{}`", request.operation.text),
-        );
-        let key = request.operation.key.as_ref().map(|(key, _)| key);
-        let row = |kind: FactKind, who: Vec<Endpoint>, moments: Vec<usize>, text, why| Row {
-            moments,
-            text,
-            why,
-            about: About {
-                endpoints: who,
-                znode: key.cloned(),
-                entries: world
-                    .settings()
-                    .protocol
-                    .runs_raft()
-                    .then_some((entry.position, entry.position)),
-                message: None,
-            },
-            // The other services tell their own effects. An entry that is stuck explains why there is none.
-            gist: Gist {
-                call: entry.call,
-                is_protocol: !matches!(kind, FactKind::Effect | FactKind::Refusal)
-                    && (entry.commit().is_some() || !has_znodes),
-                ..kind.gist().peer(client).key(key)
-            },
-            is_turn: true,
-            is_own: false,
-        };
-        let is_again = trace
-            .entries_of(request)
-            .any(|first| first.call == entry.call && first.created < entry.created);
-        let (kind, again, why) = if is_again {
-            (
-                FactKind::Retry,
-                " again",
-                Some("the request was passed on a second time".into()),
-            )
-        } else {
-            (FactKind::Proposal, "", None)
-        };
-        let mut rows = vec![row(
-            kind,
-            vec![entry.leader.into()],
-            vec![entry.created],
-            format!("{} appends {call}{again} as {name}", entry.leader),
-            why,
-        )];
-        for (kind, servers, verbs) in [
-            (FactKind::Append, &entry.copies, ["appends", "append"]),
-            (FactKind::Discard, &entry.deletions, ["deletes", "delete"]),
-        ] {
-            let (mut who, moments): (Vec<_>, Vec<_>) = servers
-                .iter()
-                .filter(|(_, moment)| *moment >= self.start)
-                .map(|(server, moment)| (Endpoint::from(*server), *moment))
-                .unzip();
-            let Some(last) = moments.last().map(|last| &trace.moments[*last]) else {
-                continue;
-            };
-            who.shared_sort();
-            who.dedup();
-            let ([one, many], why) = match last.fact(FactKind::Discard) {
-                None if kind == FactKind::Discard => (
-                    ["loses", "lose"],
-                    last.has(FactKind::Act).then(|| "it was not on disk".into()),
-                ),
-                deletion => (
-                    verbs,
-                    deletion
-                        .filter(|_| kind == FactKind::Discard)
-                        .map(|_| "the leader's log does not have it".into()),
-                ),
-            };
-            let text = format!(
-                "{} {} {name}, {call}",
-                List(&who),
-                verb(who.len(), one, many)
-            );
-            rows.push(row(kind, who, moments, text, why));
-        }
-        let at = |moment: usize| Vec::from_iter(trace.moments[moment].at);
-        if let Some((commit, (clause, why))) = entry.commit().zip(commit_words(trace, world, entry))
-        {
-            let (text, why) = match entry.result {
-                Some(Applied::Refused(error)) => (
-                    format!("{clause}, but {call} fails with {error}"),
-                    Some("so the entry changes nothing".into()),
-                ),
-                Some(Applied::Done) if has_znodes => {
-                    (format!("{clause}: {call} takes effect{again}"), why)
-                }
-                Some(Applied::Duplicate) => (
-                    format!("{clause}, but does not apply {call} again"),
-                    Some("it recognises the duplicate".into()),
-                ),
-                _ => (format!("{clause}: {call}"), why),
-            };
-            let kind = match (has_znodes, is_done) {
-                (true, true) => FactKind::Effect,
-                (true, false) => FactKind::Refusal,
-                (false, _) => FactKind::Commit,
-            };
-            rows.push(row(kind, at(commit), vec![commit], text, why));
-            // A question about one server's copy turns on when that server applies the entry.
-            let is_watched = |moment: &&usize| {
-                has_znodes
-                    && is_done
-                    && trace.moments[**moment].time > trace.moments[commit].time
-                    && at(**moment)
-                        .iter()
-                        .any(|server| subjects.endpoints.contains(server))
-            };
-            for moment in entry.executions.iter().filter(is_watched) {
-                rows.push(row(
-                    FactKind::Effect,
-                    at(*moment),
-                    vec![*moment],
-                    format!("{} applies {name}, {call}", List(&at(*moment))),
-                    None,
-                ));
-            }
-        }
-        rows
     }
 
     /// Makes one row of the watches that one change has fired on one znode.

@@ -28,7 +28,9 @@ impl Subjects {
             Condition::For(inner, _) => self.add(inner, wanted, holds),
             _ if !condition.lasts() && holds(condition) != wanted => {}
             Condition::All(parts) | Condition::Any(parts) => {
-                parts.iter().for_each(|part| self.add(part, wanted, holds))
+                for part in parts {
+                    self.add(part, wanted, holds);
+                }
             }
             Condition::Is(fact) => {
                 self.add_names(fact);
@@ -57,7 +59,7 @@ impl Subjects {
             | Fact::Chosen(_) => self.is_protocol = true,
             Fact::System { who, .. } => self.endpoints.extend(who.resolve(None)),
             Fact::Client { client, .. } | Fact::Answered { client, .. } => {
-                self.endpoints.push((*client).into())
+                self.endpoints.push((*client).into());
             }
             Fact::At { client, server } => self.endpoints.extend(
                 [Some((*client).into()), named(server)]
@@ -124,9 +126,11 @@ impl Subjects {
         }
     }
 
+    pub(super) fn has_claim(&self, is_meant: impl Fn(&Fact) -> bool) -> bool {
+        self.claims.iter().any(|(fact, _)| is_meant(fact))
+    }
+
     pub(super) fn is_about_events(&self) -> bool {
-        self.claims
-            .iter()
-            .any(|(fact, _)| matches!(fact, Fact::Notified { .. }))
+        self.has_claim(|fact| matches!(fact, Fact::Notified { .. }))
     }
 }

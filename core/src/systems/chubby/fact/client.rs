@@ -186,7 +186,9 @@ impl Explain for ClientFact {
             Self::FoundMaster(server) | Self::LostMaster(server) | Self::AsksAll(server) => {
                 FactKind::Connection.gist().peer(*server)
             }
-            Self::SessionOpened | Self::LeaseRenewed { .. } => FactKind::Routine.gist(),
+            Self::SessionEnded { is_idle: true }
+            | Self::SessionOpened
+            | Self::LeaseRenewed { .. } => FactKind::Routine.gist(),
             Self::Jeopardy { .. }
             | Self::Safe { .. }
             | Self::Expired { .. }

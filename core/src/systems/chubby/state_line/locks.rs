@@ -43,9 +43,16 @@ fn lock(world: &World, database: &Database, office: Option<Office<'_>>, path: &P
         Some(lock) if lock.mode == Mode::Shared => words![
             &names[..],
             verb(names.len(), " holds", " hold"),
-            format!(" the lock {path} in shared mode.")
+            " the lock ",
+            Part::Znode(path.to_string()),
+            " in shared mode."
         ],
-        Some(_) => words![&names[..], format!(" holds the lock {path}.")],
+        Some(_) => words![
+            &names[..],
+            " holds the lock ",
+            Part::Znode(path.to_string()),
+            "."
+        ],
         None => words![format!("The lock {path} is free.")],
     };
     if !former.is_empty() {
