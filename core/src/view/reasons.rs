@@ -2,10 +2,10 @@
 
 use super::{LineView, List};
 use crate::ids::{Endpoint, ServerId};
-use crate::raft::{RaftFact, ReadFact};
+use crate::raft::{MembershipFact, RaftFact, ReadFact};
 use crate::server::ServerFact;
 use crate::sim::{Fact, Record, World, rules};
-use crate::zab::ZabFact;
+use crate::zab::{Pair, ZabFact};
 use crate::{contract, file_server};
 
 /// Makes a line say what the server has decided by in this run.
@@ -21,6 +21,15 @@ pub(crate) fn amend(world: &World, record: &Record, line: &mut LineView) {
         (line.text, line.rule) = (
             format!("{who} ends an expired session, but its ephemeral znodes stay"),
             None,
+        );
+    }
+    if let (Fact::Zab(ZabFact::AckCounted { zxid, from, .. }), Some(who)) =
+        (&record.fact, record.who)
+        && !settings.zab_rules.sync_before_ack
+    {
+        line.text = format!(
+            "{who} counts the acknowledgement of {from} for {}",
+            Pair(*zxid)
         );
     }
     line.rule.take_if(|cited| {
@@ -42,17 +51,69 @@ fn reason(world: &World, fact: &Fact) -> Option<String> {
         .to_string()
     };
     Some(match fact {
-        Fact::Raft(RaftFact::VoteGranted { again: false, .. }) if !raft.up_to_date_vote => "it remembers no other vote in this term, and with the rule off it does not compare the logs".into(),
-        Fact::Raft(RaftFact::VoteGranted { again: false, .. }) if !(raft.persist_vote && raft.term_and_vote_together && raft.sync_before_reply) => {
-            "it remembers no other vote in this term, but with the rule off a crash can make it forget one".into()
+        Fact::Raft(RaftFact::VoteGranted { again: false, .. }) if !raft.up_to_date_vote => {
+            "it remembers no other vote in this term, and with the rule off it \
+             does not compare the logs"
+                .into()
         }
-        Fact::Raft(RaftFact::Read(ReadFact::Confirmed { .. })) if !raft.read_fresh_acks => "with the rule off, it does not wait until a majority confirms that it still leads".into(),
-        Fact::Raft(RaftFact::Read(ReadFact::Leased { .. })) if !raft.lease_bounds_drift => "its lease is still valid by its own clock".into(),
-        Fact::Raft(RaftFact::NoopAppended { .. }) if !raft.commit_only_own_term => "every leader begins its term with one".into(),
-        Fact::Raft(RaftFact::Committed { holders, shares, .. }) if world.has_had_liar() => format!("it counts the confirmations of {}: {}", listed(holders), shares.extent()),
-        Fact::Zab(ZabFact::Committed { acks, .. }) if !zab.sync_before_ack || !zab.retract_lost_acks => format!("it counts the acknowledgements of {}: a quorum", listed(acks)),
-        Fact::Zab(ZabFact::Established { quorum, .. }) if !(zab.newleader_after_payload && zab.log_before_newleader_ack) => format!("a quorum has acknowledged NEWLEADER ({})", listed(quorum)),
-        Fact::System(contract::Fact::Service(fact)) if matches!(fact.downcast(), Some(file_server::Fact::Stored(_))) && settings.file_server.compares && !settings.file_server.asks => "it has seen no higher token so far".into(),
-_ => return None,
+        Fact::Raft(RaftFact::VoteGranted { again: false, .. }) if !raft.persist_vote => {
+            "it remembers no other vote in this term, but with the rule off a \
+             crash can make it forget one"
+                .into()
+        }
+        Fact::Raft(RaftFact::Read(ReadFact::Confirmed { .. })) if !raft.read_fresh_acks => {
+            "with the rule off, it does not wait until a majority confirms that \
+             it still leads"
+                .into()
+        }
+        Fact::Raft(RaftFact::VoteGranted { again: false, .. })
+            if !(raft.term_and_vote_together && raft.sync_before_reply) =>
+        {
+            "it remembers no other vote in this term, and the candidate's log \
+             is at least as up-to-date as its own"
+                .into()
+        }
+        Fact::Raft(RaftFact::Read(ReadFact::Confirmed { .. })) if !raft.majority_quorum => {
+            "at least half of the voters have confirmed that it still leads".into()
+        }
+        Fact::Raft(RaftFact::Membership(MembershipFact::Appended { configuration, .. }))
+            if configuration.is_joint() && !raft.joint_majorities =>
+        {
+            "the change goes through a joint configuration".into()
+        }
+        Fact::Raft(RaftFact::Read(ReadFact::Leased { .. })) if !raft.lease_bounds_drift => {
+            "its lease is still valid by its own clock".into()
+        }
+        Fact::Raft(RaftFact::NoopAppended { .. }) if !raft.commit_only_own_term => {
+            "every leader begins its term with one".into()
+        }
+        Fact::Raft(RaftFact::Committed {
+            holders, shares, ..
+        }) if world.has_had_liar() => format!(
+            "it counts the confirmations of {}: {}",
+            listed(holders),
+            shares.extent()
+        ),
+        Fact::Zab(ZabFact::Committed { acks, .. })
+            if !zab.sync_before_ack || !zab.retract_lost_acks =>
+        {
+            format!(
+                "it counts the acknowledgements of {}: a quorum",
+                listed(acks)
+            )
+        }
+        Fact::Zab(ZabFact::Established { quorum, .. })
+            if !(zab.newleader_after_payload && zab.log_before_newleader_ack) =>
+        {
+            format!("a quorum has acknowledged NEWLEADER ({})", listed(quorum))
+        }
+        Fact::System(contract::Fact::Service(fact))
+            if matches!(fact.downcast(), Some(file_server::Fact::Stored(_)))
+                && settings.file_server.compares
+                && !settings.file_server.asks =>
+        {
+            "it has seen no higher token so far".into()
+        }
+        _ => return None,
     })
 }

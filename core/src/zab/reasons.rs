@@ -167,7 +167,7 @@ fn decided(better: Vote, other: Option<Vote>, decider: Decider) -> String {
             format!("a history up to {newer} is newer than one up to {older}")
         }
         Decider::Id => format!(
-            "the histories are equal, and {} has a higher number than {}",
+            "{} has the same history as {}, and the higher number",
             better.leader, other.leader
         ),
         Decider::Nothing | Decider::NoVote => "it had no vote in this round".into(),

@@ -105,8 +105,22 @@ fn a_write_without_an_answer_says_where_it_has_stopped() {
     page.click(&page.named(".node-acts button", "Change"));
     page.advance(100);
     page.see(".told-line.open [data-outcome=waiting]");
-    page.reads(".steps .stops", "no further than S1");
+    page.reads(".steps .stops", "Entry 5 is not committed");
     page.reads(".steps .stops", "S1 cannot commit entry 5");
+}
+
+#[test]
+fn a_write_in_doubt_says_what_came_of_it_and_its_old_path_is_marked() {
+    let page = Page::at("laboratory.html?paused&seed=5");
+    let lines = "wait 200ms; client A create /app old; wait 150ms; client A connect S1; wait 150ms; \
+                 partition S1 A | S2 S3 S4 S5; wait 10ms; client A set /app new; wait 340ms; heal all; wait 400ms";
+    for line in lines.split("; ") {
+        page.run(line);
+    }
+    page.reads(".told .effect", "The write took effect as entry 6.");
+    page.click("[data-znode='/app']");
+    page.reads(".conclusion", "A got no answer. The write took effect");
+    page.reads(".path.dated", "Earlier path");
 }
 
 #[test]

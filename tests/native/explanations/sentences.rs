@@ -61,6 +61,19 @@ fn a_purge_that_visits_each_cache_is_no_retry() {
 }
 
 #[test]
+fn an_event_that_serves_two_clients_tells_each_its_own_step() {
+    let path = last_path(&play("protocol primary-backup; request A buy; request B buy; wait 1s").0);
+    assert!(
+        path.steps
+            .last()
+            .unwrap()
+            .text
+            .starts_with("S1 gives ticket 2 to A"),
+        "{path:#?}"
+    );
+}
+
+#[test]
 fn a_path_beyond_the_limit_of_the_replay_claims_no_outcome() {
     let (player, _) = play(&format!(
         "{LED}; partition S1 A | S2 S3 S4 S5; client A set /app new; wait 50ms; isolate A; wait 400s; heal all; wait 1s"

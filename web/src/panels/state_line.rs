@@ -96,12 +96,12 @@ fn sentence(sentence: &Sentence, words: &mut Words, on: &Callback<Action>) -> Ht
 /// What to try next: acts that make sense in this very state, each a click.
 #[function_component]
 pub fn Tries(props: &StateProps) -> Html {
+    let leader =
+        crate::menus::offers::leader(&props.shown.view).map(|leader| leader.id.to_string());
     let one = |suggestion: &quorumscope_core::view::Suggestion| {
         // The recording keeps the word `leader`, so a later comparison strikes the leader of the other run, too.
         let line = match suggestion.line.split_once(' ') {
-            Some((verb @ ("crash" | "isolate"), _))
-                if suggestion.label.ends_with(", the leader") =>
-            {
+            Some((verb @ ("crash" | "isolate"), server)) if leader.as_deref() == Some(server) => {
                 format!("{verb} leader")
             }
             _ => suggestion.line.clone(),

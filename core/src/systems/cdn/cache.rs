@@ -160,7 +160,7 @@ impl Cache {
         if let Some(copy) = copy.filter(|it| self.is_fresh(it, cx.now)) {
             self.hits += 1;
             let why = format!(
-                "its copy is {} ms old, and counts as fresh",
+                "it counts its copy as {} ms old, and as fresh",
                 copy.age(cx.now).as_millis()
             );
             cx.tell(Note::turn(format!("gives {} to {asker}", copy.content)).because(why));

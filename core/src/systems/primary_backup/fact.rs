@@ -190,7 +190,10 @@ impl Explain for Fact {
             Self::Joins { .. } | Self::SendsState { .. } | Self::HasState { .. } => {
                 FactKind::Recovery.gist()
             }
-            Self::GivesTicket { .. } | Self::GivesTicketEarly { .. } => FactKind::Effect.gist(),
+            Self::GivesTicket { client, .. } | Self::GivesTicketEarly { client, .. } => {
+                FactKind::Effect.gist().peer(*client)
+            }
+            Self::TakesOrder { client, .. } => FactKind::Other.gist().peer(*client),
             _ => FactKind::Other.gist(),
         }
     }

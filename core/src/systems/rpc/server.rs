@@ -186,7 +186,7 @@ impl Exporter {
                 let (answer, why) = match last.result {
                     Some(balance) => (
                         Message::Result(ticket, balance),
-                        "it has the result already",
+                        "it already has a result under that number",
                     ),
                     None => (Message::Working(ticket), "the call still runs"),
                 };

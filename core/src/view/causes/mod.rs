@@ -75,6 +75,8 @@ pub(crate) struct Message {
     connection: Option<ConnectionId>,
     pub(crate) kind: BodyKind,
     pub(crate) says_yes: bool,
+    /// Whether it answers a message of the same kind, as some of Zab's do.
+    pub(crate) is_echo: bool,
     /// Whether it only says that a connection has ended.
     pub(crate) is_close: bool,
     pub(crate) concerns: Vec<Concern>,
@@ -257,6 +259,7 @@ impl Trace {
                 connection: flying.connection(),
                 kind: flying.body.kind(),
                 says_yes: kind(&flying.body).positive != Some(false),
+                is_echo: kind(&flying.body).reply && !flying.body.kind().row().is_reply,
                 is_close: matches!(flying.body, Body::Closed(_)),
                 concerns: world.concerns(flying),
                 delivery: Delivery::InFlight,

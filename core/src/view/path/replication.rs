@@ -1,7 +1,7 @@
 //! The steps of a log entry: its proposal, its copies, and its commit or deletion.
 
 use super::StepView;
-use super::steps::{Placed, Stage, Teller, names, one_each};
+use super::steps::{LONG_WAIT, Placed, Stage, Teller, names, one_each};
 use crate::concern::{Applied, Concern};
 use crate::gist::FactKind;
 use crate::ids::{Endpoint, ServerId};
@@ -22,9 +22,9 @@ impl Teller<'_> {
         let mut steps = vec![self.proposal(entry, decider)];
         if entry.result != Some(Applied::Duplicate) {
             let source = |copy: usize| trace.arrival(copy).map(|message| message.from);
-            let rounds = entry
-                .copies
-                .chunk_by(|one, next| source(one.1) == source(next.1) && one.0 != next.0);
+            let rounds = entry.copies.chunk_by(|one, next| {
+                source(one.1) == source(next.1) && one.0 != next.0 && self.is_soon(one.1, next.1)
+            });
             steps.extend(rounds.map(|copies| self.copies(entry, copies, decider)));
         }
         steps.extend(entry.commit().and_then(|commit| self.commit(entry, commit)));
@@ -38,6 +38,14 @@ impl Teller<'_> {
             .filter(|(_, moment)| matters(*moment));
         steps.extend(deletions.map(|(server, moment)| self.deletion(entry, *server, *moment)));
         steps
+    }
+
+    /// Whether two moments are close enough to be told as one step.
+    fn is_soon(&self, first: usize, second: usize) -> bool {
+        self.trace.moments[second]
+            .time
+            .since(self.trace.moments[first].time)
+            < LONG_WAIT
     }
 
     fn proposal(&self, entry: &Entry, decider: Option<Endpoint>) -> Placed {
@@ -57,6 +65,7 @@ impl Teller<'_> {
         };
         let mut sent = one_each(
             (entry.created..end)
+                .take_while(|moment| self.is_soon(entry.created, *moment))
                 .flat_map(|moment| trace.sent(moment))
                 .filter(carries_it),
         );

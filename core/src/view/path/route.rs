@@ -137,6 +137,12 @@ impl<'a> Route<'a> {
         let concerned = concerned(trace, request);
         let client = Some(request.id.client.into());
         let has_log = world.settings().protocol.has(Ability::Leader);
+        // Without a reply, the path ends at the last news. What follows a reply serves later requests.
+        let is_unanswered = !request.is_ok()
+            && !trace
+                .messages
+                .iter()
+                .any(|message| has_log && message.is_reply() && request.owns(message));
         let is_goal = |index: &usize| {
             let moment = &trace.moments[*index];
             let is_told = |message: &Message| {
@@ -154,9 +160,9 @@ impl<'a> Route<'a> {
                 || moment.client().is_none()
                     && facts.any(|(record, gist)| {
                         !has_log && record.fact.weight() == Weight::Turn
-                            || !request.is_ok() && gist.kind != FactKind::Routine
+                            || is_unanswered && gist.kind != FactKind::Routine
                     })
-                || !request.is_ok()
+                || is_unanswered
                     && trace
                         .arrival(*index)
                         .is_some_and(|message| Some(message.from) == client && is_told(message))
@@ -203,6 +209,16 @@ pub(super) fn concerned(trace: &Trace, request: &Request) -> Vec<bool> {
         let is_open = request.ended.is_none_or(|end| index <= end);
         concerned[index] = match trace.arrival(index) {
             Some(message) if !message.concerns.is_empty() => request.owns(message),
+            // A server that answers the client goes on with the next request in the same step.
+            Some(message)
+                if message.sender.is_some_and(|sender| {
+                    trace
+                        .sent(sender)
+                        .any(|reply| reply.to == request.id.client.into() && request.owns(reply))
+                }) =>
+            {
+                false
+            }
             _ => {
                 inherits
                     && moment.trigger != Trigger::Timer

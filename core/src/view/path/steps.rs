@@ -18,7 +18,7 @@ use crate::view::{LineView, plain_line, state_of, story_of};
 const MAX_STEPS: usize = 15;
 const MAX_NOTIFICATIONS: usize = 8;
 /// A step says how long the request waited before it, from this long on.
-const LONG_WAIT: Duration = Duration::from_millis(20);
+pub(super) const LONG_WAIT: Duration = Duration::from_millis(20);
 
 pub(super) struct Teller<'a> {
     pub(super) trace: &'a Trace,
@@ -499,6 +499,12 @@ impl Teller<'_> {
 
 /// What a message does, as a clause.
 fn message_words(message: &Message) -> String {
+    if message.is_echo {
+        return format!(
+            "{} answers the {} of {}",
+            message.from, message.kind, message.to
+        );
+    }
     // On a path, a heartbeat has another purpose than its usual one: it confirms a read.
     if message.is_routine() {
         return format!("{} sends {} to {}", message.from, message.kind, message.to);

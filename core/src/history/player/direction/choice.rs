@@ -193,6 +193,7 @@ impl Choice<'_> {
             Campaign => 4,
             Connection if row.gist.is_protocol && !self.subjects.claims.is_empty() => return None,
             Proposal | Append | Connection => 3,
+            Loss if !self.has_layers => 4,
             Commit | Loss => 2,
             _ => return None,
         };

@@ -6,6 +6,7 @@ use super::acts;
 use super::subjects::Subjects;
 use super::writes::Write;
 use crate::client::ClientFact;
+use crate::client::recipes::Progress;
 use crate::concern::Applied;
 use crate::explain::{Explain, Weight};
 use crate::gist::{FactKind, Gist};
@@ -256,6 +257,13 @@ impl Rows<'_> {
             (FactKind::Routine | FactKind::Defeat | FactKind::Proposal | FactKind::Learn, _) => {
                 false
             }
+            (
+                _,
+                Fact::Client(ClientFact::Recipe {
+                    progress: Progress::Done,
+                    ..
+                }),
+            ) => subjects.claims.is_empty(),
             (FactKind::Request, fact) => fact.weight() == Weight::Turn,
             // The entry of a request has rows of its own, which name the request.
             (FactKind::Append | FactKind::Commit, _)

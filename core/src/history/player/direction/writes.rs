@@ -28,7 +28,7 @@ impl Write<'_> {
             (
                 FactKind::Retry,
                 " again",
-                Some("the request was passed on a second time".into()),
+                Some("the client's server has passed it on a second time".into()),
             )
         } else {
             (FactKind::Proposal, "", None)

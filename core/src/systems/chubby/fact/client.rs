@@ -183,10 +183,11 @@ impl Explain for ClientFact {
 
     fn gist(&self) -> Gist {
         match self {
-            Self::FoundMaster(server) | Self::LostMaster(server) | Self::AsksAll(server) => {
+            Self::LostMaster(server) | Self::AsksAll(server) => {
                 FactKind::Connection.gist().peer(*server)
             }
-            Self::SessionEnded { is_idle: true }
+            Self::FoundMaster(_)
+            | Self::SessionEnded { is_idle: true }
             | Self::SessionOpened
             | Self::LeaseRenewed { .. } => FactKind::Routine.gist(),
             Self::Jeopardy { .. }

@@ -211,7 +211,7 @@ impl Explain for ClientFact {
                 result: Ok(Answer::Holds(revision)),
                 ..
             } => {
-                format!("its key, from revision {revision}, was the oldest when it last looked")
+                format!("it last saw no key older than its own, from revision {revision}")
             }
             Self::Resumed { from: 1.., .. } => "it needs nothing before that revision".into(),
             Self::WatchCompacted {
