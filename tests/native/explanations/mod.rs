@@ -92,7 +92,7 @@ impl Oracle<'_> {
         let Some((leader, log)) = &self.log else {
             return;
         };
-        for entry in log {
+        for entry in log.iter().filter(|entry| !entry.is_compacted) {
             let path = self.path(
                 self.player
                     .subject_of_entry(*leader, entry.view.index)
@@ -372,6 +372,14 @@ fn paths_through_a_log_are_true() {
             checked.iter().any(|checked| checked.contains_key(claim)),
             "no run has shown that {claim}"
         );
+    }
+}
+
+/// A request that is overtaken, a read beside an expiry, a leader that has caught up by SNAP, and two reads in one round.
+#[test]
+fn paths_are_true_in_rare_runs() {
+    for (protocol, seed) in [("raft", 36), ("raft", 575), ("zab", 18), ("etcd", 475)] {
+        assert!(!judge(protocol, seed..seed + 1).is_empty());
     }
 }
 

@@ -25,10 +25,37 @@ pub(super) struct Committed {
     pub(super) write: Option<usize>,
     /// The zxid or revision of its change, if it has changed the key.
     pub(super) change: Option<u64>,
+    /// Whether a snapshot has replaced it in the last leader's log.
+    pub(super) is_compacted: bool,
 }
 
 /// The last leader of a twin run, and its committed entries.
 pub(super) fn final_log(twin: &Player, protocol: &str) -> Option<(ServerId, Vec<Committed>)> {
+    let (leader, mut log) = leaders_log(twin, protocol)?;
+    // Under Zab, a server that has caught up by SNAP lacks the older entries. Earlier leaders have had them.
+    let begin = twin
+        .world()
+        .server(leader)
+        .and_then(|server| Some(server.zab()?.log().begin()));
+    let mut earlier = twin.clone();
+    for command in twin.commands().iter().filter(|_| begin > Some(Zxid::ZERO)) {
+        earlier.seek(Time::from_micros(command.at.as_micros() - 1));
+        for entry in leaders_log(&earlier, protocol)
+            .into_iter()
+            .flat_map(|(_, log)| log)
+        {
+            if entry.view.zxid <= begin && log.iter().all(|known| known.name != entry.name) {
+                log.push(Committed {
+                    is_compacted: true,
+                    ..entry
+                });
+            }
+        }
+    }
+    Some((leader, log))
+}
+
+fn leaders_log(twin: &Player, protocol: &str) -> Option<(ServerId, Vec<Committed>)> {
     let leader = leader_of(twin.world())?;
     let server = twin.world().server(leader);
     let place = |data: &Option<Data>| {
@@ -79,6 +106,7 @@ pub(super) fn final_log(twin: &Player, protocol: &str) -> Option<(ServerId, Vec<
             name,
             write,
             change,
+            is_compacted: false,
         }
     });
     Some((leader, entries.collect()))

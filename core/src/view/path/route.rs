@@ -17,6 +17,8 @@ pub(super) struct Route<'a> {
     pub(super) moments: Vec<usize>,
     /// Whether the path goes through the log. Only messages and facts that name the request then belong to it.
     pub(super) is_logged: bool,
+    /// Whether it is a read in a service with a log. The changes that its server applies meanwhile are not its own.
+    is_read: bool,
 }
 
 impl<'a> Route<'a> {
@@ -28,11 +30,12 @@ impl<'a> Route<'a> {
             entries,
             moments: Vec::new(),
             is_logged,
+            is_read: !is_logged && world.settings().protocol.has(Ability::Leader),
         };
         route.moments = if is_logged {
             route.named_moments(trace, request)
         } else {
-            route.caused_moments(trace, world, request)
+            route.caused_moments(trace, request)
         };
         route
     }
@@ -61,6 +64,7 @@ impl<'a> Route<'a> {
             entries,
             moments,
             is_logged: true,
+            is_read: false,
         }
     }
 
@@ -72,6 +76,7 @@ impl<'a> Route<'a> {
             entries: Vec::new(),
             moments,
             is_logged: false,
+            is_read: false,
         }
     }
 
@@ -91,8 +96,11 @@ impl<'a> Route<'a> {
         };
         let is_foreign =
             matches!(gist.peer, Some(Endpoint::Client(client)) if client != request.id.client);
-        let is_plain = if gist.is_protocol {
-            matches!(gist.kind, FactKind::Other | FactKind::Wait)
+        let is_plain = if gist.is_protocol || self.is_read {
+            matches!(
+                gist.kind,
+                FactKind::Other | FactKind::Wait | FactKind::Reply
+            )
         } else {
             record.who.is_some()
         };
@@ -133,10 +141,10 @@ impl<'a> Route<'a> {
     }
 
     /// The attempts of a request that needs no log, each with the chain of causes to its answer or its last news.
-    fn caused_moments(&self, trace: &Trace, world: &World, request: &Request) -> Vec<usize> {
+    fn caused_moments(&self, trace: &Trace, request: &Request) -> Vec<usize> {
         let concerned = concerned(trace, request);
         let client = Some(request.id.client.into());
-        let has_log = world.settings().protocol.has(Ability::Leader);
+        let has_log = self.is_read;
         // Without a reply, the path ends at the last news. What follows a reply serves later requests.
         let is_unanswered = !request.is_ok()
             && !trace

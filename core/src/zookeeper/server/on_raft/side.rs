@@ -271,10 +271,13 @@ impl RaftSide {
         })
     }
 
-    /// Whether applying an entry would only repeat the answer of an earlier one.
+    /// Whether applying an entry would only repeat the success of an earlier one. A session also has an error ready for a
+    /// request that has been overtaken, and that is a refusal.
     pub(in crate::zookeeper::server) fn is_duplicate(&self, content: &Content<Command>) -> bool {
-        self.replica.rules().deduplicate
-            && matches!(content, Content::Command(command) if self.service.remembered(command).is_some())
+        let Content::Command(command) = content else {
+            return false;
+        };
+        self.replica.rules().deduplicate && matches!(self.service.remembered(command), Some(Ok(_)))
     }
 
     /// The zxid of the entry that was applied last: its place in the log.
