@@ -61,6 +61,31 @@ fn a_purge_that_visits_each_cache_is_no_retry() {
 }
 
 #[test]
+fn amid_reconnections_a_crash_keeps_its_election_and_a_missed_event_names_its_write() {
+    let watches = ["B", "C", "D", "E", "F"]
+        .map(|client| format!("client {client} get /app watch"))
+        .join("; ");
+    let (player, _) = play(&format!(
+        "{LED}; {watches}; wait 1s; client A set /app new; until S2 log 9 and S3 log 9; crash S1; wait 2s"
+    ));
+    let path = |words| {
+        let row = episodes(&player)
+            .into_iter()
+            .rfind(|episode| episode.row.line.text.contains(words));
+        Follower::new(&player, row.unwrap().subject)
+            .path(&player)
+            .unwrap()
+    };
+    assert!(
+        path("crashed")
+            .steps
+            .iter()
+            .any(|step| step.text.contains("becomes leader"))
+    );
+    assert_eq!(path("fires").request, last_path(&player).request);
+}
+
+#[test]
 fn an_event_that_serves_two_clients_tells_each_its_own_step() {
     let path = last_path(&play("protocol primary-backup; request A buy; request B buy; wait 1s").0);
     assert!(

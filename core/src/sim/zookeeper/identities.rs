@@ -9,7 +9,7 @@ use crate::machine::payload::ZabTxn;
 use crate::machine::{ClientInput, PeerMessage, ToClient, ToServer};
 use crate::sim::{Body, InFlight, LogEntry, Packet, World};
 use crate::zab::{self, ToLeader, ToLearner};
-use crate::zookeeper::{Command, Txn};
+use crate::zookeeper::{Command, EventKind, Txn, WatchEvent};
 
 impl World {
     /// The log of a server under Zab: in memory while it runs, and else on its disk.
@@ -69,6 +69,9 @@ impl World {
                 ToClient::Event {
                     zxid: Some(zxid), ..
                 } => vec![Concern::Change(zxid.number())],
+                ToClient::Event { ref event, .. } => {
+                    Vec::from_iter(self.missed_change(message.from, event))
+                }
                 _ => Vec::new(),
             },
             Body::Wire(..) | Body::Closed(_) => Vec::new(),
@@ -90,6 +93,26 @@ impl World {
             Command::key(session, server, xid)?,
             is_write,
         ))
+    }
+
+    /// The change that a client has missed while it was away. The server goes by the znode's stat, and a deleted one has none.
+    fn missed_change(&self, from: Endpoint, event: &WatchEvent) -> Option<Concern> {
+        let Endpoint::Server(server) = from else {
+            return None;
+        };
+        let stat = self
+            .server(server)?
+            .service()
+            .tree()
+            .get(&event.path)?
+            .stat();
+        let zxid = match event.kind {
+            EventKind::NodeCreated => stat.czxid,
+            EventKind::NodeDataChanged => stat.mzxid,
+            EventKind::NodeChildrenChanged => stat.pzxid,
+            EventKind::NodeDeleted => return None,
+        };
+        Some(Concern::Change(zxid.number()))
     }
 
     pub(in crate::sim) fn operation_of_frame(&self, id: ClientId, frame: &ToServer) -> Option<u64> {

@@ -262,7 +262,8 @@ fn add(entries: &mut Vec<Entry>, world: &World, leader: ServerId, position: u64,
             decision: None,
             result: new.result,
             executions: Vec::new(),
-            revision: None,
+            // Zab can apply a transaction without a report, when it replays its log.
+            revision: (Naming::of(world) == Naming::Zxid).then_some(position),
         };
         // A deposed leader may not have heard of its successor yet.
         let is_late = world

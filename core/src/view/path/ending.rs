@@ -3,7 +3,7 @@
 use serde::Serialize;
 
 use super::route::concerned;
-use super::steps::names;
+use super::step::names;
 use crate::concern::{Applied, EntryId};
 use crate::gist::FactKind;
 use crate::sim::World;

@@ -3,10 +3,10 @@
 //! A fault acts mostly by silence, and silence sends no message. So a timeout counts as its consequence if the fault has
 //! kept a message from that process, or has silenced the peer whose last message set the timer.
 
-use super::steps::{names, shorten};
+use super::step::{MAX_STEPS, names, shorten};
 use super::{Answer, Ending, Hop, PathView, StepView};
 use crate::concern::Concern;
-use crate::explain::Weight;
+use crate::explain::{Explain, Weight};
 use crate::gist::FactKind;
 use crate::ids::{Endpoint, ServerId};
 use crate::server::ServerFact;
@@ -69,12 +69,20 @@ impl PathView {
             *line = plain_line(world, record);
             actor(record, &mut line.text);
         };
-        for folded in fold_story(
+        let mut rows = fold_story(
             told.map(|(record, _)| record),
             Weight::Step,
             usize::MAX,
             &words,
-        ) {
+        );
+        // The reconnections of many clients would crowd out the election.
+        if rows.len() + MAX_REQUESTS > MAX_STEPS {
+            rows.retain(|row| {
+                !matches!(row.first.who, Some(Endpoint::Client(_)))
+                    || row.first.fact.gist().kind == FactKind::Status
+            });
+        }
+        for folded in rows {
             let Some(moment) = trace.moment_of(folded.last.event) else {
                 continue;
             };
@@ -223,7 +231,7 @@ impl Fault<'_> {
                 match gist.kind {
                     FactKind::Campaign if caused[index] => candidates.extend(record.who),
                     FactKind::Victory | FactKind::Connection => {
-                        candidates.retain(|candidate| Some(*candidate) != record.who)
+                        candidates.retain(|candidate| Some(*candidate) != record.who);
                     }
                     _ => {}
                 }

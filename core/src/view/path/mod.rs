@@ -9,6 +9,7 @@ mod fault;
 mod origin;
 mod replication;
 mod route;
+mod step;
 mod steps;
 
 use serde::Serialize;

@@ -1,7 +1,8 @@
 //! The steps of a log entry: its proposal, its copies, and its commit or deletion.
 
 use super::StepView;
-use super::steps::{LONG_WAIT, Placed, Stage, Teller, names, one_each};
+use super::step::{names, one_each};
+use super::steps::{LONG_WAIT, Placed, Stage, Teller};
 use crate::concern::{Applied, Concern};
 use crate::gist::FactKind;
 use crate::ids::{Endpoint, ServerId};

@@ -1,7 +1,8 @@
 //! Puts a route into words: one step for each visit to a server or client.
 
 use super::route::Route;
-use super::{Hop, PathView, StepKind, StepView};
+use super::step::{one_each, shorten};
+use super::{PathView, StepKind, StepView};
 use crate::concern::Concern;
 use crate::explain::{Explain, Weight};
 use crate::gist::FactKind;
@@ -10,12 +11,10 @@ use crate::sentence::{Topic, Urgency};
 use crate::sim::{Record, World};
 use crate::sorting::SharedSort;
 use crate::time::Duration;
-use crate::view::causes::{Delivery, Message, Request, Trace, Trigger};
-use crate::view::story::{List, sentence};
+use crate::view::causes::{Message, Request, Trace, Trigger};
+use crate::view::story::sentence;
 use crate::view::{LineView, plain_line, state_of, story_of};
 
-/// The most steps before the notifications. A longer path loses its middle.
-const MAX_STEPS: usize = 15;
 const MAX_NOTIFICATIONS: usize = 8;
 /// A step says how long the request waited before it, from this long on.
 pub(super) const LONG_WAIT: Duration = Duration::from_millis(20);
@@ -38,111 +37,6 @@ pub(super) enum Stage {
 
 /// A step with its moment.
 pub(super) type Placed = ((usize, Stage), StepView);
-
-impl StepView {
-    pub(super) fn new(trace: &Trace, moment: usize, at: Endpoint, clause: &str) -> Self {
-        Self {
-            time: trace.moments[moment].time,
-            at,
-            text: sentence(clause),
-            notes: Vec::new(),
-            hops: Vec::new(),
-            kind: StepKind::Forward,
-        }
-    }
-
-    pub(super) fn because(mut self, why: Option<String>) -> Self {
-        self.notes.extend(why.map(|why| sentence(&why)));
-        self
-    }
-
-    pub(super) fn stops(self) -> Self {
-        Self {
-            kind: StepKind::Stop,
-            ..self
-        }
-    }
-
-    /// Adds the hops of messages, and says which of them are lost.
-    pub(super) fn sending(mut self, messages: &[&Message]) -> Self {
-        let lost: Vec<_> = messages
-            .iter()
-            .filter(|message| message.is_lost())
-            .collect();
-        let is_fan = messages.iter().any(|message| message.to != messages[0].to);
-        if is_fan && messages.iter().all(|message| message.from == self.at) {
-            self.notes.push(format!(
-                "It sends {} to {}.",
-                messages[0].kind,
-                names(messages.iter().map(|message| message.to))
-            ));
-        }
-        let way = if is_fan || messages.len() == 1 {
-            format!("to {}", names(lost.iter().map(|message| message.to)))
-        } else {
-            format!("from {}", names(lost.iter().map(|message| message.from)))
-        };
-        match lost[..] {
-            [] => {}
-            [
-                Message {
-                    from,
-                    to,
-                    delivery: Delivery::Lost(_, why),
-                    ..
-                },
-            ] => self.notes.push(format!(
-                "The message {way} is lost, because {}.",
-                why.reason(*from, *to)
-            )),
-            _ => self.notes.push(format!("The messages {way} are lost.")),
-        }
-        self.hops
-            .extend(messages.iter().map(|message| Hop::of(message)));
-        self
-    }
-}
-
-impl Hop {
-    pub(super) const fn of(message: &Message) -> Self {
-        Self {
-            from: message.from,
-            to: message.to,
-            is_lost: message.is_lost(),
-        }
-    }
-}
-
-/// `S1, S2 and S4`.
-pub(super) fn names(ends: impl Iterator<Item = Endpoint>) -> String {
-    let mut ends: Vec<_> = ends.collect();
-    ends.shared_sort();
-    ends.dedup();
-    List(&ends).to_string()
-}
-
-/// Keeps the first message to each receiver.
-pub(super) fn one_each<'a>(messages: impl Iterator<Item = &'a Message>) -> Vec<&'a Message> {
-    let mut kept: Vec<&Message> = Vec::new();
-    for message in messages {
-        if kept.iter().all(|other| other.to != message.to) {
-            kept.push(message);
-        }
-    }
-    kept
-}
-
-/// Leaves out the middle of a long list of steps.
-pub(super) fn shorten(steps: &mut Vec<StepView>) {
-    if steps.len() > MAX_STEPS + 1 {
-        let surplus = steps
-            .drain(MAX_STEPS / 3..steps.len() - 2 * MAX_STEPS / 3)
-            .count();
-        steps[MAX_STEPS / 3 - 1]
-            .notes
-            .push(format!("The next {surplus} steps are left out."));
-    }
-}
 
 impl Teller<'_> {
     pub(super) fn path(&self) -> PathView {
