@@ -70,7 +70,7 @@ pub struct World {
     /// Present in a replay that looks for exact causes.
     pub(super) probe: Option<Box<Probe>>,
     /// The last command that set an election timer. No link is to blame for that timeout.
-    pub(super) forced_timeout: Option<EventId>,
+    pub(crate) forced_timeout: Option<EventId>,
     commit: Option<Commit>,
     /// See [`World::foremost`].
     pub(super) foremost: Option<Arc<Node>>,

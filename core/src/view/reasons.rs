@@ -1,8 +1,8 @@
 //! Reasons that are true only under certain rules and settings, or while no server lies. A fact does not know those.
 
 use super::{LineView, List};
-use crate::ids::{Endpoint, ServerId};
-use crate::raft::{MembershipFact, RaftFact, ReadFact};
+use crate::ids::{Endpoint, EventId, ServerId};
+use crate::raft::{CampaignFact, ElectionReason, MembershipFact, RaftFact, ReadFact};
 use crate::server::ServerFact;
 use crate::sim::{Fact, Record, World, rules};
 use crate::zab::{Pair, ZabFact};
@@ -32,9 +32,30 @@ pub(crate) fn amend(world: &World, record: &Record, line: &mut LineView) {
             Pair(*zxid)
         );
     }
+    amend_timeout(record, line, |event| world.forced_timeout == Some(event));
     line.rule.take_if(|cited| {
         rules(settings.protocol).any(|rule| rule.rule() == *cited && settings.is_off(rule.name))
     });
+}
+
+/// No leader is silent if a command has made the election timer run out. `sets_timer` knows the events of such commands.
+pub(crate) fn amend_timeout(
+    record: &Record,
+    line: &mut LineView,
+    sets_timer: impl Fn(EventId) -> bool,
+) {
+    let Fact::Raft(
+        RaftFact::StoodForElection { reason, .. }
+        | RaftFact::Campaign(CampaignFact::AsksForPreVotes { reason, .. }),
+    ) = &record.fact
+    else {
+        return;
+    };
+    if matches!(reason, ElectionReason::SilentLeader { .. })
+        && (sets_timer(record.event) || record.cause.is_some_and(sets_timer))
+    {
+        line.why = Some("its election timer was made to run out".into());
+    }
 }
 
 fn reason(world: &World, fact: &Fact) -> Option<String> {

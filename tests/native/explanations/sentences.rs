@@ -156,8 +156,14 @@ fn a_crash_leads_to_an_election_only_if_it_has_caused_one() {
 }
 
 #[test]
-fn a_repair_is_not_blamed_for_what_came_before_or_after_it() {
+fn a_row_is_not_blamed_for_what_came_before_or_after_it() {
     for (script, act, told, untold) in [
+        (
+            "partition S1 A | S2 S3 S4 S5; client A set /app new; wait 2s; heal all; wait 1s",
+            "S1 deletes",
+            "A sends `set /app`",
+            "session ends",
+        ),
         (
             "crash S2; wait 1s; restart S2; wait 500ms; pause leader; wait 1s",
             "restarted S2",
@@ -221,6 +227,11 @@ fn a_watch_stands_below_its_change_even_if_the_writer_hears_later() {
 #[test]
 fn a_reason_is_what_the_server_has_decided_by() {
     for (script, truth, falsehood) in [
+        (
+            "timeout S1; wait 1s; timeout S2; wait 5ms",
+            "made to run out",
+            "heard nothing",
+        ),
         (
             "servers 3; seed 5; off read_fresh_acks; until S1 committed 1 and caught up; client A open S1 timeout 2s; \
              until client A idle and caught up; client A create /price \"10\"; until client A idle and caught up; \

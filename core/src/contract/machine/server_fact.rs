@@ -156,7 +156,7 @@ impl Explain for ServerFact {
                     .into()
             }
             Self::ClosedConnection { reason, .. } => match reason {
-                CloseReason::NoLeader => "it knows no leader, so it cannot serve clients".into(),
+                CloseReason::NoLeader => "it knows no leader, or the leader has changed".into(),
                 CloseReason::ClientIsAhead => {
                     "the client has seen a later state than this server holds".into()
                 }

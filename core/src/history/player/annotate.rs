@@ -18,6 +18,11 @@ impl Player {
 
     pub(super) fn annotate(&self, record: &Record, line: &mut LineView) {
         reasons::amend(self.world(), record, line);
+        // A world remembers only its latest such command.
+        reasons::amend_timeout(record, line, |event| {
+            self.records_of(event)
+                .any(|act| matches!(act.fact, Fact::World(WorldFact::TimerSet { .. })))
+        });
         let (Fact::Client(fact), Some(Endpoint::Client(client))) = (&record.fact, record.who)
         else {
             return;

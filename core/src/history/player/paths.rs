@@ -63,7 +63,7 @@ impl Follower {
         };
         // The requests of a load have no client, so their entries have no beginning to find.
         let lacks_beginning = origin.is_none()
-            && replay.trace.len() as u64 > BEHIND[0]
+            && replay.trace.len() as u64 > BEHIND[1] / 2
             && replay.world().load().is_none();
         Self {
             subject,
@@ -193,8 +193,9 @@ impl Follower {
             }
             (Origin::Entries(ids), _) => PathView::of_entries(trace, world, entries(trace, ids)),
             (Origin::Act, Some(moment)) => {
-                PathView::of_act(trace, world, moment, &|record, text| {
-                    player.name_actor(record.event, text);
+                PathView::of_act(trace, world, moment, &|record, line| {
+                    player.annotate(record, line);
+                    player.name_actor(record.event, &mut line.text);
                 })
             }
             (Origin::Chain, Some(moment)) => PathView::of_moment(trace, world, moment),

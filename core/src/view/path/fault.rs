@@ -27,12 +27,12 @@ struct Fault<'a> {
 }
 
 impl PathView {
-    /// The path of the command at the moment `start`. `actor` names who gave the command of a moment.
+    /// The path of the command at the moment `start`. `annotate` adds what only the player knows, such as who gave a command.
     pub(crate) fn of_act(
         trace: &Trace,
         world: &World,
         start: usize,
-        actor: &dyn Fn(&Record, &mut String),
+        annotate: &dyn Fn(&Record, &mut LineView),
     ) -> Self {
         let fault = Fault {
             trace,
@@ -67,7 +67,7 @@ impl PathView {
         });
         let words = |record: &Record, line: &mut LineView| {
             *line = plain_line(world, record);
-            actor(record, &mut line.text);
+            annotate(record, line);
         };
         let mut rows = fold_story(
             told.map(|(record, _)| record),

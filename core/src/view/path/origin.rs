@@ -43,6 +43,10 @@ impl Origin {
         {
             return Self::of_entry(trace, entry?);
         }
+        if moment.has(FactKind::Discard) {
+            let is_deleted = |entry: &&Entry| entry.deletions.iter().any(|(_, at)| *at == index);
+            return Self::of_entry(trace, trace.entries.iter().rfind(is_deleted)?);
+        }
         let is_named = |request: &&Request| {
             moment
                 .facts

@@ -187,7 +187,12 @@ impl Teller<'_> {
             .iter()
             .flat_map(facts)
             .rev()
-            .max_by_key(|(record, gist)| (record.fact.weight(), gist.kind != FactKind::Routine))?;
+            .max_by_key(|(record, gist)| {
+                (
+                    record.fact.weight(),
+                    !matches!(gist.kind, FactKind::Routine | FactKind::Act),
+                )
+            })?;
         let mut line = plain_line(self.world, record);
         let peers = self.peers(visit);
         let alike = peers
