@@ -2,6 +2,8 @@
 //!
 //! The services have these identities anyway, so no message grows and no digest changes.
 
+use std::sync::Arc;
+
 use serde::Serialize;
 
 use crate::digest::Unhashed;
@@ -99,19 +101,23 @@ pub(crate) struct Execution {
 
 /// The executions of a server's present step. Only a traced world collects them.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
-pub(crate) struct Executions(Unhashed<Option<Vec<Execution>>>);
+pub(crate) struct Executions {
+    step: Unhashed<Option<Vec<Execution>>>,
+    /// The keys that traced steps have deleted, each with its revision. A deleted key keeps no revision itself.
+    deletions: Unhashed<Vec<(Arc<str>, u64)>>,
+}
 
 impl Executions {
     pub(crate) fn start(&mut self) {
-        self.0.0 = Some(Vec::new());
+        self.step.0 = Some(Vec::new());
     }
 
     pub(crate) const fn is_on(&self) -> bool {
-        self.0.0.is_some()
+        self.step.0.is_some()
     }
 
     pub(crate) fn push(&mut self, position: u64, result: Applied, revision: Option<u64>) {
-        if let Some(executions) = &mut self.0.0 {
+        if let Some(executions) = &mut self.step.0 {
             executions.push(Execution {
                 position,
                 result,
@@ -120,7 +126,21 @@ impl Executions {
         }
     }
 
+    pub(crate) fn push_deletion(&mut self, key: &Arc<str>, revision: u64) {
+        self.deletions.0.push((key.clone(), revision));
+    }
+
+    /// The revisions that have deleted a key since the trace began.
+    pub(crate) fn deletions_of(&self, key: &str) -> impl Iterator<Item = u64> {
+        let own = self
+            .deletions
+            .0
+            .iter()
+            .filter(move |(own, _)| **own == *key);
+        own.map(|(_, revision)| *revision)
+    }
+
     pub(crate) fn finish(&mut self) -> Vec<Execution> {
-        self.0.0.take().unwrap_or_default()
+        self.step.0.take().unwrap_or_default()
     }
 }

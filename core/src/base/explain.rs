@@ -65,6 +65,11 @@ pub trait Explain {
     /// `stands for election in term 4`.
     fn what(&self) -> String;
 
+    /// The same for several servers: `stand for election in term 4`. Without it, the story says "each of S1 and S2".
+    fn plural(&self) -> Option<String> {
+        None
+    }
+
     /// Why, as the rest of a sentence that begins with "because": `its election timer ran down`.
     fn why(&self) -> Option<String> {
         None
@@ -126,6 +131,9 @@ macro_rules! explain_by {
         impl Explain for $fact {
             fn what(&self) -> String {
                 self.$inner().what()
+            }
+            fn plural(&self) -> Option<String> {
+                self.$inner().plural()
             }
 
             fn why(&self) -> Option<String> {

@@ -77,13 +77,9 @@ impl Sentence {
     /// Moves the first sentence that names a part of `subject` to the front.
     pub fn lead_with(sentences: &mut [Self], subject: &About) {
         let is_about = |sentence: &Self| {
-            let text = sentence.to_string();
-            let named = Part::named_in(&text).endpoints;
-            subject.endpoints.iter().any(|end| named.contains(end))
-                || subject
-                    .znode
-                    .as_ref()
-                    .is_some_and(|path| text.contains(path))
+            let is_meant = |part: &Part| matches!((part, &subject.znode), (Part::Znode(own), Some(path)) if own.starts_with(path));
+            subject.endpoints.iter().any(|end| sentence.names(*end))
+                || sentence.parts.iter().any(is_meant)
         };
         if let Some(place) = sentences.iter().position(is_about) {
             sentences[..=place].rotate_right(1);
@@ -139,8 +135,24 @@ fn follows_a_name(words: &str) -> bool {
 }
 
 impl Part {
-    /// A text in parts, with every name of a server or a client as a part of its own.
+    /// An author's text in parts, with every name of a server or a client as a part of its own.
     pub fn of_text(text: &str) -> Vec<Self> {
+        Self::split_at_names(text, follows_a_name)
+    }
+
+    /// A clause of a fact as a whole sentence. An article is still in lower case there, so `A` is always the client.
+    pub(crate) fn of_clause(clause: &str) -> Vec<Self> {
+        let mut parts = Self::split_at_names(clause, |_| true);
+        if let Some(Self::Text(text)) = parts.first_mut()
+            && let Some(first) = text.get_mut(..1)
+        {
+            first.make_ascii_uppercase();
+        }
+        ".".say(&mut parts);
+        parts
+    }
+
+    fn split_at_names(text: &str, is_after_name: fn(&str) -> bool) -> Vec<Self> {
         let mut parts = Vec::new();
         let mut unread = text;
         for piece in text
@@ -155,7 +167,7 @@ impl Part {
                 _ if before.matches('`').count() % 2 == 1 => None,
                 _ if piece == "A "
                     && (before.is_empty() || before.ends_with(". "))
-                    && !follows_a_name(unread) =>
+                    && !is_after_name(unread) =>
                 {
                     None
                 }

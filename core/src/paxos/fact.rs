@@ -267,6 +267,22 @@ impl Explain for Fact {
         }
     }
 
+    fn plural(&self) -> Option<String> {
+        Some(match self {
+            Self::Promised {
+                ballot,
+                reported: 0,
+            } => format!("promise ballot {ballot}, and have no accepted value to report"),
+            Self::Refused { ballot, .. } => format!("refuse ballot {ballot}"),
+            Self::Follows { ballot } => {
+                format!("follow {} and grant it the master lease", ballot.by)
+            }
+            Self::Accepted { ballot, slots } => format!("accept {slots} in ballot {ballot}"),
+            Self::Executes { slots } => format!("execute {slots}"),
+            _ => return None,
+        })
+    }
+
     fn why(&self) -> Option<String> {
         Some(match self {
             Self::Campaigns { .. } => "its election timer ran out".into(),

@@ -2,6 +2,7 @@
 //!
 //! Views and conditions use these trait objects, so their code exists once for all services.
 
+use std::any::Any;
 use std::fmt::{self, Display};
 
 use super::{
@@ -51,7 +52,7 @@ macro_rules! erase_payload {
             $($(#[$own_doc])* fn $own(&self $(, $own_arg: $OwnArg)*) -> $OwnOut;)*
         }
 
-        impl<P: Payload + Display> $Trait for $Type<P> {
+        impl<P: Payload + Display + 'static> $Trait for $Type<P> {
             $(fn $name(&self $(, $arg: $Arg)*) -> $Out {
                 Self::$name(self $(, $arg)*)
             })*
@@ -117,6 +118,13 @@ erase_payload! {
             };
             Some((entry.term, kind, &entry.content))
         }
+        /// The command of an entry, for a view that knows the service.
+        fn command(&self, index: Index) -> Option<&dyn Any> {
+            match &self.get(index)?.content {
+                Content::Command(command) => Some(command),
+                Content::Noop | Content::Configuration(_) => None,
+            }
+        }
     }
 }
 
@@ -155,7 +163,7 @@ pub(crate) struct SnapshotMeta<'a> {
 }
 
 impl<'a> Persistent<'a> {
-    pub(crate) fn on_disk<P: Payload + Display>(disk: &'a Durable<P>) -> Self {
+    pub(crate) fn on_disk<P: Payload + Display + 'static>(disk: &'a Durable<P>) -> Self {
         Self::new(
             disk.hard,
             &disk.log,
@@ -164,7 +172,7 @@ impl<'a> Persistent<'a> {
         )
     }
 
-    fn new<P: Payload + Display>(
+    fn new<P: Payload + Display + 'static>(
         hard: HardState,
         log: &'a Log<P>,
         snapshot: Option<&'a Snapshot<P>>,

@@ -1,13 +1,13 @@
 //! Makes a view of a world.
 
 use super::{
-    BallotView, ClientView, ClockView, CommitView, ConfigurationView, DeathView, DiskView,
-    EntryView, Family, LinkView, MessageView, PeerView, ServerView, SnapshotView, TimerView,
-    TransferView, VIEW_VERSION, View, Vote,
+    BallotView, ClockView, CommitView, ConfigurationView, DeathView, DiskView, EntryView, Family,
+    LinkView, MessageView, PeerView, ServerView, SnapshotView, TimerView, TransferView,
+    VIEW_VERSION, View, Vote,
 };
 use crate::bandwidth::Bandwidth;
 use crate::contract::{self, gated};
-use crate::ids::{ClientId, Endpoint, ServerId};
+use crate::ids::{Endpoint, ServerId};
 use crate::quorum::Quorum;
 use crate::raft::{
     AnyLog, AnyReplica, Ballot, Configuration, Index, Persistent, ProgressState, Role,
@@ -19,6 +19,7 @@ use crate::sorting::SharedSort;
 use crate::time::Duration;
 
 use super::client::client;
+use super::labels::{self, Labels};
 use super::tree::znodes;
 
 /// How long a dead message stays in view.
@@ -59,9 +60,7 @@ impl View {
                 .collect(),
         };
         let nodes = world.nodes().iter();
-        let mut servers: Vec<_> = nodes
-            .map(|node| named(server(world, node, scope), &clients))
-            .collect();
+        let mut servers: Vec<_> = nodes.map(|node| server(world, node, scope)).collect();
         let scene = super::Pictures::of(world).scene.map(|scene| scene(world));
         let mut notable = None;
         if let Some(scene) = &scene {
@@ -76,6 +75,7 @@ impl View {
             protocol: world.settings().protocol,
             seed: world.settings().seed,
             event: Some(world.event()),
+            labels: Labels::of(world, &servers),
             servers,
             clients,
             messages,
@@ -149,6 +149,7 @@ pub(super) fn server(world: &World, node: &Node, scope: &Scope) -> ServerView {
             )
         },
         log: entries(
+            world,
             replica.log(),
             scope,
             replica.commit_index(),
@@ -212,7 +213,7 @@ fn crashed(
             let quorum = world.settings().rules.quorum();
             configuration(node.id(), goes_by, at, Index::ZERO, &[], quorum)
         },
-        log: entries(image.log, scope, Index::ZERO, Index::ZERO, last),
+        log: entries(world, image.log, scope, Index::ZERO, Index::ZERO, last),
         ..super::system::blank(world, node, parts)
     }
 }
@@ -227,6 +228,7 @@ fn lease(world: &World, node: &Node, replica: &dyn AnyReplica) -> Option<TimerVi
 }
 
 fn entries(
+    world: &World,
     log: &dyn AnyLog,
     scope: &Scope,
     commit: Index,
@@ -241,7 +243,7 @@ fn entries(
     let mut entries = Vec::new();
     for number in first.max(log.base().index.next().number())..=last {
         let index = Index::new(number);
-        let Some((term, kind, label)) = log.describe(index) else {
+        let Some((term, kind, _)) = log.describe(index) else {
             break;
         };
         entries.push(EntryView {
@@ -249,7 +251,7 @@ fn entries(
             term: term.number(),
             zxid: None,
             kind,
-            label: label.to_string(),
+            label: labels::of_entry(world, log, index).unwrap_or_default(),
             committed: index <= commit,
             applied: index <= applied,
             durable: index <= durable,
@@ -282,32 +284,6 @@ pub(super) fn configuration(
         newcomers: newcomers.to_vec(),
         quorum,
     }
-}
-
-/// A server whose log says which client opened a session, and not only which session that is.
-fn named(mut server: ServerView, clients: &[ClientView]) -> ServerView {
-    for entry in &mut server.log {
-        let sessions = clients.iter();
-        let sessions = sessions.filter_map(|client| Some((client.session.as_ref()?, client.id)));
-        if let Some(label) = of_client(&entry.label, sessions) {
-            entry.label = label;
-        }
-    }
-    server
-}
-
-/// A label that ends in a session's id, with the client that holds it instead: `open A`. None for
-/// every other.
-pub(super) fn of_client<S: AsRef<str>>(
-    label: &str,
-    mut sessions: impl Iterator<Item = (S, ClientId)>,
-) -> Option<String> {
-    let (what, session) = label.rsplit_once(' ')?;
-    if !session.starts_with("0x") || what.contains(' ') {
-        return None;
-    }
-    let (_, client) = sessions.find(|(known, _)| known.as_ref() == session)?;
-    Some(format!("{what} {client}"))
 }
 
 /// The votes of a candidate, as seen by an onlooker who sees the replies on their way.

@@ -146,8 +146,8 @@ pub(crate) fn operations_of(world: &World, id: ClientId) -> Vec<OperationOutline
             OperationOutline {
                 number: operation.number,
                 text: request.map_or("close".into(), asked),
-                key: request
-                    .and_then(|request| Some((request.path()?.to_string(), request.is_write()))),
+                key: request.and_then(key_of),
+                reads_data: matches!(request, Some(Request::Get { .. })),
                 invoked: operation.invoked,
                 answer: operation
                     .answer
@@ -167,10 +167,20 @@ pub(crate) fn operations_of(world: &World, id: ClientId) -> Vec<OperationOutline
             number: operation.number,
             text: operation.request.into(),
             key: None,
+            reads_data: false,
             invoked: operation.asked,
             answer: operation.done.clone().map(|(at, text)| (at, Ok(text))),
         })
         .collect()
+}
+
+/// The znode that a request names, and whether it asks to change it. A multi names that of its last part, because a
+/// check precedes the write that it guards.
+fn key_of(request: &Request) -> Option<(String, bool)> {
+    match request {
+        Request::Multi(parts) => key_of(parts.last()?),
+        _ => Some((request.path()?.to_string(), request.is_write())),
+    }
 }
 
 pub(super) fn state_name(node: ClientNode<'_>) -> &'static str {

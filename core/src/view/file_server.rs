@@ -180,7 +180,7 @@ fn news(world: &World, server: &FileServer) -> Option<Vec<Part>> {
         " has refused ",
         upload.client,
         "'s upload, because ",
-        refusal.reason(upload).replacen("token", word, 1),
+        refusal.reason(upload, word),
         "."
     ])
 }

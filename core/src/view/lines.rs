@@ -59,18 +59,15 @@ pub enum Tone {
 /// The line of the narration that tells a record.
 pub fn line_of(record: &Record) -> LineView {
     let what = record.fact.what();
-    let text = match record.who {
-        Some(who)
-            if matches!(
-                record.fact,
-                Fact::Client(ClientFact::Invoked { .. } | ClientFact::Answered { .. })
-            ) =>
-        {
-            // As on paper: `A: create /app → ok`.
-            format!("{who}: {}", what.strip_prefix("asks: ").unwrap_or(&what))
+    let text = match (record.who, &record.fact) {
+        // As on paper: `A: create /app → ok`.
+        (Some(who), Fact::Client(ClientFact::Invoked { request, .. })) => {
+            let request = request.as_ref().map_or("close".into(), Request::to_string);
+            format!("{who}: {request}")
         }
-        Some(who) => format!("{who} {what}"),
-        None => what,
+        (Some(who), Fact::Client(ClientFact::Answered { .. })) => format!("{who}: {what}"),
+        (Some(who), _) => format!("{who} {what}"),
+        (None, _) => what,
     };
     LineView {
         event: record.event,

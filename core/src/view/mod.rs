@@ -20,6 +20,7 @@ mod fields;
 mod file_server;
 pub mod form;
 mod glossary;
+mod labels;
 mod lines;
 pub(crate) mod load;
 mod message;
@@ -73,6 +74,7 @@ pub use episode::{Episode, Outcome};
 pub use fields::details_of_message;
 pub use file_server::FileServerView;
 pub use glossary::{Piece, Reader, Word, glossary, meaning_of};
+pub use labels::{Joint, Labels, RecipeGoal, RequestLabel, SlotLabel};
 pub use lines::{LineView, Tone, line_of};
 pub use message::{CommitView, DeathView, MessageView};
 pub use operations::{BarView, CopyView, HistoryView, Judgement};
@@ -145,6 +147,9 @@ pub struct View {
     /// How a service without terms or a leader wants its servers drawn.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub scene: Option<crate::scene::Scene>,
+    /// The parts that the labels of entries and clients are made of.
+    #[serde(skip)]
+    pub labels: Labels,
 }
 
 /// A cluster at one instant, with what there is to say of it.

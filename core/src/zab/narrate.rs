@@ -157,16 +157,7 @@ fn discovery(fact: &ZabFact) -> String {
 fn synchronisation(fact: &ZabFact) -> String {
     match fact {
         ZabFact::SyncChosen { learner, plan, .. } => {
-            let plan = match plan {
-                SyncPlan::EmptyDiff => "an empty DIFF".into(),
-                SyncPlan::Diff { count } => format!("a DIFF of {}", Transactions(*count)),
-                SyncPlan::Trunc { to, count: 0 } => format!("TRUNC to {}", Pair(*to)),
-                SyncPlan::Trunc { to, count } => {
-                    format!("TRUNC to {} and {}", Pair(*to), Transactions(*count))
-                }
-                SyncPlan::Snap { zxid } => format!("a SNAP of its state at {}", Pair(*zxid)),
-            };
-            format!("brings {learner} up to date with {plan}")
+            format!("brings {learner} up to date with {}", plan.words())
         }
         ZabFact::Truncated { to, from } => {
             format!(
@@ -195,6 +186,20 @@ fn synchronisation(fact: &ZabFact) -> String {
         }
         ZabFact::StateDiscarded { .. } => "discards its state and reads its disk again".into(),
         _ => String::new(),
+    }
+}
+
+impl SyncPlan {
+    pub(crate) fn words(&self) -> String {
+        match self {
+            Self::EmptyDiff => "an empty DIFF".into(),
+            Self::Diff { count } => format!("a DIFF of {}", Transactions(*count)),
+            Self::Trunc { to, count: 0 } => format!("TRUNC to {}", Pair(*to)),
+            Self::Trunc { to, count } => {
+                format!("TRUNC to {} and {}", Pair(*to), Transactions(*count))
+            }
+            Self::Snap { zxid } => format!("a SNAP of its state at {}", Pair(*zxid)),
+        }
     }
 }
 

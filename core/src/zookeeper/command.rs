@@ -123,19 +123,34 @@ impl Command {
     }
 }
 
-/// A label: `create /app`, `open 0x1…`, `close 0x1…`, `expire 0x1…` with the session's id in full.
+impl Command {
+    /// What the command does to its session, if it does nothing else.
+    pub(crate) const fn session_verb(&self) -> Option<&'static str> {
+        match &self.update {
+            Update::CreateSession { .. } => Some("open"),
+            Update::AttachSession { .. } => Some("resume"),
+            Update::CloseSession(Ending::Asked(_)) => Some("close"),
+            Update::CloseSession(Ending::Expired) => Some("expire"),
+            Update::Sweep { .. } | Update::Write(_) => None,
+        }
+    }
+}
+
+/// A label: `create /app`, `open 0x1a`.
 impl fmt::Display for Command {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match &self.update {
-            Update::CreateSession { .. } => write!(f, "open {}", self.session),
-            Update::AttachSession { .. } => write!(f, "resume {}", self.session),
-            Update::CloseSession(Ending::Asked(_)) => write!(f, "close {}", self.session),
-            Update::CloseSession(Ending::Expired) => write!(f, "expire {}", self.session),
             Update::Sweep { path } => {
                 f.write_str("sweep ")?;
                 super::response::write_path(f, path)
             }
             Update::Write(request) => request.fmt(f),
+            _ => write!(
+                f,
+                "{} {}",
+                self.session_verb().unwrap_or_default(),
+                self.session
+            ),
         }
     }
 }

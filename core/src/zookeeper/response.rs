@@ -114,6 +114,19 @@ impl MultiFailure {
 /// The most characters of data that a sentence quotes.
 const DATA_SHOWN: usize = 100;
 
+impl Data {
+    /// The data as an answer shows them.
+    pub(crate) fn quoted(&self) -> String {
+        let text = String::from_utf8_lossy(self.bytes());
+        // Only the filler of `size 10kB` is cut, because programs read real data from this text.
+        let is_filler = || self.bytes().windows(2).all(|pair| pair[0] == pair[1]);
+        match text.char_indices().nth(DATA_SHOWN).filter(|_| is_filler()) {
+            Some((end, _)) => format!("{:?}… ({} bytes)", &text[..end], self.len()),
+            None => format!("{text:?}"),
+        }
+    }
+}
+
 /// The answer in a few words: `/app`, `"hello" version 3`, `[a, b]`, `ok`.
 impl fmt::Display for Response {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -122,16 +135,7 @@ impl fmt::Display for Response {
             Self::Stat(stat) => write!(f, "version {}", stat.version),
             Self::Data { data, stat } => match data {
                 None => write!(f, "null version {}", stat.version),
-                Some(data) => {
-                    let text = String::from_utf8_lossy(data.bytes());
-                    // Only the filler of `size 10kB` is cut, because programs read real data from this text.
-                    let is_filler = || data.bytes().windows(2).all(|it| it[0] == it[1]);
-                    match text.char_indices().nth(DATA_SHOWN).filter(|_| is_filler()) {
-                        Some((end, _)) => write!(f, "{:?}… ({} bytes)", &text[..end], data.len())?,
-                        None => write!(f, "{text:?}")?,
-                    }
-                    write!(f, " version {}", stat.version)
-                }
+                Some(data) => write!(f, "{} version {}", data.quoted(), stat.version),
             },
             Self::Children { names: paths, .. } | Self::Paths(paths) => {
                 list(f, paths, |f, path| write_path(f, path))

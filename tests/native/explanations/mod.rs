@@ -1,6 +1,7 @@
 //! Holds the sentences of paths against the final logs and the clients' answers, in seeded random runs.
 
 mod sentences;
+mod steps;
 mod truth;
 mod workload;
 

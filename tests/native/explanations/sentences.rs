@@ -86,6 +86,22 @@ fn amid_reconnections_a_crash_keeps_its_election_and_a_missed_event_names_its_wr
 }
 
 #[test]
+fn a_deletion_during_a_disconnection_names_its_write() {
+    for protocol in ["raft", "zab"] {
+        let (player, _) = play(&format!(
+            "protocol {protocol}; wait 1s; client A create /app; until client A idle; client B open timeout 2s; wait 200ms; \
+             client B get /app watch; until client B idle; isolate B; client A delete /app; until client A idle; \
+             client C create /other; wait 700ms; heal all; until client B notified; wait 100ms"
+        ));
+        let mut rows = episodes(&player).into_iter();
+        let fired = rows.rfind(|episode| episode.row.line.text.contains("fires"));
+        let path = Follower::new(&player, fired.unwrap().subject).path(&player);
+        assert_eq!(path.unwrap().request, last_path(&player).request);
+        assert!(last_path(&player).request.is_some());
+    }
+}
+
+#[test]
 fn an_event_that_serves_two_clients_tells_each_its_own_step() {
     let path = last_path(&play("protocol primary-backup; request A buy; request B buy; wait 1s").0);
     assert!(

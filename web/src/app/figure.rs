@@ -171,27 +171,6 @@ struct StepsProps {
     on: Callback<Intent>,
 }
 
-/// The subject and the verb of a step's sentence: `S2 refuses`, `S1 and S3 vote`, `A is paused`.
-fn label(sentence: &str) -> String {
-    const LEADING_ON: [&str; 20] = [
-        "will", "no", "cut", "with", "steps", "puts", "and", "is", "are", "has", "does", "not",
-        "gets", "still", "cannot", "the", "a", "network", "link", "becomes",
-    ];
-    let mut words = Vec::new();
-    for word in sentence.split(' ') {
-        words.push(word);
-        if word.ends_with(':')
-            || word.starts_with(char::is_lowercase) && !LEADING_ON.contains(&word)
-        {
-            break;
-        }
-    }
-    words
-        .join(" ")
-        .trim_end_matches(['.', ',', ':'])
-        .replace('`', "")
-}
-
 /// The numbered steps, in place of the tape.
 #[function_component]
 fn Steps(props: &StepsProps) -> Html {
@@ -199,7 +178,7 @@ fn Steps(props: &StepsProps) -> Html {
         html! {
             <button type="button" class={(place < props.step).then_some("past")} aria-current={(place == props.step).then_some("step")}
                 data-step={place.to_string()} title={cue.text.clone()} onclick={props.on.reform(move |_: MouseEvent| Intent::Step(place))}>
-                <b>{ place + 1 }</b>{ " " }<span>{ label(&cue.text) }</span>
+                <b>{ place + 1 }</b>{ " " }<span>{ cue.label().replace('`', "") }</span>
             </button>
         }
     });

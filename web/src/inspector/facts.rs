@@ -442,7 +442,7 @@ fn of_entry(view: &View, server: ServerId, index: u64) -> Option<Vec<Fact>> {
     }
     let entry = server.log.iter().find(|entry| entry.index == index)?;
     if slots::has_slots(server) {
-        return Some(slots::of_slot(view, entry));
+        return Some(slots::of_slot(view, server, entry));
     }
     let yes = |holds: bool| if holds { "yes" } else { "no" };
     // Each server of a small system has a log of its own, which is not a copy of another one.

@@ -11,8 +11,16 @@ pub(crate) fn has_slots(server: &ServerView) -> bool {
 }
 
 /// The ballot of a slot and its value, unless the slot is a hole.
-pub(crate) fn ballot_and_value(entry: &EntryView) -> Option<(&str, &str)> {
-    entry.label.split_once(' ')
+pub(crate) fn ballot_and_value<'a>(
+    view: &'a View,
+    server: &ServerView,
+    index: u64,
+) -> Option<(&'a str, &'a str)> {
+    let slot = view
+        .labels
+        .slot(server.id, index)
+        .filter(|_| has_slots(server))?;
+    Some((&slot.ballot, &slot.value))
 }
 
 pub(crate) const fn progress(entry: &EntryView) -> &'static str {
@@ -75,8 +83,8 @@ pub(crate) fn of_server(server: &ServerView) -> Vec<Fact> {
     facts
 }
 
-pub(crate) fn of_slot(view: &View, entry: &EntryView) -> Vec<Fact> {
-    let mut facts = match ballot_and_value(entry) {
+pub(crate) fn of_slot(view: &View, holder: &ServerView, entry: &EntryView) -> Vec<Fact> {
+    let mut facts = match ballot_and_value(view, holder, entry.index) {
         Some((ballot, value)) => vec![
             fact("holds", value),
             fact("ballot", ballot),
@@ -87,8 +95,7 @@ pub(crate) fn of_slot(view: &View, entry: &EntryView) -> Vec<Fact> {
     // Only acceptances in one and the same ballot add up to a majority.
     let mut copies: Vec<(&str, Vec<_>)> = Vec::new();
     for server in &view.servers {
-        let copy = server.log.iter().find(|it| it.index == entry.index);
-        let Some((ballot, _)) = copy.and_then(ballot_and_value) else {
+        let Some((ballot, _)) = ballot_and_value(view, server, entry.index) else {
             continue;
         };
         match copies.iter_mut().find(|(it, _)| *it == ballot) {

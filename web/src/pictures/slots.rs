@@ -57,7 +57,7 @@ pub(crate) struct Logs {
 }
 
 fn cell(view: &View, server: &ServerView, entry: &EntryView) -> Cell {
-    let stamp = match ballot_and_value(entry).filter(|_| has_slots(server)) {
+    let stamp = match ballot_and_value(view, server, entry.index) {
         Some((ballot, _)) => ballot.to_owned(),
         None if entry.kind == "hole" => String::new(),
         None => entry.zxid.map_or_else(
@@ -65,7 +65,7 @@ fn cell(view: &View, server: &ServerView, entry: &EntryView) -> Cell {
             |zxid| format!("⟨{}, {}⟩", zxid.epoch(), zxid.counter()),
         ),
     };
-    let own = heads::operation(server, entry);
+    let own = heads::operation(view, server, entry);
     let is_other = heads::of_column(view, entry.index) != Some(own);
     Cell {
         stamp,

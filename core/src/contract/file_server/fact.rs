@@ -32,14 +32,14 @@ impl Upload {
 }
 
 impl Refusal {
-    /// The words that follow "because".
-    pub(crate) fn reason(&self, upload: &Upload) -> String {
+    /// The words that follow "because". `word` is the service's word for a token.
+    pub(crate) fn reason(&self, upload: &Upload, word: &str) -> String {
         let token = &upload.token.text;
         match self {
             Self::Below(highest) => {
-                format!("it has seen token {}, and {token} is lower", highest.text)
+                format!("it has seen {word} {}, and {token} is lower", highest.text)
             }
-            Self::Unconfirmed => format!("the cell does not confirm that token {token} is valid"),
+            Self::Unconfirmed => format!("the cell does not confirm that {word} {token} is valid"),
         }
     }
 }
@@ -78,7 +78,7 @@ impl Explain for Fact {
                 upload.token.lock.escape_default()
             )),
             Self::Overwrote(..) => Some("it does not check tokens".into()),
-            Self::Refused(upload, refusal) => Some(refusal.reason(upload)),
+            Self::Refused(upload, refusal) => Some(refusal.reason(upload, "token")),
             Self::Answered { .. } | Self::Asked(_) | Self::Stored(_) => None,
         }
     }

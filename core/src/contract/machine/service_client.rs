@@ -74,6 +74,8 @@ pub(crate) struct OperationOutline {
     pub(crate) text: String,
     /// The key or file that it names, and whether it asks to change it.
     pub(crate) key: Option<(String, bool)>,
+    /// Whether its answer is the stored data.
+    pub(crate) reads_data: bool,
     pub(crate) invoked: Time,
     pub(crate) answer: Option<(Time, Result<String, String>)>,
 }

@@ -2,7 +2,7 @@
 
 use super::{Player, Rehearsal};
 use crate::history::{Cue, Direction, figure};
-use crate::sentence::About;
+use crate::sentence::{About, Say, words};
 use crate::time::Time;
 use crate::view::form::standings_of;
 
@@ -87,16 +87,16 @@ impl Direction {
         let named = |name: &str, cue: &Cue, run: &Player| {
             let mut run = run.clone();
             run.go_to(cue.at);
-            let standings = standings_of(run.world())
-                .into_iter()
-                .map(|(client, (words, _))| format!("{client}: {words}."));
-            let why = Some(standings.collect::<Vec<_>>().join(" "));
+            let mut standings = Vec::new();
+            for (client, (words, _)) in standings_of(run.world()) {
+                let gap = if standings.is_empty() { "" } else { " " };
+                words![gap, client, ": ", words, "."].say(&mut standings);
+            }
+            let news = words![name, ": ", cue.sentences[0].clone()];
             Cue {
-                text: format!("{name}: {}", cue.text),
-                why,
+                label: Some(name.to_owned()),
                 // The picture marks only in the first run, which this step may not be about.
-                about: About::default(),
-                ..cue.clone()
+                ..Cue::new(cue.at, vec![news, standings], About::default())
             }
         };
         let mut ends = Vec::from_iter(self.cues.last().map(|cue| named(name, cue, acted)));
@@ -136,7 +136,8 @@ impl Direction {
                     .is_some_and(|done| done.command != **command)
             }),
         ) {
-            first.text = format!("Every run gets `{command}`.");
+            let news = words![format!("Every run gets `{command}`.")];
+            *first = Cue::new(first.at, vec![news], first.about.clone());
         }
         self.cues.append(&mut ends);
     }

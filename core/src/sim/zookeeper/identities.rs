@@ -95,22 +95,26 @@ impl World {
         ))
     }
 
-    /// The change that a client has missed while it was away. The server goes by the znode's stat, and a deleted one has none.
+    /// The change that a client has missed while it was away. The server goes by the znode's stat.
     fn missed_change(&self, from: Endpoint, event: &WatchEvent) -> Option<Concern> {
         let Endpoint::Server(server) = from else {
             return None;
         };
-        let stat = self
-            .server(server)?
-            .service()
-            .tree()
-            .get(&event.path)?
-            .stat();
+        let service = self.server(server)?.service();
+        let stat = || Some(service.tree().get(&event.path)?.stat());
         let zxid = match event.kind {
-            EventKind::NodeCreated => stat.czxid,
-            EventKind::NodeDataChanged => stat.mzxid,
-            EventKind::NodeChildrenChanged => stat.pzxid,
-            EventKind::NodeDeleted => return None,
+            EventKind::NodeCreated => stat()?.czxid,
+            EventKind::NodeDataChanged => stat()?.mzxid,
+            EventKind::NodeChildrenChanged => stat()?.pzxid,
+            EventKind::NodeDeleted => {
+                // This server may have the deletion from a snapshot, so every server's executions count.
+                let servers = self.nodes().iter().filter_map(|node| node.server());
+                let deletions =
+                    servers.flat_map(|server| server.executions.deletions_of(&event.path));
+                let known = deletions.filter(|zxid| *zxid <= service.last_zxid().number());
+                // No entry has the zxid 0, so a replay then looks further back.
+                Zxid::of_number(known.max().unwrap_or(0))
+            }
         };
         Some(Concern::Change(zxid.number()))
     }

@@ -260,10 +260,10 @@ impl Cache {
             if fetch.attempts >= ATTEMPTS_AT_PARENT {
                 fetch.from = ORIGIN;
             }
-            let note = Note::step(format!(
-                "repeats its fetch of {} at {}",
-                fetch.request.page, fetch.from
-            ))
+            let note = Note::shared(
+                ["repeats its", "repeat their"],
+                format!("fetch of {} at {}", fetch.request.page, fetch.from),
+            )
             .kind(FactKind::Retry);
             cx.tell(note.because(format!("{silent} has not answered")));
             (fetch.attempts, fetch.due) = (fetch.attempts + 1, now + FETCH_TIMEOUT);
@@ -337,7 +337,8 @@ impl Cache {
         let is_superseded = is_overdue && self.copies.get(page).is_some_and(is_older);
         if owner.is_none() && !is_superseded {
             cx.tell(
-                Note::step(format!("keeps a copy of {}", copy.content)).kind(FactKind::Routine),
+                Note::shared(["keeps", "keep"], format!("a copy of {}", copy.content))
+                    .kind(FactKind::Routine),
             );
             self.keep(copy, cx.now);
         }

@@ -41,7 +41,11 @@ fn cache_card(world: &World, page: &str, id: ServerId) -> Card {
         );
     } else if let Some(copy) = cache.copies.get(page) {
         let ((word, tone), age) = (standing(world, cache, copy, now), copy.age(now));
-        let word = word.trim_start_matches("fresh, but ");
+        let word = if tone == Tone::Warning {
+            "outdated"
+        } else {
+            word
+        };
         // Tens of milliseconds can be read while they count up.
         (card.note, card.tone) = (
             format!(

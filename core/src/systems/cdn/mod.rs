@@ -128,7 +128,7 @@ pub(crate) const PICTURES: Pictures = Pictures {
                 "NameQuery" => format!("{value}?"),
                 "Resolve" => format!("{}?", wire::CDN_NAME),
                 "Mapping" => format!("edge {value}"),
-                "Content" | "Published" => value.split(" of ").next()?.to_owned(),
+                "Content" | "Published" => value.clone(),
                 "Cname" => "CNAME".to_owned(),
                 _ => format!("{} {value}", kind.to_lowercase()),
             })

@@ -173,6 +173,7 @@ impl Origin {
                         cx.tell(
                             Note::turn(format!("has stored {content}, and tells no cache"))
                                 .kind(FactKind::Effect)
+                                .key(&content.page)
                                 .of(ticket),
                         );
                         cx.send_datagram(ticket.client, Message::Published(ticket, content));

@@ -147,6 +147,7 @@ impl host::Client<Chord> for Client {
                 job.request.operation.key.to_string(),
                 matches!(job.request.operation.verb, Verb::Put(_)),
             )),
+            reads_data: job.request.operation.verb == Verb::Get,
             invoked: job.invoked,
             answer: job.end.as_ref().map(|(at, _)| *at).zip(job.outcome()),
         };

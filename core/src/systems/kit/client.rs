@@ -270,6 +270,7 @@ impl<T: Stub> Client<T::Service> for Requester<T> {
                 .texts()
                 .next()
                 .map(|key| (key.to_owned(), false)),
+            reads_data: operation.call.name() == "get",
             invoked: operation.invoked,
             answer,
         };

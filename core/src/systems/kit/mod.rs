@@ -136,6 +136,7 @@ impl fmt::Display for Ticket {
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(crate) struct Note {
     what: String,
+    plural: Option<String>,
     why: Option<String>,
     rule: Option<Rule>,
     weight: Weight,
@@ -146,6 +147,7 @@ impl Note {
     pub(crate) fn step(what: impl Into<String>) -> Self {
         Self {
             what: what.into(),
+            plural: None,
             why: None,
             rule: None,
             weight: Weight::Step,
@@ -159,6 +161,25 @@ impl Note {
             weight,
             ..Self::step(what)
         }
+    }
+
+    /// A step that several servers often take at once. `verbs` are its verb in the singular and in the plural.
+    pub(crate) fn shared(verbs: [&str; 2], rest: impl std::fmt::Display) -> Self {
+        Self {
+            plural: Some(format!("{} {rest}", verbs[1])),
+            ..Self::step(format!("{} {rest}", verbs[0]))
+        }
+    }
+
+    /// Gives the words for several servers, if they differ in more than the verb.
+    pub(crate) fn or_many(self, plural: String) -> Self {
+        let plural = Some(plural);
+        Self { plural, ..self }
+    }
+
+    pub(crate) const fn key_moment(mut self) -> Self {
+        self.weight = Weight::Turn;
+        self
     }
 
     pub(crate) fn because(self, why: impl Into<String>) -> Self {
@@ -197,6 +218,10 @@ impl Note {
 impl Explain for Note {
     fn what(&self) -> String {
         self.what.clone()
+    }
+
+    fn plural(&self) -> Option<String> {
+        self.plural.clone()
     }
 
     fn why(&self) -> Option<String> {

@@ -3,7 +3,7 @@
 use super::{Finished, Operation, Requester, Stub, obstacle};
 use crate::ids::{ClientId, ServerId};
 use crate::scene::{Cell, Table, Tone};
-use crate::sentence::{Part, Sentence, Urgency, verb, words};
+use crate::sentence::{Sentence, Urgency, verb, words};
 use crate::sim::host::Service;
 use crate::sim::{Node, World};
 use crate::sorting::SharedSort;
@@ -198,13 +198,12 @@ pub(crate) fn tell_servers(world: &World, mut sentences: Vec<Sentence>) -> Vec<S
             .filter(|it| is_so(it))
             .map(Node::id)
             .collect();
-        // Only a server's own part counts, because a user's key or value may hold the same words.
+        // An obstacle that names an absent server has given its absence as the reason.
         let is_said = |id: &ServerId| {
-            let mut pairs = sentences.iter().flat_map(|it| it.parts.windows(2));
-            pairs.any(|pair| {
-                pair[0] == Part::Server(*id)
-                    && pair[1].to_string().starts_with(&format!(" is {state}"))
-            })
+            let mut stuck = sentences
+                .iter()
+                .filter(|said| said.urgency == Urgency::Stuck);
+            stuck.any(|said| said.names((*id).into()))
         };
         if !ids.iter().all(is_said) {
             let parts = words![&ids[..], verb(ids.len(), " is ", " are "), state, "."];

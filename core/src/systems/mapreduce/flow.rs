@@ -5,7 +5,7 @@ use super::job::Job;
 use super::language::master;
 use super::master::Master;
 use super::picture::{activity, directory, work, worker};
-use super::wire::Task;
+use super::wire::{Message, Task};
 use super::words::{self, Counts};
 use super::worker::Work;
 use super::{FILES, FIRST_WORKER, MASTER};
@@ -13,7 +13,7 @@ use crate::ids::{Endpoint, ServerId};
 use crate::kit::{self, brief};
 use crate::scene::Tone;
 use crate::sim::World;
-use crate::view::form::{Card, Edge, Entry, Flow, Happening, Phrase, progress_of};
+use crate::view::form::{Card, Edge, Entry, Flow, Happening, Phrase, Source, progress_of};
 
 /// The most words of a card.
 const CHIPS: usize = 8;
@@ -34,24 +34,25 @@ type Attempt = (ServerId, bool);
 
 /// The attempts of the present job at a task, in their order.
 fn attempts(entries: &[Entry], job: &Job, task: Task) -> Vec<Attempt> {
-    let (caption, mut attempts) = (task.to_string(), Vec::new());
+    let mut attempts = Vec::new();
     for entry in entries
         .iter()
         .filter(|entry| entry.time >= job.ticket.began)
     {
-        match &entry.what {
+        let is_assignment =
+            matches!(entry.message(), Some(Message::Assign(assignment)) if assignment.task == task);
+        match (&entry.what, &entry.source) {
             // The master repeats an assignment until it is acknowledged.
-            Happening::Sent {
-                ends: (_, Endpoint::Server(worker)),
-                caption: (own, _),
-                ..
-            } if *own == caption && !attempts.contains(&(*worker, false)) => {
+            (
+                Happening::Sent {
+                    ends: (_, Endpoint::Server(worker)),
+                    ..
+                },
+                _,
+            ) if is_assignment && !attempts.contains(&(*worker, false)) => {
                 attempts.push((*worker, false));
             }
-            Happening::Act(Some(Endpoint::Server(id)), (words, _))
-                if words == "crashes"
-                    && job.took.is_none_or(|took| entry.time < job.began + took) =>
-            {
+            (_, Source::Crash(id)) if job.took.is_none_or(|took| entry.time < job.began + took) => {
                 for (worker, has_crashed) in &mut attempts {
                     *has_crashed |= worker == id;
                 }

@@ -102,7 +102,6 @@ pub(crate) const PICTURES: Pictures = Pictures {
     forms: Feeds {
         favourite: Some(Form::Flow),
         flow: flow::flow,
-        // The flow finds the attempts at a task by its name on an assignment.
         caption: |kind, fields| {
             Some(
                 fields

@@ -109,6 +109,18 @@ impl Explain for Fact {
         }
     }
 
+    fn plural(&self) -> Option<String> {
+        Some(match self {
+            Self::Promises { ballot } => format!("promise to ignore ballots below {ballot}"),
+            Self::Refuses { ballot, .. } => format!("refuse ballot {ballot}"),
+            Self::Accepts { ballot, value } => {
+                format!("accept {} in ballot {ballot}", value.word())
+            }
+            Self::Learned { value } => format!("learn that {} is chosen", value.word()),
+            _ => return None,
+        })
+    }
+
     fn why(&self) -> Option<String> {
         Some(match self {
             Self::Tries { again: true, .. } => "its last ballot has timed out".into(),

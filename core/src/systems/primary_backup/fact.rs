@@ -152,6 +152,13 @@ impl Explain for Fact {
         })
     }
 
+    fn plural(&self) -> Option<String> {
+        match self {
+            Self::Got { ticket } => Some(format!("have ticket {ticket}")),
+            _ => None,
+        }
+    }
+
     fn note(&self) -> Option<String> {
         match self {
             Self::Computes {

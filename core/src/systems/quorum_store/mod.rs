@@ -69,7 +69,6 @@ pub(crate) const PICTURES: Pictures = Pictures {
     forms: Feeds {
         favourite: Some(Form::Overlap),
         overlap: overlap::overlap,
-        // The overlap tells by the name of a request whose reply a message is.
         caption: |kind, fields| {
             let request = fields.iter().find(|(name, _)| *name == "request");
             Some(request.map_or_else(

@@ -6,6 +6,7 @@ use super::history::observe;
 use super::language::key;
 use super::picture::{Holding, focus, holdings};
 use super::version::{Version, Versions};
+use super::wire::Message;
 use crate::ids::{Endpoint, ServerId};
 use crate::kit::Ticket;
 use crate::scene::Tone;
@@ -15,8 +16,8 @@ use crate::view::Judgement;
 use crate::view::form::{Bracket, Card, Entry, Happening, Overlap, Phrase};
 
 /// The coordinator of a client's request, and the other servers whose replies it had when it answered.
-fn repliers(entries: &[Entry], ticket: Ticket, reply: &str) -> Option<(ServerId, Vec<ServerId>)> {
-    let (Ticket { client, began, .. }, own) = (ticket, format!("{ticket}: {reply}"));
+fn repliers(entries: &[Entry], ticket: Ticket) -> Option<(ServerId, Vec<ServerId>)> {
+    let Ticket { client, began, .. } = ticket;
     let (mut coordinator, mut flying, mut arrived) = (None, Vec::new(), Vec::new());
     for entry in entries.iter().filter(|entry| entry.time >= began) {
         match &entry.what {
@@ -34,9 +35,9 @@ fn repliers(entries: &[Entry], ticket: Ticket, reply: &str) -> Option<(ServerId,
             Happening::Sent {
                 id,
                 ends: (Endpoint::Server(from), _),
-                caption: (caption, _),
                 ..
-            } if *caption == own => {
+            } if matches!(entry.message(), Some(Message::Copy(own, _) | Message::Stored(own)) if *own == ticket) =>
+            {
                 flying.push((*id, *from));
             }
             Happening::Arrived(id) => {
@@ -132,7 +133,7 @@ pub(super) fn overlap(world: &World, entries: &[Entry]) -> Overlap {
         } else {
             brackets.iter().filter(|other| !other.is_read).count() < 2
         };
-        let replies = repliers(entries, ticket, if is_read { "Copy" } else { "Stored" });
+        let replies = repliers(entries, ticket);
         let Some((coordinator, mut members)) = replies.filter(|_| is_shown) else {
             continue;
         };

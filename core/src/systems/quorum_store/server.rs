@@ -166,11 +166,11 @@ impl Server {
                     version.timestamp, version.coordinator
                 )
             };
-            let note = Note::turn(format!(
-                "discards {} in favour of {}",
-                stamped(new),
-                stamped(kept)
-            ))
+            let note = Note::shared(
+                ["discards", "discard"],
+                format!("{} in favour of {}", stamped(new), stamped(kept)),
+            )
+            .key_moment()
             .kind(FactKind::Refusal);
             cx.tell(note.because("the version with the highest time wins"));
         }
@@ -191,11 +191,15 @@ impl Server {
             Note::turn(format!("keeps {} as a hint for {replica}", copy.of(key)))
                 .kind(FactKind::Effect)
         } else if copy.0.len() > 1 && copy.values().next().is_some() {
-            let note = Note::turn(format!("keeps {copy} for {key}")).kind(FactKind::Effect);
+            let note = Note::shared(["keeps", "keep"], format!("{copy} for {key}"))
+                .key_moment()
+                .kind(FactKind::Effect);
             note.because("no writer had seen the others' versions")
                 .by(KEEP_CONFLICTING_VERSIONS)
         } else {
-            Note::step(format!("has {} on its disk", copy.of(key))).kind(FactKind::Effect)
+            Note::step(format!("has {} on its disk", copy.of(key)))
+                .or_many(format!("have {} on their disks", copy.of(key)))
+                .kind(FactKind::Effect)
         }
     }
 
@@ -233,9 +237,13 @@ impl Server {
             }
         }
         for id in expired {
-            let note = Note::turn(format!("purges its tombstone of {}", id.0))
-                .kind(FactKind::Expiry)
-                .key(&id.0);
+            let note = Note::shared(
+                ["purges its", "purge their"],
+                format!("tombstone of {}", id.0),
+            )
+            .key_moment()
+            .kind(FactKind::Expiry)
+            .key(&id.0);
             cx.tell(note.because("the tombstone is older than tombstone-grace"));
             self.disk.write(Record(Change::Purge(id, horizon)), cx);
         }

@@ -110,6 +110,22 @@ impl Explain for Fact {
         }
     }
 
+    fn plural(&self) -> Option<String> {
+        Some(match self {
+            Self::VotedYes { txn } => format!("vote yes on {txn}"),
+            Self::Learned {
+                txn,
+                commit: true,
+                from,
+            } => format!("commit {txn} as {from} says"),
+            Self::Learned { txn, from, .. } => format!("abort {txn} as {from} says"),
+            Self::AsksForDecision { txn } => {
+                format!("ask all other servers what was decided about {txn}")
+            }
+            _ => return None,
+        })
+    }
+
     fn why(&self) -> Option<String> {
         Some(match self {
             Self::VotedNo { .. } => "you asked it to refuse".into(),

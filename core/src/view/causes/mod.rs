@@ -19,6 +19,7 @@ use crate::time::Time;
 
 pub(crate) use deliveries::Deliveries;
 pub(crate) use entries::{Decision, Entry, Naming};
+pub(crate) use past::Frontier;
 pub(crate) use requests::Request;
 
 /// The moves of a replay, in order. An index into `moments` or `messages` names its item.

@@ -3,6 +3,47 @@
 use super::{Trace, Trigger};
 use crate::gist::FactKind;
 
+/// A process, and a place in the order of its events.
+type Point<Process, Place> = (Process, Place);
+
+/// The events that happened before some goals, in the sense of Lamport ("Time, Clocks, and the Ordering of Events in a
+/// Distributed System"). No other event can have had a part in the goals. On each process, they are all events up to one.
+pub(crate) struct Frontier<Process, Place>(Vec<Point<Process, Place>>);
+
+impl<Process: PartialEq, Place: Ord + Copy> Frontier<Process, Place> {
+    /// `links` are pairs of a cause and its effect, with the latest effect first. A cause precedes its effect, so no link
+    /// changes the verdict on an earlier one.
+    pub(crate) fn of(
+        goals: impl IntoIterator<Item = Point<Process, Place>>,
+        links: impl Iterator<Item = [Point<Process, Place>; 2]>,
+    ) -> Self {
+        let mut frontier = Self(Vec::new());
+        goals.into_iter().for_each(|goal| frontier.include(goal));
+        for [cause, effect] in links {
+            if frontier.holds(&effect) {
+                frontier.include(cause);
+            }
+        }
+        frontier
+    }
+
+    fn include(&mut self, point: Point<Process, Place>) {
+        match self.0.iter_mut().find(|(own, _)| *own == point.0) {
+            Some((_, last)) => *last = point.1.max(*last),
+            None => self.0.push(point),
+        }
+    }
+
+    /// The last event of a process that belongs to the past.
+    pub(crate) fn last(&self, process: &Process) -> Option<Place> {
+        Some(self.0.iter().find(|(own, _)| own == process)?.1)
+    }
+
+    fn holds(&self, (process, place): &Point<Process, Place>) -> bool {
+        self.last(process) >= Some(*place)
+    }
+}
+
 impl Trace {
     /// A moment and its triggers, the latest first, back to the timer, the command or the client that began them.
     pub(crate) fn chain(&self, last: usize) -> impl Iterator<Item = usize> {
@@ -14,42 +55,32 @@ impl Trace {
         })
     }
 
-    /// Marks the moments that happened before one of `goals`, in the sense of Lamport ("Time, Clocks, and the Ordering of
-    /// Events in a Distributed System"). No other moment can have had a part in them.
+    /// Marks the moments within the [`Frontier`] of `goals`.
     pub(crate) fn past(&self, goals: &[usize]) -> Vec<bool> {
-        let mut processes = Vec::new();
-        self.walk_back(goals, |index, past| {
-            let moment = &self.moments[index];
-            past[index] |= moment.at.is_some_and(|at| processes.contains(&at));
-            if past[index] {
-                processes.extend(moment.at.filter(|at| !processes.contains(at)));
-                moment
-                    .parent
-                    .into_iter()
-                    .for_each(|parent| past[parent] = true);
-            }
-        })
+        // A moment of the network or the reader has no predecessor, so it counts as a process of its own.
+        let point = |moment: usize| (self.moments[moment].at.ok_or(moment), moment);
+        let links = (0..self.len())
+            .rev()
+            .filter_map(|moment| Some([self.moments[moment].parent?, moment].map(point)));
+        let frontier = Frontier::of(goals.iter().copied().map(point), links);
+        (0..self.len())
+            .map(|moment| frontier.holds(&point(moment)))
+            .collect()
     }
 
     /// Marks the moments that `goals` have waited for, directly or not.
     pub(crate) fn causes(&self, goals: &[usize]) -> Vec<bool> {
-        self.walk_back(goals, |index, causes| {
-            if causes[index] {
-                self.awaited(index)
-                    .into_iter()
-                    .for_each(|cause| causes[cause] = true);
-            }
-        })
-    }
-
-    fn walk_back(&self, goals: &[usize], mut visit: impl FnMut(usize, &mut [bool])) -> Vec<bool> {
         let mut marked = vec![false; self.len()];
         for goal in goals {
             marked[*goal] = true;
         }
-        (0..self.len())
-            .rev()
-            .for_each(|moment| visit(moment, &mut marked));
+        for moment in (0..self.len()).rev() {
+            if marked[moment] {
+                for cause in self.awaited(moment) {
+                    marked[cause] = true;
+                }
+            }
+        }
         marked
     }
 

@@ -49,6 +49,17 @@ impl Request {
         Some(gist.operation? == self.id.number && is_client && record.time >= self.id.invoked)
     }
 
+    /// Whether its client has issued it while `earlier` was still open.
+    pub(crate) fn queues_behind(&self, earlier: &Self) -> bool {
+        self.id.client == earlier.id.client
+            && self.id.number == earlier.id.number + 1
+            && earlier
+                .operation
+                .answer
+                .as_ref()
+                .is_some_and(|(at, _)| self.id.invoked < *at)
+    }
+
     pub(crate) const fn is_ok(&self) -> bool {
         matches!(self.operation.answer, Some((_, Ok(_))))
     }
@@ -67,6 +78,13 @@ impl Message {
 impl Trace {
     pub(crate) fn request(&self, id: RequestId) -> Option<&Request> {
         self.requests.iter().rfind(|request| request.id == id)
+    }
+
+    /// The last of the requests that have ended at a moment.
+    pub(crate) fn request_ended_at(&self, moment: usize) -> Option<&Request> {
+        self.requests
+            .iter()
+            .rfind(|request| request.ended == Some(moment))
     }
 
     pub(crate) fn request_of(&self, call: CallKey) -> Option<&Request> {

@@ -2,12 +2,12 @@
 
 use imbl::Vector;
 
-use super::super::build::{Kind, kind, of_client};
+use super::super::build::{Kind, kind};
+use super::super::labels;
 use super::{
     Act, Arrow, Commit, Diagram, Fate, Lane, LeaseBar, MOST_ARROWS, Span, State, Wedge,
     count_while, fold,
 };
-use crate::client::ClientFact;
 use crate::contract::{Running, Stance};
 use crate::explain::{Explain, Weight};
 use crate::file_server;
@@ -24,8 +24,6 @@ use crate::view::{Family, Pictures};
 use crate::zab::{self, Phase, ZabFact};
 use crate::zookeeper::Zxid;
 
-/// So many commits are looked through for the session of a client that has just heard of it.
-const RECENT: usize = 32;
 /// So many messages are taken in before the diagram is tidied.
 const TIDY_EVERY: usize = 1_024;
 
@@ -254,14 +252,6 @@ impl Diagram {
         }
     }
 
-    fn name_sessions(&mut self, world: &World) {
-        for commit in self.commits.iter_mut().rev().take(RECENT) {
-            if let Some(named) = with_clients(world, &commit.what) {
-                commit.what = named;
-            }
-        }
-    }
-
     fn take_record(&mut self, world: &World, record: &Record) {
         let at = record.time;
         let commit = |leader: ServerId, holders: &[ServerId], what| Commit {
@@ -284,8 +274,6 @@ impl Diagram {
                 let what = transaction_of(world, leader, *zxid);
                 self.commits.push_back(commit(leader, acks, what));
             }
-            // A client's session is committed before its client hears of it.
-            (Fact::Client(ClientFact::Connected { .. }), _) => self.name_sessions(world),
             (Fact::World(fact), _) if fact.weight() == Weight::Turn => self.acts.push_back(Act {
                 at,
                 to: concerned(fact),
@@ -299,27 +287,25 @@ impl Diagram {
 
 /// What an entry of a leader's log holds.
 fn entry_of(world: &World, leader: ServerId, index: Index) -> String {
-    let replica = world.replica(leader);
-    let entry = replica.and_then(|replica| replica.log().describe(index));
-    let text = entry.map_or_else(String::new, |(.., label)| label.to_string());
-    with_clients(world, &text).unwrap_or(text)
+    let label = world.replica(leader).and_then(|replica| {
+        // A session is committed before its client hears of it, so the connection tells whose it is.
+        let opening = labels::zookeeper_command(replica.log(), index).and_then(|command| {
+            let (verb, client) = (
+                command.session_verb()?,
+                world.client_of(command.connection)?,
+            );
+            Some(format!("{verb} {client}"))
+        });
+        opening.or_else(|| labels::of_entry(world, replica.log(), index))
+    });
+    label.unwrap_or_default()
 }
 
 /// What a transaction of a leader's log does.
 fn transaction_of(world: &World, leader: ServerId, zxid: Zxid) -> String {
     let replica = world.server(leader).and_then(Server::zab);
     let entry = replica.and_then(|replica| replica.log().iter_from(|at| at >= zxid).next());
-    let text = entry.map_or_else(String::new, |entry| entry.txn.txn.to_string());
-    with_clients(world, &text).unwrap_or(text)
-}
-
-/// A label of an entry with the client in place of its session.
-fn with_clients(world: &World, text: &str) -> Option<String> {
-    let sessions = world.clients().filter_map(|(id, node)| {
-        let credentials = node.process().session()?;
-        Some((credentials.session.to_string(), id))
-    });
-    of_client(text, sessions)
+    entry.map_or_else(String::new, |entry| entry.txn.txn.to_string())
 }
 
 /// Whether an act takes something away from the cluster.

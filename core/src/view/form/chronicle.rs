@@ -7,7 +7,7 @@ use crate::file_server;
 use crate::gist::FactKind;
 use crate::ids::{ClientId, Endpoint, MessageId, ServerId};
 use crate::scene::Tone;
-use crate::sim::{BodyKind, Fact, Record, World, WorldFact};
+use crate::sim::{Body, BodyKind, Fact, Record, World, WorldFact};
 use crate::time::Time;
 use crate::view::build::kind;
 use crate::view::causes::Deliveries;
@@ -64,6 +64,35 @@ pub struct Entry {
     pub time: Time,
     /// What has happened.
     pub what: Happening,
+    pub(crate) source: Source,
+}
+
+/// What an entry was made from. Forms ask it, and never an entry's words.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub(crate) enum Source {
+    Message(Body),
+    Crash(ServerId),
+    Other,
+}
+
+impl Entry {
+    /// The message that sets out, if it is one of the service that has messages of type `T`.
+    pub(crate) fn message<T: 'static>(&self) -> Option<&T> {
+        match &self.source {
+            Source::Message(body) => body.between_servers(),
+            _ => None,
+        }
+    }
+}
+
+impl Body {
+    /// A message between two servers of a service, in its own type.
+    pub(crate) fn between_servers<T: 'static>(&self) -> Option<&T> {
+        match self {
+            Self::Peer(message) => message.downcast(),
+            _ => None,
+        }
+    }
 }
 
 /// The entries of a stretch of a run.
@@ -99,24 +128,32 @@ impl Chronicle {
             self.levels.clear();
         }
         let feeds = Feeds::of(world);
-        let mut add = |what| {
+        let mut add = |what, source| {
             self.entries.push(Entry {
                 moves,
                 time: world.now(),
                 what,
+                source,
             });
         };
         for (id, loss) in self.deliveries.ended(world) {
             if self.flying.extract_if(.., |shown| *shown == id).count() > 0 {
-                add(loss.map_or(Happening::Arrived(id), |_| Happening::Lost(id)));
+                add(
+                    loss.map_or(Happening::Arrived(id), |_| Happening::Lost(id)),
+                    Source::Other,
+                );
             }
         }
         for record in told {
             let majority = majorities::bracket(record).map(Happening::Majority);
+            let source = match record.fact {
+                Fact::World(WorldFact::Crashed { server, .. }) => Source::Crash(server),
+                _ => Source::Other,
+            };
             [news(world, record), majority, remarks::of(world, record)]
                 .into_iter()
                 .flatten()
-                .for_each(&mut add);
+                .for_each(|what| add(what, source.clone()));
         }
         // A client's acknowledgement may end a wait without a word in the story.
         let is_from_client = world
@@ -131,8 +168,7 @@ impl Chronicle {
             levels
                 .iter()
                 .filter(|level| !self.levels.contains(level))
-                .cloned()
-                .for_each(&mut add);
+                .for_each(|level| add(level.clone(), Source::Other));
             self.levels = levels;
         }
         self.has_begun = true;
@@ -169,7 +205,7 @@ impl Chronicle {
                 continue;
             }
             self.flying.push(id);
-            add(Happening::Sent {
+            let sent = Happening::Sent {
                 id,
                 ends: (message.from, message.to),
                 kind: name,
@@ -182,7 +218,8 @@ impl Chronicle {
                     },
                 ),
                 is_reply: about.reply,
-            });
+            };
+            add(sent, Source::Message(message.body.clone()));
         }
     }
 }
@@ -203,12 +240,9 @@ fn states(world: &World) -> Vec<Happening> {
     .into_iter();
     let notable = servers.filter(|server| server.up && server.role != "idle");
     // That a server is blocked is the point of such a run, so that word comes with its meaning.
-    let words = |server: &ServerView| match &server.system {
-        Some(system) if server.role == "blocked" => format!(
-            "blocked: {}",
-            system.meaning.rsplit(", and ").next().unwrap_or_default()
-        ),
-        _ => server.role.to_owned(),
+    let words = |server: &ServerView| match server.role {
+        "blocked" => "blocked: may not decide by itself".to_owned(),
+        role => role.to_owned(),
     };
     notable
         .map(|server| Happening::Note(server.id.into(), words(&server)))
@@ -261,16 +295,7 @@ fn news(world: &World, record: &Record) -> Option<Happening> {
                         && world.settings().protocol.system().is_none()
                 }
             };
-            is_told.then(|| {
-                Happening::Note(
-                    who,
-                    fact.what()
-                        .split(": ")
-                        .next()
-                        .unwrap_or_default()
-                        .replace('`', ""),
-                )
-            })
+            is_told.then(|| Happening::Note(who, fact.what().replace('`', "")))
         }
     }
 }

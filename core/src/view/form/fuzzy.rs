@@ -9,6 +9,7 @@ use crate::sentence::{Sentence, Urgency, words};
 use crate::sim::{FuzzySnapshot, World};
 use crate::view::tree::shown;
 use crate::zab::{Pair, Payload};
+use crate::zookeeper::Txn;
 use crate::zookeeper::{Data, Service};
 
 const MAX_INSTANTS: usize = 5;
@@ -28,9 +29,13 @@ fn instants(world: &World, id: ServerId, snapshot: &FuzzySnapshot) -> Vec<(Servi
             if instants.len() == MAX_INSTANTS {
                 instants.remove(1);
             }
-            let text = entry.txn.txn.to_string();
-            let verb = text.split(' ').next().unwrap_or_default();
-            instants.push((state.clone(), format!("after {verb} {}", Pair(entry.zxid))));
+            let verb = match entry.txn.txn {
+                Txn::Create { .. } => "create ",
+                Txn::Delete { .. } => "delete ",
+                Txn::SetData { .. } => "set ",
+                _ => "",
+            };
+            instants.push((state.clone(), format!("after {verb}{}", Pair(entry.zxid))));
         }
     }
     instants

@@ -14,7 +14,7 @@ use crate::scene::Tone;
 use crate::sim::{InFlight, World};
 use crate::time::Duration;
 
-pub(crate) use chronicle::Chronicle;
+pub(crate) use chronicle::{Chronicle, Source};
 pub use chronicle::{Entry, Happening};
 pub(crate) use standing::all as standings_of;
 

@@ -128,8 +128,7 @@ fn asked(operation: &Operation) -> Vec<Part> {
     let Some(request) = &operation.request else {
         return words!["close"];
     };
-    let text = request.to_string();
-    let verb = text.split(' ').next().unwrap_or_default().to_owned();
+    let verb = request.verb();
     match request.path() {
         Some(path) => words![verb, " ", Part::Znode(path.to_string())],
         None => words![verb],

@@ -12,7 +12,7 @@ use crate::raft::{AnyLog, HardState, Index, Persistent};
 use crate::server::{Server, ZabTxn};
 use crate::sim::host::paxos::PaxosDisk;
 use crate::sim::{Node, World};
-use crate::view::build::of_client;
+use crate::view::labels;
 use crate::view::tree::shown;
 use crate::zab::{self, Pair};
 
@@ -67,7 +67,7 @@ pub(super) fn of(world: &World, node: &Node) -> Contents {
     if let Some(disk) = world.raft_disk(node.id()) {
         let memory = world.replica(node.id()).map(|it| it.persistent());
         contents.record_word = Some("entry");
-        raft(&mut contents, disk, memory);
+        raft(world, &mut contents, disk, memory);
     } else if let Some(disk) = world.paxos_disk(node.id()) {
         contents.record_word = Some("slot");
         paxos(&mut contents, &disk, world.paxos_replica(node.id()));
@@ -79,16 +79,6 @@ pub(super) fn of(world: &World, node: &Node) -> Contents {
         return system.visit(SmallSystem(node));
     }
     add_knowledge(&mut contents, world, node);
-    let sessions: Vec<_> = world.clients_by_session().into_iter().collect();
-    for record in [&mut contents.memory.records, &mut contents.disk.records]
-        .into_iter()
-        .flatten()
-    {
-        let names = sessions.iter().map(|(it, id)| (it.to_string(), *id));
-        if let Some(label) = of_client(&record.label, names) {
-            record.label = label;
-        }
-    }
     contents
 }
 
@@ -163,13 +153,17 @@ fn paxos(contents: &mut Contents, disk: &PaxosDisk<'_>, memory: Option<&dyn paxo
     }
 }
 
-fn raft(contents: &mut Contents, disk: Persistent<'_>, memory: Option<Persistent<'_>>) {
+fn raft(
+    world: &World,
+    contents: &mut Contents,
+    disk: Persistent<'_>,
+    memory: Option<Persistent<'_>>,
+) {
     let entry = |log: &dyn AnyLog, index: u64| {
-        let (term, _, label) = log.describe(Index::new(index))?;
         Some(RecordView {
             place: index.to_string(),
-            term: term.number(),
-            label: label.to_string(),
+            term: log.term_at(Index::new(index))?.number(),
+            label: labels::of_entry(world, log, Index::new(index))?,
         })
     };
     let term = |hard: HardState| format!("term {}", hard.term.number());
@@ -190,11 +184,11 @@ fn raft(contents: &mut Contents, disk: Persistent<'_>, memory: Option<Persistent
         contents.add_unsaved(term(memory.hard));
     }
     if let Some(vote) = vote(memory.hard).filter(|_| memory.hard != disk.hard) {
-        contents.unsaved.push(format!("its {vote}"));
+        contents.unsaved.push(format!("the {vote}"));
         contents.memory.values.push(vote);
     }
     if let Some(last) = covered(memory).filter(|it| Some(*it) > covered(disk)) {
-        contents.unsaved.push("its new snapshot".into());
+        contents.unsaved.push("a new snapshot".into());
         contents.memory.values.push(snapshot(last));
     }
     // The disk may still hold entries that the leader has replaced in memory.
@@ -240,7 +234,7 @@ fn zab(
         contents.add_unsaved(accepted(memory));
     }
     if covered(memory) > covered(disk) {
-        contents.unsaved.push("its new snapshot".into());
+        contents.unsaved.push("a new snapshot".into());
         contents.memory.values.push(snapshot(covered(memory)));
     }
     let saved = memory.log.last_where(|it| disk.log.contains(it));

@@ -64,8 +64,7 @@ fn at_risk(servers: &[MachineView]) -> Option<Vec<Part>> {
         .filter(|it| it.unsaved.as_deref() == Some(unsaved));
     let ids: Vec<_> = alike.map(|it| it.id).collect();
     let are = verb(ids.len(), " is still writing ", " are still writing ");
-    let what = unsaved.replace("its ", verb(ids.len(), "its ", "their "));
-    Some(words![&ids[..], are, what, " to disk."])
+    Some(words![&ids[..], are, unsaved, " to disk."])
 }
 
 fn crashed(servers: &[MachineView]) -> Option<Vec<Part>> {

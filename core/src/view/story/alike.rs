@@ -5,8 +5,8 @@ use std::fmt;
 use crate::client::ClientFact;
 use crate::contract::{self, gated};
 use crate::explain::Explain;
-use crate::ids::{Endpoint, ServerId};
-use crate::raft::{CampaignFact, RaftFact};
+use crate::ids::Endpoint;
+use crate::raft::{CampaignFact, Index, RaftFact};
 use crate::server::ServerFact;
 use crate::sim::{Death, Fact, Record, WorldFact};
 use crate::sorting::SharedSort;
@@ -19,7 +19,7 @@ pub(super) enum Alike {
     /// Several servers do the same; `many` is how that is said of them, and `why` holds for all.
     Together {
         what: String,
-        many: String,
+        many: Option<String>,
         why: Option<String>,
     },
     /// Several servers report one and the same thing: it is told of the first.
@@ -30,6 +30,7 @@ pub(super) enum Alike {
     Again {
         who: Option<Endpoint>,
         what: String,
+        many: String,
         why: Option<String>,
     },
     /// One server does the same to several; the words before their names and after.
@@ -96,10 +97,16 @@ impl Alike {
                 }
             }
             (
-                Self::Again { who, what, why },
+                Self::Again {
+                    who,
+                    what,
+                    many,
+                    why,
+                },
                 Self::Again {
                     who: other,
                     what: next,
+                    many: plural,
                     why: reason,
                 },
             ) => {
@@ -107,6 +114,7 @@ impl Alike {
                     *who = None;
                 }
                 what.clone_from(next);
+                many.clone_from(plural);
                 why.clone_from(reason);
             }
             (Self::ToMany { whom, .. }, Self::ToMany { whom: more, .. })
@@ -124,17 +132,21 @@ impl Alike {
     pub(super) fn tell(&self, all: &[Endpoint], facts: usize) -> Option<(String, Option<String>)> {
         let who = List(all);
         match self {
-            Self::Together { many, why, .. } if all.len() > 1 => {
-                Some((format!("{who} {many}"), why.clone()))
+            Self::Together { what, many, why } if all.len() > 1 => {
+                let text = match many {
+                    Some(many) => format!("{who} {many}"),
+                    None => format!("each of {who} {what}"),
+                };
+                Some((text, why.clone()))
             }
             Self::Together { .. } | Self::Echo { .. } => None,
             Self::Commits { span, .. } => {
                 let why = "enough servers have confirmed each of them";
                 Some((format!("{who} commits {span}"), Some(why.into())))
             }
-            Self::Again { what, .. } if all.len() > 1 => {
+            Self::Again { many, .. } if all.len() > 1 => {
                 let why = "their election timers ran out at almost the same time";
-                Some((format!("{who} {}", plural(what)), Some(why.into())))
+                Some((format!("{who} {many}"), Some(why.into())))
             }
             Self::Again { what, why, .. } => {
                 Some((format!("{who} {what} (attempt {facts})"), why.clone()))
@@ -183,7 +195,7 @@ pub(super) fn alike(record: &Record) -> Option<Alike> {
         Fact::System(contract::Fact::Service(_)) if matches!(who, Some(Endpoint::Client(_))) => {
             None
         }
-        Fact::System(fact) => Some(together(fact.explain())),
+        Fact::System(fact) => Some(together(fact.explain(), fact.explain().plural())),
         // A slow link causes one timeout after the other.
         Fact::Diagnosis(fact) => {
             let what = format!("{} {}", who?, fact.slow_peer()?);
@@ -193,110 +205,108 @@ pub(super) fn alike(record: &Record) -> Option<Alike> {
     }
 }
 
-/// Servers that do the same are told in the words for one of them.
-fn together(fact: &dyn Explain) -> Alike {
-    let what = fact.what();
-    let many = plural(&what);
-    let why = None;
+fn together(fact: &dyn Explain, many: Option<String>) -> Alike {
+    let (what, why) = (fact.what(), None);
     Alike::Together { what, many, why }
 }
 
-/// Servers that delete what no majority had, and why each of them does.
-fn delete(fact: &RaftFact, leader: ServerId) -> Alike {
-    let what = fact.what();
-    Alike::Together {
-        many: plural(&what),
-        why: Some(format!("{leader}'s log has something else there")),
-        what,
-    }
-}
-
-/// `appends entry 3 to its log` as several do it: `append entry 3 to their log`.
-fn plural(what: &str) -> String {
-    let (verb, rest) = what.split_once(' ').unwrap_or((what, ""));
-    let mut before = "";
-    let words = rest.split(' ').map(|word| {
-        let is_object = matches!(before, "for" | "to" | "with" | "from" | "of");
-        let is_master = before == "grants";
-        let is_verb = before == "and";
-        before = word;
-        match word {
-            "has" if is_verb => "have",
-            "grants" if is_verb => "grant",
-            "its" => "their",
-            "it" if is_master => "it",
-            "it" if is_object => "them",
-            "it" => "they",
-            word => word,
-        }
-    });
-    let verb = plural_verb(verb);
-    let all = std::iter::once(verb.as_str()).chain(words);
-    all.collect::<Vec<_>>().join(" ")
-}
-
-fn plural_verb(verb: &str) -> String {
-    const HISSES: [&str; 5] = ["ches", "shes", "sses", "xes", "oes"];
-    match verb {
-        "is" => return "are".into(),
-        "has" => return "have".into(),
-        _ => {}
-    }
-    if let Some(stem) = verb.strip_suffix("ies") {
-        return format!("{stem}y");
-    }
-    let hisses = HISSES.iter().any(|ending| verb.ends_with(ending));
-    let ending = if hisses { "es" } else { "s" };
-    verb.strip_suffix(ending).unwrap_or(verb).to_owned()
-}
-
 fn raft(fact: &RaftFact, who: Option<Endpoint>) -> Option<Alike> {
-    match fact {
-        RaftFact::StoodForElection { .. }
-        | RaftFact::Campaign(CampaignFact::AsksForPreVotes { .. }) => Some(Alike::Again {
-            who,
+    let again = |many| Alike::Again {
+        who,
+        what: fact.what(),
+        many,
+        why: fact.why(),
+    };
+    let all = |many| together(fact, Some(many));
+    let entries = |first: &Index, last: &Index| Span::Entries(first.number(), last.number());
+    Some(match fact {
+        RaftFact::StoodForElection { term, .. } => {
+            again(format!("stand for election in term {term}"))
+        }
+        RaftFact::Campaign(CampaignFact::AsksForPreVotes { term, .. }) => again(format!(
+            "ask whether a majority would vote for them in term {term}"
+        )),
+        RaftFact::VoteGranted {
+            to, term, again, ..
+        } => {
+            let again = if *again { " again" } else { "" };
+            all(format!("vote for {to} in term {term}{again}"))
+        }
+        RaftFact::FollowsLeader { leader, term } => {
+            all(format!("follow {leader}, leader of term {term}"))
+        }
+        RaftFact::Appended {
+            from: Some(_),
+            first,
+            last,
+            term,
+            ..
+        } => all(format!("append {} of term {term}", entries(first, last))),
+        RaftFact::CommitLearned { first, through, .. } => {
+            let are = if first == through { "is" } else { "are" };
+            all(format!(
+                "learn that {} {are} committed",
+                entries(first, through)
+            ))
+        }
+        RaftFact::Truncated {
+            from,
+            through,
+            leader,
+            ..
+        } => Alike::Together {
             what: fact.what(),
-            why: fact.why(),
-        }),
-        RaftFact::VoteGranted { .. }
-        | RaftFact::FollowsLeader { .. }
-        | RaftFact::Appended { from: Some(_), .. }
-        | RaftFact::CommitLearned { .. } => Some(together(fact)),
-        RaftFact::Truncated { leader, .. } => Some(delete(fact, *leader)),
-        RaftFact::Committed { first, through, .. } => Some(Alike::Commits {
+            many: Some(format!("delete {}", entries(from, through))),
+            why: Some(format!("{leader}'s log has something else there")),
+        },
+        RaftFact::Committed { first, through, .. } => Alike::Commits {
             who,
-            span: Span::Entries(first.number(), through.number()),
-        }),
-        _ => None,
-    }
+            span: entries(first, through),
+        },
+        _ => return None,
+    })
 }
 
 fn zab(fact: &ZabFact, who: Option<Endpoint>) -> Option<Alike> {
+    let all = |many| Some(together(fact, Some(many)));
     match fact {
         // Each votes for itself.
         ZabFact::ElectionStarted { round, .. } => Some(Alike::Together {
             what: format!("round {round}"),
-            many: format!("look for a leader in round {round}"),
+            many: Some(format!("look for a leader in round {round}")),
             why: None,
         }),
-        ZabFact::ElectionEnded { state, .. } if *state != ServerState::Leading => {
-            Some(together(fact))
+        ZabFact::ElectionEnded { vote, state, .. } => match state {
+            ServerState::Leading => None,
+            ServerState::Observing => all(format!("follow {} as observers", vote.leader)),
+            _ => all(format!("follow {}", vote.leader)),
+        },
+        ZabFact::EpochAccepted {
+            leader,
+            epoch,
+            again,
+        } => {
+            let again = if *again { " again" } else { "" };
+            all(format!("accept epoch {epoch} of {leader}{again}"))
         }
-        ZabFact::EpochAccepted { .. }
-        | ZabFact::HistorySaved { .. }
-        | ZabFact::UpToDate { .. }
-        | ZabFact::ProposalAccepted { .. }
-        | ZabFact::CommitLearned { .. }
-        | ZabFact::Reconfigured { .. } => Some(together(fact)),
-        ZabFact::SyncChosen { learner, .. } => {
-            let what = fact.what();
-            let (before, after) = what.split_once(&learner.to_string())?;
-            Some(Alike::ToMany {
-                who,
-                words: (before.into(), after.into()),
-                whom: vec![Endpoint::from(*learner)],
-            })
+        ZabFact::HistorySaved { epoch, last, mode } => all(format!(
+            "save the history of epoch {epoch} up to {}, which they got by {mode}",
+            Pair(*last)
+        )),
+        ZabFact::UpToDate { leader, epoch } => {
+            all(format!("are up to date with {leader} in epoch {epoch}"))
         }
+        ZabFact::ProposalAccepted { zxid } => all(format!("append {} to their logs", Pair(*zxid))),
+        ZabFact::CommitLearned { zxid, .. } => all(format!("apply {}", Pair(*zxid))),
+        ZabFact::Reconfigured { .. } => Some(together(fact, None)),
+        ZabFact::SyncChosen { learner, plan, .. } => Some(Alike::ToMany {
+            who,
+            words: (
+                "brings ".into(),
+                format!(" up to date with {}", plan.words()),
+            ),
+            whom: vec![Endpoint::from(*learner)],
+        }),
         ZabFact::Committed { zxid, .. } => Some(Alike::Commits {
             who,
             span: Span::Transactions(*zxid, *zxid),
@@ -351,29 +361,6 @@ impl fmt::Display for Span {
             Self::Entries(first, last) => write!(f, "entries {first} to {last}"),
             Self::Transactions(first, last) if first == last => Pair(first).fmt(f),
             Self::Transactions(first, last) => write!(f, "{} to {}", Pair(first), Pair(last)),
-        }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn what_one_server_does_can_be_said_of_many() {
-        for (one, many) in [
-            ("appends entry 3 of term 1", "append entry 3 of term 1"),
-            ("is up to date with S3", "are up to date with S3"),
-            ("applies ⟨1, 2⟩", "apply ⟨1, 2⟩"),
-            ("reaches S3", "reach S3"),
-            ("votes for S3 in term 2", "vote for S3 in term 2"),
-            (
-                "asks whether a majority would vote for it",
-                "ask whether a majority would vote for them",
-            ),
-            ("refuses S2", "refuse S2"),
-        ] {
-            assert_eq!(plural(one), many);
         }
     }
 }

@@ -207,6 +207,11 @@ fn answered(client: ClientId, request: Option<&Request>, reply: &Reply) -> Optio
     if let Request::Linearizable(read) = request {
         return answered(client, Some(read), reply);
     }
+    if let (Request::Multi(parts), Ok(Response::MultiFailed(failure))) = (request, reply) {
+        let (part, code) = (parts.get(failure.failed as usize)?, failure.code);
+        let news = format!("{client}'s multi changes nothing: `{part}` fails with {code}");
+        return Some((news, Some(code.explain().into())));
+    }
     let path = request.path()?.escape_default();
     let news = match (request, reply) {
         (_, Ok(response))

@@ -4,7 +4,7 @@ use super::recipes::{Call, Progress};
 use crate::explain::{Explain, Rule, Weight};
 use crate::gist::{FactKind, Gist};
 use crate::ids::ServerId;
-use crate::zookeeper::{ErrorCode, Reply, Request, SessionId, WatchEvent};
+use crate::zookeeper::{ErrorCode, Reply, Request, Response, SessionId, WatchEvent};
 
 /// What happened to a client, as it sees it.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -252,6 +252,15 @@ impl Explain for ClientFact {
             Self::Invoked { number, request } => {
                 operation(FactKind::Request, *number, request.as_ref())
             }
+            Self::Answered {
+                number,
+                request: Some(Request::Multi(parts)),
+                reply: Ok(Response::MultiFailed(failure)),
+            } => operation(
+                FactKind::Answer,
+                *number,
+                parts.get(failure.failed as usize),
+            ),
             Self::Answered {
                 number, request, ..
             } => operation(FactKind::Answer, *number, request.as_ref()),

@@ -356,6 +356,13 @@ impl Server {
             });
         self.executions
             .push(zxid.number(), result, Some(zxid.number()));
+        if self.executions.is_on() {
+            for change in &changes {
+                if let zookeeper::Change::Deleted { path } = change {
+                    self.executions.push_deletion(path, zxid.number());
+                }
+            }
+        }
         if self.protocol.service().rules().event_before_reply {
             self.fire_watches(&changes, zxid, out);
             self.after_apply(now, applied, out);

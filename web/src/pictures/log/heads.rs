@@ -4,13 +4,13 @@ use quorumscope_core::view::{EntryView, ServerView, View};
 use yew::prelude::*;
 
 use super::sheet::Sheet;
-use crate::inspector::slots::{ballot_and_value, has_slots};
+use crate::inspector::slots::ballot_and_value;
 use crate::svg::lettering::{abbreviate, elide};
 use crate::svg::number::num;
 
 /// What an entry does, without the ballot of Multi-Paxos.
-pub(crate) fn operation<'a>(server: &ServerView, entry: &'a EntryView) -> &'a str {
-    let ballot = ballot_and_value(entry).filter(|_| has_slots(server));
+pub(crate) fn operation<'a>(view: &'a View, server: &ServerView, entry: &'a EntryView) -> &'a str {
+    let ballot = ballot_and_value(view, server, entry.index);
     ballot.map_or(&entry.label, |(_, value)| value)
 }
 
@@ -24,7 +24,7 @@ pub(crate) fn of_column(view: &View, index: u64) -> Option<&str> {
         Some((server, entry))
     });
     let (server, entry) = entries.max_by_key(|(_, entry)| (entry.committed, entry.term))?;
-    Some(operation(server, entry))
+    Some(operation(view, server, entry))
 }
 
 /// The verb behind `place`, and below it what the operation acts on. A path keeps its end.

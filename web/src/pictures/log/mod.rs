@@ -186,7 +186,7 @@ fn settled(view: &View, server: &ServerView) -> u64 {
 fn odd_entries(view: &View, server: &ServerView, sheet: &Sheet) -> Vec<u64> {
     let entries = server.log.iter().filter(|_| crate::FULL && sheet.has_heads);
     let odd = entries.filter(|entry| {
-        heads::of_column(view, entry.index) != Some(heads::operation(server, entry))
+        heads::of_column(view, entry.index) != Some(heads::operation(view, server, entry))
     });
     odd.map(|entry| entry.index).collect()
 }

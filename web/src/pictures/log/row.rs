@@ -8,7 +8,7 @@ use yew::prelude::*;
 
 use super::sheet::Sheet;
 use super::slots;
-use super::words::{halves, name, on_snapshot};
+use super::words::{name, on_snapshot};
 use crate::inspector::slots::{ballot_and_value, has_slots};
 use crate::pictures::ring::{tab_index, term_class};
 use crate::svg::lettering::{fitted, width};
@@ -102,7 +102,7 @@ pub(crate) fn LogRow(props: &LogRowProps) -> Html {
             { snapshot(server, sheet, props.stop) }
             { for cells }
             <g class="marks" aria-hidden="true">
-                { joint_phases(server, sheet) }
+                { joint_phases(&props.view, server, sheet) }
                 { on_its_way(server, sheet) }
                 { for props.known.map(|(_, known)| pointers(known, server, sheet)) }
             </g>
@@ -142,7 +142,7 @@ fn cell(server: &ServerView, entry: &EntryView, props: &LogRowProps) -> Html {
             data-entry={format!("{}:{}", server.id, entry.index)}
             data-term={entry.term.to_string()} data-committed={entry.committed.to_string()}>
             <path class="cell" d={outline(sheet.entry(), sheet.cell, !entry.durable)} />
-            { words(server, entry, sheet, sheet.has_heads && !props.odd.contains(&entry.index)) }
+            { words(&props.view, server, entry, sheet, sheet.has_heads && !props.odd.contains(&entry.index)) }
         </g>
     }
 }
@@ -163,10 +163,16 @@ fn outline(width: f64, height: f64, notched: bool) -> String {
 }
 
 /// The number of the term, or the ballot, and behind it as much of the operation as there is room for.
-fn words(server: &ServerView, entry: &EntryView, sheet: &Sheet, is_at_head: bool) -> Html {
+fn words(
+    view: &View,
+    server: &ServerView,
+    entry: &EntryView,
+    sheet: &Sheet,
+    is_at_head: bool,
+) -> Html {
     let y = middle(sheet);
     // A record of a small system has a colour and no number.
-    let ballot = ballot_and_value(entry).filter(|_| has_slots(server) && sheet.words);
+    let ballot = ballot_and_value(view, server, entry.index).filter(|_| sheet.words);
     let (term, label) = match (entry.kind, ballot) {
         ("record", _) => (String::new(), &*entry.label),
         ("hole", _) => (String::new(), "hole"),
@@ -196,7 +202,7 @@ fn words(server: &ServerView, entry: &EntryView, sheet: &Sheet, is_at_head: bool
                 <tspan x={num(begins + ring).to_string()}>{ operation }</tspan>
             </text>
             if is_configuration {
-                { rings(halves(entry).is_some(), begins, sheet) }
+                { rings(view.labels.joint(server.id, entry.index).is_some(), begins, sheet) }
             }
         </>
     }
@@ -270,12 +276,17 @@ fn on_its_way(server: &ServerView, sheet: &Sheet) -> Option<Html> {
 }
 
 /// A line above the entries over which this log's configuration is joint.
-fn joint_phases(server: &ServerView, sheet: &Sheet) -> Html {
+fn joint_phases(view: &View, server: &ServerView, sheet: &Sheet) -> Html {
     let window = sheet.window;
     let shown = server.log.iter().filter(|entry| window.shows(entry.index));
     let mut changes: Vec<_> = shown
         .filter(|entry| entry.kind == "configuration")
-        .map(|entry| (entry.index, halves(entry).is_some()))
+        .map(|entry| {
+            (
+                entry.index,
+                view.labels.joint(server.id, entry.index).is_some(),
+            )
+        })
         .collect();
     let now = &server.configuration;
     if changes.is_empty() && now.index < window.first {

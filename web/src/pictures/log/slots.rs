@@ -1,6 +1,6 @@
 //! What the log says of itself under Multi-Paxos, where it has slots, ballots and holes.
 
-use quorumscope_core::view::{EntryView, ServerView};
+use quorumscope_core::view::{EntryView, ServerView, View};
 
 use super::words::Hint;
 use crate::inspector::slots::{ballot_and_value, progress};
@@ -34,9 +34,9 @@ pub(super) fn of_snapshot(server: &ServerView) -> Hint {
     }
 }
 
-pub(super) fn of_slot(server: &ServerView, entry: &EntryView) -> Hint {
+pub(super) fn of_slot(view: &View, server: &ServerView, entry: &EntryView) -> Hint {
     let (id, slot) = (server.id, entry.index);
-    let Some((ballot, value)) = ballot_and_value(entry) else {
+    let Some((ballot, value)) = ballot_and_value(view, server, slot) else {
         return Hint {
             title: format!("Slot {slot}: a hole"),
             text: format!("{id} has no value for this slot, so it cannot execute the later ones."),

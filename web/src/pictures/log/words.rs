@@ -37,7 +37,7 @@ pub(crate) fn hint(
         }
         Some(index) if has_slots(server) => {
             let entry = server.log.iter().find(|entry| entry.index == index)?;
-            Some(slots::of_slot(server, entry))
+            Some(slots::of_slot(view, server, entry))
         }
         None if offers::is_system(view) => Some(of_records(server)),
         None => Some(of_log(server, known)),
@@ -50,11 +50,15 @@ pub(crate) fn hint(
                     None if entry.kind == "record" => format!("Record {index}: {}", entry.label),
                     None => format!("Entry {index}, term {}: {}", entry.term, entry.label),
                 },
-                text: [idle(entry), members(entry), Some(progress(server, entry))]
-                    .into_iter()
-                    .flatten()
-                    .collect::<Vec<_>>()
-                    .join(" "),
+                text: [
+                    idle(entry),
+                    members(view, server, entry),
+                    Some(progress(server, entry)),
+                ]
+                .into_iter()
+                .flatten()
+                .collect::<Vec<_>>()
+                .join(" "),
             })
         }
     }
@@ -132,12 +136,16 @@ fn of_snapshot(server: &ServerView) -> Hint {
 }
 
 /// What a configuration means; nothing of another entry.
-fn members(entry: &EntryView) -> Option<String> {
+fn members(view: &View, server: &ServerView, entry: &EntryView) -> Option<String> {
     if entry.kind != "configuration" {
         return None;
     }
-    Some(match halves(entry) {
-        Some((old, new)) => {
+    Some(match view.labels.joint(server.id, entry.index) {
+        Some(joint) => {
+            let [old, new] = [&joint.old, &joint.new].map(|voters| {
+                let names: Vec<_> = voters.iter().map(ToString::to_string).collect();
+                names.join(" ")
+            });
             format!("Until the change is complete, it takes a majority of {old} and one of {new}.")
         }
         None => "From here on, these servers are the members.".to_owned(),
@@ -157,18 +165,6 @@ fn progress(server: &ServerView, entry: &EntryView) -> String {
             format!("{id} has it in memory. Its disk has not confirmed it yet.")
         }
     }
-}
-
-/// The old and the new voters of a joint configuration.
-pub(crate) fn halves(entry: &EntryView) -> Option<(&str, &str)> {
-    if entry.kind != "configuration" {
-        return None;
-    }
-    let (voters, _) = entry
-        .label
-        .split_once(" learner ")
-        .unwrap_or((&entry.label, ""));
-    voters.split_once(" → ")
 }
 
 /// An entry for those who cannot see it. The words that are drawn on it are among them.
@@ -227,13 +223,5 @@ mod tests {
     fn the_name_of_an_entry_contains_what_is_drawn_on_it() {
         let name = name(ServerId::new(1), &entry("command", "create /app"));
         assert_eq!(name, "S1 entry 3, term 2 create /app, not committed");
-    }
-
-    #[test]
-    fn a_joint_configuration_has_an_old_and_a_new_half() {
-        let joint = entry("configuration", "S1 S2 → S1 S3 learner S4");
-        assert_eq!(halves(&joint), Some(("S1 S2", "S1 S3")));
-        assert_eq!(halves(&entry("configuration", "S1 S2")), None);
-        assert_eq!(halves(&entry("command", "set /a \"b → c\"")), None);
     }
 }

@@ -1,7 +1,7 @@
 //! A client: its letter, what it asks, and how its session stands.
 
 use quorumscope_core::ids::ClientId;
-use quorumscope_core::view::{ClientView, OperationView, RecipeView};
+use quorumscope_core::view::{ClientView, Labels, OperationView, RecipeGoal, RecipeView};
 use yew::prelude::*;
 
 use super::client_class;
@@ -36,18 +36,28 @@ pub(crate) struct Guest {
 
 impl Guest {
     /// What is drawn of `client`, with room for `spare` more characters than usual below it.
-    pub(crate) fn of(client: &ClientView, spare: usize) -> Self {
+    pub(crate) fn of(client: &ClientView, labels: &Labels, spare: usize) -> Self {
         let last = client.operations.last();
-        let mut recipes = client.recipes.iter().rev();
+        let mut recipes = client.recipes.iter().enumerate().rev();
         // A dead program pursues nothing, though its session may go on for a while.
-        let recipe = recipes.find(|one| client.state != "killed" && facts::is_alive(one));
+        let recipe =
+            recipes.find(|(_, recipe)| client.state != "killed" && facts::is_alive(recipe));
         let (below, trouble) = match (client.state, recipe) {
             _ if client.paused => ("paused".to_owned(), false),
-            ("connected", Some(recipe)) => (pursues(recipe), false),
-            (state, None) if state == "connected" || client.system.is_some() => last
-                .map_or((String::new(), false), |last| {
-                    (under(last, FITS + spare), last.ok == Some(false))
-                }),
+            ("connected", Some((place, recipe))) => {
+                (pursues(recipe, labels.goal(client.id, place)), false)
+            }
+            (state, None) if state == "connected" || client.system.is_some() => {
+                last.map_or((String::new(), false), |last| {
+                    let label = labels.request(client.id);
+                    let action = label.map_or(&last.text, |label| &label.action);
+                    let data = label.and_then(|label| label.data.as_deref());
+                    (
+                        under(last, action, data, FITS + spare),
+                        last.ok == Some(false),
+                    )
+                })
+            }
             (state, _) => (
                 state.to_owned(),
                 matches!(state, "expired" | "disconnected" | "denied"),
@@ -70,7 +80,7 @@ impl Guest {
             state: client.state,
             paused: client.paused,
             below,
-            recipe: recipe.map(|recipe| recipe.state),
+            recipe: recipe.map(|(_, recipe)| recipe.state),
             told: client.told,
             trouble,
             name,
@@ -79,37 +89,23 @@ impl Guest {
 }
 
 /// How a recipe stands, in a few characters: `holds the lock`, `wants the lock`.
-fn pursues(recipe: &RecipeView) -> String {
-    let step = recipe.steps.get(recipe.step).copied().unwrap_or_default();
-    let text = match (recipe.state, recipe.held) {
-        ("holds", _) => facts::standing(recipe),
-        (_, "holds the lock") if step.starts_with("unlock") => "releases the lock".to_owned(),
-        (_, "holds the lock") => "wants the lock".to_owned(),
-        (_, "leads") => "wants to lead".to_owned(),
+fn pursues(recipe: &RecipeView, goal: RecipeGoal) -> String {
+    let text = match goal {
+        _ if recipe.state == "holds" => facts::standing(recipe),
+        RecipeGoal::Unlock => "releases the lock".to_owned(),
+        RecipeGoal::Lock => "wants the lock".to_owned(),
+        RecipeGoal::Leadership => "wants to lead".to_owned(),
         _ => format!("{} waits", recipe.kind),
     };
     shortened(&text, FITS_STANDING)
 }
 
-/// What a client has read, if that is what it did.
-fn found(operation: &OperationView) -> Option<&str> {
-    let reads = operation.ok == Some(true)
-        && ["get ", "read "]
-            .iter()
-            .any(|verb| operation.text.starts_with(verb));
-    let outcome = operation.outcome.as_deref().filter(|_| reads)?;
-    let data = outcome
-        .rsplit_once(" version ")
-        .map_or(outcome, |(data, _)| data);
-    Some(if data == "null" { "no data" } else { data })
-}
-
 /// An operation in a few characters: what it found, or else what it does to which path, and how it
 /// stands.
-fn under(operation: &OperationView, fits: usize) -> String {
+fn under(operation: &OperationView, action: &str, data: Option<&str>, fits: usize) -> String {
     let verdict = operation.verdict.as_ref().map(|verdict| verdict.word);
     let is_stale = verdict == Some("stale");
-    if let Some(data) = found(operation) {
+    if let Some(data) = data {
         return shortened(
             &if is_stale {
                 format!("stale {data}")
@@ -127,15 +123,7 @@ fn under(operation: &OperationView, fits: usize) -> String {
         (Some(true), None | Some("stale")) => "",
         _ => "✗",
     };
-    // Of several operations that are done together, the last: a check stands before the write that it guards.
-    let text = operation.text.trim_end_matches(']');
-    let last = text
-        .rsplit([',', '['])
-        .next()
-        .unwrap_or_default()
-        .trim_start();
-    let words: Vec<_> = last.split(' ').take(2).collect();
-    let text = shortened(&words.join(" "), fits - 2);
+    let text = shortened(action, fits - 2);
     if text.ends_with(mark) {
         return text;
     }
@@ -221,52 +209,41 @@ pub(crate) fn ClientNode(props: &ClientNodeProps) -> Html {
 
 #[cfg(test)]
 mod tests {
-    use quorumscope_core::time::Time;
+    use quorumscope_core::history::Player;
+    use quorumscope_core::view::Scope;
 
     use super::*;
 
+    fn below(lines: &str) -> String {
+        let script =
+            format!("wait 1s\nclient A create /app \"a version 1\"\nwait 500ms\n{lines}\n");
+        let mut player = Player::open("").unwrap();
+        for line in script.lines() {
+            player.run(line).unwrap();
+        }
+        let view = player.view(&Scope::default());
+        Guest::of(&view.clients[0], &view.labels, 0).below
+    }
+
     #[test]
     fn an_operation_is_cut_to_what_fits() {
-        let judged = |text: &str, ok, outcome: Option<&str>, word: Option<&'static str>| {
-            under(
-                &OperationView {
-                    number: 1,
-                    text: text.to_owned(),
-                    invoked: Time::ZERO,
-                    answered: None,
-                    ok,
-                    outcome: outcome.map(str::to_owned),
-                    verdict: word.map(|word| quorumscope_core::view::VerdictView {
-                        word,
-                        text: String::new(),
-                    }),
-                },
-                FITS,
-            )
-        };
-        let doubtful = |word| judged("set /app", Some(true), None, word);
-        assert_eq!(
-            [Some("unknown"), Some("stale"), None]
-                .map(doubtful)
-                .map(|text| text.contains('✓')),
-            [false; 3]
-        );
-        let told = |text, ok, outcome| judged(text, ok, outcome, Some("linearizable"));
-        let shown = |text, ok| told(text, ok, None);
-        assert_eq!(shown("set /app \"hello\"", Some(true)), "set /app ✓");
-        assert_eq!(shown("create /app \"hello\"", None), "create /app …");
-        assert_eq!(shown("create /locks/a", Some(false)), "create /lo… ✗");
-        assert_eq!(shown("create /locks/a", None), "create /lo…");
-        assert_eq!(
-            shown("exists /election/n_0000000007", Some(true)),
-            "exists /…07 ✓"
-        );
-        let guarded = "multi [check /token, set /report]";
-        assert_eq!(shown(guarded, Some(false)), "set /report ✗");
-        let read = |data| told("get /price", Some(true), Some(data));
-        assert_eq!(read("\"10 euros\" version 0"), "\"10 euros\"");
-        assert_eq!(read("\"a long text\" version 12"), "\"a long text\"");
-        let absent = told("get /price", Some(false), Some("NONODE"));
-        assert_eq!(absent, "get /price ✗");
+        for (line, expected) in [
+            ("set /app hello\nwait 500ms", "set /app ✓"),
+            ("set /app hello", "set /app …"),
+            ("create /locks/a\nwait 500ms", "create /lo… ✗"),
+            ("exists /app/n_0000000007\nwait 500ms", "exists /…07 ✗"),
+            ("get /app\nwait 500ms", "\"a version 1\""),
+            ("get /price\nwait 500ms", "get /price ✗"),
+            ("create /a,b\nwait 500ms", "create /a,b ✓"),
+            ("recipe lock /lock", "wants the lock"),
+        ] {
+            assert_eq!(below(&format!("client A {line}")), expected, "{line}");
+        }
+    }
+
+    #[test]
+    fn an_answer_in_doubt_gets_no_tick() {
+        let lost = below("client A set /app new\nwait 1ms\ncrash S1\ncrash S2\ncrash S3\nwait 3s");
+        assert!(!lost.contains('✓'), "{lost}");
     }
 }

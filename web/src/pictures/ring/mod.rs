@@ -337,7 +337,7 @@ fn clients(view: &View, layout: &Layout, marks: &Marks) -> Html {
     let nodes = view.clients.iter().filter(|it| is_ordinary(it.id)).filter_map(|client| {
         let endpoint = Endpoint::from(client.id);
         Some(html! {
-            <ClientNode key={client.id.position()} guest={Guest::of(client, layout.spare_letters(layout.place(endpoint)?))}
+            <ClientNode key={client.id.position()} guest={Guest::of(client, &view.labels, layout.spare_letters(layout.place(endpoint)?))}
                 at={layout.place(endpoint)?} terse={layout.terse}
                 mark={marks.of(endpoint)} />
         })

@@ -184,10 +184,7 @@ fn session(mut row: Session, card: &CardView) -> Session {
         if belief.stale {
             (Tone::Bad, format!("believes wrongly that {}", belief.text))
         } else {
-            (
-                Tone::Plain,
-                belief.text.trim_start_matches("it ").to_owned(),
-            )
+            (Tone::Plain, format!("believes that {}", belief.text))
         }
     });
     row.notes.extend(beliefs);

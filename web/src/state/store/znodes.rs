@@ -2,7 +2,7 @@
 
 use quorumscope_core::scene::Tone;
 use quorumscope_core::time::Duration;
-use quorumscope_core::view::{ClientView, TimerView, View, ZnodeView};
+use quorumscope_core::view::{ClientView, RecipeGoal, TimerView, View, ZnodeView};
 
 use super::{Node, Session, Store, Tag, Watcher, indent};
 use crate::inspector::watches::server_of;
@@ -127,10 +127,11 @@ fn place_in_queue(view: &View, tree: &[ZnodeView], znode: &ZnodeView) -> Option<
         .clients
         .iter()
         .find(|client| Some(client.id) == znode.client)?;
-    let recipe = owner
+    let (place, recipe) = owner
         .recipes
         .iter()
-        .find(|recipe| recipe.own.as_deref() == Some(name) && recipe.path == parent)?;
+        .enumerate()
+        .find(|(_, recipe)| recipe.own.as_deref() == Some(name) && recipe.path == parent)?;
     let siblings = tree
         .iter()
         .filter_map(|other| other.path.strip_prefix(parent)?.strip_prefix('/'));
@@ -140,7 +141,10 @@ fn place_in_queue(view: &View, tree: &[ZnodeView], znode: &ZnodeView) -> Option<
         .filter(|number| *number < own)
         .count();
     Some(match (recipe.state, ahead) {
-        ("holds", _) => (Tone::Good, recipe.held.split(" the ").next()?.to_owned()),
+        ("holds", _) if view.labels.goal(owner.id, place) == RecipeGoal::Lock => {
+            (Tone::Good, "holds".to_owned())
+        }
+        ("holds", _) => (Tone::Good, recipe.held.to_owned()),
         (_, 0) => (Tone::Plain, "first".to_owned()),
         (_, 1) => (Tone::Plain, "next".to_owned()),
         _ => (Tone::Plain, format!("no. {}", ahead + 1)),

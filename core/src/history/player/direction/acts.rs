@@ -1,6 +1,7 @@
 //! What was done to a run, in the words of a step. The story says `you crashed S1`, but in a figure the question or the script did it.
 
 use crate::ids::Endpoint;
+use crate::sentence::verb;
 use crate::sim::WorldFact;
 use crate::time::Duration;
 use crate::view::List;
@@ -62,6 +63,22 @@ fn clause(fact: Option<&WorldFact>, told: &str) -> String {
         _ => None,
     };
     own.unwrap_or_else(|| told.to_owned())
+}
+
+/// A few words for acts of one kind, each with its first subject. A client's call has no fact.
+pub(super) fn label<'a>(
+    acts: impl Iterator<Item = (Option<Endpoint>, Option<&'a WorldFact>)>,
+) -> Option<String> {
+    let deeds = acts.map(|(who, fact)| match fact {
+        Some(fact) => deed(fact),
+        None => Some((who?, "calls", "call")),
+    });
+    let mut deeds: Vec<Deed> = deeds.collect::<Option<_>>()?;
+    deeds.dedup();
+    let (_, one, many) = *deeds.first()?;
+    let all: Vec<_> = deeds.iter().map(|(who, ..)| *who).collect();
+    let is_alike = deeds.iter().all(|(_, own, _)| *own == one);
+    is_alike.then(|| format!("{} {}", List(&all), verb(all.len(), one, many)))
 }
 
 /// One sentence for the acts of one instant: `S1 and S2 crash, and the network heals`. Each act comes with the story's words.

@@ -13,8 +13,6 @@ use crate::view::causes::Trace;
 
 /// A row with fewer points is shown only in a short list.
 const WORTHWHILE: i32 = 7;
-/// The most steps from before the question.
-const MAX_EARLIER: usize = 2;
 
 pub(super) struct Choice<'a> {
     pub(super) trace: &'a Trace,
@@ -41,6 +39,12 @@ impl Choice<'_> {
         }));
         let past = trace.past(&goals);
         let is_in = |marks: &[bool], row: &Row| row.moments.iter().any(|moment| marks[*moment]);
+        // What follows the last outcome explains it less than what has led to it, unless it changes or refuses something.
+        let is_late = |row: &Row| {
+            let is_after = |last: &usize| row.moments[0] > *last;
+            !matches!(row.gist.kind, FactKind::Effect | FactKind::Refusal)
+                && self.outcomes.iter().max().is_some_and(is_after)
+        };
         let points = |row: &Row| {
             // A fault or a lost message acts by silence, so it is in nobody's past. A violation can join facts
             // that know nothing of each other.
@@ -49,11 +53,13 @@ impl Choice<'_> {
                 .has_claim(|fact| matches!(fact, Fact::Violated(_)))
                 || is_in(&past, row)
                 || matches!(row.gist.kind, FactKind::Act | FactKind::Loss)
-                || self.relevance(row) > 0;
+                || self.subjects.relevance(row) > 0;
             Some(
-                self.worth(row).filter(|_| may_matter)?
-                    + self.relevance(row)
-                    + 3 * i32::from(is_in(&causes, row)),
+                self.worth(row).filter(|_| {
+                    may_matter && !(is_late(row) && row.gist.kind == FactKind::Recovery)
+                })? + self.subjects.relevance(row)
+                    + 3 * i32::from(is_in(&causes, row))
+                    - 3 * i32::from(is_late(row)),
             )
         };
         let mut points: Vec<_> = rows.iter().map(points).collect();
@@ -80,56 +86,17 @@ impl Choice<'_> {
         chosen
     }
 
-    /// The latest rows from before the question that explain the chosen ones, such as the write that a read returns.
-    pub(super) fn background(&self, earlier: Vec<Row>, chosen: &[Row], room: usize) -> Vec<Row> {
-        let is_subject =
-            |end: Option<Endpoint>| end.is_some_and(|end| self.subjects.endpoints.contains(&end));
-        let of_kind = |kind| chosen.iter().filter(move |row| row.gist.kind == kind);
-        let explains = |row: &Row| match row.gist.kind {
-            FactKind::Notification => self.subjects.is_about_events() && self.relevance(row) == 4,
-            FactKind::Vote => {
-                is_subject(row.gist.peer)
-                    && of_kind(FactKind::Vote).any(|vote| {
-                        vote.actor() == row.actor()
-                            && vote.gist.peer != row.gist.peer
-                            && is_subject(vote.gist.peer)
-                    })
-            }
-            FactKind::Wait if of_kind(FactKind::Refusal).next().is_none() => false,
-            FactKind::Wait | FactKind::Expiry if row.gist.key.is_some() => {
-                self.subjects.has_key(row.gist.key.as_ref())
-            }
-            FactKind::Effect if row.gist.key.is_some() => {
-                self.subjects.has_key(row.gist.key.as_ref())
-                    && of_kind(FactKind::Effect).next().is_none()
-            }
-            FactKind::Effect if row.gist.call.is_some() => {
-                chosen.iter().any(|later| later.gist.call == row.gist.call)
-            }
-            FactKind::Effect | FactKind::Expiry => is_subject(row.gist.peer),
-            _ => false,
+    /// Makes room for a cause from before the question, which says more than a stage on the way to an election or an answer.
+    pub(super) fn drop_minor(&self, rows: &[Row], chosen: &mut Vec<usize>) {
+        use FactKind::{Campaign, Connection, Reply, Vote};
+        let is_minor = |place: &usize| {
+            let row = &rows[*place];
+            matches!(row.gist.kind, Vote | Campaign | Connection | Reply)
+                && self.subjects.relevance(row) == 0
         };
-        let mut rows: Vec<_> = earlier.into_iter().filter(explains).collect();
-        // Versions and events turn on a series of changes: a value, and the one that has replaced it.
-        let is_series = self
-            .subjects
-            .has_claim(|fact| matches!(fact, Fact::Service { .. } | Fact::Notified { .. }));
-        let is_change =
-            |row: &&Row| is_series && row.gist.kind == FactKind::Effect && row.gist.key.is_some();
-        let series = rows
-            .iter()
-            .rev()
-            .take_while(is_change)
-            .count()
-            .clamp(1, MAX_EARLIER);
-        rows.split_off(rows.len().saturating_sub(series.min(room)))
-    }
-
-    /// Two points for a server or client of the question, and two for its key.
-    fn relevance(&self, row: &Row) -> i32 {
-        let mut ends = row.about.endpoints.iter().chain(&row.gist.peer);
-        2 * i32::from(ends.any(|end| self.subjects.endpoints.contains(end)))
-            + 2 * i32::from(self.subjects.has_key(row.gist.key.as_ref()))
+        if let Some(minor) = chosen.iter().rposition(is_minor) {
+            chosen.remove(minor);
+        }
     }
 
     /// The points for the kind of a row. `None` if it belongs to another layer than the question.
@@ -144,28 +111,32 @@ impl Choice<'_> {
             && !self.subjects.is_protocol
             && !matches!(kind, Victory | Discard | Retry | Wait | Other);
         let is_bystander =
-            matches!(row.actor(), Some(Endpoint::Client(_))) && self.relevance(row) == 0;
+            matches!(row.actor(), Some(Endpoint::Client(_))) && self.subjects.relevance(row) == 0;
         let is_above = self.has_layers
             && self.subjects.is_protocol
             && !self.subjects.claims.is_empty()
             && !row.gist.is_protocol
             && !matches!(kind, Act | Discard)
             && !self.subjects.has_key(row.gist.key.as_ref());
-        // The effect of a write has a row of its own, so its confirmation adds little.
-        let confirms = || {
-            self.trace.requests.iter().any(|request| {
-                request.ended == Some(row.moment())
-                    && request.is_ok()
-                    && request.write.is_some()
-                    && request.calls.len() == 1
-            })
-        };
+        let request = self.trace.request_ended_at(row.moment());
+        // The effect of a write has a row of its own, so its confirmation adds little, unless a later request has waited for it.
+        let confirms = request.is_some_and(|request| {
+            request.is_ok()
+                && request.write.is_some()
+                && request.calls.len() == 1
+                && !self
+                    .trace
+                    .requests
+                    .iter()
+                    .any(|later| later.queues_behind(request) && later.write.is_none())
+        });
+        let has_failed = request.is_some_and(|request| !request.is_ok());
         let worth = match kind {
             _ if is_below || is_above => return None,
-            Answer if confirms() => -3,
-            Campaign | Vote if self.subjects.claims.contains(&(Fact::Leader, false)) => {
-                return None;
-            }
+            Answer if confirms => -3,
+            Answer if has_failed && !self.subjects.has(row.actor()) => 0,
+            // A vote that elects no leader would suggest progress.
+            Vote if self.subjects.claims.contains(&(Fact::Leader, false)) => return None,
             // Without a log, every replica stores its own copy, and only the key moments among those are news.
             Effect if !self.has_layers => {
                 if row.is_turn {
@@ -185,7 +156,7 @@ impl Choice<'_> {
             Other
                 if row.gist.is_protocol
                     && !self.subjects.is_protocol
-                    && self.relevance(row) == 0 =>
+                    && self.subjects.relevance(row) == 0 =>
             {
                 return None;
             }
@@ -220,7 +191,7 @@ fn repetition(chosen: &Row, row: &Row) -> i32 {
         kind if kind != chosen.gist.kind || row.gist.is_protocol != chosen.gist.is_protocol => 0,
         FactKind::Act | FactKind::Other => 0,
         FactKind::Effect | FactKind::Answer | FactKind::Status | FactKind::Recovery => 1,
-        FactKind::Retry | FactKind::Vote | FactKind::Campaign => 4,
+        FactKind::Retry | FactKind::Vote | FactKind::Campaign | FactKind::Reply => 4,
         _ if chosen.actor() == row.actor() => 4,
         _ => 2,
     }

@@ -4,6 +4,7 @@
 //! from one to the next.
 
 mod acts;
+mod background;
 mod choice;
 mod horizon;
 mod outcome;
@@ -14,6 +15,7 @@ mod subjects;
 mod tests;
 mod writes;
 
+use self::background::Background;
 use self::choice::Choice;
 use self::rows::{Row, Rows, caller};
 use self::subjects::Subjects;
@@ -28,7 +30,7 @@ use crate::sim::Record;
 use crate::spec::Ability;
 use crate::time::{Duration, Time};
 use crate::view::causes::Trace;
-use crate::view::{leader_of, sentence};
+use crate::view::leader_of;
 
 /// A step tells the outcome only if it lies at most so long before the verdict: about one round trip.
 const LAST_MOMENT: Duration = Duration::from_millis(40);
@@ -71,15 +73,35 @@ pub struct Cue {
     pub why: Option<String>,
     /// What the picture marks. The last step also marks the evidence.
     pub about: About,
+    pub(super) label: Option<String>,
+    pub(super) sentences: Vec<Vec<Part>>,
 }
 
 impl Cue {
+    /// `sentences` are what happens and, if there are two, why.
+    pub(super) fn new(at: Position, sentences: Vec<Vec<Part>>, about: About) -> Self {
+        let mut texts = sentences
+            .iter()
+            .map(|parts| parts.iter().map(ToString::to_string).collect::<String>());
+        Self {
+            at,
+            text: texts.next().unwrap_or_default(),
+            why: texts.next(),
+            about,
+            label: None,
+            sentences,
+        }
+    }
+
+    /// A few words for the step's button: `S2 refuses`. A step that has no short form gives its sentence.
+    pub fn label(&self) -> &str {
+        self.label.as_ref().unwrap_or(&self.text)
+    }
+
     /// The sentence and its reason, with the names of servers and clients set apart.
     pub fn sentences(&self) -> Vec<Sentence> {
-        let texts = std::iter::once(&self.text).chain(&self.why);
-        texts
-            .map(|text| Sentence::of_system(Urgency::Calm, Part::of_text(text)))
-            .collect()
+        let sentence = |parts: &Vec<Part>| Sentence::of_system(Urgency::Calm, parts.clone());
+        self.sentences.iter().map(sentence).collect()
     }
 }
 
@@ -124,12 +146,9 @@ impl Rehearsal {
     pub fn run(&mut self, player: &mut Player, line: &str) -> Result<(), RunError> {
         let names = Player::names(player.world());
         if let Ok(Some(Step::Say(text))) = parse_line_with(line, 1, &names) {
-            self.named.push(Cue {
-                at: player.position(),
-                about: Part::named_in(&text),
-                text,
-                why: None,
-            });
+            let (parts, about) = (Part::of_text(&text), Part::named_in(&text));
+            self.named
+                .push(Cue::new(player.position(), vec![parts], about));
             return Ok(());
         }
         for _ in 0..MAX_CARDS {
@@ -212,7 +231,7 @@ impl Rehearsal {
         let trace = &replay.trace;
         let start = trace.moment_of(self.event).map_or(0, |before| before + 1);
         let changes = beginning.clone().last_changes(subjects, player.position());
-        let mut outcomes = Vec::from_iter(self.add_requests(player, trace, subjects));
+        let mut outcomes = Vec::from_iter(self.add_requests(player, trace, start, subjects));
         outcomes.extend(
             changes
                 .into_iter()
@@ -255,36 +274,44 @@ impl Rehearsal {
                 && (outcomes.contains(&row.moment())
                     || player.now().since(trace.moments[row.moment()].time) < LAST_MOMENT)
         };
-        let needs_state = !chosen
-            .iter()
-            .max()
-            .is_some_and(|last| is_recent(&rows[*last]))
+        let last = chosen.iter().max().map(|last| &rows[*last]);
+        let needs_state = !last.is_some_and(is_recent)
+            || last.is_some_and(|last| subjects.misses_znode(last))
             || player.has_untold_outcome(subjects, &standing);
-        chosen.truncate(MAX_CUES - usize::from(needs_state));
-        let rows: Vec<_> = (0..)
-            .zip(rows)
-            .filter_map(|(place, row)| chosen.contains(&place).then_some(row))
-            .collect();
-        let room = if subjects.claims.is_empty() || rows.iter().all(|row| row.is_own) {
-            0
-        } else {
-            MAX_CUES - rows.len() - usize::from(needs_state)
+        let room = MAX_CUES - usize::from(needs_state);
+        chosen.truncate(room);
+        let steps: Vec<_> = chosen.iter().map(|place| &rows[*place]).collect();
+        let mut background = Background {
+            trace,
+            subjects,
+            has_layers: choice.has_layers,
+            earlier: &earlier,
+            chosen: &steps,
+        }
+        .choose();
+        if chosen.len() == room && !background.is_empty() {
+            choice.drop_minor(&rows, &mut chosen);
+        }
+        background.truncate(room - chosen.len());
+        let pick = |rows: Vec<Row>, places: Vec<usize>| {
+            (0..)
+                .zip(rows)
+                .filter_map(move |(place, row)| places.contains(&place).then_some(row))
         };
-        let background = choice
-            .background(earlier, &rows, room)
-            .into_iter()
-            .map(|row| Row {
-                text: format!("earlier: {}", row.text),
-                ..row
-            });
+        let background = pick(earlier, background).map(|row| Row {
+            text: format!("earlier: {}", row.text),
+            label: Some("Earlier".into()),
+            ..row
+        });
+        let rows = pick(rows, chosen);
         let mut cursor = beginning.clone();
         let cue = |row: Row| {
             while cursor.world().event() < trace.moments[row.moment()].event && cursor.step() {}
+            let clauses = std::iter::once(&row.text).chain(&row.why);
+            let sentences = clauses.map(|clause| Part::of_clause(clause)).collect();
             Cue {
-                at: cursor.position(),
-                text: sentence(&row.text),
-                why: row.why.as_deref().map(sentence),
-                about: row.about,
+                label: row.label,
+                ..Cue::new(cursor.position(), sentences, row.about)
             }
         };
         let state =
@@ -297,6 +324,7 @@ impl Rehearsal {
         &self,
         player: &Player,
         trace: &Trace,
+        start: usize,
         subjects: &mut Subjects,
     ) -> Option<usize> {
         let callers = self
@@ -316,10 +344,31 @@ impl Rehearsal {
                     .any(|place| player.asks_for(*place, request.id))
             })
             .collect();
-        subjects.keys.extend(
-            own.iter()
-                .filter_map(|request| Some(request.operation.key.clone()?.0)),
-        );
+        // A read that the answer names depends on what its client has read just before.
+        let reads = trace.requests.iter().filter(|request| {
+            let is_reader = |fact: &Fact| matches!(fact, Fact::Read { client, .. } if *client == request.id.client);
+            request.ended >= Some(start) && request.is_ok() && subjects.has_claim(is_reader)
+        });
+        let reads: Vec<_> = reads.collect();
+        // Two reads show in which order their server has applied the writes.
+        if let [_, .., last] = reads[..] {
+            let reply = last.ended.and_then(|ended| trace.arrival(ended));
+            subjects.endpoints.extend(reply.map(|reply| reply.from));
+        }
+        let mut keys = Vec::new();
+        for request in own.iter().copied().chain(reads) {
+            // The answer to a multi names the part that has failed, and only that part matters.
+            let mut facts = request
+                .ended
+                .iter()
+                .flat_map(|ended| &trace.moments[*ended].facts);
+            let answer = facts.find(|fact| {
+                fact.1.kind == FactKind::Answer && request.is_named_by(fact) == Some(true)
+            });
+            let own = request.operation.key.clone().map(|(key, _)| key);
+            keys.extend(answer.and_then(|(_, gist)| gist.key.clone()).or(own));
+        }
+        subjects.keys.extend(keys);
         own.last()?.ended.filter(|_| !subjects.is_about_events())
     }
 

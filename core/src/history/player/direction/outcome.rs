@@ -6,9 +6,9 @@ use super::subjects::Subjects;
 use crate::gist::FactKind;
 use crate::ids::{ClientId, Endpoint};
 use crate::script::{Condition, Fact, Seen, ServerState};
-use crate::sentence::{About, Sentence, Topic, Urgency, verb};
+use crate::sentence::{About, Part, Sentence, Topic, Urgency, verb, words};
 use crate::view::causes::Moment;
-use crate::view::{List, operations_of, sentence, state_of, watches_of, what_is_so};
+use crate::view::{List, operations_of, state_of, watches_of, what_is_so};
 
 impl Player {
     /// The present as a step. `standing` are the claims that no step has made true, and `moments` those of the question.
@@ -32,20 +32,26 @@ impl Player {
             .iter()
             .find(|(fact, _)| matches!(fact, Fact::Znode { .. }));
         let lock = standing_lock(&state, subjects, standing);
+        let violations = self.branch().frontier.monitor.violations();
+        let violation = violations.iter().find(|violation| {
+            subjects
+                .claims
+                .contains(&(Fact::Violated(violation.invariant), true))
+        });
+        let parts = |said: &Sentence| said.parts.clone();
         let (text, why) = if let Some(silence) = self.without_event(standing, moments, &mut about) {
             silence
+        } else if let Some(violation) = violation {
+            (
+                Part::of_clause(&violation.what),
+                troubles().next().map(parts),
+            )
         } else if let Some((client, open)) = self.open_request(subjects).filter(|_| lock.is_none())
         {
             let is_own =
                 |said: &&Sentence| said.urgency == Urgency::Stuck || said.names(client.into());
-            (
-                open,
-                troubles()
-                    .filter(is_own)
-                    .min_by_key(|said| said.urgency)
-                    .or_else(|| troubles().next())
-                    .map(ToString::to_string),
-            )
+            let own = troubles().filter(is_own).min_by_key(|said| said.urgency);
+            (open, own.or_else(|| troubles().next()).map(parts))
         } else if let Some((fact, is_so)) = znode {
             // `what_is_so` describes the parts of a condition that do not hold.
             let claim = Condition::from(fact.clone());
@@ -54,7 +60,10 @@ impl Player {
             } else {
                 claim
             };
-            (sentence(&what_is_so(&denial, Seen::from(world))), None)
+            (
+                Part::of_clause(&what_is_so(&denial, Seen::from(world))),
+                None,
+            )
         } else {
             let said = lock.or(state.first());
             about.endpoints.splice(
@@ -63,23 +72,15 @@ impl Player {
                     .flat_map(|said| &said.parts)
                     .flat_map(|part| part.about().endpoints),
             );
-            let text = said.map(ToString::to_string).unwrap_or_default();
-            let why = troubles()
-                .map(ToString::to_string)
-                .find(|why| *why != text)
-                .filter(|_| lock.is_none());
-            (text, why)
+            let why = troubles().find(|why| Some(*why) != said && lock.is_none());
+            (said.map(parts).unwrap_or_default(), why.map(parts))
         };
-        Cue {
-            at: self.position(),
-            text,
-            why,
-            about,
-        }
+        let sentences = std::iter::once(text).chain(why).collect();
+        Cue::new(self.position(), sentences, about)
     }
 
     /// The answer that a client of the question still waits for.
-    fn open_request(&self, subjects: &Subjects) -> Option<(ClientId, String)> {
+    fn open_request(&self, subjects: &Subjects) -> Option<(ClientId, Vec<Part>)> {
         subjects.endpoints.iter().find_map(|end| {
             let Endpoint::Client(client) = *end else {
                 return None;
@@ -90,7 +91,7 @@ impl Player {
             (!self.world().is_client_killed(client)).then(|| {
                 (
                     client,
-                    format!("{client} still has no answer to `{}`.", open.text),
+                    words![client, format!(" still has no answer to `{}`.", open.text)],
                 )
             })
         })
@@ -102,7 +103,7 @@ impl Player {
         standing: &[&(Fact, bool)],
         moments: &[Moment],
         about: &mut About,
-    ) -> Option<(String, Option<String>)> {
+    ) -> Option<(Vec<Part>, Option<Vec<Part>>)> {
         let unnotified = standing.iter().filter_map(|claim| match claim {
             (Fact::Notified { client, .. }, false) => Some(Endpoint::from(*client)),
             _ => None,
@@ -125,18 +126,18 @@ impl Player {
             .collect();
         let why = match &paths[..] {
             [] => Some(format!(
-                "No server has a watch of {first}. A watch that has fired is gone."
+                "no server has a watch of {first}. Each watch fires only once"
             )),
-            [path] => Some(format!("{first} watches only {path}.")),
+            [path] => Some(format!("{first} watches only {path}")),
             _ => None,
         };
         let text = format!(
-            "{} {} no event.",
+            "{} {} no event",
             List(&clients),
             verb(clients.len(), "gets", "get")
         );
         about.endpoints = clients;
-        Some((text, why))
+        Some((Part::of_clause(&text), why.map(|why| Part::of_clause(&why))))
     }
 
     /// Whether the answer rests on a state, or on something that has not happened.

@@ -12,7 +12,7 @@ use crate::explain::{Explain, Weight};
 use crate::gist::{FactKind, Gist};
 use crate::ids::{ClientId, Endpoint};
 use crate::script::{ClientAction, Command};
-use crate::sentence::About;
+use crate::sentence::{About, verb};
 use crate::server::ServerFact;
 use crate::sim::{Fact, Record, WorldFact};
 use crate::sorting::SharedSort;
@@ -27,6 +27,8 @@ pub(super) struct Row {
     pub(super) moments: Vec<usize>,
     pub(super) text: String,
     pub(super) why: Option<String>,
+    /// A few words for the step's button, if the sentence has a short form.
+    pub(super) label: Option<String>,
     /// Its endpoints begin with the one that acts.
     pub(super) about: About,
     pub(super) gist: Gist,
@@ -50,6 +52,21 @@ pub(super) struct Rows<'a> {
     pub(super) trace: &'a Trace,
     /// The first moment of the question.
     pub(super) start: usize,
+}
+
+/// The actors of a fact with a verb, for the kinds of fact that one verb fits.
+fn label(fact: &Fact, gist: &Gist, actors: &[Endpoint]) -> Option<String> {
+    let is_election = matches!(fact, Fact::Raft(_) | Fact::Zab(_));
+    let (one, many) = match gist.kind {
+        FactKind::Campaign if is_election => ("asks for votes", "ask for votes"),
+        FactKind::Vote if is_election => ("votes", "vote"),
+        FactKind::Victory if is_election => ("wins", "win"),
+        FactKind::StepDown if is_election => ("steps down", "step down"),
+        FactKind::Refusal if is_election => ("refuses", "refuse"),
+        FactKind::Notification => ("gets an event", "get an event"),
+        _ => return None,
+    };
+    (!actors.is_empty()).then(|| format!("{} {}", List(actors), verb(actors.len(), one, many)))
 }
 
 /// The client that a command tells to do something.
@@ -153,6 +170,11 @@ impl Rows<'_> {
                         .collect::<Vec<_>>(),
                 ),
                 why: None,
+                label: acts::label(
+                    group
+                        .iter()
+                        .map(|(_, _, ends, (fact, _))| (ends.first().copied(), fact.as_ref())),
+                ),
                 about: About {
                     endpoints: group
                         .iter()
@@ -231,9 +253,15 @@ impl Rows<'_> {
             let moments = [folded.first, folded.last]
                 .iter()
                 .filter_map(|record| trace.moment_of(record.event))
-                .collect();
+                .collect::<Vec<_>>();
+            if gist.kind == FactKind::Answer && line.why.is_none() {
+                line.why = moments
+                    .first()
+                    .and_then(|moment| self.wait_in_order(*moment));
+            }
             rows.push(Row {
                 moments,
+                label: label(&folded.first.fact, &gist, &folded.row.all),
                 text: line.text,
                 why: line.why,
                 about: line.about,
@@ -244,6 +272,30 @@ impl Rows<'_> {
         }
         rows.retain(|row| row.gist.kind != FactKind::Act);
         rows
+    }
+
+    /// Why a read has waited, if ZooKeeper had to answer the client's write or sync first.
+    fn wait_in_order(&self, moment: usize) -> Option<String> {
+        let read = self
+            .trace
+            .request_ended_at(moment)
+            .filter(|read| read.is_ok() && read.write.is_none())?;
+        let before = self
+            .trace
+            .requests
+            .iter()
+            .find(|before| read.queues_behind(before))?;
+        let world = self.player.world();
+        let is_ordered = world.client(read.id.client).is_some()
+            && before.write.is_some()
+            && before.is_ok()
+            && before.ended < read.ended;
+        is_ordered.then(|| {
+            format!(
+                "{} sent this read after `{}`, and a client's requests are answered in their order",
+                read.id.client, before.operation.text
+            )
+        })
     }
 
     fn is_candidate(
@@ -264,6 +316,17 @@ impl Rows<'_> {
                     ..
                 }),
             ) => subjects.claims.is_empty(),
+            // A client ends its recipes before it reports the expiry that has ended them, so a row would precede its cause.
+            (
+                _,
+                Fact::Client(ClientFact::Recipe {
+                    progress: Progress::Failed(_),
+                    ..
+                }),
+            ) => {
+                let mut facts = trace.moments[moment].facts.iter();
+                !facts.any(|(other, _)| matches!(other.fact, Fact::Client(ClientFact::Expired)))
+            }
             (FactKind::Request, fact) => fact.weight() == Weight::Turn,
             // The entry of a request has rows of its own, which name the request.
             (FactKind::Append | FactKind::Commit, _)
@@ -319,6 +382,7 @@ impl Rows<'_> {
                 row.moments.splice(..0, earlier.moments);
                 row.about.endpoints.extend(earlier.about.endpoints);
                 row.about.endpoints.shared_sort();
+                row.label = Some("Watches fire".into());
                 row.text = format!(
                     "the watches of {} on {} fire",
                     List(&row.about.endpoints),

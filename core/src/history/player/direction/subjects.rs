@@ -1,5 +1,6 @@
 //! What a question is about, according to the condition of its right answer.
 
+use super::rows::Row;
 use crate::ids::Endpoint;
 use crate::script::{Condition, Fact, ServerRef};
 use crate::sentence::{About, Part};
@@ -101,6 +102,26 @@ impl Subjects {
                     .is_some_and(|rest| rest.bytes().all(|digit| digit.is_ascii_digit()))
         };
         key.is_some_and(|key| self.keys.iter().any(|own| is_meant(own, key)))
+    }
+
+    pub(super) fn has(&self, end: Option<Endpoint>) -> bool {
+        end.is_some_and(|end| self.endpoints.contains(&end))
+    }
+
+    /// Two points if a row is about a server or client of the question, and two for its key.
+    pub(super) fn relevance(&self, row: &Row) -> i32 {
+        let mut ends = row.about.endpoints.iter().chain(&row.gist.peer);
+        2 * i32::from(ends.any(|end| self.endpoints.contains(end)))
+            + 2 * i32::from(self.has_key(row.gist.key.as_ref()))
+    }
+
+    /// Whether the answer is about a znode that exists, and `last`, the last step, is about something else.
+    pub(super) fn misses_znode(&self, last: &Row) -> bool {
+        let is_about_znodes = self
+            .claims
+            .iter()
+            .all(|claim| matches!(claim, (Fact::Znode { .. }, true)));
+        is_about_znodes && !self.claims.is_empty() && last.gist.key.is_none()
     }
 
     pub(super) fn about(&self) -> About {

@@ -99,6 +99,11 @@ impl Write<'_> {
             moments: vec![moment],
             text,
             why,
+            label: self.trace.moments[moment].at.map(|server| match kind {
+                FactKind::Proposal | FactKind::Retry => format!("{server} appends"),
+                _ if entry.commit() == Some(moment) => format!("{server} commits"),
+                _ => format!("{server} applies"),
+            }),
             about: About {
                 endpoints: Vec::from_iter(self.trace.moments[moment].at),
                 znode: key.cloned(),
@@ -148,6 +153,7 @@ impl Write<'_> {
             verb(who.len(), one, many)
         );
         let mut row = self.row(kind, moments[0], text, why.map(str::to_owned));
+        row.label = Some(format!("{} {}", List(&who), verb(who.len(), one, many)));
         (row.moments, row.about.endpoints) = (moments, who);
         Some(row)
     }

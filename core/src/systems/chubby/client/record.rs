@@ -61,6 +61,7 @@ impl Record {
                 self.operation.path.to_string(),
                 !matches!(self.operation.verb, Verb::Read(_)),
             )),
+            reads_data: self.operation.verb == Verb::Read(Aspect::Contents),
             invoked: self.invoked,
             answer: answer.map(|(it, text)| {
                 (

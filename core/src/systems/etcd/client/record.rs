@@ -116,6 +116,7 @@ impl Record {
                 .operation
                 .key()
                 .map(|(key, is_write)| (key.to_string(), is_write)),
+            reads_data: matches!(self.operation, Operation::Request(Request::Range(_))),
             invoked: self.invoked,
             answer: self
                 .answer

@@ -150,6 +150,25 @@ impl Explain for ServerFact {
         }
     }
 
+    fn plural(&self) -> Option<String> {
+        Some(match self {
+            Self::Applied {
+                request,
+                outcome: Ok(Some(revision)),
+                ..
+            } => format!("apply `{}` as revision {revision}", brief(request)),
+            Self::Applied {
+                request,
+                outcome: Ok(None),
+                ..
+            } => format!("apply `{}` without a new revision", brief(request)),
+            Self::Compacted { revision } => {
+                format!("discard the history before revision {revision}")
+            }
+            _ => return None,
+        })
+    }
+
     fn why(&self) -> Option<String> {
         Some(match self {
             Self::Forwarded { .. } => "only the leader appends to the log".into(),

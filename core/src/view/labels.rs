@@ -1,0 +1,203 @@
+//! The parts that labels are made of, so that a screen which shortens or splits a label need not read it.
+
+use super::{ServerView, operations_of};
+use crate::client::recipes::{Kind, Running};
+use crate::client::{Client, Operation};
+use crate::ids::{ClientId, ServerId};
+use crate::paxos::{AnyReplica, Slot};
+use crate::raft::{self, AnyLog, Index};
+use crate::sim::World;
+use crate::zookeeper::{Command, Request, Response};
+
+/// The parts of the labels of a [`super::View`]. They are not in its JSON.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub struct Labels {
+    joints: Vec<(ServerId, u64, Joint)>,
+    slots: Vec<(ServerId, u64, SlotLabel)>,
+    requests: Vec<(ClientId, RequestLabel)>,
+    goals: Vec<(ClientId, Vec<RecipeGoal>)>,
+}
+
+/// The voters of a joint configuration.
+#[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub struct Joint {
+    /// The voters before the change.
+    pub old: Vec<ServerId>,
+    /// The voters after it.
+    pub new: Vec<ServerId>,
+}
+
+/// What a slot of Multi-Paxos holds.
+#[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub struct SlotLabel {
+    /// The ballot in which the value was accepted: `2.S1`.
+    pub ballot: String,
+    /// The value: `no-op`.
+    pub value: String,
+}
+
+/// A client's latest operation.
+#[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub struct RequestLabel {
+    /// What it does: `set /app`. Of a multi, this is the last part, because a check precedes the write that it guards.
+    pub action: String,
+    /// The data that it has read, if it is a read that has succeeded.
+    pub data: Option<String>,
+}
+
+/// What a recipe works toward.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub enum RecipeGoal {
+    /// It acquires or holds an exclusive lock.
+    Lock,
+    /// It releases that lock.
+    Unlock,
+    /// It takes part in an election.
+    Leadership,
+    /// Any other recipe.
+    Other,
+}
+
+impl Labels {
+    pub(super) fn of(world: &World, servers: &[ServerView]) -> Self {
+        let mut labels = Self::default();
+        for server in servers {
+            labels.add_entries(world, server);
+        }
+        for (id, node) in world.clients() {
+            let client = node.process();
+            let latest = client.operations().last();
+            labels
+                .requests
+                .extend(latest.map(|operation| (id, request(operation))));
+            let goals = client.recipes().map(|recipe| goal(world, client, recipe));
+            labels.goals.push((id, goals.collect()));
+        }
+        for (id, _) in world.service_clients() {
+            labels
+                .requests
+                .extend(operations_of(world, id).pop().map(|latest| {
+                    let answer = latest.answer.filter(|_| latest.reads_data);
+                    let data = answer.and_then(|(_, result)| result.ok());
+                    let action = latest.text;
+                    (id, RequestLabel { action, data })
+                }));
+        }
+        labels
+    }
+
+    fn add_entries(&mut self, world: &World, server: &ServerView) {
+        let id = server.id;
+        if let Some(log) = raft_log(world, id) {
+            let joints = server.log.iter().filter_map(|entry| {
+                let index = Index::new(entry.index);
+                let (_, members) = log
+                    .last_configuration(index)
+                    .filter(|(at, _)| *at == index)?;
+                let (old, new) = (members.outgoing()?.to_vec(), members.voters().to_vec());
+                Some((id, entry.index, Joint { old, new }))
+            });
+            self.joints.extend(joints);
+        } else if let Some(disk) = world.paxos_disk(id) {
+            let log = world.paxos_replica(id).map_or(disk.log, AnyReplica::log);
+            let slots = server.log.iter().filter_map(|entry| {
+                let slot = Slot::new(entry.index);
+                let ballot = log.ballot(slot)?.to_string();
+                let value = log.describe(slot)?.1.to_string();
+                Some((id, entry.index, SlotLabel { ballot, value }))
+            });
+            self.slots.extend(slots);
+        }
+    }
+
+    /// The two halves of a server's entry, if it is a joint configuration.
+    pub fn joint(&self, server: ServerId, index: u64) -> Option<&Joint> {
+        find(&self.joints, server, index)
+    }
+
+    /// The contents of a server's slot, unless the slot is a hole.
+    pub fn slot(&self, server: ServerId, index: u64) -> Option<&SlotLabel> {
+        find(&self.slots, server, index)
+    }
+
+    /// The latest operation of a service's client.
+    pub fn request(&self, client: ClientId) -> Option<&RequestLabel> {
+        let (_, label) = self.requests.iter().find(|(id, _)| *id == client)?;
+        Some(label)
+    }
+
+    /// The goal of the recipe at `place` in [`super::ClientView::recipes`].
+    pub fn goal(&self, client: ClientId, place: usize) -> RecipeGoal {
+        let goals = self.goals.iter().find(|(id, _)| *id == client);
+        let goal = goals.and_then(|(_, goals)| goals.get(place));
+        goal.copied().unwrap_or(RecipeGoal::Other)
+    }
+}
+
+/// `labels` are in the order of servers and indexes.
+fn find<T>(labels: &[(ServerId, u64, T)], server: ServerId, index: u64) -> Option<&T> {
+    let place = labels.binary_search_by_key(&(server, index), |(id, index, _)| (*id, *index));
+    Some(&labels[place.ok()?].2)
+}
+
+/// The log of a running server, or else the one on its disk.
+fn raft_log(world: &World, id: ServerId) -> Option<&dyn AnyLog> {
+    let running = world.replica(id).map(raft::AnyReplica::log);
+    running.or_else(|| Some(world.raft_disk(id)?.log))
+}
+
+/// The label of a Raft entry. An entry that opens or ends a session names its client if the client knows that session.
+pub(super) fn of_entry(world: &World, log: &dyn AnyLog, index: Index) -> Option<String> {
+    let named = zookeeper_command(log, index).and_then(|command| {
+        let owns = |client: &Client| {
+            client
+                .session()
+                .is_some_and(|own| own.session == command.session)
+        };
+        let verb = command.session_verb()?;
+        let (id, _) = world.clients().find(|(_, node)| owns(node.process()))?;
+        Some(format!("{verb} {id}"))
+    });
+    named.or_else(|| Some(log.describe(index)?.2.to_string()))
+}
+
+pub(super) fn zookeeper_command(log: &dyn AnyLog, index: Index) -> Option<&Command> {
+    log.command(index)?.downcast_ref()
+}
+
+fn request(operation: &Operation) -> RequestLabel {
+    let action = match &operation.request {
+        None => "close".to_owned(),
+        Some(Request::Multi(parts)) if let Some(last) = parts.last() => last.to_string(),
+        Some(Request::Linearizable(read)) => read.to_string(),
+        Some(request) => request.to_string(),
+    };
+    let data = match &operation.answer {
+        Some((_, Ok(Response::Data { data, .. }))) => Some(match data {
+            Some(data) => data.quoted(),
+            None => "no data".to_owned(),
+        }),
+        _ => None,
+    };
+    RequestLabel { action, data }
+}
+
+fn goal(world: &World, client: &Client, recipe: &Running) -> RecipeGoal {
+    match recipe.call().kind {
+        _ if super::state::is_deleted(world, client, recipe) => RecipeGoal::Other,
+        // The last step of every lock deletes its znode.
+        Kind::Lock | Kind::SimpleLock | Kind::RevocableLock => {
+            if recipe.step() + 1 == recipe.steps().len() {
+                RecipeGoal::Unlock
+            } else {
+                RecipeGoal::Lock
+            }
+        }
+        Kind::Election => RecipeGoal::Leadership,
+        _ => RecipeGoal::Other,
+    }
+}

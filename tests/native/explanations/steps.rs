@@ -1,0 +1,106 @@
+//! The automatic steps of a question name the cause of its answer, even if that cause lies before the question.
+
+use quorumscope_core::history::{Cue, Rehearsal};
+use quorumscope_core::view::Part;
+
+use crate::play::play;
+
+const LED: &str = "servers 3; timeout S1; until S1 committed 1; client A open S1; client B open S2; until client A idle and client B idle";
+
+fn cues(before: &str, question: &str, answer: &str) -> Vec<Cue> {
+    let (mut player, _) = play(before);
+    let mut rehearsal = Rehearsal::new(&player);
+    for line in question.split("; ") {
+        rehearsal.run(&mut player, line).unwrap();
+    }
+    rehearsal.explain(&player, answer, "").cues
+}
+
+/// Each of `expected` is in a step or its reason, in this order.
+fn assert_tells(cues: &[Cue], expected: &[&str]) {
+    let mut steps = cues
+        .iter()
+        .map(|cue| format!("{} {}", cue.text, cue.why.as_deref().unwrap_or_default()));
+    for words in expected {
+        assert!(steps.any(|step| step.contains(words)), "{words}: {cues:#?}");
+    }
+}
+
+#[test]
+fn a_refused_multi_is_explained_by_the_write_to_the_znode_that_it_checks() {
+    let cues = cues(
+        &format!(
+            "{LED}; client A create /token; client A create /report; client A multi [ check /report | set /token 2 ]; until client A idle"
+        ),
+        "client B multi [ check /token version 0 | set /report late ]; until client B idle",
+        "client B answered BADVERSION",
+    );
+    assert_tells(
+        &cues,
+        &[
+            "set /token]` takes effect",
+            "B's multi changes nothing: `check /token` fails",
+        ],
+    );
+}
+
+#[test]
+fn a_client_that_acts_on_an_old_read_is_shown_with_the_change_that_it_missed() {
+    let cues = cues(
+        &format!(
+            "{LED}; client A create /flag; client A create /host; until client A idle and caught up; client B exists /flag; until client B idle; client A delete /flag; until client A idle and caught up"
+        ),
+        "client B get /host; until client B idle",
+        "znode /host",
+    );
+    assert_tells(
+        &cues,
+        &[
+            "B finds that /flag exists",
+            "`delete /flag`",
+            "B reads /host",
+        ],
+    );
+}
+
+#[test]
+fn a_read_behind_a_write_says_that_it_has_waited() {
+    let cues = cues(
+        &format!("{LED}; client B create /price 10; until client B idle; client B set /price 20"),
+        "client B get /price; until client B idle",
+        "znode /price = \"20\" on S2",
+    );
+    assert_tells(&cues, &["B sent this read after `set /price`"]);
+}
+
+#[test]
+fn a_question_about_a_violation_ends_on_that_violation() {
+    let cues = cues(
+        "protocol primary-backup; off output_rule; until S1 primary and S2 backup; cut S1 -> S2; request A buy; until A idle",
+        "crash S1; until violated answers_remembered",
+        "violated answers_remembered",
+    );
+    assert_eq!(
+        cues.last().unwrap().text,
+        "A has ticket 1, of which S2 knows nothing."
+    );
+}
+
+#[test]
+fn the_article_at_the_head_of_a_reason_is_not_the_client_a() {
+    let cues = cues(
+        "servers 3; wait 1s; client A open timeout 1s; client A create /a ephemeral; until client A idle",
+        "client A kill; until not znode /a",
+        "not znode /a",
+    );
+    let end = cues
+        .iter()
+        .find(|cue| cue.text.starts_with("A's session ends"))
+        .unwrap();
+    let [news, why] = &end.sentences()[..] else {
+        panic!("{end:#?}")
+    };
+    assert!(matches!(news.parts[0], Part::Client(_)));
+    assert!(matches!(&why.parts[0], Part::Text(text) if text.starts_with("A majority")));
+    assert_eq!(cues[0].label(), "A dies");
+}
