@@ -26,10 +26,6 @@ pub(crate) const fn progress(entry: &EntryView) -> &'static str {
 
 pub(crate) fn of_server(server: &ServerView) -> Vec<Fact> {
     let none = || "none".to_owned();
-    let role = match server.role {
-        "leader" => "master",
-        role => role,
-    };
     let members = &server.configuration;
     let has_lost_disk = members.part == "learner" && members.voters.contains(&server.id);
     let votes = match members.part {
@@ -37,23 +33,7 @@ pub(crate) fn of_server(server: &ServerView) -> Vec<Fact> {
         _ if has_lost_disk => "no, it has lost its disk",
         _ => "no",
     };
-    let promised = server.voted_for.map(|by| format!("{}.{by}", server.term));
     let mut facts = vec![
-        fact(
-            "role",
-            if server.paused {
-                format!("{role}, paused")
-            } else {
-                role.to_owned()
-            },
-        ),
-        fact("promised ballot", promised.unwrap_or_else(none)),
-        fact(
-            "master, as it believes",
-            server.leader.map_or_else(none, |it| it.to_string()),
-        ),
-        fact("executed up to slot", server.applied),
-        fact("last slot", server.last),
         fact("snapshot up to slot", server.snapshot.index),
         fact("voters", listed(&members.voters)),
         fact("votes", votes),
@@ -76,30 +56,33 @@ pub(crate) fn of_server(server: &ServerView) -> Vec<Fact> {
 }
 
 pub(crate) fn of_slot(view: &View, entry: &EntryView) -> Vec<Fact> {
-    let mut facts = match ballot_and_value(entry) {
-        Some((ballot, value)) => vec![
-            fact("holds", value),
-            fact("ballot", ballot),
+    let mut facts = if entry.kind == "hole" {
+        vec![fact("holds", "nothing: the slot is a hole")]
+    } else {
+        vec![
+            fact("ballot and value", &entry.label),
             fact("here it is", progress(entry)),
-        ],
-        None => vec![fact("holds", "nothing: the slot is a hole")],
+        ]
     };
-    // Only acceptances in one and the same ballot add up to a majority.
-    let mut copies: Vec<(&str, Vec<_>)> = Vec::new();
+    // Only acceptances in one and the same ballot add up to a majority. A ballot has one value for a slot.
+    let mut copies: Vec<(&EntryView, Vec<_>)> = Vec::new();
     for server in &view.servers {
-        let copy = server.log.iter().find(|it| it.index == entry.index);
-        let Some((ballot, _)) = copy.and_then(ballot_and_value) else {
+        let mut log = server.log.iter();
+        let Some(copy) = log.find(|copy| copy.index == entry.index && copy.kind != "hole") else {
             continue;
         };
-        match copies.iter_mut().find(|(it, _)| *it == ballot) {
+        match copies
+            .iter_mut()
+            .find(|(known, _)| known.label == copy.label)
+        {
             Some((_, holders)) => holders.push(server.id),
-            None => copies.push((ballot, vec![server.id])),
+            None => copies.push((copy, vec![server.id])),
         }
     }
     facts.extend(
         copies
             .iter()
-            .map(|(ballot, holders)| fact(format!("in ballot {ballot} on"), listed(holders))),
+            .map(|(copy, holders)| fact(format!("{} is on", copy.label), listed(holders))),
     );
     facts
 }
