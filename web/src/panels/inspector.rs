@@ -103,7 +103,7 @@ fn of_server(props: &InspectorProps, server: ServerId, inside: &Shown) -> Html {
     let is_further = |fact: &&Fact| variables.iter().all(|variable| variable.name != fact.name);
     let further = facts(shown.facts.iter().filter(is_further));
     html! {
-        <div class="inspector inside" data-target={server.to_string()}>
+        <div class="inspector inside-server" data-target={server.to_string()}>
             <div class="faults">
                 <h2 class="unseen">{ format!("Inside {server}") }</h2>
                 { for faults }

@@ -73,9 +73,9 @@ impl Inside {
         let remark = match wish {
             Wish::Back => self.lens(run, server).go_back(player).err().map(|since| {
                 if since == Time::ZERO {
-                    format!("{server} has no earlier event.")
+                    format!("Routine aside, {server} has no earlier event.")
                 } else {
-                    format!("{server} has no earlier event since {since}.")
+                    format!("Routine aside, {server} has no earlier event since {since}.")
                 }
             }),
             Wish::On(rule) => self
@@ -85,7 +85,7 @@ impl Inside {
                 .map(|searched| {
                     let subject = match rule {
                         Some(_) => format!("This rule decides nothing on {server}"),
-                        None => format!("{server} has no further event"),
+                        None => format!("Routine aside, {server} has no further event"),
                     };
                     match searched.as_micros() / 1_000_000 {
                         0 => format!("{subject} as far as the run can go now."),

@@ -41,14 +41,16 @@ pub(crate) fn Inside(props: &InsideProps) -> Html {
     let server = view.server;
     html! {
         <>
-            { variables::variables(view) }
-            { match &view.event {
-                Some(event) => event::event(event, wanted, &pick, shown.can_switch.then_some(&props.on)),
-                None => html! { <p class="handled hint">{ no_event(view) }</p> },
-            } }
-            <div class="folds">
-                { recent(view, shown) }
-                { props.children.clone() }
+            <div class="workings">
+                { variables::variables(view) }
+                { match &view.event {
+                    Some(event) => event::event(event, wanted, &pick, shown.can_switch.then_some(&props.on)),
+                    None => html! { <p class="handled hint">{ no_event(view) }</p> },
+                } }
+                <div class="folds">
+                    { recent(view, shown) }
+                    { props.children.clone() }
+                </div>
             </div>
             <div class="stepper">
                 <p class="hint" role="status">{ shown.remark.as_deref().unwrap_or_default() }</p>
@@ -65,7 +67,7 @@ pub(crate) fn Inside(props: &InsideProps) -> Html {
 
 fn no_event(view: &InsideView) -> String {
     if view.searched_from == Time::ZERO {
-        format!("{} has had no event yet.", view.server)
+        format!("Routine aside, {} has had no event yet.", view.server)
     } else {
         format!(
             "{} has handled only routine, such as heartbeats, since {}.",
@@ -120,7 +122,7 @@ pub(crate) fn InsidePart(props: &InsidePartProps) -> Html {
         }
     };
     html! {
-        <div class="inside">
+        <div class="inside-server">
             <div class="choice" role="group" aria-label="Server">
                 <b>{ "Inside" }</b>
                 { for (1..=props.servers as u16).map(ServerId::new).map(choice) }
