@@ -25,6 +25,7 @@ pub use attempt::{Attempt, Ended};
 pub use branch::BranchView;
 pub use goal::{Goal, GoalProgress};
 pub use marking::{Paper, TaskMark};
+pub use player::Lens;
 pub use player::{Advanced, Follower, MAX_COMMANDS, Player, RunError, Stop, Tracer};
 pub use player::{Chronicler, Companion, Cue, Direction, MAX_CUES, Position, Rehearsal};
 pub use program::{Failure, Lesson, Note, Prediction, Verdict, Waiting};

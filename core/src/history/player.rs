@@ -7,6 +7,7 @@ mod companion;
 mod direction;
 mod episodes;
 mod follow;
+mod lens;
 mod paths;
 mod replay;
 mod tasks;
@@ -36,6 +37,7 @@ use crate::view::what_is_so;
 pub use chronicler::Chronicler;
 pub use companion::Companion;
 pub use direction::{Cue, Direction, MAX_CUES, Position, Rehearsal};
+pub use lens::Lens;
 pub use paths::Follower;
 pub use tracing::Tracer;
 

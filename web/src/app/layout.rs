@@ -72,7 +72,7 @@ pub(crate) fn page(app: &App, shell: &Rc<Shell>) -> Html {
                 },
             } }
             <ContextProvider<Programs> context={Programs::of(model.player().world())}>
-                { panels(app, !model.follows()) }
+                { super::inside::around(app, panels(app, !model.follows())) }
             </ContextProvider<Programs>>
             <Transport
                 shown={app.snapshot.clone()}
