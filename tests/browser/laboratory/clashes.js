@@ -3,7 +3,7 @@
  * @param {SVGSVGElement} ring
  * @returns {string[]}
  */
-function clashes(ring) {
+export function clashes(ring) {
   // Letters do not fill their line, so boxes may overlap by so many pixels.
   const SLACK = 1;
   const all = (selector) => [...ring.querySelectorAll(selector)];

@@ -61,7 +61,8 @@ pub(crate) fn clashes(page: &Page, protocol: &str, servers: usize, clients: usiz
         page.wait_until(&format!(
             "$('.ring [data-step]') && $$('.ring [data-server]').length === {servers} && $$('.ring [data-client]').length === {clients}"
         ));
-        let clashes = page.execute(&format!("{CLASHES}; return clashes($('.ring'));"), &[]);
+        let function = CLASHES.replace("export ", "");
+        let clashes = page.execute(&format!("{function}; return clashes($('.ring'));"), &[]);
         let case = format!("{protocol}, {servers} servers, {clients} clients, {width}×{height}");
         let clashes = clashes.as_array().unwrap().iter();
         found.extend(clashes.map(|clash| format!("{case}: {clash}")));

@@ -69,9 +69,11 @@ impl Anchor {
 
 impl Words {
     /// The least room of the label of the server at `position`.
-    const fn size(self, position: usize) -> Size {
+    const fn size(self, position: usize, servers: usize) -> Size {
         let width = match self {
             Self::All => 88.0,
+            // Small systems have few servers, and long roles such as "participant".
+            Self::Few if servers <= 4 => 72.0,
             Self::Few => 64.0,
             Self::Name if position < 9 => 21.0,
             Self::Name => 31.0,
@@ -162,7 +164,7 @@ impl Layout {
     /// Offers the places that touch the server: along its two sides, below it, and above its crown.
     fn offer_label(&self, position: usize, words: Words, best: &mut Option<Offer>) {
         let spot = self.servers[position];
-        let Size { width, height } = words.size(position);
+        let Size { width, height } = words.size(position, self.servers.len());
         let clear = self.clearance() + GAP;
         // Text reads best beside its server. On a crowded ring, the neighbours stand there.
         let outwards = Point::towards(spot.bearing);

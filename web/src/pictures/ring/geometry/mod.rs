@@ -44,9 +44,10 @@ const SMALLEST: Size = Size {
 
 /// The plans that are tried: the size of text against the largest, the labels that come before the clients, whether
 /// clients are small, and what all that costs. A plan is skipped if an earlier one has cost less in the end.
-const PLANS: [(f64, Words, bool, f64); 7] = [
+const PLANS: [(f64, Words, bool, f64); 8] = [
     (1.0, Words::All, false, 0.0),
     (1.0, Words::Few, false, 10.0),
+    (1.0, Words::Name, false, 25.0),
     (0.84, Words::Few, false, 35.0),
     (1.0, Words::Name, true, 70.0),
     (0.84, Words::Few, true, 80.0),
@@ -247,6 +248,7 @@ impl Layout {
     fn is_indoors(&self, shape: Shape) -> bool {
         // The middle of a link between neighbours is nearer to the centre than the servers are.
         let inner = match &self.servers[..] {
+            _ if self.is_arranged() => self.ring,
             [one, next, _, ..] => ((one.at + next.at) * 0.5 - self.centre).length(),
             _ => 0.0,
         };

@@ -47,24 +47,38 @@ impl Ring {
     /// The largest ring that leaves a margin for the labels and for so many clients.
     pub(super) fn largest(pixels: Size, servers: usize, clients: usize) -> Self {
         // The margin on the left and on the right: in units where there is room, else as a share of the width.
-        let (units, share): (f64, f64) = match (clients, servers) {
+        let (units, share) = match (clients, servers) {
             (0, ..=6) => (92.0, 0.1),
             (0, _) => (92.0, 0.13),
             (1..=3, _) => (120.0, 0.16),
             _ => (150.0, 0.19),
         };
-        let beside = (units * growth(pixels.width / PLAIN.width)).min(share * pixels.width);
         // On a crowded ring, the highest and the lowest servers have no room beside them.
         let (above, below) = match servers {
             ..=6 => (0.0, 0.0),
             7..=9 => (10.0, 0.0),
             _ => (14.0, 10.0),
         };
+        let wide = Self::within(pixels, servers, [units, share, above, below]);
+        if clients == 0 || servers > 6 {
+            return wide;
+        }
+        // In a tall picture, the clients of a small ring can stand above and below it.
+        let row = if clients > 3 { 60.0 } else { 35.0 };
+        let tall = Self::within(pixels, servers, [units, share - 0.05, row, row]);
+        if tall.radius > wide.radius {
+            tall
+        } else {
+            wide
+        }
+    }
+
+    /// The largest ring within these margins.
+    fn within(pixels: Size, servers: usize, [units, share, above, below]: [f64; 4]) -> Self {
+        let beside = (units * growth(pixels.width / PLAIN.width)).min(share * pixels.width);
         let zoom = growth(pixels.height / PLAIN.height);
-        let (width, height) = (
-            pixels.width - 2.0 * beside,
-            pixels.height - (2.0 * RIM + above + below) * zoom,
-        );
+        let width = pixels.width - 2.0 * beside;
+        let height = pixels.height - (2.0 * RIM + above + below) * zoom;
 
         let corners = (0..servers).map(|position| Point::towards(bearing(position, servers)));
         let (right, top, bottom) = corners.fold((0.0, 0.0, 0.0), |(right, top, bottom), at| {
@@ -75,15 +89,20 @@ impl Ring {
             _ => (right, top, bottom),
         };
         let gap = 2.0 * maths::sin(PI / f64::from(servers.max(2) as u32));
+        // A pair has no height, and a single server no width either. Their servers get about as large as three would.
+        let (of_ring, tallness) = if servers == 2 {
+            (0.17, 1.0)
+        } else {
+            (OF_RING, 1.5)
+        };
         let node = |radius: f64| {
-            let wanted = (OF_RING.min(OF_GAP * gap) * radius).max(LEGIBLE);
+            let wanted = (of_ring.min(OF_GAP * gap) * radius).max(LEGIBLE);
             wanted.min(OF_GAP_AT_MOST * gap * radius)
         };
-        // One or two servers get no larger than three would.
         let fits = |radius: f64| {
             let scale = node(radius) / FACE;
             2.0 * (f64::max(right, 0.8) * radius + HALO * scale) <= width
-                && f64::max(bottom - top, 1.5) * radius + (CROWN_TOP + HALO) * scale <= height
+                && f64::max(bottom - top, tallness) * radius + (CROWN_TOP + HALO) * scale <= height
         };
         let (mut radius, mut step) = (0.0, 4096.0);
         while step > 0.1 {

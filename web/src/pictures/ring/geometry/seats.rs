@@ -109,7 +109,9 @@ impl Layout {
                 let line = session(shape.centre);
                 let way = line.map_or(0.0, |line| {
                     let toll = self.floor.toll_of_line(&[line], 3.0, own.as_slice());
-                    toll + 1.5 * (near + SESSION - line.length()).max(0.0)
+                    let lack = (near + SESSION - line.length()).max(0.0);
+                    let is_across = self.is_indoors(Shape::disc(line.at(0.5), 0.0));
+                    toll + lack + lack * lack / 16.0 + if is_across { INDOORS } else { 0.0 }
                 });
                 let caption = self.caption_near(shape.centre, line);
                 let mute = if self.terse { MUTE / 3.0 } else { MUTE };

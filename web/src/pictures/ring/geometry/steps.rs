@@ -158,7 +158,7 @@ impl Steps<'_> {
         let tether = Segment::new(wish.shape.centre, at).shortened(reach, BADGE);
         let is_attached = arrows
             .first()
-            .map_or(tether.length() < BADGE, |(arrow, _)| {
+            .map_or(tether.length() < 1.6 * BADGE, |(arrow, _)| {
                 let mut pieces = arrow.pieces().into_iter();
                 pieces.any(|piece| piece.distance(at) < BADGE)
             });
