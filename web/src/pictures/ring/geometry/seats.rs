@@ -109,6 +109,8 @@ impl Layout {
                 let line = session(shape.centre);
                 let way = line.map_or(0.0, |line| {
                     let toll = self.floor.toll_of_line(&[line], 3.0, own.as_slice());
+                    // On a circle of many servers, every short line passes some of them.
+                    let toll = if self.is_arranged() { 0.1 * toll } else { toll };
                     let lack = (near + SESSION - line.length()).max(0.0);
                     let is_across = self.is_indoors(Shape::disc(line.at(0.5), 0.0));
                     toll + lack + lack * lack / 16.0 + if is_across { INDOORS } else { 0.0 }
