@@ -1,5 +1,6 @@
 //! The laboratory, by clicks and keys.
 
+mod acts;
 mod chord;
 mod clipboard;
 mod compare;
@@ -20,6 +21,7 @@ mod multi_paxos;
 mod raft;
 mod recipes;
 mod ring;
+mod room;
 mod settings;
 mod share;
 mod small_systems;
