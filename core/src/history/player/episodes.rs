@@ -7,6 +7,7 @@ use crate::explain::{Explain, Weight};
 use crate::gist::FactKind;
 use crate::history::Timed;
 use crate::ids::{ClientId, Endpoint, EventId};
+use crate::script::{ClientAction, Command};
 use crate::sim::{Fact, Record, WorldFact};
 use crate::sorting::SharedSort;
 use crate::spec::Ability;
@@ -341,23 +342,36 @@ impl Player {
         }
         let actor = if deed.is_readers { "you" } else { SCRIPT };
         let own = episodes
-            .iter_mut()
-            .find(|episode| episode.undo == Some(place));
+            .iter()
+            .position(|episode| episode.undo == Some(place));
         let asked = act_words::asked(command).map(|asked| format!("{actor} {asked}"));
-        match (own, asked) {
-            (Some(episode), Some(asked)) if episode.is_asked => episode.row.line.text = asked,
-            (Some(_), _) => {}
-            (None, _) => episodes.push(Episode {
-                undo: Some(place),
-                is_asked: true,
-                ..Episode::of(row(
-                    deed.last,
-                    *at,
-                    None,
-                    format!("{actor} {}", act_words::done(command)),
-                ))
-            }),
-        }
+        let is_move = matches!(
+            command,
+            Command::Client {
+                action: ClientAction::Connect { .. },
+                ..
+            }
+        );
+        let nth = match (own, asked) {
+            (Some(own), Some(asked)) if episodes[own].is_asked => {
+                episodes[own].row.line.text = asked;
+                return;
+            }
+            // That row only tells what the move has cost the client, so the move stands before it.
+            (Some(own), _) if is_move && !episodes[own].is_asked => {
+                episodes[own].undo = None;
+                own
+            }
+            (Some(_), _) => return,
+            (None, _) => episodes.len(),
+        };
+        let text = format!("{actor} {}", act_words::done(command));
+        let act = Episode {
+            undo: Some(place),
+            is_asked: true,
+            ..Episode::of(row(deed.last, *at, None, text))
+        };
+        episodes.insert(nth, act);
     }
 }
 
