@@ -13,6 +13,7 @@ mod lower_pane;
 mod pictures;
 mod refresh;
 pub mod root;
+mod runs;
 pub(crate) mod search;
 pub mod shell;
 mod side_by_side;
