@@ -210,7 +210,8 @@ pub(crate) fn ClientNode(props: &ClientNodeProps) -> Html {
 #[cfg(test)]
 mod tests {
     use quorumscope_core::history::Player;
-    use quorumscope_core::view::Scope;
+    use quorumscope_core::time::Time;
+    use quorumscope_core::view::{Scope, VerdictView};
 
     use super::*;
 
@@ -235,6 +236,10 @@ mod tests {
             ("get /app\nwait 500ms", "\"a version 1\""),
             ("get /price\nwait 500ms", "get /price ✗"),
             ("create /a,b\nwait 500ms", "create /a,b ✓"),
+            (
+                "multi [ check /token | set /report x ]\nwait 500ms",
+                "set /report ✗",
+            ),
             ("recipe lock /lock", "wants the lock"),
         ] {
             assert_eq!(below(&format!("client A {line}")), expected, "{line}");
@@ -242,8 +247,23 @@ mod tests {
     }
 
     #[test]
-    fn an_answer_in_doubt_gets_no_tick() {
-        let lost = below("client A set /app new\nwait 1ms\ncrash S1\ncrash S2\ncrash S3\nwait 3s");
-        assert!(!lost.contains('✓'), "{lost}");
+    fn only_a_linearizable_answer_gets_a_tick() {
+        let has_tick = |word: Option<&'static str>| {
+            let operation = OperationView {
+                number: 1,
+                text: "set /app".to_owned(),
+                invoked: Time::ZERO,
+                answered: None,
+                ok: Some(true),
+                outcome: None,
+                verdict: word.map(|word| VerdictView {
+                    word,
+                    text: String::new(),
+                }),
+            };
+            under(&operation, "set /app", None, FITS).contains('✓')
+        };
+        let words = [Some("linearizable"), Some("unknown"), Some("stale"), None];
+        assert_eq!(words.map(has_tick), [true, false, false, false]);
     }
 }
