@@ -8,6 +8,8 @@ const AGAIN = 250;
 export function watchSight(element, tell) {
   let share = 0;
   let before;
+  let isPlaying = false;
+  let timer;
   const look = () => {
     // An observer of intersections does not notice `visibility`, `opacity`, or another tab.
     const shown = element.checkVisibility?.({ opacityProperty: true, visibilityProperty: true, contentVisibilityAuto: true }) ?? true;
@@ -17,7 +19,12 @@ export function watchSight(element, tell) {
       before = now;
       tell(seen, seen ? share : 0);
     }
+    // A paused element that is shown has nothing to stop, so it does no work.
+    if (share > 0 && (isPlaying || !shown)) lookAgain();
   };
+  // Right after a frame the browser knows the styles anyway, and need not work them out for this.
+  const lookAgain = () => (timer ??= setTimeout(() => requestAnimationFrame(() => setTimeout(() => ((timer = undefined), look()))), AGAIN));
+  const onChange = (event) => (isPlaying = event.detail.playing) && lookAgain();
   const observer = new IntersectionObserver(
     (entries) => {
       const { isIntersecting, intersectionRect, intersectionRatio, rootBounds } = entries.at(-1);
@@ -30,12 +37,13 @@ export function watchSight(element, tell) {
   );
   observer.observe(element);
   document.addEventListener("visibilitychange", look);
-  // Right after a frame the browser knows the styles anyway, and need not work them out for this.
-  const timer = setInterval(() => share > 0 && requestAnimationFrame(() => setTimeout(look)), AGAIN);
+  element.addEventListener("quorum-change", onChange);
   return () => {
     observer.disconnect();
     document.removeEventListener("visibilitychange", look);
-    clearInterval(timer);
+    element.removeEventListener("quorum-change", onChange);
+    clearTimeout(timer);
+    share = 0;
     tell = () => {};
   };
 }

@@ -1,6 +1,7 @@
 //! The page's benchmark, which fails when a median misses its budget. Run it on a quiet machine, after `cargo xtask build`.
 //!
-//! `QUORUMSCOPE_BASELINE` may name the folder of another built page. The two are then measured in turns.
+//! `QUORUMSCOPE_BASELINE` may name the folder of another built page. The two are then measured in turns, and some
+//! budgets are shares of its times.
 
 use crate::page::Page;
 use quorumscope_tests::browser::{Site, workspace};
@@ -34,6 +35,22 @@ const FRAME_BUDGETS: [(&str, f64); 19] = [
     ("laboratory.html?paused&servers=5&compare", 4.0),
 ];
 
+/// Addresses, and the share of the baseline's main-thread time that a frame may take there.
+const MAIN_THREAD_SHARES: [(&str, f64); 3] = [
+    ("laboratory.html?paused&servers=5", 0.5),
+    ("laboratory.html?paused&servers=13&protocol=zab", 0.5),
+    ("embed.html?show=ring", 1.0),
+];
+/// The same for the time from the laboratory's request to its first frame.
+const FIRST_FRAME_SHARE: f64 = 0.7;
+
+/// Notes when the first frame with servers has been drawn.
+const FIRST_FRAME: &str = "if (location.hash === '#first') window.first = new Promise(done => {
+    const isThere = () => document.querySelector('quorum-scope')?.shadowRoot?.querySelector('.ring [data-server]');
+    const look = () => isThere() ? setTimeout(() => done(performance.now())) : requestAnimationFrame(look);
+    requestAnimationFrame(look);
+});";
+
 /// Notes when a still picture is shown, and when a click that came as early as possible has been carried out.
 const WATCH: &str = "if (location.hash === '#timed') {
     const when = holds => new Promise(done => {
@@ -49,20 +66,7 @@ const WATCH: &str = "if (location.hash === '#timed') {
 #[test]
 #[ignore = "a benchmark, for a quiet machine: run it with --ignored"]
 fn the_page_keeps_its_budgets() {
-    let baseline = std::env::var_os("QUORUMSCOPE_BASELINE").map(|it| workspace().join(it));
-    let folders = std::iter::once(Site::built()).chain(baseline);
-    let mut bench = Bench {
-        page: Page::alone(),
-        sites: folders.map(Site::compressed).collect(),
-        missed: Vec::new(),
-    };
-    bench.page.devtools(
-        "Page.addScriptToEvaluateOnNewDocument",
-        &json!({ "source": WATCH }),
-    );
-    for domain in ["Performance.enable", "Network.enable"] {
-        bench.page.devtools(domain, &json!({}));
-    }
+    let mut bench = Bench::start();
     for path in ["index.html", "elections.html"] {
         let budgets = [
             ("still picture, ms", 0.0..=1_000.0),
@@ -76,11 +80,30 @@ fn the_page_keeps_its_budgets() {
     }
     for (path, most) in FRAME_BUDGETS {
         bench.judge(path, [("script a frame, ms", 0.0..=most)], |page, url| {
-            Some([per_frame(page, url)?])
+            Some([per_frame(page, url, "ScriptDuration")?])
         });
     }
     assert!(bench.missed.is_empty(), "missed: {:#?}", bench.missed);
 }
+
+#[test]
+#[ignore = "a benchmark, for a quiet machine: run it with --ignored"]
+fn frames_take_their_share_of_the_baseline() {
+    let mut bench = Bench::start();
+    for (path, share) in MAIN_THREAD_SHARES {
+        bench.compare(path, "main thread a frame, ms", share, |page, url| {
+            Some([per_frame(page, url, "TaskDuration")?])
+        });
+    }
+    let (path, name) = ("laboratory.html?paused", "first frame, ms");
+    bench.compare(path, name, FIRST_FRAME_SHARE, |page, url| {
+        Some([first_frame(page, url)])
+    });
+    assert!(bench.missed.is_empty(), "missed: {:#?}", bench.missed);
+}
+
+/// Some figures of the page at an address; `None` if it lacks the picture.
+type Measure<const N: usize> = fn(&Page, &str) -> Option<[f64; N]>;
 
 struct Bench {
     page: Page,
@@ -90,35 +113,75 @@ struct Bench {
 }
 
 impl Bench {
-    /// Measures a path of each site in turns, and reports the medians. A page that lacks the picture measures `None`.
-    fn judge<const N: usize>(
-        &mut self,
-        path: &str,
-        budgets: [(&str, RangeInclusive<f64>); N],
-        measure: fn(&Page, &str) -> Option<[f64; N]>,
-    ) {
+    fn start() -> Self {
+        let baseline = std::env::var_os("QUORUMSCOPE_BASELINE").map(|path| workspace().join(path));
+        let folders = std::iter::once(Site::built()).chain(baseline);
+        let page = Page::alone();
+        for source in [WATCH, FIRST_FRAME] {
+            page.devtools(
+                "Page.addScriptToEvaluateOnNewDocument",
+                &json!({ "source": source }),
+            );
+        }
+        // The thread's own clock stands still while other programs have the processor.
+        page.devtools("Performance.disable", &json!({}));
+        page.devtools(
+            "Performance.enable",
+            &json!({ "timeDomain": "threadTicks" }),
+        );
+        page.devtools("Network.enable", &json!({}));
+        Self {
+            page,
+            sites: folders.map(Site::compressed).collect(),
+            missed: Vec::new(),
+        }
+    }
+
+    /// Measures a path of each site in turns. Returns each figure's median in this build, and in the baseline.
+    fn medians<const N: usize>(&self, path: &str, measure: Measure<N>) -> [(f64, Option<f64>); N] {
         let mut samples = [Vec::new(), Vec::new()];
         for _ in 0..ROUNDS {
             for (site, samples) in self.sites.iter().zip(&mut samples) {
                 samples.extend(measure(&self.page, &format!("{}/{path}", site.address())));
             }
         }
-        for (index, (name, budget)) in budgets.into_iter().enumerate() {
+        std::array::from_fn(|index| {
             let [own, baseline] = samples.each_mut().map(|samples| {
                 samples.sort_by(|a, b| a[index].total_cmp(&b[index]));
                 samples.get(ROUNDS / 2).map(|sample| sample[index])
             });
-            let own = own.unwrap_or(f64::NAN);
-            let beside =
-                baseline.map(|other| format!("; baseline {other:.2}, ratio {:.2}", own / other));
-            let line = format!(
-                "{path}: {name}: {own:.2} (budget {budget:?}){}",
-                beside.unwrap_or_default()
-            );
-            report(&line);
-            if !budget.contains(&own) {
-                self.missed.push(line);
-            }
+            (own.unwrap_or(f64::NAN), baseline)
+        })
+    }
+
+    /// Holds figures against budgets of their own.
+    fn judge<const N: usize>(
+        &mut self,
+        path: &str,
+        budgets: [(&str, RangeInclusive<f64>); N],
+        measure: Measure<N>,
+    ) {
+        for ((name, budget), medians) in budgets.into_iter().zip(self.medians(path, measure)) {
+            let what = format!("{path}: {name} (budget {budget:?})");
+            self.note(&what, medians, budget.contains(&medians.0));
+        }
+    }
+
+    /// Holds a figure against a share of the baseline's. Without a baseline it is only reported.
+    fn compare(&mut self, path: &str, name: &str, share: f64, measure: Measure<1>) {
+        let [(own, baseline)] = self.medians(path, measure);
+        let what = format!("{path}: {name} (budget {share} of the baseline)");
+        let is_kept = baseline.is_none_or(|baseline| own <= share * baseline);
+        self.note(&what, (own, baseline), is_kept);
+    }
+
+    fn note(&mut self, what: &str, (own, baseline): (f64, Option<f64>), is_kept: bool) {
+        let beside =
+            baseline.map(|other| format!("; baseline {other:.2}, ratio {:.2}", own / other));
+        let line = format!("{what}: {own:.2}{}", beside.unwrap_or_default());
+        report(&line);
+        if !is_kept {
+            self.missed.push(line);
         }
     }
 }
@@ -146,6 +209,16 @@ fn slow_load(page: &Page, url: &str) -> [f64; 2] {
     times
 }
 
+/// Milliseconds from the request to the first frame, with an empty cache.
+fn first_frame(page: &Page, url: &str) -> f64 {
+    // The site compresses its files during this visit.
+    open(page, url);
+    page.open("about:blank");
+    page.devtools("Network.clearBrowserCache", &json!({}));
+    page.open(&format!("{url}#first"));
+    page.eval("await first").as_f64().unwrap()
+}
+
 /// Simulated time per real time, once the browser has optimized the code.
 fn speed(page: &Page, url: &str) -> f64 {
     open(page, url);
@@ -158,10 +231,10 @@ fn speed(page: &Page, url: &str) -> f64 {
     speed.as_f64().unwrap()
 }
 
-/// Milliseconds of script that a frame takes while a cluster with a
+/// Milliseconds of one of Chromium's durations that a frame takes while a cluster with a
 /// working client plays at the teaching tempo.
 #[track_caller]
-fn per_frame(page: &Page, address: &str) -> Option<f64> {
+fn per_frame(page: &Page, address: &str, duration: &str) -> Option<f64> {
     open(page, address);
     if page.eval("$('.notices')?.textContent.includes('has no part')") == true {
         return None;
@@ -180,7 +253,7 @@ fn per_frame(page: &Page, address: &str) -> Option<f64> {
     }
     page.run(if address.contains("chubby") {
         "client A write /app hello"
-    } else if address.contains("protocol=") {
+    } else if address.contains("protocol=") && !address.contains("zab") {
         "client A put app hello"
     } else {
         "client A create /app hello"
@@ -197,17 +270,17 @@ fn per_frame(page: &Page, address: &str) -> Option<f64> {
     let before = metrics(page);
     watch();
     let after = metrics(page);
-    let spent = metric(&after, "ScriptDuration") - metric(&before, "ScriptDuration");
+    let spent = metric(&after, duration) - metric(&before, duration);
     Some(spent * 1_000.0 / f64::from(FRAMES))
 }
 
 #[track_caller]
-fn metrics(page: &Page) -> Value {
+pub(crate) fn metrics(page: &Page) -> Value {
     page.devtools("Performance.getMetrics", &json!({}))
 }
 
 #[track_caller]
-fn metric(metrics: &Value, name: &str) -> f64 {
+pub(crate) fn metric(metrics: &Value, name: &str) -> f64 {
     let mut all = metrics["metrics"].as_array().into_iter().flatten();
     let found = all.find(|metric| metric["name"] == name);
     found

@@ -2,6 +2,7 @@
 
 mod accessible;
 mod course;
+mod crowded;
 mod engines;
 mod frameworks;
 mod looks;

@@ -58,7 +58,7 @@ impl Point {
 
     /// The length of this step.
     pub(crate) fn length(self) -> f64 {
-        maths::hypot(self.x, self.y)
+        (self.x * self.x + self.y * self.y).sqrt()
     }
 }
 
@@ -148,7 +148,6 @@ impl Segment {
     }
 
     /// How far a point is from it.
-    #[cfg(test)]
     pub(crate) fn distance(self, point: Point) -> f64 {
         let way = self.to - self.from;
         let square = way.x * way.x + way.y * way.y;
@@ -252,6 +251,7 @@ impl Area {
     }
 
     /// How much of it lies outside a picture of this size.
+    #[cfg(test)]
     pub(crate) fn outside(self, size: Size) -> f64 {
         let picture = Self::new(0.0, 0.0, size.width, size.height);
         self.size.width * self.size.height - self.overlap(picture)

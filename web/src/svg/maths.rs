@@ -22,10 +22,6 @@ mod by {
         Math::atan2(y, x)
     }
 
-    pub(crate) fn hypot(x: f64, y: f64) -> f64 {
-        Math::hypot(x, y)
-    }
-
     pub(crate) fn log10(number: f64) -> f64 {
         Math::log10(number)
     }
@@ -49,10 +45,6 @@ mod by {
         y.atan2(x)
     }
 
-    pub(crate) fn hypot(x: f64, y: f64) -> f64 {
-        x.hypot(y)
-    }
-
     pub(crate) fn log10(number: f64) -> f64 {
         number.log10()
     }
@@ -62,4 +54,4 @@ mod by {
     }
 }
 
-pub(crate) use by::{atan2, cos, hypot, log10, pow, sin};
+pub(crate) use by::{atan2, cos, log10, pow, sin};

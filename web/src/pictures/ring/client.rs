@@ -5,9 +5,11 @@ use quorumscope_core::view::{ClientView, Labels, OperationView, RecipeGoal, Reci
 use yew::prelude::*;
 
 use super::client_class;
-use super::geometry::Point;
+use super::geometry::Place;
 use super::marks::Mark;
 use crate::inspector::facts;
+use crate::svg::lettering::{elide, width};
+use crate::svg::maths;
 use crate::svg::number::{fine, num};
 
 /// How many characters fit under a client: of an operation, and of what a recipe has.
@@ -155,7 +157,7 @@ pub(crate) struct ClientNodeProps {
     /// What to draw.
     pub(crate) guest: Guest,
     /// The client's position on the stage.
-    pub(crate) at: Point,
+    pub(crate) place: Place,
     /// Whether room is scarce.
     pub(crate) terse: bool,
     /// How it is marked.
@@ -165,7 +167,7 @@ pub(crate) struct ClientNodeProps {
 /// A client. It glides when it goes over to another server.
 #[function_component]
 pub(crate) fn ClientNode(props: &ClientNodeProps) -> Html {
-    let ClientNodeProps { guest, at, .. } = props;
+    let (guest, at) = (&props.guest, props.place.at);
     let colour = client_class(guest.id);
     let class = classes!("client", "k-client", guest.state, props.mark.class(),);
     let scale = if props.terse { 0.82 } else { 1.0 };
@@ -198,13 +200,22 @@ pub(crate) fn ClientNode(props: &ClientNodeProps) -> Html {
                     </g>
                 }
             </g>
-            if !props.terse && !guest.below.is_empty() {
-                <text class={classes!("below", guest.trouble.then_some("trouble"))} y="36">
-                    { guest.below.clone() }
-                </text>
-            }
+            { caption(guest, props.place) }
         </g>
     }
+}
+
+/// What a client asks, as near to its middle as the room allows.
+fn caption(guest: &Guest, place: Place) -> Option<Html> {
+    const SIZE: f64 = 12.0;
+    let room = place.caption.filter(|_| !guest.below.is_empty())?;
+    let text = elide(&guest.below, room.size.width, SIZE);
+    let half = width(&text, SIZE) / 2.0;
+    let x = maths::clamp(place.at.x, room.corner.x + half, room.right() - half) - place.at.x;
+    let y = room.centre().y - place.at.y;
+    Some(html! {
+        <text class={classes!("below", guest.trouble.then_some("trouble"))} x={num(x).to_string()} y={num(y).to_string()}>{ text }</text>
+    })
 }
 
 #[cfg(test)]

@@ -10,10 +10,8 @@ use crate::menus::file_server::explain;
 use crate::svg::lettering::{fitted, width};
 use crate::svg::number::num;
 
-/// The box fills the room that a client takes with the line below it.
+/// The width of a line of text in the box.
 const ROOM: f64 = 90.0;
-/// Keeps the box off the edge of the picture.
-const INSET: f64 = 6.0;
 
 pub(super) fn node(server: &FileServerView, layout: &Layout, marks: &Marks) -> Option<Html> {
     let (at, mark) = (layout.place(server.id.into())?, marks.of(server.id.into()));
@@ -38,18 +36,18 @@ pub(super) fn node(server: &FileServerView, layout: &Layout, marks: &Marks) -> O
     let text = |class: &'static str, y: &'static str, text: String| html! { <text {class} {y}>{ text }</text> };
     Some(html! {
         <g {class} role="button" tabindex="0" data-client={server.id.to_string()} data-damaged={server.damaged.to_string()}
-            transform={format!("translate({} {})", num(at.x - INSET), num(at.y))}>
+            transform={format!("translate({} {})", num(at.x), num(at.y))}>
             <desc>{ explain(server) }</desc>
             if layout.terse {
                 <rect class="body" x="-22" y="-20" width="44" height="40" rx="4" />
                 { text("title", "-8", server.id.to_string()) }
                 { for data.map(|it| text("data", "9", elide(it.trim_matches('"'), 38.0, 14.0))) }
             } else {
-                <rect class="body" x="-48" y="-25" width="96" height="68" rx="4" />
-                <path class="rule" d="M-47 -3h94" />
-                { text("title", "-13", format!("{}: file server", server.id)) }
-                { for data.map(|it| text("data", "11", elide(it, ROOM, 14.5))) }
-                { text("token", if data.is_some() { "30" } else { "20" }, token) }
+                <rect class="body" x="-48" y="-34" width="96" height="68" rx="4" />
+                <path class="rule" d="M-47 -12h94" />
+                { text("title", "-22", format!("{}: file server", server.id)) }
+                { for data.map(|it| text("data", "2", elide(it, ROOM, 14.5))) }
+                { text("token", if data.is_some() { "21" } else { "11" }, token) }
             }
         </g>
     })

@@ -11,7 +11,7 @@ use wasm_bindgen::prelude::Closure;
 use web_sys::{Element, PointerEvent};
 use yew::prelude::*;
 
-use super::geometry::{Layout, Point};
+use super::geometry::{Layout, Point, inside};
 use super::hover::{Hover, is_by_keyboard};
 use super::link;
 use super::marks::Stops;
@@ -283,12 +283,25 @@ impl Hands {
                 .layout
                 .server_near(*end)
                 .map(|server| format!("client {client} connect {server}")),
-            _ => partition(&self.layout.caught(&self.lasso), self.view.servers.len()),
+            _ => partition(
+                &self.layout.caught(&self.lasso),
+                &self.clients_in_lasso(),
+                self.view.servers.len(),
+            ),
         };
         self.lasso.set(Vec::new());
         if let Some(line) = line {
             self.on.emit(Intent::Run(line));
         }
+    }
+
+    /// The clients that the lasso goes round. The file server has no link to a server that could be cut.
+    fn clients_in_lasso(&self) -> Vec<ClientId> {
+        let file_server = self.view.file_server.as_ref().map(|server| server.id);
+        let places = self.layout.clients.iter();
+        let caught = places
+            .filter(|place| inside(&self.lasso, place.at) && Some(place.client) != file_server);
+        caught.map(|place| place.client).collect()
     }
 
     /// The browser took the pointer for something else.
@@ -340,22 +353,23 @@ fn swallow_click() {
     .forget();
 }
 
-/// The command that parts `caught` from the other servers; none when there is nothing to part.
-fn partition(caught: &[ServerId], servers: usize) -> Option<String> {
-    if caught.is_empty() || caught.len() >= servers {
+/// The command that parts the `caught` servers and `clients` from the other servers; none when there is nothing to
+/// part. The other clients keep their links.
+fn partition(caught: &[ServerId], clients: &[ClientId], servers: usize) -> Option<String> {
+    if caught.is_empty() && clients.is_empty() || caught.len() >= servers {
         return None;
     }
-    let everyone = (0..servers).map(ServerId::from_position);
-    let (inside, outside): (Vec<_>, Vec<_>) = everyone.partition(|server| caught.contains(server));
-    let names = |side: &[ServerId]| {
-        let names: Vec<_> = side.iter().map(ToString::to_string).collect();
-        names.join(" ")
-    };
-    Some(format!(
-        "partition {} | {}",
-        names(&inside),
-        names(&outside)
-    ))
+    let mut words = vec!["partition".to_owned()];
+    words.extend(caught.iter().map(ToString::to_string));
+    words.extend(clients.iter().map(ToString::to_string));
+    words.push("|".to_owned());
+    let others = (0..servers).map(ServerId::from_position);
+    words.extend(
+        others
+            .filter(|server| !caught.contains(server))
+            .map(|server| server.to_string()),
+    );
+    Some(words.join(" "))
 }
 
 #[cfg(test)]
@@ -365,14 +379,20 @@ mod tests {
     #[test]
     fn a_lasso_parts_those_inside_from_those_outside() {
         let [s1, s2] = [1, 2].map(ServerId::new);
-        let line = partition(&[s1, s2], 5);
+        let line = partition(&[s1, s2], &[], 5);
         assert_eq!(line.as_deref(), Some("partition S1 S2 | S3 S4 S5"));
+        let clients = [ClientId::from_letter('A').unwrap()];
+        assert_eq!(
+            partition(&[s1], &clients, 3).unwrap(),
+            "partition S1 A | S2 S3"
+        );
+        assert_eq!(partition(&[], &clients, 2).unwrap(), "partition A | S1 S2");
     }
 
     #[test]
     fn a_lasso_round_nobody_or_everybody_parts_nothing() {
         let all: Vec<_> = (0..3).map(ServerId::from_position).collect();
-        assert_eq!(partition(&[], 3), None);
-        assert_eq!(partition(&all, 3), None);
+        assert_eq!(partition(&[], &[], 3), None);
+        assert_eq!(partition(&all, &[], 3), None);
     }
 }

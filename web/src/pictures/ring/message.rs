@@ -196,11 +196,7 @@ fn words(at: Point, anchor: Anchor, why: &str) -> Area {
     const CHARACTER: f64 = 6.6;
     const HEIGHT: f64 = 12.0;
     let width = why.chars().count() as f64 * CHARACTER;
-    let left = match anchor {
-        Anchor::Start => 0.0,
-        Anchor::Middle => width / 2.0,
-        Anchor::End => width,
-    };
+    let left = anchor.share() * width;
     Area::new(at.x - left, at.y - HEIGHT / 2.0, width, HEIGHT)
 }
 

@@ -42,7 +42,7 @@ use yew::prelude::*;
 
 use self::apart::Groups;
 use self::client::{ClientNode, Guest};
-use self::geometry::{Homes, Layout, rotation};
+use self::geometry::{CAPTION, Homes, Layout, rotation};
 use self::gestures::{Hands, Press};
 use self::legend::Legend;
 use self::link::Links;
@@ -159,6 +159,15 @@ struct RingProps {
     size: Size,
 }
 
+/// A shared value that is compared by its address.
+struct Same<T>(Rc<T>);
+
+impl<T> PartialEq for Same<T> {
+    fn eq(&self, other: &Self) -> bool {
+        Rc::ptr_eq(&self.0, &other.0)
+    }
+}
+
 /// The ring.
 #[function_component]
 fn Ring(RingProps { stage: props, size }: &RingProps) -> Html {
@@ -168,14 +177,18 @@ fn Ring(RingProps { stage: props, size }: &RingProps) -> Html {
     let homes = use_mut_ref(Homes::default);
     let seats = homes.borrow_mut().seats(view);
     let scene = view.scene.as_ref().filter(|_| crate::FULL);
-    let places = scene.map(|it| it.servers.iter().map(|it| it.place).collect::<Vec<_>>());
-    let layout = use_memo(
-        (*size, view.servers.len(), seats, places),
-        |(size, servers, seats, places)| match places {
-            Some(places) if crate::FULL => Layout::arranged(*size, places, seats),
+    let wishes = scene.map(|it| it.servers.iter().map(|it| it.place).collect::<Vec<_>>());
+    let places = use_memo(
+        (*size, view.servers.len(), seats, wishes),
+        |(size, servers, seats, wishes)| match wishes {
+            Some(wishes) if crate::FULL => Layout::arranged(*size, wishes, seats),
             _ => Layout::new(*size, *servers, seats),
         },
     );
+    let path = props.path.clone().filter(|_| crate::FULL);
+    let layout = use_memo((Same(places), path.clone().map(Same)), |(places, path)| {
+        Layout::clone(&places.0).completed(path.as_ref().map(|path| &*path.0))
+    });
     let hands = Hands {
         view: Rc::clone(view),
         layout: Rc::clone(&layout),
@@ -226,7 +239,7 @@ fn Ring(RingProps { stage: props, size }: &RingProps) -> Html {
                 { servers(view, &layout, &marks) }
             }
             { clients(view, &layout, &marks) }
-            if let Some(path) = props.path.clone().filter(|_| crate::FULL) {
+            if let Some(path) = path {
                 <path::Path tense={tense(&path, view.time).filter(|_| props.step.is_none())} path={path.clone()} step={props.step} layout={Rc::clone(&layout)} on={props.on.clone()} />
             }
             if !hands.lasso.is_empty() {
@@ -332,16 +345,25 @@ fn servers(view: &View, layout: &Layout, marks: &Marks) -> Html {
 
 /// The clients.
 fn clients(view: &View, layout: &Layout, marks: &Marks) -> Html {
+    /// The usual width of a letter of a caption.
+    const LETTER: f64 = 6.5;
     let file_server = view.file_server.as_ref().filter(|_| crate::FULL);
     let is_ordinary = |id| file_server.is_none_or(|it| it.id != id);
-    let nodes = view.clients.iter().filter(|it| is_ordinary(it.id)).filter_map(|client| {
-        let endpoint = Endpoint::from(client.id);
-        Some(html! {
-            <ClientNode key={client.id.position()} guest={Guest::of(client, &view.labels, layout.spare_letters(layout.place(endpoint)?))}
-                at={layout.place(endpoint)?} terse={layout.terse}
-                mark={marks.of(endpoint)} />
-        })
-    });
+    let nodes = view
+        .clients
+        .iter()
+        .filter(|it| is_ordinary(it.id))
+        .filter_map(|client| {
+            let place = *layout
+                .clients
+                .iter()
+                .find(|place| place.client == client.id)?;
+            let spare = place.caption.map_or(0.0, |room| room.size.width - CAPTION) / LETTER;
+            Some(html! {
+                <ClientNode key={client.id.position()} guest={Guest::of(client, &view.labels, spare as usize)}
+                    {place} terse={layout.terse} mark={marks.of(client.id.into())} />
+            })
+        });
     let file_server = file_server.and_then(|it| file_server::node(it, layout, marks));
     html! { <><g class="clients">{ for nodes }</g>{ file_server }</> }
 }

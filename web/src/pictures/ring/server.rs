@@ -17,6 +17,7 @@ use super::term_class;
 use super::zab_progress::Course;
 use crate::inspector::zab_facts;
 use crate::menus::members::{self, Standing};
+use crate::svg::lettering::{elide, width};
 use crate::svg::number::{fine, num};
 
 /// The radius of a server that does not vote.
@@ -24,6 +25,9 @@ const MUTE: f64 = 24.0;
 /// The least size of a term's digits and of a mark on the rim, in units of the picture.
 const LEGIBLE: f64 = 13.0;
 const VISIBLE: f64 = 3.3;
+/// The size of a role's letters, and the size at which they would be as wide as the bold ones of a count.
+const ROLE: f64 = 12.5;
+const COUNT: f64 = 13.8;
 
 /// What of a server is drawn here; its log, its timer and its client connections are not.
 #[expect(clippy::struct_excessive_bools, reason = "each is a mark of its own")]
@@ -92,33 +96,37 @@ impl Face {
 
     /// How the count of a candidate stands, in the fewest words; under Zab also that of promises and
     /// of acknowledgements of its history. A leader's is told by the marks alone: it counts all day.
-    fn count(&self, words: Words) -> Option<String> {
+    fn count(&self, is_brief: bool) -> Option<String> {
         if self.quorums.is_empty() || self.role == "leader" && !self.is_prospective() {
             return None;
         }
         // "1 of 3" would be read as a share of all servers.
         if let [(have, need)] = self.quorums[..] {
-            return Some(match words {
-                Words::All => format!("has {have}, needs {need}"),
-                _ if have < need => format!("{} to go", need - have),
-                _ => format!("has {have}"),
+            return Some(match is_brief {
+                false => format!("has {have}, needs {need}"),
+                true if have < need => format!("{} to go", need - have),
+                true => format!("has {have}"),
             });
         }
         let quorums = self.quorums.iter();
         let counts: Vec<_> = quorums
-            .map(|(have, need)| format!("{have} of {need}"))
+            .map(|(have, need)| format!("{have}{}{need}", if is_brief { "/" } else { " of " }))
             .collect();
-        Some(counts.join(" + "))
+        Some(counts.join(if is_brief { "+" } else { " + " }))
     }
 
     /// The server's label: its role, or under Zab its phase until broadcast begins. A follower that is not a voter is
     /// labelled with its standing instead, such as `learner`.
-    fn says(&self, words: Words) -> Cow<'static, str> {
+    fn says(&self, is_brief: bool) -> Cow<'static, str> {
         if !self.up {
             return "crashed".into();
         }
         if self.lies {
-            return format!("{}, lies", self.role).into();
+            return if is_brief {
+                "lies".into()
+            } else {
+                format!("{}, lies", self.role).into()
+            };
         }
         if let Some((part, _)) = &self.system {
             // What it is, as long as it does nothing; there is no room for both.
@@ -129,16 +137,16 @@ impl Face {
             }
             .into();
         }
-        match (self.zab, words) {
-            (Some(course), Words::All) => return course.says(self.role),
+        match (self.zab, is_brief) {
+            (Some(course), false) => return course.says(self.role),
             (Some(course), _) => return course.says_briefly(self.role),
             (None, _) => {}
         }
-        match (self.role, self.standing.word, self.voted_for, words) {
-            ("precandidate", _, _, Words::All) => "pre-candidate".into(),
+        match (self.role, self.standing.word, self.voted_for, is_brief) {
+            ("precandidate", _, _, false) => "pre-candidate".into(),
             ("precandidate", ..) => "pre-vote".into(),
             ("follower", word, ..) if word != "voter" => word.into(),
-            ("follower", _, Some(candidate), Words::All) => format!("voted for {candidate}").into(),
+            ("follower", _, Some(candidate), false) => format!("voted for {candidate}").into(),
             ("leader", ..) if self.protocol.has(Ability::Slots) => "master".into(),
             (role, ..) => role.into(),
         }
@@ -341,17 +349,22 @@ fn label(face: &Face, spot: &Spot) -> Html {
     let label = spot.label;
     let (x, y) = (num(label.at.x).to_string(), num(label.at.y).to_string());
     let line = num(LINE).to_string();
-    let below = |class: &'static str, text: Cow<'static, str>| {
+    // A line says as much as its room holds.
+    let below = |class: &'static str, size: f64, long: &str, brief: &str| {
+        let text = if width(long, size) <= label.width {
+            long.to_owned()
+        } else {
+            elide(brief, label.width, size)
+        };
         html! { <tspan {class} x={x.clone()} dy={line.clone()}>{ text }</tspan> }
     };
-    let count = face.count(label.words);
-    let rest = match (label.words, count) {
-        (Words::Name, _) => Html::default(),
-        (Words::Few, Some(count)) => below("quorum", count.into()),
-        (words, None) => below("role", face.says(words)),
-        (words, Some(count)) => {
-            html! { <>{ below("role", face.says(words)) }{ below("quorum", count.into()) }</> }
-        }
+    let role = || below("role", ROLE, &face.says(false), &face.says(true));
+    let count = face.count(false).zip(face.count(true));
+    let count = count.map(|(long, brief)| below("quorum", COUNT, &long, &brief));
+    let rest = match label.words {
+        Words::Name => Html::default(),
+        Words::Few => count.unwrap_or_else(role),
+        Words::All => html! { <>{ role() }{ count }</> },
     };
     html! {
         <text class="name" x={x.clone()} {y} text-anchor={label.anchor.name()}>

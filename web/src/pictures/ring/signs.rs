@@ -334,7 +334,7 @@ mod tests {
 
     /// What is on the ring and tells nothing by itself: groups, the parts of marks, colours, and what is written
     /// out in words beside its thing.
-    const PLAIN: &str = "ring stage links line hit partings cut parted down timers track thin votes syncs way tip \
+    const PLAIN: &str = "ring stage links line hit partings cut parted down timers track bare thin of-client votes syncs way tip \
         settled deaths burst cross messages message beat reply held tail halo body servers seat server voter term \
         name role quorum paused leader follower candidate looking have no open clients guest client letter below \
         trouble tripped connected connecting disconnected expired killed closed idle waiting starting primary backup transfers";

@@ -78,13 +78,13 @@ fn arc(
     let at = layout.place(whose)?;
     let r = num(radius).to_string();
     let colour = match whose {
-        Endpoint::Client(client) => Some(client_class(client)),
-        Endpoint::Server(_) => None,
+        Endpoint::Client(client) => classes!("of-client", client_class(client)),
+        Endpoint::Server(_) => Classes::new(),
     };
     Some(html! {
         <g key={whose.to_string()} class={colour} transform={format!("translate({} {})rotate(-90)", num(at.x), num(at.y))}
             data-explains={format!("timer {whose}")}>
-            <circle class="track" r={r.clone()} />
+            <circle class={if class == "timer" { "track" } else { "track bare" }} r={r.clone()} />
             <circle {class} {r} pathLength="100" stroke-dasharray="100"
                 stroke-dashoffset={num(left - 100.0).to_string()} />
         </g>

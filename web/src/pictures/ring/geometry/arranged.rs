@@ -7,9 +7,10 @@ use quorumscope_core::scene::Place as Wish;
 use quorumscope_core::sorting::SharedSort;
 use quorumscope_core::view::MAX_MESH;
 
+use super::floor::Thing;
 use super::labels::{Anchor, LINE, Label, Words};
-use super::{Form, Layout, Place, SMALLEST, Seat, Spot, ring, seats};
-use crate::svg::geometry::{Area, Point, Segment, Size};
+use super::{Form, Layout, SMALLEST, Seat, Spot, ring, seats};
+use crate::svg::geometry::{Point, Segment, Size};
 use crate::svg::maths;
 
 /// The radius of a server round a circle, at least and at most.
@@ -21,13 +22,6 @@ const STALK: f64 = 15.0;
 /// The width of a name with its role.
 const LABEL: f64 = 66.0;
 const RIM: f64 = 7.0;
-
-/// A server without a label has its name in its disc.
-const NO_LABEL: Label = Label {
-    at: Point::new(0.0, 0.0),
-    anchor: Anchor::Middle,
-    words: Words::Name,
-};
 
 /// The bearing of a place on the circle.
 pub(crate) fn bearing_of(at: u16) -> f64 {
@@ -42,27 +36,16 @@ impl Layout {
             return Self::new(pixels, wishes.len(), seats);
         }
         let pixels = pixels.at_least(SMALLEST);
-        let zoom = ring::magnification(pixels);
-        let size = Size {
-            width: pixels.width / zoom,
-            height: pixels.height / zoom,
-        };
-        let mut layout = Self {
-            size,
-            centre: Point::new(size.width / 2.0, size.height / 2.0),
-            ring: 0.0,
-            node: 0.0,
-            disc: 7.0,
-            terse: false,
-            servers: Vec::new(),
-            clients: Vec::new(),
-            form: Form::Sparse,
-        };
+        let mut layout = Self::empty(pixels, ring::magnification(pixels));
+        layout.form = Form::Sparse;
         if matches!(first, Wish::Tier(_)) {
             layout.stack(wishes, seats);
         } else {
             layout.encircle(wishes);
-            layout.seat_outside(seats);
+            layout.put_servers();
+            let outer = (layout.servers[0].at - layout.centre).length() + layout.node;
+            layout.terse = layout.size.width / 2.0 - outer < 74.0 || seats.len() > 6;
+            layout.place_clients(seats);
         }
         layout
     }
@@ -100,7 +83,7 @@ impl Layout {
         let spot = |bearing| Spot {
             at: self.centre + Point::towards(bearing) * radius,
             bearing,
-            label: NO_LABEL,
+            label: Label::NONE,
         };
         self.servers = spread(&exact, gap).into_iter().map(spot).collect();
         self.ring = radius;
@@ -108,39 +91,6 @@ impl Layout {
             self.ring = radius - self.node - STALK;
             let dot = |bearing: &f64| self.centre + Point::towards(*bearing) * self.ring;
             self.form = Form::Circle(exact.iter().map(dot).collect());
-        }
-    }
-
-    /// Each client takes the free place nearest to its server, outside the ring if there is room.
-    fn seat_outside(&mut self, seats: &[Seat]) {
-        const STEP: f64 = 8.0;
-        let outer = (self.servers[0].at - self.centre).length() + self.node + 4.0;
-        self.terse = self.size.width / 2.0 - outer < 70.0 || seats.len() > 6;
-        let (columns, rows) = (
-            (self.size.width / STEP) as u32,
-            (self.size.height / STEP) as u32,
-        );
-        let grid = (0..rows).flat_map(|row| (0..columns).map(move |column| (column, row)));
-        let grid = grid.map(|(x, y)| Point::new(f64::from(x) * STEP, f64::from(y) * STEP));
-        let (terse, size, centre) = (self.terse, self.size, self.centre);
-        let mut free: Vec<_> = grid
-            .filter(|at| seats::area(*at, terse).outside(size) < 0.5)
-            .collect();
-        for seat in seats {
-            let home = seat.server.and_then(|it| self.spot_of(it));
-            let home = home.map_or(Point::new(size.width, size.height), |it| it.at);
-            let cost = |at: &Point| {
-                let intrusion = (outer - distance(seats::area(*at, terse), centre)).max(0.0);
-                (*at - home).length() + 1e3 * intrusion
-            };
-            let best = free
-                .iter()
-                .map(|at| (cost(at), *at))
-                .min_by(|a, b| a.0.total_cmp(&b.0));
-            let at = best.map_or(centre, |(_, at)| at);
-            free.retain(|it| seats::area(*it, terse).overlap(seats::area(at, terse)) <= 0.0);
-            let client = seat.client;
-            self.clients.push(Place { client, at });
         }
     }
 
@@ -159,8 +109,8 @@ impl Layout {
             .flat_map(|it| it.chunks(it.len().div_ceil(it.len().div_ceil(most))))
             .collect();
         self.terse = seats.len() as f64 * 100.0 > width || height < 62.0 * (rows.len() + 1) as f64;
-        let client = seats::area(Point::default(), self.terse);
-        let floor = height - client.bottom() - RIM;
+        let caption = if self.terse { 0.0 } else { LINE + 3.0 };
+        let floor = height - seats::radius(self.terse) - 3.0 - caption - RIM;
         let widest = rows.iter().map(|it| it.len()).max().unwrap_or(1) as f64;
         let room = (0.3 * width / widest).min(0.22 * floor / rows.len() as f64);
         self.node = maths::clamp(room, IN_TIER.0, IN_TIER.1);
@@ -189,11 +139,18 @@ impl Layout {
         }
         spots.shared_sort_by_key(|(position, _)| *position);
         self.servers = spots.into_iter().map(|(_, spot)| spot).collect();
-        let seat = |(place, seat): (usize, &Seat)| Place {
-            client: seat.client,
-            at: Point::new(across(place, seats.len()).0, floor),
-        };
-        self.clients = seats.iter().enumerate().map(seat).collect();
+        self.put_servers();
+        for (position, spot) in self.servers.iter().enumerate() {
+            if spot.label.words != Words::Name {
+                let room = spot.label.area(spot.at).into();
+                self.floor.put(Thing::Label(position), room);
+            }
+        }
+        for (place, seat) in seats.iter().enumerate() {
+            let at = Point::new(across(place, seats.len()).0, floor);
+            self.put_client(*seat, at, None);
+        }
+        self.place_captions(seats);
     }
 
     /// Beside the server, where no arrow passes. In a crowded row it stands below, or is left out.
@@ -206,18 +163,16 @@ impl Layout {
         } else if cell >= LABEL - 10.0 && pitch >= 2.0 * (clear + LINE) + 4.0 {
             (Point::new(0.0, clear + 4.0), Anchor::Middle)
         } else {
-            return NO_LABEL;
+            return Label::NONE;
         };
-        let words = Words::Few;
-        Label { at, anchor, words }
+        let (words, width) = (Words::Few, LABEL);
+        Label {
+            at,
+            anchor,
+            words,
+            width,
+        }
     }
-}
-
-/// From a point to the nearest point of an area.
-fn distance(area: Area, point: Point) -> f64 {
-    let x = maths::clamp(point.x, area.corner.x, area.right());
-    let y = maths::clamp(point.y, area.corner.y, area.bottom());
-    (Point::new(x, y) - point).length()
 }
 
 /// Moves bearings apart until neighbours have this gap. Their order round the circle stays.
@@ -243,6 +198,7 @@ mod tests {
     use quorumscope_core::ids::{ClientId, ServerId};
 
     use super::*;
+    use crate::svg::geometry::Area;
 
     #[test]
     fn arranged_servers_and_clients_stay_in_the_picture_and_cover_nobody() {
@@ -260,6 +216,7 @@ mod tests {
         let seat = |position| Seat {
             client: ClientId::from_position(position).unwrap(),
             server: Some(ServerId::new(1)),
+            is_file_server: false,
         };
         for wishes in [
             circle(3),

@@ -1,24 +1,32 @@
 //! Where everything on the stage stands. No other file knows a position.
 //!
-//! One unit is one CSS pixel in a small picture, and more in a large one: text and servers grow with
-//! the picture, and the ring takes what room there is. A [`Layout`] depends on the size, the number of
-//! servers and where the clients sit, never on what the servers do: nothing moves when a role, a
-//! term or a label changes.
+//! One unit is one CSS pixel in a small picture, and more in a large one, so that text grows with the picture. The ring
+//! gets its room first. Then labels, clients and the steps of a path ask the `floor` for theirs.
+//!
+//! A [`Layout`] depends on the size, the number of servers and where the clients sit, never on what the servers do:
+//! nothing moves when a role, a term or a label changes.
 
 mod arranged;
+mod floor;
 mod labels;
 mod parting;
 mod ring;
 mod seats;
+mod steps;
 
 use std::f64::consts::PI;
 
 use quorumscope_core::ids::{ClientId, Endpoint, ServerId};
+use quorumscope_core::view::PathView;
+
+use self::floor::{Floor, Shape, Thing};
+use self::ring::Ring;
 
 pub(crate) use crate::svg::geometry::{Area, Point, Segment, Size, inside};
 pub(crate) use arranged::bearing_of;
 pub(crate) use labels::{Anchor, LINE, Label, Words};
-pub(crate) use seats::{Homes, Seat};
+pub(crate) use seats::{CAPTION, Homes, Seat};
+pub(crate) use steps::{Arrow, BADGE, Route};
 
 /// The radius in which a server is drawn before it is scaled to its place.
 pub(crate) const FACE: f64 = 29.0;
@@ -33,6 +41,23 @@ const SMALLEST: Size = Size {
     width: 240.0,
     height: 120.0,
 };
+
+/// The plans that are tried: the size of text against the largest, the labels that come before the clients, whether
+/// clients are small, and what all that costs. A plan is skipped if an earlier one has cost less in the end.
+const PLANS: [(f64, Words, bool, f64); 8] = [
+    (1.0, Words::All, false, 0.0),
+    (1.0, Words::Few, false, 10.0),
+    (1.0, Words::Name, false, 25.0),
+    (0.84, Words::Few, false, 35.0),
+    (1.0, Words::Name, true, 70.0),
+    (0.84, Words::Few, true, 80.0),
+    (0.7, Words::Few, false, 80.0),
+    (0.7, Words::Name, true, 130.0),
+];
+/// What a client's place may cost before another plan is worth a try.
+const USUAL_DETOUR: f64 = 90.0;
+/// The cost of a ring on which no label has its role, or no client its caption.
+const WORDLESS: f64 = 260.0;
 
 /// Where a server stands and how it is labelled.
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -52,6 +77,8 @@ pub(crate) struct Place {
     pub(crate) client: ClientId,
     /// The centre of its box.
     pub(crate) at: Point,
+    /// The room for what it asks, if there is any.
+    pub(crate) caption: Option<Area>,
 }
 
 /// Where everything stands.
@@ -67,7 +94,7 @@ pub(crate) struct Layout {
     pub(crate) node: f64,
     /// A message's radius; opposite lanes are far enough apart for two of it.
     pub(crate) disc: f64,
-    /// Whether room is scarce: small clients that do not say what they ask.
+    /// Whether room is scarce: the clients are smaller.
     pub(crate) terse: bool,
     /// The servers, S1 first.
     pub(crate) servers: Vec<Spot>,
@@ -75,6 +102,10 @@ pub(crate) struct Layout {
     pub(crate) clients: Vec<Place>,
     /// What the servers stand on.
     pub(crate) form: Form,
+    /// The path that is followed.
+    pub(crate) route: Route,
+    /// The room that all of them take.
+    floor: Floor,
 }
 
 /// What the servers stand on.
@@ -89,14 +120,14 @@ pub(crate) enum Form {
     Circle(Vec<Point>),
 }
 
-/// How much is shown of what there is; each is tried in turn until the clients fit.
+/// One way to fill the room round the ring.
+#[derive(Clone, Copy, PartialEq)]
 struct Plan {
     /// How many pixels a unit is.
     zoom: f64,
+    /// The labels that get their room before the clients do.
     words: Words,
     terse: bool,
-    /// The ring, as a share of the largest that fits.
-    share: f64,
 }
 
 impl Layout {
@@ -104,27 +135,136 @@ impl Layout {
     /// pixels.
     pub(crate) fn new(pixels: Size, servers: usize, seats: &[Seat]) -> Self {
         let pixels = pixels.at_least(SMALLEST);
-        let (mut first_fit, mut last) = (None, None);
-        for plan in plans(pixels, servers) {
-            let mut layout = plan.ring(pixels, servers);
-            let fits = seats::place(&mut layout, seats);
-            // A later plan is no cure for a stray client if it drops the servers' roles, or if its labels collide.
-            let has_roles = |it: &Self| it.servers.iter().any(|it| it.label.words != Words::Name);
-            let is_as_good = first_fit.as_ref().is_none_or(|first| {
-                has_roles(&layout) >= has_roles(first) && ring::is_clear(&layout)
-            });
-            if fits && is_as_good && !seats::has_stray(&layout, seats) {
-                return layout;
-            }
-            if fits && first_fit.is_none() {
-                first_fit = Some(layout);
-            } else {
-                last = Some(layout);
+        let ring = Ring::largest(pixels, servers, seats.len());
+        let most = ring::magnification(pixels);
+        let mut best = (f64::INFINITY, ring.layout(pixels, most));
+        let mut tried = Vec::new();
+        for (shrunk, words, terse, price) in PLANS {
+            let zoom = (most * shrunk).max(1.0);
+            let plan = Plan { zoom, words, terse };
+            if price < best.0 && !tried.contains(&plan) {
+                tried.push(plan);
+                let mut layout = ring.layout(pixels, zoom);
+                let cost = layout.furnish(plan, seats).map(|cost| cost + price);
+                if let Some(cost) = cost.filter(|cost| *cost < best.0) {
+                    best = (cost, layout);
+                }
             }
         }
-        first_fit
-            .or(last)
-            .unwrap_or_else(|| ring::crowded(pixels, servers, Words::Name))
+        // Text gets smaller than usual only if something would be covered otherwise.
+        let mut zoom = 1.0;
+        while best.0.is_infinite() && zoom > 0.2 {
+            zoom *= 0.88;
+            let (words, terse) = (Words::Name, true);
+            let mut layout = ring.layout(pixels, zoom);
+            let cost = layout.furnish(Plan { zoom, words, terse }, seats);
+            best = (cost.unwrap_or(f64::INFINITY), layout);
+        }
+        best.1
+    }
+
+    /// A picture with nothing in it.
+    fn empty(pixels: Size, zoom: f64) -> Self {
+        let size = Size {
+            width: pixels.width / zoom,
+            height: pixels.height / zoom,
+        };
+        Self {
+            size,
+            centre: Point::new(size.width / 2.0, size.height / 2.0),
+            ring: 0.0,
+            node: 0.0,
+            disc: 7.0,
+            terse: false,
+            servers: Vec::new(),
+            clients: Vec::new(),
+            form: Form::Ring,
+            route: Route::default(),
+            floor: Floor::new(size),
+        }
+    }
+
+    /// Takes the room of the servers. Any of them may come to wear a crown.
+    fn put_servers(&mut self) {
+        let (clearance, scale) = (self.clearance(), self.scale());
+        for (position, spot) in self.servers.iter().enumerate() {
+            let disc = Shape::disc(spot.at, clearance);
+            self.floor.put(Thing::Server(position), disc);
+            if self.form == Form::Ring {
+                let middle = spot.at - Point::new(0.0, f64::midpoint(CROWN_TOP, TIMER) * scale);
+                let crown = Area::around(middle, 26.0 * scale, (CROWN_TOP - TIMER) * scale);
+                self.floor.put(Thing::Crown(position), crown.into());
+            }
+        }
+    }
+
+    /// Places labels and clients. Returns the cost of what is left out or far from its place; none if something has
+    /// found no room.
+    fn furnish(&mut self, plan: Plan, seats: &[Seat]) -> Option<f64> {
+        const FORMS: [Words; 3] = [Words::All, Words::Few, Words::Name];
+        self.terse = plan.terse;
+        // All names come first, so that no role takes the room of a neighbour's name.
+        let has_names = self.place_labels(&FORMS[2..]);
+        if plan.words != Words::Name {
+            self.place_labels(&FORMS[1..]);
+        }
+        if plan.words == Words::All {
+            self.place_labels(&FORMS);
+        }
+        let detour = self.place_clients(seats).filter(|_| has_names)?;
+        // Now the labels can step off the sessions' lines, and take the room that is left.
+        self.place_labels(&FORMS);
+        let is_bare = |spot: &&Spot| spot.label.words == Words::Name;
+        let bare = self.servers.iter().filter(is_bare).count();
+        let mute = self
+            .clients
+            .iter()
+            .filter(|place| place.caption.is_none())
+            .count();
+        let share = |part: usize, whole: usize| part as f64 / whole.max(1) as f64;
+        let left_out = share(bare, self.servers.len()) + share(mute, seats.len());
+        Some((detour - USUAL_DETOUR).max(0.0) + WORDLESS * left_out)
+    }
+
+    /// Adds a path, if one is followed, and shares the room that is left among the texts. Nothing moves by this.
+    pub(crate) fn completed(mut self, path: Option<&PathView>) -> Self {
+        if let Some(path) = path.filter(|_| crate::FULL) {
+            self.place_path(path);
+        }
+        // A little at a time, so that neighbours get alike.
+        for _ in 0..14 {
+            self.widen_labels(8.0);
+            self.widen_captions(7.0);
+        }
+        self
+    }
+
+    /// The radius of a server with its timer and the marks on its rim.
+    fn clearance(&self) -> f64 {
+        (TIMER * self.scale() + 3.5).max((HALO - 1.0) * self.scale())
+    }
+
+    /// Whether a shape's centre is among the links between the servers.
+    fn is_indoors(&self, shape: Shape) -> bool {
+        // The middle of a link between neighbours is nearer to the centre than the servers are.
+        let inner = match &self.servers[..] {
+            _ if self.is_arranged() => self.ring,
+            [one, next, _, ..] => ((one.at + next.at) * 0.5 - self.centre).length(),
+            _ => 0.0,
+        };
+        (shape.centre - self.centre).length() < inner
+    }
+
+    /// A server or client as the floor knows it.
+    fn thing(&self, endpoint: Endpoint) -> Option<Thing> {
+        match endpoint {
+            Endpoint::Server(server) => Some(Thing::Server(server.position())),
+            Endpoint::Client(client) => {
+                let mut places = self.clients.iter();
+                let position = places.position(|place| place.client == client);
+                position.map(Thing::Client)
+            }
+        }
     }
 
     /// How much a server's drawing is scaled.
@@ -220,16 +360,11 @@ impl Layout {
             .unwrap_or(Area::around(at, size.width, size.height))
     }
 
-    /// Whether nothing is written there, and no client stands there.
+    /// Whether an area is in the picture, nothing is written there, and no client stands there.
     pub(crate) fn is_free(&self, area: Area) -> bool {
-        let labels = self.servers.iter().map(|spot| spot.label.area(spot.at));
-        let clients = self
-            .clients
-            .iter()
-            .map(|place| seats::area(place.at, self.terse));
-        labels
-            .chain(clients)
-            .all(|taken| taken.overlap(area) <= 0.0)
+        let is_in_the_way = |thing| !matches!(thing, Thing::Server(_) | Thing::Crown(_));
+        let shape = area.into();
+        self.floor.holds(&shape) && !self.floor.near(shape, 0.1).any(is_in_the_way)
     }
 
     /// The server on which something is dropped at `point`.
@@ -250,61 +385,6 @@ impl Layout {
             .map(|(position, _)| ServerId::from_position(position))
             .collect()
     }
-}
-
-impl Plan {
-    /// The ring with its servers.
-    fn ring(&self, pixels: Size, servers: usize) -> Layout {
-        let size = Size {
-            width: pixels.width / self.zoom,
-            height: pixels.height / self.zoom,
-        };
-        let most = ring::largest(size, servers, self.words)
-            .unwrap_or_else(|| ring::crowded(size, servers, self.words));
-        let mut layout = if self.share < 1.0 {
-            ring::of_radius(size, servers, self.words, most.ring * self.share)
-        } else {
-            most
-        };
-        layout.terse = self.terse;
-        layout
-    }
-}
-
-/// What is given up for clients, in the order of its worth: a little of the ring and of the size of
-/// everything, then the roles, then what the clients ask.
-fn plans(pixels: Size, servers: usize) -> impl Iterator<Item = Plan> {
-    let zoom = ring::magnification(pixels);
-    let size = Size {
-        width: pixels.width / zoom,
-        height: pixels.height / zoom,
-    };
-    let words = ring::words(size, servers);
-    let few = if words == Words::All {
-        Words::Few
-    } else {
-        words
-    };
-    let plan = |zoom, words, terse, share| Plan {
-        zoom,
-        words,
-        terse,
-        share,
-    };
-    let between = f64::midpoint(zoom, 1.0);
-    [
-        plan(zoom, words, false, 1.0),
-        plan(zoom, words, false, 0.85),
-        plan(between, words, false, 0.9),
-        plan(1.0, few, false, 0.85),
-        plan(1.0, Words::Name, false, 0.85),
-        plan(1.0, few, true, 1.0),
-        plan(1.0, few, true, 0.85),
-        plan(1.0, Words::Name, true, 1.0),
-        plan(1.0, Words::Name, true, 0.85),
-        plan(1.0, Words::Name, true, 0.7),
-    ]
-    .into_iter()
 }
 
 /// Degrees clockwise of a bearing, from 3 o'clock, as SVG's `rotate` counts them.

@@ -1,17 +1,15 @@
-//! Where clients stand: outside the ring, next to the server that holds their session.
+//! The places that a client asks of the floor: outside the ring, next to the server that holds its session.
 //!
-//! Each client in turn takes the best free place round its server: outwards if it can, turned to
-//! the side or further out where that is taken. A client without a server waits at the edge.
+//! A client without a server waits in the lower right corner.
 
 use std::collections::BTreeMap;
-use std::f64::consts::TAU;
 
 use quorumscope_core::ids::{ClientId, Endpoint, ServerId};
 use quorumscope_core::view::{ClientView, View};
 
-use super::{Layout, Place, ring};
+use super::floor::{Offer, Shape, Thing};
+use super::{LINE, Layout, Place};
 use crate::svg::geometry::{Area, Point, Segment};
-use crate::svg::maths;
 
 /// A client and the server it is connected with or trying.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -20,6 +18,8 @@ pub(crate) struct Seat {
     pub(crate) client: ClientId,
     /// Where its session is.
     pub(crate) server: Option<ServerId>,
+    /// Whether it is the file server, which is a larger box without a caption.
+    pub(crate) is_file_server: bool,
 }
 
 /// Where each client was last seen. One that has lost its server stays there while it looks for
@@ -44,6 +44,7 @@ impl Homes {
             Seat {
                 client: client.id,
                 server: own_side(view, client.id, home).or(home),
+                is_file_server: false,
             }
         };
         // The file server chooses first and has no server, so it stays in its corner.
@@ -51,6 +52,7 @@ impl Homes {
         let corner = client.map(|client| Seat {
             client,
             server: None,
+            is_file_server: true,
         });
         let others = view.clients.iter().filter(|it| Some(it.id) != client);
         corner.into_iter().chain(others.map(seat)).collect()
@@ -72,189 +74,148 @@ fn own_side(view: &View, client: ClientId, home: Option<ServerId>) -> Option<Ser
     servers.find(|id| !is_cut(client.into(), *id) && is_cut(lost.into(), *id))
 }
 
-/// What a square pixel of overlap costs against a degree of turning away.
-const OVERLAP: f64 = 50.0;
-/// What standing inside the ring costs, where messages fly.
-const INDOORS: f64 = 1.0e4;
-/// What a session line across something costs.
-const CROSSING: f64 = 160.0;
+/// The least and the greatest width of a caption, which says what a client asks.
+pub(crate) const CAPTION: f64 = 98.0;
+const WIDEST: f64 = 210.0;
+/// The free length of a session's line that has room for messages and a step's number.
+const SESSION: f64 = 56.0;
+/// The cost of standing inside the ring, where messages fly.
+const INDOORS: f64 = 900.0;
+/// The cost of a place that has no room for a caption.
+const MUTE: f64 = 170.0;
 
 /// The radius of the session timer round a client.
 pub(super) fn radius(terse: bool) -> f64 {
     if terse { 20.0 } else { 24.0 }
 }
 
-/// The room a client takes: its box within its timer and, where there is room, its operation.
-pub(super) fn area(at: Point, terse: bool) -> Area {
-    let outer = radius(terse) + 3.0;
-    if terse {
-        return Area::around(at, 2.0 * outer, 2.0 * outer);
-    }
-    Area::new(at.x - 49.0, at.y - outer, 98.0, outer + 46.0)
-}
-
-/// The room of the operation under a client.
-fn operation(at: Point) -> Area {
-    Area::around(at + Point::new(0.0, 36.0), 98.0, 16.0)
-}
-
 impl Layout {
-    /// How many more characters than usual fit under the client at `at` without touching anything.
-    pub(crate) fn spare_letters(&self, at: Point) -> usize {
-        let label = |at: Point, letters: usize| {
-            Area::around(
-                at + Point::new(0.0, 36.0),
-                98.0 + 7.0 * letters as f64,
-                16.0,
-            )
-        };
-        let fits = |letters: &usize| {
-            let own = label(at, *letters);
-            let others = self.clients.iter().filter(|it| it.at != at);
-            let others = others.flat_map(|it| [area(it.at, false), label(it.at, *letters)]);
-            let servers = self.servers.iter().flat_map(|it| ring::areas(self, it));
-            own.outside(self.size) < 0.5 && servers.chain(others).all(|it| own.overlap(it) < 0.5)
-        };
-        [12, 8, 5, 2].into_iter().find(fits).unwrap_or(0)
+    /// Places the clients in the order of `seats`. Returns a cost between that of the average place and that of the
+    /// worst; none if a client has found no room.
+    pub(super) fn place_clients(&mut self, seats: &[Seat]) -> Option<f64> {
+        let (mut total, mut worst) = (Some(0.0), 0.0);
+        for seat in seats {
+            let home = seat.server.and_then(|server| self.spot_of(server)).copied();
+            let near = self.clearance() + radius(self.terse);
+            let wish = home.map_or(Point::new(self.size.width, self.size.height), |home| {
+                home.at + Point::towards(home.bearing) * (near + SESSION)
+            });
+            let own = seat.server.map(|server| Thing::Server(server.position()));
+            let session = |at| home.map(|home| Segment::new(home.at, at));
+            let drawback = |shape: Shape| {
+                if self.is_indoors(shape) {
+                    return INDOORS;
+                }
+                let line = session(shape.centre);
+                let way = line.map_or(0.0, |line| {
+                    let toll = self.floor.toll_of_line(&[line], 3.0, own.as_slice());
+                    // On a circle of many servers, every short line passes some of them.
+                    let toll = if self.is_arranged() { 0.1 * toll } else { toll };
+                    let lack = (near + SESSION - line.length()).max(0.0);
+                    let is_across = self.is_indoors(Shape::disc(line.at(0.5), 0.0));
+                    toll + lack + lack * lack / 16.0 + if is_across { INDOORS } else { 0.0 }
+                });
+                let caption = self.caption_near(shape.centre, line);
+                let mute = if self.terse { MUTE / 3.0 } else { MUTE };
+                let caption = caption.map_or(mute, |offer| offer.cost.min(mute));
+                way + if seat.is_file_server { 0.0 } else { caption }
+            };
+            let (shape, mut best) = (self.client_shape(*seat, wish), None);
+            self.floor
+                .search(Offer { shape, cost: 0.0 }, &drawback, &mut best);
+            total = total.zip(best).map(|(total, best)| total + best.cost);
+            worst = best.map_or(worst, |best| best.cost.max(worst));
+            let at = best.map_or(self.centre, |best| best.shape.centre);
+            self.put_client(*seat, at, session(at));
+            // Where room is scarce, no caption may take the place of a later client.
+            if !self.terse {
+                self.place_caption(self.clients.len() - 1, *seat);
+            }
+        }
+        if self.terse {
+            self.place_captions(seats);
+        }
+        total.map(|total| 0.7 * total / seats.len().max(1) as f64 + 0.3 * worst)
     }
-}
 
-/// Places all clients, in the order of `seats`. Whether they fit.
-pub(super) fn place(layout: &mut Layout, seats: &[Seat]) -> bool {
-    let mut search = Search::new(layout);
-    let mut places = Vec::with_capacity(seats.len());
-    let mut fits = true;
-    for seat in seats {
-        let (cost, at) = match seat.server.and_then(|server| search.layout.spot_of(server)) {
-            Some(spot) => search.beside(spot.at, spot.bearing),
-            None => search.at_the_edge(),
-        };
-        fits &= cost < INDOORS;
-        search.taken.push(area(at, search.layout.terse));
-        places.push(Place {
+    /// Gives each client a caption for which there is still room.
+    pub(super) fn place_captions(&mut self, seats: &[Seat]) {
+        for (position, seat) in seats.iter().enumerate() {
+            self.place_caption(position, *seat);
+        }
+    }
+
+    fn place_caption(&mut self, position: usize, seat: Seat) {
+        let caption = self.caption_near(self.clients[position].at, None);
+        if let Some(caption) = caption.filter(|_| !seat.is_file_server) {
+            self.floor.put(Thing::Caption(position), caption.shape);
+            self.clients[position].caption = Some(caption.shape.area());
+        }
+    }
+
+    /// Puts a client at `at`, without a caption.
+    pub(super) fn put_client(&mut self, seat: Seat, at: Point, session: Option<Segment>) {
+        let shape = self.client_shape(seat, at);
+        self.floor.put(Thing::Client(self.clients.len()), shape);
+        if let Some(session) = session {
+            // Messages and the arrows of a path run beside the line.
+            let way = session.shortened(self.clearance(), radius(self.terse));
+            self.floor.draw(way, 1.0, 90.0);
+            self.floor.draw(way.shortened(10.0, 10.0), 15.0, 35.0);
+        }
+        self.clients.push(Place {
             client: seat.client,
             at,
+            caption: None,
         });
     }
-    layout.clients = places;
-    fits
-}
 
-/// Whether the first client of some server stands over a fifth of the ring away from it. Its session line would then
-/// pass other servers, and it would seem to be on their side of a partition.
-pub(super) fn has_stray(layout: &Layout, seats: &[Seat]) -> bool {
-    let is_stray = |(position, (seat, place)): (usize, (&Seat, &Place))| {
-        let is_first = seats[..position].iter().all(|it| it.server != seat.server);
-        let home = seat.server.and_then(|it| layout.spot_of(it));
-        let bearing = (place.at - layout.centre).bearing();
-        is_first && home.is_some_and(|it| maths::cos(bearing - it.bearing) < maths::cos(TAU / 5.0))
-    };
-    layout.servers.len() > 2 && seats.iter().zip(&layout.clients).enumerate().any(is_stray)
-}
-
-/// What a place is judged by.
-struct Search<'a> {
-    layout: &'a Layout,
-    taken: Vec<Area>,
-    links: Vec<Segment>,
-}
-
-impl<'a> Search<'a> {
-    fn new(layout: &'a Layout) -> Self {
-        let spots = layout.servers.iter();
-        let taken = spots.flat_map(|spot| ring::areas(layout, spot)).collect();
-        let mut links = Vec::new();
-        for (position, a) in layout.servers.iter().enumerate() {
-            for b in &layout.servers[position + 1..] {
-                links.push(Segment::new(a.at, b.at));
-            }
-        }
-        Self {
-            layout,
-            taken,
-            links,
+    fn client_shape(&self, seat: Seat, at: Point) -> Shape {
+        match (seat.is_file_server, self.terse) {
+            (true, true) => Area::around(at, 48.0, 44.0).into(),
+            (true, false) => Area::around(at, 102.0, 74.0).into(),
+            (false, terse) => Shape::disc(at, radius(terse) + 2.0),
         }
     }
 
-    /// The best place for a client of the server at `home`, and what is wrong with it.
-    fn beside(&self, home: Point, bearing: f64) -> (f64, Point) {
-        let near = self.layout.node + radius(self.layout.terse) + 30.0;
-        let mut best = (f64::INFINITY, home);
-        for ring in 0..16 {
-            let distance = near + f64::from(ring) * 14.0;
-            for turn in -19..=19 {
-                let turned = f64::from(turn) * 8.0;
-                let at = home + Point::towards(bearing + turned.to_radians()) * distance;
-                let cost = turned.abs() + (distance - near) * 0.7 + self.cost(home, at);
-                if cost < best.0 {
-                    best = (cost, at);
-                }
-            }
-        }
-        if best.0 < INDOORS {
-            return best;
-        }
-        self.anywhere(home, |at| (at - home).length())
-    }
-
-    /// The best place for a client without a server: as near to the lower right corner as it gets.
-    fn at_the_edge(&self) -> (f64, Point) {
-        let corner = Point::new(self.layout.size.width, self.layout.size.height);
-        self.anywhere(corner, |at| {
-            (corner.x - at.x) * 0.5 + (corner.y - at.y) * 1.5
-        })
-    }
-
-    /// The cheapest place in the whole picture, and its cost. `far` gives the part of the cost that is due to
-    /// distance.
-    fn anywhere(&self, home: Point, far: impl Fn(Point) -> f64) -> (f64, Point) {
-        const STEP: f64 = 7.0;
-        let size = self.layout.size;
-        let reach = area(Point::default(), self.layout.terse);
-        let columns = ((size.width - reach.size.width) / STEP) as u32;
-        let rows = ((size.height - reach.size.height) / STEP) as u32;
-        let mut best = (f64::INFINITY, home);
-        for (row, column) in (0..=rows).flat_map(|row| (0..=columns).map(move |at| (row, at))) {
-            let at = Point::new(
-                size.width - reach.right() - f64::from(column) * STEP,
-                size.height - reach.bottom() - f64::from(row) * STEP,
-            );
-            // Most places are worse than the best by their distance alone.
-            let distance = far(at);
-            if distance >= best.0 {
-                continue;
-            }
-            let cost = distance + self.cost(at, at);
-            if cost < best.0 {
-                best = (cost, at);
+    /// The best place for the caption of a client at `at`: below, above or beside it, away from the sessions' lines. The
+    /// floor does not know its own `session` yet while a client looks for a place.
+    fn caption_near(&self, at: Point, session: Option<Segment>) -> Option<Offer> {
+        let down = radius(self.terse) + 4.5 + LINE / 2.0;
+        let drawback = |shape: Shape| {
+            let is_crossed =
+                |gap| session.is_some_and(|line| line.crosses(shape.area().widened(gap)));
+            [0.0, 10.0]
+                .map(|gap| if is_crossed(gap) { 40.0 } else { 0.0 })
+                .iter()
+                .sum()
+        };
+        let aside = radius(self.terse) + 4.5 + CAPTION / 2.0;
+        let mut best = None;
+        for (x, y, cost) in [
+            (0.0, down, 0.0),
+            (0.0, -down, 4.0),
+            (26.0, down, 18.0),
+            (26.0, -down, 22.0),
+            (aside, 0.0, 26.0),
+        ] {
+            for x in [x, -x] {
+                let shape = Area::around(at + Point::new(x, y), CAPTION, LINE).into();
+                self.floor
+                    .weigh(Offer { shape, cost }, &drawback, &mut best);
             }
         }
         best
     }
 
-    /// What is wrong with standing at `at`, linked to `home`.
-    fn cost(&self, home: Point, at: Point) -> f64 {
-        let mine = area(at, self.layout.terse);
-        let covered: f64 = self.taken.iter().map(|other| mine.overlap(*other)).sum();
-        let clash = covered + mine.outside(self.layout.size);
-        let mut cost = clash * OVERLAP;
-        if clash > 0.5 {
-            cost += INDOORS;
+    /// Lets each caption take a little more of the free room on either side.
+    pub(super) fn widen_captions(&mut self, by: f64) {
+        for (position, place) in self.clients.iter_mut().enumerate() {
+            for (left, right) in [(by, 0.0), (0.0, by)] {
+                if place.caption.is_some_and(|room| room.size.width < WIDEST) {
+                    place.caption = self.floor.widen(Thing::Caption(position), left, right);
+                }
+            }
         }
-        if (at - self.layout.centre).length() < self.layout.ring {
-            cost += INDOORS;
-        }
-        let crossed = self.links.iter().filter(|link| link.crosses(mine)).count();
-        cost += crossed as f64 * INDOORS;
-        let session = Segment::new(home, at).shortened(self.layout.node + 12.0, 0.0);
-        // Messages fly beside the line: it keeps its distance from what stands there.
-        let lane = self.layout.disc;
-        let over = self
-            .taken
-            .iter()
-            .filter(|other| session.crosses(other.widened(lane)))
-            .count();
-        let under = !self.layout.terse && session.crosses(operation(at).widened(lane));
-        cost + (over + usize::from(under)) as f64 * CROSSING
     }
 }

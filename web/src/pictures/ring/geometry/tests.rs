@@ -31,42 +31,107 @@ fn seats(clients: usize, of: impl Fn(usize) -> Option<usize>) -> Vec<Seat> {
         .map(|position| Seat {
             client: client(position),
             server: of(position).map(ServerId::from_position),
+            is_file_server: false,
         })
         .collect()
 }
 
-/// Everything that may not overlap, with its name.
-fn areas(layout: &Layout) -> Vec<(String, Area)> {
-    let scale = layout.scale();
-    let mut areas = Vec::new();
+/// Everything that may not overlap: its name, a rectangle, and how far it reaches beyond that.
+fn things(layout: &Layout) -> Vec<(String, Area, f64)> {
+    let point = |at| Area::around(at, 0.0, 0.0);
+    let mut things = Vec::new();
     for (position, spot) in layout.servers.iter().enumerate() {
         let name = ServerId::from_position(position);
-        let width = 2.0 * TIMER * scale;
-        areas.push((format!("{name}"), Area::around(spot.at, width, width)));
-        areas.push((format!("label of {name}"), spot.label.area(spot.at)));
+        things.push((format!("{name}"), point(spot.at), TIMER * layout.scale()));
+        things.push((format!("label of {name}"), spot.label.area(spot.at), 0.0));
     }
     for place in &layout.clients {
-        let area = seats::area(place.at, layout.terse);
-        areas.push((format!("client {}", place.client), area));
+        let name = place.client;
+        things.push((
+            format!("{name}"),
+            point(place.at),
+            seats::radius(layout.terse),
+        ));
+        things.extend(
+            place
+                .caption
+                .map(|room| (format!("caption of {name}"), room, 0.0)),
+        );
     }
-    areas
+    things
 }
 
 /// What overlaps or leaves the picture.
 fn clashes(layout: &Layout, what: &str) -> Vec<String> {
-    let areas = areas(layout);
+    let things = things(&layout.clone().completed(None));
     let mut found = Vec::new();
-    for (position, (name, area)) in areas.iter().enumerate() {
-        if area.outside(layout.size) >= 1.0 {
+    for (position, (name, area, reach)) in things.iter().enumerate() {
+        if area.widened(*reach).outside(layout.size) >= 1.0 {
             found.push(format!("{what}: {name} leaves the picture: {area:?}"));
         }
-        for (other_name, other) in &areas[position + 1..] {
-            if area.overlap(*other) >= 1.0 {
+        for (other_name, other, other_reach) in &things[position + 1..] {
+            let x = (area.corner.x - other.right()).max(other.corner.x - area.right());
+            let y = (area.corner.y - other.bottom()).max(other.corner.y - area.bottom());
+            if x.max(0.0).hypot(y.max(0.0)) <= reach + other_reach {
                 found.push(format!("{what}: {name} overlaps {other_name}"));
             }
         }
     }
     found
+}
+
+#[test]
+fn a_larger_picture_never_has_a_smaller_ring() {
+    for (servers, clients) in [(2, 0), (3, 3), (5, 0), (9, 3), (13, 8)] {
+        let radii = |width: u32, height: u32| {
+            let (width, height) = (f64::from(width), f64::from(height));
+            let pixels = Size { width, height };
+            let layout = Ring::largest(pixels, servers, clients).layout(pixels, 1.0);
+            (layout.ring, layout.node)
+        };
+        for width in (240..2_000).step_by(37) {
+            for height in (120..1_100).step_by(23) {
+                let (ring, node) = radii(width, height);
+                for larger in [radii(width + 37, height), radii(width, height + 23)] {
+                    assert!(
+                        larger.0 >= ring && larger.1 >= node,
+                        "{servers} in {width} by {height}"
+                    );
+                }
+            }
+        }
+    }
+}
+
+#[test]
+fn a_crowd_fits_the_smallest_pictures() {
+    let mut found = Vec::new();
+    for (width, height) in [
+        (280.0, 160.0),
+        (360.0, 300.0),
+        (300.0, 600.0),
+        (900.0, 220.0),
+    ] {
+        for (servers, clients) in [(3, 8), (9, 3), (13, 0), (13, 8), (5, 26)] {
+            let crowd = seats(clients, |position| Some(position % servers));
+            let layout = Layout::new(Size { width, height }, servers, &crowd);
+            let what = format!("{width} by {height}, {servers} and {clients}");
+            found.extend(clashes(&layout, &what));
+        }
+    }
+    assert!(found.is_empty(), "{found:#?}");
+}
+
+#[test]
+fn labels_and_captions_take_the_room_that_is_free() {
+    let layout = Layout::new(sizes().next().unwrap(), 5, &seats(1, |_| Some(1))).completed(None);
+    for spot in &layout.servers {
+        assert!(
+            spot.label.words != Words::Name && spot.label.width > 100.0,
+            "{spot:?}"
+        );
+    }
+    assert!(layout.clients[0].caption.unwrap().size.width > 1.5 * CAPTION);
 }
 
 #[test]
@@ -109,9 +174,11 @@ fn text_grows_with_the_picture_and_never_shrinks() {
 
 #[test]
 fn roles_are_left_out_before_servers_touch() {
-    let words = |servers| Layout::new(SMALL, servers, &[]).servers[0].label.words;
-    assert_eq!(words(3), Words::Few);
-    assert_eq!(words(9), Words::Name);
+    let has_roles = |servers| {
+        let spots = Layout::new(SMALL, servers, &[]).servers;
+        spots.iter().all(|spot| spot.label.words != Words::Name)
+    };
+    assert!(has_roles(3) && !has_roles(13));
     let layout = Layout::new(SMALL, 9, &[]);
     let next = layout.servers[1].at - layout.servers[0].at;
     assert!(next.length() > 2.0 * layout.node);
