@@ -380,7 +380,7 @@ export class QuorumScope extends HTMLElement {
     this.#content ??= contentOf(this);
     this.#lay();
     const { settings, replaced, unknown } = this.#settings();
-    for (const name of ["theme", "sweep"]) if (settings.has(name)) this.setAttribute(name, settings.get(name));
+    for (const name of ["theme", "sweep", "pane"]) if (settings.has(name)) this.setAttribute(name, settings.get(name));
     this.#changed.clear();
     this.#showStill(settings.get("servers"));
     const fragment = this.#isPage ? location.hash : "";
@@ -533,7 +533,7 @@ export class QuorumScope extends HTMLElement {
     if (!this.#handle) return;
     const { settings } = this.#settings();
     const needsFull = settingsNeedFull(settings);
-    if (changed.includes("show") || changed.includes("sweep")) this.#apply(needsFull, () => this.#handle.show(settings.get("show") ?? ""));
+    if (changed.includes("show") || changed.includes("sweep") || changed.includes("pane")) this.#apply(needsFull, () => this.#handle.show(settings.get("show") ?? ""));
     if (changed.includes("speed")) this.#hasten(settings.get("speed") ?? "0.01");
     if (changed.includes("compare")) this.#apply(needsFull, () => this.#handle.compare(settings.has("compare")));
     if (changed.includes("paused")) settings.has("paused") ? this.pause() : this.play();

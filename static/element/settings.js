@@ -30,4 +30,4 @@ export const LINES = [
 ];
 
 // How the run is shown.
-export const SHOWN = ["show", "height", "start", "caption", "speed", "autoplay", "paused", "theme", "src", "compare", "sweep", "subject"];
+export const SHOWN = ["show", "height", "start", "caption", "speed", "autoplay", "paused", "theme", "src", "compare", "sweep", "subject", "pane"];

@@ -15,7 +15,7 @@ pub const SHOWN: [&str; 10] = [
 
 /// Every setting that says how a run is shown. The length of [`SHOWN`] belongs to its type, so newer ones are only here.
 pub(crate) fn shown() -> impl Iterator<Item = &'static str> {
-    SHOWN.into_iter().chain(["sweep", "subject"])
+    SHOWN.into_iter().chain(["sweep", "subject", "pane"])
 }
 
 /// The settings that are lines of a header on their own, without `set`.

@@ -1,5 +1,6 @@
 //! The laboratory, by clicks and keys.
 
+mod acts;
 mod chord;
 mod clipboard;
 mod compare;
@@ -22,6 +23,7 @@ mod raft;
 mod recipes;
 mod rest;
 mod ring;
+mod room;
 mod settings;
 mod share;
 mod small_systems;

@@ -22,13 +22,13 @@ fn watched() -> Page {
 }
 
 #[test]
-fn ring_data_and_logs_are_in_sight_together_with_at_most_30_controls() {
-    const IN_SIGHT: &str = "['.ring', '.room-data', '.log'].every(part => {
+fn ring_data_and_logs_are_in_sight_together_with_at_most_30_controls_besides_the_five_acts() {
+    const IN_SIGHT: &str = "['.ring', '.room-data', '.room-logs:has(.log)'].every(part => {
         const { top, left, bottom, right, height } = $(part).getBoundingClientRect();
         const isOnTop = $(part).contains($(part).getRootNode().elementFromPoint((left + right) / 2, (top + bottom) / 2));
         return isOnTop && height > 80 && top >= 0 && bottom <= innerHeight && right <= innerWidth;
     })";
-    const CONTROLS: &str = "$$('button, a[href], input, select, summary, [role=slider]').filter(control => control.checkVisibility({ visibilityProperty: true })).length";
+    const CONTROLS: &str = "$$('button, a[href], input, select, summary, [role=slider]').filter(control => !control.dataset.act && control.checkVisibility({ visibilityProperty: true })).length";
     let page = Page::at("laboratory.html?paused");
     for (width, height) in [(1440, 900), (1366, 650)] {
         page.resize(width, height);

@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use yew::prelude::*;
 
-use super::lower_pane::{Ruler, lower};
+use super::lower_pane::{Ruler, hidden_diagram, lower};
 use super::pictures;
 use super::root::App;
 use super::shell::Shell;
@@ -13,6 +13,7 @@ use crate::dialogs::help::Help;
 use crate::dialogs::share::Share;
 use crate::dialogs::{members, scenarios, settings};
 use crate::panels::clients::Clients;
+use crate::panels::cluster_acts::{ClusterActs, ThumbActs};
 use crate::panels::compare::Compare;
 use crate::panels::console::Console;
 use crate::panels::data::Data;
@@ -31,6 +32,7 @@ use crate::state::action::{Action, Tab};
 use crate::state::desk::{Desk, Dialog, Refusal};
 use crate::state::pane::Pane;
 use crate::state::programs::Programs;
+use crate::widgets::divider::{Divider, Split};
 
 /// The whole element.
 pub(crate) fn page(app: &App, shell: &Rc<Shell>) -> Html {
@@ -39,7 +41,7 @@ pub(crate) fn page(app: &App, shell: &Rc<Shell>) -> Html {
     let on = &app.on;
     let drawer = desk.drawer.then_some("open");
     html! {
-        <section class="qs" tabindex="-1" ref={app.root.clone()} aria-label={app.summary()} data-drawer={drawer} data-beside={app.beside.is_some().then_some("")}>
+        <section class="qs" tabindex="-1" ref={app.root.clone()} aria-label={app.summary()} data-drawer={drawer} data-pane={desk.panes.last().map(|pane| pane.word())} data-beside={app.beside.is_some().then_some("")}>
                 <Header
                     folder={shell.folder()}
                     protocol={app.view.protocol}
@@ -71,9 +73,12 @@ pub(crate) fn page(app: &App, shell: &Rc<Shell>) -> Html {
                     </>
                 },
             } }
+            <Divider split={Split::PANELS} />
             <ContextProvider<Programs> context={Programs::of(model.player().world())}>
                 { panels(app, !model.follows()) }
             </ContextProvider<Programs>>
+            <div class="dock">
+            { thumb_acts(app) }
             <Transport
                 shown={app.snapshot.clone()}
                 now={app.view.time}
@@ -83,12 +88,21 @@ pub(crate) fn page(app: &App, shell: &Rc<Shell>) -> Html {
                 console={desk.console}
                 on={on.clone()}
             />
+            </div>
             <ContextMenu menu={desk.menu.clone()} offers={app.snapshot.menu.clone()} says={app.snapshot.explained.clone()} refused={refused_here(desk)} on={on.clone()} />
             { dialog(app, shell) }
+            { hidden_diagram(app) }
             <Ruler on={on.clone()} />
             <p class="unseen" aria-live="polite">{ app.narrator.text() }</p>
         </section>
     }
+}
+
+fn thumb_acts(app: &App) -> Html {
+    let Some(selected) = app.desk.selected.clone() else {
+        return Html::default();
+    };
+    html! { <ThumbActs {selected} offers={app.snapshot.offers.clone()} refused={refused_in_form(&app.desk)} on={app.on.clone()} /> }
 }
 
 /// What was refused, unless it was asked for in a dialog over the page.
@@ -119,8 +133,11 @@ fn rooms(app: &App, playing: bool) -> Html {
                 <Stage view={app.view.clone()} selected={desk.selected.clone()} lit={desk.light.clone()} {playing}
                     legend={desk.legend} path={following.path.clone()} step={following.step} on={app.on_intent.clone()} />
             </section>
+            <ClusterActs acts={app.room.acts.clone()} on={on.clone()} />
+            <Divider split={Split::DATA} />
             <Data shown={app.snapshot.clone()} parameters={app.parameters.clone()} tree_of={desk.tree_of} lit={desk.light.clone()}
                 followed={followed.map(AttrValue::from)} {refused} on={on.clone()}>{ pictures::board(app).unwrap_or_default() }</Data>
+            <Divider split={Split::RING} />
             { lower(app) }
         </>
     }

@@ -1,15 +1,20 @@
 //! The laboratory's lower pane: the logs, the messages, the history or the disks, behind tabs.
 
-use quorumscope_core::view::MAX_MESH;
+use std::rc::Rc;
+
+use quorumscope_core::script::Protocol;
+use quorumscope_core::view::{Diagram, MAX_MESH};
 use web_sys::Element;
 use yew::prelude::*;
 
 use super::pictures;
 use super::root::App;
 use crate::browser::focus::{focused_within, rove};
+use crate::fixed::Fixed;
 use crate::panels::given::EditableLogs;
 use crate::pictures::diagram::TimeDiagram;
 use crate::pictures::log::LogGrid;
+use crate::pictures::log::folding::Headroom;
 use crate::state::action::Action;
 use crate::state::pane::Pane;
 use crate::svg::geometry::Size;
@@ -17,11 +22,21 @@ use crate::svg::size::use_size;
 
 /// From this height of the element on, the pane shows two pictures.
 const TALL: f64 = 1_000.0;
+/// The size of a section that is not laid out yet. No log folds in it.
+const UNSEEN: Size = Size {
+    width: 900.0,
+    height: 900.0,
+};
+/// The space above the logs, as the style sheet has it.
+const LOG_MARGIN: f64 = 6.0;
 
 pub(super) fn lower(app: &App) -> Html {
     let (desk, on) = (&app.desk, &app.on);
-    let crowded = (app.view.servers.len() > MAX_MESH).then_some("crowded");
-    let pitch = if crowded.is_some() { 14.0 } else { 19.0 };
+    let pitch = if app.view.servers.len() > MAX_MESH {
+        14.0
+    } else {
+        19.0
+    };
     let diagram = app
         .scribe
         .diagram
@@ -38,12 +53,12 @@ pub(super) fn lower(app: &App) -> Html {
             <Tabs tabs={app.tabs.clone()} {selected} on={on.clone()} />
             <div role="tabpanel" aria-label={selected.map(Pane::name)} tabindex="-1">
                 if desk.panes.contains(&Pane::Log) {
-                    <section class={classes!("room-logs", crowded)} aria-label="Logs">
+                    <LogRoom label="Logs">
                         <EditableLogs editing={desk.editing.clone()} protocol={app.view.protocol} on={on.clone()}>
                             <LogGrid view={app.view.clone()} selected={desk.selected.clone()} lit={desk.light.clone()} {followed} on={app.on_intent.clone()}
                                 first={app.log_first()} count={desk.log.count} follow={desk.log.follow} on_scroll={app.on_window.clone()} />
                         </EditableLogs>
-                    </section>
+                    </LogRoom>
                 }
                 if let Some(diagram) = diagram {
                     <section class="room-time" aria-label="Time">
@@ -53,6 +68,44 @@ pub(super) fn lower(app: &App) -> Html {
                 { pictures::room(app).unwrap_or_default() }
             </div>
         </div>
+    }
+}
+
+/// The space-time diagram while no pane shows it; see [`App::take_hidden_diagram`].
+pub(super) fn hidden_diagram(app: &App) -> Html {
+    let is_hidden = app.tabs.contains(&Pane::Messages) && !app.desk.shows_time();
+    match app.scribe.diagram.clone().filter(|_| is_hidden) {
+        Some(diagram) => html! { <HiddenDiagram {diagram} runs={app.view.protocol} /> },
+        None => Html::default(),
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct HiddenProps {
+    diagram: Fixed<Rc<Diagram>>,
+    runs: Protocol,
+}
+
+#[function_component]
+fn HiddenDiagram(HiddenProps { diagram, runs }: &HiddenProps) -> Html {
+    html! { <div hidden=true><TimeDiagram diagram={diagram.clone()} now={diagram.to} runs={*runs} lit={Rc::default()} on={Callback::noop()} /></div> }
+}
+
+#[derive(Properties, PartialEq)]
+pub(super) struct LogRoomProps {
+    pub(super) label: AttrValue,
+    pub(super) children: Html,
+}
+
+/// The section of the logs. It tells them its height, so that they fold to fit.
+#[function_component]
+pub(super) fn LogRoom(props: &LogRoomProps) -> Html {
+    let node = use_node_ref();
+    let headroom = use_size(&node, UNSEEN).unwrap_or(UNSEEN).height;
+    html! {
+        <section class="room-logs" aria-label={props.label.clone()} ref={node}>
+            <ContextProvider<Headroom> context={Headroom(headroom - LOG_MARGIN)}>{ props.children.clone() }</ContextProvider<Headroom>>
+        </section>
     }
 }
 

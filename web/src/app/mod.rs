@@ -12,6 +12,7 @@ pub mod live;
 mod lower_pane;
 mod pictures;
 mod refresh;
+mod room;
 pub mod root;
 pub(crate) mod search;
 pub mod shell;

@@ -8,6 +8,7 @@ use quorumscope_core::view::form::Form;
 use quorumscope_core::view::{coordination_of, parameters_of, revisions_of};
 
 use super::root::App;
+use super::shell::Shell;
 use crate::input::face::Parts;
 use crate::menus::offers;
 use crate::state::action::Tab;
@@ -16,20 +17,23 @@ use crate::state::model::Model;
 use crate::state::pane::Pane;
 use crate::state::programs::Programs;
 use crate::state::snapshot::Snapshot;
-use crate::state::{headline, store};
+use crate::state::{headline, store, tries};
 
 impl App {
-    /// Decides which pictures are below the ring. `has_sweep` says whether the element has the attribute `sweep`.
-    pub(super) fn arrange(&mut self, model: &Model, has_sweep: bool) {
+    /// Decides which pictures are below the ring.
+    pub(super) fn arrange(&mut self, model: &mut Model, shell: &Shell) {
         self.tabs = Pane::tabs(
             &self.view,
             has_load(model.player().world()),
             Form::of(model.player().world()),
         );
+        self.take_pane(model, shell);
+        let has_sweep = shell.host.has_attribute("sweep");
         let desk = &mut self.desk;
         let is_new = desk.scenario != Some(super::experiments::SCENARIO);
         let chosen = desk.pane.or((has_sweep && is_new).then_some(Pane::Sweep));
         let chosen = chosen
+            .or(self.room.pane)
             .filter(|pane| *pane == Pane::Sweep || self.tabs.contains(pane))
             .or(self.tabs.first().copied());
         let second = match chosen {
@@ -85,8 +89,10 @@ impl App {
                 .conclude(player, (run.0, run.1, self.desk.of_twin), episodes);
         }
         if self.beside.is_some() {
-            return;
+            return self.take_both_stores(model);
         }
+        self.take_acts(model);
+        self.take_hidden_diagram(model);
         // A picture that the reader has chosen has a state line of its own.
         let is_spoken_for =
             self.pictures.state().is_some() || self.desk.panes.contains(&Pane::Sweep);
@@ -137,6 +143,7 @@ impl App {
             }
             .prepend_suggestions(&mut taken.suggestions);
         }
+        tries::fill(&mut taken.suggestions, view, model);
         Programs::of(world).adapt(&mut taken.suggestions);
         let (store, state) = match cards {
             Some(cell) if offers::is_chubby(view) => {

@@ -2,11 +2,9 @@
 
 use std::rc::Rc;
 
-use quorumscope_core::ids::ServerId;
 use quorumscope_core::time::Duration;
 use quorumscope_core::view::{
-    About, Family, MessageView, Parameter, Scope, Sentence, ServerView, Suggestion, View,
-    suggestions_of,
+    About, Family, MessageView, Parameter, Scope, ServerView, Suggestion, View, suggestions_of,
 };
 use wasm_bindgen::JsValue;
 use yew::platform::{spawn_local, time::sleep};
@@ -16,6 +14,7 @@ use super::experiments::Experiments;
 use super::figure;
 use super::layout;
 use super::listeners::Hands;
+use super::room::Room;
 use super::shell::Shell;
 use crate::FULL;
 use crate::browser::frames::{Frames, clock, millis};
@@ -35,6 +34,7 @@ use crate::state::narrator::Narrator;
 use crate::state::pane::Pane;
 use crate::state::scribe::Scribe;
 use crate::state::snapshot::{self, Snapshot};
+use crate::state::tries::Suggested;
 use crate::widgets::words;
 
 /// What the root component is made from.
@@ -64,21 +64,6 @@ pub enum Msg {
     Speak,
 }
 
-/// How long suggestions stay while time runs, in milliseconds.
-const TRIES_STAY_MS: f64 = 1_200.0;
-
-/// What was suggested last.
-#[derive(Default)]
-struct Suggested {
-    /// What the state line said.
-    on: Option<String>,
-    /// Which server led.
-    leader: Option<ServerId>,
-    /// When, on the window's clock.
-    at: f64,
-    acts: Vec<Suggestion>,
-}
-
 /// The root component.
 pub struct App {
     pub(crate) desk: Desk,
@@ -103,6 +88,7 @@ pub struct App {
     pub(crate) parameters_of: Option<(u32, u32)>,
     /// Whether a scenario has set the speed, so that the next run must not keep it.
     pub(crate) has_scenario_speed: bool,
+    pub(super) room: Room,
     pub(super) experiments: Experiments,
     pub(crate) pictures: Pictures,
     /// What the current step of a figure marks.
@@ -157,6 +143,7 @@ impl Component for App {
             parameters: Rc::new([]),
             parameters_of: None,
             has_scenario_speed: false,
+            room: Room::default(),
             experiments: Experiments::default(),
             pictures: Pictures::default(),
             marked: None,
@@ -170,7 +157,7 @@ impl Component for App {
         if FULL && props.face == Face::Laboratory {
             app.stage_scenario(&mut model);
             // The first picture has its final layout, so the ring is laid out once.
-            app.arrange(&model, shell.host.has_attribute("sweep"));
+            app.arrange(&mut model, shell);
         }
         app
     }
@@ -329,20 +316,12 @@ impl App {
         }
     }
 
-    /// What to try next. To find that out costs some milliseconds, and buttons that change at every
-    /// glance cannot be pressed: it is asked again when the state line says something else.
+    /// What to try next.
     fn suggest(&mut self, model: &Model, taken: &Snapshot) -> Vec<Suggestion> {
         if !FULL || self.desk.face != Face::Laboratory {
             return Vec::new();
         }
-        let news = taken.state.first().map(Sentence::news);
-        let now = clock();
-        // What makes sense in an election does not once somebody leads, and the other way round.
-        let leader = offers::leader(&self.view).map(|leader| leader.id);
-        let rests = model.playback.playing
-            && leader == self.suggested.leader
-            && now - self.suggested.at < TRIES_STAY_MS;
-        if news != self.suggested.on && !rests {
+        let make = || {
             let mut acts = suggestions_of(model.player().world());
             if let Some(beside) = self.beside.as_ref().filter(|_| model.is_compared()) {
                 acts.retain(|act| beside.understands(&act.line));
@@ -350,14 +329,15 @@ impl App {
                     beside::for_both(act, &self.view);
                 }
             }
-            self.suggested = Suggested {
-                on: news,
-                leader,
-                at: now,
-                acts,
-            };
-        }
-        self.suggested.acts.clone()
+            acts
+        };
+        self.suggested.take(
+            &self.view,
+            &taken.state,
+            model.playback.playing,
+            clock(),
+            make,
+        )
     }
 
     /// Takes everything anew and tells the host page.
@@ -379,7 +359,7 @@ impl App {
             let sweep = FULL.then(|| shell.host.get_attribute("sweep")).flatten();
             let is_laboratory = FULL && self.desk.face == Face::Laboratory;
             if is_laboratory {
-                self.arrange(&model, sweep.is_some());
+                self.arrange(&mut model, shell);
                 self.scribe_follow(&model, false);
             }
             let mut taken = snapshot::take(&mut model, &self.desk, &self.view);

@@ -1,4 +1,4 @@
-//! Side by side: both rings with their state lines, logs and diagrams.
+//! Side by side: both rings with their state lines, data, logs and diagrams.
 
 use std::rc::Rc;
 
@@ -6,9 +6,11 @@ use quorumscope_core::compare::Aftermath;
 use quorumscope_core::view::{About, PathView, View};
 use yew::prelude::*;
 
+use super::lower_pane::LogRoom;
 use super::root::App;
 use crate::input::intent::{Intent, Target};
 use crate::menus::offers;
+use crate::panels::data::brief::{Brief, Kept};
 use crate::panels::state_line;
 use crate::pictures::diagram::TimeDiagram;
 use crate::pictures::log::LogGrid;
@@ -29,6 +31,8 @@ struct Half {
     selected: Option<Target>,
     lit: Rc<About>,
     log: LogWindow,
+    /// Its data, and that of the other run.
+    kept: [Rc<Kept>; 2],
     on_intent: Callback<Intent>,
     on_window: Callback<LogWindow>,
 }
@@ -55,6 +59,7 @@ pub(crate) fn rooms(app: &App, beside: &Beside, playing: bool) -> Html {
             (None, true) => beside.view.protocol.name(),
         }
         .to_owned();
+        let kept = [of_twin, !of_twin].map(|of_twin| app.room.kept[usize::from(of_twin)].clone());
         if of_twin {
             let on = app.on.reform(|action| match action {
                 Action::Intent(intent) => Action::Twin(intent),
@@ -69,6 +74,7 @@ pub(crate) fn rooms(app: &App, beside: &Beside, playing: bool) -> Html {
                 selected,
                 lit,
                 log: beside.log,
+                kept,
                 on_intent: beside.on_intent.clone(),
                 on_window: beside.on_window.clone(),
             }
@@ -86,6 +92,7 @@ pub(crate) fn rooms(app: &App, beside: &Beside, playing: bool) -> Html {
                 selected,
                 lit,
                 log,
+                kept,
                 on_intent: app.on_intent.clone(),
                 on_window: app.on_window.clone(),
             }
@@ -129,19 +136,22 @@ fn diagrams(app: &App, beside: &Beside) -> Option<Html> {
     })
 }
 
-/// One of the two: its ring, and its logs below.
+/// One of the two: its ring, and its data and logs below.
 fn run(half: Half, name: &str, aftermath: Option<&Aftermath>, playing: bool) -> Html {
     let followed = half
         .path
         .as_ref()
         .and_then(|path| Some(path.about.entries?.0));
+    let [kept, other] = half.kept;
     html! {
         <section class="half" key={half.handle.clone()} data-half={half.handle} aria-label={name.to_owned()}>
             <div class="which"><h2>{ name }</h2>{ half.state }{ for aftermath.map(|aftermath| summary(&half.view, aftermath)) }</div>
             <section class="room-stage" aria-label={format!("Cluster under {name}")}>
                 <Stage view={half.view.clone()} selected={half.selected.clone()} lit={half.lit.clone()} {playing} path={half.path} step={half.step} on={half.on_intent.clone()} />
             </section>
-            <section class="room-logs" aria-label={format!("Replicated log under {name}")} hidden={half.view.scene.is_some()}>
+            <Brief {kept} {other} name={name.to_owned()} />
+            if half.view.scene.is_none() {
+              <LogRoom label={format!("Replicated log under {name}")}>
                 <LogGrid
                     view={half.view.clone()}
                     {followed}
@@ -153,7 +163,8 @@ fn run(half: Half, name: &str, aftermath: Option<&Aftermath>, playing: bool) -> 
                     follow={half.log.follow}
                     on_scroll={half.on_window}
                 />
-            </section>
+              </LogRoom>
+            }
         </section>
     }
 }

@@ -16,11 +16,11 @@ pub(crate) fn askers(view: &View) -> Vec<(ClientId, String)> {
         .collect()
 }
 
-/// The acts of one client on a node. Without a `value`, a change writes one that the node has not had.
+/// The acts of one client on a node. Without a `value`, a change writes a new one that names the client, so that it shows which of two changes has won.
 pub(crate) fn acts(view: &View, path: &str, client: ClientId, value: Option<&str>) -> Vec<Offer> {
     let name = path_argument(path);
     let value = value.map(quoted);
-    let fresh = || format!("v{}", view.time.as_micros() / 1_000);
+    let fresh = || format!("v{}-{client}", view.time.as_micros() / 1_000);
     let requests = if offers::is_etcd(view) {
         // A lock's key is its name with the holder's lease behind it.
         let lock = path_argument(path.rsplit_once('/').map_or(path, |(lock, _)| lock));
@@ -75,7 +75,15 @@ fn of_znode(
             ("Watch", format!("exists {name} watch")),
         ];
     };
-    let value = value.unwrap_or_else(|| format!("\"value {}\"", znode.version.saturating_add(1)));
+    // Each change that the client still waits for takes a number, too.
+    let operations = offers::client(view, client)
+        .into_iter()
+        .flat_map(|client| &client.operations);
+    let waiting = operations
+        .filter(|operation| operation.answered.is_none())
+        .count();
+    let number = i64::from(znode.version) + 1 + waiting as i64;
+    let value = value.unwrap_or_else(|| format!("\"value {number} from {client}\""));
     let mut requests = vec![
         ("Read", format!("get {name}")),
         ("Watch", format!("get {name} watch")),

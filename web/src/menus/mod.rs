@@ -2,6 +2,7 @@
 
 pub mod asks;
 pub(crate) mod chubby;
+pub(crate) mod cluster;
 pub(crate) mod data;
 pub(crate) mod etcd;
 pub(crate) mod examples;

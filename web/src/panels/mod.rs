@@ -3,6 +3,7 @@
 mod branches;
 mod call_form;
 pub mod clients;
+pub(crate) mod cluster_acts;
 pub mod compare;
 pub mod console;
 pub(crate) mod data;
@@ -24,6 +25,7 @@ pub mod story;
 pub mod tabs;
 pub(crate) mod time_bar;
 pub mod transport;
+mod tries;
 pub mod znodes;
 
 pub use crate::compat::panels::*;

@@ -1,10 +1,11 @@
-//! The state line: what the cluster is, what it waits for, and what to try next.
+//! The state line: what the cluster is, and what it waits for.
 
 use std::rc::Rc;
 
 use quorumscope_core::view::{Part, Sentence, Topic, clients_first};
 use yew::prelude::*;
 
+pub use super::tries::Tries;
 use crate::fixed::Fixed;
 use crate::input::intent::{Intent, Target};
 use crate::pictures::ring::client_class;
@@ -91,30 +92,4 @@ fn sentence(sentence: &Sentence, words: &mut Words, on: &Callback<Action>) -> Ht
         }
     };
     html! { <>{ for sentence.parts.iter().map(part) }</> }
-}
-
-/// What to try next: acts that make sense in this very state, each a click.
-#[function_component]
-pub fn Tries(props: &StateProps) -> Html {
-    let leader =
-        crate::menus::offers::leader(&props.shown.view).map(|leader| leader.id.to_string());
-    let one = |suggestion: &quorumscope_core::view::Suggestion| {
-        // The recording keeps the word `leader`, so a later comparison strikes the leader of the other run, too.
-        let line = match suggestion.line.split_once(' ') {
-            Some((verb @ ("crash" | "isolate"), server)) if leader.as_deref() == Some(server) => {
-                format!("{verb} leader")
-            }
-            _ => suggestion.line.clone(),
-        };
-        let onclick = props
-            .on
-            .reform(move |_: MouseEvent| Action::Try(vec![line.clone()]));
-        html! { <button key={suggestion.line.clone()} type="button" title={suggestion.line.clone()} data-try={suggestion.line.clone()} {onclick}>{ &suggestion.label }</button> }
-    };
-    html! {
-        <div class="tries" role="group" aria-label="Try next">
-            <span>{ "Try" }</span>
-            { for props.shown.suggestions.iter().map(one) }
-        </div>
-    }
 }

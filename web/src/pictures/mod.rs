@@ -5,7 +5,7 @@
 )]
 
 mod arcs;
-mod board;
+pub(crate) mod board;
 pub(crate) mod chart;
 pub(crate) mod clients;
 pub(crate) mod diagram;

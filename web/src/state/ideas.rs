@@ -2,11 +2,9 @@
 
 use quorumscope_core::view::{CardView, CoordinationView, Suggestion, View, WatchStatus};
 
+use super::tries::MAX_SUGGESTIONS;
 use crate::menus::offers::{self, path_argument};
 use crate::svg::lettering::abbreviate;
-
-/// As many buttons as the "Try" bar has room for.
-const MAX_SUGGESTIONS: usize = 3;
 
 /// A cluster with its nodes and clients.
 pub(crate) struct Ideas<'a> {

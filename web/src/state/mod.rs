@@ -22,4 +22,5 @@ pub mod scenarios;
 pub(crate) mod scribe;
 pub mod snapshot;
 pub(crate) mod store;
+pub(crate) mod tries;
 pub(crate) mod zkcli;

@@ -45,6 +45,43 @@ impl Pane {
         }
     }
 
+    /// Its word in the attribute `pane`.
+    pub(crate) fn word(self) -> &'static str {
+        match self {
+            Self::Load => "load",
+            Self::Log => "log",
+            Self::Messages => "messages",
+            Self::Revisions => "revisions",
+            Self::History => "history",
+            Self::Disks => "disks",
+            Self::Sweep => "sweep",
+            Self::Form(form) => {
+                let named = Form::WORDS.iter().find(|(_, other)| *other == form);
+                named.map_or("", |(word, _)| word)
+            }
+        }
+    }
+
+    /// The picture of a word of the attribute `pane`. The name of its tab and its word of `show` count, too.
+    pub(crate) fn named(word: &str) -> Option<Self> {
+        let word = match word.trim() {
+            "time" => "messages",
+            "disk" => "disks",
+            other => other,
+        };
+        let plain = [
+            Self::Load,
+            Self::Log,
+            Self::Messages,
+            Self::Revisions,
+            Self::History,
+            Self::Disks,
+        ];
+        let forms = Form::WORDS.iter().map(|(_, form)| Self::Form(*form));
+        let mut all = plain.into_iter().chain(forms);
+        all.find(|pane| pane.word() == word || pane.name().eq_ignore_ascii_case(word))
+    }
+
     /// The tabs that a system has. The first is shown until the reader chooses.
     pub(crate) fn tabs(view: &View, has_load: bool, form: Option<Form>) -> Vec<Self> {
         // A system with a log opens on that. The others open on the form that fits them.

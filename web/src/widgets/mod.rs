@@ -1,5 +1,6 @@
 //! Small pieces that pictures and panels share.
 
+pub(crate) mod divider;
 pub(crate) mod popover;
 pub(crate) mod words;
 

@@ -1,13 +1,15 @@
 //! The pane beside the ring: the main parameters, what the service keeps, and its sessions.
 
 mod acts;
+pub(crate) mod brief;
+mod listing;
 mod nodes;
 mod sessions;
 
 use std::rc::Rc;
 
 use quorumscope_core::ids::ServerId;
-use quorumscope_core::view::{About, Parameter, View};
+use quorumscope_core::view::{About, Difference, Parameter, View};
 use yew::prelude::*;
 
 use super::call_form::CallForm;
@@ -49,12 +51,20 @@ enum Open {
 #[function_component]
 pub(crate) fn Data(props: &Props) -> Html {
     let open = use_state_eq(|| Open::Nothing);
-    let tree = use_node_ref();
+    let tree = nodes::use_tree();
     let Some(store) = &props.shown.store else {
         return Html::default();
     };
     let (view, on) = (&props.shown.view, &props.on);
     let has_requests = !view.protocol.spec().operations.is_empty() || offers::has_znodes(view);
+    let count = store.omitted
+        + store
+            .nodes
+            .iter()
+            .filter(|node| {
+                !node.is_absent && node.difference != Some(Difference::Missing) && node.path != "/"
+            })
+            .count();
     let is_asking = matches!(*open, Open::Form(_));
     let ask = {
         let open = open.clone();
@@ -91,6 +101,9 @@ pub(crate) fn Data(props: &Props) -> Html {
                 if has_requests {
                     <header>
                         <h2>{ title(store) }</h2>
+                        if count > 0 {
+                            <span class="count">{ count }</span>
+                        }
                         { servers(props, store) }
                         <button type="button" class="add" aria-expanded={is_asking.to_string()} onclick={ask}>{ store.word.map_or("+ Request", |_| "+ Create") }</button>
                     </header>
@@ -148,7 +161,7 @@ fn servers(props: &Props, store: &Store) -> Html {
         )
     });
     let leader = offers::leader(view).map_or("on the leader".to_owned(), |leader| {
-        format!("on {}, the leader", leader.id)
+        format!("on {}, leader", leader.id)
     });
     html! {
         <select aria-label="Server" {onchange}>

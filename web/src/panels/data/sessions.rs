@@ -4,21 +4,20 @@ use yew::prelude::*;
 
 use super::nodes::tag;
 use super::{Props, menu_of};
-use crate::input::intent::{Intent, Target};
-use crate::menus::offers;
+use crate::input::intent::Target;
 use crate::panels::parts::badge;
 use crate::pictures::ring::client_class;
 use crate::state::action::Action;
 use crate::state::store::{Session, Store};
 
 pub(super) fn sessions(props: &Props, store: &Store) -> Html {
-    let add = offers::free_client(&props.shown.view).map(|id| {
-        let line = format!("client {id}");
-        html! { <button type="button" class="add" data-command={line.clone()} onclick={props.on.reform(move |_: MouseEvent| Action::Intent(Intent::Run(line.clone())))}>{ "+ Client" }</button> }
-    });
+    let count = match store.sessions.len() {
+        0 => "none".to_owned(),
+        count => count.to_string(),
+    };
     html! {
         <div class="sessions">
-            <header><h2>{ store.heading }</h2>{ add }</header>
+            <header><h2>{ store.heading }</h2><span class="count">{ count }</span></header>
             <ul>{ for store.sessions.iter().map(|session| html! { <Row session={session.clone()} on={props.on.clone()} /> }) }</ul>
         </div>
     }

@@ -3,10 +3,17 @@
 use quorumscope_core::view::{EntryView, ServerView, View};
 use yew::prelude::*;
 
+use super::folding::with_ranges;
 use super::sheet::Sheet;
 use crate::inspector::slots::ballot_and_value;
-use crate::svg::lettering::{abbreviate, elide};
+use crate::state::log_window::end_of;
+use crate::svg::lettering::{abbreviate, elide, fitted, width};
 use crate::svg::number::num;
+
+/// How much wider bold letters are.
+const BOLD: f64 = 1.08;
+/// How much wider than its column a configuration may be before it is shortened.
+const CONDENSED: f64 = 1.3;
 
 /// What an entry does, without the ballot of Multi-Paxos.
 pub(crate) fn operation<'a>(view: &'a View, server: &ServerView, entry: &'a EntryView) -> &'a str {
@@ -27,27 +34,73 @@ pub(crate) fn of_column(view: &View, index: u64) -> Option<&str> {
     Some(operation(view, server, entry))
 }
 
+fn is_configuration(view: &View, index: u64) -> bool {
+    let head = of_column(view, index);
+    view.servers.iter().any(|server| {
+        let mut entries = server.log.iter().filter(|entry| entry.index == index);
+        entries.any(|entry| entry.kind == "configuration" && Some(operation(view, server, entry)) == head)
+    })
+}
+
+/// The verb of a column's operation, and what it acts on.
+fn lines(view: &View, index: u64) -> Option<(&str, &str)> {
+    let operation = of_column(view, index)?;
+    if is_configuration(view, index) {
+        return Some(("config", operation));
+    }
+    let parted = operation.split_once(' ');
+    Some(
+        parted
+            .filter(|(verb, _)| verb.starts_with(char::is_alphabetic))
+            .unwrap_or((operation, "")),
+    )
+}
+
+/// How wide a column must be for no head before the last to be shortened.
+pub(super) fn wanted_width(view: &View, sheet: &Sheet) -> f64 {
+    let heads = (sheet.window.first..end_of(view).min(sheet.window.last()))
+        .filter_map(|index| lines(view, index));
+    heads
+        .map(|(_, object)| width(object, BOLD * sheet.letters) + 6.0)
+        .fold(0.0, f64::max)
+}
+
 /// The verb behind `place`, and below it what the operation acts on. A path keeps its end.
-pub(super) fn words(operation: &str, place: &str, x: f64, sheet: &Sheet) -> Html {
-    let (verb, object) = operation
-        .split_once(' ')
-        .filter(|(verb, _)| verb.starts_with(char::is_alphabetic))
-        .unwrap_or((operation, ""));
-    let (room, size) = (sheet.entry() - 2.0, sheet.letters);
+pub(super) fn words(view: &View, index: u64, place: &str, sheet: &Sheet) -> Option<Html> {
+    let operation = of_column(view, index)?;
+    let (verb, object) = lines(view, index)?;
+    let (x, size) = (sheet.left(index) + 2.0, sheet.letters);
+    // The last head may reach into the empty columns beside it.
+    let room = if index == end_of(view) {
+        sheet.width - x
+    } else {
+        sheet.entry() - 2.0
+    };
     let first = elide(&format!("{place} {verb}"), room, size);
-    let bold = 1.08 * size;
+    let bold = BOLD * size;
     let short = match object.rsplit_once('/') {
         Some((parent, name)) if !parent.is_empty() && elide(object, room, bold) != object => {
             format!("…/{}", abbreviate(name))
         }
+        _ if is_configuration(view, index) && width(object, bold) > room => {
+            fitted(&with_ranges(object), CONDENSED * room, bold).unwrap_or_default()
+        }
         _ => object.to_owned(),
     };
+    // Half a list of members would mislead, so its letters get narrower before a name is left out.
+    let is_condensed = is_configuration(view, index) && width(&short, bold) > room;
+    let short = if is_condensed {
+        short
+    } else {
+        elide(&short, room, bold)
+    };
+    let length = is_condensed.then(|| num(room - 2.0).to_string());
     let x = num(x).to_string();
-    html! {
+    Some(html! {
         <>
             <title>{ operation }</title>
             <text x={x.clone()} y={num(0.24 * sheet.top).to_string()}>{ first }{ " " }</text>
-            <text class="object" {x} y={num(0.68 * sheet.top).to_string()}>{ elide(&short, room, bold) }</text>
+            <text class="object" {x} y={num(0.68 * sheet.top).to_string()} textLength={length} lengthAdjust="spacingAndGlyphs">{ short }</text>
         </>
-    }
+    })
 }

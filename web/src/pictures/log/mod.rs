@@ -4,6 +4,8 @@
 //! owner of the view supplies a view with those entries. The grid is redrawn only when its content changes, so a
 //! frame in which only messages move costs one comparison.
 
+mod arrangement;
+pub(crate) mod folding;
 mod gestures;
 pub(crate) mod heads;
 mod row;
@@ -22,6 +24,8 @@ use quorumscope_core::zookeeper::Zxid;
 use web_sys::Element;
 use yew::prelude::*;
 
+use self::arrangement::{arrange, columns};
+use self::folding::{Headroom, Slice};
 use self::gestures::{GridHands, Grip, Pointing};
 use self::row::{LogRow, same_log};
 use self::sheet::Sheet;
@@ -115,6 +119,12 @@ impl LogGridProps {
         let known = leader.peers.iter().find(|peer| peer.peer == server)?;
         Some((leader.id, *known))
     }
+
+    /// What is drawn of [`Self::known`].
+    fn pointers(&self, server: ServerId) -> Option<(u64, u64, &'static str)> {
+        let (_, known) = self.known(server)?;
+        Some((known.match_index, known.next_index, known.state))
+    }
 }
 
 /// The leader whose view of its peers is shown: the one of the highest term.
@@ -152,14 +162,6 @@ fn rows(view: &View) -> Vec<usize> {
 
 fn is_member(server: &ServerView) -> bool {
     server.configuration.part != "outsider"
-}
-
-/// How many servers take part.
-fn members(view: &View) -> usize {
-    view.servers
-        .iter()
-        .filter(|server| is_member(server))
-        .count()
 }
 
 /// Of a server that is down: the last entry of its log that all its running holders know to be committed.
@@ -207,19 +209,12 @@ pub fn LogGrid(props: &LogGridProps) -> Html {
     let grip = use_mut_ref(Grip::default);
     let pointing = use_hover(props.on.reform(|()| Intent::Hover(None)));
     let (window, end) = (props.window(), props.end());
-    let count = size.map_or(window.count, |size| match props.view.protocol.system() {
-        Some(_) => Sheet::worded_columns(size.width, end),
-        None => Sheet::columns(size.width, end),
-    });
+    let headroom = use_context::<Headroom>().filter(|_| crate::FULL);
+    let width = size.map_or(super::ring::UNSEEN.width, |size| size.width);
+    let (sheet, rows) = arrange(props, width, headroom);
+    let count = size.map_or(window.count, |_| columns(props, &sheet));
     use_asking(window, window.fitted(count, end), &props.on_scroll);
     use_focus_at_last(&host, &grip);
-    let rows = rows(&props.view);
-    let width = size.map_or(super::ring::UNSEEN.width, |size| size.width);
-    let mut sheet = Sheet::new(width, rows.len(), window);
-    // The records of a small system differ from server to server.
-    if crate::FULL && !props.menus && props.view.protocol.system().is_none() {
-        sheet = sheet.with_heads();
-    }
     let hands = GridHands {
         props: props.clone(),
         sheet,
@@ -233,8 +228,10 @@ pub fn LogGrid(props: &LogGridProps) -> Html {
         .and_then(|pointing| explain(pointing, props, &sheet, &rows))
         // Without a node in this place, what stands before it is drawn anew and loses the focus.
         .unwrap_or_default();
+    let overflows =
+        headroom.is_some_and(|Headroom(height)| sheet.height(rows.len()) > height + 1.0);
     html! {
-        <div class="logs">
+        <div class={classes!("logs", overflows.then_some("overflows"))}>
             <div class="log-room" ref={host}>
                 { picture(props, &rows, &sheet, stop, &hands) }
                 { explained }
@@ -247,16 +244,13 @@ pub fn LogGrid(props: &LogGridProps) -> Html {
 /// The picture, without anything that needs hands.
 fn picture(
     props: &LogGridProps,
-    rows: &[usize],
+    rows: &[Vec<usize>],
     sheet: &Sheet,
     stop: Option<(ServerId, u64)>,
     hands: &GridHands,
 ) -> Html {
     let places = zxids(&props.view);
-    // In the laboratory the room of all members is kept, so that the ring above does not shrink when the
-    // first entry comes.
-    let members = if props.menus { 0 } else { members(&props.view) };
-    let (width, height) = (num(sheet.width), num(sheet.height(rows.len().max(members))));
+    let (width, height) = (num(sheet.width), num(sheet.height(rows.len())));
     let label = if places.is_some() {
         "Transactions by server and zxid"
     } else if props.view.servers.iter().any(has_slots) {
@@ -270,7 +264,7 @@ fn picture(
         .iter()
         .any(|server| server.snapshot.base > 0);
     html! {
-        <svg class="log" role="grid" aria-label={label} aria-rowcount={(rows.len() + 1).to_string()}
+        <svg class="log" role="grid" aria-label={label} aria-rowcount={(rows.iter().flatten().count() + 1).to_string()}
             viewBox={format!("0 0 {width} {height}")} height={height.to_string()} font-size={num(sheet.letters).to_string()}
             onclick={hands.when(GridHands::clicked)}
             oncontextmenu={hands.when(GridHands::menu)}
@@ -295,22 +289,47 @@ fn picture(
                 <rect class="followed" x={num(left - 2.0).to_string()} y="-3" width={num(wide + 4.0).to_string()} height={num(sheet.height(rows.len()) + 3.0).to_string()} rx="6" />
             }
             { heads(&props.view, sheet, rows.is_empty(), places.as_ref()) }
-            { for rows.iter().enumerate().filter_map(|(place, row)| {
-                let server = props.view.servers.get(*row)?;
-                let selected = match props.selected {
-                    Some(Target::Entry { server: on, index }) if on == server.id => Some(index),
-                    _ => None,
-                };
-                let stop = stop.filter(|(at, _)| *at == server.id).map(|(_, index)| index);
-                Some(html! {
-                    <LogRow key={server.id.number()} view={Rc::clone(&props.view)} row={*row}
-                        top={sheet.top + place as f64 * sheet.pitch} sheet={*sheet}
-                        lit={lit_entries(&props.lit, server.id)} {selected} {stop} settled={settled(&props.view, server)} known={props.known(server.id)}
-                        odd={odd_entries(&props.view, server, sheet)} />
-                })
-            }) }
+            { for (0..props.view.servers.len()).filter_map(|server| row(props, rows, server, sheet, stop)) }
         </svg>
     }
+}
+
+/// The row of the server at `position`, if it has one. The server that draws a shared row also shows what is lit or selected there.
+fn row(
+    props: &LogGridProps,
+    rows: &[Vec<usize>],
+    position: usize,
+    sheet: &Sheet,
+    stop: Option<(ServerId, u64)>,
+) -> Option<Html> {
+    let (view, server) = (&props.view, props.view.servers.get(position)?);
+    let line = rows.iter().position(|group| group.contains(&position))?;
+    let group = &rows[line];
+    let place = group.iter().position(|other| *other == position)?;
+    let slice = (place > 0).then(|| Slice::of(place, group.len()));
+    let drawn = || {
+        group
+            .iter()
+            .filter(|_| place == 0)
+            .map(|other| ServerId::from_position(*other))
+    };
+    let selected = match props.selected {
+        Some(Target::Entry { server: on, index }) if drawn().any(|id| id == on) => Some(index),
+        _ => None,
+    };
+    let known = props.known(server.id).filter(|_| {
+        place == 0 && drawn().all(|id| props.pointers(id) == props.pointers(server.id))
+    });
+    let names = if crate::FULL && place == 0 {
+        folding::names(group, sheet.head - 0.4 * sheet.letters, sheet.letters)
+    } else {
+        server.id.to_string()
+    };
+    Some(html! {
+        <LogRow key={server.id.number()} view={Rc::clone(view)} row={position} top={sheet.top + line as f64 * sheet.pitch} sheet={*sheet}
+            lit={drawn().find_map(|id| lit_entries(&props.lit, id))} {selected} stop={stop.filter(|(at, _)| *at == server.id).map(|(_, index)| index)}
+            settled={settled(view, server)} {known} odd={odd_entries(view, server, sheet)} {names} {slice} />
+    })
 }
 
 /// The heads of the columns: indices, or under Zab zxids, of which only the counter is written where
@@ -334,12 +353,7 @@ fn heads(view: &View, sheet: &Sheet, is_empty: bool, places: Option<&BTreeMap<u6
         let whole = whole.map(|zxid| Pair(*zxid).to_string());
         let x = num(sheet.left(index) + inset).to_string();
         let words = if crate::FULL && sheet.has_heads && sheet.words {
-            heads::words(
-                heads::of_column(view, index)?,
-                &text,
-                sheet.left(index) + 2.0,
-                sheet,
-            )
+            heads::words(view, index, &text, sheet)?
         } else {
             html! { <text {x} y={y.clone()} text-anchor={anchor}>{ text }</text> }
         };
@@ -366,7 +380,7 @@ fn explain(
     pointing: &Pointing,
     props: &LogGridProps,
     sheet: &Sheet,
-    rows: &[usize],
+    rows: &[Vec<usize>],
 ) -> Option<Html> {
     /// The widest that an explanation is, as the style sheet has it.
     const WIDEST: f64 = 320.0;
@@ -375,8 +389,14 @@ fn explain(
         Target::Entry { server, index } => (server, sheet.left(index).max(0.0)),
         _ => return None,
     };
-    let Hint { title, text } = hint(&props.view, &pointing.target, props.known(server))?;
-    let place = rows.iter().position(|row| *row == server.position())?;
+    let Hint { title, mut text } = hint(&props.view, &pointing.target, props.known(server))?;
+    let place = rows
+        .iter()
+        .position(|group| group.contains(&server.position()))?;
+    if crate::FULL && rows[place].len() > 1 {
+        let names = folding::names(&rows[place], f64::INFINITY, sheet.letters).replace(' ', ", ");
+        text.extend([" This row is the same on ", &names, "."]);
+    }
     let top = sheet.top + place as f64 * sheet.pitch;
     let left = num(left.min(sheet.width - WIDEST).max(0.0));
     let upright = if pointing.below {

@@ -6,6 +6,7 @@ use quorumscope_core::ids::ServerId;
 use quorumscope_core::view::{EntryView, PeerView, ServerView, View};
 use yew::prelude::*;
 
+use super::folding::Slice;
 use super::sheet::Sheet;
 use super::slots;
 use super::words::{name, on_snapshot};
@@ -38,6 +39,10 @@ pub(crate) struct LogRowProps {
     pub(crate) known: Option<(ServerId, PeerView)>,
     /// The entries whose operation differs from the one at the head of their column.
     pub(crate) odd: Vec<u64>,
+    /// What stands at the head of the row: the server, or all that share the row.
+    pub(crate) names: String,
+    /// Its part of each cell, if another server draws the row that it shares.
+    pub(crate) slice: Option<Slice>,
 }
 
 impl PartialEq for LogRowProps {
@@ -45,7 +50,7 @@ impl PartialEq for LogRowProps {
         (self.row, self.top, self.sheet) == (other.row, other.top, other.sheet)
             && (self.lit, self.selected, self.stop) == (other.lit, other.selected, other.stop)
             && (self.settled, self.known) == (other.settled, other.known)
-            && self.odd == other.odd
+            && (&self.odd, &self.names, self.slice) == (&other.odd, &other.names, other.slice)
             && match (self.server(), other.server()) {
                 (Some(one), Some(other)) => same_log(one, other),
                 (one, other) => one.is_none() && other.is_none(),
@@ -89,15 +94,18 @@ pub(crate) fn LogRow(props: &LogRowProps) -> Html {
         };
         cell(server, &entry, props)
     });
+    let (left, wide) = props
+        .slice
+        .map_or((0.0, sheet.head), |slice| slice.within(sheet.head));
     let entries = if server.last == 1 { "entry" } else { "entries" };
     html! {
-        <g class={classes!("row", (!server.up).then_some("down"))} role="row" data-log={server.id.to_string()}
+        <g class={classes!("row", (!server.up).then_some("down"), props.slice.map(|_| "folded"))} role="row" data-log={server.id.to_string()}
             transform={format!("translate(0 {})", num(props.top))}>
             // Catches the pointer where there is no entry.
             <rect class="ground" width={num(sheet.width).to_string()} height={num(sheet.cell).to_string()} />
             <g class="head" role="rowheader" aria-label={format!("{}, {} {entries}", server.id, server.last)}>
-                <rect class="ground" width={num(sheet.head).to_string()} height={num(sheet.cell).to_string()} />
-                <text x={num(sheet.head - 0.8 * sheet.letters).to_string()} y={middle(sheet)} text-anchor="end">{ server.id.to_string() }</text>
+                <rect class="ground" x={num(left).to_string()} width={num(wide).to_string()} height={num(sheet.cell).to_string()} />
+                <text x={num(sheet.head - 0.8 * sheet.letters).to_string()} y={middle(sheet)} text-anchor="end">{ &props.names }</text>
             </g>
             { snapshot(server, sheet, props.stop) }
             { for cells }
@@ -134,6 +142,14 @@ fn cell(server: &ServerView, entry: &EntryView, props: &LogRowProps) -> Html {
     } else {
         name(server.id, entry)
     };
+    let shape = match props
+        .slice
+        .filter(|_| crate::FULL)
+        .map(|slice| slice.within(sheet.entry()))
+    {
+        Some((left, wide)) => format!("M{0} 0h{1}v{2}H{0}z", num(left), num(wide), num(sheet.cell)),
+        None => outline(sheet.entry(), sheet.cell, !entry.durable),
+    };
     html! {
         <g key={entry.index} {class} role="gridcell"
             transform={format!("translate({} 0)", num(sheet.left(entry.index)))}
@@ -141,7 +157,7 @@ fn cell(server: &ServerView, entry: &EntryView, props: &LogRowProps) -> Html {
             aria-label={label} data-kind={entry.kind}
             data-entry={format!("{}:{}", server.id, entry.index)}
             data-term={entry.term.to_string()} data-committed={entry.committed.to_string()}>
-            <path class="cell" d={outline(sheet.entry(), sheet.cell, !entry.durable)} />
+            <path class="cell" d={shape} />
             { words(&props.view, server, entry, sheet, sheet.has_heads && !props.odd.contains(&entry.index)) }
         </g>
     }

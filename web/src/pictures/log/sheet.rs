@@ -13,6 +13,11 @@ const BARE: f64 = 27.0;
 const NARROW: f64 = 560.0;
 /// Up to this width letters keep their size; beyond it they grow.
 const PLAIN: f64 = 1_000.0;
+/// Rows move together to this share of their distance before equal logs fold.
+const CLOSER: f64 = 0.8;
+/// From this height of its room on, the laboratory's log is so much larger.
+const ROOMY: f64 = 230.0;
+const HALL: f64 = 1.2;
 /// From so many rows on, rows are lower.
 const MANY: usize = 8;
 
@@ -37,6 +42,8 @@ pub(crate) struct Sheet {
     pub(crate) words: bool,
     /// Whether an operation is written once, at the head of its column.
     pub(crate) has_heads: bool,
+    /// How much it is [enlarged](Self::enlarged).
+    zoom: f64,
 }
 
 /// How much larger everything is in a picture of this width.
@@ -72,6 +79,7 @@ impl Sheet {
             letters: (12.0 * scale * low.sqrt()).round(),
             words: column >= 0.8 * WORDED_NARROW,
             has_heads: false,
+            zoom: 1.0,
         }
     }
 
@@ -84,6 +92,63 @@ impl Sheet {
             has_heads: true,
             ..self
         }
+    }
+
+    /// The same with everything as large as a lecture hall needs, if the picture is wide enough and has `height` to spare.
+    pub(crate) fn enlarged(self, height: f64) -> Self {
+        let is_roomy = height >= ROOMY && self.width >= HALL * NARROW;
+        let zoom = if is_roomy {
+            (HALL / scale(self.width)).max(1.0)
+        } else {
+            1.0
+        };
+        Self {
+            head: zoom * self.head,
+            top: zoom * self.top,
+            cell: zoom * self.cell,
+            pitch: zoom * self.pitch,
+            letters: (zoom * self.letters).round(),
+            zoom,
+            ..self
+        }
+    }
+
+    /// The width of a usual picture that has as much room for its columns as this one.
+    pub(crate) fn usual_width(&self) -> f64 {
+        (self.width - self.head) / self.zoom + head(self.width)
+    }
+
+    /// Whether so many rows fit into `height` if they move a little closer together.
+    pub(crate) fn holds(&self, rows: usize, height: f64) -> bool {
+        self.top + CLOSER * rows as f64 * self.pitch <= height
+    }
+
+    /// The same with a wider head, for the names of the servers that share a row.
+    pub(crate) fn folded(self) -> Self {
+        let head = if self.width >= NARROW { 100.0 } else { 72.0 } * scale(self.width) * self.zoom;
+        Self {
+            head,
+            words: (self.width - head) / self.window.count as f64 >= 0.8 * WORDED_NARROW,
+            ..self
+        }
+    }
+
+    /// The same with rows that move together until they fit into `height`, as long as their letters fit.
+    pub(crate) fn squeezed(self, rows: usize, height: f64) -> Self {
+        let room = (height - self.top) / rows.max(1) as f64;
+        let pitch = room.max(self.letters + 3.0).min(self.pitch);
+        Self {
+            cell: self.cell * pitch / self.pitch,
+            pitch,
+            ..self
+        }
+    }
+
+    /// How many columns of at least `wanted` pixels fit, but no fewer than show the whole log.
+    pub(crate) fn widened(&self, wanted: f64, end: u64) -> u64 {
+        (((self.width - self.head) / wanted.max(BARE)) as u64)
+            .max(end + 1)
+            .max(2)
     }
 
     /// How many columns fit into a picture of this width. A short log gets wide columns, so that there

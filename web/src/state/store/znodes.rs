@@ -8,7 +8,7 @@ use super::{Node, Session, Store, Tag, Watcher, indent};
 use crate::inspector::watches::server_of;
 use crate::state::snapshot::Snapshot;
 
-const MAX_NODES: usize = 100;
+const MAX_NODES: usize = 2_000;
 /// How long a watch that has fired stays on its znode.
 const FIRED_FOR: Duration = Duration::from_millis(500);
 /// The digits at the end of a sequential znode's name.

@@ -1,0 +1,115 @@
+//! The acts below the ring, and the suggestions under "Try".
+
+use serde_json::json;
+
+use crate::page::{Page, server};
+
+/// The lines of the suggestions that can be pressed.
+const OFFERED: &str = "$$('[data-try]:not([aria-disabled])').map(button => button.dataset.try)";
+
+#[test]
+fn two_presses_grow_a_running_cluster_from_three_voters_to_five() {
+    for protocol in ["raft", "zab", "etcd", "chubby"] {
+        let page = Page::at(&format!(
+            "laboratory.html?paused&servers=3&protocol={protocol}"
+        ));
+        page.advance(1_000);
+        for new in ["S4", "S5"] {
+            page.click("[data-act=add-server]:not([aria-disabled])");
+            page.see(&format!("[data-server={new}]"));
+            page.ask("cluster.pause()");
+            // Multi-Paxos takes a second change while the first is under way.
+            page.advance(if protocol == "chubby" { 0 } else { 1_000 });
+        }
+        page.advance(1_000);
+        page.wait_until("$$('[data-server][data-part=voter]').length === 5");
+        assert!(
+            page.ask("cluster.script").to_string().contains("servers 3"),
+            "{protocol}"
+        );
+    }
+}
+
+#[test]
+fn the_acts_keep_their_places_and_say_why_they_cannot_be_done() {
+    const PLACES: &str = "$$('[data-act]').map(button => button.getBoundingClientRect().toJSON())";
+    let (page, leader) = Page::led();
+    page.next_frame();
+    let places = page.eval(PLACES);
+    page.push("Heal all");
+    page.reads(".cluster-acts [role=status]", "No link is cut");
+    page.push("Crash leader");
+    assert_eq!(server(&page.view(), &leader)["up"], false);
+    page.run("cut S1 S2");
+    page.see("[data-act=crash][aria-disabled]");
+    assert_eq!(page.eval(PLACES), places);
+    page.push("Restart all");
+    page.push("Heal all");
+    page.wait_until("!$('[data-up=false]') && !$('[data-cut=both]')");
+
+    page.choose("[data-picker=system]", "token-ring");
+    page.push("+ Server");
+    page.reads(".cluster-acts [role=status]", "No server can join");
+}
+
+#[test]
+fn suggestions_stay_under_the_pointer_and_one_that_no_longer_applies_does_nothing() {
+    const LABELS: &str = "$$('[data-try]').map(button => button.textContent)";
+    let (page, leader) = Page::led();
+    let cut_off = format!("[data-try='isolate {leader}']");
+    page.hover(&cut_off);
+    let labels = page.eval(LABELS);
+    page.run(&format!("crash {leader}"));
+    page.advance(1_000);
+    page.click(&format!("{cut_off}[aria-disabled]"));
+    assert_eq!(page.eval(LABELS), labels);
+    assert!(!page.ask("cluster.script").to_string().contains("isolate"));
+    page.hover(".top");
+    let restart = format!("[data-try='restart {leader}']");
+    page.see(&restart);
+
+    // The focus holds them, too.
+    page.press("Shift+Tab");
+    page.eval(&format!("$({restart:?}).focus()"));
+    page.run("restart all");
+    page.see(&format!("{restart}[aria-disabled]:focus"));
+    page.eval("$('.qs').focus()");
+    page.wait_until(&format!("!$({restart:?})"));
+}
+
+#[test]
+fn no_suggestion_lets_a_candidate_stand_or_restarts_a_running_server() {
+    let page = Page::still();
+    page.run("crash S2");
+    page.see("[data-try='restart S2']");
+    page.run("timeout S1");
+    page.run("timeout S5");
+    page.advance(1);
+    page.see("[data-server=S5][data-role=candidate]");
+    page.run("restart all");
+    page.next_frame();
+    let offered = page.eval(OFFERED).to_string();
+    assert!(
+        offered.contains("crash")
+            && !offered.contains("timeout S5")
+            && !offered.contains("restart"),
+        "{offered}"
+    );
+}
+
+#[test]
+fn small_systems_always_have_suggestions_and_all_are_in_sight() {
+    const CUT: &str = "$$('[data-try]').filter(button => button.getBoundingClientRect().bottom > $('.tries').getBoundingClientRect().bottom
+        || button.scrollWidth > button.clientWidth + 1).length";
+    for (protocol, line) in [
+        ("token-ring", "wait 100ms"),
+        ("paxos-one", "crash S1"),
+        ("raft", "wait 1ms"),
+    ] {
+        let page = Page::at(&format!("laboratory.html?paused&protocol={protocol}"));
+        page.resize(1024, 768);
+        page.run(line);
+        page.wait_until(&format!("{OFFERED}.length >= 2"));
+        assert_eq!(page.eval(CUT), json!(0), "{protocol}");
+    }
+}

@@ -1,0 +1,275 @@
+//! How the laboratory shares its window: the ring first, logs that fold, dividers, large trees, panes and a phone.
+
+use quorumscope_tests::browser::{Scheme, Screen};
+use serde_json::json;
+
+use crate::page::{Page, server, znode};
+
+/// Left, top, width and height of a part.
+#[track_caller]
+fn place(page: &Page, selector: &str) -> [f64; 4] {
+    page.see(selector);
+    page.next_frame();
+    let script = format!(
+        "(box => [box.x, box.y, box.width, box.height])($({selector:?}).getBoundingClientRect())"
+    );
+    serde_json::from_value(page.eval(&script)).unwrap()
+}
+
+/// Waits until a part is whole in the window, and nothing covers its middle.
+#[track_caller]
+fn see_whole(page: &Page, selector: &str) {
+    page.wait_until(&format!(
+        "(part => {{
+            const {{ top, left, bottom, right }} = part?.getBoundingClientRect() ?? {{}};
+            return top >= -1 && left >= 0 && bottom <= innerHeight && right <= innerWidth
+                && part.contains(part.getRootNode().elementFromPoint((left + right) / 2, (top + bottom) / 2));
+        }})($({selector:?}))"
+    ));
+}
+
+fn laptop(address: &str, script: &str) -> Page {
+    let page = Page::at(&format!("laboratory.html?paused&seed=5&{address}"));
+    page.resize(1366, 650);
+    for line in script.split_terminator("; ") {
+        page.run(line);
+    }
+    page
+}
+
+#[test]
+fn a_larger_window_never_gives_the_ring_less_room() {
+    let page = laptop(
+        "servers=9",
+        "wait 500ms; client A; client B; client C; client D; wait 200ms",
+    );
+    // Each pair stands on both sides of a size at which the layout changes.
+    let widths = [390, 659, 660, 979, 980, 1366, 1599, 1600, 1920];
+    let heights = [559, 560, 650, 759, 760, 899, 900, 999, 1000, 1080];
+    let rows = [650, 1080].map(|height| widths.map(|width| (width, height)).to_vec());
+    let columns = [800, 1920].map(|width| heights.map(|height| (width, height)).to_vec());
+    for sizes in rows.into_iter().chain(columns) {
+        let mut before = [0.0; 4];
+        for (width, height) in sizes {
+            page.resize(width, height);
+            let ring = place(&page, ".stage");
+            assert!(
+                ring[2] >= before[2] - 0.5 && ring[3] >= before[3] - 0.5,
+                "{before:?}, but {ring:?} at {width}×{height}"
+            );
+            before = ring;
+        }
+    }
+    assert!(place(&page, ".stage")[3] > 500.0);
+}
+
+#[test]
+fn equal_logs_share_a_row_and_keep_their_handles() {
+    const ROWS: &str = "$$('[data-log]:not(.folded) .head').map(head => head.textContent)";
+    let page = laptop(
+        "servers=9",
+        "wait 1s; isolate S9; client A open leader; client A create /app; wait 250ms",
+    );
+    page.wait_until(&format!("{ROWS}.join() === 'S1–S8,S9'"));
+    assert_eq!(page.eval("$$('[data-log]').length"), 9);
+    page.click("[data-entry='S6:3'][data-committed=true]");
+    page.reads(".told-line.open", "A creates /app");
+    page.press("Escape");
+
+    // While an entry spreads, the servers of a row agree on what is committed and on disk.
+    page.run("client A set /app new");
+    let shared_rows = "Object.values(Object.groupBy($$('[data-log]'), row => row.getAttribute('transform'))).map(rows =>
+        new Set(rows.map(row => [...row.querySelectorAll('.entry')].map(entry => entry.ariaLabel.replace(/^S\\d+/, '')).join())).size)";
+    let mut most = 0;
+    for _ in 0..30 {
+        page.advance(2);
+        page.next_frame();
+        let kinds: Vec<usize> = serde_json::from_value(page.eval(shared_rows)).unwrap();
+        assert!(kinds.iter().all(|kinds| *kinds == 1), "{kinds:?}");
+        most = most.max(kinds.len());
+    }
+    assert!(most > 3, "the logs never differed");
+    page.resize(1366, 1500);
+    page.wait_until(&format!("{ROWS}.length === 9"));
+}
+
+#[test]
+fn dividers_move_by_pointer_and_keys_and_a_double_click_resets_them() {
+    let page = laptop("", "wait 500ms");
+    for (name, part, side, way, key) in [
+        ("ring", ".room-stage", 3, (0.0, -60.0), "ArrowUp"),
+        ("data", ".room-data", 2, (60.0, 0.0), "ArrowRight"),
+        ("panels", ".room-panels", 2, (60.0, 0.0), "ArrowRight"),
+    ] {
+        let divider = format!("[role=separator][data-divider={name}]");
+        let size = || place(&page, part)[side];
+        let (usual, [left, top, width, height]) = (size(), place(&page, &divider));
+        let (x, y) = (left + width / 2.0, top + height / 2.0);
+        page.drag_along(&[(x, y), (x + way.0, y + way.1)]);
+        assert!(
+            (usual - 60.0 - size()).abs() < 3.0,
+            "{name}: {usual}, then {}",
+            size()
+        );
+        let value = page.attribute(&divider, "aria-valuenow");
+        page.press(key);
+        assert!(size() < usual - 70.0, "{name}");
+        assert_ne!(page.attribute(&divider, "aria-valuenow"), value);
+        page.double_click(&divider);
+        assert!((size() - usual).abs() < 0.5, "{name}");
+    }
+    assert_eq!(
+        page.ask("cluster.time"),
+        500,
+        "an arrow key has stepped the run"
+    );
+}
+
+#[test]
+fn a_large_tree_folds_counts_and_filters_and_sessions_stay_in_their_card() {
+    let page = laptop(
+        "",
+        "wait 500ms; client A create /jobs; client A create /zoo",
+    );
+    page.ask("[...'BCDEFGH'].map(id => cluster.run(`client ${id}`))");
+    page.ask("Array.from({ length: 120 }, (_, number) => cluster.run(`client A create /jobs/job${number}`))");
+    page.run("until client A idle within 20s");
+    page.reads(".kept header .count", "122");
+    page.reads("[data-znode='/jobs'][aria-expanded=false] .twisty", "120");
+    see_whole(&page, "[data-znode='/zoo']");
+    page.click("[data-znode='/jobs'] .twisty");
+    page.wait_until("$$('.tree [data-znode]').length === 122");
+    page.press("ArrowLeft");
+    page.wait_until("$$('.tree [data-znode]').length === 2");
+    page.fill(".tree-filter input", "job99");
+    see_whole(&page, "[data-znode='/jobs/job99']");
+    page.reads(".tree-filter .count", "1 of 122");
+
+    let ([_, top, _, height], sessions) =
+        (place(&page, ".room-data"), place(&page, ".sessions ul"));
+    assert!(sessions[1] + sessions[3] <= top + height);
+    page.click(".sessions [data-target='Client H']");
+    page.see("[role=menu][aria-label='Client H']");
+}
+
+#[test]
+fn a_znode_stays_under_the_pointer() {
+    let page = laptop("", "wait 500ms; client A create /m; wait 300ms");
+    let row = "[data-znode='/m']";
+    let before = place(&page, row)[1];
+    page.click(row);
+    page.see(".node-acts");
+    page.run("client A create /a");
+    page.advance(200);
+    page.see("[data-znode='/a']");
+    assert!((place(&page, row)[1] - before).abs() < 0.5);
+    page.hover(".top");
+    page.see(".tree li:first-child [data-znode='/a']");
+}
+
+#[test]
+fn two_changes_at_once_write_different_values() {
+    let page = laptop("", "wait 500ms; client A create /app; client B; wait 300ms");
+    page.click("[data-znode='/app']");
+    for client in ["A", "B"] {
+        page.click(&format!("[data-as={client}]"));
+        page.click(&page.named(".node-acts button", "Change"));
+    }
+    page.advance(300);
+    page.reads(".feed", "value 1 from A");
+    page.reads(".feed", "value 1 from B");
+    assert_eq!(znode(&page.view(), "/app").unwrap()["version"], 2);
+}
+
+#[test]
+fn a_comparison_shows_the_data_of_both_runs_and_marks_what_differs() {
+    let page = laptop(
+        "",
+        "wait 500ms; client A create /app v1; client A create /same; wait 300ms; client A set /app v2; wait 200ms",
+    );
+    page.push("Undo: A changes /app to \"v2\"");
+    page.pick("compare-menu", "With the branch “first run”");
+    page.reads("[data-half=left] .differs[data-znode='/app']", "v1");
+    page.reads("[data-half=right] .differs[data-znode='/app']", "v2");
+    see_whole(
+        &page,
+        "[data-half=right] [data-znode='/same']:not(.differs)",
+    );
+}
+
+#[test]
+fn a_host_chooses_the_lower_pane_and_finds_the_lanes_under_any() {
+    let page = laptop("pane=disks", "wait 500ms; client A; wait 100ms");
+    page.reads(".lower [aria-selected=true]", "Disks");
+    page.wait_until("$$('.time [data-lane]').length === 6 && $('[data-arrow]') && !$('.time').checkVisibility()");
+
+    page.open("laboratory.html?paused");
+    page.ready();
+    page.show("History");
+    page.ask("cluster.pane = 'messages'");
+    page.wait_until("$$('.time').length === 1 && $('.lower .time')?.checkVisibility()");
+    page.ask("cluster.pane = 'mesages'");
+    page.reads(".notice", "log, messages, history, disks");
+}
+
+#[test]
+fn an_unknown_protocol_in_the_address_gets_a_notice() {
+    let page = Page::at("laboratory.html?paused&protocol=paxos");
+    page.reads(".notice", "protocol=paxos cannot be used");
+}
+
+#[test]
+fn heads_of_the_log_use_free_columns_and_name_a_configuration() {
+    let page = laptop(
+        "servers=3",
+        "wait 500ms; client A create /kept/for/a/long/time; client A create /b; wait 300ms",
+    );
+    page.reads(
+        "[role=columnheader]:nth-child(4) .object",
+        "/kept/for/a/long/time",
+    );
+    page.run("add S4");
+    page.run("reconfigure S1 S2 S3 S4");
+    page.advance(500);
+    page.wait_until(
+        "$$('.log .object').some(head => /^S1( S2 |–)S3 learner S4$/.test(head.textContent))",
+    );
+}
+
+#[test]
+fn a_headline_of_two_lines_leaves_the_status_line_in_sight() {
+    let page = laptop("", "wait 500ms");
+    let path = "/a-name-that-is-so-long".repeat(4);
+    page.run(&format!("client A create {path}"));
+    page.advance(300);
+    page.reads(".news p", &path);
+    assert!(place(&page, ".news p")[3] > 40.0);
+    see_whole(&page, ".news p + p");
+}
+
+#[test]
+fn a_phone_keeps_the_ring_in_sight_and_the_acts_at_the_thumb() {
+    let page = laptop("", "wait 500ms");
+    page.show_on(Screen::PHONE, Scheme::Light);
+    page.wait_for_transitions();
+    see_whole(&page, ".tries");
+    page.tap(".more-menu summary");
+    see_whole(&page, ".more-menu > div");
+    page.press("Escape");
+
+    page.tap("[data-server=S2] .body");
+    let crash = ".thumb-acts [data-command='crash S2']";
+    see_whole(&page, crash);
+    assert!(place(&page, crash)[1] > 600.0);
+    page.tap(crash);
+    assert_eq!(server(&page.view(), "S2")["up"], json!(false));
+    page.tap(".thumb-acts .details");
+    see_whole(&page, ".room-panels > .tabs");
+    see_whole(&page, ".stage");
+
+    page.tap(".thumb-acts .square");
+    page.compare_protocols();
+    page.eval("$('.qs').scrollTo(0, 0)");
+    see_whole(&page, "[data-half=raft] .stage");
+    see_whole(&page, "[data-half=zab] .stage");
+}

@@ -1,0 +1,135 @@
+//! The acts that stand below the ring. Each keeps its place, and says why while it cannot be done.
+
+use quorumscope_core::ids::ServerId;
+use quorumscope_core::script::{self, Names};
+use quorumscope_core::sim::World;
+use quorumscope_core::spec::Ability;
+use quorumscope_core::view::View;
+
+use super::members::{self, Members, Part};
+use super::offers;
+use crate::input::settings::MAX_SERVERS;
+use crate::inspector::slots::has_slots;
+
+/// A button below the ring.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub(crate) struct ClusterAct {
+    /// What `data-act` calls it.
+    pub(crate) handle: &'static str,
+    pub(crate) label: &'static str,
+    /// The lines that it runs, or why it cannot be done now.
+    pub(crate) lines: Result<Vec<String>, String>,
+}
+
+/// The five acts, in their order. `is_live` says that the run happens in `quorumscope serve`.
+pub(crate) fn acts(
+    world: &World,
+    view: &View,
+    selected: Option<ServerId>,
+    is_live: bool,
+) -> [ClusterAct; 5] {
+    let act = |handle, label, lines| ClusterAct {
+        handle,
+        label,
+        lines,
+    };
+    let joining = if is_live {
+        Err("In a live run, add a server from a server's menu, under “The members”.".to_owned())
+    } else {
+        add_server(world, view)
+    };
+    let crash = if offers::is_system(view) {
+        let running =
+            selected.filter(|id| offers::server(view, *id).is_some_and(|server| server.up));
+        let line = running.map(|id| format!("crash {id}"));
+        act("crash", "Crash", one(line, "Click a running server first."))
+    } else {
+        // The recording keeps the word `leader`, so a later comparison strikes the leader of the other run, too.
+        let line = offers::leader(view).map(|_| "crash leader".to_owned());
+        act(
+            "crash",
+            "Crash leader",
+            one(line, "There is no leader now."),
+        )
+    };
+    let restart = has_stopped_server(view).then(|| "restart all".to_owned());
+    let heal = has_cut_link(view).then(|| "heal all".to_owned());
+    [
+        act("add-server", "+ Server", joining),
+        act("add-client", "+ Client", add_client(view)),
+        crash,
+        act(
+            "restart",
+            "Restart all",
+            one(restart, "All servers are running."),
+        ),
+        act("heal", "Heal all", one(heal, "No link is cut.")),
+    ]
+}
+
+fn one(line: Option<String>, otherwise: &str) -> Result<Vec<String>, String> {
+    line.map(|line| vec![line])
+        .ok_or_else(|| otherwise.to_owned())
+}
+
+pub(crate) fn has_stopped_server(view: &View) -> bool {
+    view.servers
+        .iter()
+        .any(|server| !server.up || server.paused)
+}
+
+pub(crate) fn has_cut_link(view: &View) -> bool {
+    view.links
+        .iter()
+        .any(|link| link.cut_from_a || link.cut_from_b)
+}
+
+fn add_client(view: &View) -> Result<Vec<String>, String> {
+    if view.protocol.spec().operations.is_empty() && !offers::has_znodes(view) {
+        return Err("You cannot add a client to this system.".to_owned());
+    }
+    let line = offers::free_client(view).map(|id| format!("client {id}"));
+    one(line, "Every letter already names a client.")
+}
+
+/// Starts the next server and asks the leader to make it a voter. Both lines are tried on a copy first, so that a refused
+/// change leaves no spare server behind.
+fn add_server(world: &World, view: &View) -> Result<Vec<String>, String> {
+    if !view.protocol.has(Ability::Membership) {
+        return Err("No server can join this system while it runs. Choose the number of servers at the top instead.".to_owned());
+    }
+    if view.servers.len() >= usize::from(MAX_SERVERS) {
+        return Err(format!("The page has room for {MAX_SERVERS} servers."));
+    }
+    let Some(known) = members::configuration(view) else {
+        return Err("Only a leader can add a server, and there is no leader now.".to_owned());
+    };
+    // A second change would leave out the server that the first one adds.
+    if !known.newcomers.is_empty() || known.outgoing.is_some() || !known.committed {
+        return Err(
+            "The members are still changing. Let the run go on, then try again.".to_owned(),
+        );
+    }
+    let new = ServerId::from_position(view.servers.len());
+    let mut change = Members::of(view).with(new, Part::Voter);
+    // Under Multi-Paxos a change shows only some slots after it was chosen, and this one must not undo it.
+    for server in view.servers.iter().filter(|server| has_slots(server)) {
+        let own = &server.configuration;
+        if own.voters.is_empty() || own.index > known.index && own.voters.contains(&server.id) {
+            change = change.with(server.id, Part::Voter);
+        }
+    }
+    let lines = vec![format!("add {new}"), change.line()];
+    let mut trial = world.clone();
+    for line in &lines {
+        let names = Names {
+            servers: Some(trial.servers()),
+            protocol: Some(view.protocol),
+            ..Names::default()
+        };
+        let command =
+            script::parse_command_with(line, &names).map_err(|error| error.problem.to_string())?;
+        script::execute(&mut trial, &command).map_err(|refusal| refusal.to_string())?;
+    }
+    Ok(lines)
+}

@@ -1,0 +1,101 @@
+//! The acts with fixed places: those on the cluster below the ring, and on a phone those on the selection at the thumb.
+
+use std::rc::Rc;
+
+use web_sys::Element;
+use yew::prelude::*;
+
+use super::offer;
+use crate::input::intent::{Intent, Target};
+use crate::menus::cluster::ClusterAct;
+use crate::menus::offers::Offer;
+use crate::state::action::Action;
+use crate::state::desk::Refusal;
+
+#[derive(Properties, PartialEq)]
+pub(crate) struct ClusterActsProps {
+    pub(crate) acts: Rc<[ClusterAct]>,
+    pub(crate) on: Callback<Action>,
+}
+
+/// A button that cannot act keeps the focus and says why when it is pressed, because a finger sees no tooltip.
+#[function_component]
+pub(crate) fn ClusterActs(props: &ClusterActsProps) -> Html {
+    let pressed = use_state_eq(|| None);
+    let button = |act: &ClusterAct| {
+        let (handle, lines) = (act.handle, act.lines.clone());
+        let (on, pressed) = (props.on.clone(), pressed.setter());
+        let onclick = move |_: MouseEvent| {
+            pressed.set(lines.is_err().then_some(handle));
+            match lines.as_deref() {
+                Ok([line]) => on.emit(Action::Intent(Intent::Run(line.clone()))),
+                Ok(lines) => on.emit(Action::Try(lines.to_vec())),
+                Err(_) => {}
+            }
+        };
+        let title = act
+            .lines
+            .as_ref()
+            .map_or_else(Clone::clone, |lines| lines.join("\n"));
+        let command = act
+            .lines
+            .as_ref()
+            .ok()
+            .and_then(|lines| lines.last().cloned());
+        html! {
+            <button key={handle} type="button" data-act={handle} data-command={command} {title}
+                aria-disabled={act.lines.is_err().then_some("true")} {onclick}>{ act.label }</button>
+        }
+    };
+    let refused = props.acts.iter().find(|act| Some(act.handle) == *pressed);
+    let reason = refused.and_then(|act| act.lines.clone().err());
+    let forget = {
+        let pressed = pressed.setter();
+        Callback::from(move |()| pressed.set(None))
+    };
+    html! {
+        <div class="cluster-acts" role="group" aria-label="Act on the cluster" onfocusout={forget.reform(|_| ())} onpointerleave={forget.reform(|_| ())}>
+            { for props.acts.iter().map(button) }
+            <p role="status">{ reason }</p>
+        </div>
+    }
+}
+
+#[derive(Properties, PartialEq)]
+pub(crate) struct ThumbActsProps {
+    pub(crate) selected: Target,
+    pub(crate) offers: Vec<Offer>,
+    pub(crate) refused: Option<Refusal>,
+    pub(crate) on: Callback<Action>,
+}
+
+/// The first acts on what is selected. Only a phone shows them, because there the panels are far below the ring.
+#[function_component]
+pub(crate) fn ThumbActs(props: &ThumbActsProps) -> Html {
+    const MOST: usize = 4;
+    let on = &props.on;
+    let first = props.offers.iter().filter(|offer| offer.group.is_none());
+    let buttons = first
+        .take(MOST)
+        .map(|offer| offer::button(offer, None, on, html! { offer.name() }));
+    let show_details = |event: MouseEvent| {
+        let page = event.target_unchecked_into::<Element>().closest(".qs");
+        let panels = page
+            .ok()
+            .flatten()
+            .and_then(|page| page.query_selector(".room-panels > .tabs").ok()?);
+        if let Some(panels) = panels {
+            panels.scroll_into_view();
+        }
+    };
+    let name = props.selected.name();
+    html! {
+        <div class="thumb-acts" role="group" aria-label={format!("Act on {name}")}>
+            { offer::refusal(props.refused.as_ref()) }
+            <b>{ name }</b>
+            <button type="button" class="details" onclick={show_details}>{ "Details" }</button>
+            <button type="button" class="square" aria-label="Put the acts away" onclick={on.reform(|_: MouseEvent| Action::Close)}>{ "×" }</button>
+            <div>{ for buttons }</div>
+        </div>
+    }
+}

@@ -1,0 +1,96 @@
+//! What to try next: acts that make sense in this very state, each a click.
+
+use std::rc::Rc;
+
+use quorumscope_core::view::{Suggestion, View};
+use wasm_bindgen::JsCast;
+use web_sys::{Element, Node};
+use yew::prelude::*;
+
+use super::state_line::StateProps;
+use crate::menus::offers;
+use crate::state::action::Action;
+use crate::state::tries::still_applies;
+
+/// What keeps the buttons as they are.
+#[derive(Clone, Copy, PartialEq, Default)]
+struct Hold {
+    by_pointer: bool,
+    by_focus: bool,
+}
+
+/// A click leaves the focus on its button, and that must not hold the buttons after the pointer has left.
+fn is_by_keyboard(event: &FocusEvent) -> bool {
+    event
+        .target_unchecked_into::<Element>()
+        .matches(":focus-visible")
+        .unwrap_or(true)
+}
+
+/// The suggestions. While the pointer or the keyboard's focus is on them they stay, and one that no longer applies is disabled.
+#[function_component]
+pub fn Tries(props: &StateProps) -> Html {
+    let (view, current) = (&props.shown.view, &props.shown.suggestions);
+    let hold = use_mut_ref(Hold::default);
+    // The buttons, and the cluster for which they were offered.
+    let offered = use_mut_ref(|| None::<(Vec<Suggestion>, Rc<View>)>);
+    let redraw = use_force_update();
+    let mut offered = offered.borrow_mut();
+    if *hold.borrow() == Hold::default() {
+        *offered = None;
+    }
+    let (shown, then) = offered.get_or_insert_with(|| (current.clone(), view.clone()));
+    let leader = offers::leader(view).map(|leader| leader.id.to_string());
+    let one = |suggestion: &Suggestion| {
+        let applies = current.contains(suggestion) || still_applies(suggestion, then, view);
+        // The recording keeps the word `leader`, so a later comparison strikes the leader of the other run, too.
+        let line = match suggestion.line.split_once(' ') {
+            Some((verb @ ("crash" | "isolate"), server)) if leader.as_deref() == Some(server) => {
+                format!("{verb} leader")
+            }
+            _ => suggestion.line.clone(),
+        };
+        let on = props.on.clone();
+        let onclick = move |_: MouseEvent| {
+            if applies {
+                on.emit(Action::Try(vec![line.clone()]));
+            }
+        };
+        let title = if applies {
+            &suggestion.line
+        } else {
+            "This no longer applies."
+        }
+        .to_owned();
+        html! {
+            <button type="button" {title} data-try={suggestion.line.clone()} aria-disabled={(!applies).then_some("true")} {onclick}>{ &suggestion.label }</button>
+        }
+    };
+    let change = |change: fn(&mut Hold, bool)| {
+        let (hold, redraw) = (hold.clone(), redraw.clone());
+        Callback::from(move |is_held: bool| {
+            change(&mut hold.borrow_mut(), is_held);
+            redraw.force_update();
+        })
+    };
+    let point = change(|hold, is_held| hold.by_pointer = is_held);
+    let focus = change(|hold, is_held| hold.by_focus = is_held);
+    let list = use_node_ref();
+    let onfocusout = {
+        let (list, focus) = (list.clone(), focus.clone());
+        move |event: FocusEvent| {
+            let next = event
+                .related_target()
+                .and_then(|next| next.dyn_into::<Node>().ok());
+            focus.emit(list.get().is_some_and(|list| list.contains(next.as_ref())));
+        }
+    };
+    html! {
+        <div class="tries" role="group" aria-label="Try next" ref={list}
+            onpointerenter={point.reform(|_| true)} onpointerleave={point.reform(|_| false)}
+            onfocusin={focus.reform(|event: FocusEvent| is_by_keyboard(&event))} {onfocusout}>
+            <span>{ "Try" }</span>
+            { for shown.iter().map(one) }
+        </div>
+    }
+}
