@@ -31,14 +31,24 @@ function decode(bytes) {
 }
 
 /**
+ * The text of a file, with line feeds. Returns undefined for a file that is damaged or binary.
+ * @param {Uint8Array} bytes
+ */
+export function decodeText(bytes) {
+  const text = decode(bytes);
+  if (text === undefined || text.startsWith("\0")) return undefined;
+  // In a file that has line feeds, a lone carriage return may be data.
+  return text.replace(text.includes("\n") ? /\r+\n/g : /\r/g, "\n");
+}
+
+/**
  * Fetches a text file. The host's `charset` is ignored, because most hosts send the same one for every file.
  * @param {string} url
  */
 export async function fetchText(url) {
   const response = await fetch(url);
   if (!response.ok) throw new Error(`${url}: ${response.status} ${response.statusText}`);
-  const text = decode(new Uint8Array(await response.arrayBuffer()));
-  if (text === undefined || text.startsWith("\0")) throw new Error(`${url} is damaged or not plain text. Save it as UTF-8.`);
-  // In a file that has line feeds, a lone carriage return may be data.
-  return text.replace(text.includes("\n") ? /\r+\n/g : /\r/g, "\n");
+  const text = decodeText(new Uint8Array(await response.arrayBuffer()));
+  if (text === undefined) throw new Error(`${url} is damaged or not plain text. Save it as UTF-8.`);
+  return text;
 }

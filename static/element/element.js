@@ -12,6 +12,7 @@ import { containKeys } from "./keys.js";
 import { pageAwaitsReady } from "./listeners.js";
 import { fragmentNeedsFull, load, loaded, scriptNeedsFull, settingsNeedFull } from "./modules.js";
 import { waitForHands } from "./rest.js";
+import { Runs } from "./runs.js";
 import { scenarioText, showScenario } from "./scenario.js";
 import { HEADER, SHOWN } from "./settings.js";
 import { watchSight } from "./sight.js";
@@ -54,6 +55,7 @@ export class QuorumScope extends HTMLElement {
   #address = division("address");
   #status = new Status();
   #director = new Director(this, (step) => this.#handle?.goToStep(step));
+  #runs = new Runs(this, this.#scope);
   // Words at the head of a Markdown block that no option of a figure has.
   misread = [];
   #handle;
@@ -145,6 +147,7 @@ export class QuorumScope extends HTMLElement {
   #unmount() {
     this.#begun = false;
     this.#director.stop();
+    this.#runs.stop();
     this.#handle?.unmount();
     this.#handle = this.#mounted = this.#ready = this.#mounting = this.#upgrading = undefined;
     this.#deferred = [];
@@ -387,8 +390,11 @@ export class QuorumScope extends HTMLElement {
     const script = await (settings.has("scenario") ? scenarioText(settings.get("scenario")) : this.#text(settings.get("src"), replaced));
     const needsFull = settingsNeedFull(settings) || scriptNeedsFull(script.text) || (await fragmentNeedsFull(fragment));
     const module = await load(needsFull || this.#isAwaited);
+    let isResumed = false;
     if (this.#mounting === mounting) {
-      await this.#draw(module, script.text, fragment, settings.get("show") ?? "", settings.get("start") ?? "", this.#header(settings));
+      const drawn = this.#draw(module, script.text, fragment, settings.get("show") ?? "", settings.get("start") ?? "", this.#header(settings));
+      if (settings.get("show") === "laboratory" && !this.hasAttribute("data-live")) isResumed = this.#runs.start(this.#handle, settings.has("src") && !script.broken);
+      await drawn;
       await picture();
       await breathe();
     }
@@ -398,8 +404,8 @@ export class QuorumScope extends HTMLElement {
     this.setAttribute("ready", "");
     if (script.broken) this.#handle.notify(...script.broken);
     for (const notice of unknownSettings(this, unknown, module.nearest)) this.#handle.notify(...notice);
-    if (settings.has("compare")) this.#handle.compare(true);
-    this.#begin(settings);
+    if (settings.has("compare") && !isResumed) this.#handle.compare(true);
+    this.#begin(settings, isResumed);
     this.#click?.();
     this.#click = undefined;
     this.#adapt();
@@ -502,11 +508,11 @@ export class QuorumScope extends HTMLElement {
     }
   }
 
-  #begin(settings) {
+  #begin(settings, isResumed) {
     this.#begun = true;
     if (settings.has("speed")) this.#hasten(settings.get("speed"));
-    // A shared run stands at the instant at which it was shared.
-    const shared = this.#isPage && location.hash.startsWith("#run=");
+    // A shared run stands at the instant at which it was shared, and a stored one goes on as it was left.
+    const shared = isResumed || (this.#isPage && location.hash.startsWith("#run="));
     const plays = settings.get("show") === "laboratory" ? !settings.has("paused") && !shared : settings.has("autoplay");
     this.#parked = plays && !calm.matches;
     this.#see(...this.#sight);
@@ -599,6 +605,7 @@ export class QuorumScope extends HTMLElement {
   }
 
   async #openFragment() {
+    if (this.#runs.hasResumed) return;
     const fragment = location.hash;
     const needsFull = !this.#isFull && (await fragmentNeedsFull(fragment));
     if (fragment !== location.hash) return;
@@ -607,7 +614,9 @@ export class QuorumScope extends HTMLElement {
         this.#handle?.loadFragment(fragment);
       } catch {
         // The element says what is wrong with the link.
+        this.#runs.restamp();
       }
+      if (!fragment.startsWith("#run=")) this.#runs.restamp();
     });
   }
 

@@ -2,6 +2,7 @@
 
 import { text } from "./files.js";
 import { load } from "./modules.js";
+import { HEADER } from "./settings.js";
 
 /**
  * Fetches the scenario of this name. Otherwise it returns no script, and the notice that says why.
@@ -22,15 +23,20 @@ export async function scenarioText(name) {
   }
 }
 
+// The words of an address that choose its run.
+const OF_RUN = [...HEADER, "scenario", "src", "start", "compare", "sweep"];
+
 /**
- * Makes the address name a scenario. An empty name takes the scenario out of the address.
+ * Takes the run out of the address, because another is shown. With a name, the address then names that scenario.
  * @param {string} name
  */
 export function showScenario(name) {
-  const old = new URLSearchParams(location.search);
-  if (!name && !old.has("scenario")) return;
-  // Settings and shared runs in the old address would change the scenario.
-  const kept = [...old].filter(([key]) => key === "theme");
-  const query = new URLSearchParams(name ? [["scenario", name], ...kept] : kept).toString();
-  history.replaceState(null, "", location.pathname + (query && `?${query}`));
+  const nameOf = (/** @type {string} */ part) => part.split("=")[0];
+  const old = location.search.slice(1).split("&").filter(Boolean);
+  // A scenario has its own speed and pictures.
+  const isOfScenario = name || old.map(nameOf).includes("scenario");
+  const kept = old.filter((part) => (isOfScenario ? nameOf(part) === "theme" : !OF_RUN.includes(nameOf(part))));
+  const query = (name ? [`scenario=${name}`, ...kept] : kept).join("&");
+  const hash = name || location.hash.startsWith("#run=") ? "" : location.hash;
+  history.replaceState(history.state, "", location.pathname + (query && `?${query}`) + hash);
 }

@@ -8,12 +8,15 @@ use super::cursor::{Cursor, Frontier};
 use super::goal::Watches;
 use super::journal::Journal;
 use super::keyframes::Keyframes;
+use super::moments::Moments;
 use super::program::{Note, Program, Waiting, Want};
 use super::recording::{BEHAVIOUR, Recording, Timed};
 use super::release::Replay;
 use super::tape::{MarkKind, Tape};
 use crate::check::Violation;
 use crate::digest::Digest;
+use crate::explain::Explain;
+use crate::gist::FactKind;
 use crate::ids::{ClientId, EventId};
 use crate::script::{ClientAction, Command, Header, Located, Refused, Step, warning};
 use crate::sim::{Record, World};
@@ -88,6 +91,7 @@ pub(super) struct Branch {
     pub(super) frontier: Frontier,
     pub(super) keyframes: Keyframes,
     pub(super) journal: Journal,
+    pub(super) moments: Moments,
     pub(super) tape: Tape,
     pub(super) notes: Vec<Note>,
     pub(super) warnings: Vec<Located<String>>,
@@ -106,7 +110,10 @@ impl Branch {
     pub(super) fn new(header: Header, world: World, program: Program) -> Self {
         let mut frontier = Frontier::new(world);
         let records = frontier.cursor.world.take_records();
-        let mut journal = Journal::default();
+        let (mut journal, mut moments) = (Journal::default(), Moments::default());
+        for record in &records {
+            moments.hear(record);
+        }
         journal.extend(records);
         Self {
             name: "main".into(),
@@ -122,6 +129,7 @@ impl Branch {
             keyframes: Keyframes::new(frontier.clone()),
             frontier,
             journal,
+            moments,
             tape: Tape::default(),
             notes: Vec::new(),
             warnings: Vec::new(),
@@ -160,6 +168,7 @@ impl Branch {
             born: frontier.cursor.world.event(),
             keyframes: self.keyframes.up_to(moves),
             journal: self.journal.up_to(frontier.cursor.world.event()),
+            moments: self.moments.up_to(frontier.cursor.world.event(), now),
             tape: self.tape.up_to(now),
             notes: self
                 .notes
@@ -380,6 +389,7 @@ impl Branch {
             let records = self.frontier.cursor.world.take_records();
             for record in &records {
                 self.tape.note(record);
+                self.keep_for_story(record);
             }
             self.journal.extend(records);
         }
@@ -389,6 +399,19 @@ impl Branch {
             Moved::Violation
         } else {
             Moved::On
+        }
+    }
+
+    /// The story tells a watch event together with the write that has fired it.
+    fn keep_for_story(&mut self, record: &Record) {
+        if self.moments.hear(record)
+            && record.fact.gist().kind == FactKind::Notification
+            && let Some(cause) = record.cause
+        {
+            let records = self.journal.of(cause);
+            for change in records.filter(|change| change.fact.gist().kind == FactKind::Effect) {
+                self.moments.insert(change);
+            }
         }
     }
 

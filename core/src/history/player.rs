@@ -1,6 +1,8 @@
 //! A run being watched and made.
 
+mod act_words;
 mod annotate;
+mod archive;
 mod causes;
 mod chronicler;
 mod companion;
@@ -14,6 +16,8 @@ mod telling;
 mod tracing;
 mod variations;
 mod warnings;
+
+use std::sync::Arc;
 
 use thiserror::Error;
 
@@ -33,6 +37,7 @@ use crate::sim::{Record, World};
 use crate::time::{Duration, Time};
 use crate::view::what_is_so;
 
+pub use archive::{Archive, Restorer};
 pub use chronicler::Chronicler;
 pub use companion::Companion;
 pub use direction::{Cue, Direction, MAX_CUES, Position, Rehearsal};
@@ -121,6 +126,12 @@ pub struct Player {
     revision: u64,
     /// Whether the run happens elsewhere: see [`Self::follow`].
     follows: bool,
+    /// The script that was opened.
+    source: Arc<str>,
+    /// Whether the script's commands can be undone like the reader's.
+    undoes_script: bool,
+    /// The undoings that [`Self::redo`] can take back, the latest last.
+    undone: Vec<variations::Undone>,
 }
 
 impl Player {
@@ -136,6 +147,9 @@ impl Player {
             past: None,
             revision: 0,
             follows: false,
+            source: text.into(),
+            undoes_script: false,
+            undone: Vec::new(),
         })
     }
 
@@ -461,7 +475,8 @@ impl Player {
         }
         let here = self.world().event();
         let is_turn = |record: &&Record| record.fact.weight() == Weight::Turn;
-        let Some(turn) = self.branch().journal.until(here).find(is_turn) else {
+        let (journal, moments) = (&self.branch().journal, &self.branch().moments);
+        let Some(turn) = journal.until(here).chain(moments.until(here)).find(is_turn) else {
             self.seek_move(0);
             return true;
         };

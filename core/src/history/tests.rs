@@ -1,5 +1,6 @@
 //! What a player promises.
 
+mod archives;
 mod clusters;
 mod paths;
 mod variations;

@@ -33,6 +33,8 @@ pub(super) enum Finding {
     },
     /// A sentence about how the script or the reader has arranged the world. It explains no other fact.
     Remark(String),
+    /// A remark that tells an act, without its subject.
+    Deed(String),
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -47,13 +49,21 @@ impl Diagnosis {
     pub(crate) fn slow_peer(&self) -> Option<ServerId> {
         match *self.0 {
             Finding::SlowLink { peer, .. } => Some(peer),
-            Finding::Watches { .. } | Finding::Remark(_) => None,
+            Finding::Watches { .. } | Finding::Remark(_) | Finding::Deed(_) => None,
         }
     }
 
     /// Whether this is about an arrangement of the world, and not about a server or client.
     pub(crate) fn is_remark(&self) -> bool {
-        matches!(*self.0, Finding::Remark(_))
+        matches!(*self.0, Finding::Remark(_) | Finding::Deed(_))
+    }
+
+    /// The sentence with `actor` as its subject, if this is about an act.
+    pub(crate) fn told_of(&self, actor: &str) -> Option<String> {
+        match &*self.0 {
+            Finding::Deed(deed) => Some(format!("{actor} {deed}")),
+            _ => None,
+        }
     }
 }
 
@@ -61,6 +71,12 @@ impl World {
     /// Records an arrangement that has no [`WorldFact`]. That type is public and cannot gain variants.
     pub(super) fn remark(&mut self, what: String) {
         let remark = Diagnosis(Arc::new(Finding::Remark(what)));
+        self.record(None, Fact::Diagnosis(remark));
+    }
+
+    /// Like [`Self::remark`], for an act. The words have no subject: `stopped the load`.
+    pub(super) fn remark_deed(&mut self, deed: String) {
+        let remark = Diagnosis(Arc::new(Finding::Deed(deed)));
         self.record(None, Fact::Diagnosis(remark));
     }
 
@@ -101,12 +117,13 @@ impl Explain for Diagnosis {
             }
             Finding::SlowLink { peer, .. } => format!("has timed out on a slow link to {peer}"),
             Finding::Remark(what) => what.clone(),
+            Finding::Deed(deed) => format!("you {deed}"),
         }
     }
 
     fn why(&self) -> Option<String> {
         Some(match *self.0 {
-            Finding::Remark(_) => return None,
+            Finding::Remark(_) | Finding::Deed(_) => return None,
             Finding::Watches { change, .. } => match change {
                 WatchChange::Lost(server) => {
                     format!("{server} keeps a watch only as long as the connection lasts")
@@ -147,7 +164,7 @@ impl Explain for Diagnosis {
         match &*self.0 {
             Finding::SlowLink { peer, .. } => FactKind::Timeout.gist().peer(*peer),
             Finding::Watches { path, .. } => FactKind::Other.gist().key(Some(path)),
-            Finding::Remark(_) => FactKind::Other.gist(),
+            Finding::Remark(_) | Finding::Deed(_) => FactKind::Other.gist(),
         }
     }
 }

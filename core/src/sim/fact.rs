@@ -257,67 +257,74 @@ fn arrow(both: bool) -> &'static str {
     if both { "—" } else { "→" }
 }
 
-impl Explain for WorldFact {
-    /// A whole sentence: the reader's acts begin with "you".
+impl WorldFact {
+    /// A whole sentence, in which `actor` is the subject of an act.
     #[expect(clippy::too_many_lines, reason = "a sentence for each fact")]
-    fn what(&self) -> String {
+    pub(crate) fn told_of(&self, actor: &str) -> String {
         match self {
             Self::Started { servers: 1 } => "one server starts with an empty disk".into(),
             Self::Started { servers } => format!("{servers} servers start with empty disks"),
             Self::Crashed {
                 server,
                 lost_writes: 0,
-            } => format!("you crashed {server}"),
+            } => format!("{actor} crashed {server}"),
             Self::Crashed {
                 server,
                 lost_writes: 1,
-            } => format!("you crashed {server}, and it loses 1 write that was not on its disk yet"),
+            } => format!(
+                "{actor} crashed {server}, and it loses 1 write that was not on its disk yet"
+            ),
             Self::Crashed {
                 server,
                 lost_writes,
             } => format!(
-                "you crashed {server}, and it loses {lost_writes} writes that were not on its disk yet"
+                "{actor} crashed {server}, and it loses {lost_writes} writes that were not on its disk yet"
             ),
-            Self::Restarted { server } => format!("you restarted {server}"),
+            Self::Restarted { server } => format!("{actor} restarted {server}"),
             Self::RestartRefused { server, .. } => format!("{server} does not start"),
-            Self::Paused { who } => format!("you paused {}", named(*who)),
-            Self::Resumed { who, .. } => format!("you resumed {}", named(*who)),
-            Self::TimerSet { server, rings_in } => {
-                format!("the election timer of {server} is set to {rings_in}")
+            Self::Paused { who } => format!("{actor} paused {}", named(*who)),
+            Self::Resumed { who, .. } => format!("{actor} resumed {}", named(*who)),
+            Self::TimerSet { server, rings_in } if *rings_in == Duration::ZERO => {
+                format!("{actor} made the election timer of {server} run out")
             }
-            Self::Wiped { server } => format!("you wiped the disk of {server}"),
+            Self::TimerSet { server, rings_in } => {
+                format!("{actor} set the election timer of {server} to {rings_in}")
+            }
+            Self::Wiped { server } => format!("{actor} wiped the disk of {server}"),
             Self::DiskLatency { server, latency } => {
-                format!("you made the disk of {server} take {latency} for each write")
+                format!("{actor} made the disk of {server} take {latency} for each write")
             }
             Self::DiskBandwidth { server, bandwidth } if bandwidth.is_unlimited() => {
-                format!("you removed the speed limit of the disk of {server}")
+                format!("{actor} removed the speed limit of the disk of {server}")
             }
             Self::DiskBandwidth { server, bandwidth } => {
-                format!("you limited the disk of {server} to {bandwidth}")
+                format!("{actor} limited the disk of {server} to {bandwidth}")
             }
-            Self::DiskFull { server, full: true } => format!("you filled the disk of {server}"),
+            Self::DiskFull { server, full: true } => format!("{actor} filled the disk of {server}"),
             Self::DiskFull {
                 server,
                 full: false,
             } => {
-                format!("you made room on the disk of {server}")
+                format!("{actor} made room on the disk of {server}")
             }
             Self::ClockSet { server, ahead_us } => {
                 let off = Duration::from_micros(ahead_us.unsigned_abs());
                 let way = if *ahead_us < 0 { "behind" } else { "ahead" };
-                format!("you set the clock of {server} {off} {way}")
+                format!("{actor} set the clock of {server} {off} {way}")
             }
             Self::ClockDrifts { server, ppm: 0 } => {
-                format!("you stopped the drift of {server}'s clock")
+                format!("{actor} stopped the drift of {server}'s clock")
             }
             Self::ClockDrifts { server, ppm } => {
-                format!("you made the clock of {server} drift by {ppm} ppm")
+                format!("{actor} made the clock of {server} drift by {ppm} ppm")
             }
-            Self::Cut { from, to, both } => format!("you cut {from} {} {to}", arrow(*both)),
-            Self::Healed { from, to, both } => format!("you healed {from} {} {to}", arrow(*both)),
-            Self::HealedAll => "you healed every link".into(),
-            Self::Isolated { end } => format!("you cut every link of {end}"),
-            Self::Rejoined { end } => format!("you healed every link of {end}"),
+            Self::Cut { from, to, both } => format!("{actor} cut {from} {} {to}", arrow(*both)),
+            Self::Healed { from, to, both } => {
+                format!("{actor} healed {from} {} {to}", arrow(*both))
+            }
+            Self::HealedAll => format!("{actor} healed every link"),
+            Self::Isolated { end } => format!("{actor} cut every link of {end}"),
+            Self::Rejoined { end } => format!("{actor} healed every link of {end}"),
             Self::Partitioned { groups } => {
                 let groups: Vec<String> = groups
                     .iter()
@@ -329,15 +336,15 @@ impl Explain for WorldFact {
                             .join(" ")
                     })
                     .collect();
-                format!("you cut the network into {}", groups.join(" | "))
+                format!("{actor} cut the network into {}", groups.join(" | "))
             }
             Self::LinkChanged {
                 link: Some((from, to)),
             } => {
-                format!("you changed the link {from} → {to}")
+                format!("{actor} changed the link {from} → {to}")
             }
             Self::LinkChanged { link: None } => {
-                "you changed the network between all servers".into()
+                format!("{actor} changed the network between all servers")
             }
             Self::MessageDropped {
                 kind,
@@ -346,21 +353,23 @@ impl Explain for WorldFact {
                 cargo,
                 ..
             } => format!(
-                "you dropped {kind}{} from {from} to {to}",
+                "{actor} dropped {kind}{} from {from} to {to}",
                 laden(cargo.as_ref())
             ),
             Self::MessageHeld { kind, from, to, .. } => {
-                format!("you held {kind} from {from} to {to}")
+                format!("{actor} held {kind} from {from} to {to}")
             }
             Self::MessageReleased { kind, from, to, .. } => {
-                format!("you released {kind} from {from} to {to}")
+                format!("{actor} released {kind} from {from} to {to}")
             }
             Self::MessageDelayed { message, kind, by } => {
-                format!("you delayed {kind} {message} by {by}")
+                format!("{actor} delayed {kind} {message} by {by}")
             }
-            Self::MessageDoubled { message, kind } => format!("you duplicated {kind} {message}"),
+            Self::MessageDoubled { message, kind } => {
+                format!("{actor} duplicated {kind} {message}")
+            }
             Self::MessageHurried { message, kind } => {
-                format!("you delivered {kind} {message} at once")
+                format!("{actor} delivered {kind} {message} at once")
             }
             Self::MessageDied {
                 kind,
@@ -372,31 +381,37 @@ impl Explain for WorldFact {
                 "{kind}{} from {from} to {to} is lost",
                 laden(cargo.as_ref())
             ),
-            Self::ServerAdded { server } => format!("you added {server} with an empty disk"),
+            Self::ServerAdded { server } => format!("{actor} added {server} with an empty disk"),
             Self::Reconfigured { server, to } => {
-                format!("you asked {server} for the configuration {to}")
+                format!("{actor} asked {server} for the configuration {to}")
             }
             Self::JointLeft { server } => {
-                format!("you asked {server} to leave the joint configuration")
+                format!("{actor} asked {server} to leave the joint configuration")
             }
             Self::Requested { who, name } => {
-                format!("you asked {who} to {}", name.replace('-', " "))
+                format!("{actor} asked {who} to {}", name.replace('-', " "))
             }
-            Self::ClientStarted { client } => format!("you started client {client}"),
-            Self::ClientKilled { client } => format!("you killed client {client}"),
+            Self::ClientStarted { client } => format!("{actor} started client {client}"),
+            Self::ClientKilled { client } => format!("{actor} killed client {client}"),
             Self::SessionTakenOver { client, from } if client == from => {
-                format!("you started client {client} again with the session that it had")
+                format!("{actor} started client {client} again with the session that it had")
             }
             Self::SessionTakenOver { client, from } => {
-                format!("you started client {client} with the session of client {from}")
+                format!("{actor} started client {client} with the session of client {from}")
             }
             Self::ConfigurationWritten { server, to } => {
-                format!("you wrote the configuration {to} into the file of {server}")
+                format!("{actor} wrote the configuration {to} into the file of {server}")
             }
             Self::AskedWhilePaused { client } => {
                 format!("client {client} will do this when it is resumed")
             }
         }
+    }
+}
+
+impl Explain for WorldFact {
+    fn what(&self) -> String {
+        self.told_of("you")
     }
 
     fn why(&self) -> Option<String> {

@@ -91,6 +91,7 @@ pub use server::{
 pub use service::{MAX_MESH, acts_of, board_of, details_of, parameters_of};
 pub use state::{clients_first, has_left, state_of};
 pub use storage::{CompartmentView, MachineView, RecordView, StorageView, storage_of};
+pub(crate) use story::partition_words;
 pub(crate) use story::{Folded, List, effect_words, fold_story, is_heard, is_told, plain_line};
 pub use story::{RowView, sentence, story_of};
 pub use suggest::{Suggestion, suggestions_of};

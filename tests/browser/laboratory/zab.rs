@@ -49,7 +49,8 @@ fn a_click_begins_the_other_protocol_with_the_same_faults_and_requests() {
     page.run("crash S2");
     page.click("[data-protocol=zab][aria-pressed=false]");
     page.see("[data-protocol=zab][aria-pressed=true]");
-    page.wait_until("$$('[data-server][data-phase]').length === 5");
+    // The run goes on at the same instant, where S2 is down and has no phase.
+    page.wait_until("$$('[data-server][data-phase]').length === 4");
     page.ask("cluster.pause()");
     page.advance(5_000);
     page.see("[data-server=S2][data-up=false]");

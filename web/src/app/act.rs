@@ -259,7 +259,7 @@ impl App {
             Intent::Run(_) if model.other_branch().is_some() && (of_twin || self.desk.of_twin) => {
                 (self.desk.menu, self.desk.of_twin, self.desk.selected) = (None, false, None);
                 return model.notify(Notice {
-                    title: "Your acts go to the branch on the left.".to_owned(),
+                    title: "Your acts go to the current branch.".to_owned(),
                     errors: vec![
                         "To act on the other branch, click its name below the time bar.".to_owned(),
                     ],
@@ -386,6 +386,9 @@ impl App {
     /// Starts over under another protocol; what means nothing there is said. Of two that were
     /// watched side by side, that one goes on alone.
     fn cross(&mut self, model: &mut Model, protocol: Protocol) {
+        if self.cross_with_work(model, protocol) {
+            return;
+        }
         let current = self.view.protocol;
         // Only Raft and Zab share their operations and numbers of servers.
         if protocol != current && !(protocol.has(Ability::Znodes) && current.has(Ability::Znodes)) {
@@ -454,6 +457,13 @@ impl App {
             return false;
         }
         model.begin_at("");
+        self.clear_desk(model, scenario);
+        model.begin();
+        true
+    }
+
+    /// Puts away what lay open for the run before this one.
+    pub(super) fn clear_desk(&mut self, model: &mut Model, scenario: Option<&'static str>) {
         self.desk.scenario = scenario;
         self.desk.dialog = None;
         self.desk.editing = None;
@@ -468,8 +478,6 @@ impl App {
         if self.desk.tab == Tab::Inspect {
             self.desk.tab = Tab::Story;
         }
-        model.begin();
-        true
     }
 }
 

@@ -99,6 +99,7 @@ pub fn mount(
         }
         Some(Ok(shared)) => {
             let mut model = Model::open(&shared.script, &[]);
+            model.let_undo_recording();
             if start.is_empty() {
                 model.meet(shared.at);
             } else {
@@ -413,9 +414,11 @@ impl Handle {
         };
         let mut model = self.shell.model.borrow_mut();
         let loaded = match shared {
-            Ok(shared) => model
-                .load(&shared.script, &[])
-                .map(|()| model.meet(shared.at)),
+            Ok(shared) => model.load(&shared.script, &[]).map(|()| {
+                model.let_undo_recording();
+                model.meet(shared.at);
+                model.mark_fresh(None, true);
+            }),
             Err(mut notice) => {
                 notice.title.push_str(" The run goes on as it was.");
                 model.notify(notice.clone());

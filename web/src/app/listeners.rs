@@ -27,6 +27,10 @@ pub struct Hands {
 impl Hands {
     /// Calls `on` for every key that means something to the element.
     pub fn new(shell: &Shell, on: Callback<Action>) -> Self {
+        Self::with_redo(shell, on, Callback::noop())
+    }
+
+    pub(super) fn with_redo(shell: &Shell, on: Callback<Action>, redo: Callback<()>) -> Self {
         let is_page = shell.host.has_attribute("page");
         let can_undo = shell
             .host
@@ -46,13 +50,18 @@ impl Hands {
                 return;
             }
             if event.ctrl_key() || event.meta_key() || event.alt_key() {
-                let is_undo =
-                    event.key().eq_ignore_ascii_case("z") && !event.shift_key() && !event.alt_key();
+                let is_z = event.key().eq_ignore_ascii_case("z");
+                let is_y = event.key().eq_ignore_ascii_case("y") && event.ctrl_key();
+                let is_undo = (is_z || is_y) && !event.alt_key();
                 // A text field has an undo of its own, and a figure leaves the key to its page.
                 if is_undo && can_undo && focus(&event, true) != Focus::Text {
                     event.prevent_default();
                     event.stop_propagation();
-                    on.emit(Action::Undo(None));
+                    if is_y || event.shift_key() {
+                        redo.emit(());
+                    } else {
+                        on.emit(Action::Undo(None));
+                    }
                 }
                 return;
             }

@@ -14,6 +14,7 @@ mod pictures;
 mod refresh;
 mod room;
 pub mod root;
+mod runs;
 pub(crate) mod search;
 pub mod shell;
 mod side_by_side;

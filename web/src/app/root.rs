@@ -90,6 +90,7 @@ pub struct App {
     pub(crate) has_scenario_speed: bool,
     pub(super) room: Room,
     pub(super) experiments: Experiments,
+    pub(super) runs: super::runs::Runs,
     pub(crate) pictures: Pictures,
     /// What the current step of a figure marks.
     pub(super) marked: Option<Rc<About>>,
@@ -145,6 +146,7 @@ impl Component for App {
             has_scenario_speed: false,
             room: Room::default(),
             experiments: Experiments::default(),
+            runs: super::runs::Runs::default(),
             pictures: Pictures::default(),
             marked: None,
             snapped_at: 0.0,
@@ -197,7 +199,9 @@ impl Component for App {
         let (shell, protocol) = (&ctx.props().shell, self.view.protocol);
         match self.desk.face {
             Face::Laboratory if !FULL => Html::default(),
-            Face::Laboratory => words::under(protocol, layout::page(self, shell)),
+            Face::Laboratory => {
+                (self.runs).around(shell, words::under(protocol, layout::page(self, shell)))
+            }
             Face::Figure(parts) => {
                 let figure = figure::figure(self, parts, shell);
                 if FULL && offers::is_system(&self.view) {
@@ -214,7 +218,8 @@ impl Component for App {
             return;
         }
         let shell = &ctx.props().shell;
-        self.hands = Some(Hands::new(shell, self.on.clone()));
+        let redo = super::runs::redo(shell);
+        self.hands = Some(Hands::with_redo(shell, self.on.clone(), redo));
         if shell.model.borrow().playback.playing {
             self.frames.ask();
         }
@@ -344,6 +349,9 @@ impl App {
     fn refresh(&mut self, ctx: &Context<Self>, shell: &Shell) -> bool {
         let fresh = {
             let mut model = shell.model.borrow_mut();
+            if FULL && self.desk.face == Face::Laboratory {
+                self.attend_to_runs(&ctx.props().shell, &mut model);
+            }
             let before = self.beside.is_some();
             if FULL {
                 beside::attend(&mut self.beside, &mut model, &self.on);

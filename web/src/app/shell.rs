@@ -115,10 +115,16 @@ impl Shell {
     /// Has the page's address name the scenario with this title, or none.
     pub(crate) fn show_address(&self, title: &str) {
         let scenario = SCENARIOS.iter().find(|scenario| scenario.title == title);
+        let file = scenario.map_or("", |scenario| scenario.file);
+        self.ask("scenario", &file.into());
+    }
+
+    /// Asks the element's script for something that only it can do. The host page does not hear of it.
+    pub(crate) fn ask(&self, name: &str, detail: &JsValue) {
         let options = CustomEventInit::new();
         options.set_bubbles(true);
-        options.set_detail(&scenario.map_or("", |scenario| scenario.file).into());
-        if let Ok(event) = CustomEvent::new_with_event_init_dict("scenario", &options) {
+        options.set_detail(detail);
+        if let Ok(event) = CustomEvent::new_with_event_init_dict(name, &options) {
             let _ = self.root.dispatch_event(&event);
         }
     }

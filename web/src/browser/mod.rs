@@ -4,3 +4,4 @@ pub(crate) mod clipboard;
 pub(crate) mod focus;
 pub mod frames;
 pub mod picture;
+pub(crate) mod storage;

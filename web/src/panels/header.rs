@@ -6,6 +6,7 @@ use yew::prelude::*;
 
 use super::parts::icon;
 use super::pickers;
+use super::runs::RunControls;
 use crate::state::action::Action;
 use crate::state::desk::Theme;
 use crate::state::pane::Pane;
@@ -54,6 +55,7 @@ pub fn Header(props: &HeaderProps) -> Html {
             { scenario(props.scenario, on) }
             <slot name="live-status"></slot>
             <span class="grow"></span>
+            <RunControls on={on.clone()} />
             <button type="button" class="drawer-open" aria-expanded={props.drawer.to_string()} onclick={button(Action::Drawer)}>{ "Panels" }</button>
             <button type="button" class="cluster" title="Settings: seed, timeouts, network and rules" aria-haspopup="dialog" onclick={button(Action::Settings(None))}>
                 { icon(SLIDERS) }

@@ -9,21 +9,24 @@ use yew::prelude::*;
 use super::parts::typed;
 use crate::state::action::Action;
 
+pub(super) fn system_title(protocol: Protocol) -> String {
+    match protocol.title() {
+        title if protocol.has(Ability::Znodes) => format!("ZooKeeper on {title}"),
+        title if protocol.has(Ability::Slots) => format!("{title} on Multi-Paxos"),
+        title => title.to_owned(),
+    }
+}
+
 /// The list of all systems. ZooKeeper has a button for each of its protocols.
 pub(super) fn system(current: Protocol, beside: bool, on: &Callback<Action>) -> Html {
     let is_current = |protocol| !beside && protocol == current;
     let shortcut = |(name, protocol): (&'static str, Protocol)| {
         let title = protocol.title();
         let onclick = on.reform(move |_: MouseEvent| Action::Protocol(protocol));
-        html! { <button type="button" data-protocol={name} aria-pressed={is_current(protocol).to_string()} title={format!("Start over under {title}")} {onclick}>{ title }</button> }
+        html! { <button type="button" data-protocol={name} aria-pressed={is_current(protocol).to_string()} title={format!("Play the same acts under {title}")} {onclick}>{ title }</button> }
     };
     let option = |(name, protocol): (&'static str, Protocol)| {
-        let title = match protocol.title() {
-            title if protocol.has(Ability::Znodes) => format!("ZooKeeper on {title}"),
-            title if protocol.has(Ability::Slots) => format!("{title} on Multi-Paxos"),
-            title => title.to_owned(),
-        };
-        html! { <option value={name}>{ title }</option> }
+        html! { <option value={name}>{ system_title(protocol) }</option> }
     };
     let on_pick = on
         .reform(move |name: String| Action::Protocol(Protocol::of_name(&name).unwrap_or(current)));

@@ -1,8 +1,10 @@
 //! The story: what happened and why, in the order in which it happened.
 
+use std::collections::BTreeSet;
 use std::rc::Rc;
 
 use quorumscope_core::explain::{Rule, Weight};
+use quorumscope_core::history::MAX_KEY_MOMENTS;
 use quorumscope_core::view::{
     About, Episode, LineView, Outcome, PathView, Subject, Tone, sentence,
 };
@@ -10,6 +12,7 @@ use web_sys::{Element, HtmlInputElement};
 use yew::prelude::*;
 
 use super::parts::{clock, tone_class, touches, typed};
+use super::runs::{Controls, Request};
 use super::steps::steps;
 use crate::fixed::Fixed;
 use crate::state::action::Action;
@@ -51,25 +54,41 @@ pub fn Story(props: &StoryProps) -> Html {
     let shown = &props.shown;
     let explained = shown.why.as_ref().map(|(event, _)| *event);
     let subject = props.followed.as_ref().map(|(subject, _)| *subject);
-    let followed = shown
-        .episodes
-        .iter()
-        .position(|episode| Some(episode.subject) == subject);
-    let rows = keyed(&shown.episodes)
-        .enumerate()
-        .map(|(place, (key, episode))| {
-            let line = &episode.row.line;
-            let path = props.followed.as_ref().filter(|_| followed == Some(place));
-            let is_explained =
-                explained == Some(line.event) && followed.is_none_or(|own| own == place);
-            let causes = shown.why.as_ref().filter(|_| is_explained);
-            html! {
-                <Row {key} episode={Rc::new(episode.clone())} lit={touches(&props.lit, &line.about)}
-                    causes={causes.map(|(_, causes)| Rc::new(causes.clone()))}
-                    path={path.map(|(_, path)| (path.clone(), props.step))}
-                    brief={props.brief} undoes={props.undoes} on={props.on.clone()} />
+    let controls = use_context::<Option<Controls>>().flatten();
+    // Rows of one event have one subject. This is the key of the row that was clicked last.
+    let clicked = use_mut_ref(String::new);
+    let keyed: Vec<_> = keyed(&shown.episodes).collect();
+    let among = |is_meant: &dyn Fn(&Episode) -> bool| {
+        let mut meant = (0..keyed.len()).filter(|place| is_meant(keyed[*place].1));
+        let own = meant
+            .clone()
+            .find(|place| keyed[*place].0 == *clicked.borrow());
+        own.or_else(|| meant.next())
+    };
+    let followed = among(&|episode| Some(episode.subject) == subject);
+    let open = followed.or_else(|| among(&|episode| Some(episode.row.line.event) == explained));
+    let on_click = use_callback(controls.as_ref().map(|controls| controls.on.clone()), {
+        let clicked = clicked.clone();
+        move |(key, subject, nth): (AttrValue, Subject, usize), on: &Option<Callback<Request>>| {
+            *clicked.borrow_mut() = key.to_string();
+            if let Some(on) = on {
+                on.emit(Request::Row(subject, nth));
             }
-        });
+        }
+    });
+    let rows = keyed.iter().enumerate().map(|(place, (key, episode))| {
+        let line = &episode.row.line;
+        let path = props.followed.as_ref().filter(|_| followed == Some(place));
+        let causes = (shown.why.as_ref()).filter(|_| open == Some(place) && explained == Some(line.event));
+        let earlier = keyed[..place].iter().rev().take_while(|(_, other)| other.row.line.time == line.time);
+        let nth = earlier.filter(|(_, other)| other.subject == episode.subject).count();
+        html! {
+            <Row key={key.clone()} name={(AttrValue::from(key.clone()), nth)} episode={Rc::new((*episode).clone())} lit={touches(&props.lit, &line.about)}
+                causes={causes.map(|(_, causes)| Rc::new(causes.clone()))}
+                path={path.map(|(_, path)| (path.clone(), props.step))}
+                brief={props.brief} undoes={props.undoes} on_click={on_click.clone()} on={props.on.clone()} />
+        }
+    });
     // An entry such as a no-op has a path, and no row.
     let rowless = props.followed.as_ref().filter(|_| followed.is_none());
     let leave = props
@@ -86,6 +105,7 @@ pub fn Story(props: &StoryProps) -> Html {
                     { for rows }
                     { for rowless.map(|(_, path)| html! { <li key="path" class="told-line open">{ steps(path, props.step, &props.on) }</li> }) }
                 </ol>
+                { beginning(props, controls.as_ref()) }
                 if shown.episodes.is_empty() {
                     <p class="empty">{ "Nothing has happened yet that is shown here." }</p>
                 }
@@ -94,24 +114,51 @@ pub fn Story(props: &StoryProps) -> Html {
     }
 }
 
+/// What stands above the first row if that is not the start of the run: the way to earlier rows, and what is lacking.
+fn beginning(props: &StoryProps, controls: Option<&Controls>) -> Html {
+    let (shown, filter) = (&props.shown, &props.filter);
+    let first = shown.episodes.first().map(|episode| &episode.row.line);
+    let is_cut = first.is_some_and(|first| first.event.number() > 0);
+    let is_full = shown.episodes.len() >= shown.story_rows;
+    let has_steps = props.filters && filter.weight != Weight::Turn;
+    let is_filtered = has_steps || props.filters && filter.searches();
+    let has_more = is_cut && (is_full || !is_filtered);
+    let Some(controls) = controls.filter(|_| !props.brief) else {
+        return Html::default();
+    };
+    html! {
+        <>
+            if has_more {
+                <button type="button" class="earlier" onclick={controls.on.reform(|_: MouseEvent| Request::EarlierRows)}>{ "Show earlier rows" }</button>
+            } else if is_cut && has_steps && !filter.searches() {
+                <p class="limit">{ "For earlier steps, go back on the time bar." }</p>
+            }
+            if let Some(time) = shown.thinned_until {
+                <p class="limit">{ format!("The story keeps every act, and up to {MAX_KEY_MOMENTS} other moments. Some moments before {} are left out.", clock(time)) }</p>
+            }
+        </>
+    }
+}
+
 /// Rows with a key each. A request keeps its key when its answer comes.
 fn keyed(episodes: &[Episode]) -> impl Iterator<Item = (String, &Episode)> {
-    let mut seen: Vec<String> = Vec::new();
+    let mut seen = BTreeSet::new();
     episodes.iter().map(move |episode| {
         let mut key = match episode.request() {
             Some(request) => format!("{}{} {}", request.client, request.number, request.invoked),
             None => episode.row.line.event.to_string(),
         };
-        while seen.contains(&key) {
+        while !seen.insert(key.clone()) {
             key.push('+');
         }
-        seen.push(key.clone());
         (key, episode)
     })
 }
 
 #[derive(Properties, PartialEq)]
 struct RowProps {
+    /// Its key, and its place among the rows with its subject.
+    name: (AttrValue, usize),
     episode: Rc<Episode>,
     lit: bool,
     /// The causal past, while the row is explained.
@@ -119,6 +166,7 @@ struct RowProps {
     path: Option<(Rc<PathView>, Option<usize>)>,
     brief: bool,
     undoes: bool,
+    on_click: Callback<(AttrValue, Subject, usize)>,
     on: Callback<Action>,
 }
 
@@ -142,8 +190,11 @@ fn Row(props: &RowProps) -> Html {
             _ => Action::Follow(episode.subject, line.event),
         };
         let (node, clicked) = (node.clone(), clicked.clone());
+        let ((key, nth), subject) = (props.name.clone(), episode.subject);
+        let on_click = props.on_click.clone();
         move |_: MouseEvent| {
             *clicked.borrow_mut() = top(&node);
+            on_click.emit((key.clone(), subject, nth));
             on.emit(action.clone());
         }
     };

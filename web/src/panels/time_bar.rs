@@ -1,28 +1,32 @@
 //! The scrubber: terms as bands, what happened as ticks, branches as lanes under it.
 
+use std::rc::Rc;
+
 use quorumscope_core::history::{BranchView, MarkKind};
 use quorumscope_core::time::Time;
 use web_sys::HtmlElement;
 use yew::prelude::*;
 
 use super::parts::clock;
-use crate::browser::frames::millis as milliseconds;
+use super::time_axis::{Axis, length_in_words};
 use crate::fixed::Fixed;
 use crate::pictures::ring::term_class;
 use crate::state::action::Action;
 use crate::state::beside::branch_name;
 use crate::state::snapshot::{Marked, Snapshot};
-use crate::svg::maths;
 use crate::svg::number::fine;
 
-/// An arrow key on the scrubber goes this part of the way.
-const NUDGES: u64 = 100;
+/// An arrow key on the scrubber goes so many per cent of the way.
+const NUDGE: f64 = 1.0;
 
 /// Properties of [`Scrubber`].
 #[derive(Properties, PartialEq)]
 pub(crate) struct ScrubberProps {
     pub(crate) shown: Fixed<Snapshot>,
     pub(crate) now: Time,
+    /// Whether quiet time folds.
+    #[prop_or_default]
+    pub(crate) folds: bool,
     pub(crate) on: Callback<Action>,
 }
 
@@ -30,17 +34,28 @@ pub(crate) struct ScrubberProps {
 #[function_component]
 pub(crate) fn Scrubber(props: &ScrubberProps) -> Html {
     let shown = &props.shown;
-    let scale = scale(shown);
-    let head = format!("left:{}%", fine(share(props.now, scale).min(100.0)));
-    let seek = props
-        .on
-        .reform(move |event: PointerEvent| Action::Seek(place(&event, scale)));
+    let latest = use_memo((shown.clone(), props.folds), |(shown, folds)| {
+        axis(shown, *folds)
+    });
+    // The axis and the width of the tape when the pointer went down. Both stay until it is up again.
+    let held = use_state(|| None::<(Rc<Axis>, f64)>);
+    let (axis, width) = (*held).clone().unzip();
+    let axis = axis.unwrap_or(latest);
+    let size = width.map_or_else(String::new, |width| {
+        format!("flex:none;width:{}px", fine(width))
+    });
+    let head = format!("left:{}%", fine(axis.share(props.now).min(100.0)));
+    let seek = props.on.reform({
+        let axis = axis.clone();
+        move |event: PointerEvent| Action::Seek(axis.time(place(&event)))
+    });
     let onpointerdown = {
-        let seek = seek.clone();
+        let (seek, held, axis) = (seek.clone(), held.clone(), axis.clone());
         move |event: PointerEvent| {
             if event.button() == 0 {
                 let bar: HtmlElement = event.target_unchecked_into();
                 let _ = bar.set_pointer_capture(event.pointer_id());
+                held.set(Some((axis.clone(), bar.get_bounding_client_rect().width())));
                 seek.emit(event);
             }
         }
@@ -50,104 +65,117 @@ pub(crate) fn Scrubber(props: &ScrubberProps) -> Html {
             seek.emit(event);
         }
     };
+    let release = Callback::from(move |_: PointerEvent| held.set(None));
     html! {
-        <div class="scrubber">
+        <div class="scrubber" ~style={size}>
             <div
                 class="tape"
                 role="slider"
                 tabindex="0"
                 aria-label="Time"
                 aria-valuemin="0"
-                aria-valuemax={millis(scale)}
+                aria-valuemax={millis(axis.end)}
                 aria-valuenow={millis(shown.now)}
                 aria-valuetext={clock(shown.now)}
                 {onpointerdown}
                 {onpointermove}
-                onkeydown={nudge(shown, scale, &props.on)}
+                onpointerup={release.clone()}
+                onpointercancel={release}
+                onkeydown={nudge(shown.now, axis.clone(), props.on.clone())}
             >
-                <Paint shown={shown.clone()} />
-                { for shown.difference.map(|at| html! { <i class="difference" ~style={format!("left:{}%", fine(share(at, scale)))}></i> }) }
+                <Paint shown={shown.clone()} axis={axis.clone()} />
+                { for shown.difference.map(|at| html! { <i class="difference" ~style={format!("left:{}%", fine(axis.share(at)))}></i> }) }
                 <i class="playhead" ~style={head}></i>
             </div>
-            <Lanes shown={shown.clone()} on={props.on.clone()} />
+            <Lanes shown={shown.clone()} {axis} on={props.on.clone()} />
         </div>
     }
 }
 
-/// The right edge: the end of the longest branch.
-fn scale(shown: &Snapshot) -> Time {
-    let longest = shown.branches.iter().map(|branch| branch.end).max();
-    longest
-        .unwrap_or(shown.end)
-        .max(shown.end)
-        .max(Time::from_millis(1))
-}
-
-/// Where `time` lies on the tape, in per cent.
-fn share(time: Time, scale: Time) -> f64 {
-    100.0 * milliseconds(time) / milliseconds(scale)
+/// The axis reaches to the end of the longest branch. A stretch folds only if it is quiet on every branch, so that the lanes
+/// keep their places when the reader goes from one to another.
+fn axis(shown: &Snapshot, folds: bool) -> Axis {
+    let ends = shown.branches.iter().map(|branch| branch.end);
+    let end = ends.fold(shown.end.max(Time::from_millis(1)), Time::max);
+    if !(crate::FULL && folds) {
+        return Axis::linear(end);
+    }
+    let marks = shown.tapes.iter().flat_map(|one| &one.tape.marks);
+    let instants = marks.map(|mark| mark.at).chain([shown.end]);
+    let busy = shown.busy.iter().copied();
+    Axis::folded(end, busy.chain(instants.map(|at| (at, at))).collect())
 }
 
 fn millis(time: Time) -> String {
     (time.as_micros() / 1_000).to_string()
 }
 
-/// The instant that a pointer is at. Listeners are called at the root of the page, so that only the
+/// Where a pointer is on its tape, in per cent. Listeners are called at the root of the page, so that only the
 /// event's target tells which tape it is.
-fn place(event: &PointerEvent, scale: Time) -> Time {
+fn place(event: &PointerEvent) -> f64 {
     let bar: HtmlElement = event.target_unchecked_into();
     let edges = bar.get_bounding_client_rect();
-    let way = (f64::from(event.client_x()) - edges.left()) / edges.width().max(1.0);
-    Time::from_micros((maths::clamp(way, 0.0, 1.0) * milliseconds(scale) * 1_000.0) as u64)
+    100.0 * (f64::from(event.client_x()) - edges.left()) / edges.width().max(1.0)
 }
 
-fn nudge(shown: &Fixed<Snapshot>, scale: Time, on: &Callback<Action>) -> Callback<KeyboardEvent> {
-    let (now, on) = (shown.now, on.clone());
+fn nudge(now: Time, axis: Rc<Axis>, on: Callback<Action>) -> Callback<KeyboardEvent> {
     Callback::from(move |event: KeyboardEvent| {
-        let by = scale.since(Time::ZERO).fraction(1, NUDGES);
         let to = match event.key().as_str() {
-            "ArrowLeft" | "ArrowDown" => now - by,
-            "ArrowRight" | "ArrowUp" => (now + by).min(scale),
-            "Home" => Time::ZERO,
-            "End" => scale,
+            "ArrowLeft" | "ArrowDown" => axis.share(now) - NUDGE,
+            "ArrowRight" | "ArrowUp" => axis.share(now) + NUDGE,
+            "Home" => 0.0,
+            "End" => 100.0,
             _ => return,
         };
         event.prevent_default();
-        on.emit(Action::Seek(to));
+        on.emit(Action::Seek(axis.time(to)));
     })
+}
+
+/// The place of a stretch of time, at least `least` per cent wide.
+fn stretch(axis: &Axis, (from, to): (Time, Time), least: f64) -> String {
+    let (from, to) = (axis.share(from), axis.share(to));
+    format!(
+        "left:{}%;width:{}%",
+        fine(from),
+        fine((to - from).max(least))
+    )
 }
 
 #[derive(Properties, PartialEq)]
 struct PaintProps {
     shown: Fixed<Snapshot>,
+    axis: Rc<Axis>,
 }
 
 /// Bands and ticks of the current branch; of two runs, those of the other in a track below.
 #[function_component]
 fn Paint(props: &PaintProps) -> Html {
-    let shown = &props.shown;
-    let scale = scale(shown);
-    match &shown.tapes[..] {
-        [one] => paint(one, shown.end, scale),
+    let PaintProps { shown, axis } = props;
+    let tracks = match &shown.tapes[..] {
+        [one] => paint(one, shown.end, axis),
         both => html! {
             { for both.iter().map(|one| html! {
-                <i class="track" data-run={one.protocol.name()}>{ paint(one, shown.end, scale) }</i>
+                <i class="track" data-run={one.protocol.name()}>{ paint(one, shown.end, axis) }</i>
             }) }
         },
-    }
+    };
+    let folds = axis.folds.iter().filter(|_| crate::FULL).map(|fold| html! {
+        <i class="quiet" ~style={stretch(axis, *fold, 0.0)}><b>{ length_in_words(*fold) }<span>{ " quiet" }</span></b></i>
+    });
+    html! { <>{ tracks }{ for folds }</> }
 }
 
-fn paint(Marked { protocol, tape }: &Marked, end: Time, scale: Time) -> Html {
+fn paint(Marked { protocol, tape }: &Marked, end: Time, axis: &Axis) -> Html {
     let ends = tape.bands.iter().skip(1).map(|band| band.from);
     let era = protocol.traits().term;
     let bands = tape.bands.iter().zip(ends.chain([end])).map(|(band, end)| {
-        let (from, to) = (share(band.from, scale), share(end, scale));
-        let style = format!("left:{}%;width:{}%", fine(from), fine((to - from).max(0.0)));
+        let style = stretch(axis, (band.from, end), 0.0);
         let class = classes!("band", term_class(band.term));
         html! { <i {class} ~style={style}><b>{ format!("{era} {}", band.term) }</b></i> }
     });
     let marks = tape.marks.iter().map(|mark| {
-        let style = format!("left:{}%", fine(share(mark.at, scale)));
+        let style = format!("left:{}%", fine(axis.share(mark.at)));
         html! { <u class={mark_class(mark.kind)} ~style={style}></u> }
     });
     html! { <>{ for bands }{ for marks }</> }
@@ -169,6 +197,7 @@ const fn mark_class(kind: MarkKind) -> &'static str {
 #[derive(Properties, PartialEq)]
 struct LanesProps {
     shown: Fixed<Snapshot>,
+    axis: Rc<Axis>,
     on: Callback<Action>,
 }
 
@@ -179,19 +208,14 @@ fn Lanes(props: &LanesProps) -> Html {
     if shown.branches.len() < 2 {
         return Html::default();
     }
-    let scale = scale(shown);
     html! {
-        <ul class="lanes" aria-label="Branches">{ for shown.branches.iter().rev().map(|branch| lane(branch, scale, &props.on)) }</ul>
+        <ul class="lanes" aria-label="Branches">{ for shown.branches.iter().rev().map(|branch| lane(branch, &props.axis, &props.on)) }</ul>
     }
 }
 
-fn lane(branch: &BranchView, scale: Time, on: &Callback<Action>) -> Html {
-    let from = branch.from.map_or(0.0, |(_, at)| share(at, scale));
-    let style = format!(
-        "left:{}%;width:{}%",
-        fine(from),
-        fine((share(branch.end, scale) - from).max(0.5))
-    );
+fn lane(branch: &BranchView, axis: &Axis, on: &Callback<Action>) -> Html {
+    let from = branch.from.map_or(Time::ZERO, |(_, at)| at);
+    let style = stretch(axis, (from, branch.end), 0.5);
     let (on, id) = (on.clone(), branch.id);
     let onclick = move |_: MouseEvent| on.emit(Action::Switch(id));
     let name = branch_name(branch);

@@ -49,14 +49,19 @@ pub fn Transport(props: &TransportProps) -> Html {
         <footer class="transport">
             <Buttons playing={props.playing} asks={props.shown.asks()} on={props.on.clone()} />
             <SpeedSlider speed={props.speed} adapts={props.adapts} on={props.on.clone()} />
-            <time class="now">{ clock(props.now) }</time>
-            <Scrubber shown={props.shown.clone()} now={props.now} on={props.on.clone()} />
+            <time class="now" ~style={room_for_clock(&props.shown)}>{ clock(props.now) }</time>
+            <Scrubber shown={props.shown.clone()} now={props.now} folds=true on={props.on.clone()} />
             <button type="button" class="live" aria-pressed={props.shown.live.to_string()} title="Go to the latest instant (L)" onclick={live}>{ "Back to live" }</button>
             <CompareMenu branches={branch_names(&props.shown)} protocol={props.shown.view.protocol} is_beside={props.shown.tapes.len() > 1} on={props.on.clone()} />
             <Lamps view={props.shown.view.clone()} on={props.on.clone()} />
             <button type="button" class="command" aria-pressed={props.console.to_string()} title="Everything you do is a command. Type them here (/)" onclick={console}>{ "Console" }</button>
         </footer>
     }
+}
+
+/// The clock has room for the latest time, so that the time bar keeps its width while the reader drags.
+fn room_for_clock(shown: &Snapshot) -> String {
+    format!("--letters:{}", clock(shown.end).len())
 }
 
 /// The other branches. Their ends move with time, and the menu does not show those.

@@ -17,6 +17,8 @@ pub(crate) struct Following {
     /// The place of the step at which the run stands.
     pub(crate) step: Option<usize>,
     pub(crate) path: Option<Rc<PathView>>,
+    /// The subject of the row that was clicked last, and its place among the rows with that subject.
+    pub(crate) picked_row: Option<(Subject, usize)>,
     /// The run, the branch and the reader's last act at the last refresh.
     seen: (u32, u32, Option<usize>),
 }
@@ -75,7 +77,9 @@ impl Following {
     /// The row of the story that the path belongs to.
     pub(crate) fn row<'a>(&self, episodes: &'a [Episode]) -> Option<&'a Episode> {
         let (subject, request) = (self.subject()?, self.path.as_ref()?.request);
-        let own = episodes.iter().find(|episode| episode.subject == subject);
+        let picked = self.picked_row.filter(|(picked, _)| *picked == subject);
+        let own = episodes.iter().filter(|episode| episode.subject == subject);
+        let own = own.take(picked.map_or(1, |(_, nth)| nth + 1)).last();
         own.or_else(|| {
             episodes
                 .iter()

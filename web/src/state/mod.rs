@@ -12,6 +12,7 @@ pub mod given;
 pub(crate) mod headline;
 pub(crate) mod ideas;
 pub mod keys;
+pub(crate) mod library;
 pub(crate) mod log_window;
 pub mod model;
 pub mod narrator;

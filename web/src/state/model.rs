@@ -7,8 +7,10 @@ mod branches;
 mod causes;
 mod companions;
 mod console;
+mod keeping;
 mod lesson;
 mod live;
+mod opening;
 mod saved;
 mod start;
 mod steps;
@@ -20,7 +22,7 @@ use quorumscope_core::ids::EventId;
 use quorumscope_core::script::{self, Problem, Step};
 use quorumscope_core::sim;
 use quorumscope_core::time::{Duration, Time};
-use quorumscope_core::view::{Scope, View, WholeView, state_of};
+use quorumscope_core::view::{Scope, Subject, View, WholeView, state_of};
 
 use super::disaster::Disaster;
 use super::playback::Playback;
@@ -78,6 +80,12 @@ pub struct Model {
     companions: companions::Companions,
     /// How many lines have run since the start.
     pub(crate) acts: u32,
+    /// Where its runs are kept, if this is a laboratory.
+    pub(crate) keeping: Option<Box<keeping::Keeping>>,
+    /// How many rows the story shows at most.
+    pub(crate) story_rows: usize,
+    /// The subject of the row that the reader has clicked last, and its place among the rows with that subject.
+    pub(crate) picked_row: Option<(Subject, usize)>,
 }
 
 /// What was known of a thing just before an event.
@@ -162,6 +170,9 @@ impl Model {
             performance: None,
             companions: companions::Companions::default(),
             acts: 0,
+            keeping: None,
+            story_rows: snapshot::ROWS_SHOWN,
+            picked_row: None,
             player,
             playback: Playback::default(),
             transcript: Vec::new(),
@@ -195,14 +206,24 @@ impl Model {
 
     /// Goes on with another run, as fast as this one.
     pub fn adopt(&mut self, player: Player) {
-        let known = (self.playback.clone(), self.number, self.is_compared);
-        let source = std::mem::take(&mut self.source);
-        let kept = (self.disaster.take(), std::mem::take(&mut self.companions));
-        *self = Self::watching(player);
-        (self.disaster, self.companions) = kept;
-        (self.playback, self.number, self.is_compared) = known;
-        self.source = source;
-        self.number += 1;
+        let next = Self {
+            source: std::mem::take(&mut self.source),
+            disaster: self.disaster.take(),
+            companions: std::mem::take(&mut self.companions),
+            is_compared: self.is_compared,
+            ..Self::watching(player)
+        };
+        self.replace(next);
+    }
+
+    /// Puts this run away, and goes on with that of `next`, as fast as this one.
+    fn replace(&mut self, mut next: Self) {
+        // Only a failure to store the old run is still news.
+        self.notices.clear();
+        next.keeping = self.put_away();
+        next.notices.append(&mut self.notices);
+        (next.playback, next.number) = (self.playback.clone(), self.number + 1);
+        *self = next;
     }
 
     /// Returns to the instant at which the reader met the run, and forgets what was done since.
@@ -291,12 +312,10 @@ impl Model {
     /// Starts over with another script. When it is of no use, the run goes on untouched.
     pub fn load(&mut self, text: &str, attributes: &[Attribute]) -> Result<(), Notice> {
         match Self::read(text, attributes) {
-            Ok(model) => {
-                let known = (self.playback.clone(), self.number, self.is_compared);
-                *self = model;
-                (self.playback, self.number, self.is_compared) = known;
+            Ok(mut model) => {
+                model.is_compared = self.is_compared;
+                self.replace(model);
                 self.pause();
-                self.number += 1;
                 Ok(())
             }
             Err(mut notice) => {

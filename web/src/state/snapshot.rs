@@ -29,8 +29,8 @@ use crate::menus::{etcd, file_server};
 
 /// How many milliseconds pass between two snapshots while the run plays.
 pub const INTERVAL_MS: f64 = 100.0;
-/// Rows of the story that are shown at most, and how many are looked through when it is searched.
-const ROWS_SHOWN: usize = 120;
+/// Rows of the story that are shown until the reader asks for earlier ones, and how many are looked through when it is searched.
+pub(super) const ROWS_SHOWN: usize = 120;
 const ROWS_SEARCHED: usize = 20_000;
 
 /// Events of watches that are shown at most.
@@ -54,6 +54,12 @@ pub struct Snapshot {
     pub story: Vec<RowView>,
     /// The rows that the story shows.
     pub(crate) episodes: Rc<[Episode]>,
+    /// How many rows it shows at most.
+    pub(crate) story_rows: usize,
+    /// Up to when it lacks key moments, if the run has had too many.
+    pub(crate) thinned_until: Option<Time>,
+    /// The spans of time in which a branch has key moments.
+    pub(crate) busy: Vec<(Time, Time)>,
     /// What the service keeps.
     pub(crate) store: Option<Rc<Store>>,
     /// The event that is explained, and its causal past, newest first.
@@ -136,6 +142,9 @@ fn plain(player: &Player, view: &Rc<View>) -> Snapshot {
         suggestions: Vec::new(),
         story: Vec::new(),
         episodes: Rc::new([]),
+        story_rows: ROWS_SHOWN,
+        thinned_until: player.story_thinned_until(),
+        busy: player.busy_spans().filter(|_| crate::FULL).collect(),
         store: None,
         difference: None,
         why: None,
@@ -183,12 +192,12 @@ pub fn take(model: &mut Model, desk: &Desk, view: &Rc<View>) -> Snapshot {
     let player = model.player();
     let (story, episodes) = match desk.face {
         Face::Laboratory if crate::FULL && !desk.every_event => {
-            let episodes = player.episodes(view, ROWS_SHOWN);
+            let episodes = player.episodes(view, model.story_rows);
             let last = episodes.last().map(|episode| episode.row.clone());
             (Vec::from_iter(last), episodes)
         }
         face => {
-            let rows = story(player, desk);
+            let rows = story(player, desk, model.story_rows);
             let is_shown = crate::FULL && face.parts().is_none_or(|parts| parts.story);
             let episodes = is_shown.then(|| player.episodes_of(rows.clone()));
             (rows, episodes.unwrap_or_default())
@@ -198,6 +207,7 @@ pub fn take(model: &mut Model, desk: &Desk, view: &Rc<View>) -> Snapshot {
         state: view::state_of(player.world()),
         story,
         episodes: episodes.into(),
+        story_rows: model.story_rows,
         why,
         tree_of,
         tree: if tree_wanted {
@@ -281,16 +291,16 @@ fn offered(model: &Model, view: &View, target: Option<&Target>) -> Vec<Offer> {
         .unwrap_or_default()
 }
 
-fn story(player: &Player, desk: &Desk) -> Vec<RowView> {
+fn story(player: &Player, desk: &Desk, shown: usize) -> Vec<RowView> {
     let filter = &desk.filter;
     let reach = if filter.searches() {
         ROWS_SEARCHED
     } else {
-        ROWS_SHOWN
+        shown
     };
     let mut rows = player.story(filter.weight, reach);
     rows.retain(|row| filter.admits(&row.line));
-    let surplus = rows.len().saturating_sub(ROWS_SHOWN);
+    let surplus = rows.len().saturating_sub(shown);
     rows.drain(..surplus);
     rows
 }

@@ -50,8 +50,7 @@ impl Player {
     }
 
     fn why_stale(&self, answer: &Record, client: ClientId, number: u64) -> Option<String> {
-        let replayed = self.world().records().iter().rev();
-        let invoked = self.branch().journal.until(answer.event).chain(replayed).find(|it| {
+        let invoked = self.branch().moments.until(answer.event).find(|it| {
             it.who == answer.who
                 && it.event <= answer.event
                 && matches!(it.fact, Fact::Client(ClientFact::Invoked { number: own, .. }) if own == number)

@@ -1,6 +1,7 @@
 //! The story as requests, acts and incidents. The steps of the protocol are left to their [paths](super::Follower).
 
-use super::Player;
+pub(super) use super::act_words::request_of;
+use super::{Player, act_words};
 use crate::client::ClientFact;
 use crate::explain::{Explain, Weight};
 use crate::gist::FactKind;
@@ -13,22 +14,27 @@ use crate::spec::Ability;
 use crate::time::{Duration, Time};
 use crate::view::{
     About, ClientView, Episode, HistoryView, LineView, OperationView, Outcome, RequestId, RowView,
-    Subject, Tone, View, effect_words, is_heard, operations_of,
+    Subject, Tone, View, effect_words, is_heard, line_of, operations_of, partition_words,
 };
 use crate::zookeeper::Response;
 
 /// A row stands for so many facts at most, as a rule.
 const FACTS_PER_ROW: usize = 8;
+/// Of more campaigns than this in a row, the story tells only the latest of each server.
+const MAX_CAMPAIGNS: usize = 256;
 /// A recipe's request gets a row of its own once it has waited this long.
 const LONG_WAIT: Duration = Duration::from_millis(200);
+
+/// The subject of a sentence about a command that the reader has not given.
+const SCRIPT: &str = "the script";
 
 impl Player {
     /// The latest `rows` requests, acts and incidents up to now, oldest first. `view` is the view of this instant.
     pub fn episodes(&self, view: &View, rows: usize) -> Vec<Episode> {
-        let mut episodes = self.incidents(rows);
+        let (mut episodes, is_cut) = self.incidents(rows);
         let since = episodes
             .first()
-            .filter(|_| episodes.len() == rows)
+            .filter(|_| is_cut)
             .map_or(Time::ZERO, |first| first.row.line.time);
         let mut unclaimed: Vec<usize> = self.places_since(since).collect();
         // ZooKeeper's verdicts are in the view.
@@ -70,6 +76,12 @@ impl Player {
     pub fn episodes_of(&self, rows: Vec<RowView>) -> Vec<Episode> {
         let since = rows.first().map_or(Time::MAX, |row| row.line.time);
         let mut episodes: Vec<_> = rows.into_iter().map(Episode::of).collect();
+        for episode in &mut episodes {
+            let line = &episode.row.line;
+            let mut acts = self.records_of(line.event).filter(|act| act.who.is_none());
+            let own = acts.find(|act| line.who.is_none() && line_of(act).about == line.about);
+            episode.fact = own.map(|act| act.fact.clone());
+        }
         self.attribute(&mut episodes, &self.places_since(since).collect::<Vec<_>>());
         episodes
     }
@@ -79,26 +91,10 @@ impl Player {
         done.partition_point(|timed| timed.at < since)..done.len()
     }
 
-    /// The key moments without commits, and without the campaigns that an election has ended.
-    fn incidents(&self, rows: usize) -> Vec<Episode> {
-        let replayed = self.world().records();
-        let journal = self.branch().journal.until(self.world().event());
-        let records = journal
-            .take(if replayed.is_empty() { usize::MAX } else { 0 })
-            .chain(replayed.iter().rev());
-        let mut is_decided = false;
-        let told = records.filter(|record| is_heard(record, Weight::Turn)).filter(|record| {
-            let gist = record.fact.gist();
-            match gist.kind {
-                FactKind::Commit | FactKind::Defeat if gist.is_protocol => return false,
-                FactKind::Campaign | FactKind::Connection if gist.is_protocol => return !is_decided,
-                FactKind::Victory => is_decided = true,
-                // A campaign before a repair is an incident of its own.
-                _ => is_decided &= !matches!(&record.fact, Fact::World(fact) if !matches!(fact, WorldFact::ClientStarted { .. })),
-            }
-            true
-        });
-        let told: Vec<_> = told.take(rows * FACTS_PER_ROW).collect();
+    /// The latest rows of the key moments, and whether there may be earlier ones.
+    fn incidents(&self, rows: usize) -> (Vec<Episode>, bool) {
+        let told = shorten_campaigns(self.key_moments(), rows * FACTS_PER_ROW);
+        let is_cut = told.len() >= rows * FACTS_PER_ROW;
         let mut episodes = Vec::new();
         let mut changes = Vec::new();
         for folded in self.fold(&mut told.into_iter().rev(), Weight::Turn, rows) {
@@ -120,7 +116,44 @@ impl Player {
                 ..Episode::of(folded.row)
             });
         }
-        episodes.split_off(episodes.len().saturating_sub(rows))
+        let is_cut = is_cut || episodes.len() >= rows;
+        let latest = episodes.split_off(episodes.len().saturating_sub(rows));
+        (latest, is_cut)
+    }
+
+    /// The key moments that get a row, newest first: no commits, and no campaigns that an election has ended.
+    fn key_moments(&self) -> impl Iterator<Item = &Record> {
+        let mut is_decided = false;
+        let records = self.branch().moments.until(self.world().event());
+        records.filter(|record| is_heard(record, Weight::Turn)).filter(move |record| {
+            let gist = record.fact.gist();
+            match gist.kind {
+                FactKind::Commit if gist.is_protocol => return false,
+                FactKind::Defeat if gist.is_protocol => return self.campaign_before(record).is_some_and(|campaign| self.is_provoked(campaign)),
+                FactKind::Campaign | FactKind::Connection if gist.is_protocol => return !is_decided || self.is_provoked(record),
+                FactKind::Victory => is_decided = true,
+                // A campaign before a repair is an incident of its own.
+                _ => is_decided &= !matches!(&record.fact, Fact::World(fact) if !matches!(fact, WorldFact::ClientStarted { .. })),
+            }
+            true
+        })
+    }
+
+    fn campaign_before(&self, defeat: &Record) -> Option<&Record> {
+        let mut earlier = self.branch().moments.until(defeat.event);
+        earlier.find(|record| record.who == defeat.who && is_campaign(record))
+    }
+
+    /// Whether a command has made the candidate's timer run out. At time zero, scripts only choose their first leader that way.
+    fn is_provoked(&self, campaign: &Record) -> bool {
+        let events = campaign.cause.into_iter().chain([campaign.event]);
+        let mut causes = events.flat_map(|event| self.branch().moments.of(event));
+        causes.any(|cause| match cause.fact {
+            Fact::World(WorldFact::TimerSet { server, .. }) => {
+                cause.time > Time::ZERO && campaign.who == Some(server.into())
+            }
+            _ => false,
+        })
     }
 
     /// The writes that a server applied when it sent a watch event, unless they are key moments anyway.
@@ -152,7 +185,7 @@ impl Player {
         let line = &mut episode.row.line;
         let earlier = self
             .branch()
-            .journal
+            .moments
             .until(line.event)
             .take_while(|record| record.time >= id.invoked);
         let commit = earlier
@@ -176,15 +209,30 @@ impl Player {
             && (at == request.invoked || deed.is_delayed && at < request.invoked)
     }
 
-    /// Puts the script in the place of the reader, in the words for an act of the script.
-    pub(super) fn name_actor(&self, event: EventId, text: &mut String) {
+    /// Words an act of the script as the script's. `is_plain` says whether the line has the words of a key moment.
+    pub(super) fn name_actor(&self, record: &Record, is_plain: bool, line: &mut LineView) {
+        self.name_actor_of(record.event, &record.fact, is_plain, line);
+    }
+
+    fn name_actor_of(&self, event: EventId, fact: &Fact, is_plain: bool, line: &mut LineView) {
         let deeds = &self.branch().deeds;
         let deed = deeds.get(deeds.partition_point(|deed| deed.last < event));
         // In a live run, the reader's acts come back as lines of the recording.
-        if deed.is_some_and(|deed| deed.covers(event) && !deed.is_readers && !self.follows)
-            && let Some(rest) = text.strip_prefix("you ")
-        {
-            *text = format!("the script {rest}");
+        if self.follows || !deed.is_some_and(|deed| deed.covers(event) && !deed.is_readers) {
+            return;
+        }
+        let text = match fact {
+            Fact::World(WorldFact::Partitioned { groups })
+                if is_plain && let Some(text) = partition_words(SCRIPT, groups) =>
+            {
+                Some(text)
+            }
+            Fact::World(fact) => Some(fact.told_of(SCRIPT)),
+            Fact::Diagnosis(fact) => fact.told_of(SCRIPT),
+            _ => None,
+        };
+        if let Some(text) = text {
+            line.text = text;
         }
     }
 
@@ -255,7 +303,7 @@ impl Player {
         self.place_at_commit(episode, request);
         (episode.subject, episode.outcome) = (Subject::Request(request), Some(outcome));
         episode.is_asked = place.is_some();
-        episode.undo = place.filter(|place| self.branch().deeds[*place].is_readers);
+        episode.undo = place.filter(|place| self.can_undo(*place));
         // The request has started its client, and one row is enough for both.
         if let Some(deed) = place.map(|place| self.branch().deeds[place]) {
             episodes
@@ -273,66 +321,84 @@ impl Player {
         {
             let line = &mut episode.row.line;
             let place = deeds.partition_point(|deed| deed.last < line.event);
-            let Some(deed) = deeds.get(place).filter(|deed| deed.covers(line.event)) else {
+            if !deeds.get(place).is_some_and(|deed| deed.covers(line.event)) {
                 continue;
-            };
+            }
             episode.is_asked = line.who.is_none();
-            if deed.is_readers && undone != Some(place) && places.contains(&place) {
+            if self.can_undo(place) && undone != Some(place) && places.contains(&place) {
                 (episode.undo, undone) = (Some(place), Some(place));
             }
-            self.name_actor(line.event, &mut line.text);
+            if let Some(fact) = &episode.fact {
+                self.name_actor_of(line.event, fact, episode.row.exact.is_some(), line);
+            }
         }
     }
 
     /// Gives an act of the reader a row if it has none, so that every act can be undone.
     fn add_act(&self, episodes: &mut Vec<Episode>, place: usize) {
         let (deed, Timed { at, command }) = (self.branch().deeds[place], &self.commands()[place]);
-        if !deed.is_readers {
+        if !self.can_undo(place) {
             return;
         }
+        let actor = if deed.is_readers { "you" } else { SCRIPT };
         let own = episodes
-            .iter_mut()
-            .find(|episode| episode.undo == Some(place));
-        let asked = asker(command)
-            .map(|client| format!("you asked {client} for `{}`", request_of(command, client)));
-        match (own, asked) {
-            (Some(episode), Some(asked)) if episode.is_asked => episode.row.line.text = asked,
-            (Some(_), _) => {}
-            (None, asked) => episodes.push(Episode {
-                undo: Some(place),
-                is_asked: true,
-                ..Episode::of(row(
-                    deed.last,
-                    *at,
-                    None,
-                    asked.unwrap_or_else(|| format!("you ran `{command}`")),
-                ))
-            }),
-        }
+            .iter()
+            .position(|episode| episode.undo == Some(place));
+        let asked = act_words::asked(command).map(|asked| format!("{actor} {asked}"));
+        let is_move = matches!(
+            command,
+            Command::Client {
+                action: ClientAction::Connect { .. },
+                ..
+            }
+        );
+        let nth = match (own, asked) {
+            (Some(own), Some(asked)) if episodes[own].is_asked => {
+                episodes[own].row.line.text = asked;
+                return;
+            }
+            // That row only tells what the move has cost the client, so the move stands before it.
+            (Some(own), _) if is_move && !episodes[own].is_asked => {
+                episodes[own].undo = None;
+                own
+            }
+            (Some(_), _) => return,
+            (None, _) => episodes.len(),
+        };
+        let text = format!("{actor} {}", act_words::done(command));
+        let act = Episode {
+            undo: Some(place),
+            is_asked: true,
+            ..Episode::of(row(deed.last, *at, None, text))
+        };
+        episodes.insert(nth, act);
     }
 }
 
-/// The client that a command asks for an operation or a recipe.
-const fn asker(command: &Command) -> Option<ClientId> {
-    match command {
-        Command::Client {
-            client,
-            action:
-                ClientAction::Request(_)
-                | ClientAction::Recipe(_)
-                | ClientAction::Release { .. }
-                | ClientAction::Close,
-        }
-        | Command::Call { client, .. } => Some(*client),
-        _ => None,
-    }
+fn is_campaign(record: &Record) -> bool {
+    record.fact.gist().kind == FactKind::Campaign
 }
 
-/// A command without the name of its client.
-pub(super) fn request_of(command: &Command, client: ClientId) -> String {
-    let line = command.to_string();
-    let request = line.strip_prefix(&format!("client {client} "));
-    request.unwrap_or(&line).to_owned()
+/// At most `limit` of `records`, newest first, with long series of campaigns shortened.
+fn shorten_campaigns<'a>(
+    records: impl Iterator<Item = &'a Record>,
+    limit: usize,
+) -> Vec<&'a Record> {
+    let (mut kept, mut records) = (Vec::new(), records.peekable());
+    while kept.len() < limit && records.peek().is_some() {
+        let series = std::iter::from_fn(|| records.next_if(|record| is_campaign(record)));
+        let mut series: Vec<_> = series.collect();
+        if series.len() > MAX_CAMPAIGNS {
+            let mut candidates = Vec::new();
+            series.retain(|record| {
+                let is_latest = !candidates.contains(&record.who);
+                candidates.extend(is_latest.then_some(record.who));
+                is_latest
+            });
+        }
+        kept.extend(series.into_iter().chain(records.next()));
+    }
+    kept
 }
 
 /// A row that no fact tells.

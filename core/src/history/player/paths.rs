@@ -195,7 +195,7 @@ impl Follower {
             (Origin::Act, Some(moment)) => {
                 PathView::of_act(trace, world, moment, &|record, line| {
                     player.annotate(record, line);
-                    player.name_actor(record.event, &mut line.text);
+                    player.name_actor(record, true, line);
                 })
             }
             (Origin::Chain, Some(moment)) => PathView::of_moment(trace, world, moment),

@@ -6,6 +6,7 @@ use crate::explain::Weight;
 use crate::ids::EventId;
 use crate::script::{Command, Header};
 use crate::sim::{Record, World};
+use crate::time::Time;
 use crate::view::{
     Folded, HistoryView, InvariantView, LineView, RowView, Scope, VerdictView, View, ViolationView,
     WholeView, digest_of, fold_story, is_heard, state_of, suggestions_of,
@@ -21,7 +22,26 @@ impl Player {
             .records()
             .iter()
             .filter(move |record| record.event == event);
-        self.branch().journal.of(event).chain(replayed)
+        let mut known = self.branch().journal.of(event).chain(replayed).peekable();
+        let is_forgotten = known.peek().is_none();
+        known.chain(
+            self.branch()
+                .moments
+                .of(event)
+                .filter(move |_| is_forgotten),
+        )
+    }
+
+    /// The time up to which the story lacks key moments, because the branch has had more than
+    /// [`MAX_KEY_MOMENTS`](crate::history::MAX_KEY_MOMENTS).
+    pub fn story_thinned_until(&self) -> Option<Time> {
+        self.branch().moments.thinned_until()
+    }
+
+    /// The spans of time in which a branch has key moments, for all branches and in no order. Between them the run is quiet.
+    pub fn busy_spans(&self) -> impl Iterator<Item = (Time, Time)> {
+        let branches = self.branches.iter();
+        branches.flat_map(|branch| branch.moments.spans().iter().copied())
     }
 
     /// What the reader sees.
@@ -127,7 +147,12 @@ impl Player {
         const FACTS: usize = 8;
         let event = self.world().event();
         let replayed = self.world().records();
-        let told: Vec<&Record> = if replayed.is_empty() {
+        let told: Vec<&Record> = if least == Weight::Turn {
+            let told = self.branch().moments.until(event);
+            told.filter(|record| is_heard(record, least))
+                .take(rows * FACTS)
+                .collect()
+        } else if replayed.is_empty() {
             let told = self.branch().journal.until(event);
             told.filter(|record| is_heard(record, least))
                 .take(rows * FACTS)

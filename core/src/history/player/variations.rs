@@ -1,15 +1,82 @@
 //! Branches that repeat a run with one difference: without one act, or under other settings.
 
+use serde::{Deserialize, Serialize};
+
 use super::super::branch::{Branch, Moved};
 use super::{MAX_BRANCHES, Player, RunError};
 use crate::history::Timed;
-use crate::script::Command;
+use crate::script::{Command, Header, Protocol};
 use crate::time::Time;
 
 /// A command to be repeated, and whether the reader gave it.
 type Repeat = (Timed, bool);
 
+/// An undoing: the branch that it left, the branch that it went to, and how many commands that one had then.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub(super) struct Undone {
+    pub(super) from: usize,
+    pub(super) to: usize,
+    commands: usize,
+}
+
+/// Whether two headers give the same cluster, whichever release has recorded them.
+pub(super) fn is_same_cluster(one: &Header, other: &Header) -> bool {
+    let behaviour = one.behaviour;
+    *one == Header {
+        behaviour,
+        ..other.clone()
+    }
+}
+
+fn as_asked(branch: &Branch) -> impl Iterator<Item = (Time, Option<&Command>)> {
+    let commands = branch.recording.commands.iter().enumerate();
+    commands.map(|(place, timed)| (timed.at, branch.asked(place)))
+}
+
 impl Player {
+    /// Lets the reader undo the commands of the opened script, too. That suits a recording, whose commands were somebody's acts.
+    pub const fn let_undo_script(&mut self) {
+        self.undoes_script = true;
+    }
+
+    pub(super) fn can_undo(&self, place: usize) -> bool {
+        self.undoes_script || self.branch().deeds[place].is_readers
+    }
+
+    /// The place in [`Self::commands`] of the latest command up to now that can be undone.
+    pub fn last_undoable(&self) -> Option<usize> {
+        (0..self.commands_done()).rfind(|place| self.can_undo(*place))
+    }
+
+    /// Whether the reader has acted or opened a branch, so that the run is more than its script.
+    pub fn is_edited(&self) -> bool {
+        let deeds = &self.branches[0].deeds;
+        self.branches.len() > 1 || deeds.last().is_some_and(|deed| deed.is_readers)
+    }
+
+    /// Whether [`Self::undo`] has led to this branch, and the reader has not acted since.
+    pub fn can_redo(&self) -> bool {
+        let here = (self.current, self.commands().len());
+        let last = self.undone.last();
+        last.is_some_and(|undone| (undone.to, undone.commands) == here)
+    }
+
+    /// Returns to the branch that the latest [`Self::undo`] has left, at the same instant. Returns whether there is one.
+    pub fn redo(&mut self) -> bool {
+        let can_redo = self.can_redo();
+        let undone = self.undone.pop_if(|_| can_redo);
+        undone.inspect(|undone| self.join(undone.from)).is_some()
+    }
+
+    /// Goes to this instant on another branch, which grows if it is shorter.
+    fn join(&mut self, branch: usize) {
+        let now = self.now();
+        self.current = branch;
+        self.go_live();
+        self.advance(now.since(self.now()));
+        self.seek(now);
+    }
+
     /// The place in [`Self::commands`] of the reader's latest act up to now.
     pub fn last_act(&self) -> Option<usize> {
         let done = &self.branch().deeds[..self.commands_done()];
@@ -19,6 +86,20 @@ impl Player {
     /// Goes to the run of this branch's script without the command at `place`, at the same instant. The old branch is
     /// kept. Returns a sentence for each later command that is refused now.
     pub fn undo(&mut self, place: usize) -> Result<Vec<String>, RunError> {
+        let (from, continues) = (self.current, self.can_redo());
+        let refused = self.leave_out(place)?;
+        if !continues {
+            self.undone.clear();
+        }
+        self.undone.push(Undone {
+            from,
+            to: self.current,
+            commands: self.commands().len(),
+        });
+        Ok(refused)
+    }
+
+    fn leave_out(&mut self, place: usize) -> Result<Vec<String>, RunError> {
         let Some(undone) = self.commands().get(place) else {
             return Err(RunError::NotSo(format!(
                 "this branch has a command {}",
@@ -33,10 +114,7 @@ impl Player {
             branch.recording.commands == kept && branch.recording.header == *self.header()
         };
         if let Some(same) = self.branches.iter().position(is_same) {
-            self.current = same;
-            self.go_live();
-            self.advance(now.since(self.now()));
-            self.seek(now);
+            self.join(same);
             return Ok(Vec::new());
         }
         self.check_room()?;
@@ -49,21 +127,73 @@ impl Player {
     /// Opens a branch with the header of the script `header`, repeats this branch's commands on it at their times, and
     /// goes to the same instant. Returns a sentence for each command that is refused there.
     pub fn vary(&mut self, header: &str, name: &str) -> Result<Vec<String>, RunError> {
-        self.check_room()?;
-        let opened =
-            Self::open(header).map_err(|errors| RunError::Line(errors.errors[0].clone()))?;
-        let (now, end) = (self.now(), self.end());
+        let opened = Self::open_header(header)?;
         // Other settings may elect another server, so `crash leader` keeps its word.
         let all = self.repeats(0, |asked, _| asked);
-        self.branches
-            .extend(opened.branches.into_iter().map(|branch| Branch {
-                name: name.to_owned(),
-                from: Some((self.current as u32, Time::ZERO)),
-                ..branch
-            }));
-        self.current = self.branches.len() - 1;
-        self.go_live();
-        Ok(self.repeat(all, now, end))
+        self.repeat_on(opened, name, all)
+    }
+
+    /// Like [`Self::vary`], for a cluster that understands only the commands that `keeps` accepts. If a branch with that
+    /// header and these commands exists, the reader goes there, and so back to where an untouched crossing came from.
+    pub fn cross(
+        &mut self,
+        header: &str,
+        name: &str,
+        keeps: &dyn Fn(&Command) -> bool,
+    ) -> Result<Vec<String>, RunError> {
+        let opened = Self::open_header(header)?;
+        let mut kept = self.repeats(0, |asked, _| asked);
+        kept.retain(|(timed, _)| keeps(&timed.command));
+        let is_same = |branch: &Branch| {
+            is_same_cluster(&branch.recording.header, opened.header())
+                && as_asked(branch).eq(kept
+                    .iter()
+                    .map(|(timed, _)| (timed.at, Some(&timed.command))))
+        };
+        let origin = self.crossed_from(opened.header().protocol);
+        if let Some(same) = origin.or_else(|| self.branches.iter().rposition(is_same)) {
+            self.join(same);
+            return Ok(Vec::new());
+        }
+        self.repeat_on(opened, name, kept)
+    }
+
+    /// The branch that this one has left, if it runs `protocol` and has every command of this one.
+    fn crossed_from(&self, protocol: Protocol) -> Option<usize> {
+        let place = self.branch().from?.0 as usize;
+        let parent = &self.branches[place];
+        let mut theirs = as_asked(parent);
+        let has_all = as_asked(self.branch()).all(|own| theirs.any(|other| other == own));
+        (has_all && parent.recording.header.protocol == protocol).then_some(place)
+    }
+
+    /// Makes the current branch of another run a branch of this one, and goes to the place of that run's reader.
+    pub fn graft(&mut self, mut other: Self, name: &str) -> Result<(), RunError> {
+        self.check_room()?;
+        self.branches.push(Branch {
+            name: name.to_owned(),
+            from: Some((self.current as u32, Time::ZERO)),
+            inherited: 0,
+            ..other.branches.swap_remove(other.current)
+        });
+        (self.current, self.past) = (self.branches.len() - 1, other.past);
+        self.revision += 1;
+        Ok(())
+    }
+
+    fn open_header(header: &str) -> Result<Self, RunError> {
+        Self::open(header).map_err(|errors| RunError::Line(errors.errors[0].clone()))
+    }
+
+    fn repeat_on(
+        &mut self,
+        opened: Self,
+        name: &str,
+        commands: Vec<Repeat>,
+    ) -> Result<Vec<String>, RunError> {
+        let (now, end) = (self.now(), self.end());
+        self.graft(opened, name)?;
+        Ok(self.repeat(commands, now, end))
     }
 
     fn check_room(&self) -> Result<(), RunError> {

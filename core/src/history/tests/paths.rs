@@ -185,9 +185,9 @@ fn the_story_tells_the_script_from_the_reader_and_folds_the_protocol_away() {
             ("S1 becomes leader of term 1", None),
             ("the script crashed S3", None),
             ("you restarted S3", Some(1)),
-            ("you asked A for `recipe lock /lock`", Some(2)),
+            ("you asked A to take the lock /lock", Some(2)),
             ("A holds the lock /lock", None),
-            ("you asked B for `recipe lock /lock`", Some(3)),
+            ("you asked B to take the lock /lock", Some(3)),
             ("B waits for the lock /lock", None),
         ]
     );

@@ -61,10 +61,10 @@ impl World {
                 load.crowd.start(now, &mut load.agenda);
             }
         });
-        self.remark(match rate {
-            0 => "you stopped the load and its retries".to_owned(),
-            1 => "you set the load to 1 request a second".to_owned(),
-            _ => format!("you set the load to {rate} requests a second"),
+        self.remark_deed(match rate {
+            0 => "stopped the load and its retries".to_owned(),
+            1 => "set the load to 1 request a second".to_owned(),
+            _ => format!("set the load to {rate} requests a second"),
         });
         Ok(())
     }

@@ -28,7 +28,7 @@ use crate::zab::ZabFact;
 pub(crate) use alike::List;
 use alike::{Alike, alike, is_routine};
 use plain::Memory;
-pub(crate) use plain::effect_words;
+pub(crate) use plain::{effect_words, partition_words};
 
 /// How many rows back a fact may still join one that is alike.
 const REACH: usize = 16;

@@ -70,7 +70,7 @@ impl Memory {
     /// A key moment in words, where they differ from those of the step.
     pub(super) fn tell(&self, record: &Record) -> Option<Told> {
         if let Fact::World(WorldFact::Partitioned { groups }) = &record.fact {
-            return partition(groups);
+            return Some((partition_words("you", groups)?, None));
         }
         match (&record.fact, record.who?) {
             (
@@ -140,7 +140,7 @@ impl Memory {
 }
 
 /// `you cut S1 and A off from S2 and S3`.
-fn partition(groups: &[Vec<Endpoint>]) -> Option<Told> {
+pub(crate) fn partition_words(actor: &str, groups: &[Vec<Endpoint>]) -> Option<String> {
     let [one, other] = groups else {
         return None;
     };
@@ -149,10 +149,7 @@ fn partition(groups: &[Vec<Endpoint>]) -> Option<Told> {
     } else {
         (one, other)
     };
-    Some((
-        format!("you cut {} off from {}", List(few), List(many)),
-        None,
-    ))
+    Some(format!("{actor} cut {} off from {}", List(few), List(many)))
 }
 
 fn listed(servers: &[ServerId]) -> String {

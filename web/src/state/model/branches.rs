@@ -1,10 +1,14 @@
 //! The branches of a run: opening, naming and comparing them, undo, and other settings.
 
-use quorumscope_core::history::RunError;
+use std::collections::HashSet;
+
+use quorumscope_core::history::{Player, RunError};
+use quorumscope_core::script::{self, Protocol, Script, Step};
 use quorumscope_core::time::Duration;
 use quorumscope_core::view::Scope;
 
 use super::{Model, Notice};
+use crate::state::crossing;
 use crate::state::draft::Draft;
 
 /// What the name of a branch without acts begins with.
@@ -12,6 +16,10 @@ const UNNAMED: &str = "from ";
 /// How long a run with other settings goes on at most, to answer the requests that the old run has answered.
 const MAX_CATCH_UP: Duration = Duration::from_secs(1);
 const CATCH_UP_STEP: Duration = Duration::from_millis(2);
+
+fn name_under(protocol: Protocol) -> String {
+    format!("on {}", protocol.title())
+}
 
 impl Model {
     /// Goes to another branch, at the same instant where that has it.
@@ -76,7 +84,7 @@ impl Model {
 
     /// Goes to the run without the command at `place`, or without the reader's last act.
     pub(crate) fn undo(&mut self, place: Option<usize>) {
-        let Some(place) = place.or_else(|| self.player.last_act()) else {
+        let Some(place) = place.or_else(|| self.player.last_undoable()) else {
             return self.notify(Notice {
                 title: "There is nothing to undo.".to_owned(),
                 errors: vec!["You have not acted on this branch up to this instant.".to_owned()],
@@ -84,6 +92,62 @@ impl Model {
         };
         let outcome = self.player.undo(place);
         self.report("This act cannot be undone.", outcome);
+    }
+
+    /// Takes back the latest undo.
+    pub(crate) fn redo(&mut self) {
+        if self.player.redo() {
+            self.notices.clear();
+            self.before = None;
+        } else {
+            self.notify(Notice {
+                title: "There is nothing to redo.".to_owned(),
+                errors: vec![
+                    "Redo takes back an Undo, as long as you have not acted since.".to_owned(),
+                ],
+            });
+        }
+    }
+
+    /// Plays the same acts again under the other protocol of the service, on a branch that is named after it.
+    pub(crate) fn cross(&mut self, protocol: Protocol) {
+        if self.player.header().protocol == protocol {
+            return;
+        }
+        let crossing = crossing::under(protocol, &self.player.script_as_asked());
+        let title = format!("This run cannot go on under {}.", protocol.title());
+        let Script { header, steps } = match script::parse(&crossing.script) {
+            Ok(script) => script,
+            Err(errors) => {
+                let errors = vec![errors.to_string()];
+                return self.notify(Notice { title, errors });
+            }
+        };
+        let commands = steps.into_iter().filter_map(|step| match step.value {
+            Step::Command { command, .. } => Some(command),
+            _ => None,
+        });
+        let commands: HashSet<_> = commands.collect();
+        let outcome = self.player.cross(
+            &Script::new(header, Vec::new()).to_string(),
+            &name_under(protocol),
+            &|command| commands.contains(command),
+        );
+        let has_lost = outcome.is_ok() && !crossing.left.is_empty();
+        self.report(&title, outcome);
+        if has_lost {
+            self.notify(Notice {
+                title: format!("What {} does not have was left out.", protocol.title()),
+                errors: crossing.left,
+            });
+        }
+    }
+
+    /// Goes on with the twin of a comparison, as a branch of this run.
+    pub(crate) fn graft(&mut self, twin: Player) {
+        let name = name_under(twin.header().protocol);
+        let outcome = self.player.graft(twin, &name).map(|()| Vec::new());
+        self.report("The other run cannot become a branch.", outcome);
     }
 
     /// Plays the same acts again with the settings of `draft`, on a branch that is named after them.

@@ -6,6 +6,7 @@ use quorumscope_core::time::{Duration, Time};
 use super::{Model, Progress};
 use crate::state::beside;
 use crate::state::playback::{FIRST_SLICE, FRAME_BUDGET_MS, SLICE_MS, Speed};
+use crate::state::snapshot::ROWS_SHOWN;
 
 impl Model {
     /// Shows the next frame: simulates what is due at `now` on the window's `clock`. Says whether
@@ -96,6 +97,8 @@ impl Model {
             return;
         }
         self.player.go_on();
+        // A long story is too slow to follow a run that plays.
+        self.story_rows = ROWS_SHOWN;
         self.resume_performance();
         self.stop_at = None;
         self.paused_by_looking = false;
@@ -137,6 +140,12 @@ impl Model {
         if self.paused_by_looking {
             self.play();
         }
+    }
+
+    /// Pauses, and has the story reach further back.
+    pub(crate) fn show_earlier_rows(&mut self) {
+        self.pause();
+        self.story_rows *= 2;
     }
 
     /// Goes to an instant of the current branch.

@@ -1,0 +1,307 @@
+//! A whole run as data that can be stored: every branch as a script, the reader's place, and what Redo returns to.
+//!
+//! Stored archives outlive a release, so fields are only ever added, each with a default. Times are microseconds. Counts of
+//! moves only choose among the events of one instant, so an archive also opens after the behaviour has changed.
+
+use serde::{Deserialize, Serialize};
+
+use super::super::branch::{Branch, Moved};
+use super::variations::{Undone, is_same_cluster};
+use super::{MAX_BRANCHES, Player};
+use crate::digest::Digest;
+use crate::history::{Timed, figure};
+use crate::script::{self, Header, Script, Step};
+use crate::time::Time;
+use crate::view::digest_of;
+
+/// A whole run, as [`Player::archive`] writes it and a [`Restorer`] replays it.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct Archive {
+    /// The script that was opened. The first branch follows it.
+    source: String,
+    /// How many of its steps are done.
+    steps_done: usize,
+    /// Whether it waits for its reader.
+    waits: bool,
+    /// When the reader last answered one of its questions, and the place of that answer.
+    answer: Option<(u64, usize)>,
+    undoes_script: bool,
+    branches: Vec<ArchivedBranch>,
+    current: usize,
+    /// The time and the number of moves at the reader's place, unless that is the end of the branch.
+    past: Option<(u64, u64)>,
+    undone: Vec<Undone>,
+}
+
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+struct ArchivedBranch {
+    name: String,
+    /// Its recording, with each command as it was asked for.
+    script: String,
+    /// The places of the reader's commands in the recording, in order.
+    acts: Vec<usize>,
+    /// The branch that it left, and when.
+    from: Option<(u32, u64)>,
+    /// How many commands it shares with that branch.
+    inherited: usize,
+    moves: u64,
+}
+
+impl Archive {
+    /// The script that the run began with.
+    pub fn source(&self) -> &str {
+        &self.source
+    }
+}
+
+impl Player {
+    /// The whole run. Unlike [`Self::script`], this lets nothing happen.
+    pub fn archive(&self) -> Archive {
+        let first = &self.branches[0];
+        let prediction = first.program.prediction.as_ref();
+        let past = self.past.as_ref();
+        Archive {
+            source: self.source.to_string(),
+            steps_done: first.program.progress().0,
+            waits: first.waiting.is_some(),
+            answer: prediction.map(|made| (made.since.as_micros(), made.chosen)),
+            undoes_script: self.undoes_script,
+            branches: self.branches.iter().map(archived).collect(),
+            current: self.current,
+            past: past.map(|past| (past.world.now().as_micros(), past.moves)),
+            undone: self.undone.clone(),
+        }
+    }
+}
+
+fn archived(branch: &Branch) -> ArchivedBranch {
+    let end = &branch.frontier.cursor;
+    let word = |place, done| branch.asked(place).unwrap_or(done);
+    let (now, digest) = (end.world.now(), digest_of(&end.world));
+    let script = branch.recording.script_with(now, digest, Vec::new(), word);
+    let deeds = branch.deeds.iter().enumerate();
+    ArchivedBranch {
+        name: branch.name.clone(),
+        script: script.to_string(),
+        acts: deeds
+            .filter_map(|(place, deed)| deed.is_readers.then_some(place))
+            .collect(),
+        from: branch.from.map(|(parent, at)| (parent, at.as_micros())),
+        inherited: branch.inherited,
+        moves: end.moves,
+    }
+}
+
+/// The script of an archived branch, read.
+#[derive(Debug)]
+struct Plan {
+    /// The branch's cluster before anything has happened, as a script.
+    beginning: String,
+    header: Header,
+    commands: Vec<Timed>,
+    end: Time,
+    digest: Option<Digest>,
+}
+
+impl Plan {
+    fn read(text: &str) -> Result<Self, String> {
+        figure::apply(text, &[]).map_err(|notice| notice.errors.join(" "))?;
+        let Script { header, steps } = script::parse(text).map_err(|errors| errors.to_string())?;
+        let (mut commands, mut ending) = (Vec::new(), None);
+        for step in steps {
+            match step.value {
+                Step::Command {
+                    at: Some(at),
+                    command,
+                } => commands.push(Timed { at, command }),
+                Step::End { at, digest } => ending = Some((at, digest)),
+                _ => return Err(format!("line {} is no part of a recording", step.line)),
+            }
+        }
+        let (end, digest) = ending.ok_or("its script has no end")?;
+        let header = Header {
+            behaviour: None,
+            ..header
+        };
+        Ok(Self {
+            beginning: Script::new(header.clone(), Vec::new()).to_string(),
+            header,
+            commands,
+            end,
+            digest,
+        })
+    }
+}
+
+/// Replays an archive, one branch after the other, in slices of any length.
+#[derive(Debug)]
+pub struct Restorer {
+    archive: Archive,
+    plans: Vec<Plan>,
+    /// Its last branch is the one that is being replayed.
+    player: Player,
+    /// The place of the next command in that branch's plan.
+    next: usize,
+    is_done: bool,
+    differences: Vec<String>,
+}
+
+impl Restorer {
+    /// Checks an archive. The error says what is damaged.
+    pub fn new(archive: Archive) -> Result<Self, String> {
+        let count = archive.branches.len();
+        let exists = |undone: &Undone| undone.from < count && undone.to < count;
+        if count > MAX_BRANCHES || archive.current >= count || !archive.undone.iter().all(exists) {
+            return Err("it names a branch that does not exist".into());
+        }
+        let mut plans: Vec<Plan> = Vec::new();
+        for branch in &archive.branches {
+            let damaged = |why: &str| format!("the branch “{}”: {why}", branch.name);
+            let plan = Plan::read(&branch.script).map_err(|why| damaged(&why))?;
+            let fits = branch.from.map_or(plans.is_empty(), |(parent, at)| {
+                let parent = plans.get(parent as usize);
+                parent.is_some_and(|parent| Time::from_micros(at) <= parent.end)
+            });
+            if !fits || branch.inherited > plan.commands.len() {
+                return Err(damaged("it does not fit the branch that it left"));
+            }
+            plans.push(plan);
+        }
+        figure::apply(&archive.source, &[]).map_err(|notice| notice.errors.join(" "))?;
+        let player = Player::open(&archive.source).map_err(|errors| errors.to_string())?;
+        // The source gives the commands before the reader's first act.
+        let first_act = archive.branches[0].acts.first().copied();
+        Ok(Self {
+            next: first_act.unwrap_or(plans[0].commands.len()),
+            archive,
+            plans,
+            player,
+            is_done: false,
+            differences: Vec::new(),
+        })
+    }
+
+    /// Makes at most `moves` moves. Returns whether the whole run is there.
+    pub fn advance(&mut self, moves: u32) -> bool {
+        for _ in 0..moves {
+            if self.is_done {
+                break;
+            }
+            if !self.make_move() {
+                self.close_branch();
+            }
+        }
+        self.is_done
+    }
+
+    /// How much of the simulated time of all branches is replayed, in per cent.
+    pub fn percent(&self) -> u64 {
+        let (mut done, mut all) = (0, 0);
+        for (place, (stored, plan)) in self.archive.branches.iter().zip(&self.plans).enumerate() {
+            let from = Time::from_micros(stored.from.map_or(0, |(_, at)| at));
+            let replayed = self.player.branches.get(place);
+            done += replayed.map_or(0, |branch| branch.frontier.now().since(from).as_micros());
+            all += plan.end.since(from).as_micros();
+        }
+        (100 * done / all.max(1)).min(100)
+    }
+
+    /// Whether the last branch has got further.
+    fn make_move(&mut self) -> bool {
+        let place = self.player.branches.len() - 1;
+        let (stored, plan) = (&self.archive.branches[place], &self.plans[place]);
+        let branch = &mut self.player.branches[place];
+        let is_scripted = place == 0 && branch.program.progress().0 < self.archive.steps_done;
+        let command = plan.commands.get(self.next).filter(|_| !is_scripted);
+        let is_there = !is_scripted
+            && command.is_none()
+            && branch.frontier.now() >= plan.end
+            && branch.frontier.cursor.moves >= stored.moves
+            && (place > 0 || !self.archive.waits);
+        if is_there {
+            return false;
+        }
+        match branch.go_on(command.map_or(plan.end, |timed| timed.at)) {
+            Moved::On | Moved::Violation | Moved::Ended => return true,
+            Moved::Waits if is_scripted => {
+                let now = branch.frontier.now().as_micros();
+                let answer = self.archive.answer.filter(|(at, _)| *at == now);
+                return answer.is_some_and(|(_, chosen)| branch.answer(chosen))
+                    || branch.end_wait();
+            }
+            // Under another behaviour, the script may take longer than it did.
+            Moved::Idle if is_scripted => {
+                self.archive.steps_done = 0;
+                return true;
+            }
+            Moved::Waits | Moved::Idle => {}
+        }
+        let Some(Timed { at, command }) = command else {
+            return false;
+        };
+        match branch.act(command) {
+            Ok(_) => branch.attribute_last(stored.acts.binary_search(&self.next).is_ok()),
+            Err(why) => self.differences.push(format!("at {at} {command}: {why}")),
+        }
+        self.next += 1;
+        true
+    }
+
+    fn close_branch(&mut self) {
+        let place = self.player.branches.len() - 1;
+        let branch = &mut self.player.branches[place];
+        branch.name.clone_from(&self.archive.branches[place].name);
+        let digest = digest_of(&branch.frontier.cursor.world);
+        if self.plans[place].digest.is_some_and(|old| old != digest) {
+            let name = &branch.name;
+            let difference = format!("The branch “{name}” ends in another state than it did.");
+            self.differences.push(difference);
+        }
+        match self.open_branch(place + 1) {
+            Some(branch) => {
+                self.next = self.archive.branches[place + 1].inherited;
+                self.player.branches.push(branch);
+            }
+            None => self.is_done = true,
+        }
+    }
+
+    /// The beginning of an archived branch other than the first.
+    fn open_branch(&self, place: usize) -> Option<Branch> {
+        let (stored, plan) = (self.archive.branches.get(place)?, &self.plans[place]);
+        let (id, at) = stored.from?;
+        let (parent, at) = (&self.player.branches[id as usize], Time::from_micros(at));
+        if !is_same_cluster(&parent.recording.header, &plan.header) {
+            let opened = Player::open(&plan.beginning).ok()?.branches.pop()?;
+            let from = Some((id, Time::ZERO));
+            return Some(Branch { from, ..opened });
+        }
+        let commands = &parent.recording.commands;
+        let shared = &commands[..stored.inherited.min(commands.len())];
+        let mut cursor = parent.keyframes.before(at).cursor.clone();
+        cursor.world.observe(false);
+        while cursor.moves < parent.frontier.cursor.moves && cursor.replay(shared, at) {}
+        if cursor.moves == parent.frontier.cursor.moves && cursor.world.now() < at {
+            // No event is due by then, so this only moves the clock.
+            cursor.replay(shared, at);
+        }
+        Some(parent.fork(id, &cursor, String::new()))
+    }
+
+    /// The run as far as it is replayed, with the reader at the archived place. The sentences say how it differs from the
+    /// archived run, which happens only if the behaviour has changed or the archive was edited.
+    pub fn finish(self) -> (Player, Vec<String>) {
+        let (mut player, archive) = (self.player, self.archive);
+        player.undoes_script = archive.undoes_script;
+        if player.branches.len() == archive.branches.len() {
+            (player.current, player.undone) = (archive.current, archive.undone);
+        }
+        if let Some((time, moves)) = archive.past {
+            player.seek_move(moves);
+            if player.now().as_micros() != time {
+                player.seek(Time::from_micros(time));
+            }
+        }
+        (player, self.differences)
+    }
+}

@@ -1,0 +1,113 @@
+//! Archives, Redo, and the story of a long run.
+
+use super::paths::{episodes, played};
+use crate::explain::Weight;
+use crate::history::{Player, Restorer};
+use crate::time::{Duration, Time};
+use crate::view::digest_of;
+
+fn restored(player: &Player) -> Player {
+    let mut restorer = Restorer::new(player.archive()).unwrap();
+    while !restorer.advance(100) {}
+    assert_eq!(restorer.percent(), 100);
+    let (copy, differences) = restorer.finish();
+    assert_eq!(differences, [""; 0]);
+    assert_eq!(copy.archive(), player.archive());
+    assert_eq!(digest_of(copy.world()), digest_of(player.world()));
+    assert_eq!(episodes(&copy), episodes(player));
+    copy
+}
+
+fn texts(player: &Player) -> Vec<String> {
+    let rows = episodes(player).into_iter();
+    rows.map(|episode| episode.row.line.text).collect()
+}
+
+#[test]
+fn an_archive_gives_back_every_kind_of_branch_and_the_readers_place() {
+    let mut player = played(
+        "seed 5\nwait 400ms\ncrash S3",
+        "wait 1s; client A create /app; wait 200ms; crash leader; wait 700ms",
+    );
+    restored(&player);
+    player.seek(Time::from_millis(900));
+    player.run("isolate S2").unwrap();
+    player.run("wait 300ms").unwrap();
+    player.vary("seed 6\nservers 7", "servers 7").unwrap();
+    player.switch(0).unwrap();
+    player.undo(2).unwrap();
+    player.step_back();
+    let mut copy = restored(&player);
+    assert_eq!(copy.branches(), player.branches());
+    assert!(copy.redo() && player.redo());
+    assert_eq!(copy.script(), player.script());
+}
+
+#[test]
+fn an_archive_gives_back_a_lesson_where_it_waits() {
+    let ask = "ask \"Who?\" choice \"S1\" if S1 leader choice \"Another\" if not S1 leader";
+    let mut player = Player::open(&format!("wait 10ms\n{ask}\nuntil leader\npause")).unwrap();
+    for _ in 0..2 {
+        player.advance(Duration::from_secs(1));
+        let copy = restored(&player);
+        assert!(copy.waiting().is_some());
+        assert_eq!(copy.prediction(), player.prediction());
+        player.answer(1);
+    }
+}
+
+#[test]
+fn redo_takes_back_each_undo_until_the_reader_acts() {
+    let mut player = played("", "wait 1s; crash S1; wait 10ms; crash S2; wait 10ms");
+    let whole = player.script();
+    assert!(!player.redo());
+    player.undo(1).unwrap();
+    player.undo(0).unwrap();
+    assert!(player.redo() && player.redo() && !player.redo());
+    assert_eq!(player.script(), whole);
+    player.undo(1).unwrap();
+    player.run("crash S3").unwrap();
+    assert!(!player.can_redo());
+}
+
+#[test]
+fn the_story_keeps_its_rows_when_the_journal_has_forgotten_them() {
+    let mut player = played(
+        "seed 5",
+        "wait 1s; crash S1; wait 1s; client A recipe lock /l; client B recipe lock /l; wait 1s",
+    );
+    let (rows, moments) = (texts(&player), player.story(Weight::Turn, 100));
+    player.advance(Duration::from_secs(1_500));
+    assert_ne!(player.lines(usize::MAX).last().unwrap().event.number(), 0);
+    assert_eq!(texts(&player), rows);
+    assert_eq!(player.story(Weight::Turn, 100), moments);
+    assert!(player.previous_turn() && player.now() > Time::from_millis(2_000));
+    assert_eq!(texts(&player), rows);
+}
+
+#[test]
+fn endless_campaigns_do_not_push_acts_out_of_the_story() {
+    let player = played("seed 5", "wait 1s; isolate S3; wait 600s");
+    let texts = texts(&player);
+    assert!(
+        texts.contains(&"you cut every link of S3".into()),
+        "{texts:?}"
+    );
+}
+
+#[test]
+fn a_rival_that_the_reader_lets_stand_is_told_with_its_defeat() {
+    let player = played(
+        "seed 5",
+        "until S1 candidate; wait 5ms; timeout S5; wait 300ms; client A open S2; wait 100ms; client A connect S3",
+    );
+    let story = texts(&player).join("\n");
+    for words in [
+        "you made the election timer of S5 run out",
+        "S5 stands for election",
+        "S5 loses the election",
+        "you asked A to move to S3",
+    ] {
+        assert!(story.contains(words), "{words}: {story}");
+    }
+}

@@ -1,0 +1,145 @@
+// What only the browser can do for the laboratory's runs: the tab's history, the closing page, and files.
+// `web/src/app/runs.rs` decides what is stored, and when.
+
+import { decodeText } from "./decode.js";
+import { showScenario } from "./scenario.js";
+
+// A script has at most 8 MiB, and UTF-16 doubles that.
+const MAX_FILE_BYTES = 16 * 1024 * 1024 + 2;
+
+/**
+ * @typedef {object} Handle
+ * @property {(stores: boolean) => void} keepRuns
+ * @property {(slot: string, id: string | undefined, needsSource: boolean) => boolean} resumeRun
+ * @property {() => void} storeRun
+ * @property {(name: string, text: string) => void} openFile
+ * @property {(name: string, why: string) => void} refuseFile
+ */
+
+/** @returns {{ slot: string, id: string | null } | undefined} The run that the present entry of the history names. */
+function stamped() {
+  const stamp = history.state?.quorumscope;
+  return typeof stamp?.slot === "string" ? stamp : undefined;
+}
+
+// A browser may keep the state of an entry when the same address is opened anew.
+function isReturning() {
+  const [navigation] = /** @type {PerformanceNavigationTiming[]} */ (performance.getEntriesByType("navigation"));
+  return navigation?.type !== "navigate";
+}
+
+/** @param {Event} event */
+const detailOf = (event) => /** @type {CustomEvent} */ (event).detail;
+
+export class Runs {
+  #host;
+  #scope;
+  /** @type {Handle | undefined} */
+  #handle;
+  /** @type {AbortController | undefined} */
+  #listening;
+  #stores = false;
+  /** @type {[slot: string, id: string | null, hasLeftAddress: boolean] | undefined} */
+  #stamp;
+
+  /**
+   * @param {HTMLElement} host
+   * @param {HTMLElement} scope The part of its shadow that holds everything.
+   */
+  constructor(host, scope) {
+    this.#host = host;
+    this.#scope = scope;
+  }
+
+  /**
+   * Begins to keep the runs of a laboratory. Returns whether a stored run takes the place of the one in the address.
+   * @param {Handle} handle
+   * @param {boolean} needsSource Whether the script comes from a file, which its author may have changed since.
+   */
+  start(handle, needsSource) {
+    this.#handle = handle;
+    this.#stores = this.#host.hasAttribute("data-stores-runs") && parent === window;
+    handle.keepRuns(this.#stores);
+    const { signal } = (this.#listening = new AbortController());
+    /** @type {(target: EventTarget, name: string, listener: (event: any) => void) => void} */
+    const listen = (target, name, listener) => target.addEventListener(name, listener, { signal });
+    listen(this.#scope, "choose-file", () => this.#choose());
+    listen(this.#scope, "save-file", (event) => save(detailOf(event)));
+    for (const name of ["dragover", "dragleave", "drop"]) listen(this.#host, name, (event) => this.#drag(event));
+    if (!this.#stores) return false;
+    listen(this.#scope, "stamp", (event) => ((this.#stamp = detailOf(event)), this.restamp()));
+    listen(window, "pagehide", () => handle.storeRun());
+    listen(document, "visibilitychange", () => document.hidden && handle.storeRun());
+    listen(window, "popstate", () => this.#resume(false));
+    return isReturning() && this.#resume(needsSource);
+  }
+
+  stop() {
+    this.#handle?.storeRun();
+    this.#listening?.abort();
+    this.#handle = this.#stamp = undefined;
+    this.#stores = false;
+  }
+
+  // Whether the present entry of the history has a run of its own, which goes before the link in its address.
+  #hasResumed = false;
+  get hasResumed() {
+    return this.#hasResumed;
+  }
+
+  /** @param {boolean} needsSource */
+  #resume(needsSource) {
+    const stamp = stamped();
+    const id = typeof stamp?.id === "string" ? stamp.id : undefined;
+    this.#hasResumed = Boolean(stamp && this.#handle?.resumeRun(stamp.slot, id, needsSource));
+    return this.#hasResumed;
+  }
+
+  // Has the present entry of the history name the run, and takes a link out of the address once the run has left it.
+  restamp() {
+    if (!this.#stamp) return;
+    const [slot, id, hasLeftAddress] = this.#stamp;
+    try {
+      history.replaceState({ ...history.state, quorumscope: { slot, id } }, "");
+      if (hasLeftAddress && location.hash.startsWith("#run=")) showScenario("");
+    } catch {
+      // Browsers limit how often a page may do this. The run is still among the recent ones.
+    }
+  }
+
+  #choose() {
+    const input = Object.assign(document.createElement("input"), { type: "file" });
+    input.addEventListener("change", () => this.#open([...(input.files ?? [])]));
+    input.click();
+  }
+
+  /** @param {DragEvent} event */
+  #drag(event) {
+    if (!event.dataTransfer?.types.includes("Files")) return;
+    event.preventDefault();
+    this.#scope.toggleAttribute("data-dropping", event.type === "dragover");
+    if (event.type === "drop") this.#open([...event.dataTransfer.files]);
+  }
+
+  /** @param {File[]} files */
+  async #open([file, ...more]) {
+    if (!file) return;
+    /** @param {string} why */
+    const refuse = (why) => this.#handle?.refuseFile(file.name, why);
+    if (more.length > 0) return refuse(`You dropped ${more.length + 1} files. Drop one at a time.`);
+    if (file.size > MAX_FILE_BYTES) return refuse(`It has ${Math.ceil(file.size / 2 ** 20)} MiB, and a script has at most 8 MiB.`);
+    const bytes = await file.arrayBuffer().catch(() => undefined);
+    if (!bytes) return refuse("The browser cannot read it. It may be a folder.");
+    const text = decodeText(new Uint8Array(bytes));
+    if (text === undefined) return refuse("It is damaged or not plain text. Save it as UTF-8.");
+    this.#handle?.openFile(file.name, text);
+  }
+}
+
+/** @param {[name: string, text: string]} file */
+function save([name, text]) {
+  // With the type text/plain, some browsers append .txt to the name.
+  const href = URL.createObjectURL(new Blob([text], { type: "application/octet-stream" }));
+  Object.assign(document.createElement("a"), { href, download: name }).click();
+  URL.revokeObjectURL(href);
+}

@@ -1,0 +1,225 @@
+//! The run as the reader's document: reload, Back, other systems, tabs, and storage that fails.
+
+use crate::page::Page;
+use serde_json::{Value, json};
+
+const RECENT: &str = "Object.keys(localStorage).filter(key => key.startsWith('quorumscope.run:'))";
+
+/// A run with three acts, of which the last is undone, and with its reader in the past.
+pub(super) fn worked() -> Page {
+    let (page, leader) = Page::led();
+    for line in ["client A create /app", "crash leader", "cut S1 S2"] {
+        page.run(line);
+        page.advance(400);
+    }
+    page.click(".undo-last");
+    page.see("[data-branch='1'][aria-pressed=true]");
+    page.ask("cluster.seek(cluster.time - 100)");
+    page.see(&format!("[data-server={leader}][data-up=false]"));
+    page
+}
+
+/// All that must survive: the cluster, the branches, the acts that can be undone, and Redo.
+pub(super) fn document(page: &Page) -> Value {
+    page.wait_until("!$('.opening')");
+    page.next_frame();
+    page.ask(
+        "[cluster.view(), cluster.playing, $$('[data-branch]').map(lane => [lane.title, lane.ariaPressed]),
+          $$('[data-undo]').map(undo => undo.ariaLabel), $('.redo').ariaDisabled]",
+    )
+}
+
+/// Does something that leaves the page, and waits for the laboratory that comes.
+#[track_caller]
+fn navigate(page: &Page, statement: &str) {
+    page.execute(&format!("window.isOld = true; {statement}"), &[]);
+    page.wait_until("!window.isOld");
+    page.ready();
+}
+
+#[track_caller]
+fn reload(page: &Page) {
+    navigate(page, "location.reload()");
+}
+
+fn script(page: &Page) -> String {
+    page.ask("cluster.script").as_str().unwrap().to_owned()
+}
+
+#[test]
+fn a_reload_and_back_keep_acts_branches_place_and_redo() {
+    let page = worked();
+    let before = document(&page);
+    reload(&page);
+    assert_eq!(document(&page), before);
+
+    // A page with this listener does not stay in the browser's page cache.
+    page.execute("addEventListener('unload', () => {})", &[]);
+    page.open("example.html");
+    navigate(&page, "history.back()");
+    assert_eq!(document(&page), before);
+
+    assert!(!script(&page).contains("cut S1 S2"));
+    page.press("Control+Shift+z");
+    page.see(".redo[aria-disabled=true]");
+    assert!(script(&page).contains("cut S1 S2"));
+    page.press("Control+z");
+    page.click(".redo[aria-disabled=false]");
+    page.see("[data-branch='0'][aria-pressed=true]");
+}
+
+#[test]
+fn another_protocol_is_a_branch_and_another_system_keeps_the_run() {
+    let page = worked();
+    let (before, time) = (document(&page), page.ask("cluster.time"));
+    page.choose("[data-picker=system]", "etcd");
+    page.wait_until("$('quorum-scope').view().protocol === 'etcd'");
+    page.choose("[data-picker=system]", "raft");
+    assert_eq!(document(&page), before);
+
+    page.click("[data-protocol=zab]");
+    page.reads("[data-branch='2'][aria-pressed=true]", "on Zab");
+    assert_eq!(page.ask("cluster.time"), time);
+    page.press("l");
+    page.run("client B create /more");
+    let on_zab = script(&page);
+    for line in ["protocol zab", "create /app", "create /more"] {
+        assert!(on_zab.contains(line), "{line}: {on_zab}");
+    }
+    page.click("[data-branch='0']");
+    page.see("[data-protocol=raft][aria-pressed=true]");
+    assert!(script(&page).contains("cut S1 S2"));
+}
+
+#[test]
+fn an_address_opened_anew_gives_its_own_run_and_the_old_one_is_recent() {
+    let page = worked();
+    let before = document(&page);
+    navigate(&page, "location.assign(location.href)");
+    assert_eq!(
+        page.ask("[cluster.time, $$('[data-branch]').length]"),
+        json!([0, 0])
+    );
+    page.click(".runs-menu > summary");
+    page.reads("[data-recent]", "2 commands · 2 branches");
+    page.click("[data-recent]");
+    assert_eq!(document(&page), before);
+
+    page.pick("runs-menu", "Start a new run");
+    page.click(".runs-menu > summary");
+    page.click(".runs-menu .remove");
+    page.wait_until(&format!("{RECENT}.length === 0 && !$('[data-recent]')"));
+}
+
+#[test]
+fn a_link_has_undo_and_leaves_the_address_when_the_run_leaves_it() {
+    let page = worked();
+    let (before, link) = (document(&page), page.ask("cluster.link"));
+    page.execute("location.hash = new URL(arguments[0]).hash", &[link]);
+    page.wait_until("!$('[data-branch]')");
+    assert_eq!(page.view(), before[0]);
+    assert_eq!(page.eval("location.hash.slice(0, 5)"), "#run=");
+    page.click("[data-undo='1']");
+    page.wait_until("location.hash === ''");
+    assert!(!script(&page).contains("crash"));
+    page.execute("history.back()", &[]);
+    page.reads("[data-branch='1']", "without cut");
+    assert_eq!(document(&page), before);
+}
+
+#[test]
+fn two_tabs_with_one_run_both_keep_their_acts() {
+    let page = worked();
+    page.wait_until(&format!("{RECENT}.length === 1"));
+    // A tab that a page opens gets a copy of that page's session, as a duplicated tab does.
+    page.execute("window.other = open(location.href)", &[]);
+    let other = "other.document.querySelector('quorum-scope')";
+    page.wait_until(&format!("{other}?.dataset.ready === ''"));
+    for control in [".runs-menu > summary", "[data-recent]"] {
+        let control = format!("{other}.shadowRoot.querySelector('{control}')");
+        page.wait_until(&format!("{control} !== null"));
+        page.execute(&format!("{control}.click()"), &[]);
+    }
+    page.wait_until(&format!("{other}.time > 0"));
+    let has = |line| format!("{RECENT}.some(key => localStorage[key].includes('{line}'))");
+    page.execute(&format!("{other}.run('client C create /there')"), &[]);
+    page.wait_until(&has("/there"));
+    page.execute("other.close()", &[]);
+    page.run("client C create /here");
+    page.wait_until(&has("/here"));
+    assert_eq!(page.eval(&has("/there")), true);
+    reload(&page);
+    document(&page);
+    assert!(script(&page).contains("/here") && !script(&page).contains("/there"));
+}
+
+#[test]
+fn figures_and_embedded_laboratories_store_nothing() {
+    let page = Page::blank();
+    let stored = "[localStorage.length, sessionStorage.length, history.state]";
+    for path in ["embed.html?show=laboratory", "laboratory.html?show=ring"] {
+        page.open(&format!("{path}&paused"));
+        page.ready();
+        page.run("crash S1");
+        page.ask("cluster.load('servers 3')");
+        page.run("crash S2");
+        reload(&page);
+        assert!(!script(&page).contains("crash"), "{path}");
+        assert_eq!(page.eval(stored), json!([0, 0, null]), "{path}");
+    }
+}
+
+#[test]
+fn full_or_denied_storage_gets_a_notice_and_the_page_goes_on() {
+    let deny = "for (const name of ['localStorage', 'sessionStorage']) Object.defineProperty(window, name, { get() { throw new Error('denied'); } })";
+    let fill = "for (let size = 1 << 22, key = 0; size >= 1; ) try { localStorage[key++] = 'x'.repeat(size); } catch { size >>= 1; }";
+    for (source, words) in [(deny, "does not let this page store"), (fill, "is full")] {
+        let page = Page::blank();
+        let script_on_load = json!({ "source": source });
+        page.devtools("Page.addScriptToEvaluateOnNewDocument", &script_on_load);
+        page.open("laboratory.html?paused");
+        page.ready();
+        page.run("crash S2");
+        page.reads(".notice", words);
+        page.choose("[data-picker=system]", "etcd");
+        page.choose("[data-picker=system]", "raft");
+        page.see("[data-server=S2][data-up=false]");
+    }
+}
+
+#[test]
+fn a_damaged_run_gets_a_notice_and_that_of_a_later_release_stays() {
+    const LATER: &str = r#"{"version":2,"anything":[]}"#;
+    let page = Page::still();
+    page.run("crash S2");
+    page.wait_until(&format!("{RECENT}.length === 1"));
+    page.execute(
+        "for (const store of [localStorage, sessionStorage]) for (const key of Object.keys(store)) store[key] = store[key].slice(0, 200);
+         localStorage['quorumscope.run:later'] = arguments[0];",
+        &[json!(LATER)],
+    );
+    reload(&page);
+    page.reads(".notice", "It is damaged");
+    page.click(".runs-menu > summary");
+    page.click("[data-recent=later]");
+    page.wait_until("$$('.notice').some(notice => notice.textContent.includes('format 2'))");
+
+    page.ask("[...Array(25).keys()].forEach(seed => (cluster.load(`seed ${seed}`), cluster.run('crash S1')))");
+    assert_eq!(page.eval(&format!("{RECENT}.length")), 21);
+    assert_eq!(page.eval("localStorage['quorumscope.run:later']"), LATER);
+}
+
+#[test]
+fn a_run_in_the_first_stored_format_opens() {
+    let page = Page::still();
+    let record = include_str!("../../data/stored-run-1.json");
+    page.execute(
+        "localStorage['quorumscope.run:old'] = arguments[0]",
+        &[json!(record)],
+    );
+    page.click(".runs-menu > summary");
+    page.click("[data-recent=old]");
+    page.see(".redo[aria-disabled=false]");
+    assert_eq!(document(&page)[2].as_array().unwrap().len(), 3);
+    assert!(script(&page).contains("client A create /app"));
+}

@@ -1,0 +1,175 @@
+//! Undo, Redo and the menu "My runs".
+
+use quorumscope_core::view::Subject;
+use wasm_bindgen::JsCast;
+use wasm_bindgen::JsValue;
+use web_sys::{Element, HtmlElement};
+use yew::prelude::*;
+
+use super::parts::icon;
+use super::pickers::system_title;
+use crate::state::action::Action;
+use crate::state::library::record::{Head, Unreadable};
+use crate::state::library::{Entry, MAX_RUNS};
+use crate::state::scenarios::{PLAIN, SCENARIOS};
+use crate::widgets::popover::Popover;
+
+/// Arrows that turn back and forth.
+const UNDO: &str = "M5 1v2.6h3.5a4.4 4.4 0 0 1 0 8.8H5v-1.7h3.5a2.7 2.7 0 0 0 0-5.4H5V8L1 4.5z";
+const REDO: &str = "M9 1v2.6H5.5a4.4 4.4 0 0 0 0 8.8H9v-1.7H5.5a2.7 2.7 0 0 1 0-5.4H9V8l4-3.5z";
+
+/// What the reader asks of the run as a document. [`Action`] is public, and cannot gain variants.
+#[derive(Clone, PartialEq, Debug)]
+pub(crate) enum Request {
+    Redo,
+    New,
+    /// Open or remove the recent run with this id.
+    Open(String),
+    Remove(String),
+    StopOpening,
+    ChooseFile,
+    SaveFile,
+    /// Show more of the story.
+    EarlierRows,
+    /// Of the rows with this subject, the reader has clicked the one at this place.
+    Row(Subject, usize),
+}
+
+/// The laboratory's context. Figures and the live laboratory have none.
+#[derive(Clone, PartialEq)]
+pub(crate) struct Controls {
+    pub(crate) can_undo: bool,
+    pub(crate) can_redo: bool,
+    /// Whether runs are kept in the browser's storage, or only in memory; none if they are not kept.
+    pub(crate) stores: Option<bool>,
+    pub(crate) on: Callback<Request>,
+    pub(crate) list: Callback<(), Vec<Entry>>,
+}
+
+#[derive(Properties, PartialEq)]
+pub(super) struct Props {
+    pub(super) on: Callback<Action>,
+}
+
+#[function_component]
+pub(super) fn RunControls(props: &Props) -> Html {
+    let controls = use_context::<Option<Controls>>().flatten();
+    // The list is read when the menu opens, so it does not change under the pointer.
+    let entries = use_state(Vec::new);
+    let Some(controls) = controls else {
+        return Html::default();
+    };
+    let ask = |request: Request| controls.on.reform(move |_: MouseEvent| request.clone());
+    let read = {
+        let (entries, list) = (entries.clone(), controls.list.clone());
+        move |event: MouseEvent| {
+            if event.target_unchecked_into::<Element>().tag_name() == "SUMMARY" {
+                entries.set(list.emit(()));
+            }
+        }
+    };
+    let row = |entry: &Entry| {
+        let (entries, on, id) = (entries.clone(), controls.on.clone(), entry.id.clone());
+        let remove = Callback::from(move |event: MouseEvent| {
+            keep_focus(&event);
+            on.emit(Request::Remove(id.clone()));
+            let others = entries.iter().filter(|other: &&Entry| other.id != id);
+            entries.set(others.cloned().collect());
+        });
+        row(entry, ask(Request::Open(entry.id.clone())), remove)
+    };
+    html! {
+        <div class="run-controls" onclick={read}>
+            <button type="button" class="undo-last" aria-label="Undo the last act" title="Undo the last act (Ctrl Z)" aria-disabled={(!controls.can_undo).to_string()}
+                onclick={props.on.reform(|_: MouseEvent| Action::Undo(None))}>{ icon(UNDO) }</button>
+            <button type="button" class="redo" aria-label="Redo" title="Redo (Ctrl Shift Z)" aria-disabled={(!controls.can_redo).to_string()} onclick={ask(Request::Redo)}>{ icon(REDO) }</button>
+            if let Some(stores) = controls.stores {
+                <Popover class="runs-menu" label="My runs">
+                    // A narrow header has no room for the two buttons.
+                    <button type="button" class="narrow" disabled={!controls.can_undo} onclick={props.on.reform(|_: MouseEvent| Action::Undo(None))}>{ "Undo the last act" }</button>
+                    <button type="button" class="narrow" disabled={!controls.can_redo} onclick={ask(Request::Redo)}>{ "Redo" }</button>
+                    <button type="button" onclick={ask(Request::New)}>{ "Start a new run" }</button>
+                    <button type="button" title="You can also drop a .scope file on the laboratory" onclick={ask(Request::ChooseFile)}>{ "Open a file" }</button>
+                    <button type="button" onclick={ask(Request::SaveFile)}>{ "Save as a file" }</button>
+                    if !entries.is_empty() {
+                        <ul aria-label="Recent runs">{ for entries.iter().map(row) }</ul>
+                    }
+                    <p>{ if stores {
+                        format!("This browser keeps the last {MAX_RUNS} runs in which you have acted.")
+                    } else {
+                        "Your runs stay here until you leave this page.".to_owned()
+                    } }</p>
+                </Popover>
+            }
+        </div>
+    }
+}
+
+/// Moves the focus from a button that is about to go to the head of its menu.
+fn keep_focus(event: &MouseEvent) {
+    let menu = event.target_unchecked_into::<Element>().closest("details");
+    let summary = menu
+        .ok()
+        .flatten()
+        .and_then(|menu| menu.first_element_child());
+    let _ = summary.map(|summary| summary.unchecked_into::<HtmlElement>().focus());
+}
+
+fn row(entry: &Entry, open: Callback<MouseEvent>, remove: Callback<MouseEvent>) -> Html {
+    let (title, details) = match &entry.head {
+        Ok(head) => (title(head), details(head, entry.is_current)),
+        Err(Unreadable::Later(_)) => ("A run of a later release".to_owned(), String::new()),
+        Err(Unreadable::Damaged(_)) => ("A damaged run".to_owned(), String::new()),
+    };
+    let stays = entry.is_current || matches!(entry.head, Err(Unreadable::Later(_)));
+    html! {
+        <li key={entry.id.clone()}>
+            <button type="button" data-recent={entry.id.clone()} aria-current={entry.is_current.then_some("true")} onclick={(!entry.is_current).then_some(open)}>
+                <b>{ &title }</b>
+                if let Some(last) = entry.head.as_ref().ok().and_then(|head| head.last.as_ref()) {
+                    <code>{ last }</code>
+                }
+                <small>{ details }</small>
+            </button>
+            if !stays {
+                <button type="button" class="remove" data-stays="" aria-label={format!("Remove: {title}")} title="Remove this run" onclick={remove}>{ "×" }</button>
+            }
+        </li>
+    }
+}
+
+fn counted(count: usize, one: &str, many: &str) -> String {
+    format!("{count} {}", if count == 1 { one } else { many })
+}
+
+fn title(head: &Head) -> String {
+    let file = head.scenario.as_deref();
+    let mut scenarios = SCENARIOS.iter().filter(|known| known.title != PLAIN);
+    if let Some(scenario) = scenarios.find(|known| Some(known.file) == file) {
+        return scenario.title.to_owned();
+    }
+    let system = head.protocol().map_or(head.protocol.clone(), system_title);
+    format!(
+        "{system}, {}",
+        counted(head.servers.into(), "server", "servers")
+    )
+}
+
+/// `3 commands · 2 branches · 5 Jan, 14:02`
+#[expect(
+    clippy::cast_precision_loss,
+    reason = "a double holds a date to the millisecond"
+)]
+fn details(head: &Head, is_current: bool) -> String {
+    let mut parts = vec![counted(head.commands, "command", "commands")];
+    parts.extend((head.branches > 1).then(|| format!("{} branches", head.branches)));
+    if is_current {
+        parts.push("open now".to_owned());
+    } else {
+        let format = r#"{"day":"numeric","month":"short","hour":"2-digit","minute":"2-digit"}"#;
+        let options = js_sys::JSON::parse(format).unwrap_or(JsValue::UNDEFINED);
+        let date = js_sys::Date::new(&(head.saved as f64).into());
+        parts.push(date.to_locale_string("en-GB", &options).into());
+    }
+    parts.join(" · ")
+}

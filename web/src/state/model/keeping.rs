@@ -1,0 +1,144 @@
+//! The run as the reader's document: it is stored when it changes, and before another takes its place.
+
+use super::opening::Opening;
+use super::{Model, Notice};
+use crate::state::library::record::{Head, Record, VERSION, Watching};
+use crate::state::library::{Entry, Library, MAX_RUN_BYTES};
+use crate::state::scenarios::{PLAIN, SCENARIOS};
+
+/// What a laboratory needs to keep its runs.
+pub(crate) struct Keeping {
+    pub(crate) library: Library,
+    /// The title of the scenario that runs.
+    pub(crate) scenario: Option<&'static str>,
+    /// Whether the page's address has led to this run.
+    pub(crate) is_addressed: bool,
+    /// Whether another run was opened, and the desk has yet to follow.
+    pub(crate) is_fresh: bool,
+    pub(super) opening: Option<Opening>,
+}
+
+pub(super) fn notice(title: &str, why: String) -> Notice {
+    Notice {
+        title: title.to_owned(),
+        errors: vec![why],
+    }
+}
+
+impl Model {
+    /// From now on, a run that another replaces is kept: in the browser's storage if `stores`, and else in memory.
+    pub(crate) fn keep_runs(&mut self, stores: bool) {
+        self.keeping = Some(Box::new(Keeping {
+            library: Library::new(stores),
+            scenario: None,
+            is_addressed: true,
+            is_fresh: false,
+            opening: None,
+        }));
+    }
+
+    /// Lets the reader undo the commands of a recording. Those of a lesson are its author's.
+    pub(crate) fn let_undo_recording(&mut self) {
+        if crate::FULL && self.player.script_end().is_some() && self.player.lesson().is_none() {
+            self.player.let_undo_script();
+        }
+    }
+
+    /// Whether the run has acts or branches, of this reader or from a recording.
+    pub(crate) fn has_work(&self) -> bool {
+        self.player.is_edited() || self.player.last_undoable().is_some()
+    }
+
+    fn record(&self) -> Record {
+        let (player, title) = (&self.player, self.keeping.as_ref());
+        let title = title.and_then(|keeping| keeping.scenario);
+        let scenario = SCENARIOS.iter().find(|known| Some(known.title) == title);
+        let last = player.commands().last();
+        Record {
+            head: Head {
+                version: VERSION,
+                protocol: player.header().protocol.name().to_owned(),
+                servers: player.header().servers,
+                scenario: scenario.map(|scenario| scenario.file.to_owned()),
+                commands: player.commands().len(),
+                last: last.map(|timed| timed.command.to_string().chars().take(80).collect()),
+                branches: player.branches().len(),
+                ..Head::default()
+            },
+            watching: Watching {
+                plays: self.playback.playing && !self.has_work(),
+                is_compared: self.is_compared,
+                other_branch: self.other_branch,
+            },
+            run: player.archive(),
+        }
+    }
+
+    /// Stores the run if it has changed.
+    pub(crate) fn store(&mut self) {
+        let Some(keeping) = self.keeping.as_ref().filter(|_| self.set_aside.is_none()) else {
+            return;
+        };
+        let is_listed = self.has_work();
+        // While a run is being opened, an untouched run only holds its place on the screen.
+        if !is_listed && (keeping.opening.is_some() || !keeping.library.stores) {
+            return;
+        }
+        let record = self.record();
+        let keeping = self.keeping.as_mut();
+        if let Some(notice) = keeping.and_then(|keeping| keeping.library.store(record, is_listed)) {
+            self.notify(notice);
+        }
+    }
+
+    /// Stores the run, which is about to be replaced. Returns what the next model has to take over.
+    pub(super) fn put_away(&mut self) -> Option<Box<Keeping>> {
+        if !crate::FULL {
+            return None;
+        }
+        self.store();
+        let mut keeping = self.keeping.take()?;
+        keeping.library.begin_run();
+        (keeping.opening, keeping.is_addressed) = (None, false);
+        Some(keeping)
+    }
+
+    /// The recent runs, with this one as it is now.
+    pub(crate) fn recent_runs(&mut self) -> Vec<Entry> {
+        self.store();
+        let keeping = self.keeping.as_ref();
+        keeping.map_or_else(Vec::new, |keeping| keeping.library.entries())
+    }
+
+    /// The current branch as a script. A comment at its end holds all branches.
+    pub(crate) fn file(&mut self) -> String {
+        let script = self.script();
+        if !self.player.is_edited() {
+            return script;
+        }
+        let trailer = self.record().trailer(&script);
+        if trailer.len() > MAX_RUN_BYTES {
+            let why = "All branches together have more than 1 MB.".to_owned();
+            self.notify(notice("The file holds only the current branch.", why));
+            return script;
+        }
+        script + &trailer
+    }
+
+    /// Starts over with an untouched cluster of the same protocol.
+    pub(crate) fn new_run(&mut self) {
+        let script = format!("protocol {}\n", self.player.header().protocol);
+        if self.load(&script, &[]).is_ok() {
+            self.mark_fresh(Some(PLAIN), false);
+            self.begin();
+        }
+    }
+
+    /// Has the desk follow a run that was just opened.
+    pub(crate) fn mark_fresh(&mut self, scenario: Option<&'static str>, is_addressed: bool) {
+        if let Some(keeping) = &mut self.keeping {
+            (keeping.scenario, keeping.is_addressed) = (scenario, is_addressed);
+            keeping.is_fresh = true;
+        }
+    }
+}
