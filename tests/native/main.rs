@@ -13,6 +13,7 @@ mod explanations;
 mod fuzz;
 mod goals;
 mod impossible;
+mod inside;
 mod layers;
 mod liars_and_fuzzy_snapshots;
 mod paxos_explore;

@@ -10,6 +10,7 @@ pub mod explain;
 pub(crate) mod gist;
 pub mod ids;
 pub mod message_kinds;
+pub(crate) mod notes;
 pub mod quorum;
 pub mod random;
 pub mod rules;

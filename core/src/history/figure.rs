@@ -29,6 +29,7 @@ pub const ALL_PARTS: &[&str] = &[
     "revisions",
     "load",
     "board",
+    "inside",
     "flow",
     "sequence",
     "arcs",

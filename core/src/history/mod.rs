@@ -27,6 +27,7 @@ pub use branch::BranchView;
 pub use goal::{Goal, GoalProgress};
 pub use marking::{Paper, TaskMark};
 pub use moments::MAX_KEY_MOMENTS;
+pub use player::Lens;
 pub use player::{Advanced, Follower, MAX_COMMANDS, Player, RunError, Stop, Tracer};
 pub use player::{Archive, Restorer};
 pub use player::{Chronicler, Companion, Cue, Direction, MAX_CUES, Position, Rehearsal};

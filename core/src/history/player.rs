@@ -9,6 +9,7 @@ mod companion;
 mod direction;
 mod episodes;
 mod follow;
+mod lens;
 mod paths;
 mod replay;
 mod tasks;
@@ -41,6 +42,7 @@ pub use archive::{Archive, Restorer};
 pub use chronicler::Chronicler;
 pub use companion::Companion;
 pub use direction::{Cue, Direction, MAX_CUES, Position, Rehearsal};
+pub use lens::Lens;
 pub use paths::Follower;
 pub use tracing::Tracer;
 

@@ -18,7 +18,7 @@ use super::reasons::{ElectionReason, StepDownReason, VoteRefusal};
 use super::replication::progress::Progress;
 use super::role::{Ballot, Role, Standing};
 use super::settings::PreVote;
-use super::{HardState, Replica};
+use super::{Check, HardState, Replica};
 use crate::ids::ServerId;
 use crate::time::Time;
 
@@ -45,7 +45,8 @@ impl<P: Payload> Replica<P> {
     /// timeout, then it assumes there is no viable leader and begins an election" (Raft §5.2). A
     /// candidate begins another.
     pub(super) fn election_timer_ran_down(&mut self, turn: &mut Turn<'_, P>) {
-        if !self.may_stand() {
+        let may_stand = self.may_stand();
+        if self.notes.exception(!may_stand, || Check::NotVoter) {
             return self.stand_aside(turn);
         }
         let reason = match &self.standing {
@@ -61,6 +62,7 @@ impl<P: Payload> Replica<P> {
             },
             Standing::Leader { .. } => return,
         };
+        self.notes.step(|| Check::Timeout { reason });
         if self.must_not_campaign_yet(turn.now) {
             self.put_campaign_off(turn);
         } else if self.settings.pre_vote != PreVote::Off {
@@ -75,6 +77,7 @@ impl<P: Payload> Replica<P> {
     /// (Raft §5.2).
     pub(super) fn start_election(&mut self, reason: ElectionReason, turn: &mut Turn<'_, P>) {
         let term = self.hard.term.next();
+        self.notes.step(|| Check::Stand { term });
         self.enter_term(term, Some(self.id));
         let electorate = self.configuration.electorate();
         self.standing = Standing::Candidate {
@@ -133,6 +136,7 @@ impl<P: Payload> Replica<P> {
         self.start_heartbeat_timer(turn);
         // Those that wait for the disk have not even left yet.
         if self.storage.awaits_hard_state().is_none() {
+            self.notes.step(|| Check::AskAgain);
             self.request_votes(turn.out);
         }
     }
@@ -156,6 +160,11 @@ impl<P: Payload> Replica<P> {
         } else {
             let again = self.hard.voted_for == Some(candidate);
             self.hard.voted_for = Some(candidate);
+            let is_stored = self.rules.persist_vote;
+            self.notes.step(|| Check::Grant {
+                candidate,
+                is_stored,
+            });
             let fact = RaftFact::VoteGranted {
                 to: candidate,
                 term,
@@ -179,7 +188,7 @@ impl<P: Payload> Replica<P> {
     /// Why `candidate` does not get this server's vote, if it does not: Figure 2, `RequestVote`,
     /// receiver implementation.
     pub(super) fn refuses_vote(
-        &self,
+        &mut self,
         candidate: ServerId,
         Candidacy {
             term,
@@ -188,25 +197,38 @@ impl<P: Payload> Replica<P> {
             transfer,
         }: Candidacy,
     ) -> Option<VoteRefusal> {
-        if term < self.hard.term {
+        if self.is_older_term(term, false) {
             return Some(VoteRefusal::StaleTerm {
                 mine: self.hard.term,
             });
         }
         // "Each server will vote for at most one candidate in a given term,
         // on a first-come-first-served basis" (Raft §5.2).
-        let other = self.hard.voted_for.filter(|voted| *voted != candidate);
-        if let Some(for_) = other.filter(|_| term == self.hard.term) {
+        let vote = self.hard.voted_for.filter(|_| term == self.hard.term);
+        let other = vote.filter(|voted| *voted != candidate);
+        self.notes
+            .check(other.is_some(), || Check::VotedForOther { vote });
+        if let Some(for_) = other {
             return Some(VoteRefusal::AlreadyVoted {
                 for_,
                 itself: for_ == self.id,
             });
         }
         let mine = self.log.last_position();
-        if self.rules.up_to_date_vote && !is_up_to_date(theirs, mine) {
+        let is_enforced = self.rules.up_to_date_vote;
+        let check = || Check::LogBehind {
+            theirs,
+            mine,
+            is_enforced,
+        };
+        if self.notes.check(!is_up_to_date(theirs, mine), check) && is_enforced {
             return Some(VoteRefusal::LogNotUpToDate { mine, theirs });
         }
         if theirs == mine && priority < self.priority && !transfer {
+            self.notes.step(|| Check::LowerPriority {
+                theirs: priority,
+                mine: self.priority,
+            });
             return Some(VoteRefusal::LowerPriority {
                 mine: self.priority,
                 theirs: priority,
@@ -238,12 +260,14 @@ impl<P: Payload> Replica<P> {
         let (Standing::Candidate { ballots, .. } | Standing::PreCandidate { ballots }) =
             &mut self.standing
         else {
-            return;
+            return self.notes.step(|| Check::Unawaited);
         };
+        let own = from == self.id;
         let open = |(voter, ballot): &&mut (ServerId, Ballot)| {
             *voter == from && *ballot == Ballot::Unanswered
         };
         let Some((_, ballot)) = ballots.iter_mut().find(open) else {
+            self.notes.exception(!own, || Check::Unawaited);
             return;
         };
         *ballot = if granted {
@@ -251,7 +275,6 @@ impl<P: Payload> Replica<P> {
         } else {
             Ballot::Refused
         };
-        let own = from == self.id;
         let votes = self.votes();
         let stands = self.role() == Role::Candidate;
         let fact = if stands {
@@ -273,6 +296,17 @@ impl<P: Payload> Replica<P> {
         let wins = self.deciders().is_quorum(self.rules.quorum(), |voter| {
             self.granted().any(|granter| granter == voter)
         });
+        if self.notes.is_open() {
+            let votes = self.deciders().shares(self.rules.quorum(), |voter| {
+                self.granted().any(|granter| granter == voter)
+            });
+            self.notes.check(wins, || Check::EnoughVotes {
+                voter: from,
+                is_granted: granted,
+                votes,
+                is_pre_vote: !stands,
+            });
+        }
         if wins && stands {
             self.become_leader(turn);
         } else if wins {
@@ -318,6 +352,7 @@ impl<P: Payload> Replica<P> {
             timer: Timer::Election,
         });
         let LogPosition { term, index } = self.append_as_leader(Content::Noop, turn.out);
+        self.notes.step(|| Check::Lead { term, noop: index });
         tell(turn.out, RaftFact::NoopAppended { term, index });
         self.replicate(turn.now, turn.out);
         self.start_heartbeat_timer(turn);
@@ -356,6 +391,10 @@ impl<P: Payload> Replica<P> {
     /// candidate recognizes the leader as legitimate and returns to follower state" (Raft §5.2).
     pub(super) fn follow(&mut self, leader: ServerId, turn: &mut Turn<'_, P>) {
         let term = self.hard.term;
+        self.notes.step(|| Check::Follow {
+            leader,
+            role: self.standing.role(),
+        });
         self.note_leader_heard(turn.now);
         match &self.standing {
             Standing::Follower { leader: known } if *known == Some(leader) => {}

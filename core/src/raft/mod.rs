@@ -18,16 +18,18 @@
 //! | `membership` | members, quorums, and how they change (§6) |
 //! | `snapshot` | snapshots taken, and sent in place of entries (§7) |
 //! | `reads` | reads without entries (dissertation §6.4) |
-//! | `fact`, `reasons`, `narrate` | how it all speaks for itself |
+//! | `fact`, `reasons`, `narrate`, `check` | how it all speaks for itself |
 //! | `inspect`, `fields` | read-only access for checks and views |
 //! | `rules`, `settings` | what can be switched and set |
 
 use std::sync::Arc;
 
+use crate::base::notes::Notes;
 use crate::ids::ServerId;
 use crate::random::Bits;
 use crate::time::{Duration, Time};
 
+mod check;
 mod election;
 mod fact;
 mod fields;
@@ -51,6 +53,7 @@ mod tests;
 pub(crate) mod traits;
 
 pub use crate::explain::RuleInfo;
+pub(crate) use check::Check;
 pub use election::fact::CampaignFact;
 pub use election::transfer::{ForgetError, TransferError};
 pub use fact::RaftFact;
@@ -127,6 +130,7 @@ pub struct Replica<P: Payload> {
     heard: Option<Time>,
     /// In elections; an operator gives it.
     priority: u8,
+    pub(crate) notes: Notes<Check>,
 }
 
 /// A message that waits for the disk.
@@ -188,6 +192,7 @@ impl<P: Payload> Replica<P> {
             // After a restart, the server cannot know whether a leader's lease still relies on it.
             heard: settings.lease_reads.then_some(now),
             priority: 0,
+            notes: Notes::CLOSED,
         };
         replica.follow_configurations(out);
         replica.reset_election_timer(&mut Turn { now, random, out });
@@ -247,16 +252,19 @@ impl<P: Payload> Replica<P> {
         payload: P,
         out: &mut Vec<Output<P>>,
     ) -> Result<(Term, Index), ProposeError> {
-        if self.role() != Role::Leader {
+        let leads = self.role() == Role::Leader;
+        if self.notes.exception(!leads, || Check::NotLeader) {
             return Err(ProposeError::NotLeader {
                 leader: self.leader(),
             });
         }
         if let Some(to) = self.transfer_target() {
+            self.notes.step(|| Check::HandsOver { to });
             return Err(ProposeError::Transferring { to });
         }
         self.check_room_for(&payload, out)?;
         let position = self.append_as_leader(Content::Command(payload), out);
+        self.notes.step(|| Check::Propose { position });
         io::tell(
             out,
             RaftFact::Appended {
@@ -270,14 +278,14 @@ impl<P: Payload> Replica<P> {
         Ok((position.term, position.index))
     }
 
-    fn receive(&mut self, from: ServerId, message: Message<P>, turn: &mut Turn<'_, P>) {
+    /// Compares the sender's term with this server's (Raft §5.1). Returns whether the message is to be handled.
+    fn compare_terms(
+        &mut self,
+        from: ServerId,
+        message: &Message<P>,
+        turn: &mut Turn<'_, P>,
+    ) -> bool {
         let theirs = message.term();
-        if matches!(
-            message,
-            Message::PreVote { .. } | Message::PreVoteReply { .. }
-        ) {
-            return self.receive_about_pre_vote(from, &message, turn);
-        }
         let unasked = matches!(
             message,
             Message::RequestVote {
@@ -285,20 +293,53 @@ impl<P: Payload> Replica<P> {
                 ..
             }
         );
-        if theirs > self.hard.term && unasked && self.is_loyal(turn.now) {
-            return self.ignore_candidate(from, turn);
+        if theirs > self.hard.term && unasked && self.stays_loyal(turn.now) {
+            self.ignore_candidate(from, turn);
+            return false;
         }
-        if theirs > self.hard.term {
+        if self.is_newer_term(theirs) {
             self.adopt_term(from, theirs, turn.out);
         }
-        if theirs < self.hard.term && message.is_reply() {
+        if message.is_reply() && self.is_older_term(theirs, true) {
             let fact = RaftFact::IgnoredStaleTerm {
                 from,
                 kind: message.kind(),
                 theirs,
                 mine: self.hard.term,
             };
-            return io::tell(turn.out, fact);
+            io::tell(turn.out, fact);
+            return false;
+        }
+        true
+    }
+
+    fn is_newer_term(&mut self, theirs: Term) -> bool {
+        let mine = self.hard.term;
+        self.notes.check(theirs > mine, || Check::NewerTerm {
+            theirs,
+            mine,
+            role: self.standing.role(),
+        })
+    }
+
+    fn is_older_term(&mut self, theirs: Term, is_reply: bool) -> bool {
+        let mine = self.hard.term;
+        self.notes.check(theirs < mine, || Check::OlderTerm {
+            theirs,
+            mine,
+            is_reply,
+        })
+    }
+
+    fn receive(&mut self, from: ServerId, message: Message<P>, turn: &mut Turn<'_, P>) {
+        if matches!(
+            message,
+            Message::PreVote { .. } | Message::PreVoteReply { .. }
+        ) {
+            return self.receive_about_pre_vote(from, &message, turn);
+        }
+        if !self.compare_terms(from, &message, turn) {
+            return;
         }
         match message {
             Message::RequestVote {
@@ -377,13 +418,21 @@ impl<P: Payload> Replica<P> {
     /// itself may be counted.
     fn stored(&mut self, token: Token, turn: &mut Turn<'_, P>) {
         self.storage.confirm(token);
+        let before = turn.out.len();
         for Held { to, message, .. } in self.held.extract_if(.., |held| held.token <= token) {
             turn.out.push(Output::Send { to, message });
         }
+        let count = turn.out.len() - before;
+        self.notes
+            .exception(count > 0, || Check::Released { count });
         match self.role() {
             Role::Follower | Role::PreCandidate => {}
             Role::Candidate => self.count_own_vote(turn),
             Role::Leader => {
+                self.notes.step(|| Check::OwnCopy {
+                    durable: self.storage.durable_index(),
+                    is_enforced: self.rules.count_own_entries_when_durable,
+                });
                 if self.advance_commit_index(turn.out) {
                     self.announce_commit(turn.out);
                 }
@@ -427,8 +476,11 @@ impl<P: Payload> Replica<P> {
         message: Message<P>,
         out: &mut Vec<Output<P>>,
     ) {
+        let is_enforced = self.rules.sync_before_reply;
+        self.notes
+            .exception(awaited.is_some(), || Check::Unconfirmed { is_enforced });
         match awaited {
-            Some(token) if self.rules.sync_before_reply => {
+            Some(token) if is_enforced => {
                 self.held.push(Held { token, to, message });
             }
             _ => out.push(Output::Send { to, message }),

@@ -14,13 +14,13 @@ mod round_trip;
 use std::sync::Arc;
 
 use self::progress::{Ack, Nack, Progress};
-use super::Replica;
 use super::fact::RaftFact;
 use super::io::{Output, Timer, Turn, tell};
 use super::log::position::{Index, LogPosition};
 use super::log::{Content, Entry, Payload};
 use super::message::{AppendOutcome, Message};
 use super::role::{Role, Standing};
+use super::{Check, Replica};
 use crate::ids::ServerId;
 use crate::time::Time;
 
@@ -111,6 +111,7 @@ impl<P: Payload> Replica<P> {
     /// followers in order to maintain their authority" (Raft §5.2).
     fn send_heartbeats(&mut self, turn: &mut Turn<'_, P>) {
         let settings = self.settings;
+        self.notes.step(|| Check::SendHeartbeats);
         self.begin_round(turn.now);
         for position in 0..self.followers() {
             if let Some(progress) = self.follower(position) {
@@ -210,6 +211,8 @@ impl<P: Payload> Replica<P> {
         }
         let out = &mut *turn.out;
         let Some(position) = self.position_of(from) else {
+            let leads = self.role() == Role::Leader;
+            self.notes.exception(!leads, || Check::NotLeader);
             return;
         };
         let (now, settings) = (turn.now, self.settings);
@@ -224,6 +227,7 @@ impl<P: Payload> Replica<P> {
         }
         match outcome {
             AppendOutcome::Accepted { match_index } => {
+                self.notes.check(true, || Check::Succeeded);
                 self.accepted(from, position, match_index, now, out);
             }
             AppendOutcome::Rejected {
@@ -231,6 +235,7 @@ impl<P: Payload> Replica<P> {
                 hint_index: index,
                 hint_term: term,
             } => {
+                self.notes.check(false, || Check::Succeeded);
                 let hint = LogPosition { term, index };
                 self.rejected(
                     position,
@@ -241,7 +246,9 @@ impl<P: Payload> Replica<P> {
                     out,
                 );
             }
-            AppendOutcome::StaleTerm => {}
+            AppendOutcome::StaleTerm => {
+                self.notes.check(false, || Check::Succeeded);
+            }
         }
     }
 
@@ -261,6 +268,7 @@ impl<P: Payload> Replica<P> {
             return;
         };
         let mut committed = false;
+        let had = progress.match_index();
         let ack = progress.accepted(through, base);
         if ack == Ack::News {
             progress.matched_in_round.0 = round;
@@ -271,7 +279,12 @@ impl<P: Payload> Replica<P> {
         if progress.transfer().is_none() {
             self.transfers.retain(|(to, _)| *to != from);
         }
-        if ack == Ack::News {
+        let check = || Check::MatchRises {
+            follower: from,
+            through,
+            had,
+        };
+        if self.notes.check(ack == Ack::News, check) {
             tell(out, RaftFact::AppendAccepted { by: from, through });
             committed = self.advance_commit_index(out);
         }
@@ -312,6 +325,12 @@ impl<P: Payload> Replica<P> {
         let is_later = heartbeat_round > Some(progress.matched_in_round.0);
         let nack = progress.rejected(prev_index, agree, is_later);
         let next = progress.next_index();
+        self.notes
+            .check(!matches!(nack, Nack::Stale), || Check::BackUp {
+                follower,
+                next,
+                has_lost_entries: matches!(nack, Nack::Lost),
+            });
         match nack {
             Nack::Stale => return,
             Nack::BackUp => tell(out, RaftFact::BackedUp { follower, next }),

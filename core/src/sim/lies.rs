@@ -42,7 +42,7 @@ impl Lie {
         }
     }
 
-    /// Steps a server, and falsifies what it hears and says.
+    /// Steps a server, and falsifies what it hears and says. Returns [`Self::None`] if there was nothing to falsify.
     pub(super) fn step(
         self,
         process: &mut dyn Process,
@@ -50,16 +50,33 @@ impl Lie {
         random: Bits,
         mut input: Input,
         out: &mut Vec<Output>,
-    ) {
+    ) -> Self {
+        let has_lied;
         if self == Self::Votes {
             process.step(clocks, random, input, out);
-            return out.iter_mut().for_each(grant_vote);
+            has_lied = out.iter().any(is_refusal);
+            out.iter_mut().for_each(grant_vote);
+        } else {
+            let forged = discard_entries(&mut input, process);
+            process.step(clocks, random, input, out);
+            has_lied = !forged.is_empty() || out.iter().any(is_acknowledgement);
+            out.retain(|output| !is_acknowledgement(output));
+            out.extend(forged);
         }
-        let forged = discard_entries(&mut input, process);
-        process.step(clocks, random, input, out);
-        out.retain(|output| !is_acknowledgement(output));
-        out.extend(forged);
+        if has_lied { self } else { Self::None }
     }
+}
+
+/// Whether an output refuses a vote. The reply may have to wait for the disk, so the fact counts, too.
+const fn is_refusal(output: &Output) -> bool {
+    matches!(
+        output,
+        Output::Fact(Fact::Raft(RaftFact::VoteDenied { .. }))
+            | Output::Send {
+                message: PeerMessage::Raft(Message::RequestVoteReply { granted: false, .. }),
+                ..
+            }
+    )
 }
 
 fn grant_vote(output: &mut Output) {

@@ -50,7 +50,7 @@ pub use network::traffic::Traffic;
 pub use node::Node;
 pub use node::clock::Clock;
 pub use node::disk::Disk;
-pub(crate) use probe::LogEntry;
+pub(crate) use probe::{Handled, LogEntry};
 pub(crate) use raft_cluster::{AnyRaftCluster, RaftCluster};
 pub use rules::{UnknownRule, rules};
 pub use settings::{LinkSettings, MAX_SERVERS, Settings, SettingsError};

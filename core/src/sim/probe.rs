@@ -3,12 +3,14 @@
 //! An ordinary world names the latest *recorded* event as the cause of a message, timer or disk write, and its digest
 //! holds those causes. A traced world names the event itself. It runs the same, but its digest means nothing.
 
-use super::{Body, InFlight, World};
+use super::process::Process;
+use super::{Body, BodyKind, InFlight, Lie, World};
+use crate::base::notes::{Note, Notes};
 use crate::concern::{Applied, CallKey, Concern, EntryId, Execution};
-use crate::ids::{ClientId, EventId, ServerId};
+use crate::ids::{ClientId, Endpoint, EventId, ServerId};
 use crate::machine::service_client::ClientEvent;
-use crate::machine::{ClientInput, ClientProgram};
-use crate::{paxos, raft};
+use crate::machine::{ClientInput, ClientProgram, Input, Output};
+use crate::{paxos, raft, zab};
 
 /// What the last move of a traced world has done besides its records.
 #[derive(Clone, Debug, Default)]
@@ -18,6 +20,79 @@ pub(crate) struct Probe {
     /// Whether the input was queued, because its process is paused or busy.
     pub(crate) is_deferred: bool,
     pub(crate) executions: Vec<Execution>,
+    /// The server whose steps are taken down in `handled`.
+    watched: Option<ServerId>,
+    handled: Vec<Handled>,
+}
+
+/// One step of a watched server.
+#[derive(Clone, Debug)]
+pub(crate) struct Handled {
+    pub(crate) input: Input,
+    pub(crate) raft: Vec<Note<raft::Check>>,
+    pub(crate) zab: Vec<Note<zab::Check>>,
+    /// The lie that has falsified this step, if one has.
+    pub(crate) lie: Lie,
+    /// The messages that really left, each with its receiver. Frames for ZooKeeper's clients have none.
+    pub(crate) sent: Vec<(BodyKind, Option<Endpoint>)>,
+    /// Whether the server has handed a write to its disk.
+    pub(crate) has_written: bool,
+}
+
+impl Probe {
+    pub(super) fn before_step(&mut self, id: ServerId, process: &mut dyn Process, input: &Input) {
+        if let Some(executions) = process.executions() {
+            executions.start();
+        }
+        if self.watched != Some(id) {
+            return;
+        }
+        if let Some(notes) = process.raft_notes() {
+            notes.open();
+        }
+        if let Some(notes) = process.zab_notes() {
+            notes.open();
+        }
+        self.handled.push(Handled {
+            input: input.clone(),
+            raft: Vec::new(),
+            zab: Vec::new(),
+            lie: Lie::None,
+            sent: Vec::new(),
+            has_written: false,
+        });
+    }
+
+    pub(super) fn after_step(
+        &mut self,
+        id: ServerId,
+        process: &mut dyn Process,
+        lie: Lie,
+        outputs: &[Output],
+    ) {
+        if let Some(executions) = process.executions() {
+            self.executions.extend(executions.finish());
+        }
+        let Some(handled) = self.handled.last_mut().filter(|_| self.watched == Some(id)) else {
+            return;
+        };
+        handled.raft = process.raft_notes().map(Notes::close).unwrap_or_default();
+        handled.zab = process.zab_notes().map(Notes::close).unwrap_or_default();
+        handled.lie = lie;
+        for output in outputs {
+            handled.has_written |= matches!(output, Output::Persist { .. });
+            handled.sent.extend(match output {
+                Output::Send { to, message } | Output::SendOver { to, message, .. } => {
+                    Some((BodyKind::of(message), Some((*to).into())))
+                }
+                Output::Answer { client, message } => {
+                    Some((BodyKind::of(message), Some((*client).into())))
+                }
+                Output::Frame { frame, .. } => Some((BodyKind::Frame(frame.kind()), None)),
+                _ => None,
+            });
+        }
+    }
 }
 
 /// An entry of a server's log.
@@ -33,6 +108,22 @@ impl World {
     pub(crate) fn start_tracing(&mut self) {
         self.observe(true);
         self.probe = Some(Box::default());
+    }
+
+    /// Makes this copy of a world a traced one that takes down the steps of `server`.
+    pub(crate) fn watch(&mut self, server: ServerId) {
+        self.start_tracing();
+        if let Some(probe) = &mut self.probe {
+            probe.watched = Some(server);
+        }
+    }
+
+    /// The steps of the watched server since the last call.
+    pub(crate) fn take_handled(&mut self) -> Vec<Handled> {
+        self.probe.as_deref_mut().map_or_else(Vec::new, |probe| {
+            probe.executions.clear();
+            std::mem::take(&mut probe.handled)
+        })
     }
 
     pub(crate) fn take_probe(&mut self) -> Probe {

@@ -3,6 +3,7 @@
 //! There are three adapters: for ZooKeeper's server (`service`), for every `Program` (`systems`), and for every
 //! `Service` (`host`).
 
+use crate::base::notes::Notes;
 use crate::concern::{CallKey, Executions};
 use crate::erased::erased;
 use crate::ids::ServerId;
@@ -11,6 +12,7 @@ use crate::raft::CompactError;
 use crate::random::{Bits, Random};
 use crate::server::ServerOutline;
 use crate::time::Time;
+use crate::{raft, zab};
 
 /// A running server. The defaults suit a server without a leader and without snapshots.
 pub(crate) trait Process {
@@ -37,6 +39,16 @@ pub(crate) trait Process {
 
     /// Where the server lists the entries that it applies, if it has a log.
     fn executions(&mut self) -> Option<&mut Executions> {
+        None
+    }
+
+    /// Where the server's replica notes its checks, if it runs Raft.
+    fn raft_notes(&mut self) -> Option<&mut Notes<raft::Check>> {
+        None
+    }
+
+    /// The same under Zab.
+    fn zab_notes(&mut self) -> Option<&mut Notes<zab::Check>> {
         None
     }
 

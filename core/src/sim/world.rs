@@ -400,19 +400,18 @@ impl World {
         if self.network.has_bandwidth {
             process.enable_pacing();
         }
-        if self.probe.is_some()
-            && let Some(executions) = process.executions()
-        {
-            executions.start();
+        if let Some(probe) = &mut self.probe {
+            probe.before_step(id, process, &input);
         }
-        match node.lie.0 {
-            Lie::None => process.step(clocks, random, input, &mut outputs),
+        let told_lie = match node.lie.0 {
+            Lie::None => {
+                process.step(clocks, random, input, &mut outputs);
+                Lie::None
+            }
             lie => lie.step(process, clocks, random, input, &mut outputs),
-        }
-        if let Some(probe) = &mut self.probe
-            && let Some(executions) = process.executions()
-        {
-            probe.executions.extend(executions.finish());
+        };
+        if let Some(probe) = &mut self.probe {
+            probe.after_step(id, process, told_lie, &outputs);
         }
         self.touched = Some(Touched {
             server: id,

@@ -8,8 +8,11 @@ use crate::zookeeper::frame::{ToClient, ToServer};
 
 /// The fields of a message on its way, by name.
 pub fn details_of_message(world: &World, id: MessageId) -> Option<Vec<(&'static str, String)>> {
-    let message = world.network().message(id)?;
-    Some(match &message.body {
+    Some(of_body(&world.network().message(id)?.body))
+}
+
+pub(super) fn of_body(body: &Body) -> Vec<(&'static str, String)> {
+    match body {
         Body::Peer(PeerMessage::Raft(message)) => message.fields(),
         Body::Peer(PeerMessage::Forward(forward)) => forward
             .commands
@@ -26,7 +29,7 @@ pub fn details_of_message(world: &World, id: MessageId) -> Option<Vec<(&'static 
         Body::Peer(PeerMessage::Zab(message))
         | Body::Wire(_, Packet::Frame(PeerMessage::Zab(message))) => super::zab::fields(message),
         Body::Closed(_) | Body::Wire(..) => Vec::new(),
-    })
+    }
 }
 
 fn to_server_fields(frame: &ToServer) -> Vec<(&'static str, String)> {

@@ -20,6 +20,7 @@ mod fields;
 mod file_server;
 pub mod form;
 mod glossary;
+pub mod inside;
 mod labels;
 mod lines;
 pub(crate) mod load;

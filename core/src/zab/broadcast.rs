@@ -9,7 +9,6 @@ use std::sync::Arc;
 
 use thiserror::Error;
 
-use super::Replica;
 use super::configuration::Configuration;
 use super::fact::{LookingReason, ZabFact};
 use super::io::{Output, Timer, Turn};
@@ -17,7 +16,8 @@ use super::log::disk::Then;
 use super::log::{Entry, Payload};
 use super::message::{Message, ToLearner};
 use super::reconfiguration::are_quorums;
-use super::role::{LeaderStage, Proposal};
+use super::role::{LeaderStage, Proposal, Standing};
+use super::{Check, Replica};
 use crate::ids::{ServerId, Zxid};
 use crate::random::Bits;
 use crate::time::{Duration, Time};
@@ -74,6 +74,7 @@ impl<T: Payload> Replica<T> {
             configuration,
         };
         let reconfiguration = entry.configuration.is_some();
+        self.notes.step(|| Check::Propose { zxid });
         turn.tell(ZabFact::Proposed {
             zxid,
             reconfiguration,
@@ -135,12 +136,16 @@ impl<T: Payload> Replica<T> {
 
     /// `ACK` of a transaction.
     pub(super) fn count_ack(&mut self, from: ServerId, zxid: Zxid, turn: &mut Turn<'_, T>) {
-        let Some(leading) = self.leading_mut() else {
+        let Standing::Leading(leading) = &mut self.standing else {
             return;
         };
         // The start of an epoch is acknowledged again after UPTODATE; and what is committed needs
         // no more acknowledgements.
-        if !leading.may_commit || zxid.counter() == 0 || zxid <= leading.last_committed {
+        if !leading.may_commit || zxid.counter() == 0 {
+            return;
+        }
+        let is_open = zxid > leading.last_committed;
+        if !self.notes.check(is_open, || Check::Outstanding { zxid }) {
             return;
         }
         let mut outstanding = leading.outstanding.iter_mut();
@@ -155,11 +160,20 @@ impl<T: Payload> Replica<T> {
 
     /// Commits what has its quorums, in the order of zxids and never past one that has not.
     fn commit_in_order(&mut self, turn: &mut Turn<'_, T>) {
-        while let Some(leading) = self.leading().filter(|leading| leading.may_commit) {
+        while let Standing::Leading(leading) = &self.standing
+            && leading.may_commit
+        {
             let Some(first) = leading.outstanding.front() else {
                 return;
             };
-            if !are_quorums(&first.verifiers, &first.acks) {
+            let check = || Check::AckQuorum {
+                zxid: first.entry.zxid,
+                acks: first.acks.clone(),
+            };
+            if !self
+                .notes
+                .check(are_quorums(&first.verifiers, &first.acks), check)
+            {
                 return;
             }
             let proposal = self

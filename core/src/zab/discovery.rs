@@ -2,7 +2,6 @@
 //! promises to follow nobody of an earlier one (Zab §4.1; `Leader.getEpochToPropose`,
 //! `Leader.waitForEpochAck`, `Learner.registerWithLeader`).
 
-use super::Replica;
 use super::epoch::Epoch;
 use super::fact::{DropReason, LookingReason, ZabFact};
 use super::io::{Output, Timer, Turn};
@@ -11,7 +10,8 @@ use super::log::disk::Then;
 use super::log::durable::Write;
 use super::message::{Channel, Message, ToLeader, ToLearner};
 use super::reconfiguration::are_quorums;
-use super::role::{HandlerStage, LeaderStage, Learner, LearnerStage};
+use super::role::{HandlerStage, LeaderStage, Learner, LearnerStage, Standing};
+use super::{Check, Replica};
 use crate::ids::{ServerId, Zxid};
 
 impl<T: Payload> Replica<T> {
@@ -58,7 +58,7 @@ impl<T: Payload> Replica<T> {
         }
         let active = &self.membership.active;
         let belongs = active.is_voter(from) || active.is_observer(from);
-        let yields = self.rules.yield_to_higher_epoch && belongs;
+        let is_enforced = self.rules.yield_to_higher_epoch;
         let Some(leading) = self.leading_mut() else {
             return;
         };
@@ -67,9 +67,15 @@ impl<T: Payload> Replica<T> {
             learner.stage = HandlerStage::Registered;
         }
         let (stage, epoch) = (leading.stage, leading.epoch);
+        let is_higher = stage != LeaderStage::GatheringEpochs && belongs && accepted > epoch;
+        self.notes.exception(is_higher, || Check::HigherEpoch {
+            theirs: accepted,
+            mine: epoch,
+            is_enforced,
+        });
         match stage {
             LeaderStage::GatheringEpochs => self.hear_epoch(from, accepted, turn),
-            _ if yields && accepted > epoch => {
+            _ if is_higher && is_enforced => {
                 let by = from;
                 let reason = LookingReason::HigherEpochAccepted { by, accepted };
                 self.look_for_leader(reason, turn);
@@ -85,7 +91,7 @@ impl<T: Payload> Replica<T> {
     pub(super) fn hear_epoch(&mut self, from: ServerId, accepted: Epoch, turn: &mut Turn<'_, T>) {
         let (id, votes) = (self.id, self.membership.is_voter(from));
         let needed = self.needed_quorums();
-        let Some(leading) = self.leading_mut() else {
+        let Standing::Leading(leading) = &mut self.standing else {
             return;
         };
         leading.epoch = leading.epoch.max(accepted.next());
@@ -97,7 +103,13 @@ impl<T: Payload> Replica<T> {
             accepted,
             heard: leading.connecting.iter().copied().collect(),
         });
-        if !leading.connecting.contains(&id) || !are_quorums(&needed, &leading.connecting) {
+        let is_quorum =
+            leading.connecting.contains(&id) && are_quorums(&needed, &leading.connecting);
+        let check = || Check::EpochQuorum {
+            heard: leading.connecting.clone(),
+            epoch: leading.epoch,
+        };
+        if !self.notes.check(is_quorum, check) {
             return;
         }
         leading.stage = LeaderStage::SavingEpoch;
@@ -143,6 +155,7 @@ impl<T: Payload> Replica<T> {
             learner.awaited_since = turn.now;
             let message = Message::ToLearner(ToLearner::LeaderInfo { epoch });
             turn.out.push(Output::Send { to, message });
+            self.notes.step(|| Check::TellEpoch { epoch });
         }
     }
 
@@ -163,7 +176,10 @@ impl<T: Payload> Replica<T> {
         turn: &mut Turn<'_, T>,
     ) {
         let mine = (self.current_epoch(), self.database.last());
-        let abort = self.rules.abort_when_behind && self.membership.active.is_voter(from);
+        let (is_enforced, is_voter) = (
+            self.rules.abort_when_behind,
+            self.membership.active.is_voter(from),
+        );
         let Some(leading) = self.leading_mut() else {
             return;
         };
@@ -174,7 +190,17 @@ impl<T: Payload> Replica<T> {
             _ => return,
         }
         match (leading.stage, current) {
-            (LeaderStage::GatheringPromises, Some(epoch)) if abort && (epoch, last) > mine => {
+            (LeaderStage::GatheringPromises, Some(epoch)) => {
+                let theirs = (epoch, last);
+                let check = || Check::Ahead {
+                    theirs,
+                    mine,
+                    is_enforced,
+                    is_voter,
+                };
+                if !(self.notes.check(theirs > mine, check) && is_enforced && is_voter) {
+                    return self.count_promise(from, turn);
+                }
                 let reason = LookingReason::FollowerAhead {
                     follower: from,
                     epoch,
@@ -182,7 +208,7 @@ impl<T: Payload> Replica<T> {
                 };
                 self.look_for_leader(reason, turn);
             }
-            (LeaderStage::GatheringPromises, Some(_)) => self.count_promise(from, turn),
+            (LeaderStage::GatheringPromises, None) => self.notes.step(|| Check::NoPromise),
             (LeaderStage::Synchronising | LeaderStage::Broadcasting, _) => {
                 self.synchronise(from, turn);
             }
@@ -194,7 +220,7 @@ impl<T: Payload> Replica<T> {
     fn count_promise(&mut self, from: ServerId, turn: &mut Turn<'_, T>) {
         let (id, votes) = (self.id, self.membership.is_voter(from));
         let needed = self.needed_quorums();
-        let Some(leading) = self.leading_mut() else {
+        let Standing::Leading(leading) = &mut self.standing else {
             return;
         };
         if votes {
@@ -204,7 +230,12 @@ impl<T: Payload> Replica<T> {
             from,
             promised: leading.electing.iter().copied().collect(),
         });
-        if leading.electing.contains(&id) && are_quorums(&needed, &leading.electing) {
+        let is_quorum = leading.electing.contains(&id) && are_quorums(&needed, &leading.electing);
+        let check = || Check::PromiseQuorum {
+            promised: leading.electing.clone(),
+            epoch: leading.epoch,
+        };
+        if self.notes.check(is_quorum, check) {
             leading.stage = LeaderStage::SavingCurrent;
             turn.cancel_timers(&[Timer::Quorum]);
             let epoch = leading.epoch;
@@ -229,6 +260,7 @@ impl<T: Payload> Replica<T> {
         };
         learning.stage = LearnerStage::Registered(attempt);
         let observer = learning.observes;
+        self.notes.step(|| Check::Register { accepted });
         let message = Message::ToLeader(ToLeader::Info {
             observer,
             accepted,
@@ -241,7 +273,10 @@ impl<T: Payload> Replica<T> {
     /// `LEADERINFO`.
     pub(super) fn accept_epoch(&mut self, leader: ServerId, epoch: Epoch, turn: &mut Turn<'_, T>) {
         let accepted = self.accepted_epoch();
-        if epoch < accepted {
+        if self.notes.check(epoch < accepted, || Check::OlderEpoch {
+            theirs: epoch,
+            accepted,
+        }) {
             let reason = LookingReason::LeaderInPast {
                 leader,
                 epoch,
@@ -249,7 +284,10 @@ impl<T: Payload> Replica<T> {
             };
             return self.look_for_leader(reason, turn);
         }
-        let again = epoch == accepted;
+        let is_enforced = self.rules.accept_epoch_once;
+        let again = !self
+            .notes
+            .check(epoch > accepted, || Check::NewEpoch { epoch, is_enforced });
         if !again {
             self.disk.write(Write::AcceptedEpoch(epoch), turn.out);
         }
@@ -261,7 +299,7 @@ impl<T: Payload> Replica<T> {
             epoch,
             again,
         });
-        let promises = !again || !self.rules.accept_epoch_once;
+        let promises = !again || !is_enforced;
         let message = ToLeader::AckEpoch {
             current: promises.then(|| self.current_epoch()),
             last: self.database.last(),

@@ -5,13 +5,13 @@ pub(super) mod vote;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::Replica;
 use super::election::vote::{Ballot, ServerState, Vote};
 use super::fact::{ElectionEnd, LookingReason, ZabFact};
 use super::io::{Output, Timer, Turn};
 use super::log::Payload;
 use super::message::{Channel, Message, Notification};
 use super::role::{Looking, Standing};
+use super::{Check, Replica};
 use crate::ids::ServerId;
 use crate::sorted::SortedMap;
 
@@ -41,6 +41,7 @@ impl<T: Payload> Replica<T> {
             ..Looking::default()
         });
         let (round, vote) = (self.election.round, self.election.vote);
+        self.notes.step(|| Check::StartElection { round, vote });
         turn.tell(ZabFact::ElectionStarted {
             round,
             vote,
@@ -114,6 +115,7 @@ impl<T: Payload> Replica<T> {
         };
         looking.patience = looking.patience.fraction(2, 1).min(most);
         let patience = looking.patience;
+        self.notes.step(|| Check::Resend);
         turn.tell(ZabFact::VoteResent { patience });
         self.announce_vote(turn);
         turn.set_timer(Timer::Resend, patience);
@@ -139,7 +141,14 @@ impl<T: Payload> Replica<T> {
             return;
         };
         let supporters = supporters(&looking.received, mine);
-        if !self.membership.has_all_quorums(&supporters) {
+        let check = || Check::VoteQuorum {
+            leader: vote.leader,
+            supporters: supporters.clone(),
+        };
+        if !self
+            .notes
+            .check(self.membership.has_all_quorums(&supporters), check)
+        {
             return;
         }
         looking.finalizing = true;
@@ -181,6 +190,10 @@ impl<T: Payload> Replica<T> {
         } else {
             ServerState::Following
         };
+        self.notes.step(|| Check::EndElection {
+            leader: vote.leader,
+            state,
+        });
         turn.tell(ZabFact::ElectionEnded {
             vote,
             round,

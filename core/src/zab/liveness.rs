@@ -3,7 +3,6 @@
 
 use std::collections::BTreeSet;
 
-use super::Replica;
 use super::fact::{DropReason, LookingReason, ZabFact};
 use super::io::{Output, Timer, Turn};
 use super::log::Payload;
@@ -11,6 +10,7 @@ use super::message::{Channel, Message, ToLeader, ToLearner};
 use super::reconfiguration::are_quorums;
 use super::role::{HandlerStage, LeaderStage, Learner};
 use super::settings::Settings;
+use super::{Check, Replica};
 use crate::ids::{ServerId, Zxid};
 use crate::time::{Duration, Time};
 
@@ -134,9 +134,15 @@ impl<T: Payload> Replica<T> {
             counted.chain([id]).collect::<BTreeSet<_>>()
         });
         let synced = synced.unwrap_or_default();
-        if whole && !are_quorums(&self.needed_quorums(), &synced) {
-            let synced = synced.into_iter().collect();
-            return self.look_for_leader(LookingReason::QuorumLost { synced }, turn);
+        if whole {
+            let is_quorum = are_quorums(&self.needed_quorums(), &synced);
+            let check = || Check::HearsQuorum {
+                heard: synced.clone(),
+            };
+            if !self.notes.check(is_quorum, check) {
+                let synced = synced.into_iter().collect();
+                return self.look_for_leader(LookingReason::QuorumLost { synced }, turn);
+            }
         }
         self.ping(turn);
     }
@@ -185,6 +191,7 @@ impl<T: Payload> Replica<T> {
         let established = LeaderStage::Broadcasting;
         if self.leading().is_some_and(|l| l.stage < established) {
             let phase = self.phase();
+            self.notes.step(|| Check::NoQuorumInTime);
             self.look_for_leader(LookingReason::NoQuorumInTime { phase }, turn);
         }
     }
@@ -220,6 +227,7 @@ impl<T: Payload> Replica<T> {
     /// A learner has heard nothing for as long as it waits.
     pub(super) fn leader_silent(&mut self, turn: &mut Turn<'_, T>) {
         if let Some(leader) = self.learning().map(|learning| learning.leader) {
+            self.notes.step(|| Check::LeaderSilent { leader });
             let reason = if self.has_leaders_history() {
                 LookingReason::LeaderSilent { leader }
             } else {

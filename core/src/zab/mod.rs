@@ -27,16 +27,18 @@
 //! | `broadcast` | phase 3, both sides; requests, sessions and sync on their way to the leader |
 //! | `liveness` | ticks, pings and limits |
 //! | `reconfiguration` | changes of the ensemble |
-//! | `fact`, `reasons`, `narrate` | how it all speaks for itself |
+//! | `fact`, `reasons`, `narrate`, `check` | how it all speaks for itself |
 //! | `rules`, `settings` | what can be switched and set |
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use crate::base::notes::Notes;
 use crate::ids::{ServerId, Zxid};
 use crate::random::Bits;
 use crate::time::Time;
 
 mod broadcast;
+mod check;
 mod configuration;
 mod discovery;
 mod election;
@@ -62,6 +64,7 @@ mod transition;
 
 pub use broadcast::ProposeError;
 pub use broadcast::forwarding::NotServing;
+pub(crate) use check::Check;
 pub use configuration::{Configuration, ConfigurationError, Membership};
 pub use election::vote::{Ballot, Decider, ServerState, Vote};
 pub use epoch::{Epoch, Pair};
@@ -105,6 +108,7 @@ pub struct Replica<T: Payload> {
     designated: Option<ServerId>,
     /// Transactions to log before the next snapshot; none while one is being taken.
     snapshot_after: Option<u64>,
+    pub(crate) notes: Notes<Check>,
 }
 
 impl<T: Payload> Replica<T> {
@@ -133,6 +137,7 @@ impl<T: Payload> Replica<T> {
             standing: Standing::Looking(Looking::default()),
             designated: None,
             snapshot_after: None,
+            notes: Notes::CLOSED,
         };
         let turn = &mut Turn { now, random, out };
         if let Some(epoch) = unfinished {
@@ -214,6 +219,8 @@ impl<T: Payload> Replica<T> {
     }
 
     fn proceed(&mut self, then: Then<T>, turn: &mut Turn<'_, T>) {
+        let sends = matches!(then, Then::Send { .. } | Then::Answer { .. });
+        self.notes.exception(sends, || Check::Released);
         match then {
             Then::Send { to, message } => turn.out.push(Output::Send { to, message }),
             Then::Answer { message } => self.answer_leader(message, turn),

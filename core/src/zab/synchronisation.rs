@@ -6,7 +6,6 @@ pub(super) mod learner;
 
 use std::sync::Arc;
 
-use super::Replica;
 use super::configuration::Configuration;
 use super::fact::{SyncPlan, ZabFact};
 use super::io::{Output, Timer, Turn};
@@ -16,6 +15,7 @@ use super::message::{Message, ToLearner};
 use super::reconfiguration::are_quorums;
 use super::role::{HandlerStage, LeaderStage, SyncMode};
 use super::synchronisation::choice::{Choice, LearnerHistory, choose_sync};
+use super::{Check, Replica};
 use crate::ids::{ServerId, Zxid};
 
 impl<T: Payload> Replica<T> {
@@ -97,6 +97,12 @@ impl<T: Payload> Replica<T> {
             let message = Message::ToLearner(packet);
             turn.out.push(Output::Send { to, message });
         }
+        self.notes.step(|| Check::Synchronise {
+            learner: to,
+            theirs: last,
+            mine: self.database.last(),
+            plan: choice.plan,
+        });
         let mode = match choice.plan {
             SyncPlan::EmptyDiff | SyncPlan::Diff { .. } => SyncMode::Diff,
             SyncPlan::Trunc { .. } => SyncMode::Trunc,
@@ -171,7 +177,8 @@ impl<T: Payload> Replica<T> {
             by,
             synced: synced.iter().copied().collect(),
         });
-        if are_quorums(&self.needed_quorums(), &synced) {
+        let is_quorum = are_quorums(&self.needed_quorums(), &synced);
+        if self.notes.check(is_quorum, || Check::SyncQuorum { synced }) {
             self.establish(turn);
         }
     }
@@ -213,6 +220,7 @@ impl<T: Payload> Replica<T> {
             learner.awaited_since = turn.now;
             let message = Message::ToLearner(ToLearner::UpToDate { designated });
             turn.out.push(Output::Send { to, message });
+            self.notes.step(|| Check::Release);
         }
     }
 

@@ -2,7 +2,6 @@
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
-use super::Replica;
 use super::election::vote::Vote;
 use super::epoch::Epoch;
 use super::fact::{ElectionEnd, LookingReason, ZabFact};
@@ -11,6 +10,7 @@ use super::log::Payload;
 use super::log::database::Database;
 use super::message::Channel;
 use super::role::{Attempt, LeaderStage, Leading, LearnerStage, Learning, Standing, SyncMode};
+use super::{Check, Replica};
 use crate::ids::{ServerId, Zxid};
 use crate::sorted::SortedMap;
 
@@ -160,10 +160,14 @@ impl<T: Payload> Replica<T> {
                     learning.stage = LearnerStage::Connecting(attempt);
                     turn.set_timer(Timer::Reconnect, retry);
                 } else {
+                    self.notes.step(|| Check::LeaderLost { leader });
                     self.look_for_leader(LookingReason::LeaderUnreachable { leader }, turn);
                 }
             }
-            _ => self.look_for_leader(LookingReason::LeaderLost { leader }, turn),
+            _ => {
+                self.notes.step(|| Check::LeaderLost { leader });
+                self.look_for_leader(LookingReason::LeaderLost { leader }, turn);
+            }
         }
     }
 

@@ -13,6 +13,7 @@ mod etcd;
 mod faults;
 mod first_visit;
 mod given;
+mod inside;
 mod keys;
 mod leases;
 mod lesson;

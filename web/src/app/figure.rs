@@ -114,6 +114,7 @@ fn below(app: &App, parts: Parts) -> Html {
         <>
             if FULL {
                 { for pictures::room(app) }
+                { for super::inside::part(app) }
             }
             if let Some(diagram) = app.scribe.diagram.clone().filter(|_| FULL && parts.time) {
                 <section class="room-time" role="group" aria-label="Time">

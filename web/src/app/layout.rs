@@ -75,7 +75,7 @@ pub(crate) fn page(app: &App, shell: &Rc<Shell>) -> Html {
             } }
             <Divider split={Split::PANELS} />
             <ContextProvider<Programs> context={Programs::of(model.player().world())}>
-                { panels(app, !model.follows()) }
+                { super::inside::around(app, panels(app, !model.follows())) }
             </ContextProvider<Programs>>
             <div class="dock">
             { thumb_acts(app) }

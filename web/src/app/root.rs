@@ -28,6 +28,7 @@ use crate::state::action::Action;
 use crate::state::beside::{self, Beside};
 use crate::state::desk::{Desk, Theme};
 use crate::state::following::Following;
+use crate::state::inside::Inside;
 use crate::state::log_window::{LogWindow, end_of};
 use crate::state::model::Model;
 use crate::state::narrator::Narrator;
@@ -81,6 +82,7 @@ pub struct App {
     /// Side by side: the twin of the run, while both are watched.
     pub(crate) beside: Option<Box<Beside>>,
     pub(crate) following: Following,
+    pub(super) inside: Inside,
     /// The tabs of the lower pane.
     pub(crate) tabs: Vec<Pane>,
     /// The main parameters with their values, and the run and branch that they were read from.
@@ -140,6 +142,7 @@ impl Component for App {
             scribe,
             beside: None,
             following: Following::default(),
+            inside: Inside::default(),
             tabs: Vec::new(),
             parameters: Rc::new([]),
             parameters_of: None,
@@ -362,6 +365,9 @@ impl App {
             }
             if FULL && let Some(beside) = &mut self.beside {
                 beside.catch_up(&mut model, clock);
+            }
+            if FULL {
+                self.look_inside(&mut model, shell);
             }
             self.look(&model, true);
             let sweep = FULL.then(|| shell.host.get_attribute("sweep")).flatten();

@@ -86,6 +86,7 @@ impl Face {
                 "time" => parts.time = true,
                 "tree" => parts.tree = true,
                 "story" => parts.story = true,
+                INSIDE => {}
                 "laboratory" => return (Self::Laboratory, notice),
                 other => match Form::WORDS.iter().find(|(word, _)| *word == other) {
                     Some((_, form)) => parts.form = Some(*form),
@@ -93,7 +94,7 @@ impl Face {
                 },
             }
         }
-        if parts == Parts::default() {
+        if parts == Parts::default() && !shows_inside(show) {
             return (Self::DEFAULT, notice);
         }
         (Self::Figure(parts), notice)
@@ -106,6 +107,14 @@ impl Face {
             Self::Figure(parts) => Some(parts),
         }
     }
+}
+
+/// The part that looks inside a server. [`Parts`] is a released type, and cannot gain a field for it.
+const INSIDE: &str = "inside";
+
+/// Whether the attribute `show` asks for the look inside a server.
+pub(crate) fn shows_inside(show: &str) -> bool {
+    show.split_whitespace().any(|word| word == INSIDE)
 }
 
 fn unknown_word(word: &str) -> Notice {

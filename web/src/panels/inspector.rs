@@ -1,15 +1,18 @@
-//! What is selected: first what the last event changed, then the rest, then what can be done.
+//! What is selected: what can be done with it, and its facts. A server is shown from the inside.
 
+use quorumscope_core::ids::ServerId;
 use yew::prelude::*;
 
+use super::inside::Inside;
 use super::offer;
 use crate::fixed::Fixed;
-use crate::input::intent::Target;
+use crate::input::intent::{Intent, Target};
 use crate::inspector::facts::Fact;
 use crate::menus::offers::Offer;
 use crate::menus::operators::MEMBERS;
 use crate::state::action::Action;
 use crate::state::desk::Refusal;
+use crate::state::inside::Shown;
 use crate::state::snapshot::Snapshot;
 use crate::widgets::words::{Words, worded};
 
@@ -29,6 +32,7 @@ pub struct InspectorProps {
 /// The inspector.
 #[function_component]
 pub fn Inspector(props: &InspectorProps) -> Html {
+    let inside = use_context::<Shown>().unwrap_or_default();
     let Some(target) = &props.selected else {
         let things = match props.shown.view.protocol.system() {
             Some(_) => "a server, a message or a record of the log",
@@ -43,21 +47,77 @@ pub fn Inspector(props: &InspectorProps) -> Html {
         );
         return html! { <p class="empty">{ worded(&text) }</p> };
     };
-    let close = props.on.reform(|_: MouseEvent| Action::Close);
     let shown = &props.shown;
+    if let Some(server) = inside.server.filter(|_| !shown.facts.is_empty()) {
+        return of_server(props, server, &inside);
+    }
     html! {
         <div class="inspector" data-target={target.name()}>
             <div class="title">
                 <h2>{ target.name() }</h2>
-                <button type="button" class="square" aria-label="Close the inspector" onclick={close}>{ "×" }</button>
+                { close(&props.on) }
             </div>
             { buttons(&shown.offers, &props.on) }
             { offer::refusal(props.refused.as_ref()) }
             if shown.facts.is_empty() {
                 <p class="empty">{ gone(target) }</p>
             } else {
-                { facts(&shown.facts) }
+                { facts(shown.facts.iter()) }
             }
+        </div>
+    }
+}
+
+fn close(on: &Callback<Action>) -> Html {
+    html! { <button type="button" class="square" aria-label="Close the inspector" onclick={on.reform(|_: MouseEvent| Action::Close)}>{ "×" }</button> }
+}
+
+/// The faults that have a fixed place in a server's head, each with the act that ends it: a label and a verb for both.
+const FAULTS: [[(&str, &str); 2]; 3] = [
+    [("Crash", "crash"), ("Restart", "restart")],
+    [("Pause", "pause"), ("Resume", "resume")],
+    [("Cut off", "isolate"), ("Reconnect", "heal")],
+];
+
+fn of_server(props: &InspectorProps, server: ServerId, inside: &Shown) -> Html {
+    let (shown, on) = (&props.shown, &props.on);
+    let mut others = shown.offers.clone();
+    let faults = FAULTS.map(|[fault, repair]| {
+        let mut take = |(label, verb): (&'static str, &str)| {
+            let line = format!("{verb} {server}");
+            let place = others.iter().position(|offer| offer.line == line)?;
+            Some((label, others.remove(place)))
+        };
+        // One button serves both acts, so that it keeps the focus.
+        let (label, offer) = take(repair).or_else(|| take(fault)).unzip();
+        let line = offer.as_ref().map(|offer| offer.line.clone());
+        let run = line.clone().unwrap_or_default();
+        html! {
+            <button type="button" class={offer.is_some_and(|offer| offer.harmful).then_some("harmful")} disabled={line.is_none()} title={line.clone()}
+                data-command={line.clone()} onclick={on.reform(move |_: MouseEvent| Action::Intent(Intent::Run(run.clone())))}>{ label.unwrap_or(fault.0) }</button>
+        }
+    });
+    let (own, grouped): (Vec<_>, Vec<_>) =
+        others.into_iter().partition(|offer| offer.group.is_none());
+    let variables = inside.view.as_ref().map_or(&[][..], |view| &view.variables);
+    let is_further = |fact: &&Fact| variables.iter().all(|variable| variable.name != fact.name);
+    let further = facts(shown.facts.iter().filter(is_further));
+    html! {
+        <div class="inspector inside-server" data-target={server.to_string()}>
+            <div class="faults">
+                <h2 class="unseen">{ format!("Inside {server}") }</h2>
+                { for faults }
+                { close(on) }
+                { offer::refusal(props.refused.as_ref()) }
+            </div>
+            { buttons(&own, on) }
+            <Inside shown={inside.clone()} on={on.clone()}>
+                <details class="more">
+                    <summary>{ "More of its state" }</summary>
+                    { further }
+                </details>
+                { buttons(&grouped, on) }
+            </Inside>
         </div>
     }
 }
@@ -74,34 +134,10 @@ const fn gone(target: &Target) -> &'static str {
     }
 }
 
-fn facts(facts: &[Fact]) -> Html {
-    let changed = facts.iter().filter(|fact| fact.before.is_some()).count();
-    let (fresh, rest) = facts.split_at(changed);
+fn facts<'a>(facts: impl Iterator<Item = &'a Fact>) -> Html {
     let mut words = Words::default();
-    let mut row = |fact: &Fact| row(fact, &mut words);
-    html! {
-        <>
-            if changed > 0 {
-                <h3>{ "Changed by the last event" }</h3>
-                <dl class="facts fresh">{ for fresh.iter().map(&mut row) }</dl>
-            }
-            <dl class="facts">{ for rest.iter().map(&mut row) }</dl>
-        </>
-    }
-}
-
-fn row(fact: &Fact, words: &mut Words) -> Html {
-    html! {
-        <div key={fact.name.clone()}>
-            <dt>{ words.html(&fact.name) }</dt>
-            <dd>
-                if let Some(before) = &fact.before {
-                    <del>{ before }</del>{ " → " }
-                }
-                { &fact.value }
-            </dd>
-        </div>
-    }
+    let row = |fact: &Fact| html! { <div><dt>{ words.html(&fact.name) }</dt><dd>{ &fact.value }</dd></div> };
+    html! { <dl class="facts">{ for facts.map(row) }</dl> }
 }
 
 /// A button for everything that can be done. What is wanted less often is folded away, by what it is

@@ -10,6 +10,7 @@ pub(crate) mod data;
 pub(crate) mod disaster;
 pub mod given;
 pub mod header;
+pub(crate) mod inside;
 pub mod inspector;
 pub mod lamps;
 pub mod lesson;

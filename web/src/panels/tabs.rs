@@ -5,6 +5,7 @@ use std::rc::Rc;
 use yew::prelude::*;
 
 use crate::state::action::{Action, Tab};
+use crate::state::inside::Shown;
 
 /// Properties of [`Tabs`].
 #[derive(Properties, PartialEq)]
@@ -33,6 +34,11 @@ pub struct TabsProps {
 #[function_component]
 pub fn Tabs(props: &TabsProps) -> Html {
     let refs = use_memo((), |()| Tab::ALL.map(|_| NodeRef::default()));
+    let server = use_context::<Shown>().and_then(|inside| inside.server);
+    let name = |tab: Tab| match server {
+        Some(server) if tab == Tab::Inspect => format!("Inside {server}"),
+        _ => tab.name().to_owned(),
+    };
     let is_shown = |tab: &Tab| match tab {
         Tab::Compare => props.compares,
         _ if *tab == props.tab => true,
@@ -57,7 +63,7 @@ pub fn Tabs(props: &TabsProps) -> Html {
                 {onclick}
                 {onkeydown}
             >
-                { tab.name() }
+                { name(tab) }
             </button>
         }
     });
@@ -67,7 +73,7 @@ pub fn Tabs(props: &TabsProps) -> Html {
             if all.len() > 1 {
                 <div role="tablist" aria-label="Panels">{ for tabs }</div>
             } else {
-                <h2>{ props.tab.name() }</h2>
+                <h2>{ name(props.tab) }</h2>
             }
             { props.children.clone() }
             <button type="button" class="drawer-close" aria-label="Hide the panels" onclick={move |_| on.emit(Action::Drawer)}>{ "×" }</button>

@@ -11,6 +11,7 @@ pub(crate) mod following;
 pub mod given;
 pub(crate) mod headline;
 pub(crate) mod ideas;
+pub(crate) mod inside;
 pub mod keys;
 pub(crate) mod library;
 pub(crate) mod log_window;

@@ -173,10 +173,9 @@ fn plain(player: &Player, view: &Rc<View>) -> Snapshot {
 /// Takes a snapshot; of `view`, and of what the open panel needs besides.
 pub fn take(model: &mut Model, desk: &Desk, view: &Rc<View>) -> Snapshot {
     let inspects = desk.tab == Tab::Inspect || desk.menu.is_some();
-    let facts = if crate::FULL && inspects {
-        inspected(model, desk, view)
-    } else {
-        Vec::new()
+    let facts = match &desk.selected {
+        Some(target) if crate::FULL && inspects => facts_of(model, view, target),
+        _ => Vec::new(),
     };
     let tree_wanted = crate::FULL && desk.shows_tree();
     let lists_clients = crate::FULL && desk.face == Face::Laboratory;
@@ -303,20 +302,6 @@ fn story(player: &Player, desk: &Desk, shown: usize) -> Vec<RowView> {
     let surplus = rows.len().saturating_sub(shown);
     rows.drain(..surplus);
     rows
-}
-
-/// The facts of what is selected, those first that the last event changed. While the run plays
-/// there is no telling which event that was.
-fn inspected(model: &mut Model, desk: &Desk, view: &Rc<View>) -> Vec<Fact> {
-    let Some(target) = &desk.selected else {
-        return Vec::new();
-    };
-    let now = facts_of(model, view, target);
-    if model.playback.playing {
-        return now;
-    }
-    let before = model.facts_before(target);
-    facts::changed_first(now, &before)
 }
 
 /// What is to be said of `target` in `view`, the cluster where the run is watched.

@@ -8,13 +8,13 @@
 
 use super::fact::CampaignFact;
 use crate::ids::ServerId;
-use crate::raft::Replica;
 use crate::raft::fact::RaftFact;
 use crate::raft::io::{Turn, tell};
 use crate::raft::log::Payload;
 use crate::raft::reasons::StepDownReason;
 use crate::raft::role::{Role, Standing};
 use crate::raft::settings::{PreVote, Settings};
+use crate::raft::{Check, Replica};
 use crate::time::{Duration, Time};
 
 /// A whole, in parts per million.
@@ -40,6 +40,12 @@ impl<P: Payload> Replica<P> {
         check_quorum && !may_listen && self.hears_leader(now)
     }
 
+    /// [`Self::is_loyal`], where the answer decides what becomes of a candidacy.
+    pub(in crate::raft) fn stays_loyal(&mut self, now: Time) -> bool {
+        let (is_loyal, leader) = (self.is_loyal(now), self.leader());
+        self.notes.exception(is_loyal, || Check::Loyal { leader })
+    }
+
     /// Whether it leads itself, or heard from its leader less than the least election timeout ago.
     pub(in crate::raft) fn hears_leader(&self, now: Time) -> bool {
         let (least, _) = self.settings.election_timeout;
@@ -58,8 +64,8 @@ impl<P: Payload> Replica<P> {
 
     /// Under leases, a timer that runs down too early, because a hand set it, must not make a
     /// candidate out of a voter that its leader counts on.
-    pub(in crate::raft) fn must_not_campaign_yet(&self, now: Time) -> bool {
-        self.settings.lease_reads && self.is_loyal(now)
+    pub(in crate::raft) fn must_not_campaign_yet(&mut self, now: Time) -> bool {
+        self.settings.lease_reads && self.stays_loyal(now)
     }
 
     pub(in crate::raft) fn put_campaign_off(&mut self, turn: &mut Turn<'_, P>) {
@@ -82,6 +88,7 @@ impl<P: Payload> Replica<P> {
         if !self.settings.check_quorum || silence < least || self.decides_alone() {
             return false;
         }
+        self.notes.step(|| Check::LostQuorum);
         let fact = RaftFact::SteppedDown {
             role: Role::Leader,
             reason: StepDownReason::NoQuorum { silence },

@@ -8,7 +8,6 @@
 use super::Candidacy;
 use super::fact::CampaignFact;
 use crate::ids::ServerId;
-use crate::raft::Replica;
 use crate::raft::fact::RaftFact;
 use crate::raft::io::{Turn, tell};
 use crate::raft::log::Payload;
@@ -17,6 +16,7 @@ use crate::raft::message::Message;
 use crate::raft::reasons::{ElectionReason, VoteRefusal};
 use crate::raft::role::{Ballot, Role, Standing};
 use crate::raft::settings::PreVote;
+use crate::raft::{Check, Replica};
 use crate::time::Time;
 
 impl<P: Payload> Replica<P> {
@@ -34,6 +34,7 @@ impl<P: Payload> Replica<P> {
         };
         self.heard = None;
         let term = self.hard.term.next();
+        self.notes.step(|| Check::AskForPreVotes { term });
         let fact = CampaignFact::AsksForPreVotes { term, reason };
         tell(turn.out, RaftFact::Campaign(fact));
         self.reset_election_timer(turn);
@@ -84,7 +85,7 @@ impl<P: Payload> Replica<P> {
         turn: &mut Turn<'_, P>,
     ) {
         let term = candidacy.term;
-        if term > self.hard.term && self.is_loyal(turn.now) {
+        if term > self.hard.term && self.stays_loyal(turn.now) {
             return self.ignore_candidate(to, turn);
         }
         let refusal = self
@@ -95,7 +96,9 @@ impl<P: Payload> Replica<P> {
             None => CampaignFact::PreVoteGranted { to, term },
         };
         tell(turn.out, RaftFact::Campaign(fact));
-        let granted = refusal.is_none();
+        let granted = self
+            .notes
+            .exception(refusal.is_none(), || Check::GrantPreVote);
         let reply = Message::PreVoteReply {
             term: if granted { term } else { self.hard.term },
             granted,
@@ -106,11 +109,13 @@ impl<P: Payload> Replica<P> {
 
     /// "... haven't received heartbeats from a valid leader for at least a baseline election timeout"
     /// (dissertation §9.6): only such a server grants a strict pre-vote.
-    fn refuses_for_leader(&self, now: Time) -> Option<VoteRefusal> {
+    fn refuses_for_leader(&mut self, now: Time) -> Option<VoteRefusal> {
         let refuses = self.settings.pre_vote == PreVote::Strict && self.hears_leader(now);
-        refuses.then(|| VoteRefusal::HearsLeader {
-            leader: self.leader().unwrap_or(self.id),
-        })
+        self.notes
+            .exception(refuses, || Check::HearsLeader)
+            .then(|| VoteRefusal::HearsLeader {
+                leader: self.leader().unwrap_or(self.id),
+            })
     }
 
     /// Counts a promise for the term that this server would stand in now, or a refusal.
@@ -121,12 +126,14 @@ impl<P: Payload> Replica<P> {
         granted: bool,
         turn: &mut Turn<'_, P>,
     ) {
-        if !granted && term > self.hard.term {
+        if !granted && self.is_newer_term(term) {
             return self.adopt_term(from, term, turn.out);
         }
         let is_current = !granted || term == self.hard.term.next();
         if self.role() == Role::PreCandidate && is_current {
             self.count_vote(from, granted, turn);
+        } else {
+            self.notes.step(|| Check::Unawaited);
         }
     }
 }

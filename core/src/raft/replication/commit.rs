@@ -2,13 +2,13 @@
 
 use super::progress::Progress;
 use crate::ids::ServerId;
-use crate::raft::Replica;
 use crate::raft::fact::RaftFact;
 use crate::raft::io::{Output, tell};
 use crate::raft::log::position::Index;
 use crate::raft::log::{Content, Payload};
 use crate::raft::role::ProposeError;
 use crate::raft::snapshot::fact::SnapshotFact;
+use crate::raft::{Check, Replica};
 
 impl<P: Payload> Replica<P> {
     /// "If there exists an N such that N > commitIndex, a majority of matchIndex[i] ≥ N, and
@@ -23,7 +23,20 @@ impl<P: Payload> Replica<P> {
         let Some(through) = reached else {
             return false;
         };
-        if through <= self.commit_index || !self.may_commit_by_counting(through) {
+        let is_new = through > self.commit_index;
+        if self.notes.is_open() {
+            let index = through.max(self.commit_index.next());
+            let holders = self
+                .deciders()
+                .shares(quorum, |server| self.matched(server) >= index);
+            let last = self.log.last_index();
+            self.notes.check(is_new, || Check::EnoughCopies {
+                index,
+                last,
+                holders,
+            });
+        }
+        if !is_new || !self.may_commit_by_counting(through) {
             return false;
         }
         let first = self.commit_index.next();
@@ -45,8 +58,16 @@ impl<P: Payload> Replica<P> {
     /// "Raft never commits log entries from previous terms by counting replicas": even on a
     /// majority, such an entry can be overwritten by a leader of a term in between (Raft §5.4.2,
     /// Figure 8). Entries before one of the leader's own term are committed with it.
-    fn may_commit_by_counting(&self, index: Index) -> bool {
-        !self.rules.commit_only_own_term || self.log.term_at(index) == Some(self.hard.term)
+    fn may_commit_by_counting(&mut self, index: Index) -> bool {
+        let (term, mine) = (self.log.term_at(index), self.hard.term);
+        let is_enforced = self.rules.commit_only_own_term;
+        let check = || Check::OwnTerm {
+            index,
+            term,
+            mine,
+            is_enforced,
+        };
+        self.notes.check(term == Some(mine), check) || !is_enforced
     }
 
     /// The last entry that a member is known to have on disk, this leader included.
@@ -79,7 +100,14 @@ impl<P: Payload> Replica<P> {
             self.log.last_index()
         };
         let through = leader_commit.min(bound);
-        if through > self.commit_index {
+        let check = || Check::LeaderCommit {
+            theirs: leader_commit,
+            mine: self.commit_index,
+            through,
+            last_new,
+            is_enforced: self.rules.commit_bound_by_new_entries,
+        };
+        if self.notes.check(through > self.commit_index, check) {
             let first = self.commit_index.next();
             let fact = RaftFact::CommitLearned {
                 first,
@@ -94,7 +122,7 @@ impl<P: Payload> Replica<P> {
     /// A leader with room for only so much that is not committed takes on no more. What arrives
     /// when nothing waits is taken on whatever its size: it could never be otherwise.
     pub(in crate::raft) fn check_room_for(
-        &self,
+        &mut self,
         payload: &P,
         out: &mut Vec<Output<P>>,
     ) -> Result<(), ProposeError> {
@@ -114,6 +142,8 @@ impl<P: Payload> Replica<P> {
         if bytes == 0 || bytes + payload.size() as u64 <= limit {
             return Ok(());
         }
+        self.notes
+            .step(|| Check::TooMuchUncommitted { bytes, limit });
         tell(
             out,
             SnapshotFact::TooMuchUncommitted { bytes, limit }.into(),

@@ -4,7 +4,6 @@
 use std::sync::Arc;
 
 use crate::ids::ServerId;
-use crate::raft::Replica;
 use crate::raft::fact::RaftFact;
 use crate::raft::io::{Output, Turn, tell};
 use crate::raft::log::durable::Write;
@@ -13,6 +12,7 @@ use crate::raft::log::{Entry, Payload};
 use crate::raft::message::{AppendOutcome, Message};
 use crate::raft::reasons::{AppendRefusal, Conflict};
 use crate::raft::role::Role;
+use crate::raft::{Check, Replica};
 
 /// An `AppendEntries`, as it arrived.
 pub(in crate::raft) struct Offer<P> {
@@ -35,12 +35,12 @@ impl<P: Payload> Replica<P> {
     ) {
         // Two leaders in one term: only a broken rule makes them, and neither follows the other.
         if offer.term == self.hard.term && self.role() == Role::Leader {
-            return;
+            return self.notes.step(|| Check::RivalLeader);
         }
         let leader = offer.leader;
         let heartbeat = offer.entries.is_empty();
         let round = offer.round;
-        let mut outcome = if offer.term < self.hard.term {
+        let mut outcome = if self.is_older_term(offer.term, false) {
             self.refuse_stale_leader(&offer, turn.out);
             AppendOutcome::StaleTerm
         } else {
@@ -95,7 +95,11 @@ impl<P: Payload> Replica<P> {
     fn take_entries(&mut self, offer: Offer<P>, out: &mut Vec<Output<P>>) -> AppendOutcome {
         // A late message. What is committed is the same in every log, so it has nothing to say
         // about it; and to look at it closer could only lead to deleting what must stay.
-        if offer.prev.index < self.commit_index {
+        let (prev, commit) = (offer.prev.index, self.commit_index);
+        if self
+            .notes
+            .exception(prev < commit, || Check::BeforeCommit { prev, commit })
+        {
             return AppendOutcome::Accepted {
                 match_index: self.commit_index,
             };
@@ -112,7 +116,12 @@ impl<P: Payload> Replica<P> {
             ..
         } = offer;
         let agreeing = self.truncate_conflicting(leader, prev.index, &entries, out);
-        if agreeing < entries.len() {
+        let check = || Check::NewEntries {
+            first: Index::new(prev.index.number() + agreeing as u64 + 1),
+            last: last_new,
+            offered: entries.len(),
+        };
+        if self.notes.check(agreeing < entries.len(), check) {
             entries.drain(..agreeing);
             self.append_from_leader(leader, entries, out);
         }
@@ -124,9 +133,17 @@ impl<P: Payload> Replica<P> {
 
     /// "If the follower does not find an entry in its log with the same index and term, then it
     /// refuses the new entries": with it, Log Matching holds by induction (Raft §5.3).
-    fn fails_consistency_check(&self, prev: LogPosition) -> Option<AppendRefusal> {
-        match self.log.term_at(prev.index) {
-            Some(term) if term == prev.term => None,
+    fn fails_consistency_check(&mut self, prev: LogPosition) -> Option<AppendRefusal> {
+        let mine = self.log.term_at(prev.index);
+        let check = || Check::Matches {
+            prev,
+            mine,
+            last: self.log.last_index(),
+        };
+        if self.notes.check(mine == Some(prev.term), check) {
+            return None;
+        }
+        match mine {
             Some(mine) => Some(AppendRefusal::Differs { prev, mine }),
             None => Some(AppendRefusal::Missing {
                 prev,
@@ -180,13 +197,19 @@ impl<P: Payload> Replica<P> {
                 theirs: new.term,
             })
         });
+        let (through, is_enforced) = (self.log.last_index(), self.rules.truncate_only_on_conflict);
         let from = match conflict {
             Some(conflict) => conflict.index,
-            None if self.rules.truncate_only_on_conflict => return agreeing,
+            None if is_enforced => through.next(),
             None => prev.next(),
         };
-        let through = self.log.last_index();
-        if from <= through {
+        let check = || Check::Conflicts {
+            conflict,
+            from,
+            through,
+            is_enforced,
+        };
+        if self.notes.check(from <= through, check) {
             self.log.truncate(from);
             let token = self.storage.truncate(from);
             let write = Write::Truncate { from };

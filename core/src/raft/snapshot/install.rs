@@ -11,7 +11,6 @@ use std::sync::Arc;
 use super::fact::SnapshotFact;
 use super::{PartialSnapshot, Snapshot};
 use crate::ids::ServerId;
-use crate::raft::Replica;
 use crate::raft::io::{Output, Turn, tell};
 use crate::raft::log::durable::Write;
 use crate::raft::log::position::{Index, Term};
@@ -20,6 +19,7 @@ use crate::raft::message::{InstallOutcome, Message};
 use crate::raft::replication::pacer::{Limits, Pacing};
 use crate::raft::replication::progress::Overdue;
 use crate::raft::role::Role;
+use crate::raft::{Check, Replica};
 use crate::time::Time;
 
 /// A snapshot above this size goes in flights, because a round trip for each chunk would leave the link idle.
@@ -93,6 +93,11 @@ impl<P: Payload> Replica<P> {
         };
         let next = progress.next_index();
         progress.send_snapshot(last.index, size);
+        self.notes.step(|| Check::NeedsSnapshot {
+            follower: to,
+            next,
+            first,
+        });
         let fact = SnapshotFact::Offered {
             to,
             last,
@@ -190,7 +195,11 @@ impl<P: Payload> Replica<P> {
                 let before = progress.transfer().map_or(0, |transfer| transfer.stored);
                 let is_mid_flight =
                     progress.pacer.limits().is_some() && before < bytes && bytes < sent;
-                if !progress.chunk_answered(last, offset, bytes) || is_mid_flight {
+                let is_due = progress.chunk_answered(last, offset, bytes) && !is_mid_flight;
+                if !self
+                    .notes
+                    .check(is_due, || Check::NextChunk { stored: bytes })
+                {
                     return;
                 }
                 if bytes == offset {
@@ -252,10 +261,10 @@ impl<P: Payload> Replica<P> {
     ) {
         // Two leaders in one term: only a broken rule makes them, and neither follows the other.
         if term == self.hard.term && self.role() == Role::Leader {
-            return;
+            return self.notes.step(|| Check::RivalLeader);
         }
         let (last_index, offset) = (chunk.snapshot.last.index, chunk.offset);
-        let outcome = if term < self.hard.term {
+        let outcome = if self.is_older_term(term, false) {
             InstallOutcome::StaleTerm
         } else {
             self.follow(leader, turn);
@@ -284,12 +293,21 @@ impl<P: Payload> Replica<P> {
     ) -> InstallOutcome {
         let last = chunk.snapshot.last;
         // What is committed here is the same everywhere: an older snapshot has nothing to add.
-        if last.index <= self.commit_index {
+        let commit = self.commit_index;
+        let check = || Check::SnapshotCommitted {
+            last: last.index,
+            commit,
+        };
+        if self.notes.check(last.index <= commit, check) {
             return InstallOutcome::Installed {
                 match_index: self.commit_index,
             };
         }
-        if self.log.term_at(last.index) == Some(last.term) {
+        let is_in_log = self.log.term_at(last.index) == Some(last.term);
+        if self
+            .notes
+            .check(is_in_log, || Check::SnapshotInLog { last })
+        {
             self.keep_log_of(from, &chunk.snapshot, out);
             return InstallOutcome::Installed {
                 match_index: last.index,
@@ -297,8 +315,15 @@ impl<P: Payload> Replica<P> {
         }
         let stored = self.stored_of(&chunk.snapshot);
         let end = chunk.offset.saturating_add(chunk.length);
-        if chunk.offset > stored {
-            let offset = chunk.offset;
+        let offset = chunk.offset;
+        let (is_early, is_known) = (offset > stored, end <= stored);
+        self.notes
+            .check(!is_early && !is_known, || Check::ChunkContinues {
+                offset,
+                end,
+                stored,
+            });
+        if is_early {
             if chunk.snapshot.size > LARGE_SNAPSHOT_BYTES && chunk.length > 0 {
                 self.early_chunks.insert(last, offset, end);
                 return InstallOutcome::Stored { bytes: stored };
@@ -311,11 +336,17 @@ impl<P: Payload> Replica<P> {
             tell(out, fact.into());
             return InstallOutcome::Stored { bytes: stored };
         }
-        if end <= stored {
+        if is_known {
             return InstallOutcome::Stored { bytes: stored };
         }
         let end = self.early_chunks.extend_prefix(last, end);
-        if end < chunk.snapshot.size {
+        let size = chunk.snapshot.size;
+        let check = || Check::LastChunk {
+            end,
+            size,
+            last: last.index,
+        };
+        if !self.notes.check(end >= size, check) {
             self.store_chunk(from, chunk.snapshot, (stored, end), out);
             return InstallOutcome::Stored { bytes: end };
         }

@@ -3,6 +3,7 @@
 use std::marker::PhantomData;
 
 use super::{Service, Storage, Value, envelope};
+use crate::base::notes::Notes;
 use crate::concern::{CallKey, Executions};
 use crate::contract::{self, Record, ServiceFact, ServiceWrite};
 use crate::ids::{ClientId, ConnectionId, ServerId};
@@ -37,6 +38,11 @@ pub(crate) trait Server<S: Service>: Value {
 
     /// Where the server lists the entries that it applies, if it has a log.
     fn executions(&mut self) -> Option<&mut Executions> {
+        None
+    }
+
+    /// Where the server's replica notes its checks, if it runs Raft.
+    fn raft_notes(&mut self) -> Option<&mut Notes<raft::Check>> {
         None
     }
 
@@ -224,6 +230,10 @@ impl<S: Service> Process for HostedServer<S> {
 
     fn executions(&mut self) -> Option<&mut Executions> {
         self.0.executions()
+    }
+
+    fn raft_notes(&mut self) -> Option<&mut Notes<raft::Check>> {
+        self.0.raft_notes()
     }
 
     fn holds(&self, call: CallKey) -> bool {

@@ -50,6 +50,19 @@ pub enum BodyKind {
 }
 
 impl BodyKind {
+    pub(in crate::sim) fn of(message: &PeerMessage) -> Self {
+        match message {
+            PeerMessage::Raft(message) => Self::Raft(message.kind()),
+            PeerMessage::Zab(message) => Self::Zab(message.kind()),
+            PeerMessage::Forward(_) => Self::Server(ServerKind::Forward),
+            PeerMessage::System(message) => match message.kind() {
+                contract::MessageKind::Raft(_, kind) => Self::Raft(kind),
+                kind => Self::System(kind),
+            },
+            PeerMessage::Touch(_) => Self::Server(ServerKind::Touch),
+        }
+    }
+
     /// What is known of it.
     pub fn row(self) -> &'static Row {
         match self {
@@ -150,16 +163,7 @@ impl Body {
     /// What it is.
     pub fn kind(&self) -> BodyKind {
         match self {
-            Self::Peer(message) | Self::Wire(_, Packet::Frame(message)) => match message {
-                PeerMessage::Raft(message) => BodyKind::Raft(message.kind()),
-                PeerMessage::Zab(message) => BodyKind::Zab(message.kind()),
-                PeerMessage::Forward(_) => BodyKind::Server(ServerKind::Forward),
-                PeerMessage::System(message) => match message.kind() {
-                    contract::MessageKind::Raft(_, kind) => BodyKind::Raft(kind),
-                    kind => BodyKind::System(kind),
-                },
-                PeerMessage::Touch(_) => BodyKind::Server(ServerKind::Touch),
-            },
+            Self::Peer(message) | Self::Wire(_, Packet::Frame(message)) => BodyKind::of(message),
             Self::Wire(_, Packet::Open) => BodyKind::Server(ServerKind::Open),
             Self::Wire(_, Packet::Accepted) => BodyKind::Server(ServerKind::Accepted),
             Self::Wire(_, Packet::Closed) => BodyKind::Server(ServerKind::Closed),

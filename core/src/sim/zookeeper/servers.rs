@@ -1,14 +1,16 @@
 //! ZooKeeper's servers in the world: how they boot, and how they take a snapshot.
 
+use crate::base::notes::Notes;
 use crate::concern::{CallKey, Executions};
 use crate::ids::ServerId;
-use crate::machine::{Clocks, Durable, Input, Output};
+use crate::machine::{ByProtocol, Clocks, Durable, Input, Output};
 use crate::raft::CompactError;
 use crate::random::{Bits, Random};
 use crate::server::{RaftStart, Server, ServerOutline, Start, ZabStart};
 use crate::sim::node::Occupant;
 use crate::sim::process::Process;
 use crate::sim::{Node, World, WorldFact};
+use crate::{raft, zab};
 
 impl World {
     /// What a server of ZooKeeper's service would start from. None where the machines run a small system.
@@ -99,6 +101,20 @@ impl Process for Server {
 
     fn executions(&mut self) -> Option<&mut Executions> {
         Some(&mut self.executions)
+    }
+
+    fn raft_notes(&mut self) -> Option<&mut Notes<raft::Check>> {
+        match self.notes() {
+            ByProtocol::Raft(notes) => Some(notes),
+            ByProtocol::Zab(_) => None,
+        }
+    }
+
+    fn zab_notes(&mut self) -> Option<&mut Notes<zab::Check>> {
+        match self.notes() {
+            ByProtocol::Raft(_) => None,
+            ByProtocol::Zab(notes) => Some(notes),
+        }
     }
 
     fn holds(&self, call: CallKey) -> bool {

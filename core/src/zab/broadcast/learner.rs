@@ -2,7 +2,6 @@
 //! `Observer.processPacket`).
 
 use crate::ids::{ServerId, Zxid};
-use crate::zab::Replica;
 use crate::zab::epoch::follows;
 use crate::zab::fact::ZabFact;
 use crate::zab::io::{Output, Turn};
@@ -10,6 +9,7 @@ use crate::zab::log::{Entry, Payload};
 use crate::zab::message::{Message, ToLeader, ToLearner};
 use crate::zab::message_kind::MessageKind;
 use crate::zab::role::LearnerStage;
+use crate::zab::{Check, Replica};
 
 impl<T: Payload> Replica<T> {
     /// A message of the leader to a learner that takes part.
@@ -61,11 +61,22 @@ impl<T: Payload> Replica<T> {
         turn: &mut Turn<'_, T>,
     ) -> bool {
         let last = self.pending().last().unwrap_or(self.database.last());
-        let fits = !self.rules.contiguous_committed_log || follows(last, entry.zxid);
+        let fits = self.may_follow(last, entry.zxid);
         if !fits {
             self.quit_over(kind, entry.zxid, last, turn);
         }
         fits
+    }
+
+    /// Whether a learner whose history ends with `last` takes the transaction `zxid`.
+    pub(in crate::zab) fn may_follow(&mut self, last: Zxid, zxid: Zxid) -> bool {
+        let is_enforced = self.rules.contiguous_committed_log;
+        let check = || Check::Follows {
+            zxid,
+            last,
+            is_enforced,
+        };
+        self.notes.check(follows(last, zxid), check) || !is_enforced
     }
 
     /// Logs a proposal; it is acknowledged from the disk, and waits for its commit.
@@ -88,17 +99,20 @@ impl<T: Payload> Replica<T> {
         let Some(LearnerStage::UpToDate { pending, .. }) = stage else {
             return false;
         };
-        match pending.pop_front() {
-            Some(entry) if entry.zxid == zxid => {
-                self.deliver_learned(entry, turn);
-                true
-            }
-            other => {
-                let expected = other.map_or(Zxid::ZERO, |entry| entry.zxid);
-                self.quit_over(kind, zxid, expected, turn);
-                false
-            }
+        let oldest = pending.pop_front();
+        let expected = oldest.as_ref().map_or(Zxid::ZERO, |entry| entry.zxid);
+        let named = oldest.filter(|entry| entry.zxid == zxid);
+        let check = || Check::NextCommit {
+            zxid,
+            expected,
+            is_staged: false,
+        };
+        let is_next = self.notes.check(named.is_some(), check);
+        match named {
+            Some(entry) => self.deliver_learned(entry, turn),
+            None => self.quit_over(kind, zxid, expected, turn),
         }
+        is_next
     }
 
     /// `INFORM`: an observer is told when all is decided.
@@ -130,6 +144,7 @@ impl<T: Payload> Replica<T> {
 
     /// Applies a committed transaction and hands it out (the paper's abdeliver).
     pub(in crate::zab) fn deliver(&mut self, entry: Entry<T>, turn: &mut Turn<'_, T>) {
+        self.notes.step(|| Check::Apply { zxid: entry.zxid });
         let effect = self.database.apply(&entry);
         turn.out.push(Output::Deliver { entry, effect });
     }
@@ -152,6 +167,7 @@ impl<T: Payload> Replica<T> {
             let to = learning.leader;
             let message = Message::ToLeader(ToLeader::Ping { touched });
             turn.out.push(Output::Send { to, message });
+            self.notes.step(|| Check::AnswerPing);
         }
     }
 }

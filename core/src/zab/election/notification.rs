@@ -4,12 +4,12 @@ use super::supporters;
 use super::vote::{Ballot, ServerState, Vote};
 use crate::ids::ServerId;
 use crate::sorted::SortedMap;
-use crate::zab::Replica;
 use crate::zab::fact::{ElectionEnd, IgnoreReason, LookingReason, ZabFact};
 use crate::zab::io::{Timer, Turn};
 use crate::zab::log::Payload;
 use crate::zab::message::Notification;
 use crate::zab::role::Standing;
+use crate::zab::{Check, Replica};
 
 impl<T: Payload> Replica<T> {
     /// A notification arrives (`FastLeaderElection.Messenger.WorkerReceiver`).
@@ -25,14 +25,21 @@ impl<T: Payload> Replica<T> {
             self.adopt_configuration(from, notification, turn);
         }
         let asks = notification.state == ServerState::Looking;
-        if !self.membership.is_voter(from) {
+        if self
+            .notes
+            .exception(!self.membership.is_voter(from), || Check::Uncounted)
+        {
             // What an observer that has a leader says needs no answer: it would answer that again.
             if asks {
                 self.answer(from, turn);
             }
             return;
         }
-        if !looking {
+        let leader = self.leader();
+        if !self
+            .notes
+            .check(looking, || Check::Looking { leader, asks })
+        {
             if asks {
                 self.note_looking_voter(from, turn);
                 self.answer(from, turn);
@@ -86,7 +93,10 @@ impl<T: Payload> Replica<T> {
             return false;
         };
         let patience = looking.patience;
-        if looking.finalizing && !better {
+        if self
+            .notes
+            .exception(looking.finalizing && !better, || Check::Finalizing)
+        {
             turn.set_timer(Timer::Finalize, finalize_wait);
             return false;
         }
@@ -116,21 +126,34 @@ impl<T: Payload> Replica<T> {
                 self.announce_vote(turn);
                 return self.check_quorum(turn);
             }
-            None => IgnoreReason::NoVote,
-            Some(vote) if !self.membership.is_voter(vote.leader) => IgnoreReason::NotVoter {
-                server: vote.leader,
-            },
+            None => {
+                self.notes.step(|| Check::Uncounted);
+                IgnoreReason::NoVote
+            }
+            Some(vote) if !self.membership.is_voter(vote.leader) => {
+                self.notes.step(|| Check::Uncounted);
+                IgnoreReason::NotVoter {
+                    server: vote.leader,
+                }
+            }
             Some(vote) => {
                 let (round, state) = (notification.round, notification.state);
                 let ballot = Ballot { vote, round, state };
+                let (theirs, mine) = (round, self.election.round);
+                self.notes
+                    .check(state == ServerState::Looking, || Check::SenderLooks {
+                        state,
+                    });
                 match state {
-                    ServerState::Looking if round < self.election.round => {
-                        IgnoreReason::RoundOver {
-                            theirs: round,
-                            mine: self.election.round,
+                    ServerState::Looking => {
+                        if !self
+                            .notes
+                            .check(theirs < mine, || Check::OlderRound { theirs, mine })
+                        {
+                            return self.count_looking(from, ballot, turn);
                         }
+                        IgnoreReason::RoundOver { theirs, mine }
                     }
-                    ServerState::Looking => return self.count_looking(from, ballot, turn),
                     ServerState::Observing => IgnoreReason::Observing,
                     ServerState::Following | ServerState::Leading => {
                         return self.count_settled(from, ballot, turn);
@@ -168,14 +191,21 @@ impl<T: Payload> Replica<T> {
 
     /// A vote of this round, or of a later one, which becomes this round.
     fn count_looking(&mut self, from: ServerId, ballot: Ballot, turn: &mut Turn<'_, T>) {
-        let new_round = ballot.round > self.election.round;
+        let (theirs, mine) = (ballot.round, self.election.round);
+        let new_round = self
+            .notes
+            .check(theirs > mine, || Check::NewerRound { theirs, mine });
         if new_round {
             self.adopt_round(from, ballot.round, turn);
         }
         let (mine, theirs) = (self.election.vote, ballot.vote);
         let decider = theirs.decider(mine);
         let better = self.is_better(theirs);
-        if better {
+        if self.notes.check(better, || Check::BetterVote {
+            theirs,
+            mine,
+            decider,
+        }) {
             self.election.vote = Some(theirs);
             turn.tell(ZabFact::VoteAdopted {
                 from,
@@ -216,13 +246,17 @@ impl<T: Payload> Replica<T> {
             return;
         };
         let how = if ballot.round == mine && self.agrees(&looking.received, ballot) {
-            ElectionEnd::JoinedRound
-        } else if self.agrees(&looking.settled, ballot) {
-            ElectionEnd::JoinedEnsemble
+            Some(ElectionEnd::JoinedRound)
         } else {
-            return;
+            self.agrees(&looking.settled, ballot)
+                .then_some(ElectionEnd::JoinedEnsemble)
         };
-        self.leave_election(ballot.vote, ballot.round, how, turn);
+        let leader = ballot.vote.leader;
+        self.notes
+            .check(how.is_some(), || Check::Established { leader });
+        if let Some(how) = how {
+            self.leave_election(ballot.vote, ballot.round, how, turn);
+        }
     }
 
     /// A quorum supports the ballot, and its leader is one.

@@ -8,9 +8,8 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 use crate::ids::{ServerId, Zxid};
-use crate::zab::Replica;
 use crate::zab::configuration::Configuration;
-use crate::zab::epoch::{Epoch, follows};
+use crate::zab::epoch::Epoch;
 use crate::zab::fact::{LookingReason, ZabFact};
 use crate::zab::io::{Output, Timer, Turn};
 use crate::zab::log::database::Database;
@@ -20,6 +19,7 @@ use crate::zab::log::{Entry, Payload};
 use crate::zab::message::{Message, ToLeader, ToLearner};
 use crate::zab::message_kind::MessageKind;
 use crate::zab::role::{LearnerStage, Staging, SyncMode, Unread};
+use crate::zab::{Check, Replica};
 
 impl<T: Payload> Replica<T> {
     /// A message of this learner's leader; anything from anyone else comes too late.
@@ -85,7 +85,11 @@ impl<T: Payload> Replica<T> {
         message: ToLeader<T>,
         turn: &mut Turn<'_, T>,
     ) {
-        if !rule || self.disk.is_settled() {
+        let check = || Check::Unconfirmed {
+            kind: message.kind(),
+            is_enforced: rule,
+        };
+        if !self.notes.exception(!self.disk.is_settled(), check) || !rule {
             return self.answer_leader(message, turn);
         }
         if let Some(learning) = self.learning_mut() {
@@ -102,7 +106,10 @@ impl<T: Payload> Replica<T> {
         };
         let leader = learning.leader;
         let unread = learning.unread.take().unwrap_or_default();
-        if unread.hung_up {
+        if self
+            .notes
+            .exception(unread.hung_up, || Check::LeaderLost { leader })
+        {
             return self.look_for_leader(LookingReason::LeaderLost { leader }, turn);
         }
         let message = Message::ToLeader(message);
@@ -152,6 +159,10 @@ impl<T: Payload> Replica<T> {
             ToLearner::Snap { zxid } => (SyncMode::Snap, zxid, Some(zxid)),
             other => return self.quit_over(other.kind(), Zxid::ZERO, Zxid::ZERO, turn),
         };
+        self.notes.step(|| Check::BeginSync {
+            mode,
+            last: last_queued,
+        });
         if let Some(learning) = self.learning_mut() {
             learning.stage = LearnerStage::Syncing(Staging {
                 epoch,
@@ -218,6 +229,7 @@ impl<T: Payload> Replica<T> {
         if let Some(staging) = self.staging_mut()
             && let Some(zxid) = staging.awaits_body.take()
         {
+            self.notes.step(|| Check::InstallState { zxid });
             turn.tell(ZabFact::SnapshotInstalled { zxid });
             self.database.install(zxid, state);
             turn.out.push(Output::Restored);
@@ -226,15 +238,16 @@ impl<T: Payload> Replica<T> {
 
     /// Takes in a transaction, unless one is missing before it. Whether it was taken.
     fn stage_entry(&mut self, entry: Entry<T>, kind: MessageKind, turn: &mut Turn<'_, T>) -> bool {
-        let contiguous = self.rules.contiguous_committed_log;
-        let Some(staging) = self.staging_mut() else {
+        let Some(last) = self.staging_mut().map(|staging| staging.last_queued) else {
             return false;
         };
-        let last = staging.last_queued;
-        if contiguous && !follows(last, entry.zxid) {
+        if !self.may_follow(last, entry.zxid) {
             self.quit_over(kind, entry.zxid, last, turn);
             return false;
         }
+        let Some(staging) = self.staging_mut() else {
+            return false;
+        };
         staging.last_queued = entry.zxid;
         let seen = entry.configuration.clone();
         staging.staged.push_back(entry);
@@ -252,10 +265,18 @@ impl<T: Payload> Replica<T> {
         };
         let first = staging.staged.get(staging.committed.len());
         let expected = first.map_or(Zxid::ZERO, |entry| entry.zxid);
-        if expected != zxid {
+        let check = || Check::NextCommit {
+            zxid,
+            expected,
+            is_staged: true,
+        };
+        if !self.notes.check(expected == zxid, check) {
             self.quit_over(kind, zxid, expected, turn);
             return false;
         }
+        let Some(staging) = self.staging_mut() else {
+            return false;
+        };
         if staging.mode == SyncMode::Diff || staging.new_leader.is_some() {
             staging.committed.push_back(zxid);
         } else if let Some(entry) = staging.staged.pop_front() {
@@ -329,6 +350,11 @@ impl<T: Payload> Replica<T> {
             self.apply_quietly(entry);
         }
         turn.out.push(Output::Restored);
+        self.notes.step(|| Check::SaveHistory {
+            epoch,
+            is_logged: rules.log_before_newleader_ack,
+            is_epoch_last: rules.epoch_after_transactions,
+        });
         turn.tell(ZabFact::HistorySaved {
             epoch,
             last: self.database.last(),
@@ -364,6 +390,7 @@ impl<T: Payload> Replica<T> {
         });
         self.send_when_durable(self.rules.sync_before_ack, leader, message, turn);
         self.update_election_vote();
+        self.notes.step(|| Check::UpToDate);
         turn.tell(ZabFact::UpToDate { leader, epoch });
         for entry in all {
             if observes {
@@ -386,7 +413,12 @@ impl<T: Payload> Replica<T> {
             return;
         };
         let message = Message::ToLeader(ToLeader::Ack { zxid: entry.zxid });
-        if self.rules.sync_before_ack {
+        let is_enforced = self.rules.sync_before_ack;
+        self.notes.step(|| Check::Log {
+            zxid: entry.zxid,
+            is_enforced,
+        });
+        if is_enforced {
             self.log_txn(entry, Some(Then::Send { to, message }), turn);
         } else {
             turn.out.push(Output::Send { to, message });

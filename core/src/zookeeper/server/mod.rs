@@ -22,6 +22,7 @@ mod sides;
 mod tests;
 mod watches;
 
+use crate::base::notes::Notes;
 use crate::concern::{self, Executions};
 use crate::contract::gated;
 use crate::ids::{ConnectionId, ServerId};
@@ -411,6 +412,16 @@ impl Server {
         match &self.protocol {
             ByProtocol::Raft(side) => Some(side.replica()),
             ByProtocol::Zab(_) => None,
+        }
+    }
+
+    /// Where its replica notes its checks.
+    pub(crate) const fn notes(
+        &mut self,
+    ) -> ByProtocol<&mut Notes<raft::Check>, &mut Notes<zab::Check>> {
+        match &mut self.protocol {
+            ByProtocol::Raft(side) => ByProtocol::Raft(&mut side.replica.notes),
+            ByProtocol::Zab(side) => ByProtocol::Zab(&mut side.replica.notes),
         }
     }
 

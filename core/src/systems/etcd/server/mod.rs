@@ -23,6 +23,7 @@ use super::store::Store;
 use super::timing::Timing;
 use super::wire::Peer;
 use super::{Etcd, Rules};
+use crate::base::notes::Notes;
 use crate::concern::{Applied, CallKey, Executions};
 use crate::ids::{ClientId, ConnectionId};
 use crate::machine::Timer;
@@ -171,6 +172,10 @@ impl host::Server<Etcd> for Server {
 
     fn executions(&mut self) -> Option<&mut Executions> {
         Some(&mut self.executions)
+    }
+
+    fn raft_notes(&mut self) -> Option<&mut Notes<raft::Check>> {
+        Some(&mut self.replica.notes)
     }
 
     fn holds(&self, call: CallKey) -> bool {

@@ -18,7 +18,7 @@ use crate::zookeeper::{self, Command, Ending, Ensemble, Service, SessionId, Upda
 /// the entries up to it.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(in crate::zookeeper::server) struct RaftSide {
-    replica: Replica<Command>,
+    pub(in crate::zookeeper::server) replica: Replica<Command>,
     pub(in crate::zookeeper::server) service: Service,
     applied: Index,
     /// The connection of this server whose client waits for the change of the ensemble that is

@@ -26,7 +26,7 @@ pub struct ZabStart {
 /// A replica of the state, and the sessions that came here from elsewhere.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(in crate::zookeeper::server) struct ZabSide {
-    replica: Replica<ZabTxn>,
+    pub(in crate::zookeeper::server) replica: Replica<ZabTxn>,
     pub(in crate::zookeeper::server) arrivals: Arrivals,
     scratch: Scratch<zab::Output<ZabTxn>>,
 }

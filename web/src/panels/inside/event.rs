@@ -1,0 +1,84 @@
+//! A server's latest event, and the rules of its handler with their answers.
+
+use quorumscope_core::view::inside::{Bearing, EventView, RuleView};
+use yew::prelude::*;
+
+use crate::panels::parts::clock;
+use crate::state::action::Action;
+use crate::widgets::words::coded;
+
+/// `wanted` is the place of the rule that the reader can run to. Without `switch`, no rule can be switched.
+pub(super) fn event(
+    event: &EventView,
+    wanted: Option<usize>,
+    pick: &Callback<&'static str>,
+    switch: Option<&Callback<Action>>,
+) -> Html {
+    let field =
+        |(name, value): &(&str, String)| html! { <span>{ *name }{ " " }<b>{ value }</b></span> };
+    let rules = (0..event.rules.len())
+        .map(|place| rule(&event.rules, place, wanted == Some(place), pick, switch));
+    html! {
+        <div class="handled">
+            <h3><span>{ &event.moment.title }</span><time>{ clock(event.moment.time) }</time></h3>
+            if !event.fields.is_empty() {
+                <p class="fields">{ for event.fields.iter().map(field) }</p>
+            }
+            if !event.rules.is_empty() {
+                <ol class="checks">{ for rules }</ol>
+            }
+            if event.omitted > 0 {
+                <p class="hint">{ format!("Further checks that are not shown: {}.", event.omitted) }</p>
+            }
+            { for event.story.iter().map(|sentence| html! { <p>{ coded(sentence) }</p> }) }
+            if !event.sent.is_empty() {
+                <p class="sent hint">{ format!("Sent: {}.", event.sent.join("; ")) }</p>
+            }
+        </div>
+    }
+}
+
+fn rule(
+    rules: &[RuleView],
+    place: usize,
+    is_wanted: bool,
+    pick: &Callback<&'static str>,
+    switch: Option<&Callback<Action>>,
+) -> Html {
+    let rule = &rules[place];
+    let is_cited = rule.bearing == Bearing::Decides
+        || rules[..place]
+            .last()
+            .is_none_or(|above| above.source != rule.source);
+    let bearing = match (rule.holds, rule.bearing) {
+        (None, _) => "unreached",
+        (_, Bearing::Passes) => "passes",
+        (_, Bearing::Acts) => "acts",
+        (_, Bearing::Decides) => "decides",
+    };
+    let name = rule.name;
+    let switch = rule.switch.zip(switch).map(|(name, on)| {
+        let value = if rule.is_off { "on" } else { "off" };
+        html! {
+            <button type="button" class="switch" data-switch={name} title={format!("Replay the run on a new branch with {name} {value}")}
+                onclick={on.reform(move |_: MouseEvent| Action::Set(name, value.to_owned()))}>{ format!("switch {value}") }</button>
+        }
+    });
+    html! {
+        <li data-rule={name} data-bearing={bearing} data-off={rule.is_off.then_some("")}>
+            <button type="button" class="number" aria-pressed={is_wanted.to_string()} aria-label={format!("Pick rule {} to run to", place + 1)}
+                title="Pick this rule to run to" onclick={pick.reform(move |_: MouseEvent| name)}>{ place + 1 }</button>
+            <div>
+                if is_cited { <cite>{ rule.source }</cite> }
+                if rule.bearing == Bearing::Decides { <span class="unseen">{ "This rule decides: " }</span> }
+                <span class="asked">{ rule.text }</span>{ " " }
+                if rule.is_off { <em>{ "off" }</em>{ " " } }
+                if rule.holds.is_none() {
+                    <span class="unseen">{ "Not reached." }</span>
+                } else {
+                    <span class="answer">{ &rule.answer }{ " " }{ for switch }</span>
+                }
+            </div>
+        </li>
+    }
+}
