@@ -5,7 +5,7 @@ use std::fmt::Display;
 use super::{AppendOutcome, InstallOutcome, Message, Payload};
 
 impl<P: Payload + Display> Message<P> {
-    /// The fields, under the paper's names where it has them.
+    /// The fields by name, as the inspector shows them.
     pub(crate) fn fields(&self) -> Vec<(&'static str, String)> {
         let mut fields = vec![("term", self.term().to_string())];
         match self {
@@ -19,11 +19,11 @@ impl<P: Payload + Display> Message<P> {
                 last_term,
                 ..
             } => {
-                fields.push(("lastLogIndex", last_index.to_string()));
-                fields.push(("lastLogTerm", last_term.to_string()));
+                fields.push(("last log index", last_index.to_string()));
+                fields.push(("last log term", last_term.to_string()));
             }
             Self::RequestVoteReply { granted, .. } => {
-                fields.push(("voteGranted", granted.to_string()));
+                fields.push(("vote granted", granted.to_string()));
             }
             Self::PreVoteReply { granted, .. } => {
                 fields.push(("would vote", granted.to_string()));
@@ -44,9 +44,9 @@ impl<P: Payload + Display> Message<P> {
                 round,
                 ..
             } => {
-                fields.push(("prevLogIndex", prev_index.to_string()));
-                fields.push(("prevLogTerm", prev_term.to_string()));
-                fields.push(("leaderCommit", commit.to_string()));
+                fields.push(("previous index", prev_index.to_string()));
+                fields.push(("previous term", prev_term.to_string()));
+                fields.push(("leader's commit", commit.to_string()));
                 fields.push(("round", round.to_string()));
                 fields.extend(entries.iter().map(|entry| {
                     (
@@ -62,8 +62,8 @@ impl<P: Payload + Display> Message<P> {
                 length,
                 ..
             } => {
-                fields.push(("lastIncludedIndex", snapshot.last.index.to_string()));
-                fields.push(("lastIncludedTerm", snapshot.last.term.to_string()));
+                fields.push(("last included index", snapshot.last.index.to_string()));
+                fields.push(("last included term", snapshot.last.term.to_string()));
                 fields.push(("configuration", snapshot.configuration.to_string()));
                 fields.push(("offset", offset.to_string()));
                 fields.push(("bytes", format!("{length} of {}", snapshot.size)));
@@ -75,11 +75,11 @@ impl<P: Payload + Display> Message<P> {
                 outcome,
                 ..
             } => {
-                fields.push(("lastIncludedIndex", last_index.to_string()));
+                fields.push(("last included index", last_index.to_string()));
                 fields.push(match outcome {
                     InstallOutcome::Stored { bytes } => ("bytes stored", bytes.to_string()),
                     InstallOutcome::Installed { match_index } => {
-                        ("matchIndex", match_index.to_string())
+                        ("match index", match_index.to_string())
                     }
                     InstallOutcome::StaleTerm => ("success", "false".into()),
                 });
@@ -93,7 +93,7 @@ fn outcome_fields(outcome: &AppendOutcome) -> Vec<(&'static str, String)> {
     match outcome {
         AppendOutcome::Accepted { match_index } => vec![
             ("success", "true".into()),
-            ("matchIndex", match_index.to_string()),
+            ("match index", match_index.to_string()),
         ],
         AppendOutcome::Rejected {
             hint_index,

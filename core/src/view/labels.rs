@@ -16,6 +16,8 @@ pub struct Labels {
     slots: Vec<(ServerId, u64, SlotLabel)>,
     requests: Vec<(ClientId, RequestLabel)>,
     goals: Vec<(ClientId, Vec<RecipeGoal>)>,
+    /// The client of each linearizable read that has no answer yet.
+    linearizable_reads: Vec<ClientId>,
 }
 
 /// The voters of a joint configuration.
@@ -76,6 +78,11 @@ impl Labels {
                 .extend(latest.map(|operation| (id, request(operation))));
             let goals = client.recipes().map(|recipe| goal(world, client, recipe));
             labels.goals.push((id, goals.collect()));
+            let reads = client.operations().filter(|operation| {
+                operation.answer.is_none()
+                    && matches!(operation.request, Some(Request::Linearizable(_)))
+            });
+            labels.linearizable_reads.extend(reads.map(|_| id));
         }
         for (id, _) in world.service_clients() {
             labels
@@ -128,6 +135,12 @@ impl Labels {
     pub fn request(&self, client: ClientId) -> Option<&RequestLabel> {
         let (_, label) = self.requests.iter().find(|(id, _)| *id == client)?;
         Some(label)
+    }
+
+    /// How many linearizable reads of a client wait for their answer.
+    pub fn waiting_linearizable_reads(&self, client: ClientId) -> usize {
+        let readers = self.linearizable_reads.iter();
+        readers.filter(|reader| **reader == client).count()
     }
 
     /// The goal of the recipe at `place` in [`super::ClientView::recipes`].

@@ -122,7 +122,7 @@ fn the_inspector_says_which_comparison_decides_between_two_votes() {
         "servers[2].zab.votes.some(it => it.decider === 'id')",
     );
     page.click("[data-server=S3]");
-    page.unfold("More of its state");
+    page.unfold("All of its state");
     let text = page.text(".inspector");
     assert!(text.contains("worse than its own by id"), "{text}");
     assert!(text.contains("S3 (epoch 0, zxid ⟨0, 0⟩)"), "{text}");

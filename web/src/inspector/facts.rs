@@ -23,7 +23,7 @@ pub struct Fact {
     pub name: String,
     /// Its value, as text.
     pub value: String,
-    /// Its earlier value, where [`changed_first`] has found another.
+    /// Its value before the last event, when that was another.
     pub before: Option<String>,
 }
 
@@ -75,7 +75,7 @@ pub fn facts(view: &View, target: &Target, tree: &[ZnodeView], details: &Details
     .unwrap_or_default()
 }
 
-/// `now`, with the values that differ from `before` marked and moved to the front. Only programs for release 0.1 call it.
+/// `now`, with the values that differ from `before` marked and moved to the front.
 pub fn changed_first(mut now: Vec<Fact>, before: &[Fact]) -> Vec<Fact> {
     for fact in &mut now {
         let old = before.iter().find(|old| old.name == fact.name);
@@ -87,7 +87,7 @@ pub fn changed_first(mut now: Vec<Fact>, before: &[Fact]) -> Vec<Fact> {
     now
 }
 
-/// Whether a fact changes with time alone: it says nothing about the last event. Only programs for release 0.1 need it.
+/// Whether a fact changes with time alone: it says nothing about the last event.
 pub fn runs_down(name: &str) -> bool {
     matches!(
         name,
@@ -97,7 +97,7 @@ pub fn runs_down(name: &str) -> bool {
             | "lease"
             | "gives up in"
             | "arrives in"
-    )
+    ) || name.starts_with("expires ")
 }
 
 fn of_server(server: &ServerView) -> Vec<Fact> {
@@ -185,7 +185,21 @@ fn of_system(system: &SystemView, timer: Option<TimerView>) -> Vec<Fact> {
 /// What only a server that runs Raft has.
 fn of_replica(server: &ServerView) -> Vec<Fact> {
     let mut facts = vec![
+        fact(
+            "role",
+            if server.paused {
+                format!("{}, paused", server.role)
+            } else {
+                server.role.to_owned()
+            },
+        ),
+        fact("term", server.term),
+        fact("voted for", or_none(server.voted_for)),
         fact("leader, as it believes", or_none(server.leader)),
+        fact("commit index", server.commit),
+        fact("applied index", server.applied),
+        fact("durable index", server.durable),
+        fact("last index", server.last),
         fact("priority", server.priority),
         fact("linearizable reads waiting", server.pending_reads),
         fact(
@@ -203,8 +217,17 @@ fn of_replica(server: &ServerView) -> Vec<Fact> {
     let receives = server.snapshot.partial;
     facts.extend(receives.map(|partial| fact("receives a snapshot", way(partial))));
     facts.extend(server.transfer.map(|to| fact("hands over to", to)));
+    facts.extend(server.ballots.iter().map(|ballot| {
+        fact(
+            format!("vote of {}", ballot.peer),
+            format!("{:?}", ballot.vote).to_ascii_lowercase(),
+        )
+    }));
     facts.extend(server.peers.iter().map(|peer| {
-        let mut value = format!("{} in flight, {}", peer.inflight, peer.state);
+        let mut value = format!(
+            "match {}, next {}, {} in flight, {}",
+            peer.match_index, peer.next_index, peer.inflight, peer.state
+        );
         if let Some(sent) = peer.snapshot {
             value += " ";
             value += &way(sent);
@@ -364,6 +387,10 @@ fn of_client(view: &View, client: &ClientView) -> Vec<Fact> {
         ),
         fact("last zxid seen", &client.last_zxid),
         fact("operations waiting", waiting(client).count()),
+        fact(
+            "linearizable reads waiting",
+            view.labels.waiting_linearizable_reads(client.id),
+        ),
     ];
     facts.extend(client.recipes.iter().rev().map(of_recipe));
     facts

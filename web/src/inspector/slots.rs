@@ -34,6 +34,10 @@ pub(crate) const fn progress(entry: &EntryView) -> &'static str {
 
 pub(crate) fn of_server(server: &ServerView) -> Vec<Fact> {
     let none = || "none".to_owned();
+    let role = match server.role {
+        "leader" => "master",
+        role => role,
+    };
     let members = &server.configuration;
     let has_lost_disk = members.part == "learner" && members.voters.contains(&server.id);
     let votes = match members.part {
@@ -41,7 +45,23 @@ pub(crate) fn of_server(server: &ServerView) -> Vec<Fact> {
         _ if has_lost_disk => "no, it has lost its disk",
         _ => "no",
     };
+    let promised = server.voted_for.map(|by| format!("{}.{by}", server.term));
     let mut facts = vec![
+        fact(
+            "role",
+            if server.paused {
+                format!("{role}, paused")
+            } else {
+                role.to_owned()
+            },
+        ),
+        fact("promised ballot", promised.unwrap_or_else(none)),
+        fact(
+            "master, as it believes",
+            server.leader.map_or_else(none, |it| it.to_string()),
+        ),
+        fact("executed up to slot", server.applied),
+        fact("last slot", server.last),
         fact("snapshot up to slot", server.snapshot.index),
         fact("voters", listed(&members.voters)),
         fact("votes", votes),

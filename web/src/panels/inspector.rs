@@ -62,7 +62,7 @@ pub fn Inspector(props: &InspectorProps) -> Html {
             if shown.facts.is_empty() {
                 <p class="empty">{ gone(target) }</p>
             } else {
-                { facts(shown.facts.iter()) }
+                { facts(&shown.facts) }
             }
         </div>
     }
@@ -99,9 +99,6 @@ fn of_server(props: &InspectorProps, server: ServerId, inside: &Shown) -> Html {
     });
     let (own, grouped): (Vec<_>, Vec<_>) =
         others.into_iter().partition(|offer| offer.group.is_none());
-    let variables = inside.view.as_ref().map_or(&[][..], |view| &view.variables);
-    let is_further = |fact: &&Fact| variables.iter().all(|variable| variable.name != fact.name);
-    let further = facts(shown.facts.iter().filter(is_further));
     html! {
         <div class="inspector inside-server" data-target={server.to_string()}>
             <div class="faults">
@@ -113,8 +110,8 @@ fn of_server(props: &InspectorProps, server: ServerId, inside: &Shown) -> Html {
             { buttons(&own, on) }
             <Inside shown={inside.clone()} on={on.clone()}>
                 <details class="more">
-                    <summary>{ "More of its state" }</summary>
-                    { further }
+                    <summary>{ "All of its state" }</summary>
+                    { facts(&shown.facts) }
                 </details>
                 { buttons(&grouped, on) }
             </Inside>
@@ -134,10 +131,10 @@ const fn gone(target: &Target) -> &'static str {
     }
 }
 
-fn facts<'a>(facts: impl Iterator<Item = &'a Fact>) -> Html {
+fn facts(facts: &[Fact]) -> Html {
     let mut words = Words::default();
     let row = |fact: &Fact| html! { <div><dt>{ words.html(&fact.name) }</dt><dd>{ &fact.value }</dd></div> };
-    html! { <dl class="facts">{ for facts.map(row) }</dl> }
+    html! { <dl class="facts">{ for facts.iter().map(row) }</dl> }
 }
 
 /// A button for everything that can be done. What is wanted less often is folded away, by what it is

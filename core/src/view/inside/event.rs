@@ -104,6 +104,9 @@ impl Event {
         };
         if let Cause::Step(step) = &self.cause {
             view.fields = body(&step.input).map_or_else(Vec::new, |body| fields::of_body(&body));
+            for (name, _) in &mut view.fields {
+                *name = raft::paper_name(name);
+            }
             if view.fields.len() > MAX_FIELDS {
                 let more = view.fields.split_off(MAX_FIELDS - 1).len();
                 view.fields.push(("and", format!("{more} more")));
@@ -207,9 +210,9 @@ fn rules(world: &World, step: &Handled) -> (Vec<RuleView>, usize) {
             omitted += 1;
             continue;
         }
-        if !rules
+        if rules
             .last()
-            .is_some_and(|last| (last.name, &last.answer) == (rule.name, &rule.answer))
+            .is_none_or(|last| (last.name, &last.answer) != (rule.name, &rule.answer))
         {
             rules.push(rule);
         }

@@ -38,7 +38,9 @@ fn is_configuration(view: &View, index: u64) -> bool {
     let head = of_column(view, index);
     view.servers.iter().any(|server| {
         let mut entries = server.log.iter().filter(|entry| entry.index == index);
-        entries.any(|entry| entry.kind == "configuration" && Some(operation(view, server, entry)) == head)
+        entries.any(|entry| {
+            entry.kind == "configuration" && Some(operation(view, server, entry)) == head
+        })
     })
 }
 

@@ -14,6 +14,22 @@ const SNAPSHOTS: &str = "Raft §7";
 const PRE_VOTE: &str = "Dissertation §9.6";
 const FIGURE: &str = "Raft, Figure 2";
 
+/// The paper's name for a field. Released programs know the fields by the keys of [`crate::view::details_of_message`].
+pub(super) fn paper_name(key: &'static str) -> &'static str {
+    match key {
+        "last log index" => "lastLogIndex",
+        "last log term" => "lastLogTerm",
+        "vote granted" => "voteGranted",
+        "previous index" => "prevLogIndex",
+        "previous term" => "prevLogTerm",
+        "leader's commit" => "leaderCommit",
+        "last included index" => "lastIncludedIndex",
+        "last included term" => "lastIncludedTerm",
+        "match index" => "matchIndex",
+        other => other,
+    }
+}
+
 const NEWER_TERM: Rule = question(
     "newer_term",
     "Is its term newer than mine?",
