@@ -425,6 +425,26 @@ fn a_rule_that_is_off_or_overridden_by_a_lie_does_not_decide() {
 }
 
 #[test]
+fn the_newer_term_decides_when_a_reply_deposes_a_leader() {
+    let mut player = open("servers 3; set pre-vote off; set check-quorum off; timeout S1");
+    for line in [
+        "until S1 leader and caught up",
+        "isolate S1",
+        "timeout S2",
+        "until S2 leader",
+        "heal S1 S3",
+    ] {
+        player.run(line).unwrap();
+    }
+    let mut lens = Lens::new(ServerId::new(1), false);
+    lens.go_on(&mut player, Some("newer_term")).unwrap();
+    let rules = lens.look(&player, false).event.unwrap().rules;
+    let bearing = |name| rules.iter().find(|rule| rule.name == name).unwrap().bearing;
+    assert_eq!(bearing("newer_term"), Bearing::Decides);
+    assert_eq!(bearing("not_leader"), Bearing::Acts);
+}
+
+#[test]
 fn steps_skip_heartbeats_and_a_search_in_vain_leaves_the_run_alone() {
     for protocol in ["raft", "zab", "etcd"] {
         let mut player = open(&format!("protocol {protocol}; servers 3"));

@@ -79,6 +79,15 @@ fn the_reader_steps_past_heartbeats_and_runs_to_a_rule() {
 }
 
 #[test]
+fn escape_returns_the_keyboard_from_the_panel_to_its_server() {
+    let page = inside("servers 3\n", "S2");
+    page.press("Tab");
+    page.execute("$('[data-go=next]').focus()", &[]);
+    page.press("Escape");
+    page.wait_until("!$('.inside-server') && $('.ring [data-server=S2]').matches(':focus')");
+}
+
+#[test]
 fn a_server_of_zab_shows_its_phase_and_the_comparison_of_two_votes() {
     let page = inside("protocol zab\nservers 3\n", "S1");
     page.reads(".phases [aria-current]", "election");

@@ -34,9 +34,11 @@ fn a_saved_file_is_a_script_and_opens_with_all_branches_in_any_encoding() {
     assert!(quorumscope_core::history::Player::open(&text).is_ok());
     let windows = format!("\u{feff}{}", text.replace('\n', "\r\n"));
     let utf16 = |bytes: fn(u16) -> [u8; 2]| windows.encode_utf16().flat_map(bytes).collect();
-    let files: [Vec<u8>; 5] = [
+    let files: [Vec<u8>; 6] = [
         text.clone().into(),
         text.replace('\n', "\r").into(),
+        text.replace("# All branches", "#\u{a0}All\u{a0}branches")
+            .into(),
         windows.clone().into(),
         utf16(u16::to_le_bytes),
         utf16(u16::to_be_bytes),

@@ -77,6 +77,13 @@ fn another_protocol_is_a_branch_and_another_system_keeps_the_run() {
     page.choose("[data-picker=system]", "raft");
     assert_eq!(document(&page), before);
 
+    // The blank run that a reload shows first must not count as the latest one.
+    reload(&page);
+    page.choose("[data-picker=system]", "etcd");
+    page.wait_until("$('quorum-scope').view().protocol === 'etcd'");
+    page.choose("[data-picker=system]", "raft");
+    assert_eq!(document(&page), before);
+
     page.click("[data-protocol=zab]");
     page.reads("[data-branch='2'][aria-pressed=true]", "on Zab");
     assert_eq!(page.ask("cluster.time"), time);
@@ -184,6 +191,8 @@ fn full_or_denied_storage_gets_a_notice_and_the_page_goes_on() {
         page.choose("[data-picker=system]", "etcd");
         page.choose("[data-picker=system]", "raft");
         page.see("[data-server=S2][data-up=false]");
+        page.click(".runs-menu > summary");
+        page.reads(".runs-menu p", "cannot store all your runs");
     }
 }
 

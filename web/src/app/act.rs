@@ -367,8 +367,14 @@ impl App {
             shell.release_focus();
         }
         let menu_only = self.desk.menu.is_some() && self.desk.selected.is_some();
+        let selected = self.desk.selected.clone();
         match self.desk.close() {
-            Closed::Inspector => model.look_away(),
+            Closed::Inspector => {
+                if let Some(Target::Server(server)) = selected {
+                    crate::browser::focus::return_to_server(&shell.root, server);
+                }
+                model.look_away();
+            }
             Closed::Paper if !menu_only => model.look_away(),
             Closed::Paper => {}
         }

@@ -159,6 +159,7 @@ fn controls(shell: &Rc<Shell>) -> Controls {
         can_undo: false,
         can_redo: false,
         stores: None,
+        is_refused: false,
         on: Callback::from(move |request| serve(&served, request)),
         list: Callback::from(move |()| {
             let entries = listed.model.borrow_mut().recent_runs();
@@ -197,6 +198,7 @@ impl App {
         let Some(keeping) = &mut model.keeping else {
             return;
         };
+        controls.is_refused = keeping.library.is_refused();
         keeping.scenario = self.desk.scenario;
         if model.opening().is_some() {
             let shell = shell.clone();

@@ -1,13 +1,25 @@
 //! Finds and moves the keyboard focus inside the shadow root.
 
+use quorumscope_core::ids::ServerId;
 use wasm_bindgen::JsCast;
-use web_sys::{Element, HtmlElement, ShadowRoot};
+use web_sys::{Element, HtmlElement, ShadowRoot, SvgElement};
 
 /// What has the focus within the element that `part` belongs to. Seen from the document, that is the
 /// element itself.
 pub fn focused_within(part: &Element) -> Option<Element> {
     let root: ShadowRoot = part.get_root_node().dyn_into().ok()?;
     root.active_element()
+}
+
+/// Moves the keyboard's focus from a server's panel, which is about to close, to that server on the ring.
+pub(crate) fn return_to_server(root: &Element, server: ServerId) {
+    let find = |selector: &str| root.query_selector(selector).ok().flatten();
+    if find(".inside-server :focus-visible").is_some()
+        && let Some(shape) = find(&format!(".ring [data-server={server}]"))
+        && let Some(shape) = shape.dyn_ref::<SvgElement>()
+    {
+        let _ = shape.focus();
+    }
 }
 
 /// Moves the focus by `step` among the parts of `group` that `selector` finds, and makes the new

@@ -40,6 +40,11 @@ impl Store {
         }
     }
 
+    /// Whether there is no storage, or some text is not in it.
+    pub(crate) fn has_refused(&self) -> bool {
+        self.storage.is_none() || !self.memory.is_empty()
+    }
+
     fn key(&self, name: &str) -> String {
         format!("{}{name}", self.prefix)
     }

@@ -76,7 +76,7 @@ fn close(on: &Callback<Action>) -> Html {
 const FAULTS: [[(&str, &str); 2]; 3] = [
     [("Crash", "crash"), ("Restart", "restart")],
     [("Pause", "pause"), ("Resume", "resume")],
-    [("Cut off", "isolate"), ("Reconnect", "heal")],
+    [("Isolate", "isolate"), ("Reconnect", "heal")],
 ];
 
 fn of_server(props: &InspectorProps, server: ServerId, inside: &Shown) -> Html {

@@ -38,6 +38,8 @@ pub(crate) enum Request {
 /// The laboratory's context. Figures and the live laboratory have none.
 #[derive(Clone, PartialEq)]
 pub(crate) struct Controls {
+    /// Whether the browser has refused to store a run.
+    pub(crate) is_refused: bool,
     pub(crate) can_undo: bool,
     pub(crate) can_redo: bool,
     /// Whether runs are kept in the browser's storage, or only in memory; none if they are not kept.
@@ -94,7 +96,9 @@ pub(super) fn RunControls(props: &Props) -> Html {
                     if !entries.is_empty() {
                         <ul aria-label="Recent runs">{ for entries.iter().map(row) }</ul>
                     }
-                    <p>{ if stores {
+                    <p>{ if controls.is_refused {
+                        "This browser cannot store all your runs. To keep one, save it as a file.".to_owned()
+                    } else if stores {
                         format!("This browser keeps the last {MAX_RUNS} runs in which you have acted.")
                     } else {
                         "Your runs stay here until you leave this page.".to_owned()

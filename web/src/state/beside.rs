@@ -234,7 +234,9 @@ impl Beside {
         if !fresh.is_empty() && !self.is_behind {
             let name = shown.twin.title();
             model.notify(Notice {
-                title: format!("{name} was spared this; it was done to one run only."),
+                title: format!(
+                    "{name} could not repeat these acts, so only the other run has them."
+                ),
                 errors: fresh
                     .iter()
                     .map(|left| format!("{}: {}", left.line, left.why))

@@ -92,6 +92,7 @@ impl Lens {
         let listed = known.saturating_sub(EARLIER)..trail.moments.len().min(known + LATER);
         let view = InsideView {
             server: self.server,
+            runs_raft: player.world().raft_disk(self.server).is_some(),
             phase: phase_of(player.world(), self.server),
             variables,
             event: trail.opened.as_ref().map(|opened| opened.event.clone()),

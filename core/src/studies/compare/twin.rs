@@ -249,7 +249,16 @@ impl Comparison {
             Err("a message belongs to one run".to_owned())
         } else {
             let run = self.twin.run(&line);
-            run.map_err(|error| error.to_string())
+            run.map_err(|error| match error {
+                // The first run has read this line, and the reader may not have typed it.
+                crate::history::RunError::Line(_) => {
+                    format!(
+                        "{} has no such command",
+                        self.twin.header().protocol.title()
+                    )
+                }
+                error => error.to_string(),
+            })
         };
         let at = self.twin.now();
         if let Some(lane) = self.lanes.get_mut(&branch) {

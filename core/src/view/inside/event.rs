@@ -191,11 +191,14 @@ fn rules(world: &World, step: &Handled) -> (Vec<RuleView>, usize) {
             .position(|answer| answer.bearing() == bearing)
     };
     let deciding = match step.lie {
-        Lie::None => first(Bearing::Decides).or_else(|| {
-            answers
-                .iter()
-                .rposition(|answer| answer.bearing() == Bearing::Acts)
-        }),
+        // A leader that a reply has deposed then ignores that reply, which matters less.
+        Lie::None => first(Bearing::Decides)
+            .or_else(|| {
+                answers.iter().rposition(|answer| {
+                    answer.bearing() == Bearing::Acts && answer.name() != raft::NOT_LEADER.name
+                })
+            })
+            .or_else(|| first(Bearing::Acts)),
         Lie::Votes | Lie::Acks => answers.len().checked_sub(1),
     };
     let mut rules: Vec<RuleView> = Vec::new();

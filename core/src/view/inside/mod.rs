@@ -22,6 +22,8 @@ pub(crate) use variables::{mark_changes, phase_of, variables_of};
 pub struct InsideView {
     /// The server that is shown.
     pub server: ServerId,
+    /// Whether it runs Raft, so that its variables and rules follow Figure 2 of that paper.
+    pub runs_raft: bool,
     /// Its phase, while it runs Zab.
     pub phase: Option<Phase>,
     /// Its variables. A crashed server has none in memory.

@@ -170,7 +170,7 @@ fn of_zab(replica: Option<&zab::Replica<ZabTxn>>, disk: &zab::Durable<ZabTxn>) -
         in_memory("state", replica.state()),
         in_memory("round", replica.round()),
         in_memory("vote", or_none(replica.vote().map(|vote| vote.leader))),
-        in_memory("lastZxid", Pair(replica.last_zxid())),
+        in_memory("lastProcessedZxid", Pair(replica.last_zxid())),
     ]);
     if replica.state() == ServerState::Looking {
         let votes = replica.ballots();

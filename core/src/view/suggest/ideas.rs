@@ -319,7 +319,7 @@ fn raft_elections(world: &World) -> Vec<Suggestion> {
         let label = format!("let {id} stand for election now");
         idea(label, format!("timeout {id}"))
     };
-    let together = idea("let all servers stand for election at once", "align timers");
+    let together = idea("let two servers stand for election at once", "align timers");
     std::iter::once(together)
         .chain(running.last().map(stand))
         .collect()

@@ -39,7 +39,7 @@ fn Row(RowProps { session, on }: &RowProps) -> Html {
             { for session.client.map(badge) }
             { tag(&session.place) }
             <span class={classes!(share.map(|_| "bar"))} ~style={format!("--left:{}%", share.unwrap_or(0))}></span>
-            <span class="left">{ " " }{ &session.left }</span>
+            <span class="left" title={session.rounding}>{ " " }{ &session.left }</span>
             <span class="notes">{ for session.notes.iter().map(tag) }</span>
         </>
     };

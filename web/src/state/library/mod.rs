@@ -80,6 +80,11 @@ impl Library {
         library
     }
 
+    /// Whether the recent runs should be in the browser's storage, and are not all there.
+    pub(crate) fn is_refused(&self) -> bool {
+        self.stores && self.shared.has_refused()
+    }
+
     /// From now on, another run is stored.
     pub(crate) fn begin_run(&mut self) {
         let slot = new_name();

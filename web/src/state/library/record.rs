@@ -97,10 +97,16 @@ impl Record {
 
     /// The run in the comment at the end of a file, if there is such a comment. The error says why it is of no use.
     pub(crate) fn of_file(file: &str) -> Option<Result<Self, String>> {
-        let mut lines = file.lines().rev();
-        let packed = lines.find_map(|line| line.trim().strip_prefix(TRAILER))?;
+        // Editors and mail programs may replace the blanks by others.
+        let packed = file.lines().rev().find_map(|line| {
+            let mut words = line.split_whitespace();
+            let is_trailer = TRAILER
+                .split_whitespace()
+                .all(|word| words.next() == Some(word));
+            is_trailer.then(|| words.collect::<String>())
+        })?;
         let printed = |text| script::parse(text).ok().map(|script| script.to_string());
-        let Ok(unpacked) = link::decode(packed) else {
+        let Ok(unpacked) = link::decode(&packed) else {
             return Some(Err("The line that holds them is damaged.".into()));
         };
         let (record, script) = unpacked.split_once('\n').unwrap_or((&unpacked, ""));

@@ -16,6 +16,8 @@ pub(crate) struct Keeping {
     /// Whether another run was opened, and the desk has yet to follow.
     pub(crate) is_fresh: bool,
     pub(super) opening: Option<Opening>,
+    /// Whether a run that was opened is about to take this one's place.
+    pub(super) is_replaced: bool,
 }
 
 pub(super) fn notice(title: &str, why: String) -> Notice {
@@ -34,6 +36,7 @@ impl Model {
             is_addressed: true,
             is_fresh: false,
             opening: None,
+            is_replaced: false,
         }));
     }
 
@@ -81,7 +84,8 @@ impl Model {
         };
         let is_listed = self.has_work();
         // While a run is being opened, an untouched run only holds its place on the screen.
-        if !is_listed && (keeping.opening.is_some() || !keeping.library.stores) {
+        let is_placeholder = keeping.opening.is_some() || keeping.is_replaced;
+        if !is_listed && (is_placeholder || !keeping.library.stores) {
             return;
         }
         let record = self.record();
@@ -99,7 +103,7 @@ impl Model {
         self.store();
         let mut keeping = self.keeping.take()?;
         keeping.library.begin_run();
-        (keeping.opening, keeping.is_addressed) = (None, false);
+        (keeping.opening, keeping.is_replaced, keeping.is_addressed) = (None, false, false);
         Some(keeping)
     }
 

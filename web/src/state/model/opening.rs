@@ -197,8 +197,10 @@ impl Model {
                 return;
             }
         }
-        let keeping = self.keeping.as_mut();
-        if let Some(opening) = keeping.and_then(|keeping| keeping.opening.take()) {
+        if let Some(keeping) = &mut self.keeping
+            && let Some(opening) = keeping.opening.take()
+        {
+            keeping.is_replaced = true;
             self.finish_opening(opening);
         }
     }

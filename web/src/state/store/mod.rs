@@ -65,6 +65,8 @@ pub(crate) struct Session {
     pub(crate) timer: Option<TimerView>,
     /// What the timer says, or why there is none.
     pub(crate) left: String,
+    /// Why the timer can exceed the timeout, in a service where it can.
+    pub(crate) rounding: Option<&'static str>,
     pub(crate) notes: Vec<Tag>,
 }
 

@@ -152,7 +152,12 @@ fn place_in_queue(view: &View, tree: &[ZnodeView], znode: &ZnodeView) -> Option<
 }
 
 fn session(shown: &Snapshot, client: &ClientView) -> Session {
-    let row = Session::of(client);
+    let row = Session {
+        rounding: Some(
+            "The leader rounds a session's end up to its next tick, so more than the timeout can be left.",
+        ),
+        ..Session::of(client)
+    };
     let kept = shown
         .sessions
         .iter()

@@ -138,7 +138,7 @@ fn of_candidate(check: Check, holds: bool) -> Option<String> {
             format!("Would the others vote for me in term {term}? My term does not change yet.")
         }
         Check::Stand { term } => format!(
-            "Raise currentTerm to {term}, vote for myself, and ask the others for their votes."
+            "Raise currentTerm to {term}, vote for myself, and ask every other voter for its vote."
         ),
         Check::AskAgain => "Ask every voter that has not answered.".to_owned(),
         Check::Unawaited => "Yes: I no longer wait for it. Ignore it.".to_owned(),
@@ -157,7 +157,9 @@ fn of_candidate(check: Check, holds: bool) -> Option<String> {
             )
         }
         Check::Lead { term, noop } => {
-            format!("Begin term {term} with a no-op as entry {noop}, and send it to the followers.")
+            format!(
+                "Begin term {term} with a no-op as entry {noop}, and send it to every follower."
+            )
         }
         _ => return None,
     })
@@ -250,7 +252,7 @@ fn of_leader(check: Check, holds: bool) -> Option<String> {
         Check::SendHeartbeats => {
             "An empty AppendEntries keeps a follower from starting an election.".to_owned()
         }
-        Check::NotLeader => "Yes, and I do not lead. Leave my log as it is.".to_owned(),
+        Check::NotLeader => "Yes, and I do not lead.".to_owned(),
         Check::HandsOver { to } => format!("Yes, to {to}. Append no command meanwhile."),
         Check::TooMuchUncommitted { bytes, limit } => {
             format!("Yes: {bytes} bytes wait, and the limit is {limit}. Do not append the command.")

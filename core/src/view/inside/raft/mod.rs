@@ -118,7 +118,7 @@ const LOST_QUORUM: Rule = step(
     Decides,
 );
 const SEND_HEARTBEATS: Rule = step("send_heartbeats", "Send heartbeats.", ELECTION, Acts);
-const NOT_LEADER: Rule = step("not_leader", "Is this meant for a leader?", TERMS, Acts);
+pub(super) const NOT_LEADER: Rule = step("not_leader", "Is this meant for a leader?", TERMS, Acts);
 const HANDS_OVER: Rule = step(
     "hands_over",
     "Am I handing over my leadership?",
