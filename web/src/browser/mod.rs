@@ -4,4 +4,8 @@ pub(crate) mod clipboard;
 pub(crate) mod focus;
 pub mod frames;
 pub mod picture;
+#[cfg_attr(
+    not(feature = "full"),
+    allow(dead_code, reason = "figures keep no runs")
+)]
 pub(crate) mod storage;

@@ -13,6 +13,10 @@ pub(crate) mod headline;
 pub(crate) mod ideas;
 pub(crate) mod inside;
 pub mod keys;
+#[cfg_attr(
+    not(feature = "full"),
+    allow(dead_code, reason = "figures keep no runs")
+)]
 pub(crate) mod library;
 pub(crate) mod log_window;
 pub mod model;

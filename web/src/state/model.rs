@@ -7,9 +7,17 @@ mod branches;
 mod causes;
 mod companions;
 mod console;
+#[cfg_attr(
+    not(feature = "full"),
+    allow(dead_code, reason = "figures keep no runs")
+)]
 mod keeping;
 mod lesson;
 mod live;
+#[cfg_attr(
+    not(feature = "full"),
+    allow(dead_code, reason = "figures keep no runs")
+)]
 mod opening;
 mod saved;
 mod start;
