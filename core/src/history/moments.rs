@@ -159,15 +159,18 @@ mod tests {
             moments.hear(record);
         }
         assert_eq!(moments.thinned_until(), None);
+        let [victories, acts] =
+            [FactKind::Victory, FactKind::Act].map(|kind| count(&moments, kind));
+        assert!(victories > 0 && acts > 0);
         for _ in 0..2 * MAX_KEY_MOMENTS {
             moments.hear(of_kind(FactKind::Commit).unwrap());
         }
-        assert_eq!(count(&moments, FactKind::Victory), 1);
+        assert_eq!(count(&moments, FactKind::Victory), victories);
         assert!(moments.thinned_until().is_some());
         for _ in 0..2 * MAX_KEY_MOMENTS {
             moments.hear(of_kind(FactKind::Victory).unwrap());
         }
-        assert_eq!(count(&moments, FactKind::Act), 2);
-        assert!(moments.records.len() <= MAX_KEY_MOMENTS + 2);
+        assert_eq!(count(&moments, FactKind::Act), acts);
+        assert!(moments.records.len() <= MAX_KEY_MOMENTS + moments.acts);
     }
 }

@@ -258,7 +258,13 @@ fn Row(props: &RowProps) -> Html {
 /// A mark for an answer that is missing, stale, wrong or in doubt. No answer gets a tick.
 pub(super) fn warning(episode: &Episode) -> Html {
     let word = episode.outcome.and_then(Outcome::warning);
-    word.map(|word| html! { <>{ " " }<mark data-outcome={word}>{ word }</mark></> })
+    // The row goes on to tell what came of the request, so the doubt is the client's alone.
+    let whose = episode
+        .effect
+        .as_ref()
+        .filter(|_| episode.outcome == Some(Outcome::Unknown))
+        .map(|_| "client ");
+    word.map(|word| html! { <>{ " " }<mark data-outcome={word}>{ for whose }{ word }</mark></> })
         .unwrap_or_default()
 }
 

@@ -223,6 +223,12 @@ impl Restorer {
         }
         match branch.go_on(command.map_or(plan.end, |timed| timed.at)) {
             Moved::On | Moved::Violation | Moved::Ended => return true,
+            // One move can end the last step that was done and reach the wait at which the archive stands.
+            Moved::Waits
+                if is_scripted && branch.program.progress().0 >= self.archive.steps_done =>
+            {
+                return true;
+            }
             Moved::Waits if is_scripted => {
                 let now = branch.frontier.now().as_micros();
                 let answer = self.archive.answer.filter(|(at, _)| *at == now);

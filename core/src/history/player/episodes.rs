@@ -130,7 +130,7 @@ impl Player {
             match gist.kind {
                 FactKind::Commit if gist.is_protocol => return false,
                 FactKind::Defeat if gist.is_protocol => return self.campaign_before(record).is_some_and(|campaign| self.is_provoked(campaign)),
-                FactKind::Campaign | FactKind::Connection if gist.is_protocol => return !is_decided || self.is_provoked(record),
+                FactKind::Campaign | FactKind::Connection if gist.is_protocol => return !is_decided || self.is_provoked(record) || self.is_aligned(record),
                 FactKind::Victory => is_decided = true,
                 // A campaign before a repair is an incident of its own.
                 _ => is_decided &= !matches!(&record.fact, Fact::World(fact) if !matches!(fact, WorldFact::ClientStarted { .. })),
@@ -153,6 +153,18 @@ impl Player {
                 cause.time > Time::ZERO && campaign.who == Some(server.into())
             }
             _ => false,
+        })
+    }
+
+    /// Whether a command has made another timer run out at the instant of this campaign, as `align timers` does.
+    fn is_aligned(&self, campaign: &Record) -> bool {
+        let mut earlier = self
+            .branch()
+            .moments
+            .until(campaign.event)
+            .take(FACTS_PER_ROW);
+        is_campaign(campaign) && earlier.any(|act| {
+            matches!(act.fact, Fact::World(WorldFact::TimerSet { rings_in, .. }) if act.time > Time::ZERO && act.time + rings_in == campaign.time)
         })
     }
 

@@ -111,3 +111,11 @@ fn a_rival_that_the_reader_lets_stand_is_told_with_its_defeat() {
         assert!(story.contains(words), "{words}: {story}");
     }
 }
+
+#[test]
+fn both_candidates_of_aligned_timers_stay_in_the_story() {
+    let player = played("seed 1", "wait 20ms; align timers; wait 1s");
+    let rows = texts(&player);
+    let both = |row: &String| row.starts_with("S1 and S4 stand for election in term 1");
+    assert!(rows.iter().any(both), "{rows:#?}");
+}

@@ -131,7 +131,13 @@ fn labels_and_captions_take_the_room_that_is_free() {
             "{spot:?}"
         );
     }
-    assert!(layout.clients[0].caption.unwrap().size.width > 1.5 * CAPTION);
+    let place = layout.clients[0];
+    assert!(
+        place.caption.unwrap().size.width > 1.5 * CAPTION,
+        "{place:?} {:?} {:?}",
+        layout.size,
+        layout.servers
+    );
 }
 
 #[test]
