@@ -131,13 +131,8 @@ fn labels_and_captions_take_the_room_that_is_free() {
             "{spot:?}"
         );
     }
-    let place = layout.clients[0];
-    assert!(
-        place.caption.unwrap().size.width > 1.5 * CAPTION,
-        "{place:?} {:?} {:?}",
-        layout.size,
-        layout.servers
-    );
+    // The caption reaches from S1's label to the picture's edge.
+    assert!(layout.clients[0].caption.unwrap().size.width >= 1.5 * CAPTION);
 }
 
 #[test]
