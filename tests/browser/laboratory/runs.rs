@@ -32,9 +32,12 @@ pub(super) fn document(page: &Page) -> Value {
 /// Does something that leaves the page, and waits for the laboratory that comes.
 #[track_caller]
 fn navigate(page: &Page, statement: &str) {
-    page.execute(&format!("window.isOld = true; {statement}"), &[]);
+    // The driver may repeat a script that a navigation interrupts, and Back would then happen twice.
+    let expression = format!("window.isOld = true; setTimeout(() => {{ {statement} }}, 100)");
+    page.devtools("Runtime.evaluate", &json!({ "expression": expression }));
     page.wait_until("!window.isOld");
     page.ready();
+    page.wait_until("document.readyState === 'complete'");
 }
 
 #[track_caller]
