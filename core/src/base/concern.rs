@@ -99,15 +99,26 @@ pub(crate) struct Execution {
     pub(crate) revision: Option<u64>,
 }
 
-/// The executions of a server's present step. Only a traced world collects them.
+/// The position of an entry that the service has refused, and the name of the error.
+pub(crate) type RefusedEntry = (u64, &'static str);
+
+/// Every keyframe may hold its own copy of a server's refusals, so only the latest ones are kept.
+const MAX_REFUSALS: usize = 128;
+
+/// The executions of a server's present step, which only a traced world collects, and its latest refusals.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub(crate) struct Executions {
     step: Unhashed<Option<Vec<Execution>>>,
     /// The keys that traced steps have deleted, each with its revision. A deleted key keeps no revision itself.
     deletions: Unhashed<Vec<(Arc<str>, u64)>>,
+    refusals: Unhashed<Arc<Vec<RefusedEntry>>>,
 }
 
 impl Executions {
+    pub(crate) fn refusals(&self) -> &[RefusedEntry] {
+        &self.refusals.0
+    }
+
     pub(crate) fn start(&mut self) {
         self.step.0 = Some(Vec::new());
     }
@@ -117,6 +128,13 @@ impl Executions {
     }
 
     pub(crate) fn push(&mut self, position: u64, result: Applied, revision: Option<u64>) {
+        if let Applied::Refused(error) = result {
+            let refusals = Arc::make_mut(&mut self.refusals.0);
+            if refusals.len() == MAX_REFUSALS {
+                refusals.remove(0);
+            }
+            refusals.push((position, error));
+        }
         if let Some(executions) = &mut self.step.0 {
             executions.push(Execution {
                 position,

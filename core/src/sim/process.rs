@@ -4,7 +4,7 @@
 //! `Service` (`host`).
 
 use crate::base::notes::Notes;
-use crate::concern::{CallKey, Executions};
+use crate::concern::{CallKey, Executions, RefusedEntry};
 use crate::erased::erased;
 use crate::ids::ServerId;
 use crate::machine::{Clocks, Input, Output};
@@ -40,6 +40,11 @@ pub(crate) trait Process {
     /// Where the server lists the entries that it applies, if it has a log.
     fn executions(&mut self) -> Option<&mut Executions> {
         None
+    }
+
+    /// The latest entries that the server has applied with an error.
+    fn refusals(&self) -> &[RefusedEntry] {
+        &[]
     }
 
     /// Where the server's replica notes its checks, if it runs Raft.

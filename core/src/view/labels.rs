@@ -6,7 +6,7 @@ use crate::client::{Client, Operation};
 use crate::ids::{ClientId, ServerId};
 use crate::paxos::{AnyReplica, Slot};
 use crate::raft::{self, AnyLog, Index};
-use crate::sim::World;
+use crate::sim::{Node, World};
 use crate::zookeeper::{Command, Request, Response};
 
 /// The parts of the labels of a [`super::View`]. They are not in its JSON.
@@ -14,6 +14,7 @@ use crate::zookeeper::{Command, Request, Response};
 pub struct Labels {
     joints: Vec<(ServerId, u64, Joint)>,
     slots: Vec<(ServerId, u64, SlotLabel)>,
+    refusals: Vec<(ServerId, u64, &'static str)>,
     requests: Vec<(ClientId, RequestLabel)>,
     goals: Vec<(ClientId, Vec<RecipeGoal>)>,
     /// The client of each linearizable read that has no answer yet.
@@ -99,6 +100,15 @@ impl Labels {
 
     fn add_entries(&mut self, world: &World, server: &ServerView) {
         let id = server.id;
+        if let Some(process) = world.node(id).and_then(Node::process) {
+            // Zab's leader logs the error in place of the write, so that label says it already.
+            for entry in server.log.iter().filter(|entry| entry.zxid.is_none()) {
+                let mut refusals = process.refusals().iter();
+                if let Some((_, error)) = refusals.find(|(index, _)| *index == entry.index) {
+                    self.refusals.push((id, entry.index, error));
+                }
+            }
+        }
         if let Some(log) = raft_log(world, id) {
             let joints = server.log.iter().filter_map(|entry| {
                 let index = Index::new(entry.index);
@@ -129,6 +139,11 @@ impl Labels {
     /// The contents of a server's slot, unless the slot is a hole.
     pub fn slot(&self, server: ServerId, index: u64) -> Option<&SlotLabel> {
         find(&self.slots, server, index)
+    }
+
+    /// The error with which a server has applied its entry, if that is one of its latest 128 failures.
+    pub fn refusal(&self, server: ServerId, index: u64) -> Option<&'static str> {
+        find(&self.refusals, server, index).copied()
     }
 
     /// The latest operation of a service's client.

@@ -57,3 +57,22 @@ fn what_the_leader_knows_appears_for_the_server_that_is_pointed_at() {
     let hint = page.text(".log-room .pointer-note");
     assert!(hint.contains("matchIndex"), "{hint}");
 }
+
+#[test]
+fn a_committed_write_that_failed_is_struck_out() {
+    let (page, leader) = Page::led();
+    page.run(&format!("client A open {leader}"));
+    for line in [
+        "client A create /a",
+        "client A create /a",
+        "client A create /b",
+    ] {
+        page.run(line);
+    }
+    page.advance(400);
+    page.reads(
+        ".log .indices g:has([data-refused=NODEEXISTS])",
+        "4 create failed",
+    );
+    assert_eq!(page.eval("$$('[data-refused]').length"), 1);
+}

@@ -4,7 +4,7 @@ use std::marker::PhantomData;
 
 use super::{Service, Storage, Value, envelope};
 use crate::base::notes::Notes;
-use crate::concern::{CallKey, Executions};
+use crate::concern::{CallKey, Executions, RefusedEntry};
 use crate::contract::{self, Record, ServiceFact, ServiceWrite};
 use crate::ids::{ClientId, ConnectionId, ServerId};
 use crate::machine::{Clocks, Fact, Input, Operator, Output, PeerMessage, Timer, Token, Write};
@@ -39,6 +39,11 @@ pub(crate) trait Server<S: Service>: Value {
     /// Where the server lists the entries that it applies, if it has a log.
     fn executions(&mut self) -> Option<&mut Executions> {
         None
+    }
+
+    /// The latest entries that the server has applied with an error.
+    fn refusals(&self) -> &[RefusedEntry] {
+        &[]
     }
 
     /// Where the server's replica notes its checks, if it runs Raft.
@@ -230,6 +235,10 @@ impl<S: Service> Process for HostedServer<S> {
 
     fn executions(&mut self) -> Option<&mut Executions> {
         self.0.executions()
+    }
+
+    fn refusals(&self) -> &[RefusedEntry] {
+        self.0.refusals()
     }
 
     fn raft_notes(&mut self) -> Option<&mut Notes<raft::Check>> {

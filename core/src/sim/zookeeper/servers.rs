@@ -1,7 +1,7 @@
 //! ZooKeeper's servers in the world: how they boot, and how they take a snapshot.
 
 use crate::base::notes::Notes;
-use crate::concern::{CallKey, Executions};
+use crate::concern::{CallKey, Executions, RefusedEntry};
 use crate::ids::ServerId;
 use crate::machine::{ByProtocol, Clocks, Durable, Input, Output};
 use crate::raft::CompactError;
@@ -101,6 +101,10 @@ impl Process for Server {
 
     fn executions(&mut self) -> Option<&mut Executions> {
         Some(&mut self.executions)
+    }
+
+    fn refusals(&self) -> &[RefusedEntry] {
+        self.executions.refusals()
     }
 
     fn raft_notes(&mut self) -> Option<&mut Notes<raft::Check>> {

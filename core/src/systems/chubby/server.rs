@@ -6,7 +6,7 @@ use super::master::Master;
 use super::settings::Timing;
 use super::wire::{ToClient, ToServer};
 use super::{Chubby, Rules};
-use crate::concern::{Applied, CallKey, Executions};
+use crate::concern::{Applied, CallKey, Executions, RefusedEntry};
 use crate::ids::{ConnectionId, ServerId};
 use crate::machine::Timer;
 use crate::paxos::{self, Configuration, Durable, Input, Output, Replica};
@@ -110,6 +110,10 @@ impl host::Server<Chubby> for Server {
 
     fn executions(&mut self) -> Option<&mut Executions> {
         Some(&mut self.executions)
+    }
+
+    fn refusals(&self) -> &[RefusedEntry] {
+        self.executions.refusals()
     }
 
     fn holds(&self, call: CallKey) -> bool {

@@ -34,6 +34,12 @@ pub(crate) fn of_column(view: &View, index: u64) -> Option<&str> {
     Some(operation(view, server, entry))
 }
 
+/// The error with which the committed entry of a column was applied. After a violation, servers may have applied different entries.
+fn refusal(view: &View, index: u64) -> Option<&'static str> {
+    let mut servers = view.servers.iter().filter(|_| view.violations.is_empty());
+    servers.find_map(|server| view.labels.refusal(server.id, index))
+}
+
 fn is_configuration(view: &View, index: u64) -> bool {
     let head = of_column(view, index);
     view.servers.iter().any(|server| {
@@ -78,7 +84,19 @@ pub(super) fn words(view: &View, index: u64, place: &str, sheet: &Sheet) -> Opti
     } else {
         sheet.entry() - 2.0
     };
-    let first = elide(&format!("{place} {verb}"), room, size);
+    let refusal = refusal(view, index);
+    let failed = refusal.map(|_| [format!("{place} {verb} failed"), format!("{place} failed")]);
+    let plain = [
+        format!("{place} {verb}"),
+        format!("{} {verb}", place.replace(' ', "")),
+        verb.to_owned(),
+    ];
+    let first = failed
+        .into_iter()
+        .flatten()
+        .chain(plain)
+        .find(|line| width(line, size) <= room)
+        .unwrap_or_else(|| elide(verb, room, size));
     let bold = BOLD * size;
     let short = match object.rsplit_once('/') {
         Some((parent, name)) if !parent.is_empty() && elide(object, room, bold) != object => {
@@ -100,9 +118,9 @@ pub(super) fn words(view: &View, index: u64, place: &str, sheet: &Sheet) -> Opti
     let x = num(x).to_string();
     Some(html! {
         <>
-            <title>{ operation }</title>
+            <title>{ refusal.map_or_else(|| operation.to_owned(), |error| format!("{operation} is committed, but failed with {error}")) }</title>
             <text x={x.clone()} y={num(0.24 * sheet.top).to_string()}>{ first }{ " " }</text>
-            <text class="object" {x} y={num(0.68 * sheet.top).to_string()} textLength={length} lengthAdjust="spacingAndGlyphs">{ short }</text>
+            <text class="object" data-refused={refusal} {x} y={num(0.68 * sheet.top).to_string()} textLength={length} lengthAdjust="spacingAndGlyphs">{ short }</text>
         </>
     })
 }

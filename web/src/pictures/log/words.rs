@@ -54,6 +54,9 @@ pub(crate) fn hint(
                     idle(entry),
                     members(view, server, entry),
                     Some(progress(server, entry)),
+                    view.labels
+                        .refusal(server.id, index)
+                        .map(|error| format!("The operation failed with {error}.")),
                 ]
                 .into_iter()
                 .flatten()

@@ -24,7 +24,7 @@ use super::timing::Timing;
 use super::wire::Peer;
 use super::{Etcd, Rules};
 use crate::base::notes::Notes;
-use crate::concern::{Applied, CallKey, Executions};
+use crate::concern::{Applied, CallKey, Executions, RefusedEntry};
 use crate::ids::{ClientId, ConnectionId};
 use crate::machine::Timer;
 use crate::raft::{
@@ -172,6 +172,10 @@ impl host::Server<Etcd> for Server {
 
     fn executions(&mut self) -> Option<&mut Executions> {
         Some(&mut self.executions)
+    }
+
+    fn refusals(&self) -> &[RefusedEntry] {
+        self.executions.refusals()
     }
 
     fn raft_notes(&mut self) -> Option<&mut Notes<raft::Check>> {
