@@ -98,7 +98,7 @@ fn the_state_line_names_the_cause_of_each_trouble() {
         ),
         (
             format!("{locked}; isolate A"),
-            "A is cut off and cannot renew lease 10c001. Unless it is renewed, it expires in",
+            "A is cut off and cannot renew lease 10c001. Unless it is renewed, it expires within",
         ),
         (
             format!("{locked}; link A latency 600ms"),

@@ -171,7 +171,7 @@ fn news(world: &World, server: &FileServer) -> Option<Vec<Part>> {
         }
         if message.arrives.since(message.sent) > DELAYED {
             let left = message.arrives.since(world.now());
-            return Some(late(upload, words![" reaches ", ID, " in ", left, "."]));
+            return Some(late(upload, words![" reaches ", ID, " within ", left, "."]));
         }
     }
     let (upload, refusal) = server.refused.last()?;

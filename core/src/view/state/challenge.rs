@@ -28,7 +28,7 @@ pub(super) fn tell(ground: Ground<'_>, leader: ServerId) -> Option<Sentence> {
             if !is_deaf(ground, leader, next) || !disturbs(ground, next) {
                 return None;
             }
-            let will = " and will stand for election in ";
+            let will = " and will stand for election within ";
             let parts = words![next, " does not hear ", leader, will, wait, "."];
             (Urgency::Deciding, parts)
         }

@@ -249,15 +249,15 @@ fn expiry(
         left = session.timeout();
     }
     let gone = match (node.is_killed(), node.is_paused()) {
-        (true, _) => Some(" was killed. Its session expires in "),
-        (_, true) => Some(" is paused. Its session expires in "),
+        (true, _) => Some(" was killed. Its session expires within "),
+        (_, true) => Some(" is paused. Its session expires within "),
         _ => None,
     };
     let mut parts = match gone {
         Some(gone) => words![id, gone, left, "."],
         None if left > session.timeout().fraction(1, 2) => return None,
         None => {
-            let expires = "'s session expires in ";
+            let expires = "'s session expires within ";
             words![
                 "Unless the leader hears from ",
                 id,

@@ -317,11 +317,11 @@ fn next(ground: Ground<'_>) -> Vec<Part> {
     let outlook = outlook(ground, next);
     if standing.len() > 1 && outlook.is_empty() {
         standing.shared_sort_by_key(|it| *it);
-        let at_once = " will stand for election at almost the same time, in ";
+        let at_once = " will stand for election at almost the same time, within ";
         let split = ". They may split the votes.";
         return words![news, " ", &standing[..], at_once, wait, split];
     }
-    let stands = " will stand for election in ";
+    let stands = " will stand for election within ";
     words![news, " ", next, stands, wait, outlook, "."]
 }
 
@@ -356,9 +356,9 @@ pub(super) fn outlook(ground: Ground<'_>, next: ServerId) -> Vec<Part> {
 fn in_vain(ground: Ground<'_>, candidates: &[ServerId]) -> Vec<Part> {
     let again = match next_try(ground) {
         Some((next, wait)) if candidates.contains(&next) => {
-            words![" ", next, " will stand again in ", wait, "."]
+            words![" ", next, " will stand again within ", wait, "."]
         }
-        Some((next, wait)) => words![" ", next, " will stand for election in ", wait, "."],
+        Some((next, wait)) => words![" ", next, " will stand for election within ", wait, "."],
         None => Vec::new(),
     };
     let [candidate] = candidates else {

@@ -65,14 +65,14 @@ fn a_client_that_is_ahead_of_its_server_is_said_to_be_refused() {
 
 #[test]
 fn a_cluster_without_a_leader_says_who_tries_next_and_when() {
-    let next = "No leader yet. S3 will stand for election in 40 ms.";
+    let next = "No leader yet. S3 will stand for election within 40 ms.";
     first(RAFT, &[], next);
-    let down = "No leader: S3 is down. S4 will stand for election in 90 ms.";
+    let down = "No leader: S3 is down. S4 will stand for election within 90 ms.";
     first(RAFT, &with(&["crash S3", "wait 100ms"]), down);
     let votes =
         "No leader yet. S3 stands for election in term 1 and has 1 of the 3 votes it needs.";
     first(RAFT, &["until S3 candidate"], votes);
-    let at_once = "No leader yet. S3 and S5 will stand for election at almost the same time, in 40 ms. They may split the votes.";
+    let at_once = "No leader yet. S3 and S5 will stand for election at almost the same time, within 40 ms. They may split the votes.";
     first(RAFT, &["align timers"], at_once);
     let both = "No leader yet. S3 and S5 stand for election, and each needs 3 votes. S3 has 1 and S5 has 1.";
     first(
@@ -80,7 +80,7 @@ fn a_cluster_without_a_leader_says_who_tries_next_and_when() {
         &["align timers", "until S3 candidate", "wait 2ms"],
         both,
     );
-    let split = "No leader yet. The votes are split between S1 and S3, so none has a majority. S1 will stand again in 200 ms.";
+    let split = "No leader yet. The votes are split between S1 and S3, so none has a majority. S1 will stand again within 200 ms.";
     first("servers 4\nseed 14", &["align timers", "wait 100ms"], split);
     first(
         ZAB,
@@ -111,7 +111,7 @@ fn a_long_log_of_an_old_term_is_behind_and_not_shorter() {
         "wait 30ms",
         "timeout S1",
     ];
-    let behind = "No leader: S2 is down. S1 will stand for election in 10 ms, but it cannot win: its log is behind that of S3.";
+    let behind = "No leader: S2 is down. S1 will stand for election within 10 ms, but it cannot win: its log is behind that of S3.";
     first("servers 3\nseed 5", &lines, behind);
 }
 
@@ -232,15 +232,15 @@ fn clients_say_what_they_wait_for_and_when_their_session_ends() {
         "until client A idle",
         "client A kill",
     ];
-    let ends = "A was killed. Its session expires in 650 ms. Then /app is deleted.";
+    let ends = "A was killed. Its session expires within 650 ms. Then /app is deleted.";
     first(RAFT, &with(&killed), ends);
-    let kept = "A was killed. Its session expires in 650 ms.";
+    let kept = "A was killed. Its session expires within 650 ms.";
     let off = "seed 3\noff close_deletes_ephemerals";
     first(off, &with(&killed), kept);
-    let paused = "A is paused. Its session expires in 700 ms.";
+    let paused = "A is paused. Its session expires within 700 ms.";
     first(RAFT, &with(&["pause A"]), paused);
     let cut = ["isolate A", "wait 400ms"];
-    let ends = "Unless the leader hears from A, A's session expires in 300 ms.";
+    let ends = "Unless the leader hears from A, A's session expires within 300 ms.";
     among(ZAB, &with(&cut), ends);
 }
 

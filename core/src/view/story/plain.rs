@@ -163,7 +163,11 @@ fn of_client(fact: &ClientFact, client: ClientId) -> Option<Told> {
             server, resumed, ..
         } => {
             let verb = if *resumed { "continues its" } else { "opens a" };
-            (format!("{client} {verb} session at {server}"), None)
+            let why = "a session outlives its connection, and ephemeral znodes last as long as their session";
+            (
+                format!("{client} {verb} session at {server}"),
+                resumed.then(|| why.to_owned()),
+            )
         }
         ClientFact::Notified { event } => (format!("{client}'s {}", event.in_words()), None),
         ClientFact::Recipe { call, progress, .. } => recipe(client, call, *progress)?,

@@ -103,7 +103,7 @@ fn next_expiry(world: &World, leader: ServerId, store: &Store) -> Option<Said> {
     let left = node.clock().true_time(deadline).since(world.now());
     let parts = words![
         neglect,
-        " Unless it is renewed, it expires in ",
+        " Unless it is renewed, it expires within ",
         left,
         format!(" and takes {keys} with it.")
     ];

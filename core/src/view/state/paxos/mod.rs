@@ -143,7 +143,7 @@ fn office(ground: Ground<'_>, master: &dyn AnyReplica) -> Said {
         (_, Some(left)) if !reaches_majority(ground, master) => {
             let parts = words![
                 id,
-                " cannot renew its master lease, which ends in ",
+                " cannot renew its master lease, which ends within ",
                 left,
                 ": ",
                 absent(ground, master),
@@ -315,7 +315,7 @@ fn election(ground: Ground<'_>, replicas: &[&dyn AnyReplica]) -> Said {
             words![
                 "No master has a majority. ",
                 id,
-                " starts phase 1 in ",
+                " starts phase 1 within ",
                 left,
                 "."
             ],
