@@ -65,7 +65,7 @@ pub(crate) use client::operations_of;
 pub use client::{ClientView, OperationView, RecipeView, VerdictView};
 pub use coordination::{
     BeliefView, CardView, ClientWatchView, CoordinationView, EventView, NodeView, SessionStatus,
-    WatchStatus, coordination_of,
+    WatchStatus, coordination_of, coordination_with,
 };
 pub use coordination::{StatementView, TieView};
 pub use diagram::{Act, Arrow, Commit, Diagram, Fate, Fold, Lane, Past, Span, State, Wedge};
@@ -80,10 +80,12 @@ pub use lines::{LineView, Tone, line_of};
 pub use message::{CommitView, DeathView, MessageView};
 pub use operations::{BarView, CopyView, HistoryView, Judgement};
 pub use path::{Answer, Effect, Ending, Hop, PathView, RequestId, StepKind, StepView, Subject};
+pub use pictures::Extent;
 pub use pictures::Parameter;
 pub(crate) use pictures::Pictures;
 pub use revisions::{
     CursorView, KeyView, LeaseView, NoteView, ReaderView, RevisionsView, VersionView, revisions_of,
+    revisions_with,
 };
 pub use server::{
     BallotView, ClockView, ConfigurationView, DiskView, EntryView, PeerView, ServerView,

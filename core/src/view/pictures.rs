@@ -66,9 +66,29 @@ impl Parameter {
     }
 }
 
+/// How much of a service's data a view holds.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub enum Extent {
+    /// As much as a picture has room for.
+    Picture,
+    /// Up to 2,000 rows of each kind, for a list that scrolls.
+    List,
+}
+
+impl Extent {
+    /// The most rows of a kind of which a picture holds `pictured`.
+    pub(crate) const fn limit(self, pictured: usize) -> usize {
+        match self {
+            Self::Picture => pictured,
+            Self::List => 2_000,
+        }
+    }
+}
+
 type Row = (&'static str, String);
 /// Takes a view that has only its state line, and returns it with the service's data.
-type Fill<V> = fn(&World, V) -> V;
+type Fill<V> = fn(&World, V, Extent) -> V;
 type LeaseLength = fn(&World) -> Duration;
 type LeaseTimers = fn(&World) -> Vec<(ClientId, LeaseKind, Time)>;
 

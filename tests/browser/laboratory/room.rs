@@ -273,3 +273,16 @@ fn a_phone_keeps_the_ring_in_sight_and_the_acts_at_the_thumb() {
     see_whole(&page, "[data-half=raft] .stage");
     see_whole(&page, "[data-half=zab] .stage");
 }
+
+#[test]
+fn the_data_pane_lists_more_keys_and_files_than_a_picture_holds() {
+    for (protocol, write) in [("etcd", "put "), ("chubby", "write /")] {
+        let page = Page::at(&format!("laboratory.html?paused&protocol={protocol}"));
+        page.run("wait 1s");
+        for number in 10..26 {
+            page.run(&format!("client A {write}item{number} v"));
+            page.run("until client A idle");
+        }
+        page.wait_until("new Set($('.room-data').textContent.match(/item\\d\\d/g)).size === 16");
+    }
+}

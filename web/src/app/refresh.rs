@@ -5,7 +5,7 @@ use std::rc::Rc;
 use quorumscope_core::experiments::has_load;
 use quorumscope_core::script::Setting;
 use quorumscope_core::view::form::Form;
-use quorumscope_core::view::{coordination_of, parameters_of, revisions_of};
+use quorumscope_core::view::{Extent, coordination_with, parameters_of, revisions_with};
 
 use super::root::App;
 use super::shell::Shell;
@@ -135,7 +135,7 @@ impl App {
         let (world, view) = (model.player().world(), &*self.view);
         let has_cards =
             offers::is_chubby(view) || offers::has_znodes(view) && !view.clients.is_empty();
-        let cards = has_cards.then(|| coordination_of(world));
+        let cards = has_cards.then(|| coordination_with(world, Extent::List));
         if let Some(cards) = &cards {
             Ideas {
                 cluster: view,
@@ -150,7 +150,7 @@ impl App {
                 (store::of_files(view, &cell), Some(cell.state))
             }
             _ if offers::is_etcd(view) => {
-                let keys = revisions_of(world);
+                let keys = revisions_with(world, Extent::List);
                 (store::of_keys(view, &keys), Some(keys.state))
             }
             _ if offers::has_znodes(view) => {

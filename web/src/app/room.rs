@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use quorumscope_core::sim::World;
-use quorumscope_core::view::{View, board_of, coordination_of, revisions_of, tree_of};
+use quorumscope_core::view::{Extent, View, board_of, coordination_with, revisions_with, tree_of};
 
 use super::root::App;
 use super::shell::Shell;
@@ -106,9 +106,15 @@ fn kept(world: &World, view: &View) -> Kept {
         tables: None,
     };
     if offers::is_etcd(view) {
-        listed("Keys", store::of_keys(view, &revisions_of(world)))
+        listed(
+            "Keys",
+            store::of_keys(view, &revisions_with(world, Extent::List)),
+        )
     } else if offers::is_chubby(view) {
-        listed("Files", store::of_files(view, &coordination_of(world)))
+        listed(
+            "Files",
+            store::of_files(view, &coordination_with(world, Extent::List)),
+        )
     } else if offers::has_znodes(view) {
         let server = foremost(view);
         let tree = tree_of(world, server);

@@ -18,7 +18,7 @@ use crate::view::coordination::{
     BeliefView, CardView, CoordinationView, MAX_CLIENTS, MAX_NODES, NodeView, SessionStatus,
     StatementView, TieView,
 };
-use crate::view::{LeaseKind, TimerView};
+use crate::view::{Extent, LeaseKind, TimerView};
 
 /// The most cached nodes, and the most handles, that a card names.
 const MAX_NAMED: usize = 3;
@@ -31,7 +31,7 @@ struct Cell<'a> {
     timers: Vec<(ClientId, LeaseKind, Time)>,
 }
 
-pub(super) fn fill(world: &World, mut view: CoordinationView) -> CoordinationView {
+pub(super) fn fill(world: &World, mut view: CoordinationView, extent: Extent) -> CoordinationView {
     let database = chosen_database(world);
     let cell = Cell {
         world,
@@ -45,15 +45,15 @@ pub(super) fn fill(world: &World, mut view: CoordinationView) -> CoordinationVie
         _ => "The cell, no master".to_owned(),
     };
     let mut clients: Vec<_> = world.clients_of::<Chubby>().collect();
-    view.omitted_clients = clients.len().saturating_sub(MAX_CLIENTS);
+    view.omitted_clients = clients.len().saturating_sub(extent.limit(MAX_CLIENTS));
     clients.shared_sort_by_key(|(id, _)| world.is_client_killed(*id));
-    clients.truncate(MAX_CLIENTS);
+    clients.truncate(extent.limit(MAX_CLIENTS));
     clients.shared_sort_by_key(|(id, _)| *id);
     view.clients = clients
         .into_iter()
         .map(|(id, it)| cell.card(id, it))
         .collect();
-    (view.nodes, view.omitted_nodes) = cell.files(&view.clients);
+    (view.nodes, view.omitted_nodes) = cell.files(&view.clients, extent.limit(MAX_NODES));
     // Only a cell that is stuck or has no master matters more than its clients.
     let own = super::state_line::tell(world);
     view.state.shared_sort_by_key(|it| {
@@ -97,21 +97,22 @@ fn names<'a>(sessions: impl IntoIterator<Item = &'a SessionId>) -> String {
 
 impl Cell<'_> {
     /// The nodes to show, and the number of the others. Nodes that clients have to do with are left out last.
-    fn files(&self, cards: &[CardView]) -> (Vec<NodeView>, usize) {
+    fn files(&self, cards: &[CardView], limit: usize) -> (Vec<NodeView>, usize) {
         let database = self.database;
         let ties = cards.iter().flat_map(|card| &card.ties);
         let tied = ties.filter_map(|tie| Path::within_cell(&tie.path).ok());
         let stored = database.nodes().map(|(path, _)| path.clone());
-        let mut paths: Vec<Path> = Vec::new();
-        for wanted in tied.chain(stored.take(MAX_NODES + 1)) {
+        let mut paths = std::collections::BTreeSet::new();
+        for wanted in tied.chain(stored.take(limit + 1)) {
             let ancestry = std::iter::successors(Some(wanted), Path::parent);
             let missing: Vec<_> = ancestry
                 .filter(|it| *it != Path::root() && !paths.contains(it))
                 .collect();
-            if paths.len() + missing.len() <= MAX_NODES {
+            if paths.len() + missing.len() <= limit {
                 paths.extend(missing);
             }
         }
+        let mut paths = Vec::from_iter(paths);
         paths.shared_sort_by(|one, other| one.as_str().split('/').cmp(other.as_str().split('/')));
         let shown = paths
             .iter()

@@ -15,8 +15,8 @@ use crate::sim::host::ClientState;
 use crate::sorting::SharedSort;
 use crate::view::form::Phrase;
 use crate::view::{
-    CursorView, KeyView, LeaseView, NoteView, ReaderView, RevisionsView, TimerView, VersionView,
-    leader_of,
+    CursorView, Extent, KeyView, LeaseView, NoteView, ReaderView, RevisionsView, TimerView,
+    VersionView, leader_of,
 };
 
 const MAX_REVISIONS: Revision = 12;
@@ -27,20 +27,20 @@ const MAX_LEASES: usize = 3;
 /// The most characters of a key, a value or an answer.
 const MAX_TEXT: usize = 96;
 
-pub(super) fn fill(world: &World, empty: RevisionsView) -> RevisionsView {
+pub(super) fn fill(world: &World, empty: RevisionsView, extent: Extent) -> RevisionsView {
     let Some(server) = super::committed(world) else {
         return empty;
     };
     let (store, state) = (server.store(), empty.state);
     let first = (store.revision() - MAX_REVISIONS + 1).max(1);
     let mut keys: Vec<_> = store.timeline(first..=store.revision()).collect();
-    let omitted_keys = keys.len().saturating_sub(MAX_KEYS);
+    let omitted_keys = keys.len().saturating_sub(extent.limit(MAX_KEYS));
     keys.shared_sort_by_key(|(_, versions)| Reverse(versions.last().map(|it| it.mod_revision)));
-    keys.truncate(MAX_KEYS);
+    keys.truncate(extent.limit(MAX_KEYS));
     keys.shared_sort_by_key(|(key, _)| *key);
     let mut clients: Vec<_> = world.clients_of::<Etcd>().collect();
     clients.shared_sort_by_key(|(id, _)| world.is_client_killed(*id));
-    clients.truncate(MAX_CLIENTS);
+    clients.truncate(extent.limit(MAX_CLIENTS));
     clients.shared_sort_by_key(|(id, _)| *id);
     let clients: Vec<_> = clients
         .into_iter()
@@ -59,7 +59,7 @@ pub(super) fn fill(world: &World, empty: RevisionsView) -> RevisionsView {
             .collect(),
         omitted_keys,
         servers: servers.collect(),
-        leases: leases(world, store),
+        leases: leases(world, store, extent.limit(MAX_LEASES)),
         state: state_line(&clients, store, state),
         clients,
     }
@@ -206,10 +206,10 @@ fn notes(store: &Store, client: &Client) -> Vec<NoteView> {
     notes
 }
 
-fn leases(world: &World, store: &Store) -> Vec<LeaseView> {
+fn leases(world: &World, store: &Store, limit: usize) -> Vec<LeaseView> {
     let leader = leader_of(world).and_then(|id| world.node(id));
     let is_awake = |id| !world.is_client_killed(id) && !world.is_client_paused(id);
-    let leases = store.leases().take(MAX_LEASES).map(|(id, lease)| {
+    let leases = store.leases().take(limit).map(|(id, lease)| {
         let timer = leader.and_then(|node| {
             let mut deadlines = node.server_of::<Etcd>()?.deadlines();
             let (_, deadline) = deadlines.find(|(lease, _)| *lease == id)?;

@@ -14,7 +14,7 @@ use serde::Serialize;
 
 pub(crate) use self::nodes::MAX_NODES;
 pub(super) use self::nodes::quoted;
-use super::{Pictures, Sentence, TimerView};
+use super::{Extent, Pictures, Sentence, TimerView};
 use crate::ids::{ClientId, ServerId};
 use crate::scene::Tone;
 use crate::server::Server;
@@ -202,6 +202,11 @@ pub struct EventView {
 
 /// The tree and the clients of a world. Only ZooKeeper's service and Chubby have them.
 pub fn coordination_of(world: &World) -> CoordinationView {
+    coordination_with(world, Extent::Picture)
+}
+
+/// [`coordination_of`] with as many of Chubby's files and clients as `extent` allows. [`super::tree_of`] lists all znodes.
+pub fn coordination_with(world: &World, extent: Extent) -> CoordinationView {
     let mut view = CoordinationView {
         node_word: "znode",
         title: "The cluster".to_owned(),
@@ -212,7 +217,7 @@ pub fn coordination_of(world: &World) -> CoordinationView {
         state: super::state_of(world),
     };
     if let Some(fill) = Pictures::of(world).clients {
-        return fill(world, view);
+        return fill(world, view, extent);
     }
     if !world.settings().protocol.has(Ability::Znodes) {
         return view;

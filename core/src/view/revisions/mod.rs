@@ -116,12 +116,17 @@ pub struct LeaseView {
 
 /// The revisions of a world's store. The view is empty if the servers keep no such store.
 pub fn revisions_of(world: &World) -> RevisionsView {
+    revisions_with(world, super::Extent::Picture)
+}
+
+/// [`revisions_of`] with as many keys, clients and leases as `extent` allows.
+pub fn revisions_with(world: &World, extent: super::Extent) -> RevisionsView {
     let empty = RevisionsView {
         state: super::state_of(world),
         ..RevisionsView::default()
     };
     match Pictures::of(world).revisions {
-        Some(fill) => fill(world, empty),
+        Some(fill) => fill(world, empty, extent),
         None => empty,
     }
 }
