@@ -28,6 +28,7 @@ fn a_refused_vote_shows_its_rule_and_is_granted_without_it() {
     let page = inside(STALE_CANDIDATE, "S4");
     page.click("[data-go=next]");
     page.reads(".handled h3", "RequestVote from S2");
+    page.wait_until("$$('.ring [data-handled=S4] .hop').length === 1");
     page.reads(".handled .fields", "lastLogIndex 3");
     page.reads("[data-variable=currentTerm].changed", "1 → 2");
     page.reads(
@@ -113,4 +114,22 @@ fn a_figure_shows_the_inside_of_its_subject_until_the_reader_chooses_another_ser
     page.wait_until("$('.ring') === null");
     page.click("[data-inside=S2]");
     page.see("[data-inside=S2][aria-pressed=true]");
+}
+
+#[test]
+fn a_log_has_changed_when_an_entry_replaces_another() {
+    let page = inside(
+        "servers 3\ngiven S1 S2 log 1\ngiven S3 log 1 1\ntimeout S1\n",
+        "S3",
+    );
+    page.run("until S1 leader");
+    page.advance(16);
+    page.reads("[data-variable=log].changed", "other entries → 2 entries");
+}
+
+#[test]
+fn a_candidate_repeats_its_request_without_a_heartbeat() {
+    let page = inside("servers 3\nisolate S1\ntimeout S1\n", "S1");
+    page.advance(60);
+    page.reads(".handled h3", "Retry timer");
 }

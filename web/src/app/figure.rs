@@ -86,7 +86,7 @@ pub(crate) fn figure(app: &App, parts: Parts, shell: &Rc<Shell>) -> Html {
                 <StateLine shown={shown.clone()} on={on.clone()} clients={performance.is_none() && parts.tree && !(parts.clients || parts.history || parts.disk || parts.revisions)} />
             }
             <div class="parts">
-                { if FULL { pictures::with_board(app, stage) } else { stage } }
+                { if FULL { pictures::with_board(app, super::inside::around(app, stage)) } else { stage } }
                 { below(app, parts) }
             </div>
             <footer class="bar">

@@ -127,11 +127,19 @@ fn rooms(app: &App, playing: bool) -> Html {
         .as_ref()
         .and_then(|path| path.about.znode.clone());
     let refused = refused_in_form(desk).filter(|_| desk.tab == Tab::Story);
+    // The arrows of a server's event would be lost among those of a path.
+    let path = following
+        .path
+        .clone()
+        .filter(|_| app.inside.shown.hops_at(app.view.time).is_none());
+    let stage = html! {
+        <Stage view={app.view.clone()} selected={desk.selected.clone()} lit={desk.light.clone()} {playing}
+            legend={desk.legend} {path} step={following.step} on={app.on_intent.clone()} />
+    };
     html! {
         <>
             <section class="room-stage" aria-label="Cluster">
-                <Stage view={app.view.clone()} selected={desk.selected.clone()} lit={desk.light.clone()} {playing}
-                    legend={desk.legend} path={following.path.clone()} step={following.step} on={app.on_intent.clone()} />
+                { super::inside::around(app, stage) }
             </section>
             <ClusterActs acts={app.room.acts.clone()} on={on.clone()} />
             <Divider split={Split::DATA} />

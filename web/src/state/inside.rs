@@ -6,6 +6,7 @@ use std::rc::Rc;
 use quorumscope_core::history::{Lens, Player};
 use quorumscope_core::ids::{EventId, ServerId};
 use quorumscope_core::time::Time;
+use quorumscope_core::view::Hop;
 use quorumscope_core::view::inside::{InsideView, Moment};
 use yew::Callback;
 
@@ -35,6 +36,15 @@ pub(crate) struct Shown {
     /// Why the run has not moved as the reader wished.
     pub(crate) remark: Option<Rc<str>>,
     pub(crate) on: Callback<Wish>,
+}
+
+impl Shown {
+    /// The messages of the event that is shown, while the run stands at that event.
+    pub(crate) fn hops_at(&self, now: Time) -> Option<(ServerId, &[Hop])> {
+        let view = self.view.as_ref()?;
+        let event = view.event.as_ref()?;
+        (event.moment.time == now && !event.hops.is_empty()).then_some((view.server, &event.hops))
+    }
 }
 
 /// Tells the runs of an element apart: the model's number, and for the second of two runs its branch, if it is one.

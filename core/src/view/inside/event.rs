@@ -5,8 +5,9 @@ use super::{Bearing, EventView, Moment, RuleView, raft};
 use crate::explain::{Explain, Weight};
 use crate::ids::{Endpoint, ServerId};
 use crate::machine::{Input, PeerMessage, Timer};
+use crate::raft::Check;
 use crate::sim::{Body, BodyKind, Handled, Lie, Node, Record, World};
-use crate::view::{List, fields, line_of, sentence};
+use crate::view::{Hop, List, fields, line_of, sentence};
 use crate::{raft::Timer as RaftTimer, zab::Timer as ZabTimer};
 
 /// The most rules, fields and sentences of the story that an event shows.
@@ -81,7 +82,7 @@ impl Event {
     /// `world` is the world right after the event, which was the `moves`th move.
     pub(crate) fn moment(&self, world: &World, moves: u64) -> Moment {
         let title = match &self.cause {
-            Cause::Step(step) => title(world, &step.input),
+            Cause::Step(step) => title(world, step),
             Cause::Crash => "Crash".to_owned(),
             Cause::Boot => "Start from the disk".to_owned(),
             Cause::Command => "Command".to_owned(),
@@ -101,6 +102,7 @@ impl Event {
             omitted: 0,
             story: Vec::new(),
             sent: Vec::new(),
+            hops: Vec::new(),
         };
         if let Cause::Step(step) = &self.cause {
             view.fields = body(&step.input).map_or_else(Vec::new, |body| fields::of_body(&body));
@@ -113,6 +115,7 @@ impl Event {
             }
             (view.rules, view.omitted) = rules(world, step);
             view.sent = sent(&step.sent);
+            view.hops = hops(world, self.server.into(), step);
         }
         if view
             .rules
@@ -239,7 +242,10 @@ fn handler(input: &Input) -> &'static [&'static Rule] {
     }
 }
 
-fn title(world: &World, input: &Input) -> String {
+fn title(world: &World, step: &Handled) -> String {
+    let input = &step.input;
+    // A candidate repeats its requests by the timer that a leader uses for heartbeats.
+    let is_retry = step.raft.iter().any(|note| note.check == Check::AskAgain);
     let client = |connection| {
         let client = world.client_of(connection);
         client.map_or_else(
@@ -252,6 +258,7 @@ fn title(world: &World, input: &Input) -> String {
         Input::Peer { from, .. } => format!("{name} from {from}"),
         Input::Client { client, .. } => format!("{name} from client {client}"),
         Input::Frame { connection, .. } => format!("{name} from {}", client(*connection)),
+        Input::Timer(_) if is_retry => "Retry timer".to_owned(),
         Input::Timer(timer) => timer_title(*timer).to_owned(),
         Input::Stored(_) => "The disk confirms a write".to_owned(),
         Input::Disconnected(connection) => {
@@ -278,6 +285,31 @@ const fn timer_title(timer: Timer) -> &'static str {
         Timer::Zab(ZabTimer::Silence) => "Leader timeout",
         Timer::System(_) => "A timer runs out",
     }
+}
+
+fn hops(world: &World, server: Endpoint, step: &Handled) -> Vec<Hop> {
+    let sender = match step.input {
+        Input::Peer { from, .. } => Some(from.into()),
+        Input::Client { client, .. } => Some(client.into()),
+        Input::Frame { connection, .. } => world.client_of(connection).map(Endpoint::from),
+        _ => None,
+    };
+    let sent = step
+        .sent
+        .iter()
+        .filter_map(|(_, to)| Some((server, (*to)?)));
+    let mut hops = Vec::new();
+    for (from, to) in sender.map(|from| (from, server)).into_iter().chain(sent) {
+        let hop = Hop {
+            from,
+            to,
+            is_lost: false,
+        };
+        if from != to && !hops.contains(&hop) {
+            hops.push(hop);
+        }
+    }
+    hops
 }
 
 /// Each kind of message once, with all its receivers.

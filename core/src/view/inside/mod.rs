@@ -10,7 +10,9 @@ mod variables;
 mod zab;
 
 use crate::ids::ServerId;
+use crate::raft::Term;
 use crate::time::Time;
+use crate::view::Hop;
 use crate::zab::Phase;
 
 pub(crate) use event::Event;
@@ -50,6 +52,8 @@ pub struct Variable {
     pub before: Option<String>,
     /// The value on the disk, while that is another.
     pub on_disk: Option<String>,
+    /// The last term of a Raft log, which tells two logs of one length apart (Raft §5.3).
+    last_term: Option<Term>,
 }
 
 /// Where a variable is kept.
@@ -82,6 +86,8 @@ pub struct EventView {
     pub story: Vec<String>,
     /// The messages that left the server, by kind: `RequestVote to S1 and S3`.
     pub sent: Vec<String>,
+    /// The message that the server has handled, and one for each server that it has sent to.
+    pub hops: Vec<Hop>,
 }
 
 /// An event of a server, as a place in its branch.

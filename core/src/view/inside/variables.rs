@@ -11,6 +11,9 @@ use crate::sim::{Node, World};
 use crate::view::{Scope, View, details_of};
 use crate::zab::{self, Pair, Phase, ServerState, SyncMode};
 
+/// Stands for a log of the same length as the one that is shown.
+const OTHER_ENTRIES: &str = "other entries";
+
 fn variable(name: &'static str, place: Place, value: impl Display) -> Variable {
     Variable {
         name,
@@ -18,6 +21,7 @@ fn variable(name: &'static str, place: Place, value: impl Display) -> Variable {
         value: value.to_string(),
         before: None,
         on_disk: None,
+        last_term: None,
     }
 }
 
@@ -63,16 +67,17 @@ pub(crate) fn mark_changes(now: &mut [Variable], before: &[Variable], after: &[V
         // A service may list several rows under one name.
         let nth = now[..place].iter().filter(is_same).count();
         let [old, new] = [before, after].map(|list| list.iter().filter(is_same).nth(nth));
-        let Some((old, new)) = old
-            .zip(new)
-            .filter(|(_, new)| new.value == now[place].value)
-        else {
+        let Some((old, new)) = old.zip(new).filter(|(_, new)| {
+            new.value == now[place].value && new.last_term == now[place].last_term
+        }) else {
             continue;
         };
-        now[place].before = if old.value == new.value {
-            old.on_disk.clone().filter(|_| new.on_disk.is_none())
-        } else {
+        now[place].before = if old.value != new.value {
             Some(old.value.clone())
+        } else if old.last_term != new.last_term {
+            Some(OTHER_ENTRIES.to_owned())
+        } else {
+            old.on_disk.clone().filter(|_| new.on_disk.is_none())
         };
     }
 }
@@ -96,9 +101,9 @@ fn of_raft(world: &World, server: ServerId, disk: Persistent<'_>) -> Vec<Variabl
     let persistent =
         |name, value: fn(Persistent<'_>) -> String| on_disk(name, own.map(value), value(disk));
     let mut log = persistent("log", entries);
+    log.last_term = Some(own.unwrap_or(disk).log.last_position().term);
     if own.is_some_and(|own| own.log.last_position() != disk.log.last_position()) {
-        log.on_disk
-            .get_or_insert_with(|| "other entries".to_owned());
+        log.on_disk.get_or_insert_with(|| OTHER_ENTRIES.to_owned());
     }
     let mut variables = vec![
         persistent("currentTerm", |state| state.hard.term.to_string()),

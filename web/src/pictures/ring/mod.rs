@@ -205,6 +205,12 @@ fn Ring(RingProps { stage: props, size }: &RingProps) -> Html {
         lit: Rc::clone(&props.lit),
         stops: hands.stops.in_view(view),
     });
+    let path_layer = |layer: path::Layer| match &path {
+        Some(path) if crate::FULL => html! {
+            <path::Path {layer} tense={tense(path, view.time).filter(|_| props.step.is_none())} path={path.clone()} step={props.step} layout={Rc::clone(&layout)} on={props.on.clone()} />
+        },
+        _ => Html::default(),
+    };
     let Size { width, height } = layout.size;
     html! {
         <svg class={classes!("ring", props.playing.then_some("playing"), resizing.then_some("resizing"), props.path.as_ref().map(|_| "following"))} ref={picture} viewBox={format!("0 0 {} {}", num(width), num(height))}
@@ -233,15 +239,17 @@ fn Ring(RingProps { stage: props, size }: &RingProps) -> Html {
             { deaths(view, &layout) }
             { messages(view, &layout, &marks) }
             { timer::arcs(view, &layout) }
+            { path_layer(path::Layer::Arrows) }
+            if crate::FULL && !props.playing {
+                <path::Handled layout={Same(Rc::clone(&layout))} now={view.time} />
+            }
             if crate::FULL && scene.is_some() {
                 <scene::Cast view={Rc::clone(view)} layout={Rc::clone(&layout)} marks={Rc::clone(&marks)} />
             } else {
                 { servers(view, &layout, &marks) }
             }
             { clients(view, &layout, &marks) }
-            if let Some(path) = path {
-                <path::Path tense={tense(&path, view.time).filter(|_| props.step.is_none())} path={path.clone()} step={props.step} layout={Rc::clone(&layout)} on={props.on.clone()} />
-            }
+            { path_layer(path::Layer::Numbers) }
             if !hands.lasso.is_empty() {
                 <polygon class="lasso" points={outline(&hands.lasso)} />
             }

@@ -2,17 +2,27 @@
 
 use std::rc::Rc;
 
+use quorumscope_core::time::Time;
 use quorumscope_core::view::{PathView, StepKind, StepView};
 use yew::prelude::*;
 
 use super::apart::pair;
-use super::client_class;
 use super::geometry::{Arrow, BADGE, Layout, Point, Route, Segment, rotation};
+use super::{Same, client_class};
 use crate::input::intent::Intent;
+use crate::state::inside::Shown;
 use crate::svg::number::num;
+
+/// Arrows lie below the servers and their labels, and numbers above them.
+#[derive(Clone, Copy)]
+pub(super) enum Layer {
+    Arrows,
+    Numbers,
+}
 
 #[derive(Properties)]
 pub(super) struct Props {
+    pub(super) layer: Layer,
     pub(super) path: Rc<PathView>,
     pub(super) step: Option<usize>,
     /// `Earlier` or `Later`, if the ring shows another time than the path.
@@ -44,10 +54,27 @@ fn arrow(Arrow([from, control, to]): Arrow, is_lost: bool, is_copy: bool) -> Htm
     }
 }
 
+#[derive(Properties, PartialEq)]
+pub(super) struct HandledProps {
+    pub(super) layout: Same<Layout>,
+    pub(super) now: Time,
+}
+
+/// The messages of the event that the look inside a server shows.
+#[function_component]
+pub(super) fn Handled(HandledProps { layout, now }: &HandledProps) -> Html {
+    let shown = use_context::<Shown>();
+    let Some((server, hops)) = shown.as_ref().and_then(|shown| shown.hops_at(*now)) else {
+        return Html::default();
+    };
+    let arrows = layout.0.arrows_at(server.into(), hops).into_iter();
+    html! { <g class="path leg" data-handled={server.to_string()} aria-hidden="true">{ for arrows.map(|way| arrow(way, false, false)) }</g> }
+}
+
 #[function_component]
 pub(super) fn Path(props: &Props) -> Html {
     let Route { heading, legs } = &props.layout.route;
-    let (mut lines, mut numbers) = (Vec::new(), Vec::new());
+    let mut marks = Vec::new();
     for (place, (step, leg)) in props.path.steps.iter().zip(legs).enumerate() {
         let Some(leg) = leg else { continue };
         let class = classes!(
@@ -56,15 +83,19 @@ pub(super) fn Path(props: &Props) -> Html {
                 .step
                 .map(|current| if current == place { "current" } else { "other" })
         );
+        if let Layer::Numbers = props.layer {
+            marks.push(number(props, place, leg.at, class));
+            continue;
+        }
         let arrows = leg.arrows.iter().enumerate();
         let arrows = arrows.map(|(nth, (way, is_lost))| arrow(*way, *is_lost, nth > 0));
         let tether = leg.tether.map(|line| html! { <path class="tether" d={format!("M{}L{}", pair(line.from), pair(line.to))} /> });
-        lines.push(html! { <g class={class.clone()}>{ for arrows }{ tether }</g> });
-        numbers.push(number(props, place, leg.at, class));
+        marks.push(html! { <g {class} aria-hidden="true">{ for arrows }{ tether }</g> });
     }
     let (x, y) = (num(heading.x), num(heading.y));
-    let caption = props.tense.map(|tense| html! { <text class="tense" x={x.to_string()} y={y.to_string()}>{ tense }{ " path" }</text> });
-    html! { <g class={classes!("path", props.tense.map(|_| "dated"))}>{ caption }<g aria-hidden="true">{ for lines }</g>{ for numbers }</g> }
+    let tense = props.tense.filter(|_| matches!(props.layer, Layer::Arrows));
+    let caption = tense.map(|tense| html! { <text class="tense" x={x.to_string()} y={y.to_string()}>{ tense }{ " path" }</text> });
+    html! { <g class={classes!("path", props.tense.map(|_| "dated"))}>{ caption }{ for marks }</g> }
 }
 
 /// The class that gives a step its colour, on the ring and in the story.

@@ -61,6 +61,15 @@ pub(crate) struct Leg {
 }
 
 impl Layout {
+    /// The arrows of the messages that `server` has just received and sent. A sent message has not arrived yet, so its arrow ends halfway.
+    pub(crate) fn arrows_at(&self, server: Endpoint, hops: &[Hop]) -> Vec<Arrow> {
+        let mut steps = Steps::on(self);
+        let share = |hop: &Hop| if hop.from == server { 0.45 } else { 1.0 };
+        hops.iter()
+            .filter_map(|hop| Some(steps.arrow(*hop)?.up_to(share(hop))))
+            .collect()
+    }
+
     /// Places the steps of a path in their order, so that a new step moves no earlier one.
     pub(super) fn place_path(&mut self, path: &PathView) {
         // The words always get their room, so that no number moves when the path becomes an earlier one.
@@ -68,11 +77,7 @@ impl Layout {
         let drawback = |shape| if self.is_indoors(shape) { 400.0 } else { 0.0 };
         self.floor
             .search(Offer { shape, cost: 0.0 }, &drawback, &mut best);
-        let mut steps = Steps {
-            layout: self,
-            floor: self.floor.without_lines(),
-            arrows: Vec::new(),
-        };
+        let mut steps = Steps::on(self);
         let heading = steps.take(best, shape) - Point::new(HEADING.size.width / 2.0, 0.0);
         let mut legs = Vec::new();
         for step in &path.steps {
@@ -95,7 +100,15 @@ struct Steps<'a> {
     arrows: Vec<(Endpoint, Endpoint, f64)>,
 }
 
-impl Steps<'_> {
+impl<'a> Steps<'a> {
+    fn on(layout: &'a Layout) -> Self {
+        Self {
+            layout,
+            floor: layout.floor.without_lines(),
+            arrows: Vec::new(),
+        }
+    }
+
     /// The arrow that crosses the least, and keeps off the other arrows between the same ends.
     fn arrow(&mut self, hop: Hop) -> Option<Arrow> {
         let (layout, from, to) = (self.layout, hop.from, hop.to);
