@@ -88,10 +88,10 @@ impl App {
                 .endings
                 .conclude(player, (run.0, run.1, self.desk.of_twin), episodes);
         }
+        self.take_acts(model);
         if self.beside.is_some() {
             return self.take_both_stores(model);
         }
-        self.take_acts(model);
         self.take_hidden_diagram(model);
         // A picture that the reader has chosen has a state line of its own.
         let is_spoken_for =

@@ -10,6 +10,7 @@ use super::lower_pane::LogRoom;
 use super::root::App;
 use crate::input::intent::{Intent, Target};
 use crate::menus::offers;
+use crate::panels::cluster_acts::ClusterActs;
 use crate::panels::data::brief::{Brief, Kept};
 use crate::panels::state_line;
 use crate::pictures::diagram::TimeDiagram;
@@ -106,6 +107,10 @@ pub(crate) fn rooms(app: &App, beside: &Beside, playing: bool) -> Html {
         <>
             <div class="pair" data-crowded={(app.view.servers.len() > 5).then_some("")}>{ for halves.into_iter().enumerate().map(|(place, half)| run(half, &beside.shown.stories.names[place], beside.shown.aftermath.iter().flatten().nth(place), playing)) }</div>
             { diagrams(app, beside) }
+            // Raft beside Zab has its acts in the panel, because they go to both runs.
+            if beside.branch().is_some() {
+                <ClusterActs acts={app.room.acts.clone()} on={app.on.clone()} />
+            }
         </>
     }
 }
