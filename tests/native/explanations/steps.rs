@@ -102,5 +102,19 @@ fn the_article_at_the_head_of_a_reason_is_not_the_client_a() {
     };
     assert!(matches!(news.parts[0], Part::Client(_)));
     assert!(matches!(&why.parts[0], Part::Text(text) if text.starts_with("A majority")));
-    assert_eq!(cues[0].label(), "A dies");
+    assert_eq!(cues[0].label(), Some("A dies"));
+}
+
+#[test]
+fn a_written_step_has_the_label_in_its_brackets_or_none() {
+    let question = r#"say "[S2 waits] S2 waits, as S3 does."; crash S3; say "S3 crashes [at last] now."; wait 10ms"#;
+    let cues = cues(LED, question, "S3 crashed");
+    let steps: Vec<_> = cues.iter().map(|cue| (cue.label(), &*cue.text)).collect();
+    assert_eq!(
+        steps[..2],
+        [
+            (Some("S2 waits"), "S2 waits, as S3 does."),
+            (None, "S3 crashes [at last] now.")
+        ]
+    );
 }

@@ -179,7 +179,7 @@ fn Steps(props: &StepsProps) -> Html {
         html! {
             <button type="button" class={(place < props.step).then_some("past")} aria-current={(place == props.step).then_some("step")}
                 data-step={place.to_string()} title={cue.text.clone()} onclick={props.on.reform(move |_: MouseEvent| Intent::Step(place))}>
-                <b>{ place + 1 }</b>{ " " }<span>{ cue.label().replace('`', "") }</span>
+                <b>{ place + 1 }</b>{ " " }<span><span>{ cue.label().unwrap_or_default() }</span></span>
             </button>
         }
     });

@@ -93,9 +93,21 @@ impl Cue {
         }
     }
 
-    /// A few words for the step's button: `S2 refuses`. A step that has no short form gives its sentence.
-    pub fn label(&self) -> &str {
-        self.label.as_ref().unwrap_or(&self.text)
+    /// A few words for the step's button: `S2 refuses`.
+    pub fn label(&self) -> Option<&str> {
+        self.label.as_deref()
+    }
+
+    /// The step of an author's `say`, whose text may begin with a label in brackets.
+    fn written(at: Position, said: &str) -> Self {
+        let labelled = said
+            .strip_prefix('[')
+            .and_then(|rest| rest.split_once("] "));
+        let text = labelled.map_or(said, |(_, text)| text);
+        Self {
+            label: labelled.map(|(label, _)| label.to_owned()),
+            ..Self::new(at, vec![Part::of_text(text)], Part::named_in(text))
+        }
     }
 
     /// The sentence and its reason, with the names of servers and clients set apart.
@@ -146,9 +158,7 @@ impl Rehearsal {
     pub fn run(&mut self, player: &mut Player, line: &str) -> Result<(), RunError> {
         let names = Player::names(player.world());
         if let Ok(Some(Step::Say(text))) = parse_line_with(line, 1, &names) {
-            let (parts, about) = (Part::of_text(&text), Part::named_in(&text));
-            self.named
-                .push(Cue::new(player.position(), vec![parts], about));
+            self.named.push(Cue::written(player.position(), &text));
             return Ok(());
         }
         for _ in 0..MAX_CARDS {
@@ -205,6 +215,7 @@ impl Rehearsal {
         }
         if let Some(last) = cues.last_mut() {
             last.at = end;
+            last.label.get_or_insert_with(|| "Outcome".into());
             last.about.endpoints.truncate(1);
             if marked.endpoints.len() <= 2 {
                 last.about.endpoints.append(&mut marked.endpoints);

@@ -56,13 +56,18 @@ pub(super) struct Rows<'a> {
 
 /// The actors of a fact with a verb, for the kinds of fact that one verb fits.
 fn label(fact: &Fact, gist: &Gist, actors: &[Endpoint]) -> Option<String> {
-    let is_election = matches!(fact, Fact::Raft(_) | Fact::Zab(_));
+    let is_replica = matches!(fact, Fact::Raft(_) | Fact::Zab(_));
     let (one, many) = match gist.kind {
-        FactKind::Campaign if is_election => ("asks for votes", "ask for votes"),
-        FactKind::Vote if is_election => ("votes", "vote"),
-        FactKind::Victory if is_election => ("wins", "win"),
-        FactKind::StepDown if is_election => ("steps down", "step down"),
-        FactKind::Refusal if is_election => ("refuses", "refuse"),
+        FactKind::Campaign if is_replica => ("asks for votes", "ask for votes"),
+        FactKind::Vote if is_replica => ("votes", "vote"),
+        FactKind::Victory if is_replica => ("wins", "win"),
+        FactKind::StepDown if is_replica => ("steps down", "step down"),
+        FactKind::Refusal if is_replica => ("refuses", "refuse"),
+        FactKind::Proposal | FactKind::Append if is_replica => ("appends", "append"),
+        FactKind::Commit if is_replica => ("commits", "commit"),
+        FactKind::Discard if is_replica => ("drops entries", "drop entries"),
+        FactKind::Reply => ("replies", "reply"),
+        FactKind::Answer => ("has a result", "have results"),
         FactKind::Notification => ("gets an event", "get an event"),
         _ => return None,
     };
