@@ -120,6 +120,23 @@ fn a_shared_figure_and_a_shared_frame_show_the_run_where_they_are_pasted() {
     assert_eq!(friend.eval(&format!("{inner}.time")), seen["time"]);
 }
 
+#[test]
+fn a_shared_figure_has_the_picture_of_the_screen_and_takes_an_edit() {
+    let page = Page::at("laboratory.html?paused&pane=disks");
+    page.run("crash S2");
+    page.advance(300);
+    assert!(copied(&page, "Markdown").contains("\nshow state ring disk\n"));
+    let friend = page.friend();
+    paste(
+        &friend,
+        &copied(&page, "Figure").replace("crash S2", "crash S3"),
+    );
+    friend.see("quorum-scope[data-ready] >>> [data-server=S3][data-up=false]");
+    friend.see("[data-machine=S3]");
+    advance(&friend, 100);
+    assert_eq!(friend.eval("$('.notices')?.textContent ?? ''"), "");
+}
+
 /// Puts a text into a page of the same host.
 #[track_caller]
 fn paste(browser: &Browser, html: &str) {

@@ -10,7 +10,7 @@ use super::root::App;
 use super::shell::Shell;
 use super::side_by_side;
 use crate::dialogs::help::Help;
-use crate::dialogs::share::Share;
+use crate::dialogs::share::{FigureSettings, Share};
 use crate::dialogs::{members, scenarios, settings};
 use crate::panels::clients::Clients;
 use crate::panels::cluster_acts::{ClusterActs, ThumbActs};
@@ -219,7 +219,11 @@ fn dialog(app: &App, shell: &Shell) -> Html {
                 script = own.into();
                 AttrValue::from(words)
             });
-            html! { <Share {script} {fragment} {sweep} branches={app.snapshot.branches.clone()} beside={shell.model.borrow().is_compared()} root={app.root.clone()} folder={shell.folder()} now={app.snapshot.now} {on} /> }
+            html! {
+                <ContextProvider<FigureSettings> context={app.figure_settings()}>
+                    <Share {script} {fragment} {sweep} branches={app.snapshot.branches.clone()} beside={shell.model.borrow().is_compared()} root={app.root.clone()} folder={shell.folder()} now={app.snapshot.now} {on} />
+                </ContextProvider<FigureSettings>>
+            }
         }
         Some(Dialog::Scenarios) => scenarios::dialog(app.desk.scenario, app.view.protocol, &on),
         Some(Dialog::Members(draft)) => members::dialog(

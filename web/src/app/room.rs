@@ -7,6 +7,7 @@ use quorumscope_core::view::{Extent, View, board_of, coordination_with, revision
 
 use super::root::App;
 use super::shell::Shell;
+use crate::dialogs::share::FigureSettings;
 use crate::input::intent::Target;
 use crate::menus::cluster::{self, ClusterAct};
 use crate::menus::offers;
@@ -85,6 +86,44 @@ impl App {
             model.follows(),
         )
         .into();
+    }
+
+    /// The settings of a figure that looks like this stage. A form takes the place of the ring, as it does in a low window.
+    pub(super) fn figure_settings(&self) -> FigureSettings {
+        let view = &self.view;
+        let pane = self
+            .desk
+            .panes
+            .last()
+            .copied()
+            .filter(|_| self.beside.is_none());
+        let inside = self.inside.shown.view.as_ref();
+        let has_ring = inside.is_some() || !matches!(pane, Some(Pane::Form(_)));
+        let lower = match pane {
+            None | Some(Pane::Log) => ("log", 30 + 26 * view.servers.len()),
+            Some(Pane::Messages) => ("time", 240),
+            Some(Pane::Disks) => ("disk", 320),
+            Some(pane) => (pane.word(), if has_ring { 320 } else { 400 }),
+        };
+        let has_tree = has_ring && offers::has_znodes(view) && !view.clients.is_empty();
+        let parts = [
+            Some(("state", 110)),
+            has_ring.then_some(("ring", 320)),
+            inside.map(|_| ("inside", 120)),
+            has_tree.then_some(("tree", 130)),
+            Some(lower),
+        ];
+        let (words, heights): (Vec<_>, Vec<usize>) = parts.into_iter().flatten().unzip();
+        let mut settings = vec![
+            (
+                "id",
+                format!("{}-{}", view.protocol.name(), view.time.as_micros()),
+            ),
+            ("show", words.join(" ")),
+            ("height", heights.iter().sum::<usize>().to_string()),
+        ];
+        settings.extend(inside.map(|inside| ("subject", inside.server.to_string())));
+        FigureSettings(settings)
     }
 
     pub(super) fn take_both_stores(&mut self, model: &Model) {

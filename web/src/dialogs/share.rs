@@ -1,6 +1,7 @@
 //! Ways to pass the run on: a link, a figure, a frame, the script, the picture.
 
 use quorumscope_core::history::BranchView;
+use quorumscope_core::script::{Step, parse};
 use quorumscope_core::time::Time;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
@@ -34,9 +35,14 @@ pub struct ShareProps {
     pub on: Callback<Action>,
 }
 
+/// The settings that give a figure the pictures that are on the screen. It is a context, because [`ShareProps`] is released.
+#[derive(Clone, PartialEq, Default)]
+pub(crate) struct FigureSettings(pub(crate) Vec<(&'static str, String)>);
+
 /// The ways to pass the run on.
 #[function_component]
 pub fn Share(props: &ShareProps) -> Html {
+    let settings = settings(props, use_context().unwrap_or_default());
     let pictures = picture::shown(&props.root).into_iter().map(|(name, drawing)| {
         // Where files cannot be made, there is nothing to do.
         let file = name.clone();
@@ -63,8 +69,8 @@ pub fn Share(props: &ShareProps) -> Html {
                 <h3>{ "Picture" }</h3>
                 <p class="pictures">{ for pictures }</p>
             </section>
-            { way("Figure", "Paste it into the HTML of your own page.", figure(props)) }
-            { way("Markdown", "Paste it into the Markdown of your course. The site has to load quorum-scope.js.", block(props)) }
+            { way("Figure", "Paste it into the HTML of your own page.", figure(props, &settings)) }
+            { way("Markdown", "Paste it into the Markdown of your course. The site has to load quorum-scope.js.", block(props, &settings)) }
             { way("Frame", "For Moodle, Canvas and other pages that accept no script.", frame(props)) }
             if props.sweep.is_none() {
                 <p>{ format!("The figure begins at the instant that you see now, because it says “start {}”. Leave that out, and it begins when the servers start.", props.now) }</p>
@@ -115,25 +121,50 @@ fn script(props: &ShareProps) -> AttrValue {
         .map_or_else(|| props.script.clone(), of_sweep)
 }
 
+/// The settings of the shared figure. A flag has an empty value.
+fn settings(props: &ShareProps, FigureSettings(mut shown): FigureSettings) -> FigureSettings {
+    if let Some(words) = &props.sweep {
+        return FigureSettings(vec![("sweep", words.to_string()), ("height", "480".into())]);
+    }
+    if props.beside {
+        shown = vec![("show", "laboratory".into()), ("compare", String::new())];
+    }
+    shown.push(("start", props.now.to_string()));
+    FigureSettings(shown)
+}
+
+/// The script without its `end`, whose digest would fail after any edit, and after which no line may follow.
+fn editable(props: &ShareProps) -> String {
+    match parse(&props.script) {
+        Ok(mut script) if props.sweep.is_none() => {
+            script
+                .steps
+                .pop_if(|step| matches!(step.value, Step::End { .. }));
+            script.to_string()
+        }
+        _ => props.script.to_string(),
+    }
+}
+
 /// What a course page holds to show this run as it is now. The empty line keeps the script whole in
 /// Markdown, where it would otherwise end at the first empty line of its own.
-fn figure(props: &ShareProps) -> AttrValue {
-    let ShareProps {
-        folder,
-        script,
-        now,
-        ..
-    } = props;
+fn figure(props: &ShareProps, settings: &FigureSettings) -> AttrValue {
+    let (folder, script) = (&props.folder, editable(props));
     // Data may hold the tag that would end the script; an escape of the language stands for its slash.
     let script = script.trim_end().replace("</", "<\\u{2f}");
-    let attributes = match &props.sweep {
-        Some(words) => format!(
-            "sweep=\"{}\" height=\"480\"",
-            words.replace('&', "&amp;").replace('"', "&quot;")
+    let attribute = |(name, value): &(&str, String)| match value.as_str() {
+        "" => (*name).to_owned(),
+        _ => format!(
+            "{name}=\"{}\"",
+            value.replace('&', "&amp;").replace('"', "&quot;")
         ),
-        None if props.beside => format!("show=\"laboratory\" compare start=\"{now}\""),
-        None => format!("start=\"{now}\""),
     };
+    let attributes = settings
+        .0
+        .iter()
+        .map(attribute)
+        .collect::<Vec<_>>()
+        .join(" ");
     format!(
         "<script type=\"module\" src=\"{folder}quorum-scope.js\"></script>\n<quorum-scope {attributes}>\n\n<script type=\"text/plain\">\n{script}\n</script>\n</quorum-scope>\n"
     )
@@ -141,15 +172,13 @@ fn figure(props: &ShareProps) -> AttrValue {
 }
 
 /// The same as a block of Markdown. Data may hold a fence, and a longer one is round it.
-fn block(props: &ShareProps) -> AttrValue {
-    let script = props.script.trim_end();
+fn block(props: &ShareProps, settings: &FigureSettings) -> AttrValue {
+    let script = editable(props);
+    let script = script.trim_end();
     let longest = script.split(|letter| letter != '`').map(str::len).max();
     let fence = "`".repeat(longest.unwrap_or(0).max(2) + 1);
-    let head = match &props.sweep {
-        Some(words) => format!("sweep {words}\nheight 480"),
-        None if props.beside => format!("show laboratory\ncompare\nstart {}", props.now),
-        None => format!("start {}", props.now),
-    };
+    let line = |(name, value): &(&str, String)| format!("{name} {value}").trim_end().to_owned();
+    let head = settings.0.iter().map(line).collect::<Vec<_>>().join("\n");
     format!("{fence}quorumscope\n{head}\n\n{script}\n{fence}\n").into()
 }
 
