@@ -7,6 +7,7 @@ use crate::ids::{ClientId, ServerId};
 use crate::paxos::{AnyReplica, Slot};
 use crate::raft::{self, AnyLog, Index};
 use crate::sim::{Node, World};
+use crate::time::Time;
 use crate::zookeeper::{Command, Request, Response};
 
 /// The parts of the labels of a [`super::View`]. They are not in its JSON.
@@ -16,6 +17,8 @@ pub struct Labels {
     slots: Vec<(ServerId, u64, SlotLabel)>,
     refusals: Vec<(ServerId, u64, &'static str)>,
     requests: Vec<(ClientId, RequestLabel)>,
+    /// The key of the latest write by a client of a service, with the time of that request.
+    written: Option<(Time, String)>,
     goals: Vec<(ClientId, Vec<RecipeGoal>)>,
     /// The client of each linearizable read that has no answer yet.
     linearizable_reads: Vec<ClientId>,
@@ -86,14 +89,18 @@ impl Labels {
             labels.linearizable_reads.extend(reads.map(|_| id));
         }
         for (id, _) in world.service_clients() {
-            labels
-                .requests
-                .extend(operations_of(world, id).pop().map(|latest| {
-                    let answer = latest.answer.filter(|_| latest.reads_data);
-                    let data = answer.and_then(|(_, result)| result.ok());
-                    let action = latest.text;
-                    (id, RequestLabel { action, data })
-                }));
+            let mut operations = operations_of(world, id);
+            let written = operations.iter().rev().find_map(|operation| {
+                let (key, is_write) = operation.key.as_ref()?;
+                is_write.then(|| (operation.invoked, key.clone()))
+            });
+            labels.written = labels.written.take().max(written);
+            labels.requests.extend(operations.pop().map(|latest| {
+                let answer = latest.answer.filter(|_| latest.reads_data);
+                let data = answer.and_then(|(_, result)| result.ok());
+                let action = latest.text;
+                (id, RequestLabel { action, data })
+            }));
         }
         labels
     }
@@ -144,6 +151,11 @@ impl Labels {
     /// The error with which a server has applied its entry, if that is one of its latest 128 failures.
     pub fn refusal(&self, server: ServerId, index: u64) -> Option<&'static str> {
         find(&self.refusals, server, index).copied()
+    }
+
+    /// The key or file that a client of a service has last asked to change.
+    pub fn written_key(&self) -> Option<&str> {
+        self.written.as_ref().map(|(_, key)| key.as_str())
     }
 
     /// The latest operation of a service's client.

@@ -94,3 +94,16 @@ fn a_reader_holds_an_upload_back_and_sees_the_damage() {
     page.reads(".file-server[data-damaged=true] .data", "by A");
     page.reads(".news", "has overwritten B's data");
 }
+
+#[test]
+fn the_menu_of_a_client_offers_the_data_of_its_run() {
+    for (protocol, write, read) in [("etcd", "put", "get"), ("chubby", "write", "read")] {
+        let page = Page::at(&format!("laboratory.html?paused&protocol={protocol}"));
+        page.run(&format!("client A {write} /jobs 1"));
+        page.run("until client A idle");
+        page.click(".ring [data-client=A]");
+        page.wait_until(&format!(
+            "$(`[data-command='client A {read} /jobs']`) !== null"
+        ));
+    }
+}

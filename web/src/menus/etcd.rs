@@ -7,17 +7,35 @@ use super::offers::{self, Offer, gentle};
 use crate::input::intent::Target;
 use crate::inspector::facts::{Fact, fact};
 
+/// The key that this run works with, if a command can name it without quotes.
+fn usual_key(view: &View) -> &str {
+    let is_plain = |key: &&str| {
+        !key.is_empty()
+            && key
+                .chars()
+                .all(|letter| letter.is_alphanumeric() || letter == '/')
+    };
+    view.labels
+        .written_key()
+        .filter(is_plain)
+        .unwrap_or("color")
+}
+
 pub(crate) fn write(id: ClientId, view: &View) -> String {
     let asked = offers::client(view, id).and_then(|it| it.operations.last());
     let number = asked.map_or(0, |it| it.number) + 1;
-    format!("client {id} put color {id}{number}")
+    format!("client {id} put {} {id}{number}", usual_key(view))
 }
 
 pub(super) fn for_client(id: ClientId, view: &View) -> Vec<Offer> {
     let ask = |label, request: &str| gentle(label, format!("client {id} {request}"));
+    let key = usual_key(view);
     vec![
-        gentle("Write the key color", write(id, view)),
-        ask("Read the key color", "get color"),
+        gentle(&format!("Write the key {key}"), write(id, view)),
+        gentle(
+            &format!("Read the key {key}"),
+            format!("client {id} get {key}"),
+        ),
         ask("Watch all keys", "watch \"\" --prefix"),
         ask("take", "lock printer").in_row("The lock printer:"),
         ask("release", "unlock printer").in_row("The lock printer:"),

@@ -326,7 +326,10 @@ pub fn facts_of(model: &Model, view: &View, target: &Target) -> Vec<Fact> {
     }
     facts.extend(facts::of_sessions(view, target, &sessions));
     if crate::FULL && view.protocol.has(Ability::Revisions) {
-        facts.extend(etcd::facts(target, &view::revisions_of(world)));
+        facts.extend(etcd::facts(
+            target,
+            &view::revisions_with(world, view::Extent::List),
+        ));
     }
     facts.extend(file_server::facts(view, target));
     facts.extend(watches::fact_of(view, target, &all_watches(world)));

@@ -1,6 +1,8 @@
 //! Chubby's entries in the menus and its rows in the inspector.
 
+use super::api::Action;
 use super::client::Phase;
+use super::language::Verb;
 use super::{Chubby, client_of};
 use crate::ids::Endpoint;
 use crate::sim::World;
@@ -15,11 +17,21 @@ pub(super) fn acts(world: &World, on: Endpoint) -> Vec<Idea> {
     };
     let act = |label: String, request: String| Idea::new(label, format!("client {id} {request}"));
     let number = client.records().map(|it| it.number).max().unwrap_or(0) + 1;
+    let records = world
+        .clients_of::<Chubby>()
+        .flat_map(|(_, client)| client.records());
+    let writes =
+        records.filter(|record| matches!(record.operation.verb, Verb::Call(Action::Write { .. })));
+    let file = writes
+        .max_by_key(|record| record.invoked)
+        .map_or("/config".to_owned(), |record| {
+            record.operation.path.quoted()
+        });
     let mut acts = vec![
-        act("Read /config".into(), "read /config".into()),
+        act(format!("Read {file}"), format!("read {file}")),
         act(
-            "Write /config".into(),
-            format!("write /config {id}{number}"),
+            format!("Write {file}"),
+            format!("write {file} {id}{number}"),
         ),
     ];
     let locks: Vec<_> = client

@@ -277,7 +277,12 @@ fn elections(world: &World) -> Vec<Suggestion> {
 
 fn zab_elections(world: &World) -> Vec<Suggestion> {
     let replicas = world.nodes().iter().filter_map(|node| node.server()?.zab());
-    let Some(best) = replicas.filter_map(zab::Replica::vote).max() else {
+    // A vote can outlast the server that it names.
+    let votes = replicas.filter_map(zab::Replica::vote);
+    let Some(best) = votes
+        .filter(|vote| world.server(vote.leader).is_some())
+        .max()
+    else {
         return Vec::new();
     };
     let leader = best.leader;
