@@ -7,7 +7,7 @@ use super::process::Process;
 use super::{Body, BodyKind, InFlight, Lie, World};
 use crate::base::notes::{Note, Notes};
 use crate::concern::{Applied, CallKey, Concern, EntryId, Execution};
-use crate::ids::{ClientId, Endpoint, EventId, ServerId};
+use crate::ids::{ClientId, ConnectionId, Endpoint, EventId, ServerId};
 use crate::machine::service_client::ClientEvent;
 use crate::machine::{ClientInput, ClientProgram, Input, Output};
 use crate::{paxos, raft, zab};
@@ -35,6 +35,8 @@ pub(crate) struct Handled {
     pub(crate) lie: Lie,
     /// The messages that really left, each with its receiver. Frames for ZooKeeper's clients have none.
     pub(crate) sent: Vec<(BodyKind, Option<Endpoint>)>,
+    /// The connections on which those frames left.
+    pub(crate) connections: Vec<ConnectionId>,
     /// Whether the server has handed a write to its disk.
     pub(crate) has_written: bool,
 }
@@ -59,6 +61,7 @@ impl Probe {
             zab: Vec::new(),
             lie: Lie::None,
             sent: Vec::new(),
+            connections: Vec::new(),
             has_written: false,
         });
     }
@@ -88,7 +91,10 @@ impl Probe {
                 Output::Answer { client, message } => {
                     Some((BodyKind::of(message), Some((*client).into())))
                 }
-                Output::Frame { frame, .. } => Some((BodyKind::Frame(frame.kind()), None)),
+                Output::Frame { frame, connection } => {
+                    handled.connections.push(*connection);
+                    Some((BodyKind::Frame(frame.kind()), None))
+                }
                 _ => None,
             });
         }

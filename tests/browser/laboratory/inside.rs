@@ -33,7 +33,7 @@ fn a_refused_vote_shows_its_rule_and_is_granted_without_it() {
     page.reads("[data-variable=currentTerm].changed", "1 → 2");
     page.reads(
         "[data-variable=currentTerm] .unconfirmed",
-        "disk still has 1",
+        "still 1 on disk",
     );
     page.reads("[data-rule=log_behind][data-bearing=decides]", "§5.4.1");
     page.see("[data-rule=grant][data-bearing=unreached]");

@@ -143,7 +143,7 @@ fn a_large_tree_folds_counts_and_filters_and_sessions_stay_in_their_card() {
     page.wait_until("$$('.tree [data-znode]').length === 2");
     page.fill(".tree-filter input", "job99");
     see_whole(&page, "[data-znode='/jobs/job99']");
-    page.reads(".tree-filter .count", "1 of 122");
+    page.reads(".tree-filter .count", "1 found");
 
     let ([_, top, _, height], sessions) =
         (place(&page, ".room-data"), place(&page, ".sessions ul"));

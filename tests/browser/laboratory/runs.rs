@@ -222,6 +222,19 @@ fn a_damaged_run_gets_a_notice_and_that_of_a_later_release_stays() {
 }
 
 #[test]
+fn the_recent_runs_stand_in_for_a_damaged_record_of_the_tab() {
+    let page = Page::still();
+    page.run("crash S2");
+    page.wait_until(&format!("{RECENT}.length === 1"));
+    page.execute(
+        "for (const key of Object.keys(sessionStorage)) sessionStorage[key] = '{';",
+        &[],
+    );
+    reload(&page);
+    page.see("[data-server=S2][data-up=false]");
+}
+
+#[test]
 fn a_run_in_the_first_stored_format_opens() {
     let page = Page::still();
     let record = include_str!("../../data/stored-run-1.json");

@@ -123,6 +123,7 @@ fn a_shared_figure_and_a_shared_frame_show_the_run_where_they_are_pasted() {
 #[test]
 fn a_shared_figure_has_the_picture_of_the_screen_and_takes_an_edit() {
     let page = Page::at("laboratory.html?paused&pane=disks");
+    page.resize(1366, 800);
     page.run("crash S2");
     page.advance(300);
     assert!(copied(&page, "Markdown").contains("\nshow state ring disk\n"));

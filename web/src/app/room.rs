@@ -88,32 +88,31 @@ impl App {
         .into();
     }
 
-    /// The settings of a figure that looks like this stage. A form takes the place of the ring, as it does in a low window.
+    /// The settings of a figure that looks like this stage. A form takes the place of the ring, as it does in a low window,
+    /// and the inside of a server takes that of the log and the tree.
     pub(super) fn figure_settings(&self) -> FigureSettings {
-        let view = &self.view;
-        let pane = self
-            .desk
-            .panes
-            .last()
-            .copied()
-            .filter(|_| self.beside.is_none());
+        let (view, panes) = (&self.view, &self.desk.panes);
         let inside = self.inside.shown.view.as_ref();
-        let has_ring = inside.is_some() || !matches!(pane, Some(Pane::Form(_)));
-        let lower = match pane {
-            None | Some(Pane::Log) => ("log", 30 + 26 * view.servers.len()),
-            Some(Pane::Messages) => ("time", 240),
-            Some(Pane::Disks) => ("disk", 320),
-            Some(pane) => (pane.word(), if has_ring { 320 } else { 400 }),
-        };
-        let has_tree = has_ring && offers::has_znodes(view) && !view.clients.is_empty();
-        let parts = [
+        let has_ring = !panes.iter().any(|pane| matches!(pane, Pane::Form(_)));
+        let has_tree =
+            has_ring && inside.is_none() && offers::has_znodes(view) && !view.clients.is_empty();
+        let upper = [
             Some(("state", 110)),
             has_ring.then_some(("ring", 320)),
-            inside.map(|_| ("inside", 120)),
+            inside.map(|_| ("inside", if *panes == [Pane::Log] { 230 } else { 480 })),
             has_tree.then_some(("tree", 130)),
-            Some(lower),
         ];
-        let (words, heights): (Vec<_>, Vec<usize>) = parts.into_iter().flatten().unzip();
+        let lower = panes.iter().map(|pane| match pane {
+            Pane::Log => inside
+                .is_none()
+                .then_some(("log", 30 + 26 * view.servers.len())),
+            Pane::Messages => Some(("time", 240)),
+            Pane::Disks => Some(("disk", 320)),
+            Pane::Form(_) => Some((pane.word(), 400)),
+            _ => Some((pane.word(), 320)),
+        });
+        let (words, heights): (Vec<_>, Vec<usize>) =
+            upper.into_iter().chain(lower).flatten().unzip();
         let mut settings = vec![
             (
                 "id",

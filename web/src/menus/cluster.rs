@@ -53,7 +53,10 @@ pub(crate) fn acts(
         )
     };
     let restart = has_stopped_server(view).then(|| "restart all".to_owned());
-    let heal = has_cut_link(view).then(|| "heal all".to_owned());
+    // `heal all` also ends the dropping of a kind of message, which the view's links do not show.
+    let heal = script::execute(&mut world.clone(), &script::Command::HealAll)
+        .is_ok()
+        .then(|| "heal all".to_owned());
     [
         act("add-server", "+ Server", joining),
         act("add-client", "+ Client", add_client(view)),

@@ -294,10 +294,14 @@ fn hops(world: &World, server: Endpoint, step: &Handled) -> Vec<Hop> {
         Input::Frame { connection, .. } => world.client_of(connection).map(Endpoint::from),
         _ => None,
     };
-    let sent = step
-        .sent
+    let clients = step
+        .connections
         .iter()
-        .filter_map(|(_, to)| Some((server, (*to)?)));
+        .filter_map(|connection| world.client_of(*connection));
+    let receivers = step.sent.iter().filter_map(|(_, to)| *to);
+    let sent = receivers
+        .chain(clients.map(Endpoint::from))
+        .map(|to| (server, to));
     let mut hops = Vec::new();
     for (from, to) in sender.map(|from| (from, server)).into_iter().chain(sent) {
         let hop = Hop {

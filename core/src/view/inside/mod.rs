@@ -86,7 +86,7 @@ pub struct EventView {
     pub story: Vec<String>,
     /// The messages that left the server, by kind: `RequestVote to S1 and S3`.
     pub sent: Vec<String>,
-    /// The message that the server has handled, and one for each server that it has sent to.
+    /// The message that the server has handled, and one for each receiver of its own messages.
     pub hops: Vec<Hop>,
 }
 

@@ -60,14 +60,14 @@ pub(super) fn folded(nodes: &[Node], chosen: &BTreeMap<String, bool>) -> Vec<Lis
 
 /// The nodes whose path or value contains each of the words.
 pub(super) fn filtered(nodes: &[Node], words: &str) -> Vec<Listed> {
-    let words = words.to_ascii_lowercase();
+    let words = words.to_lowercase();
     let matches = |node: &&Node| {
         let text = format!(
             "{} {}",
             node.path,
             node.value.as_deref().unwrap_or_default()
         )
-        .to_ascii_lowercase();
+        .to_lowercase();
         words.split_whitespace().all(|word| text.contains(word))
     };
     nodes.iter().filter(matches).map(Listed::apart).collect()

@@ -72,8 +72,7 @@ impl Tree {
             pointed.set(None);
             filter.set(typed(&event));
         };
-        let found =
-            (!self.filter.trim().is_empty()).then(|| format!("{matches} of {}", store.nodes.len()));
+        let found = (!self.filter.trim().is_empty()).then(|| format!("{matches} found"));
         html! {
             <p class="tree-filter">
                 <input type="search" aria-label="Filter by name or value" placeholder="Filter by name or value" value={(*self.filter).clone()}
@@ -130,7 +129,7 @@ pub(super) fn nodes(
                 <ul class="tree" role="tree" aria-label={name} ref={tree.list.clone()} onkeydown={walk(&tree.list)}
                     onpointerleave={move |_: PointerEvent| pointed.set(None)}>{ for rows.iter().enumerate().map(row) }</ul>
             } else if !store.nodes.is_empty() {
-                <p class="hint">{ format!("No {word} matches the filter.") }</p>
+                <p class="hint">{ format!("No {word} has that in its name, or at the start of its value.") }</p>
             } else if store.remark.is_none() {
                 <p class="hint">{ worded(&format!("There is no {word}. Create one, or pick an example.")) }</p>
             }

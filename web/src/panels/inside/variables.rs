@@ -67,7 +67,7 @@ fn row(variable: &Variable) -> Html {
             <dt>{ variable.name }</dt>
             <dd>{ value(variable) }</dd>
             if let Some(on_disk) = &variable.on_disk {
-                <dd class="unconfirmed">{ format!("disk still has {on_disk}") }</dd>
+                <dd class="unconfirmed">{ format!("still {on_disk} on disk") }</dd>
             }
         </div>
     }

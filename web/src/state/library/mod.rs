@@ -135,7 +135,10 @@ impl Library {
     /// The text of the run that the tab's history names.
     pub(crate) fn find(&self, stamp: &Stamp) -> Option<String> {
         let listed = || self.shared.get(stamp.id.as_ref()?);
-        self.tab.get(&stamp.slot).or_else(listed)
+        match self.tab.get(&stamp.slot) {
+            Some(own) if record::read::<Head>(&own).is_ok() => Some(own),
+            damaged => listed().or(damaged),
+        }
     }
 
     pub(crate) fn recent(&self, id: &str) -> Option<String> {
