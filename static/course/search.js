@@ -3,10 +3,11 @@
 // The query of this script's address, which names the release.
 const RELEASE_QUERY = new URL(/** @type {HTMLScriptElement} */ (document.currentScript).src).search;
 
-/** @typedef {{ anchor: string, heading: string, text: string }} Section */
+/** @typedef {{ anchor: string, heading: string, text: string, terms: string[] }} Section */
 /** @typedef {{ page: string, title: string, about: string, sections: Section[] }} Chapter */
 /** @typedef {{ name: string, also: string[], text: string }} Word */
 /** @typedef {{ chapters: Chapter[], glossary: Word[] }} Index */
+/** @typedef {{ patterns: RegExp[], weight: number }} Reading One way to match a query. It needs all of its patterns. */
 
 // A classic script shares its top-level names with all other scripts of the page.
 (() => {
@@ -17,6 +18,17 @@ const RELEASE_QUERY = new URL(/** @type {HTMLScriptElement} */ (document.current
   const LEAD = 50;
   const QUOTE = 190;
 
+  // How much a match counts, by where it stands. A chapter introduces its terms in bold.
+  const WEIGHTS = { title: 8, term: 6, heading: 5, about: 4, text: 1 };
+  // A match of the whole query counts so many times as much as matches of its words, and a synonym's half of that.
+  const PHRASE = 3;
+  // Without these endings, "election" finds "elects", and "linearizability" finds "linearizable".
+  const ENDING = /(?<=.{4})(i[sz](abilit(y|ies)|able|ations?|e[sd]?|ing)|(?<=b)(ilit(y|ies)|le)|(?<=[ae]n)(c[ey]|t)|(?<=is)(m|tic)|ity|ions?|ing|ed)$|(?<=...)(ies|es|s|e|y)$/;
+  const FILLER = /^(an?|and|are|does|how|in|is|of|the|to|vs|what|why)$/;
+  // These scripts put no spaces between their words.
+  const UNSPACED = /[\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}\p{sc=Thai}]/u;
+  const ACCENTED = Array.from({ length: 0x190 }, (_, place) => String.fromCharCode(0xc0 + place));
+
   const field = /** @type {HTMLInputElement} */ (document.querySelector(".search input"));
   const { unit = "chapters", within = "the chapters or the glossary" } = field.dataset;
   const results = /** @type {HTMLElement} */ (document.querySelector(".results"));
@@ -25,41 +37,76 @@ const RELEASE_QUERY = new URL(/** @type {HTMLScriptElement} */ (document.current
   /** @type {HTMLScriptElement | undefined} */
   let loader;
 
+  /** @param {string} text */
+  const wordsOf = (text) => text.normalize().toLowerCase().replace(/['’]s\b/g, "").match(/[\p{L}\p{M}\p{N}]+/gu)?.slice(0, MAX_TERMS) ?? [];
+
   /**
-   * A pattern that finds the beginning of a word, in the singular or the plural. "Failover", "fail-over" and
-   * "fail over" are one word to it.
-   * @param {string} term
+   * The source of a pattern that finds a word in any form. "Failover", "fail-over" and "fail over" are one word to it.
+   * @param {string} word
    */
-  function patternOf(term) {
-    // A short word such as CAP must match whole, or it would find "capacity".
-    if (term.length < 4) return new RegExp(`(?<![\\p{L}\\p{N}])${term}s?(?![\\p{L}\\p{N}])`, "giu");
-    const stem = term.replace(/(?<=...)(ies|es|s|e|y)$/i, "");
+  function sourceOf(word) {
+    const letters = [...word.replace(ENDING, "")].map((letter) => `[${letter}${ACCENTED.filter((other) => other.normalize("NFD")[0] === letter).join("")}]`);
     // With gaps, a short word would match across two others: "atom" in "a tombstone".
-    const gap = stem.length > 6 ? "[- ]?" : "";
-    return new RegExp(`(?<![\\p{L}\\p{N}])${[...stem].join(gap)}[\\p{L}\\p{N}]*`, "giu");
+    return letters.join(letters.length > 6 ? "[- ]?" : "");
   }
 
   /**
-   * One pattern for the whole query if a chapter has it as a phrase, or else one for each word.
-   * @param {string} query
-   * @param {Chapter[]} chapters
+   * A pattern that finds some words in a row, with spaces, hyphens or nothing between them.
+   * @param {string[]} words
    */
-  function patternsOf(query, chapters) {
-    const terms = query.replace(/['’]s\b/gi, "").match(/[\p{L}\p{N}]+/gu)?.slice(0, MAX_TERMS) ?? [];
-    const phrase = patternOf(terms.join(""));
-    const hasPhrase = (/** @type {Section} */ { heading, text }) => `${heading}. ${text}`.search(phrase) >= 0;
-    return terms.length > 1 && chapters.some(({ sections }) => sections.some(hasPhrase)) ? [phrase] : terms.map(patternOf);
+  function patternOf(words) {
+    if (UNSPACED.test(words[0])) return new RegExp(words.join("\\s*"), "giu");
+    // A short word such as CAP must match whole, or it would find "capacity".
+    const sources = words.map((word) => sourceOf(word) + (word.replace(/s$/, "").length < 4 ? "s?" : "[\\p{L}\\p{N}]*"));
+    return new RegExp(`(?<![\\p{L}\\p{N}])${sources.join("(?:['’]s)?[\\p{Pd}\\p{Sm}\\s/_]*")}(?![\\p{L}\\p{N}])`, "giu");
   }
 
   /**
-   * How well some texts match all patterns; 0 if a pattern is in none of them.
-   * @param {RegExp[]} patterns
-   * @param {[string, number][]} texts Each with the weight of a match in it.
+   * @param {RegExp} pattern
+   * @param {string} text
    */
-  function score(patterns, texts) {
-    const scores = patterns.map((pattern) => texts.reduce((sum, [text, weight]) => sum + weight * Math.sqrt(text.match(pattern)?.length ?? 0), 0));
-    return scores.includes(0) ? 0 : scores.reduce((sum, own) => sum + own, 0);
+  const isAllOf = (pattern, text) => text.match(pattern)?.[0] === text;
+
+  /**
+   * The ways to match a query: as a phrase, word by word, and by the other names that the glossary has for it.
+   * @param {string[]} typed
+   * @param {Word[]} glossary
+   * @returns {Reading[]}
+   */
+  function readingsOf(typed, glossary) {
+    const phrase = patternOf(typed);
+    const telling = typed.filter((word) => !FILLER.test(word));
+    const forms = glossary.map(({ name, also }) => [name, ...also]).find((names) => names.some((name) => isAllOf(phrase, name))) ?? [];
+    const synonyms = forms.filter((name) => name.search(phrase) < 0).map((name) => patternOf(wordsOf(name)).source);
+    return [
+      { patterns: [phrase], weight: PHRASE },
+      { patterns: telling.map((word) => patternOf([word])), weight: 1 },
+      { patterns: synonyms.length > 0 ? [new RegExp(synonyms.join("|"), "giu")] : [], weight: PHRASE / 2 },
+    ].filter(({ patterns }) => patterns.length > 0);
   }
+
+  /**
+   * How well some texts match a query. A reading counts as much as the weakest of its patterns.
+   * @param {Reading[]} readings
+   * @param {[string[], number][]} fields Texts, with the weight of a match in them.
+   */
+  function score(readings, fields) {
+    const sum = (/** @type {number[]} */ numbers) => numbers.reduce((total, own) => total + own, 0);
+    // For "lease", the term "lease" is worth more than the term "master lease".
+    const count = (/** @type {RegExp} */ pattern, /** @type {string} */ text) => (isAllOf(pattern, text) ? 3 : (text.match(pattern)?.length ?? 0));
+    const points = (/** @type {RegExp} */ pattern) => sum(fields.map(([texts, weight]) => weight * Math.sqrt(sum(texts.map((text) => count(pattern, text))))));
+    return sum(readings.map(({ patterns, weight }) => weight * Math.min(...patterns.map(points))));
+  }
+
+  /**
+   * @param {Section[]} sections
+   * @returns {[string[], number][]}
+   */
+  const fieldsOf = (sections) => [
+    [sections.flatMap(({ terms }) => terms), WEIGHTS.term],
+    [sections.map(({ heading }) => heading), WEIGHTS.heading],
+    [sections.map(({ text }) => text), WEIGHTS.text],
+  ];
 
   /**
    * @template T
@@ -82,13 +129,13 @@ const RELEASE_QUERY = new URL(/** @type {HTMLScriptElement} */ (document.current
   }
 
   /**
-   * The part of a text around its first match, with all matches marked.
+   * The part of a text around its first match, with all matches marked. The first pattern takes precedence.
    * @param {string} text
    * @param {RegExp[]} patterns
    */
   function quote(text, patterns) {
     const any = new RegExp(`(${patterns.map(({ source }) => source).join("|")})`, "iu");
-    const start = text.lastIndexOf(" ", text.search(any) - LEAD) + 1;
+    const start = text.lastIndexOf(" ", text.search(text.match(patterns[0]) ? patterns[0] : any) - LEAD) + 1;
     const end = text.indexOf(" ", start + QUOTE);
     const part = `${start > 0 ? "… " : ""}${end < 0 ? text.slice(start) : `${text.slice(start, end)} …`}`;
     return element("p", ...part.split(any).map((piece, place) => (place % 2 === 1 ? element("mark", piece) : piece)));
@@ -97,26 +144,28 @@ const RELEASE_QUERY = new URL(/** @type {HTMLScriptElement} */ (document.current
   /**
    * A chapter, with a link to the section that matches best.
    * @param {Chapter} chapter
-   * @param {RegExp[]} patterns
+   * @param {Reading[]} readings
    */
-  function chapterResult({ page, title, sections }, patterns) {
-    const partly = (/** @type {Section} */ { heading, text }) => patterns.reduce((sum, pattern) => sum + score([pattern], [[heading, 4], [text, 1]]), 0);
-    const isAboutIt = score(patterns, [[title, 1]]) > 0;
+  function chapterResult({ page, title, sections }, readings) {
+    const patterns = readings.flatMap((reading) => reading.patterns);
+    // The words of a query may stand in different sections.
+    const each = readings.flatMap((reading) => reading.patterns.map((pattern) => ({ ...reading, patterns: [pattern] })));
+    const partly = (/** @type {Section} */ section) => score(each, fieldsOf([section]));
+    const isAboutIt = score(readings, [[[title], 1]]) > 0;
     const { anchor, heading, text } = (isAboutIt ? undefined : ranked(sections, partly)[0]) ?? sections[0];
     const link = Object.assign(element("a", title), { href: anchor ? `${page}#${anchor}` : page });
     return element("li", link, " ", element("small", heading), quote(text, patterns));
   }
 
   function show() {
-    const patterns = patternsOf(field.value, index?.chapters ?? []);
-    if (!index || patterns.length === 0) return results.replaceChildren();
-    const words = ranked(index.glossary, ({ name, also }) => score(patterns, [[name, 20 / name.length], [also.join(" "), 1]]));
-    const chapters = ranked(index.chapters, ({ title, about, sections }) =>
-      score(patterns, [[title, 8], [about, 4], [sections.map(({ heading }) => heading).join(" "), 4], [sections.map(({ text }) => text).join(" "), 1]]),
-    );
+    const typed = wordsOf(field.value);
+    if (!index || typed.length === 0) return results.replaceChildren();
+    const readings = readingsOf(typed, index.glossary);
+    const words = ranked(index.glossary, ({ name, also }) => score(readings, [[[name], 20 / name.length], [also, 1]]));
+    const chapters = ranked(index.chapters, ({ title, about, sections }) => score(readings, [[[title], WEIGHTS.title], [[about], WEIGHTS.about], ...fieldsOf(sections)]));
     const items = [
       ...words.slice(0, MAX_WORDS).map(({ name, text }) => element("li", element("b", name), " ", element("small", "Glossary"), element("p", text))),
-      ...chapters.slice(0, MAX_CHAPTERS).map((chapter) => chapterResult(chapter, patterns)),
+      ...chapters.slice(0, MAX_CHAPTERS).map((chapter) => chapterResult(chapter, readings)),
     ];
     const notes = [];
     if (items.length === 0) notes.push(`Nothing in ${within} matches “${field.value.trim()}”.`);

@@ -15,6 +15,8 @@ pub(crate) struct Section {
     anchor: String,
     heading: String,
     text: String,
+    /// The passages in bold, with which a chapter introduces its terms, and the lesser headings.
+    terms: Vec<String>,
 }
 
 /// Cuts a chapter into sections at its headings of the second level.
@@ -22,6 +24,7 @@ pub(crate) fn sections(events: &[Event<'_>]) -> Vec<Section> {
     let mut sections = Vec::new();
     let mut section = Section::default();
     let mut is_in_heading = false;
+    let mut bold_from = 0;
     for event in events {
         match event {
             Event::Start(Tag::Heading {
@@ -36,9 +39,13 @@ pub(crate) fn sections(events: &[Event<'_>]) -> Vec<Section> {
             Event::Text(text) | Event::Code(text) if is_in_heading => section.heading += text,
             Event::Text(text) | Event::Code(text) => section.text += text,
             Event::End(TagEnd::Heading(_)) if is_in_heading => is_in_heading = false,
-            Event::End(
-                TagEnd::Paragraph | TagEnd::Item | TagEnd::TableCell | TagEnd::Heading(_),
-            )
+            Event::Start(Tag::Strong | Tag::Heading { .. }) => bold_from = section.text.len(),
+            Event::End(TagEnd::Strong) => section.terms.push(section.text[bold_from..].to_owned()),
+            Event::End(TagEnd::Heading(_)) => {
+                section.terms.push(section.text[bold_from..].to_owned());
+                section.text.push(' ');
+            }
+            Event::End(TagEnd::Paragraph | TagEnd::Item | TagEnd::TableCell)
             | Event::SoftBreak
             | Event::HardBreak => section.text.push(' '),
             _ => {}

@@ -67,3 +67,26 @@ fn the_search_finds_sections_and_words_from_a_disk() {
     browser.wait_until("$('.results').textContent.includes('matches “<img src=x> (qqq”')");
     crate::releases::packages::allow_files_that_do_not_load(&browser);
 }
+
+#[test]
+fn a_term_finds_the_chapter_that_teaches_it_among_the_first_three() {
+    let site = Site::dist();
+    let browser = Browser::start(&site);
+    browser.open("index.html");
+    browser.fill(".search input", "zxid");
+    browser.see(".results a");
+    let search = "
+        Object.assign($('.search input'), { value: arguments[0] }).dispatchEvent(new Event('input'));
+        return $$('.results a').slice(0, 3).map(link => link.getAttribute('href').split('.')[0]);";
+    let mut missed = Vec::new();
+    for line in include_str!("../../data/syllabus.txt").lines() {
+        let (chapter, terms) = line.split_once(": ").unwrap();
+        for term in terms.split(", ") {
+            let found = browser.execute(search, &[json!(term)]);
+            if !found.as_array().unwrap().contains(&json!(chapter)) {
+                missed.push(format!("{term} finds {found}, and not {chapter}"));
+            }
+        }
+    }
+    assert!(missed.is_empty(), "{missed:#?}");
+}
