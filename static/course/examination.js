@@ -5,7 +5,7 @@
 /* global Attempt */
 
 const FRAGMENT = "#hand-in=";
-const { ASSIGNMENT, QUESTIONS } = Attempt;
+const { ASSIGNMENT } = Attempt;
 const NOUN = ASSIGNMENT ? "number" : "examination";
 const SEEDS = 32;
 // The units of time that a script is written with, in milliseconds.
@@ -42,11 +42,11 @@ function questionsOf({ content, dataset }) {
 }
 
 // The same as `draw` in `cli/src/grading/examination`.
-function draw(pool, number) {
+function draw(pool, { number, answers }) {
   let state = number % 2147483647;
   const below = (limit) => (state = (state * 48271) % 2147483647) % limit;
   const left = [...pool.keys()];
-  const drawn = Array.from({ length: QUESTIONS }, () => ({ question: left.splice(below(left.length), 1)[0], seed: 1 + below(pool[0].variants.length) }));
+  const drawn = Array.from({ length: answers.length }, () => ({ question: left.splice(below(left.length), 1)[0], seed: 1 + below(pool[0].variants.length) }));
   return drawn.sort((one, next) => one.question - next.question);
 }
 
@@ -72,8 +72,8 @@ function button(text, does) {
 
 const pause = (ms) => new Promise((done) => setTimeout(done, ms));
 
-// What was answered: a choice by its place, a task by the recording of what was done.
-const begin = (number) => ({ edition, number, name: "", answers: Array(QUESTIONS).fill(null), isDone: false });
+// What was answered: a choice by its place as it is written, a task by the recording of what was done.
+const begin = (number) => ({ edition, number, name: "", answers: Array(Attempt.questionsIn(edition)).fill(null), isDone: false });
 let attempt;
 let sheet;
 let isOwn = true;
@@ -104,7 +104,7 @@ async function open() {
     const handedIn = Attempt.parse(await unpack(code).catch(() => null));
     if (!handedIn) throw new Error("It is damaged or cut off.");
     if (handedIn.assignment !== ASSIGNMENT) throw new Error("It belongs to another assignment or examination.");
-    if (ASSIGNMENT && handedIn.edition !== edition) throw new Error("It is for another version of this assignment.");
+    if (ASSIGNMENT && !editions.has(handedIn.edition)) throw new Error("It is for another version of this assignment.");
     if (!editions.has(handedIn.edition)) throw new Error("It comes from another release, with an edition of the examination that this page does not have.");
     return new Attempt({ ...handedIn, isDone: true });
   }
@@ -342,7 +342,7 @@ function refresh() {
 function showFoot() {
   const { answered } = attempt;
   const said = foot.querySelector("[role=status]") ?? made("p", "", { role: "status" });
-  said.textContent = `You have answered ${answered} of ${QUESTIONS} questions.`;
+  said.textContent = `You have answered ${answered} of ${all.length} questions.`;
   if (!said.isConnected) foot.replaceChildren(said, button("See the result", finish), made("small", "A question without an answer counts as wrong."));
 }
 
@@ -368,7 +368,7 @@ async function showResult() {
     list.append(item);
   }
   for (const { note } of all) if (note) list.append(made("li", note));
-  foot.replaceChildren(made("h2", `${QUESTIONS - mistakes.length} of ${QUESTIONS} are right`, { tabIndex: -1 }), list, isOwn ? handIn() : whose(), button(ASSIGNMENT ? "Start again with another number" : "Take another examination", another));
+  foot.replaceChildren(made("h2", `${all.length - mistakes.length} of ${all.length} are right`, { tabIndex: -1 }), list, isOwn ? handIn() : whose(), button(ASSIGNMENT ? "Start again with another number" : "Take another examination", another));
 }
 
 const whose = () => made("p", `These are the answers of ${sheet.name || "somebody without a name"} to ${NOUN} ${sheet.number}.`);
@@ -426,7 +426,7 @@ async function start() {
   ({ sheet } = attempt);
   keep();
   const pool = questionsOf(editions.get(sheet.edition));
-  all = draw(pool, sheet.number).map(({ question, seed }, place) => new Asked(pool[question], seed, place));
+  all = draw(pool, sheet).map(({ question, seed }, place) => new Asked(pool[question], seed, place));
   main.querySelector(".part:not([hidden])").append(` · ${NOUN} ${sheet.number}`);
   const sections = all.map(({ section }) => section);
   // A teacher who opens a student's link looks for the result first.

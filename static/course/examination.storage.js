@@ -15,9 +15,18 @@
 
 // eslint-disable-next-line no-unused-vars -- examination.js uses this class.
 class Attempt {
-  // A lecturer's assignment has its name, and says how many questions each student gets.
+  // A lecturer's assignment has its name.
   static ASSIGNMENT = document.querySelector("main")?.dataset.assignment;
-  static QUESTIONS = Number(document.querySelector("main")?.dataset.questions ?? 10);
+
+  /**
+   * How many questions each student gets in an edition. Of an assignment's version that the page lacks, that is unknown.
+   * @param {string} edition
+   */
+  static questionsIn(edition) {
+    if (!Attempt.ASSIGNMENT) return 10;
+    const template = [...document.querySelectorAll("template")].find(({ dataset }) => dataset.edition === edition);
+    return template && Number(template.dataset.questions);
+  }
 
   /**
    * @param {Sheet} sheet
@@ -38,8 +47,7 @@ class Attempt {
     try {
       const sheet = JSON.parse(json ?? "");
       const { edition, number, name, answers } = /** @type {Sheet} */ (sheet);
-      // Another version of an assignment may have more or fewer questions.
-      const hasLength = answers.length === Attempt.QUESTIONS || (Attempt.ASSIGNMENT && edition !== document.querySelector("main")?.dataset.edition);
+      const hasLength = answers.length === (Attempt.questionsIn(edition) ?? answers.length);
       const hasAnswers = hasLength && answers.every((one) => one === null || typeof one === "string" || isCount(one));
       return hasAnswers && typeof edition === "string" && typeof name === "string" && isCount(number) ? sheet : undefined;
     } catch {

@@ -61,6 +61,8 @@ function bringToLife(marked, aboutOthers) {
   if (block.dataset.quorumLives !== undefined) return;
   const { options, question, script } = read(code.textContent);
   const asked = question.length > 0 ? readQuestion(question) : undefined;
+  // A built course shuffles the choices; see `cli/site/src/choices.rs`.
+  const order = marked.closest("[data-choice-order]")?.dataset.choiceOrder.split(" ").map(Number);
   const isAboutAnother = Boolean(asked) && !/^\s*[^#\s]/m.test(normalize(script)) && (Boolean(asked.in) || options.length === 0);
   if (isAboutAnother !== aboutOthers) return;
   // A question without a script or options of its own is about a figure that is there.
@@ -78,7 +80,7 @@ function bringToLife(marked, aboutOthers) {
     figure.append(Object.assign(document.createElement("script"), { type: "text/plain", textContent: script, className: "verbatim" }));
     added.push(figure);
   }
-  if (asked) added.push(Object.assign(document.createElement("quorum-question"), { question: asked, figure }));
+  if (asked) added.push(Object.assign(document.createElement("quorum-question"), { question: asked, figure, order }));
   block.after(...added);
 }
 

@@ -99,6 +99,8 @@ export class QuorumQuestion extends HTMLElement {
   // What is asked, and the figure that answers it.
   question;
   figure;
+  /** @type {number[] | undefined} The indexes of the choices as they are shown. Every `place` counts them as they are written. */
+  order;
   isAnswered = false;
   // The number of the run that the figure shows, once it has told it.
   #run;
@@ -120,11 +122,16 @@ export class QuorumQuestion extends HTMLElement {
     this.begin();
   }
 
+  get #shownChoices() {
+    const { choices } = this.question;
+    return this.order?.length === choices.length ? this.order.map((place) => choices[place]) : choices;
+  }
+
   // The question in the language of scripts, which has no reasons.
   get script() {
-    const { kind, text: said, choices, runs, until } = this.question;
+    const { kind, text: said, runs, until } = this.question;
     if (kind === "task") return `pause ${written(`Your turn. ${said}`)}`;
-    const answers = choices.map(({ text: said, condition }) => `choice ${written(said)} if ${condition}`);
+    const answers = this.#shownChoices.map(({ text: said, condition }) => `choice ${written(said)} if ${condition}`);
     return [`ask ${written(said)} ${answers.join(" ")}`, ...runs, until && `until ${until}`].filter(Boolean).join("\n");
   }
 
@@ -157,8 +164,8 @@ export class QuorumQuestion extends HTMLElement {
       button.addEventListener("click", () => this.choose(place));
       item.append(made("span", "mark"), button);
       choice.item = item;
-      list.append(item);
     }
+    list.append(...this.#shownChoices.map(({ item }) => item));
     this.#box.append(list, this.#said());
   }
 

@@ -2,12 +2,17 @@
 
 use std::fmt::Write as _;
 
+use anyhow::{Context, Result};
 use pulldown_cmark::html;
 use serde::Serialize;
 
-use crate::contents::Contents;
+use crate::contents::{Contents, Source};
 use crate::figures::escaped;
-use crate::{markdown, plan, workshop};
+use crate::syntax::markdown::code_blocks;
+use crate::{chapter, choices, markdown, plan, workshop};
+
+/// The address of the built-in assignment.
+pub const SECOND_EXAMINATION: &str = "second-examination";
 
 /// What the page of an assignment needs to know.
 #[derive(Clone)]
@@ -49,17 +54,23 @@ pub struct Variant {
 }
 
 impl Assignment {
-    /// The template from which the page draws a student's questions, and the text below them.
-    pub(crate) fn template(&self, contents: &Contents) -> String {
-        let prose = |text, prefix: &str| {
-            let events = workshop::replace_blocks(markdown::events(text, prefix));
-            let mut events = plan::relink(events, contents);
-            markdown::name_headings(&mut events, &[]);
-            let mut html = String::new();
-            html::push_html(&mut html, events.into_iter());
-            html
-        };
-        let mut template = format!("<template data-edition=\"{}\">", self.version);
+    /// The questions of this and each earlier version of the page `own`, and the text below them.
+    pub(crate) fn html(&self, own: &Source, contents: &Contents) -> Result<String> {
+        let versions = std::iter::once(self).chain(&own.earlier);
+        let templates = versions
+            .map(|version| version.template(own, contents))
+            .collect::<Result<String>>()?;
+        let closing = prose(&self.closing, "closing-", contents);
+        Ok(format!(
+            "{templates}\n<div class=\"closing\">{closing}</div>"
+        ))
+    }
+
+    /// The template from which the page draws a student's questions.
+    fn template(&self, own: &Source, contents: &Contents) -> Result<String> {
+        let Self { version, draw, .. } = self;
+        let mut template =
+            format!("<template data-edition=\"{version}\" data-questions=\"{draw}\">");
         for (number, exercise) in (1..).zip(&self.questions) {
             let variants =
                 serde_json::to_string(&exercise.variants).expect("variants are plain data");
@@ -76,17 +87,69 @@ impl Assignment {
                     source.title()
                 );
             }
+            let origin = exercise
+                .chapter
+                .as_ref()
+                .map_or(Ok(own), |name| contents.find(name))?;
             let _ = write!(
                 template,
-                "</header>{}<pre data-asked><code class=\"language-quorumscope\">{}</code></pre>{}</section>",
-                prose(&exercise.before, &format!("before-{number}-")),
-                escaped(&exercise.block),
-                prose(&exercise.after, &format!("after-{number}-")),
+                "</header>{}{}{}</section>",
+                prose(&exercise.before, &format!("before-{number}-"), contents),
+                asked(&exercise.block, choices::are_shuffled(origin, contents)?),
+                prose(&exercise.after, &format!("after-{number}-"), contents),
             );
         }
-        format!(
-            "{template}</template>\n<div class=\"closing\">{}</div>",
-            prose(&self.closing, "closing-")
-        )
+        Ok(template + "</template>")
     }
+}
+
+fn prose(text: &str, prefix: &str, contents: &Contents) -> String {
+    let events = workshop::replace_blocks(markdown::events(text, prefix));
+    let mut events = plan::relink(events, contents);
+    markdown::name_headings(&mut events, &[]);
+    let mut html = String::new();
+    html::push_html(&mut html, events.into_iter());
+    html
+}
+
+/// The block of a question. It stays code, because `examination.js` gives it a seed first.
+pub(crate) fn asked(block: &str, is_shuffled: bool) -> String {
+    let (order, code) = (choices::attribute(block, is_shuffled), escaped(block));
+    format!("<pre data-asked{order}><code class=\"language-quorumscope\">{code}</code></pre>")
+}
+
+/// This project's site is built without the simulator, which the tool needs to prepare an assignment. So each block of
+/// the second examination stands alone and has one seed, its cluster supplies the key, and the head names the version.
+/// A test holds that version against the tool's.
+pub(crate) fn prepare_second_examination(contents: &mut Contents) -> Result<()> {
+    let mut chapters = contents.chapters.iter_mut();
+    let Some(source) = chapters.find(|source| source.name == SECOND_EXAMINATION) else {
+        return Ok(());
+    };
+    let version = chapter::field(&source.text, "version")
+        .context("the second examination has no `version`")?;
+    let text = &source.text[chapter::read(&source.text).1..];
+    let (introduction, text) = text.split_at(text.find("\n#").unwrap_or_default());
+    let (mut questions, mut from) = (Vec::new(), 0);
+    for (range, _, block) in code_blocks(text) {
+        questions.push(Exercise {
+            chapter: None,
+            before: text[from..range.start].to_owned(),
+            block,
+            after: String::new(),
+            variants: vec![Variant {
+                seed: None,
+                right: Vec::new(),
+            }],
+        });
+        from = range.end;
+    }
+    source.assignment = Some(Assignment {
+        version: version.text(),
+        introduction: introduction.to_owned(),
+        closing: text[from..].to_owned(),
+        draw: questions.len(),
+        questions,
+    });
+    Ok(())
 }

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result, ensure};
 
-use crate::assignment::Assignment;
+use crate::assignment::{Assignment, SECOND_EXAMINATION};
 use crate::chapter;
 use crate::own::SHARED_PAGES;
 
@@ -34,9 +34,23 @@ pub struct Source {
     pub(crate) part: Option<String>,
     /// Its questions, if they are handed in.
     pub assignment: Option<Assignment>,
+    /// The versions of that assignment with the built-in questions of earlier releases. Its page opens their answers, too.
+    pub earlier: Vec<Assignment>,
 }
 
 impl Source {
+    fn new(name: String, file: PathBuf, text: String, is_built_in: bool) -> Self {
+        Self {
+            name,
+            file,
+            text,
+            is_built_in,
+            part: None,
+            assignment: None,
+            earlier: Vec::new(),
+        }
+    }
+
     /// Its title, as HTML.
     pub(crate) fn title(&self) -> String {
         let title = chapter::field(&self.text, "title");
@@ -58,6 +72,20 @@ pub struct Contents {
 }
 
 impl Contents {
+    /// A course without a folder, which leaves out all built-in chapters.
+    pub fn built_in(built_in: BuiltIn) -> Self {
+        let left_out = built_in_chapters(built_in).map(|(name, file, text)| {
+            Source::new(name.to_owned(), file.into(), text.to_owned(), true)
+        });
+        Self {
+            folder: PathBuf::new(),
+            chapters: Vec::new(),
+            left_out: left_out.collect(),
+            built_in,
+            has_examination: false,
+        }
+    }
+
     /// Reads the course in `folder`. `read` gives the text of a file.
     pub fn read(
         folder: &Path,
@@ -65,31 +93,16 @@ impl Contents {
         built_in: BuiltIn,
     ) -> Result<Self> {
         let read = |path: &Path| read(path).map_err(anyhow::Error::msg);
-        let source = |name, file, text, is_built_in| Source {
-            name,
-            file,
-            text,
-            is_built_in,
-            part: None,
-            assignment: None,
-        };
-        let mut chapters = Vec::new();
-        for (name, file) in addresses(folder)? {
-            let text = read(&file)?;
-            chapters.push(source(name, file, text, false));
-        }
-        // An own chapter replaces the built-in one of its name.
-        let left_out = built_in_chapters(built_in)
-            .filter(|(name, ..)| chapters.iter().all(|own| own.name != *name))
-            .map(|(name, file, text)| source(name.to_owned(), file.into(), text.to_owned(), true))
-            .collect();
         let mut contents = Self {
             folder: folder.to_owned(),
-            chapters,
-            left_out,
-            built_in,
-            has_examination: false,
+            ..Self::built_in(built_in)
         };
+        for (name, file) in addresses(folder)? {
+            let text = read(&file)?;
+            // An own chapter replaces the built-in one of its name.
+            contents.left_out.retain(|source| source.name != name);
+            contents.chapters.push(Source::new(name, file, text, false));
+        }
         let list = folder.join(LIST);
         if list.exists() {
             contents
@@ -159,10 +172,11 @@ impl Contents {
 pub fn built_in_chapters(
     files: BuiltIn,
 ) -> impl Iterator<Item = (&'static str, &'static str, &'static str)> {
-    let numbered = files
-        .iter()
-        .filter(|(file, _)| file.starts_with(|first: char| first.is_ascii_digit()));
-    numbered.filter_map(|(file, bytes)| {
+    let pages = files.iter().filter(|(file, _)| {
+        file.starts_with(|first: char| first.is_ascii_digit())
+            || file.starts_with(SECOND_EXAMINATION)
+    });
+    pages.filter_map(|(file, bytes)| {
         Some((
             chapter::address(file.strip_suffix(".md")?),
             *file,

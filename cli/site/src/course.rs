@@ -17,7 +17,7 @@ use crate::figures::{self, Block, Draw, escaped};
 use crate::glossary::{Piece, Reader};
 use crate::plan::{self, Placement, Read, Route};
 use crate::search::{self, Section};
-use crate::{Files, map, markdown, workshop};
+use crate::{Files, SECOND_EXAMINATION, assignment, choices, map, markdown, workshop};
 
 /// Where the map stands on the first page.
 const LIST: &str = "<!-- chapters -->";
@@ -53,7 +53,7 @@ pub(crate) struct Chapter {
     blocks: Vec<Block>,
     /// The text of its file.
     source: String,
-    /// Whether it is this project's examination, which belongs to no part.
+    /// Whether it is one of this project's examinations, which belong to no part.
     pub(crate) is_examination: bool,
 }
 
@@ -69,10 +69,13 @@ pub fn build(folder: &Path, index: &str, draw: Draw<'_>) -> Result<Files> {
     let read = |path: &Path| fs::read_to_string(path).map_err(|error| error.to_string());
     let mut contents = Contents::read(folder, &read, &[])?;
     contents.has_examination = true;
+    assignment::prepare_second_examination(&mut contents)?;
     let (mut files, map) = pages(&contents, &|path| Ok(fs::read_to_string(path)?), draw)?;
     let first = &contents.chapters[0].name;
     let start = format!("<a class=\"button\" href=\"{first}.html\">Start the course</a>");
-    let examination = format!("<a href=\"{EXAMINATION}.html\">examination</a>");
+    let examination = format!(
+        "<a href=\"{EXAMINATION}.html\">examination on Raft and ZooKeeper</a> and the <a href=\"{SECOND_EXAMINATION}.html\">examination on all eight parts</a>"
+    );
     let index = index
         .replace(
             "<!-- release -->",
@@ -110,10 +113,10 @@ pub(crate) fn pages(
         search::index(&chapters).into_bytes(),
     );
     for (place, chapter) in chapters.iter().enumerate() {
-        let page = if chapter.is_examination {
+        let page = if chapter.is_examination && chapter.name == EXAMINATION {
             chapter.examination()?
         } else {
-            chapter.page(place, &chapters, &routes, contents)
+            chapter.page(place, &chapters, &routes, contents)?
         };
         files.insert(format!("{}.html", chapter.name), page.into_bytes());
     }
@@ -191,9 +194,10 @@ impl Chapter {
             body: String::new(),
             blocks: Vec::new(),
             source: text.clone(),
-            is_examination: contents.has_examination && name == EXAMINATION,
+            is_examination: contents.has_examination
+                && [EXAMINATION, SECOND_EXAMINATION].contains(&&**name),
         };
-        if chapter.is_examination {
+        if chapter.is_examination && name == EXAMINATION {
             chapter.body = examination_html(text);
             return Ok(chapter);
         }
@@ -216,6 +220,10 @@ impl Chapter {
             if let Ok(script) = read(&contents.folder.join(block.option("src"))) {
                 *block = block.with_script(&script);
             }
+        }
+        let is_shuffled = choices::are_shuffled(source, contents)?;
+        for block in &mut chapter.blocks {
+            block.is_shuffled = is_shuffled;
         }
         let figures: Vec<_> = chapter
             .blocks
@@ -261,7 +269,13 @@ impl Chapter {
     }
 
     /// The whole page; `place` is its place among `all`.
-    fn page(&self, place: usize, all: &[Self], routes: &[Route], contents: &Contents) -> String {
+    fn page(
+        &self,
+        place: usize,
+        all: &[Self],
+        routes: &[Route],
+        contents: &Contents,
+    ) -> Result<String> {
         let Self { head, body, .. } = self;
         let Head {
             title,
@@ -290,24 +304,28 @@ impl Chapter {
             }
         }
         let needs = self.prerequisites(all, contents);
-        let top = format!("{positions}<h1>{title}</h1>\n{needs}");
+        let top = if self.is_examination {
+            format!("<p class=\"part\">{minutes} minutes</p>\n<h1>{title}</h1>")
+        } else {
+            format!("{positions}<h1>{title}</h1>\n{needs}")
+        };
         if let Some(assignment) = &contents.chapters[place].assignment {
-            let (name, version, draw) = (&self.name, &assignment.version, assignment.draw);
+            let (name, version) = (&self.name, &assignment.version);
             let main = format!(
-                r#"<main data-assignment="{name}" data-edition="{version}" data-questions="{draw}">
+                r#"<main data-assignment="{name}" data-edition="{version}">
       {top}
       {body}
       <noscript><p>This assignment needs JavaScript.</p></noscript>
       {}
       {turns}
     </main>"#,
-                assignment.template(contents)
+                assignment.html(&contents.chapters[place], contents)?
             );
             let workshop = workshop::files(&main);
             let files = format!(
                 "<script defer src=\"route.js\"></script>\n    {EXAMINATION_FILES}{workshop}"
             );
-            return whole(title, &files, "<body class=\"text\">", &main);
+            return Ok(whole(title, &files, "<body class=\"text\">", &main));
         }
         let main = format!(
             r#"<main>
@@ -319,7 +337,12 @@ impl Chapter {
         );
         let workshop = workshop::files(body);
         let body = format!("<body class=\"text\" data-chapter=\"{}\">", self.name);
-        whole(title, &format!("{CHAPTER_FILES}{workshop}"), &body, &main)
+        Ok(whole(
+            title,
+            &format!("{CHAPTER_FILES}{workshop}"),
+            &body,
+            &main,
+        ))
     }
 
     /// The page of the examination. Its script draws the questions from templates, one for each edition.
@@ -368,6 +391,9 @@ fn place_of(file: &Path, text: &str, field: &str) -> String {
 /// The text of an examination. Its blocks stay code, because its script makes the figures, each with a seed of its own.
 fn examination_html(text: &str) -> String {
     let events = markdown::events(&text[chapter::read(text).1..], "");
+    let events = markdown::replace_blocks(events, figures::is_figure, |block| {
+        assignment::asked(block, true)
+    });
     let mut html = String::new();
     html::push_html(&mut html, explained(events.into_iter()));
     html

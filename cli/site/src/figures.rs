@@ -6,6 +6,7 @@ use pulldown_cmark::CodeBlockKind;
 use serde::{Deserialize, Serialize};
 use std::fmt::Write as _;
 
+use crate::choices;
 use crate::markdown::language_of;
 use crate::syntax::block::{self, Line, SETTINGS, listed};
 use crate::syntax::markdown::LANGUAGE;
@@ -25,6 +26,8 @@ pub(crate) struct Block {
     /// All of it.
     text: String,
     parts: block::Block,
+    /// Whether the page shuffles its choices.
+    pub(crate) is_shuffled: bool,
 }
 
 /// A still picture that a page needs.
@@ -82,6 +85,7 @@ impl Block {
         Self {
             text: text.to_owned(),
             parts: block::read(&Passage::new(text, 0)),
+            is_shuffled: false,
         }
     }
 
@@ -171,7 +175,8 @@ impl Block {
 
     /// What stands in the page.
     fn html(&self, pictures: &[Picture]) -> String {
-        let mut html = String::from("<div class=\"quorumscope\">\n");
+        let order = choices::attribute(&self.text, self.is_shuffled);
+        let mut html = format!("<div class=\"quorumscope\"{order}>\n");
         for (Picture { state, svgs }, protocol) in pictures.iter().zip(["Raft", "Zab"]) {
             html += "<div class=\"picture\" slot=\"picture\">";
             if self.compares() {
@@ -225,7 +230,9 @@ impl Block {
             .iter()
             .filter(|line| line.word == "choice");
         let choices = choices.map(|choice| format!("<li>{}</li>", quoted(choice)));
-        let choices: String = choices.collect();
+        let items: Vec<_> = choices.collect();
+        let order = choices::order(&self.text, self.is_shuffled);
+        let choices: String = order.iter().map(|index| &*items[*index]).collect();
         let list = if choices.is_empty() {
             choices
         } else {

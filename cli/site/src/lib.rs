@@ -17,6 +17,7 @@ mod glossary;
 mod syntax;
 
 mod assignment;
+mod choices;
 mod colours;
 mod contents;
 mod course;
@@ -38,7 +39,7 @@ use std::path::Path;
 
 use anyhow::{Context, Result};
 
-pub use assignment::{Assignment, Exercise, Variant};
+pub use assignment::{Assignment, Exercise, SECOND_EXAMINATION, Variant};
 pub use colours::lower_css;
 pub use contents::{
     BuiltIn, Contents, INTRODUCTION, LIST, Source, addresses, built_in_chapters, chapter_files,

@@ -30,11 +30,13 @@ pub(crate) fn chapter(task: &Chapter) -> Result<Verdict, String> {
         return Ok(Verdict::Held);
     };
     let (name, text) = built_in(name)?;
-    // In an own chapter every answer may vary with the seed, unless the head says otherwise.
-    let text = match chapter::field(text, "varies") {
-        Some(_) => text.to_owned(),
-        None => text.replacen("\n---\n", "\nvaries: none\n---\n", 1),
-    };
+    // An own chapter has other defaults: its answers may vary with the seed, and its choices keep their order.
+    let mut text = text.to_owned();
+    for (field, value) in [("varies", "none"), ("shuffle", "true")] {
+        if chapter::field(&text, field).is_none() {
+            text = text.replacen("\n---\n", &format!("\n{field}: {value}\n---\n"), 1);
+        }
+    }
     match &task.output {
         None => print_line(text.trim_end()),
         Some(folder) => {

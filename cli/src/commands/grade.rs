@@ -4,11 +4,13 @@ use std::collections::{BTreeSet, HashMap};
 use std::path::{Path, PathBuf};
 
 use quorumscope_core::history::{BEHAVIOUR, release_of};
+use quorumscope_site::Contents;
 
 use crate::grading::archive::{self, Export};
 use crate::grading::judge::{HandIn, Judge};
 use crate::grading::papers::Wanted;
 use crate::grading::rows::{Row, Table};
+use crate::grading::score_column::ScoreColumn;
 use crate::grading::{Entry, Grader, excerpt, question_report, report};
 use crate::{Verdict, course, print_line, source};
 
@@ -20,7 +22,7 @@ pub(crate) struct Grade {
     #[arg(long, value_name = "FOLDER")]
     course: Option<PathBuf>,
     /// The assignment that is graded. A link to any other paper gets no score. Without this option, it gets a note.
-    #[arg(long, value_name = "NAME", requires = "course")]
+    #[arg(long, value_name = "NAME")]
     assignment: Option<String>,
     /// Print how the class did in each question, instead of each student's result.
     #[arg(long, conflicts_with = "keep_columns")]
@@ -31,6 +33,9 @@ pub(crate) struct Grade {
     /// Print every row of the input as CSV, with the results in further columns.
     #[arg(long)]
     keep_columns: bool,
+    /// Print every row of the input as CSV, with the score in the column of this heading, such as Moodle's Grade.
+    #[arg(long, value_name = "HEADING", conflicts_with_all = ["questions", "keep_columns"])]
+    score_column: Option<String>,
     /// The line of the header row, or 0 if there is none. Without this option, the header is detected.
     #[arg(long, value_name = "LINE")]
     header: Option<usize>,
@@ -38,6 +43,7 @@ pub(crate) struct Grade {
 
 pub(crate) fn grade(task: &Grade) -> Result<Verdict, String> {
     let course = task.course.as_deref().map(course::contents).transpose()?;
+    let course = course.unwrap_or_else(|| Contents::built_in(course::BUILT_IN));
     let (file, table, header) = read(task)?;
     for row in &table.rows[..header.unwrap_or(0)] {
         eprintln!(
@@ -48,18 +54,26 @@ pub(crate) fn grade(task: &Grade) -> Result<Verdict, String> {
     }
     let rows = &table.rows[header.map_or(0, |index| index + 1)..];
     let header = header.map(|index| &table.rows[index]);
+    let column = task
+        .score_column
+        .as_deref()
+        .map(|heading| ScoreColumn::find(heading, header, rows));
+    let column = column
+        .transpose()
+        .map_err(|error| format!("{file}: --score-column: {error}"))?;
     // Files that were joined repeat their header.
     let students = rows
         .iter()
         .filter(|row| header.is_none_or(|header| header.cells != row.cells));
     let mut grader = Grader {
-        wanted: Wanted::choose(task.assignment.as_deref(), course.as_ref(), rows)?,
+        wanted: Wanted::choose(task.assignment.as_deref(), &course, rows)?,
         judge: Judge::new(course),
         seen: HashMap::new(),
     };
-    let entries: Vec<_> = students
+    let mut entries: Vec<_> = students
         .flat_map(|row| grader.grade_row(row, table.delimiter))
         .collect();
+    let filled = column.map(|column| column.fill(&mut entries));
     for Entry { row, notes, .. } in &entries {
         for note in notes {
             eprintln!("{file}:{}: {note}", row.place());
@@ -86,7 +100,13 @@ pub(crate) fn grade(task: &Grade) -> Result<Verdict, String> {
     if header.is_none() && task.header.is_none() && rows[0].codes.is_empty() {
         eprintln!("{file}: if the file has a header row, give its line with `--header LINE`");
     }
-    print_line(&results(task, header, &entries, table.delimiter));
+    print_line(&match filled {
+        Some(rows) => report::spreadsheet(
+            header.map(|row| row.cells.clone()).into_iter().chain(rows),
+            table.delimiter,
+        ),
+        None => results(task, header, &entries, table.delimiter),
+    });
     let is_done = |entry: &Entry<'_>| entry.graded.is_some() || entry.row.describes_columns();
     Ok(if entries.iter().all(is_done) {
         Verdict::Held

@@ -3,9 +3,9 @@
 use std::collections::HashMap;
 use std::rc::Rc;
 
-use quorumscope_core::history::release_of;
+use quorumscope_core::history::{BEHAVIOUR, release_of};
 use quorumscope_core::script::link::decode;
-use quorumscope_site::Contents;
+use quorumscope_site::{Contents, SECOND_EXAMINATION};
 
 use super::assignment::{self, Assignment, Marks};
 use super::examination::{self, Answer, EDITIONS, Mark, Situations, wrong_questions};
@@ -76,22 +76,24 @@ impl Score {
     }
 }
 
-#[derive(Default)]
 pub(crate) struct Judge {
-    /// The folder that `--course` names.
-    course: Option<Contents>,
-    /// Only the assignments that links ask for are read, so that an unfinished one harms nobody.
-    assignments: HashMap<String, Result<Assignment, String>>,
+    /// The folder that `--course` names, or else only the built-in chapters.
+    course: Contents,
+    /// Only the assignments that links ask for are read, so that an unfinished one harms nobody. The key is a link's
+    /// assignment, its version, and whether this release has built its page.
+    assignments: HashMap<(String, String, bool), Result<Assignment, String>>,
     /// Many students of a class have the same questions.
     situations: Situations,
     papers: HashMap<String, Rc<Paper>>,
 }
 
 impl Judge {
-    pub(crate) fn new(course: Option<Contents>) -> Self {
+    pub(crate) fn new(course: Contents) -> Self {
         Self {
             course,
-            ..Self::default()
+            assignments: HashMap::new(),
+            situations: Situations::new(),
+            papers: HashMap::new(),
         }
     }
 
@@ -139,30 +141,32 @@ impl Judge {
 
     fn assignment(&mut self, hand_in: &assignment::HandIn) -> Result<Score, String> {
         let name = plain(&hand_in.assignment);
-        let Some(course) = &self.course else {
+        if self.course.chapters.is_empty() && name != SECOND_EXAMINATION {
             return Err(format!(
                 "the link is for the assignment {name}. Name your course folder with `--course FOLDER`"
             ));
-        };
+        }
+        let key = (
+            hand_in.assignment.clone(),
+            hand_in.edition.clone(),
+            hand_in.behaviour == BEHAVIOUR,
+        );
         let assignment = self
             .assignments
-            .entry(hand_in.assignment.clone())
-            .or_insert_with(|| {
-                let source = course
-                    .chapters
-                    .iter()
-                    .find(|source| source.name == hand_in.assignment);
-                let found = source.map_or(Ok(None), |source| Assignment::of(source, course))?;
-                found.ok_or_else(|| format!("the course has no assignment {name}"))
-            });
+            .entry(key)
+            .or_insert_with(|| Assignment::of(hand_in, &self.course));
         let assignment = assignment
             .as_ref()
             .map_err(|why| format!("not scored, because {why}"))?;
         let Marks { marks, mut notes } = hand_in.marks(assignment)?;
         let (indexes, marks): (Vec<_>, Vec<_>) = marks.into_iter().unzip();
-        let paper = self.papers.entry(name.clone()).or_insert_with(|| {
+        let title = assignment.release.map_or_else(
+            || name.clone(),
+            |release| format!("{name} in release {release}"),
+        );
+        let paper = self.papers.entry(title).or_insert_with_key(|title| {
             Rc::new(Paper {
-                name: name.clone(),
+                name: title.clone(),
                 questions: assignment.questions(),
             })
         });

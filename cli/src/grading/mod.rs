@@ -8,6 +8,7 @@ pub(crate) mod papers;
 pub(crate) mod question_report;
 pub(crate) mod report;
 pub(crate) mod rows;
+pub(crate) mod score_column;
 
 use std::collections::{HashMap, HashSet};
 use std::rc::Rc;

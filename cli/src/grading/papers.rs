@@ -20,10 +20,10 @@ pub(crate) struct Wanted {
 impl Wanted {
     pub(crate) fn choose(
         named: Option<&str>,
-        course: Option<&Contents>,
+        course: &Contents,
         rows: &[Row],
     ) -> Result<Self, String> {
-        if let (Some(name), Some(course)) = (named, course) {
+        if let Some(name) = named {
             let source = course
                 .find(name)
                 .map_err(|error| format!("--assignment: {error:#}"))?;

@@ -43,8 +43,8 @@ pub(crate) fn table(entries: &[Entry<'_>], heading: &str) -> Vec<String> {
     let width = width.unwrap_or_default().max("name".len());
     let labels = all
         .iter()
-        .map(|(_, score)| score.label.chars().count())
-        .filter(|_| heading != ADDED[2]);
+        .filter(|(_, score)| heading != ADDED[2] || score.label.parse::<u64>().is_err())
+        .map(|(_, score)| score.label.chars().count());
     let label_width = labels.fold(heading.len(), usize::max);
     let head = format!("{:width$}  {heading:label_width$}  right     wrong", "name");
     let rows = all.iter().map(|(name, score)| {
@@ -95,28 +95,13 @@ pub(crate) fn gradebook(
     delimiter: u8,
     heading: &str,
 ) -> String {
-    const IN_MEMORY: &str = "rows of one width can be written to memory";
     let rows = entries.iter().map(|entry| entry.row).chain(header);
     let width = rows.map(|row| row.cells.len()).max().unwrap_or_default();
-    let mut writer = csv::WriterBuilder::new()
-        .delimiter(delimiter)
-        .from_writer(Vec::new());
+    let mut written = Vec::new();
     let mut write = |mut cells: Vec<String>, added: [String; 6]| {
         cells.resize(width, String::new());
-        let cells = cells.iter().chain(&added).map(|cell| {
-            let cell = cell.replace(
-                |letter: char| letter.is_control() && !letter.is_whitespace(),
-                "",
-            );
-            // Gradebooks have negative numbers, and a dash for no grade.
-            let is_number = cell == "-" || cell.replace(',', ".").parse::<f64>().is_ok();
-            if is_number {
-                cell
-            } else {
-                escape_formula(&cell)
-            }
-        });
-        writer.write_record(cells).expect(IN_MEMORY);
+        cells.extend(added);
+        written.push(cells);
     };
     let mut headings = header.map(|row| row.cells.clone()).unwrap_or_default();
     headings.extend((headings.len() + 1..=width).map(|column| format!("column {column}")));
@@ -165,6 +150,32 @@ pub(crate) fn gradebook(
                 notes.join("; "),
             ],
         );
+    }
+    spreadsheet(written.into_iter(), delimiter)
+}
+
+/// Rows as CSV that a spreadsheet opens safely.
+pub(crate) fn spreadsheet(rows: impl Iterator<Item = Vec<String>>, delimiter: u8) -> String {
+    const IN_MEMORY: &str = "rows of any width can be written to memory";
+    let mut writer = csv::WriterBuilder::new()
+        .delimiter(delimiter)
+        .flexible(true)
+        .from_writer(Vec::new());
+    for row in rows {
+        let cells = row.iter().map(|cell| {
+            let cell = cell.replace(
+                |letter: char| letter.is_control() && !letter.is_whitespace(),
+                "",
+            );
+            // Gradebooks have negative numbers, and a dash for no grade.
+            let is_number = cell == "-" || cell.replace(',', ".").parse::<f64>().is_ok();
+            if is_number {
+                cell
+            } else {
+                escape_formula(&cell)
+            }
+        });
+        writer.write_record(cells).expect(IN_MEMORY);
     }
     let bytes = writer.into_inner().expect(IN_MEMORY);
     // Excel reads UTF-8 only after a byte-order mark.

@@ -352,3 +352,43 @@ fn an_export_names_each_file_that_it_cannot_use_and_grades_the_others() {
             .contains("class.zip: this archive cannot be read")
     );
 }
+
+#[test]
+fn a_named_column_gets_each_score_that_is_beyond_doubt() {
+    let (folder, version) = course("column", "", QUESTIONS);
+    let [right, wrong] = [2, 0].map(|choice| link(&version, "A", &json!([choice, null])));
+    let foreign = include_str!("../../../tests/released/ac2cf1b/examination/class.txt");
+    let foreign = foreign
+        .split_whitespace()
+        .find(|word| word.contains("#hand-in="))
+        .unwrap();
+    let table = |[first, second]: [&str; 2]| {
+        format!(
+            "Identifier;Grade;Maximum Grade;Online text\n1;{first};2,00;{right}\n2;{second};2,00;{wrong}\n3;1,50;2,00;\n\
+             4;;2,00;{right} {wrong}\n5;;2,00;{foreign}\n6;b;;2,00;{right}\n"
+        )
+    };
+    let (said, code) = grade(&folder, &table(["", "2,00"]), "--score-column grade");
+    assert!(said.starts_with(&table(["1", "0"])) && code == 2, "{said}");
+    assert!(
+        said.contains("class.txt:3: the score 0 replaces `2,00`"),
+        "{said}"
+    );
+    assert!(said.contains("class.txt:5: no score is written"), "{said}");
+    for (header, words) in [
+        (
+            "Name,Mark,Link",
+            "no column `Grade`. The header has `Name`, `Mark`, `Link`",
+        ),
+        ("Grade,Grade,Link", "several columns are called `Grade`"),
+        ("Name,Link,Grade", "holds the links"),
+        ("", "no header row was found"),
+    ] {
+        let (said, code) = grade(
+            &folder,
+            &format!("{header}\nA,,{right}"),
+            "--score-column Grade",
+        );
+        assert!(said.contains(words) && code == 2, "{said}");
+    }
+}

@@ -28,7 +28,8 @@ fn built(name: &str) -> (PathBuf, String) {
 
 /// For each question of a page, its runs with their seeds and right choices.
 fn variants(page: &str) -> Vec<Vec<Value>> {
-    let lists = page.split("data-variants='").skip(1);
+    let current = page.split("</template>").next().unwrap();
+    let lists = current.split("data-variants='").skip(1);
     lists
         .map(|rest| serde_json::from_str(rest.split('\'').next().unwrap()).unwrap())
         .collect()

@@ -11,6 +11,7 @@ mod own_course;
 mod pages;
 mod path;
 mod process;
+mod questions;
 mod released;
 mod serve;
 #[cfg(feature = "picture")]

@@ -59,17 +59,6 @@ fn manual() -> Vec<String> {
 }
 
 #[test]
-fn every_chapter_of_the_course_holds() {
-    let chapters = files("course", "md");
-    assert!(!chapters.is_empty());
-    let chapters: Vec<_> = chapters.iter().map(String::as_str).collect();
-    let (said, code) = check(&chapters);
-    assert_eq!(code, Some(0), "{said}");
-    assert!(!said.contains("before its script has finished"), "{said}");
-    assert!(said.contains("01-elections.md:33:1: right is “"), "{said}");
-}
-
-#[test]
 fn every_page_of_the_documentation_and_the_example_hold() {
     let pages = [
         manual(),

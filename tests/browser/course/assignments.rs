@@ -59,26 +59,30 @@ fn the_page_and_grade_agree_on_chapters_of_several_systems() {
     browser.wait_until(
         "$('.foot')?.textContent.includes('answered 6 of 6') && all.every(one => one.begun)",
     );
+    let row = hand_in(&browser, folder.path(), "5 of 6", &["--course", "course"]);
+    assert_eq!(row, "\"Student One\",\"homework#4712\",5,3");
+}
+
+/// Finishes, expects this score in the page and behind its link, and returns the row that `grade` prints.
+fn hand_in(browser: &Browser, folder: &Path, score: &str, options: &[&str]) -> String {
+    let has_score = format!("$('.foot h2')?.textContent === '{score} are right'");
     browser.click(".foot button");
-    browser.wait_until("$('.foot h2')?.textContent === '5 of 6 are right'");
+    browser.wait_until(&has_score);
     browser.fill(".hand-in label input", "Student One");
     browser.click(".hand-in button");
     browser.wait_until("$('.hand-in > input').value !== ''");
     let link = browser.eval("$('.hand-in > input').value");
     let link = link.as_str().unwrap();
 
-    fs::write(folder.path().join("class.txt"), link).unwrap();
-    let graded = tool(
-        folder.path(),
-        &["grade", "class.txt", "--course", "course", "--csv"],
-    );
-    assert_eq!(
-        graded.lines().nth(1),
-        Some("\"Student One\",\"homework#4712\",5,3")
-    );
     browser.open("index.html");
     browser.open(link);
-    browser.wait_until("$('.foot h2')?.textContent === '5 of 6 are right'");
+    browser.wait_until(&has_score);
+    fs::write(folder.join("class.txt"), link).unwrap();
+    let graded = tool(
+        folder,
+        &[&["grade", "class.txt", "--csv"], options].concat(),
+    );
+    graded.lines().nth(1).unwrap().to_owned()
 }
 
 #[test]
@@ -89,4 +93,40 @@ fn a_solution_from_before_the_start_is_not_stored() {
     browser.execute(ANSWER, &[json!(0), json!(true)]);
     browser.wait_until("$('.exercise > [role=alert]')?.textContent.includes('does not count')");
     assert!(browser.text(".foot").contains("answered 0 of 1"));
+}
+
+#[test]
+fn a_student_finishes_the_questions_of_release_0_1_2_after_the_site_is_rebuilt() {
+    let folder = tempfile::tempdir().unwrap();
+    let (_site, browser) = open(folder.path(), "cdn-edge");
+    let stored = json!({ "edition": "9dd1aa85", "number": 5, "name": "", "answers": [1, null, null, null, null], "isDone": false });
+    browser.open("index.html");
+    browser.execute(
+        "localStorage['quorumscope-assignment:/homework:1'] = JSON.stringify(arguments[0])",
+        &[stored],
+    );
+    browser.open("homework.html#5");
+    browser.wait_until(
+        "$('.foot')?.textContent.includes('answered 1 of 5') && all.every(one => one.begun)",
+    );
+    for question in 1..5 {
+        browser.execute(ANSWER, &[json!(question), json!(true)]);
+    }
+    let row = hand_in(&browser, folder.path(), "5 of 5", &["--course", "course"]);
+    assert_eq!(row, "\"Student One\",\"homework#5\",5,");
+}
+
+#[test]
+fn the_second_examination_counts_a_shuffled_choice_as_it_is_written() {
+    let (site, folder) = (Site::dist(), tempfile::tempdir().unwrap());
+    let browser = Browser::start(&site);
+    browser.open("index.html");
+    browser.click("#lecturers a[href='second-examination.html']");
+    browser.wait_until("typeof all === 'object' && all.length > 0 && all.every(one => one.begun)");
+    browser
+        .eval("$$('quorum-question >>> li:first-child button').forEach(button => button.click())");
+    let topmost = "$$('[data-choice-order]').map(block => parseInt(block.dataset.choiceOrder))";
+    assert_eq!(browser.eval("sheet.answers"), browser.eval(topmost));
+    let row = hand_in(&browser, folder.path(), "5 of 16", &[]);
+    assert_eq!(row.split(',').nth(2), Some("5"));
 }

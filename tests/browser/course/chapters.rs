@@ -35,11 +35,11 @@ pub(crate) fn open(browser: &Browser, chapter: &str) {
     );
 }
 
-/// Answers a question with its first choice, skips to the result, and says how each was judged.
+/// Answers a question with the choice that is written first, skips to the result, and says how each was judged.
 pub(crate) const ANSWER: &str = "
     const question = $$('quorum-question')[arguments[0]];
     const inside = selector => [...question.shadowRoot.querySelectorAll(selector)];
-    inside('li button')[0].click();
+    question.question.choices[0].item.querySelector('button').click();
     const isWatching = () => inside('.result')[0].textContent === 'Watch the figure.';
     const steps = () => question.figure.shadowRoot.querySelectorAll('.cues button').length;
     const pause = () => new Promise(done => setTimeout(done, 50));
@@ -296,7 +296,7 @@ fn the_check_reads_blocks_as_the_page_does() {
         }
         let text = std::fs::read_to_string(&file).unwrap();
         let name = file.file_stem().unwrap().to_str().unwrap();
-        if name == "examination" {
+        if name.ends_with("examination") {
             // Its page shows some of the questions, with other seeds.
             continue;
         }

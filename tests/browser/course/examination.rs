@@ -83,7 +83,7 @@ fn a_mistake_counts_the_same_in_the_page_behind_its_link_and_in_the_tool() {
         let choice = situation.right().iter().position(is_wanted);
         let choice = json!(choice.unwrap());
         browser.execute(
-            "$$('quorum-question')[arguments[0]].shadowRoot.querySelectorAll('li button')[arguments[1]].click()",
+            "$$('quorum-question')[arguments[0]].question.choices[arguments[1]].item.querySelector('button').click()",
             &[json!(place), choice],
         );
     }

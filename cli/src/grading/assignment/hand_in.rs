@@ -11,7 +11,7 @@ use crate::grading::examination::{Answer, Mark, draw_some};
 pub(crate) struct Marks {
     /// The index of each question among all of the assignment, with its mark.
     pub(crate) marks: Vec<(usize, Mark)>,
-    /// Where a key is corrected.
+    /// Where a key is corrected, or the questions are those of an earlier release.
     pub(crate) notes: Vec<String>,
 }
 
@@ -21,7 +21,7 @@ pub(crate) struct HandIn {
     /// The address of the assignment's page.
     pub(crate) assignment: String,
     /// The assignment's version.
-    edition: String,
+    pub(crate) edition: String,
     /// The behaviour of the servers that were asked.
     pub(crate) behaviour: u32,
     /// The number that has drawn the questions and their seeds.
@@ -36,21 +36,17 @@ impl HandIn {
     /// The error says why there is no score.
     pub(crate) fn marks(&self, assignment: &Assignment) -> Result<Marks, String> {
         let page = &assignment.page;
-        if self.edition != page.version {
-            return Err(format!(
-                "not scored, because the link is for version {} of {}, and the folder has version {}. A script, a \
-                 condition or the order has changed. Grade it with the folder as it was",
-                self.edition.escape_debug(),
-                assignment.name,
-                page.version
-            ));
-        }
         let variants = page.questions[0].variants.len() as u64;
         let drawn = draw_some(page.questions.len(), page.draw, variants, self.number);
         if self.answers.len() != drawn.len() || self.seeds.len() != drawn.len() {
             return Err(self.has_other_seeds());
         }
         let mut result = Marks::default();
+        result.notes.extend(assignment.release.map(|release| {
+            format!(
+                "scored with the built-in questions of release {release}, which have changed since"
+            )
+        }));
         for (number, ((drawn, seed), answer)) in
             (1..).zip(drawn.iter().zip(&self.seeds).zip(&self.answers))
         {

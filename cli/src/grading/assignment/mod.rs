@@ -2,11 +2,13 @@
 
 mod hand_in;
 mod questions;
+mod released;
 mod seeds;
 
 use std::ops::RangeInclusive;
 use std::path::Path;
 
+use quorumscope_core::history::BEHAVIOUR;
 use quorumscope_site::{self as site, Contents, Draw, Exercise, Files, Source};
 
 use super::examination::checksum;
@@ -16,6 +18,7 @@ use crate::document::question::Question;
 use crate::{course, source};
 pub(crate) use hand_in::{HandIn, Marks};
 use questions::Extracted;
+use released::{RELEASES, Release};
 use seeds::Runs;
 
 /// The most runs that one question is asked in.
@@ -33,23 +36,25 @@ pub(crate) struct Assignment {
     runs: Vec<Runs>,
     /// What its author should know, each with its place.
     pub(crate) notes: Vec<String>,
+    /// The release whose built-in questions it has, if today's make another version.
+    pub(crate) release: Option<&'static str>,
 }
 
-impl Assignment {
-    /// The chapters of a course that say `hand-in: true`.
-    pub(crate) fn all(contents: &Contents) -> Result<Vec<Self>, String> {
-        let all = contents.chapters.iter();
-        all.filter_map(|source| Self::of(source, contents).transpose())
-            .collect()
-    }
+/// An assignment whose version is known, but whose questions have not been run. That takes far longer.
+struct Draft {
+    assignment: Assignment,
+    questions: Vec<Extracted>,
+    seeds: usize,
+}
 
+impl Draft {
     /// The assignment that a chapter is, if it is one.
-    pub(crate) fn of(source: &Source, contents: &Contents) -> Result<Option<Self>, String> {
+    fn of(source: &Source, contents: &Contents) -> Result<Option<Self>, String> {
         let Some(field) = chapter::field(&source.text, "hand-in") else {
             return Ok(None);
         };
         match &*field.text().to_lowercase() {
-            "true" | "yes" => Self::read(source, contents).map(Some),
+            "true" | "yes" => Self::read(source, contents, None).map(Some),
             "false" | "no" => Ok(None),
             other => Err(format!(
                 "{}: `hand-in` is true or false, found `{other}`",
@@ -58,7 +63,25 @@ impl Assignment {
         }
     }
 
-    fn read(source: &Source, contents: &Contents) -> Result<Self, String> {
+    /// The same assignment as each earlier release has built it. A release that lacks one of its figures is left out.
+    fn released(&self, source: &Source, contents: &Contents) -> Vec<Self> {
+        let drafts = RELEASES.iter().filter_map(|release| {
+            let mut draft = Self::read(source, contents, Some(release)).ok()?;
+            draft.assignment.release = (draft.version() != self.version()).then_some(release.name);
+            Some(draft)
+        });
+        drafts.collect()
+    }
+
+    fn version(&self) -> &str {
+        &self.assignment.page.version
+    }
+
+    fn read(
+        source: &Source,
+        contents: &Contents,
+        release: Option<&Release>,
+    ) -> Result<Self, String> {
         let mut extracted = Vec::new();
         if let Some(from) = chapter::field(&source.text, "from") {
             for word in from.items() {
@@ -69,6 +92,8 @@ impl Assignment {
                 let chapter = contents
                     .find(word)
                     .map_err(|error| failed(format!("{error:#}")))?;
+                let released = release.and_then(|release| release.chapter(chapter));
+                let chapter = released.as_ref().unwrap_or(chapter);
                 let taken = questions::borrow(chapter, figure, &contents.folder)?;
                 if taken.is_empty() {
                     let about = figure
@@ -95,7 +120,7 @@ impl Assignment {
             "{draw} {seeds}\n{}",
             structures.collect::<Vec<_>>().join("\n\n")
         ));
-        let mut assignment = Self {
+        let assignment = Assignment {
             name: source.name.clone(),
             page: site::Assignment {
                 version,
@@ -106,11 +131,52 @@ impl Assignment {
             },
             runs: Vec::new(),
             notes: Vec::new(),
+            release: None,
         };
-        for question in extracted {
-            assignment.add(question, seeds)?;
+        Ok(Self {
+            assignment,
+            questions: extracted,
+            seeds,
+        })
+    }
+
+    fn run(mut self) -> Result<Assignment, String> {
+        for question in self.questions {
+            self.assignment.add(question, self.seeds)?;
         }
-        Ok(assignment)
+        Ok(self.assignment)
+    }
+}
+
+impl Assignment {
+    /// The assignment that a link answers, in the link's version.
+    pub(crate) fn of(hand_in: &HandIn, contents: &Contents) -> Result<Self, String> {
+        let name = super::plain(&hand_in.assignment);
+        let missing = || format!("the course has no assignment {name}");
+        let built_in = contents.left_out.iter().filter(|source| source.is_built_in);
+        let mut sources = contents.chapters.iter().chain(built_in);
+        let source = sources
+            .find(|source| source.name == hand_in.assignment)
+            .ok_or_else(missing)?;
+        let current = Draft::of(source, contents)?.ok_or_else(missing)?;
+        let other_version = format!(
+            "the link is for version {} of {name}, and the folder has version {}. A script, a condition or the order \
+             has changed. Grade it with the folder as it was",
+            hand_in.edition.escape_debug(),
+            current.version()
+        );
+        let mut drafts = current.released(source, contents);
+        // A task's new solution leaves the version alone, but may fail under the seed of an old link.
+        let rank = if hand_in.behaviour == BEHAVIOUR {
+            0
+        } else {
+            drafts.len()
+        };
+        drafts.insert(rank, current);
+        let draft = drafts
+            .into_iter()
+            .find(|draft| draft.version() == hand_in.edition);
+        draft.ok_or(other_version)?.run()
     }
 
     fn add(&mut self, question: Extracted, seeds: usize) -> Result<(), String> {
@@ -152,7 +218,7 @@ pub(crate) fn notes_of(file: &Path) -> Vec<String> {
             .iter()
             .filter(|source| !source.is_built_in);
         let source = own.find(|source| source.file.file_name() == file.file_name())?;
-        Some(Assignment::of(source, &contents).ok()??.notes)
+        Some(Draft::of(source, &contents).ok()??.run().ok()?.notes)
     };
     notes().unwrap_or_default()
 }
@@ -184,13 +250,21 @@ fn count(
 
 /// Prepares the assignments of a course, and builds its pages.
 pub(crate) fn build_course(contents: &mut Contents, draw: Draw<'_>) -> Result<Files, String> {
-    for assignment in Assignment::all(contents)? {
+    for index in 0..contents.chapters.len() {
+        let source = &contents.chapters[index];
+        let Some(draft) = Draft::of(source, contents)? else {
+            continue;
+        };
+        let mut earlier = draft.released(source, contents);
+        earlier.retain(|other| other.version() != draft.version());
+        let assignment = draft.run()?;
         for note in &assignment.notes {
             eprintln!("{note}");
         }
-        let mut chapters = contents.chapters.iter_mut();
-        if let Some(source) = chapters.find(|source| source.name == assignment.name) {
-            source.assignment = Some(assignment.page);
+        let source = &mut contents.chapters[index];
+        source.assignment = Some(assignment.page);
+        for draft in earlier {
+            source.earlier.push(draft.run()?.page);
         }
     }
     contents

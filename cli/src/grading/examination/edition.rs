@@ -57,6 +57,8 @@ fn structure(text: &str) -> Vec<Vec<&str>> {
         let (keyword, rest) = line.split_once(' ').unwrap_or((line, ""));
         let rest = match keyword {
             "" | "show" | "height" | "speed" | "caption" | "hint" => return None,
+            // Written steps only divide the run. If one moved the right answer, the edition's key would show that.
+            "run" if rest.starts_with("say ") || rest.starts_with("until ") => return None,
             "ask" | "task" => "",
             "choice" => after_quoted(rest),
             _ => rest,
