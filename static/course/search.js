@@ -23,8 +23,9 @@ const RELEASE_QUERY = new URL(/** @type {HTMLScriptElement} */ (document.current
   // A match of the whole query counts so many times as much as matches of its words, and a synonym's half of that.
   const PHRASE = 3;
   // Without these endings, "election" finds "elects", and "linearizability" finds "linearizable".
-  const ENDING = /(?<=.{4})(i[sz](abilit(y|ies)|able|ations?|e[sd]?|ing)|(?<=b)(ilit(y|ies)|le)|(?<=[ae]n)(c[ey]|t)|(?<=is)(m|tic)|ity|ions?|ing|ed)$|(?<=...)(ies|es|s|e|y)$/;
-  const FILLER = /^(an?|and|are|does|how|in|is|of|the|to|vs|what|why)$/;
+  const ENDING = /(?<=.{4})(i[sz](abilit(y|ies)|able|ations?|e[sd]?|ing)|(?<=b)(ilit(y|ies)|le)|(?<=[ae]n)(c[ey]|t)|(?<=is)(m|tic)|ity|ions?|ing|ed)$|(?<=.[aeiou][^aeiou])(ing|ed)$|(?<=...)(ies|es|s|e|y)$/;
+  // A chapter can match without these words.
+  const FILLER = /^(algorithms?|an?|and|are|does|how|in|is|of|problems?|protocols?|the|theorem|to|vs|what|why)$/;
   // These scripts put no spaces between their words.
   const UNSPACED = /[\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}\p{sc=Thai}]/u;
   const ACCENTED = Array.from({ length: 0x190 }, (_, place) => String.fromCharCode(0xc0 + place));
@@ -45,6 +46,7 @@ const RELEASE_QUERY = new URL(/** @type {HTMLScriptElement} */ (document.current
    * @param {string} word
    */
   function sourceOf(word) {
+    if (word === "2") return "(?:2|two)";
     const letters = [...word.replace(ENDING, "")].map((letter) => `[${letter}${ACCENTED.filter((other) => other.normalize("NFD")[0] === letter).join("")}]`);
     // With gaps, a short word would match across two others: "atom" in "a tombstone".
     return letters.join(letters.length > 6 ? "[- ]?" : "");

@@ -132,7 +132,9 @@ export class QuorumQuestion extends HTMLElement {
     const { kind, text: said, runs, until } = this.question;
     if (kind === "task") return `pause ${written(`Your turn. ${said}`)}`;
     const answers = this.#shownChoices.map(({ text: said, condition }) => `choice ${written(said)} if ${condition}`);
-    return [`ask ${written(said)} ${answers.join(" ")}`, ...runs, until && `until ${until}`].filter(Boolean).join("\n");
+    // A script judges its question at the next `say`, which would be the first written step.
+    const commands = runs.filter((line) => !/^say\s/.test(line));
+    return [`ask ${written(said)} ${answers.join(" ")}`, ...commands, until && `until ${until}`].filter(Boolean).join("\n");
   }
 
   /** The lines that lead a question to its verdict. */
