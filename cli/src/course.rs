@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use quorumscope_core::script::nearest;
-use quorumscope_site::{self as site, BuiltIn, Contents, built_in_chapters};
+use quorumscope_site::{BuiltIn, Contents, built_in_chapters};
 
 use crate::document::chapter;
 use crate::source::{self, MAX_FILE_BYTES};
@@ -35,23 +35,12 @@ pub(crate) fn contents(folder: &Path) -> Result<Contents, String> {
     Contents::read(folder, &read, BUILT_IN).map_err(|error| format!("{error:#}"))
 }
 
-/// The lecturer's own files that become pages. A note names each chapter that the list leaves out.
-pub(crate) fn pages(contents: &Contents) -> Vec<String> {
-    for source in contents
-        .left_out
-        .iter()
-        .filter(|source| !source.is_built_in)
-    {
-        eprintln!(
-            "{}: note: this chapter gets no page, because _chapters.txt does not list it",
-            source.file.display()
-        );
+/// The same for a check or a build, which reports all mistakes at once. It names each file that gets no page.
+pub(crate) fn survey(folder: &Path) -> Result<Contents, String> {
+    let contents =
+        Contents::read_all(folder, &read, BUILT_IN).map_err(|error| format!("{error:#}"))?;
+    for remark in &contents.remarks {
+        crate::print_error(remark);
     }
-    let own = contents
-        .chapters
-        .iter()
-        .filter(|source| !source.is_built_in);
-    let introduction = Some(contents.folder.join(site::INTRODUCTION)).filter(|file| file.exists());
-    let files = own.map(|source| source.file.clone()).chain(introduction);
-    files.map(|file| file.display().to_string()).collect()
+    Ok(contents)
 }

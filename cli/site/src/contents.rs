@@ -1,14 +1,16 @@
-//! Which chapters a course has, in which order, and under which addresses.
+//! Which chapters a course has.
 
-use std::collections::BTreeSet;
-use std::fs;
 use std::path::{Path, PathBuf};
 
-use anyhow::{Context, Result, ensure};
+use anyhow::{Context, Result, bail, ensure};
 
+use crate::addresses::Addresses;
 use crate::assignment::Assignment;
-use crate::chapter;
-use crate::own::SHARED_PAGES;
+use crate::chapter::{self, Head};
+use crate::folder::{Folder, MAX_FILES, markdown_stem, page_path};
+use crate::syntax::front_matter::Field;
+use crate::syntax::passage::Passage;
+use crate::{notes, order};
 
 /// The optional file with the course's title and introduction.
 pub const INTRODUCTION: &str = "index.md";
@@ -19,28 +21,78 @@ pub const LIST: &str = "_chapters.txt";
 /// The files of this project's course, by their paths in its folder.
 pub type BuiltIn = &'static [(&'static str, &'static [u8])];
 
-/// A chapter as it was written.
-#[derive(Clone)]
+/// A chapter, or the text of the first page.
+#[derive(Clone, Default)]
 pub struct Source {
     /// Its address, without `.html`.
     pub name: String,
     /// Its file. That of a built-in chapter is only a name.
     pub file: PathBuf,
-    /// The text of its file.
+    /// The text of its file, in which the syntax of other sites is translated, and paths count from the course's folder.
     pub text: String,
     /// Whether it comes with the program.
     pub is_built_in: bool,
-    /// The part that the list puts it into, whatever its head says.
-    pub(crate) part: Option<String>,
     /// Its questions, if they are handed in.
     pub assignment: Option<Assignment>,
+    /// Whether it was written for another site, because its head has neither a part, nor minutes, nor a question.
+    pub is_note: bool,
+    /// What cannot be shown as its author meant it, each with its file and line.
+    pub warnings: Vec<String>,
+    /// Its file, from the course's folder.
+    pub(crate) path: String,
+    /// The hidden address that earlier releases gave it.
+    pub(crate) former_name: Option<String>,
+    /// Its head, with a default for each missing field.
+    pub(crate) head: Head,
+    /// The text as it stands in the file.
+    pub(crate) written: String,
+    /// `text` with its places in `written`, if the two differ.
+    pub(crate) translation: Option<Passage>,
 }
 
 impl Source {
+    fn new(name: String, file: PathBuf, path: &str, text: String) -> Self {
+        Self {
+            name,
+            file,
+            path: path.to_owned(),
+            head: chapter::read_given(&text).0,
+            is_note: !chapter::has_own_fields(&text),
+            written: text.clone(),
+            text,
+            ..Self::default()
+        }
+    }
+
     /// Its title, as HTML.
     pub(crate) fn title(&self) -> String {
-        let title = chapter::field(&self.text, "title");
-        crate::figures::escaped(&title.map_or_else(|| self.name.clone(), |title| title.text()))
+        crate::figures::escaped(&self.head.title)
+    }
+
+    /// The line and the column in the file, both from 1, of a byte of `text`.
+    pub fn place(&self, at: usize) -> (usize, usize) {
+        let at = self.translation.as_ref().map_or(at, |text| text.origin(at));
+        crate::syntax::passage::place_of(&self.written, at)
+    }
+
+    /// A message after the file and the line of a byte of `text`.
+    pub(crate) fn message(&self, at: usize, what: &str) -> String {
+        format!("{}:{}: {what}", self.file.display(), self.place(at).0)
+    }
+
+    fn has_whole_head(&self) -> bool {
+        chapter::read(&self.text).0.is_ok()
+    }
+
+    /// The byte of the field that marks it as a draft for Quarto, Jekyll or Obsidian.
+    fn draft_mark(&self) -> Option<usize> {
+        let mark = chapter::fields(&self.text).into_iter().find(|field| {
+            matches!(
+                (&*field.name, &*field.text().to_lowercase()),
+                ("draft", "true" | "yes") | ("published" | "publish", "false" | "no")
+            )
+        });
+        mark.map(|field| field.at)
     }
 }
 
@@ -52,6 +104,14 @@ pub struct Contents {
     pub chapters: Vec<Source>,
     /// The other own and built-in chapters.
     pub left_out: Vec<Source>,
+    /// The text of the first page.
+    pub introduction: Option<Source>,
+    /// A line for each draft, and for each Markdown file that gets no page.
+    pub remarks: Vec<String>,
+    /// The unreadable chapters and the wrong lines of the list. They stop the build.
+    pub(crate) mistakes: Vec<String>,
+    /// The language of the pages that name none.
+    pub(crate) language: Option<String>,
     pub(crate) built_in: BuiltIn,
     /// Whether this is the project's course, whose chapter `examination` has editions.
     pub(crate) has_examination: bool,
@@ -64,72 +124,207 @@ impl Contents {
         read: &dyn Fn(&Path) -> Result<String, String>,
         built_in: BuiltIn,
     ) -> Result<Self> {
-        let read = |path: &Path| read(path).map_err(anyhow::Error::msg);
-        let source = |name, file, text, is_built_in| Source {
-            name,
-            file,
-            text,
-            is_built_in,
-            part: None,
-            assignment: None,
-        };
-        let mut chapters = Vec::new();
-        for (name, file) in addresses(folder)? {
-            let text = read(&file)?;
-            chapters.push(source(name, file, text, false));
-        }
-        // An own chapter replaces the built-in one of its name.
-        let left_out = built_in_chapters(built_in)
-            .filter(|(name, ..)| chapters.iter().all(|own| own.name != *name))
-            .map(|(name, file, text)| source(name.to_owned(), file.into(), text.to_owned(), true))
-            .collect();
-        let mut contents = Self {
-            folder: folder.to_owned(),
-            chapters,
-            left_out,
-            built_in,
-            has_examination: false,
-        };
-        let list = folder.join(LIST);
-        if list.exists() {
-            contents
-                .left_out
-                .splice(..0, std::mem::take(&mut contents.chapters));
-            contents.select(&read(&list)?, &list)?;
-        }
-        ensure!(
-            !contents.chapters.is_empty(),
-            "{} has no chapters. A chapter is a Markdown file such as 01-elections.md.",
-            folder.display()
-        );
+        let contents = Self::read_all(folder, read, built_in)?;
+        ensure!(contents.mistakes.is_empty(), contents.mistakes.join("\n"));
         Ok(contents)
     }
 
+    /// Like [`Self::read`], but goes on after a mistake, which [`Self::build`] then reports with all others.
+    pub fn read_all(
+        root: &Path,
+        read: &dyn Fn(&Path) -> Result<String, String>,
+        built_in: BuiltIn,
+    ) -> Result<Self> {
+        let mut contents = Self {
+            folder: root.to_owned(),
+            chapters: Vec::new(),
+            left_out: Vec::new(),
+            introduction: None,
+            remarks: Vec::new(),
+            mistakes: Vec::new(),
+            language: None,
+            built_in,
+            has_examination: false,
+        };
+        let folder = Folder::read(root, read);
+        let is_flat = contents.read_files(&folder, read)?;
+        notes::translate(&mut contents, &folder);
+        order::arrange(&mut contents.left_out, &folder);
+        let named = contents
+            .introduction
+            .as_ref()
+            .and_then(|first| chapter::field(&first.text, "lang"));
+        contents.language = named.as_ref().or(folder.setting("lang")).map(Field::text);
+        for (name, file, text) in built_in_chapters(built_in) {
+            // An own chapter replaces the built-in one of its name.
+            if contents.left_out.iter().all(|own| own.name != name) {
+                let source = Source::new(name.to_owned(), file.into(), file, text.to_owned());
+                contents.left_out.push(Source {
+                    is_built_in: true,
+                    ..source
+                });
+            }
+        }
+        let has_list = root.join(LIST).exists();
+        if has_list {
+            contents.select(&read(&root.join(LIST)).map_err(anyhow::Error::msg)?);
+        }
+        contents.admit(&folder, has_list, is_flat);
+        if contents.chapters.is_empty() {
+            let none = format!(
+                "{} has no chapters. A chapter is a Markdown file such as 01-elections.md.",
+                root.display()
+            );
+            bail!(
+                [contents.remarks, contents.mistakes, vec![none]]
+                    .concat()
+                    .join("\n")
+            );
+        }
+        Ok(contents)
+    }
+
+    /// Reads the first page, and all other Markdown into `left_out`.
+    ///
+    /// Returns whether the course is *flat*: each chapter at its top has a whole head. Earlier releases built only such
+    /// courses, and promised that their subfolders and their README stay private.
+    fn read_files(
+        &mut self,
+        folder: &Folder,
+        read: &dyn Fn(&Path) -> Result<String, String>,
+    ) -> Result<bool> {
+        let mut addresses = Addresses::new();
+        for (name, former_name, file) in addresses.of_top(&self.folder, self.built_in)? {
+            let Ok(text) = read(&file).map_err(|error| self.mistakes.push(error)) else {
+                continue;
+            };
+            let path = file.file_name().unwrap_or_default().to_string_lossy();
+            let mut source = Source::new(name, file.clone(), &path, text);
+            match former_name.filter(|_| source.has_whole_head()) {
+                // The links that students have handed in hold an assignment's address.
+                Some(name) if chapter::field(&source.text, "hand-in").is_some() => {
+                    source.name = name
+                }
+                name => source.former_name = name,
+            }
+            self.left_out.push(source);
+        }
+        let is_flat = self.left_out.iter().all(Source::has_whole_head)
+            && (!self.left_out.is_empty() || self.folder.join(LIST).exists());
+        let first_pages = folder.notes().filter(|path| {
+            *path == INTRODUCTION
+                || (!is_flat && page_path(path).is_empty() && folder.notes().count() > 1)
+        });
+        let first_page = first_pages.min_by_key(|path| path.to_lowercase());
+        for path in folder.notes() {
+            let (file, page) = (self.folder.join(path), page_path(path));
+            let is_first_page = first_page == Some(path);
+            let is_spare = page.is_empty() && !is_first_page && (is_flat || first_page.is_some());
+            if is_spare || (!path.contains('/') && crate::is_chapter(&file)) {
+                continue;
+            }
+            match read(&file) {
+                Ok(text) if is_first_page => {
+                    let source = Source::new("index".to_owned(), file, path, text);
+                    self.introduction = Some(Source {
+                        is_note: !is_flat,
+                        ..source
+                    });
+                }
+                Ok(text) => {
+                    let name = addresses.take_plain(if page.is_empty() { "notes" } else { page });
+                    self.left_out.push(Source::new(name, file, path, text));
+                }
+                Err(error) if is_first_page => self.mistakes.push(error),
+                Err(error) => self
+                    .remarks
+                    .push(format!("warning: a file gets no page. {error}")),
+            }
+        }
+        if folder.files.len() >= MAX_FILES {
+            self.remarks.push(format!(
+                "{}: warning: only the first {MAX_FILES} files of the subfolders are read",
+                self.folder.display()
+            ));
+        }
+        Ok(is_flat)
+    }
+
+    /// Gives a page to each own chapter that the list has not taken, or says why it gets none.
+    fn admit(&mut self, folder: &Folder, has_list: bool, is_flat: bool) {
+        for source in std::mem::take(&mut self.left_out) {
+            let objection = if has_list {
+                Some("_chapters.txt does not list it")
+            } else if is_flat {
+                (source.path.contains('/') || !source.has_whole_head()).then_some(
+                    "the chapters `*.md` at the top all have whole heads, and such a course keeps its other files private. To publish it, list the chapters in _chapters.txt",
+                )
+            } else {
+                folder.objection(&source.path, &source.text)
+            };
+            match (objection, source.draft_mark().filter(|_| !is_flat)) {
+                _ if source.is_built_in => {}
+                (Some(why), _) => self.remarks.push(format!(
+                    "{}: note: this chapter gets no page, because {why}",
+                    source.file.display()
+                )),
+                (None, Some(at)) => self.remarks.push(
+                    source.message(at, "warning: this chapter is a draft, so it gets no page"),
+                ),
+                (None, None) => {
+                    self.chapters.push(source);
+                    continue;
+                }
+            }
+            self.left_out.push(source);
+        }
+        for source in self.chapters.iter().chain(&self.introduction) {
+            let what = "warning: this page is marked as a draft, but it is published. To keep it private, put `_` before its file's name";
+            self.remarks
+                .extend(source.draft_mark().map(|at| source.message(at, what)));
+        }
+    }
+
     /// Takes the chapters that a list names.
-    fn select(&mut self, list: &str, file: &Path) -> Result<()> {
-        let mut part = None;
+    fn select(&mut self, list: &str) {
+        let mut part = "";
         for (number, line) in (1..).zip(list.lines().map(str::trim)) {
             if line.is_empty() || line.starts_with('#') {
                 continue;
             }
             if let Some(title) = line.strip_suffix(':') {
-                part = Some(title.trim().to_owned()).filter(|title| !title.is_empty());
-                continue;
+                part = title.trim();
+            } else if let Err(error) = self.take(line.trim_start_matches("- "), part) {
+                self.mistakes.push(format!(
+                    "{}:{number}: {error}",
+                    self.folder.join(LIST).display()
+                ));
             }
-            let place = || format!("{}:{number}", file.display());
-            let name = self
-                .find(line.trim_start_matches("- "))
-                .with_context(place)?
-                .name
-                .clone();
-            let position = self.left_out.iter().position(|source| source.name == name);
-            let position =
-                position.with_context(|| format!("{}: `{name}` is listed twice", place()))?;
-            let source = self.left_out.remove(position);
-            self.chapters.push(Source {
-                part: part.clone(),
-                ..source
-            });
+        }
+    }
+
+    /// Takes one chapter, or those of a subfolder that are no drafts.
+    fn take(&mut self, word: &str, part: &str) -> Result<()> {
+        let before = self.chapters.len();
+        if word.ends_with('/') {
+            self.chapters.extend(self.left_out.extract_if(.., |source| {
+                source.path.starts_with(word) && source.draft_mark().is_none()
+            }));
+            ensure!(
+                self.chapters.len() > before,
+                "there is no further chapter in `{word}`"
+            );
+        } else {
+            let name = self.find(word)?.name.clone();
+            self.chapters
+                .extend(self.left_out.extract_if(.., |source| source.name == name));
+            ensure!(self.chapters.len() > before, "`{name}` is listed twice");
+        }
+        for source in self.chapters[before..]
+            .iter_mut()
+            .filter(|_| !part.is_empty())
+        {
+            part.clone_into(&mut source.head.part);
         }
         Ok(())
     }
@@ -138,8 +333,14 @@ impl Contents {
     pub fn find(&self, word: &str) -> Result<&Source> {
         let all = || self.chapters.iter().chain(&self.left_out);
         let stem = word.trim_end_matches(".md").trim_end_matches(".html");
-        let by_file = all().find(|source| source.file.file_stem().is_some_and(|own| own == stem));
-        let found = by_file.or_else(|| all().find(|source| source.name == stem));
+        let found = all()
+            .find(|source| source.path == word || source.path.strip_suffix(".md") == Some(stem))
+            .or_else(|| {
+                all().find(|source| {
+                    source.name == stem || source.former_name.as_deref() == Some(stem)
+                })
+            })
+            .or_else(|| all().find(|source| markdown_stem(&source.path) == Some(stem)));
         found.with_context(|| {
             let distance =
                 |source: &&Source| strsim::osa_distance(&source.name, &stem.to_lowercase());
@@ -169,75 +370,4 @@ pub fn built_in_chapters(
             str::from_utf8(bytes).ok()?,
         ))
     })
-}
-
-/// Whether a file is a chapter by its name.
-pub fn is_chapter(path: &Path) -> bool {
-    let name = path
-        .file_name()
-        .unwrap_or_default()
-        .to_string_lossy()
-        .to_lowercase();
-    path.extension()
-        .is_some_and(|ending| ending.eq_ignore_ascii_case("md"))
-        && !name.starts_with(['.', '_'])
-        && ![INTRODUCTION, "readme.md"].contains(&&*name)
-}
-
-/// The chapters in a folder, in the order of their numbers and then of their names.
-pub fn chapter_files(folder: &Path) -> Result<Vec<PathBuf>> {
-    let unreadable = || format!("{} cannot be read as a folder", folder.display());
-    let mut files = Vec::new();
-    for entry in fs::read_dir(folder).with_context(unreadable)? {
-        let path = entry.with_context(unreadable)?.path();
-        if is_chapter(&path) {
-            let name = path.file_name().unwrap_or_default().to_string_lossy();
-            let digits = name.split(|letter: char| !letter.is_ascii_digit()).next();
-            let number = digits.and_then(|digits| digits.parse().ok());
-            files.push((number.unwrap_or(u64::MAX), path));
-        }
-    }
-    files.sort();
-    Ok(files.into_iter().map(|(_, path)| path).collect())
-}
-
-/// The chapters in a folder with their addresses. A chapter keeps its number if its name alone is empty or taken.
-pub fn addresses(folder: &Path) -> Result<Vec<(String, PathBuf)>> {
-    // Some file systems ignore case.
-    let reserved = SHARED_PAGES.into_iter().chain(["index", ""]);
-    let mut taken: BTreeSet<_> = reserved.map(str::to_owned).collect();
-    let named = chapter_files(folder)?.into_iter().map(|file| {
-        let stem = file
-            .file_stem()
-            .unwrap_or_default()
-            .to_string_lossy()
-            .into_owned();
-        let numbered = (2..).map(|number| format!("{stem}-{number}"));
-        let candidates = [chapter::address(&stem).to_owned(), stem.clone()]
-            .into_iter()
-            .chain(numbered);
-        let mut names = candidates.map(|name| linkable(&name));
-        let name = names.find(|name| taken.insert(name.to_lowercase()));
-        (name.expect("the numbers do not run out"), file)
-    });
-    Ok(named.collect())
-}
-
-/// A name that works as a relative address. Released sites have addresses with spaces, so those stay.
-fn linkable(name: &str) -> String {
-    let name = name.trim_start_matches(|letter: char| letter.is_whitespace() || letter == '-');
-    let is_scheme = |start: &str| {
-        start
-            .chars()
-            .all(|letter| letter.is_ascii_alphanumeric() || "+-.".contains(letter))
-    };
-    let has_scheme = name
-        .split_once(':')
-        .is_some_and(|(start, _)| is_scheme(start));
-    name.replace(
-        |letter: char| {
-            "#?%\"&\\".contains(letter) || letter.is_control() || (has_scheme && letter == ':')
-        },
-        "-",
-    )
 }

@@ -4,20 +4,20 @@
 //! in any other course page. Until then a still picture stands in the place of each (`figures`). The examination
 //! is written like a chapter, and its page draws questions from it.
 
-use anyhow::{Context, Result, anyhow, ensure};
-use pulldown_cmark::{Event, TagEnd, html};
+use anyhow::{Context, Result, ensure};
+use pulldown_cmark::html;
 use std::fmt::Write as _;
 use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use crate::chapter::{self, Head};
 use crate::contents::{Contents, Source};
 use crate::edition::{archive, edition, editions};
 use crate::figures::{self, Block, Draw, escaped};
-use crate::glossary::{Piece, Reader};
 use crate::plan::{self, Placement, Read, Route};
 use crate::search::{self, Section};
-use crate::{Files, map, markdown, workshop};
+use crate::terms::explained;
+use crate::{Files, map, markdown, notes, workshop};
 
 /// Where the map stands on the first page.
 const LIST: &str = "<!-- chapters -->";
@@ -40,9 +40,10 @@ const EXAMINATION_FILES: &str = r#"<link rel="stylesheet" href="examination.css"
 
 /// One chapter.
 pub(crate) struct Chapter {
-    file: PathBuf,
     /// The name of its file, without the number and the ending.
     pub(crate) name: String,
+    /// The name under which browsers keep a reader's progress.
+    pub(crate) key: String,
     /// Its head, as HTML.
     pub(crate) head: Head,
     pub(crate) placement: Placement,
@@ -97,12 +98,14 @@ pub(crate) fn pages(
     read: Read<'_>,
     draw: Draw<'_>,
 ) -> Result<(Files, String)> {
-    let routes = plan::routes(contents, read)?;
+    let mut mistakes = contents.mistakes.clone();
+    let routes = plan::routes(contents, read, &mut mistakes)?;
     let chapters = contents
         .chapters
         .iter()
-        .map(|source| Chapter::parse(source, contents, read));
-    let mut chapters = chapters.collect::<Result<Vec<_>>>()?;
+        .map(|source| Chapter::parse(source, contents, read, &mut mistakes));
+    let mut chapters: Vec<_> = chapters.collect();
+    ensure!(mistakes.is_empty(), mistakes.join("\n"));
     let covers = fill(&mut chapters, draw)?;
     let mut files = Files::new();
     files.insert(
@@ -113,7 +116,10 @@ pub(crate) fn pages(
         let page = if chapter.is_examination {
             chapter.examination()?
         } else {
-            chapter.page(place, &chapters, &routes, contents)
+            contents.adapt(
+                &chapter.page(place, &chapters, &routes, contents),
+                &chapter.source,
+            )
         };
         files.insert(format!("{}.html", chapter.name), page.into_bytes());
     }
@@ -126,9 +132,7 @@ pub(crate) fn pages(
 /// Puts the blocks of all chapters into their places, and returns the picture of each part.
 fn fill(chapters: &mut [Chapter], draw: Draw<'_>) -> Result<Vec<String>> {
     let blocks: Vec<_> = chapters.iter().flat_map(|one| &one.blocks).collect();
-    let covers = map::parts(chapters)
-        .map(cover)
-        .collect::<Result<Vec<_>>>()?;
+    let covers = map::parts(chapters).map(cover).collect::<Vec<_>>();
     let [blocks, covers] = figures::html(&blocks, &covers, draw)?;
     let mut blocks = blocks.into_iter();
     for chapter in chapters {
@@ -144,49 +148,39 @@ fn fill(chapters: &mut [Chapter], draw: Draw<'_>) -> Result<Vec<String>> {
 }
 
 /// The figure that a chapter of a part names as its cover, or else the part's first.
-fn cover(part: &[Chapter]) -> Result<Option<&Block>> {
-    for chapter in part {
-        if let Some(id) = &chapter.placement.cover {
-            let mut figures = chapter.blocks.iter().filter(|block| block.is_figure());
-            let figure = figures.find(|block| block.option("id") == id);
-            let place = place_of(&chapter.file, &chapter.source, "cover");
-            return figure
-                .map(Some)
-                .with_context(|| format!("{place}: this chapter has no figure `{id}`"));
-        }
-    }
+fn cover(part: &[Chapter]) -> Option<&Block> {
     let mut blocks = part.iter().flat_map(|chapter| &chapter.blocks);
-    Ok(blocks.find(|block| block.is_figure()))
+    part.iter()
+        .find_map(Chapter::cover)
+        .or_else(|| blocks.find(|block| block.is_figure()))
 }
 
 impl Chapter {
-    fn parse(source: &Source, contents: &Contents, read: Read<'_>) -> Result<Self> {
+    /// Reads a chapter, and adds all that stops its build to `mistakes`.
+    fn parse(
+        source: &Source,
+        contents: &Contents,
+        read: Read<'_>,
+        mistakes: &mut Vec<String>,
+    ) -> Self {
         let Source {
-            name, file, text, ..
+            name, text, head, ..
         } = source;
-        let (head, length) = chapter::read(text);
-        let placed = |wrong: &[(usize, String)]| {
-            let shown = file.display();
-            let wrong = wrong.iter().map(|(at, what)| {
-                let line = text[..*at].matches('\n').count() + 1;
-                format!("{shown}:{line}: {what}")
-            });
-            anyhow!(wrong.collect::<Vec<_>>().join("\n"))
-        };
-        let head = head.map_err(|wrong| placed(&wrong))?;
-        let wrong = workshop::workshop_mistakes(text);
-        ensure!(wrong.is_empty(), placed(&wrong));
+        let mut wrong = workshop::workshop_mistakes(text);
+        let can_render = wrong.is_empty();
+        if !source.is_note {
+            wrong.extend(chapter::read_given(text).1);
+        }
         let mut chapter = Self {
-            file: file.clone(),
             name: name.clone(),
-            placement: Placement::read(text, contents)
-                .with_context(|| place_of(file, text, "needs"))?,
+            key: source.former_name.as_ref().unwrap_or(name).clone(),
+            placement: Placement::read(text, contents, &mut wrong),
             sections: Vec::new(),
             head: Head {
                 title: escaped(&head.title),
-                part: escaped(source.part.as_ref().unwrap_or(&head.part)),
+                part: escaped(&head.part),
                 question: escaped(&head.question),
-                ..head
+                minutes: head.minutes,
             },
             body: String::new(),
             blocks: Vec::new(),
@@ -195,19 +189,44 @@ impl Chapter {
         };
         if chapter.is_examination {
             chapter.body = examination_html(text);
-            return Ok(chapter);
+        } else if can_render {
+            chapter.render(source, contents, read);
+            // On other sites, `cover` names an image.
+            if let Some(id) = &chapter.placement.cover
+                && chapter.cover().is_none()
+                && !source.is_note
+            {
+                let at = chapter::field(text, "cover").map_or(0, |field| field.at);
+                wrong.push((at, format!("this chapter has no figure `{id}`")));
+            }
         }
+        mistakes.extend(wrong.iter().map(|(at, what)| source.message(*at, what)));
+        chapter
+    }
+
+    fn cover(&self) -> Option<&Block> {
+        let id = self.placement.cover.as_ref()?;
+        self.blocks
+            .iter()
+            .find(|block| block.is_figure() && block.option("id") == id)
+    }
+
+    /// Makes the body, the blocks and the sections.
+    fn render(&mut self, source: &Source, contents: &Contents, read: Read<'_>) {
+        let (whole_head, length) = chapter::read(&source.text);
         let body = source
             .assignment
             .as_ref()
-            .map_or(&text[length..], |assignment| &assignment.introduction);
+            .map_or(&source.text[length..], |assignment| {
+                &assignment.introduction
+            });
         let events = plan::relink(markdown::events(body, ""), contents);
         let events = workshop::replace_blocks(events);
         let mut text = markdown::replace_blocks(events, figures::is_figure, |block| {
-            chapter.blocks.push(Block::read(block));
+            self.blocks.push(Block::read(block));
             PLACE.to_owned()
         });
-        for block in chapter
+        for block in self
             .blocks
             .iter_mut()
             .filter(|block| !block.option("src").is_empty())
@@ -217,27 +236,30 @@ impl Chapter {
                 *block = block.with_script(&script);
             }
         }
-        let figures: Vec<_> = chapter
-            .blocks
-            .iter()
-            .map(|block| block.option("id"))
-            .collect();
+        let figures: Vec<_> = self.blocks.iter().map(|block| block.option("id")).collect();
         markdown::name_headings(&mut text, &figures);
-        chapter.sections = search::sections(&text);
-        // The glossary explains the words of Raft and ZooKeeper. Other systems use some of them in another sense.
-        let runs = body
+        if whole_head.is_err() {
+            notes::head::put_below(&source.head.title, &mut text);
+        }
+        self.sections = search::sections(&text);
+        // The glossary explains the words of Raft and ZooKeeper. Other systems and subjects use some of them in another sense.
+        let mut runs = body
             .lines()
             .filter_map(|line| line.strip_prefix("protocol "));
-        if runs
-            .into_iter()
-            .all(|protocol| matches!(protocol, "raft" | "zab"))
-        {
-            html::push_html(&mut chapter.body, explained(text.into_iter()));
+        let is_about_ours = (contents.has_examination
+            || source.is_built_in
+            || (!source.is_note && !self.blocks.is_empty()))
+            && runs.all(|protocol| matches!(protocol, "raft" | "zab"))
+            && contents.language_of(&source.text).starts_with("en");
+        let wish = chapter::field(&source.text, "glossary");
+        if wish.map_or(is_about_ours, |wish| {
+            matches!(&*wish.text().to_lowercase(), "true" | "yes")
+        }) {
+            html::push_html(&mut self.body, explained(text.into_iter()));
         } else {
-            html::push_html(&mut chapter.body, text.into_iter());
+            html::push_html(&mut self.body, text.into_iter());
         }
-        chapter.body = crate::exercises::group(&chapter.body, &chapter.blocks);
-        Ok(chapter)
+        self.body = crate::exercises::group(&self.body, &self.blocks);
     }
 
     /// The line that names the chapters which this one builds on.
@@ -269,12 +291,11 @@ impl Chapter {
             minutes,
             ..
         } = head;
+        let minutes = map::minutes((*minutes).into());
         let count = all.iter().filter(|one| !one.is_examination).count();
         let position = |route, name: &str, place: usize, count| {
             let (attributes, number) = (plan::route_attributes(route), place + 1);
-            format!(
-                "<p class=\"part\"{attributes}>{name} · {number} of {count} · {minutes} minutes</p>\n"
-            )
+            format!("<p class=\"part\"{attributes}>{name} · {number} of {count} · {minutes}</p>\n")
         };
         let mut positions = position(None, part, place, count);
         let mut turns = plan::turn(None, all[..place].last(), all.get(place + 1));
@@ -318,7 +339,7 @@ impl Chapter {
     </main>"#
         );
         let workshop = workshop::files(body);
-        let body = format!("<body class=\"text\" data-chapter=\"{}\">", self.name);
+        let body = format!("<body class=\"text\" data-chapter=\"{}\">", self.key);
         whole(title, &format!("{CHAPTER_FILES}{workshop}"), &body, &main)
     }
 
@@ -353,16 +374,6 @@ impl Chapter {
             &main,
         ))
     }
-}
-
-/// The file and the line of a field of the head, for an error.
-fn place_of(file: &Path, text: &str, field: &str) -> String {
-    let at = chapter::field(text, field).map_or(0, |field| field.at);
-    format!(
-        "{}:{}",
-        file.display(),
-        text[..at].matches('\n').count() + 1
-    )
 }
 
 /// The text of an examination. Its blocks stay code, because its script makes the figures, each with a seed of its own.
@@ -411,56 +422,9 @@ pub(crate) fn whole_below(root: &str, title: &str, files: &str, body: &str, main
     ))
 }
 
-/// A text in which each word of the glossary is explained where it first stands: not in headings,
-/// links and code.
-fn explained<'a>(text: impl Iterator<Item = Event<'a>>) -> impl Iterator<Item = Event<'a>> {
-    let mut reader = Reader::default();
-    let mut within = 0;
-    text.flat_map(move |event| {
-        let is_apart =
-            |tag: &TagEnd| matches!(tag, TagEnd::Heading(_) | TagEnd::Link | TagEnd::CodeBlock);
-        match &event {
-            Event::Start(tag) if is_apart(&tag.to_end()) => within += 1,
-            Event::End(tag) if is_apart(tag) => within -= 1,
-            Event::Text(text) if within == 0 => {
-                let pieces = reader.read(text).into_iter();
-                return pieces.map(piece).collect();
-            }
-            _ => {}
-        }
-        vec![event]
-    })
-}
-
-/// The meaning is no part of the text, so that neither a copy nor a reader without styles has it there.
-fn piece(piece: Piece<'_>) -> Event<'static> {
-    match piece {
-        Piece::Plain(text) => Event::Text(text.to_owned().into()),
-        Piece::Word(word, meaning) => {
-            let meaning = meaning.replace('&', "&amp;").replace('"', "&quot;");
-            let word = format!("<dfn tabindex=\"0\" data-means=\"{meaning}\">{word}</dfn>");
-            Event::InlineHtml(word.into())
-        }
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn words_are_explained_in_running_text_only_and_once() {
-        let text = "# A leader\n\nThe [leader](x.html) leads. Each leader has `leader` & \"term\".";
-        let mut page = String::new();
-        html::push_html(&mut page, explained(pulldown_cmark::Parser::new(text)));
-        assert!(page.starts_with("<h1>A leader</h1>"), "{page}");
-        assert!(
-            page.contains("<a href=\"x.html\">leader</a> <dfn "),
-            "{page}"
-        );
-        assert_eq!(page.matches("<dfn ").count(), 2, "{page}");
-        assert!(page.contains("<code>leader</code> &amp; \"<dfn "), "{page}");
-    }
 
     #[test]
     fn a_changed_examination_keeps_the_earlier_edition_in_its_page() {

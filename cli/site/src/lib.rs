@@ -16,20 +16,26 @@ mod glossary;
 )]
 mod syntax;
 
+mod addresses;
 mod assignment;
+mod callouts;
 mod colours;
 mod contents;
 mod course;
 mod exercises;
 mod figures;
+mod folder;
 mod links;
 mod manual;
 mod map;
 mod markdown;
+mod notes;
+mod order;
 mod own;
 mod plan;
 mod release;
 mod search;
+mod terms;
 mod workshop;
 
 use std::collections::BTreeMap;
@@ -38,14 +44,13 @@ use std::path::Path;
 
 use anyhow::{Context, Result};
 
+pub use addresses::{addresses, chapter_files, is_chapter};
 pub use assignment::{Assignment, Exercise, Variant};
 pub use colours::lower_css;
-pub use contents::{
-    BuiltIn, Contents, INTRODUCTION, LIST, Source, addresses, built_in_chapters, chapter_files,
-    is_chapter,
-};
+pub use contents::{BuiltIn, Contents, INTRODUCTION, LIST, Source, built_in_chapters};
 pub use course::build;
 pub use figures::{Draw, Picture, Wanted};
+pub use folder::files_below;
 pub use links::missing_files;
 pub use manual::manual;
 pub use markdown::unreadable_formulas;

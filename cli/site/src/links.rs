@@ -31,9 +31,7 @@ pub(crate) fn attach(text: &str, folder: &Path, files: &mut Files) -> Result<()>
     for Reference { path: name, .. } in reachable(text, folder) {
         let path = folder.join(&name);
         // A link to a chapter's file leads to its page, and `check` reports a link to other Markdown.
-        let is_markdown = path
-            .extension()
-            .is_some_and(|ending| ending.eq_ignore_ascii_case("md"));
+        let is_markdown = crate::folder::markdown_stem(&name).is_some();
         if !is_markdown && is_within(&name) && path.is_file() && !files.contains_key(&name) {
             let bytes = fs::read(&path).with_context(|| path.display().to_string())?;
             files.insert(name, bytes);
@@ -67,7 +65,7 @@ pub fn missing_files(text: &str, folder: &Path) -> Vec<(usize, String)> {
     missing.collect()
 }
 
-fn is_within(path: &str) -> bool {
+pub(crate) fn is_within(path: &str) -> bool {
     !path.starts_with("../") && !path.contains([':', '\\'])
 }
 
@@ -119,7 +117,7 @@ fn of_markdown(text: &str) -> Vec<Reference> {
 }
 
 /// Each address in HTML, and whether the page needs it.
-fn in_html(html: &str) -> Vec<(String, bool)> {
+pub(crate) fn in_html(html: &str) -> Vec<(String, bool)> {
     let mut addresses = Vec::new();
     let mut is_in_style = false;
     for token in Tokenizer::new(html) {
@@ -185,29 +183,36 @@ fn resolved(
         .into_iter()
         .filter_map(move |(address, is_needed)| {
             let address = address.split(['?', '#']).next()?;
-            // One letter before the colon is a drive of Windows, which no reader has.
-            let scheme = address.split_once(':').map(|(scheme, _)| scheme);
-            let is_remote = scheme.is_some_and(|scheme| {
-                scheme.len() > 1 && scheme != "file" && !scheme.contains(['/', ' '])
-            });
-            if address.is_empty() || address.starts_with('/') || is_remote {
+            if address.is_empty() || address.starts_with('/') || is_remote(address) {
                 return None;
             }
             let decoded = percent_decode_str(address).decode_utf8_lossy();
-            let mut parts = Vec::new();
-            for part in parent.split('/').chain(decoded.split('/')) {
-                match part {
-                    "" | "." => {}
-                    ".." if parts.last().is_some_and(|last| *last != "..") => drop(parts.pop()),
-                    _ => parts.push(part),
-                }
-            }
             Some(Reference {
-                path: parts.join("/"),
+                path: joined(parent, &decoded),
                 is_needed,
                 at,
             })
         })
+}
+
+pub(crate) fn is_remote(address: &str) -> bool {
+    // One letter before the colon is a drive of Windows, which no reader has.
+    let scheme = address.split_once(':').map(|(scheme, _)| scheme);
+    scheme
+        .is_some_and(|scheme| scheme.len() > 1 && scheme != "file" && !scheme.contains(['/', ' ']))
+}
+
+/// A path from the folder `parent`, without `.`, and with `..` only at its beginning.
+pub(crate) fn joined(parent: &str, path: &str) -> String {
+    let mut parts = Vec::new();
+    for part in parent.split('/').chain(path.split('/')) {
+        match part {
+            "" | "." => {}
+            ".." if parts.last().is_some_and(|last| *last != "..") => drop(parts.pop()),
+            _ => parts.push(part),
+        }
+    }
+    parts.join("/")
 }
 
 #[cfg(test)]

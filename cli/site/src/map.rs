@@ -91,16 +91,19 @@ fn card(part: &[Chapter], cover: &str) -> String {
     let mut links = String::new();
     for Chapter {
         name,
+        key,
         head,
         placement,
         ..
     } in part
     {
-        let tip = format!("{} ({} minutes)", head.question, head.minutes).replace('"', "&quot;");
+        let tip = format!("{} ({})", head.question, minutes(head.minutes.into()))
+            .trim_start()
+            .replace('"', "&quot;");
         let short = placement.short.as_ref().unwrap_or(&head.title);
         let _ = writeln!(
             links,
-            "<li data-chapter=\"{name}\"><a href=\"{name}.html\" title=\"{tip}\">{short}</a></li>"
+            "<li data-chapter=\"{key}\"><a href=\"{name}.html\" title=\"{tip}\">{short}</a></li>"
         );
     }
     // The heading is the same link, so a keyboard and a screen reader skip the picture.
@@ -123,9 +126,10 @@ fn panel<'a>(
     let (count, minutes) = chapters.fold((0, 0), |(count, minutes), chapter| {
         (count + 1, minutes + u64::from(chapter.head.minutes))
     });
+    let minutes = self::minutes(minutes);
     let noun = if count == 1 { "chapter" } else { "chapters" };
     format!(
-        "<section class=\"route\" id=\"{id}\"><div class=\"title\"><h2>{heading}</h2> <small>{count} {noun}, {minutes} minutes</small> \
+        "<section class=\"route\" id=\"{id}\"><div class=\"title\"><h2>{heading}</h2> <small>{count} {noun}, {minutes}</small> \
          {start} <a class=\"button\" href=\"#map\">Close</a></div>\n{list}</section>\n"
     )
 }
@@ -147,9 +151,15 @@ fn contents(chapters: &[Chapter]) -> String {
 }
 
 /// A chapter with its length and the question that it answers.
-fn item(Chapter { name, head, .. }: &Chapter, link: &str) -> String {
+fn item(Chapter { key, head, .. }: &Chapter, link: &str) -> String {
     format!(
-        "<li data-chapter=\"{name}\"><a href=\"{link}\">{}</a> <small>{} minutes</small><p>{}</p></li>\n",
-        head.title, head.minutes, head.question
+        "<li data-chapter=\"{key}\"><a href=\"{link}\">{}</a> <small>{}</small><p>{}</p></li>\n",
+        head.title,
+        minutes(head.minutes.into()),
+        head.question
     )
+}
+
+pub(crate) fn minutes(count: u64) -> String {
+    format!("{count} minute{}", if count == 1 { "" } else { "s" })
 }

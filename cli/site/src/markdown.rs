@@ -19,7 +19,7 @@ pub(crate) fn events<'a>(text: &'a str, prefix: &str) -> Vec<Event<'a>> {
     let (mut body, mut notes) = (Vec::new(), Vec::new());
     let mut is_in_note = false;
     let note = |name| format!("{prefix}note-{name}").into();
-    for (event, range) in parse(text) {
+    for (event, range) in crate::callouts::boxed(text, parse(text)) {
         let is_last_of_note = event == Event::End(TagEnd::FootnoteDefinition);
         is_in_note |= matches!(event, Event::Start(Tag::FootnoteDefinition(_)));
         let out = if is_in_note { &mut notes } else { &mut body };
@@ -38,6 +38,19 @@ pub(crate) fn events<'a>(text: &'a str, prefix: &str) -> Vec<Event<'a>> {
     }
     body.extend(notes);
     body
+}
+
+/// One line of Markdown as HTML, without a paragraph around it.
+pub(crate) fn inline(line: &str) -> String {
+    let events = events(line, "").into_iter().filter(|event| {
+        !matches!(
+            event,
+            Event::Start(Tag::Paragraph) | Event::End(TagEnd::Paragraph)
+        )
+    });
+    let mut html = String::new();
+    pulldown_cmark::html::push_html(&mut html, events);
+    html.replace('\n', " ")
 }
 
 /// The byte of each formula that stays text because it cannot be read, with the reason.

@@ -10,7 +10,6 @@ use crate::chapter;
 use crate::contents::{Contents, Source};
 use crate::course::Chapter;
 use crate::figures::escaped;
-use crate::syntax::front_matter::Field;
 
 /// The optional file with a course's routes.
 const ROUTES: &str = "_routes.txt";
@@ -30,19 +29,24 @@ pub(crate) struct Placement {
 }
 
 impl Placement {
-    /// Reads the head of a chapter. The error is about its line `needs`.
-    pub(crate) fn read(text: &str, contents: &Contents) -> Result<Self> {
+    /// Reads the head of a chapter. Each unknown chapter in `needs` adds to `wrong`.
+    pub(crate) fn read(text: &str, contents: &Contents, wrong: &mut Vec<chapter::Wrong>) -> Self {
         let value =
             |name| Some(chapter::field(text, name)?.text()).filter(|value| !value.is_empty());
-        let needs = chapter::field(text, "needs");
-        let needs = needs.iter().flat_map(Field::items);
-        Ok(Self {
+        let mut needs = Vec::new();
+        if let Some(field) = chapter::field(text, "needs") {
+            for word in field.items() {
+                match contents.find(word) {
+                    Ok(source) => needs.push(source.name.clone()),
+                    Err(error) => wrong.push((field.at, error.to_string())),
+                }
+            }
+        }
+        Self {
             short: value("short").as_deref().map(escaped),
-            needs: needs
-                .map(|word| Ok(contents.find(word)?.name.clone()))
-                .collect::<Result<_>>()?,
+            needs,
             cover: value("cover"),
-        })
+        }
     }
 }
 
@@ -55,8 +59,7 @@ pub(crate) fn relink<'a>(events: Vec<Event<'a>>, contents: &Contents) -> Vec<Eve
                 let (page, rest) =
                     dest_url.split_at(dest_url.find(['?', '#']).unwrap_or(dest_url.len()));
                 let page = percent_decode_str(page.trim_start_matches("./")).decode_utf8_lossy();
-                let is_file =
-                    |source: &Source| source.file.file_name().is_some_and(|name| *name == *page);
+                let is_file = |source: &Source| source.path == page;
                 let is_meant = |source: &&Source| {
                     is_file(source) || page.strip_suffix(".html") == Some(&source.name)
                 };
@@ -96,8 +99,12 @@ fn find(contents: &Contents, word: &str) -> Result<usize> {
     place.with_context(|| format!("`{name}` is no chapter of this course. Add it to _chapters.txt"))
 }
 
-/// The routes of a course.
-pub(crate) fn routes(contents: &Contents, read: Read<'_>) -> Result<Vec<Route>> {
+/// The routes of a course. Each wrong line adds to `mistakes`.
+pub(crate) fn routes(
+    contents: &Contents,
+    read: Read<'_>,
+    mistakes: &mut Vec<String>,
+) -> Result<Vec<Route>> {
     let path = contents.folder.join(ROUTES);
     let mut routes: Vec<Route> = Vec::new();
     if !path.exists() {
@@ -110,8 +117,10 @@ pub(crate) fn routes(contents: &Contents, read: Read<'_>) -> Result<Vec<Route>> 
             .map(str::trim),
     ) {
         if !line.is_empty() && !line.starts_with('#') {
-            let route = route(line, &routes, contents);
-            routes.push(route.with_context(|| format!("{}:{number}", path.display()))?);
+            match route(line, &routes, contents) {
+                Ok(route) => routes.push(route),
+                Err(error) => mistakes.push(format!("{}:{number}: {error:#}", path.display())),
+            }
         }
     }
     Ok(routes)

@@ -226,6 +226,7 @@ pub(super) fn lead(
     document: &Document,
     folder: &Path,
     is_chapter: bool,
+    contents: Option<&site::Contents>,
 ) -> Option<Mistake> {
     let target = decoded(&link.target);
     let (page, name) = target.text().split_once('#').unwrap_or((target.text(), ""));
@@ -243,6 +244,20 @@ pub(super) fn lead(
         let is_known = name.is_empty() || has_name(document, name);
         return (!is_known).then(|| Mistake::new(at, no_name(name, document)));
     }
+    let within = |text: &str, format| {
+        let other = (!name.is_empty()).then(|| Document::read(text, 0, format))?;
+        (!has_name(&other, name))
+            .then(|| Mistake::new(at, format!("In `{page}`: {}", no_name(name, &other))))
+    };
+    let mut sources = contents
+        .iter()
+        .flat_map(|contents| contents.chapters.iter().chain(&contents.left_out));
+    if let Some(source) = sources
+        .find(|source| !source.is_built_in && page.strip_suffix(".html") == Some(&source.name))
+        && !folder.join(page).exists()
+    {
+        return within(&source.text, Format::Markdown);
+    }
     let file = match file_of(page, folder, is_chapter) {
         Ok(file) => file?,
         Err(meant) => {
@@ -258,12 +273,7 @@ pub(super) fn lead(
     };
     let format = crate::document::format_of(file.to_str()?).filter(|_| !name.is_empty())?;
     let text = Decoded::from_path(&file, MAX_FILE_BYTES).ok()?.text;
-    let other = Document::read(&text, 0, format);
-    let is_known = has_name(&other, name);
-    (!is_known).then(|| {
-        let what = no_name(name, &other);
-        Mistake::new(at, format!("In `{page}`: {what}"))
-    })
+    within(&text, format)
 }
 
 /// The file that an address means. None if the page is built beside the chapters; an error with the page that was
@@ -317,7 +327,9 @@ fn file_in_course(page: &str, folder: &Path) -> Result<Option<std::path::PathBuf
     }
     // A course gets the files within its folder that a chapter links to.
     let is_within = page.split('/').all(|part| part != "..");
-    if file.is_file() && is_within && crate::document::format_of(page) != Some(Format::Markdown) {
+    let is_private = crate::document::format_of(page) == Some(Format::Markdown)
+        && page.split('/').any(|name| name.starts_with(['_', '.']));
+    if file.is_file() && is_within && !is_private {
         return Ok(Some(file));
     }
     // A link to a built-in chapter that the course leaves out becomes plain text.

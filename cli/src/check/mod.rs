@@ -13,6 +13,8 @@ mod trial;
 
 use std::path::Path;
 
+use quorumscope_site::Contents;
+
 use changes::Ran;
 pub(crate) use changes::Record;
 pub(crate) use trial::Trial;
@@ -95,9 +97,33 @@ pub(crate) fn check_page(file: &str, format: Format) -> Found {
         Ok((_, text)) => text,
         Err(error) => return unreadable(&error),
     };
-    let checked = page::check(Path::new(file), &text, format);
+    let checked = page::check(Path::new(file), &text, format, None);
+    placed(file, checked, |at| place_of(&text, at))
+}
+
+/// Checks each own page of a course, and names its file.
+pub(crate) fn check_pages(contents: &Contents) -> impl Iterator<Item = (String, Found)> {
+    let sources = contents.chapters.iter().chain(&contents.introduction);
+    sources
+        .filter(|source| !source.is_built_in)
+        .map(move |source| {
+            let file = source.file.display().to_string();
+            let checked = page::check(
+                &source.file,
+                &source.text,
+                Format::Markdown,
+                Some((contents, source)),
+            );
+            let mut found = placed(&file, checked, |at| source.place(at));
+            found.notes.splice(..0, source.warnings.iter().cloned());
+            (file, found)
+        })
+}
+
+/// Puts the file, the line and the column before each message.
+fn placed(file: &str, checked: page::Checked, place_of: impl Fn(usize) -> (usize, usize)) -> Found {
     let place = |at| {
-        let (line, column) = place_of(&text, at);
+        let (line, column) = place_of(at);
         format!("{file}:{line}:{column}")
     };
     let mut mistakes = checked.mistakes;

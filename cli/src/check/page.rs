@@ -5,7 +5,7 @@ use std::path::Path;
 
 use quorumscope_core::history::Player;
 use quorumscope_core::script::nearest;
-use quorumscope_site as site;
+use quorumscope_site::{self as site, Contents, Source};
 
 use super::changes::Ran;
 use super::condition::sentence;
@@ -14,7 +14,7 @@ use super::link::{self, Moments};
 use super::number;
 use super::question::{self, Judged};
 use crate::document::passage::Passage;
-use crate::document::{Document, Format, Mistake, chapter};
+use crate::document::{Document, Format, Mistake, chapter, place_of};
 use crate::source::{Decoded, MAX_FILE_BYTES};
 
 /// What was found on a page.
@@ -28,31 +28,51 @@ pub(super) struct Checked {
     pub(super) ran: Vec<(usize, String, Ran)>,
 }
 
-/// Checks the page in `file`.
-pub(super) fn check(file: &Path, text: &str, format: Format) -> Checked {
-    let folder = match file.parent() {
-        Some(folder) if !folder.as_os_str().is_empty() => folder,
-        _ => Path::new("."),
-    };
+/// Checks the page in `file`, alone or as a page of its course.
+pub(super) fn check(
+    file: &Path,
+    text: &str,
+    format: Format,
+    course: Option<(&Contents, &Source)>,
+) -> Checked {
+    let (contents, source) = course.unzip();
+    let parent = file
+        .parent()
+        .filter(|folder| !folder.as_os_str().is_empty());
+    let folder = contents
+        .map(|contents| &*contents.folder)
+        .or(parent)
+        .unwrap_or(Path::new("."));
     // The first page is built like a chapter, but needs no head. Other files beside the chapters are not built.
     let is_first_page = file
         .file_name()
         .is_some_and(|name| name == site::INTRODUCTION);
     let is_chapter = format == Format::Markdown
-        && (has_head(text) || ((is_first_page || site::is_chapter(file)) && is_course(folder)));
+        && (course.is_some()
+            || chapter::has_own_fields(text)
+            || ((is_first_page || site::is_chapter(file)) && is_course(folder)));
     let (mut mistakes, mut warnings) = (Vec::new(), Vec::new());
+    // These flaws do not concern a figure.
+    let mut flaws = Vec::new();
     let mut from = 0;
     if is_chapter {
-        let head;
-        (head, from) = chapter::read(text);
+        from = chapter::read(text).1;
         let placed = |(at, what)| Mistake::new(at, what);
         if !is_first_page {
-            mistakes.extend(head.err().unwrap_or_default().into_iter().map(placed));
+            flaws.extend(chapter::read_given(text).1.into_iter().map(placed));
             warnings.extend(chapter::typing_mistakes(text).into_iter().map(placed));
         }
-        let missing = site::missing_files(&text[from..], folder).into_iter();
-        let wrong = missing.chain(site::workshop_mistakes(&text[from..]));
-        mistakes.extend(wrong.map(|(at, what)| Mistake::new(from + at, what)));
+        let in_body = |(at, what)| Mistake::new(from + at, what);
+        flaws.extend(
+            site::missing_files(&text[from..], folder)
+                .into_iter()
+                .map(in_body),
+        );
+        mistakes.extend(
+            site::workshop_mistakes(&text[from..])
+                .into_iter()
+                .map(in_body),
+        );
         warnings.extend(
             site::unreadable_formulas(&text[from..])
                 .into_iter()
@@ -69,8 +89,15 @@ pub(super) fn check(file: &Path, text: &str, format: Format) -> Checked {
     }
     let (document, ignored) = Document::read_with_warnings(&text[from..], from, format);
     warnings.extend(ignored);
-    mistakes.extend(document.mistakes.iter().cloned());
-    mistakes.extend(repeated_names(&document, text));
+    let is_note = source.is_some_and(|source| source.is_note);
+    let is_prose = is_note && document.figures.is_empty() && document.questions.is_empty();
+    let of_page = if is_prose { &mut flaws } else { &mut mistakes };
+    of_page.extend(document.mistakes.iter().cloned());
+    of_page.extend(repeated_names(&document, |at| {
+        source
+            .map_or_else(|| place_of(text, at), |source| source.place(at))
+            .0
+    }));
     let mut runs = Vec::new();
     let mut remarks = Remarks {
         warnings,
@@ -83,7 +110,7 @@ pub(super) fn check(file: &Path, text: &str, format: Format) -> Checked {
     let notes = judged.iter().flat_map(|(_, judged)| judged.notes());
     remarks.warnings.extend(command_warnings(&document, &runs));
     remarks.warnings.extend(cancelling_tasks(&document, &runs));
-    let notes = remarks.warnings.into_iter().chain(notes).collect();
+    let mut notes: Vec<_> = remarks.warnings.into_iter().chain(notes).collect();
     let ran = record(&document, &runs, &judged);
     let moments = runs.iter().enumerate().map(|(place, runs)| {
         let own = judged.extract_if(.., |(figure, _)| *figure == place);
@@ -91,7 +118,28 @@ pub(super) fn check(file: &Path, text: &str, format: Format) -> Checked {
         Some(Moments::new(&runs.as_ref()?.start, own))
     });
     let moments = moments.collect();
-    follow_links(&document, moments, folder, is_chapter, &mut mistakes);
+    // In prose, `#fn:1` is an anchor and no command.
+    let leading = document
+        .links
+        .iter()
+        .filter(|one| is_prose || link::act_of(one).is_none());
+    flaws
+        .extend(leading.filter_map(|one| link::lead(one, &document, folder, is_chapter, contents)));
+    if !is_prose {
+        follow_links(&document, moments, is_chapter, &mut mistakes);
+    }
+    // The site that a note was written for has built it with these flaws, too.
+    if is_note {
+        flaws.sort();
+        flaws.dedup();
+        notes.extend(
+            flaws
+                .into_iter()
+                .map(|flaw| Mistake::new(flaw.at, format!("warning: {}", flaw.what))),
+        );
+    } else {
+        mistakes.extend(flaws);
+    }
     Checked {
         mistakes,
         notices: remarks.notices,
@@ -188,29 +236,23 @@ fn record(
     ran.collect()
 }
 
-/// Whether a text begins with the head of a chapter. Other site generators have heads with a title, too.
-fn has_head(text: &str) -> bool {
-    let mut fields = chapter::fields(text).into_iter();
-    fields.any(|field| matches!(&*field.name, "part" | "minutes" | "question"))
-}
-
 /// Whether a folder lists chapters, or has a page with a chapter's head.
 fn is_course(folder: &Path) -> bool {
     let files = site::chapter_files(folder).unwrap_or_default();
     let mut pages = files
         .iter()
         .filter_map(|file| Decoded::from_path(file, MAX_FILE_BYTES).ok());
-    folder.join(site::LIST).exists() || pages.any(|page| has_head(&page.text))
+    folder.join(site::LIST).exists() || pages.any(|page| chapter::has_own_fields(&page.text))
 }
 
 /// Links and questions find the first of two elements with the same name only.
-fn repeated_names(document: &Document, text: &str) -> Vec<Mistake> {
+fn repeated_names(document: &Document, line_of: impl Fn(usize) -> usize) -> Vec<Mistake> {
     let mut first: HashMap<&str, usize> = HashMap::new();
     let mut repeated = Vec::new();
     for name in &document.names {
         if let Some(at) = first.insert(name.text(), name.start()) {
             first.insert(name.text(), at);
-            let (line, _) = crate::document::place_of(text, at);
+            let line = line_of(at);
             let what = format!(
                 "The id `{}` is taken: line {line} has it, too. Choose another one.",
                 name.text()
@@ -265,13 +307,11 @@ fn judge_questions(
 fn follow_links(
     document: &Document,
     mut moments: Vec<Option<Moments>>,
-    folder: &Path,
     is_chapter: bool,
     mistakes: &mut Vec<Mistake>,
 ) {
     for one in &document.links {
         let Some(act) = link::act_of(one) else {
-            mistakes.extend(link::lead(one, document, folder, is_chapter));
             continue;
         };
         let figure = document.figure_for(one.at, Some(act.name.text()));

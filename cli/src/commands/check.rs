@@ -2,9 +2,11 @@
 
 use std::path::{Path, PathBuf};
 
-use crate::check::{Found, Record, check_page, check_script, unreadable};
+use quorumscope_site::{Contents, Draw, Files};
+
+use crate::check::{Found, Record, check_page, check_pages, check_script, unreadable};
 use crate::document::format_of;
-use crate::grading::assignment;
+use crate::grading::assignment::{self, Assignment};
 use crate::{Verdict, course, print_line};
 
 #[derive(clap::Args, Debug)]
@@ -24,7 +26,7 @@ pub(crate) fn check(task: &Check) -> Result<Verdict, String> {
     let saved = task.against.as_deref().map(Record::read).transpose()?;
     let mut record = Record::new();
     let mut worst = Verdict::Held;
-    for (file, mut found) in task.files.iter().flat_map(|file| check_path(file)) {
+    let mut report = |file: &str, mut found: Found| {
         for (place, name, ran) in std::mem::take(&mut found.ran) {
             let differs = saved
                 .as_ref()
@@ -35,21 +37,11 @@ pub(crate) fn check(task: &Check) -> Result<Verdict, String> {
             }
             record.add(name, ran);
         }
-        let word = if found.verdict == Verdict::Held {
-            "ok"
-        } else {
-            "failed"
-        };
-        print_line(&format!("{word:<6}  {file}"));
-        for line in found
-            .notices
-            .iter()
-            .chain(&found.complaints)
-            .chain(&found.notes)
-        {
-            print_line(&format!("        {line}"));
-        }
+        print(file, &found);
         worst = worst.max(found.verdict);
+    };
+    for file in &task.files {
+        check_path(file, &mut report);
     }
     if let Some(file) = &task.save {
         record.write(file)?;
@@ -57,28 +49,61 @@ pub(crate) fn check(task: &Check) -> Result<Verdict, String> {
     Ok(worst)
 }
 
-/// Checks a file, or each page of a course folder and then the whole, one after the other.
-fn check_path(path: &str) -> Box<dyn Iterator<Item = (String, Found)> + '_> {
-    let check_file = |file: String| {
-        let found =
-            format_of(&file).map_or_else(|| check_script(&file), |how| check_page(&file, how));
-        (file, found)
+pub(super) fn print(file: &str, found: &Found) {
+    let word = if found.verdict == Verdict::Held {
+        "ok"
+    } else {
+        "failed"
     };
-    if !Path::new(path).is_dir() {
-        let (file, mut found) = check_file(path.to_owned());
-        found.notes.extend(assignment::notes_of(Path::new(path)));
-        return Box::new(std::iter::once((file, found)));
+    print_line(&format!("{word:<6}  {file}"));
+    for line in found
+        .notices
+        .iter()
+        .chain(&found.complaints)
+        .chain(&found.notes)
+    {
+        print_line(&format!("        {line}"));
     }
-    let contents = course::contents(Path::new(path));
-    let pages = contents.as_ref().map(course::pages).unwrap_or_default();
-    let whole = std::iter::once_with(move || {
-        let built = contents
-            .and_then(|mut contents| assignment::build_course(&mut contents, &|_| Ok(Vec::new())));
-        let mut found = unreadable(built.as_ref().err().map_or("", String::as_str));
-        if built.is_ok() {
-            found.verdict = Verdict::Held;
-        }
-        (path.to_owned(), found)
-    });
-    Box::new(pages.into_iter().map(check_file).chain(whole))
+}
+
+/// Checks a file, or each page of a course folder and then the whole, one after the other.
+fn check_path(path: &str, report: &mut dyn FnMut(&str, Found)) {
+    if !Path::new(path).is_dir() {
+        let mut found =
+            format_of(path).map_or_else(|| check_script(path), |how| check_page(path, how));
+        found.notes.extend(assignment::notes_of(Path::new(path)));
+        return report(path, found);
+    }
+    let built = check_and_build(Path::new(path), &|_| Ok(Vec::new()), report);
+    let mut found = unreadable(built.as_ref().err().map_or("", String::as_str));
+    if built.is_ok() {
+        found.verdict = Verdict::Held;
+    }
+    report(path, found);
+}
+
+/// Reports on each page of a course, and builds it. The error has all mistakes that stop the build.
+pub(super) fn check_and_build(
+    folder: &Path,
+    draw: Draw<'_>,
+    report: &mut dyn FnMut(&str, Found),
+) -> Result<(Contents, Files), String> {
+    let mut contents = course::survey(folder)?;
+    for (file, found) in check_pages(&contents) {
+        report(&file, found);
+    }
+    let first = match assignment::build_course(&mut contents, draw) {
+        Ok(files) => return Ok((contents, files)),
+        Err(error) => error,
+    };
+    let sheets = contents
+        .chapters
+        .iter()
+        .filter_map(|source| Assignment::of(source, &contents).err());
+    let pages = contents
+        .build(&course::read, &|_| Ok(Vec::new()))
+        .err()
+        .map(|error| format!("{error:#}"));
+    let others = sheets.chain(pages).filter(|error| !first.contains(error));
+    Err(others.fold(first.clone(), |all, error| format!("{all}\n{error}")))
 }

@@ -15,9 +15,10 @@ use std::path::Path;
 pub use html::Attribute;
 use html::Token;
 use passage::Passage;
+pub(crate) use passage::place_of;
 use question::Question;
 use quorumscope_core::script::{FORMS, is_invisible, nearest};
-use syntax::markdown::LANGUAGE;
+use syntax::markdown::{ENDINGS, LANGUAGE};
 pub(crate) use syntax::typography;
 pub use syntax::{block, chapter, passage};
 
@@ -172,7 +173,8 @@ impl Document {
         rest: &mut VecDeque<Token>,
     ) {
         self.names.extend(html::find(&attributes, "id").cloned());
-        if let Some(heading) = html::find(&attributes, "data-heading") {
+        let anchor = html::find(&attributes, "name").filter(|_| name == "a");
+        if let Some(heading) = html::find(&attributes, "data-heading").or(anchor) {
             self.headings.push(heading.text().to_owned());
         }
         if name == "quorum-scope" {
@@ -417,16 +419,8 @@ fn take_content(element: &str, rest: &mut VecDeque<Token>) -> VecDeque<Token> {
 pub(crate) fn format_of(file: &str) -> Option<Format> {
     let ending = Path::new(file).extension()?.to_str()?;
     match ending.to_ascii_lowercase().as_str() {
-        "md" | "markdown" | "mdown" | "mkd" | "mdx" | "qmd" | "rmd" => Some(Format::Markdown),
+        ending if ENDINGS.contains(&ending) => Some(Format::Markdown),
         "html" | "htm" | "xhtml" => Some(Format::Html),
         _ => None,
     }
-}
-
-/// Line and column of a byte of a text, both from 1, the column in characters. A byte-order mark is none.
-pub(crate) fn place_of(text: &str, at: usize) -> (usize, usize) {
-    let before = &text[..text.floor_char_boundary(at)];
-    let start = before.rfind('\n').map_or(0, |end| end + 1);
-    let letters = before[start..].chars().filter(|c| *c != '\u{feff}');
-    (before.matches('\n').count() + 1, letters.count() + 1)
 }

@@ -98,8 +98,8 @@ fn a_mistake_is_named_and_only_one_that_loses_a_page_stops_the_build() {
     for (files, words, expected) in [
         (&[("notes.txt", "")][..], "lectures has no chapters", 2),
         (
-            &[("1-a.md", "# No head")],
-            "1-a.md:1: A chapter begins with its head",
+            &[("1-a.md", "---\nminutes: few\n---")],
+            "1-a.md:2: The minutes are a whole number",
             2,
         ),
         (&[("1-a.md", &wrong_figure)], "1-a.md:12:1:", 1),
@@ -258,10 +258,17 @@ fn a_served_chapter_follows_its_file() {
     ] {
         assert!(get(path).starts_with("HTTP/1.0 404"), "{path}");
     }
-    fs::write(folder.join("lectures/2-b.md"), "No head").unwrap();
-    assert!(get("/a.html").contains("2-b.md:1: A chapter begins"));
-    fs::write(folder.join("lectures/2-b.md"), chapter("Second", "")).unwrap();
-    assert!(get("/a.html").contains("Next: Second"));
+let status = || {
+let answer = get("/quorumscope-preview.json");
+serde_json::from_str::<serde_json::Value>(answer.lines().last().unwrap()).unwrap()
+};
+let first = status()["version"].clone();
+fs::write(folder.join("lectures/2-b.md"), "---\nminutes: few\n---").unwrap();
+assert!(status()["error"].to_string().contains("2-b.md:2: The minutes"));
+assert!(get("/a.html").contains(&format!("data-version={first}")));
+fs::write(folder.join("lectures/2-b.md"), chapter("Second", "")).unwrap();
+assert!(status()["version"] != first && status()["error"] == "");
+assert!(get("/a.html").contains("Next: Second"));
 }
 
 #[test]

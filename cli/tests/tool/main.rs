@@ -7,6 +7,7 @@ mod grade;
 mod homework;
 mod lecture;
 mod lecturers;
+mod notes;
 mod own_course;
 mod pages;
 mod path;

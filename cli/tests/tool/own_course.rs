@@ -14,7 +14,7 @@ pub(crate) fn tool(folder: &Path, arguments: &str) -> (String, i32) {
 
 /// Builds the site, and asserts that `check` has the same exit code.
 #[track_caller]
-fn built(folder: &Path, code: i32) -> String {
+pub(crate) fn built(folder: &Path, code: i32) -> String {
     let (said, found) = build(folder);
     assert_eq!(found, Some(code), "{said}");
     assert_eq!(tool(folder, "check lectures").1, code, "{said}");

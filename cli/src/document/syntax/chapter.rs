@@ -5,9 +5,9 @@ use std::ops::Range;
 use super::front_matter::{self, Field};
 
 /// The fields that mean something here. All others are ignored.
-const FIELDS: [&str; 11] = [
+const FIELDS: [&str; 13] = [
     "title", "part", "minutes", "question", "short", "needs", "cover", "hand-in", "from", "draw",
-    "seeds",
+    "seeds", "lang", "glossary",
 ];
 
 /// What a chapter says of itself.
@@ -26,12 +26,37 @@ pub struct Head {
 /// Something wrong in a head: the byte at which it stands, and what is wrong.
 pub type Wrong = (usize, String);
 
-/// Reads the head of a chapter. The second value is the byte at which the text of the chapter begins.
+/// Reads a head that must have all four fields. The second value is the byte at which the text of the chapter begins.
 pub fn read(text: &str) -> (Result<Head, Vec<Wrong>>, usize) {
-    let Some((lines, length)) = extent(text) else {
+    let Some((_, length)) = extent(text) else {
         let what = "A chapter begins with its head: a line `---`, then `title: …`, `part: …`, `minutes: …` and `question: …`, then a line `---`.";
         return (Err(vec![(0, what.to_owned())]), 0);
     };
+    let (head, mut wrong) = read_given(text);
+    for (name, is_missing) in [
+        ("title", head.title.is_empty()),
+        ("part", head.part.is_empty()),
+        ("minutes", head.minutes == 0),
+        ("question", head.question.is_empty()),
+    ] {
+        if is_missing {
+            wrong.push((
+                0,
+                format!("The head of the chapter has no {name}. Add a line `{name}: …`."),
+            ));
+        }
+    }
+    let read = if wrong.is_empty() {
+        Ok(head)
+    } else {
+        Err(wrong)
+    };
+    (read, length)
+}
+
+/// The fields that a head gives, and what is wrong with them. The others stay empty.
+pub(crate) fn read_given(text: &str) -> (Head, Vec<Wrong>) {
+    let (lines, length) = extent(text).unwrap_or_default();
     let (fields, unreadable) = front_matter::fields(&text[lines.clone()], lines.start);
     let what = "This line of the head is no YAML. Write `name: value`.";
     let mut wrong: Vec<_> = unreadable
@@ -59,25 +84,14 @@ pub fn read(text: &str) -> (Result<Head, Vec<Wrong>>, usize) {
             _ => {}
         }
     }
-    for (name, is_missing) in [
-        ("title", head.title.is_empty()),
-        ("part", head.part.is_empty()),
-        ("minutes", head.minutes == 0),
-        ("question", head.question.is_empty()),
-    ] {
-        if is_missing {
-            wrong.push((
-                0,
-                format!("The head of the chapter has no {name}. Add a line `{name}: …`."),
-            ));
-        }
-    }
-    let read = if wrong.is_empty() {
-        Ok(head)
-    } else {
-        Err(wrong)
-    };
-    (read, length)
+    (head, wrong)
+}
+
+/// Whether a text begins with the head of a chapter. Other site generators have heads with a title, too.
+pub(crate) fn has_own_fields(text: &str) -> bool {
+    fields(text)
+        .iter()
+        .any(|field| matches!(&*field.name, "part" | "minutes" | "question"))
 }
 
 /// The last field of this name in the head of a text.

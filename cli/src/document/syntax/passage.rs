@@ -115,3 +115,11 @@ impl Passage {
         line.origin(before.map_or(line.text.len(), |(at, _)| at))
     }
 }
+
+/// Line and column of a byte of a text, both from 1, the column in characters. A byte-order mark is none.
+pub(crate) fn place_of(text: &str, at: usize) -> (usize, usize) {
+    let before = &text[..text.floor_char_boundary(at)];
+    let start = before.rfind('\n').map_or(0, |end| end + 1);
+    let letters = before[start..].chars().filter(|c| *c != '\u{feff}');
+    (before.matches('\n').count() + 1, letters.count() + 1)
+}

@@ -1,24 +1,23 @@
 //! `quorumscope course`: serves or writes this project's course, or a lecturer's own chapters.
 
-use std::fs;
+mod preview;
+
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
-use std::time::SystemTime;
 
 use quorumscope_gateway::control::Server;
 use quorumscope_site::{self as site, Files, Picture, Wanted};
 
-use super::check::{self, Check};
+use super::check;
 use crate::built_page::{self, Page};
-use crate::course::{contents, pages};
-use crate::grading::assignment::build_course;
 use crate::{Verdict, print_line};
+use preview::Preview;
 
 const MANUAL: &str = "manual/index.html";
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct Course {
-    /// A folder with your own chapters in Markdown. Without it, the course of QuorumScope.
+    /// A folder with your own chapters or notes in Markdown. Without it, the course of QuorumScope.
     folder: Option<PathBuf>,
     /// Write the site into this folder, instead of serving it.
     #[arg(short, long, value_name = "FOLDER")]
@@ -45,10 +44,11 @@ pub(crate) fn course(task: &Course) -> Result<Verdict, String> {
             );
         }
     }
-    let own = task.folder.as_deref().map(Own::build).transpose()?;
     let Some(output) = &task.output else {
-        return serve(page, own, task.port);
+        let preview = task.folder.as_deref().map(Preview::open).transpose()?;
+        return serve(page, preview, task.port);
     };
+    let own = task.folder.as_deref().map(Own::build).transpose()?;
     if own.as_ref().is_some_and(|own| !own.has_assignments) {
         page.retain(|path, _| site::is_shared(path));
     }
@@ -63,7 +63,7 @@ pub(crate) fn course(task: &Course) -> Result<Verdict, String> {
     Ok(verdict)
 }
 
-fn serve(page: Page, own: Option<Own>, port: Option<u16>) -> Result<Verdict, String> {
+fn serve(page: Page, preview: Option<Preview>, port: Option<u16>) -> Result<Verdict, String> {
     let server =
         Server::bind(port).map_err(|error| format!("{error} Choose another with --port."))?;
     print_line(&format!(
@@ -73,16 +73,15 @@ fn serve(page: Page, own: Option<Own>, port: Option<u16>) -> Result<Verdict, Str
     if page.contains_key(MANUAL) {
         print_line(&format!("The manual is at {}{MANUAL}", server.address()));
     }
-    let own = own.map(Mutex::new);
+    let preview = preview.map(Mutex::new);
     let find = move |path: &str| {
-        if let Some(own) = &own {
-            let mut own = own.lock().unwrap_or_else(PoisonError::into_inner);
-            own.refresh().inspect_err(|error| eprintln!("{error}"))?;
-            if let Some(file) = own.files.get(path) {
-                return Ok(Some(file.clone()));
-            }
-        }
-        Ok(built_page::get(&page, path))
+        let own = preview.as_ref().and_then(|preview| {
+            preview
+                .lock()
+                .unwrap_or_else(PoisonError::into_inner)
+                .get(path)
+        });
+        Ok(own.or_else(|| built_page::get(&page, path)))
     };
     server.run(find, None).map_err(|error| error.to_string())?;
     Ok(Verdict::Held)
@@ -90,27 +89,22 @@ fn serve(page: Page, own: Option<Own>, port: Option<u16>) -> Result<Verdict, Str
 
 /// A lecturer's chapters, as they were last built.
 struct Own {
-    folder: PathBuf,
     files: Files,
     /// What `check` has found.
     verdict: Verdict,
     has_assignments: bool,
-    stamps: Vec<Option<SystemTime>>,
 }
 
 impl Own {
     /// Checks and builds the chapters. A figure with a mistake does not stop the build, because its page shows the mistake.
     fn build(folder: &Path) -> Result<Self, String> {
-        let mut contents = contents(folder)?;
-        let verdict = check::check(&Check {
-            files: pages(&contents),
-            save: None,
-            against: None,
-        })?;
-        let files = build_course(&mut contents, &|wanted| Ok(draw(wanted)))?;
+        let mut verdict = Verdict::Held;
+        let (contents, files) =
+            check::check_and_build(folder, &|wanted| Ok(draw(wanted)), &mut |file, found| {
+                check::print(file, &found);
+                verdict = verdict.max(found.verdict);
+            })?;
         Ok(Self {
-            folder: folder.to_owned(),
-            stamps: stamps(folder, &files),
             files,
             verdict,
             has_assignments: contents
@@ -119,24 +113,6 @@ impl Own {
                 .any(|source| source.assignment.is_some()),
         })
     }
-
-    /// Builds the chapters again if a file has changed.
-    fn refresh(&mut self) -> Result<(), String> {
-        if stamps(&self.folder, &self.files) != self.stamps {
-            *self = Self::build(&self.folder)?;
-        }
-        Ok(())
-    }
-}
-
-/// When each source of a site was last changed.
-fn stamps(folder: &Path, files: &Files) -> Vec<Option<SystemTime>> {
-    let entries = fs::read_dir(folder).into_iter().flatten().flatten();
-    let attached = files.keys().map(|name| folder.join(name));
-    let paths = entries.map(|entry| entry.path()).chain(attached);
-    paths
-        .map(|path| fs::metadata(path).ok()?.modified().ok())
-        .collect()
 }
 
 #[cfg(feature = "picture")]
