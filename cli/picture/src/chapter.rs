@@ -1,13 +1,11 @@
 //! The still pictures in the pages of a course, which are light or dark as their reader wants.
 
-use quorumscope_site::{Picture, Wanted};
+use quorumscope_site::{PHONE_EXTRA, Picture, Wanted};
 
 use crate::{Colours, Paper, Problem, draw, open, parts};
 
 /// How wide a figure is on a desk and on a phone, in pixels.
 const WIDTHS: [f64; 2] = [760.0, 350.0];
-/// How much higher a figure with the clients is on a phone, as in `page.css`.
-const PHONE_EXTRA: f64 = 110.0;
 /// As many sentences does a figure show of its state.
 const SENTENCES: usize = 2;
 

@@ -1,13 +1,14 @@
 //! Which chapters a course has.
 
+mod files;
+
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result, bail, ensure};
 
-use crate::addresses::Addresses;
 use crate::assignment::Assignment;
 use crate::chapter::{self, Head};
-use crate::folder::{Folder, MAX_FILES, markdown_stem, page_path};
+use crate::folder::{Folder, markdown_stem};
 use crate::syntax::front_matter::Field;
 use crate::syntax::passage::Passage;
 use crate::{notes, order};
@@ -182,107 +183,6 @@ impl Contents {
             );
         }
         Ok(contents)
-    }
-
-    /// Reads the first page, and all other Markdown into `left_out`.
-    ///
-    /// Returns whether the course is *flat*: each chapter at its top has a whole head. Earlier releases built only such
-    /// courses, and promised that their subfolders and their README stay private.
-    fn read_files(
-        &mut self,
-        folder: &Folder,
-        read: &dyn Fn(&Path) -> Result<String, String>,
-    ) -> Result<bool> {
-        let mut addresses = Addresses::new();
-        for (name, former_name, file) in addresses.of_top(&self.folder, self.built_in)? {
-            let Ok(text) = read(&file).map_err(|error| self.mistakes.push(error)) else {
-                continue;
-            };
-            let path = file.file_name().unwrap_or_default().to_string_lossy();
-            let mut source = Source::new(name, file.clone(), &path, text);
-            match former_name.filter(|_| source.has_whole_head()) {
-                // The links that students have handed in hold an assignment's address.
-                Some(name) if chapter::field(&source.text, "hand-in").is_some() => {
-                    source.name = name
-                }
-                name => source.former_name = name,
-            }
-            self.left_out.push(source);
-        }
-        let is_flat = self.left_out.iter().all(Source::has_whole_head)
-            && (!self.left_out.is_empty() || self.folder.join(LIST).exists());
-        let first_pages = folder.notes().filter(|path| {
-            *path == INTRODUCTION
-                || (!is_flat && page_path(path).is_empty() && folder.notes().count() > 1)
-        });
-        let first_page = first_pages.min_by_key(|path| path.to_lowercase());
-        for path in folder.notes() {
-            let (file, page) = (self.folder.join(path), page_path(path));
-            let is_first_page = first_page == Some(path);
-            let is_spare = page.is_empty() && !is_first_page && (is_flat || first_page.is_some());
-            if is_spare || (!path.contains('/') && crate::is_chapter(&file)) {
-                continue;
-            }
-            match read(&file) {
-                Ok(text) if is_first_page => {
-                    let source = Source::new("index".to_owned(), file, path, text);
-                    self.introduction = Some(Source {
-                        is_note: !is_flat,
-                        ..source
-                    });
-                }
-                Ok(text) => {
-                    let name = addresses.take_plain(if page.is_empty() { "notes" } else { page });
-                    self.left_out.push(Source::new(name, file, path, text));
-                }
-                Err(error) if is_first_page => self.mistakes.push(error),
-                Err(error) => self
-                    .remarks
-                    .push(format!("warning: a file gets no page. {error}")),
-            }
-        }
-        if folder.files.len() >= MAX_FILES {
-            self.remarks.push(format!(
-                "{}: warning: only the first {MAX_FILES} files of the subfolders are read",
-                self.folder.display()
-            ));
-        }
-        Ok(is_flat)
-    }
-
-    /// Gives a page to each own chapter that the list has not taken, or says why it gets none.
-    fn admit(&mut self, folder: &Folder, has_list: bool, is_flat: bool) {
-        for source in std::mem::take(&mut self.left_out) {
-            let objection = if has_list {
-                Some("_chapters.txt does not list it")
-            } else if is_flat {
-                (source.path.contains('/') || !source.has_whole_head()).then_some(
-                    "the chapters `*.md` at the top all have whole heads, and such a course keeps its other files private. To publish it, list the chapters in _chapters.txt",
-                )
-            } else {
-                folder.objection(&source.path, &source.text)
-            };
-            match (objection, source.draft_mark().filter(|_| !is_flat)) {
-                _ if source.is_built_in => {}
-                (Some(why), _) => self.remarks.push(format!(
-                    "{}: note: this chapter gets no page, because {why}",
-                    source.file.display()
-                )),
-                (None, Some(at)) => self.remarks.push(
-                    source.message(at, "warning: this chapter is a draft, so it gets no page"),
-                ),
-                (None, None) => {
-                    self.chapters.push(source);
-                    continue;
-                }
-            }
-            self.left_out.push(source);
-        }
-        for source in self.chapters.iter().chain(&self.introduction) {
-            let what = "warning: this page is marked as a draft, but it is published. To keep it private, put `_` before its file's name";
-            self.remarks
-                .extend(source.draft_mark().map(|at| source.message(at, what)));
-        }
     }
 
     /// Takes the chapters that a list names.

@@ -19,6 +19,8 @@ const STATE: f64 = 74.0;
 
 /// The height of a part's picture on the map, which is as wide as a figure on a phone.
 const COVER: f64 = 250.0;
+/// How much higher a figure with the clients is on a phone, as in `page.css`.
+pub const PHONE_EXTRA: f64 = 110.0;
 
 /// A fenced block `quorumscope`, taken apart as the element does it.
 pub(crate) struct Block {
@@ -257,7 +259,13 @@ pub(crate) fn html(
         .iter()
         .map(|block| block.filter(|block| !block.wanted().is_empty()));
     let small = covers.clone().flatten().map(|block| Wanted {
-        height: COVER,
+        // A card cannot grow as a phone's page does, so a higher picture would shrink.
+        height: COVER
+            - if block.shows("clients") {
+                PHONE_EXTRA
+            } else {
+                0.0
+            },
         ..block.wanted().swap_remove(0)
     });
     wanted.extend(small);

@@ -49,7 +49,7 @@ pub use assignment::{Assignment, Exercise, Variant};
 pub use colours::lower_css;
 pub use contents::{BuiltIn, Contents, INTRODUCTION, LIST, Source, built_in_chapters};
 pub use course::build;
-pub use figures::{Draw, Picture, Wanted};
+pub use figures::{Draw, PHONE_EXTRA, Picture, Wanted};
 pub use folder::files_below;
 pub use links::missing_files;
 pub use manual::manual;

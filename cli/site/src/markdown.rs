@@ -14,6 +14,16 @@ use crate::syntax::markdown::{OPTIONS, code, language};
 const MAX_FORMULA_BYTES: usize = 1_000;
 const STACK_BYTES: usize = 64 << 20;
 
+/// Common commands of LaTeX that the converter lacks, each with one that it has.
+const SYNONYMS: [(&str, &str); 6] = [
+    (r"\mbox", r"\text"),
+    (r"\hbox", r"\text"),
+    (r"\dotsc", r"\ldots"),
+    (r"\dotsb", r"\cdots"),
+    (r"\dotsm", r"\cdots"),
+    ("{eqnarray", "{align"),
+];
+
 /// The events of a text, with its footnotes at the end. `prefix` keeps their ids apart from others in the page.
 pub(crate) fn events<'a>(text: &'a str, prefix: &str) -> Vec<Event<'a>> {
     let (mut body, mut notes) = (Vec::new(), Vec::new());
@@ -28,6 +38,14 @@ pub(crate) fn events<'a>(text: &'a str, prefix: &str) -> Vec<Event<'a>> {
                 Ok(mathml) => Event::InlineHtml(mathml.into()),
                 Err(_) => Event::Text(text[range].into()),
             },
+            // The parser's own box has no name for screen readers.
+            Event::TaskListMarker(is_done) => {
+                let checked = if is_done { " checked" } else { "" };
+                Event::InlineHtml(
+                    format!("<input type=\"checkbox\" aria-label=\"Done\" disabled{checked}> ")
+                        .into(),
+                )
+            }
             Event::FootnoteReference(name) => Event::FootnoteReference(note(name)),
             Event::Start(Tag::FootnoteDefinition(name)) => {
                 Event::Start(Tag::FootnoteDefinition(note(name)))
@@ -82,8 +100,9 @@ pub(crate) fn parse(text: &str) -> Vec<(Event<'_>, Range<usize>)> {
                 event = Event::Text("~".into());
             }
             // As in Pandoc, `$5-$10` is no formula. Nor are `5$/h or 6$/h` and `$HOME/$USER`.
-            Event::InlineMath(_)
-                if ends_price || next.is_ascii_digit() || next.is_ascii_uppercase() =>
+            Event::InlineMath(latex)
+                if !latex.starts_with('\\')
+                    && (ends_price || next.is_ascii_digit() || next.is_ascii_uppercase()) =>
             {
                 event = Event::Text(text[range.clone()].into());
             }
@@ -120,6 +139,11 @@ fn mathml(formula: &Event<'_>) -> Result<String, String> {
     if latex.len() > MAX_FORMULA_BYTES {
         return Err(format!("it has more than {MAX_FORMULA_BYTES} bytes"));
     }
+    let latex = &SYNONYMS
+        .iter()
+        .fold(latex.to_owned(), |latex, (lacking, known)| {
+            latex.replace(lacking, known)
+        });
     let convert = || {
         let converter = LatexToMathML::new(MathCoreConfig::default()).expect("there are no macros");
         let converted = converter.convert_with_local_state(latex, display);

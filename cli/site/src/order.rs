@@ -79,9 +79,10 @@ pub(crate) fn arrange(chapters: &mut [Source], folder: &Folder) {
             };
             let rank = ranks.get(level);
             let has_number = name.starts_with(|first: char| first.is_ascii_digit());
+            // Loose files precede folders, unless numbers put both into one sequence.
             let by_name = (
                 !has_number,
-                is_part && !has_number,
+                is_part && !name.contains(|letter: char| letter.is_ascii_digit()),
                 runs(name),
                 name.to_owned(),
             );

@@ -32,7 +32,11 @@ pub(super) fn to_html(text: &str, from: usize, mistakes: &mut Vec<Mistake>) -> P
     for (event, range) in parser(text).into_offset_iter() {
         let written = &text[range.clone()];
         match event {
-            Event::Start(Tag::CodeBlock(CodeBlockKind::Fenced(_))) if !is_closed(written) => {
+            // The end of a quotation or of a list item closes ordinary code, too.
+            Event::Start(Tag::CodeBlock(CodeBlockKind::Fenced(_)))
+                if !is_closed(written)
+                    && (written.contains("quorum") || text[range.end..].trim().is_empty()) =>
+            {
                 mistakes.push(Mistake::new(
                     from + range.start,
                     "This block is never closed, so the rest of the page belongs to it. Put ``` on a line of its own after the block.",

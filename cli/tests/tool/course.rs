@@ -258,17 +258,21 @@ fn a_served_chapter_follows_its_file() {
     ] {
         assert!(get(path).starts_with("HTTP/1.0 404"), "{path}");
     }
-let status = || {
-let answer = get("/quorumscope-preview.json");
-serde_json::from_str::<serde_json::Value>(answer.lines().last().unwrap()).unwrap()
-};
-let first = status()["version"].clone();
-fs::write(folder.join("lectures/2-b.md"), "---\nminutes: few\n---").unwrap();
-assert!(status()["error"].to_string().contains("2-b.md:2: The minutes"));
-assert!(get("/a.html").contains(&format!("data-version={first}")));
-fs::write(folder.join("lectures/2-b.md"), chapter("Second", "")).unwrap();
-assert!(status()["version"] != first && status()["error"] == "");
-assert!(get("/a.html").contains("Next: Second"));
+    let status = || {
+        let answer = get("/quorumscope-preview.json");
+        serde_json::from_str::<serde_json::Value>(answer.lines().last().unwrap()).unwrap()
+    };
+    let first = status()["version"].clone();
+    fs::write(folder.join("lectures/2-b.md"), "---\nminutes: few\n---").unwrap();
+    assert!(
+        status()["error"]
+            .to_string()
+            .contains("2-b.md:2: The minutes")
+    );
+    assert!(get("/a.html").contains(&format!("data-version={first}")));
+    fs::write(folder.join("lectures/2-b.md"), chapter("Second", "")).unwrap();
+    assert!(status()["version"] != first && status()["error"] == "");
+    assert!(get("/a.html").contains("Next: Second"));
 }
 
 #[test]

@@ -18,10 +18,17 @@ impl Site {
 
     #[track_caller]
     fn of_case(name: &str) -> Self {
-        let case = Path::new(env!("CARGO_MANIFEST_DIR")).join("../tests/data/authors").join(name);
+        let case = Path::new(env!("CARGO_MANIFEST_DIR"))
+            .join("../tests/data/authors")
+            .join(name);
         let files = fs::read_dir(case).unwrap().map(Result::unwrap);
-        let files: Vec<_> = files.map(|file| (file.file_name(), fs::read_to_string(file.path()).unwrap())).collect();
-        let files: Vec<_> = files.iter().map(|(name, text)| (name.to_str().unwrap(), &**text)).collect();
+        let files: Vec<_> = files
+            .map(|file| (file.file_name(), fs::read_to_string(file.path()).unwrap()))
+            .collect();
+        let files: Vec<_> = files
+            .iter()
+            .map(|(name, text)| (name.to_str().unwrap(), &**text))
+            .collect();
         Self::new(name, &files, 0)
     }
 
@@ -33,7 +40,11 @@ impl Site {
     #[track_caller]
     fn has(&self, name: &str, parts: &[&str]) -> &Self {
         let page = self.page(name);
-        parts.iter().fold(&*page, |rest, part| rest.split_once(part).unwrap_or_else(|| panic!("{part} in {rest}")).1);
+        parts.iter().fold(&*page, |rest, part| {
+            rest.split_once(part)
+                .unwrap_or_else(|| panic!("{part} in {rest}"))
+                .1
+        });
         self
     }
 
@@ -59,11 +70,24 @@ fn the_folders_that_lecturers_tried_are_built() {
     Site::of_case("dropped-chapter").has("locks.html", &["<h1>Locks"]);
     Site::of_case("order").has("Lecture 2.html", &["Next: Later"]);
     Site::of_case("dialects")
-        .has("notes.html", &["\"more.html\">the next note</a>", "\"callout note\"><p>Note</p>"])
+        .has(
+            "notes.html",
+            &[
+                "\"more.html\">the next note</a>",
+                "\"callout note\"><p>Note</p>",
+            ],
+        )
         .says(&["1-notes.md:13: warning: this `mermaid` block stays code"]);
     Site::of_case("glossary").lacks("<dfn");
-    Site::of_case("draft").has("solutions.html", &[]).says(&["2-solutions.md:6: warning: this page is marked as a draft"]);
-    Site::of_case("no-head").has("rye.html", &["1 of 2 · 1 minute<", "<h1>About rye", "Next: About spelt"]).lacks("About rye</h2>");
+    Site::of_case("draft")
+        .has("solutions.html", &[])
+        .says(&["2-solutions.md:6: warning: this page is marked as a draft"]);
+    Site::of_case("no-head")
+        .has(
+            "rye.html",
+            &["1 of 2 · 1 minute<", "<h1>About rye", "Next: About spelt"],
+        )
+        .lacks("About rye</h2>");
     Site::of_case("language").has("notes.html", &["<html lang=\"de\">"]);
 }
 
@@ -83,58 +107,149 @@ fn subfolders_are_parts_and_their_paths_lead_to_the_site() {
         ("week 10/README.md", "# Top"),
     ];
     Site::new("folders", &files, 0)
-        .has("index.html", &["<title>Baking", "<h3>week 2", "3-first", "3.9-early", "3.10-late", ">Top<"])
-        .has("week 2-early.html", &["week%2010.html#top", "index.html\">home</a> gone ", "week%202/img/a.png", "week%202/img/a.png", "servers 3"])
+        .has(
+            "index.html",
+            &[
+                "<title>Baking",
+                "<h3>week 2",
+                "3-first",
+                "3.9-early",
+                "3.10-late",
+                ">Top<",
+            ],
+        )
+        .has(
+            "week 2-early.html",
+            &[
+                "week%2010.html#top",
+                "index.html\">home</a> gone ",
+                "week%202/img/a.png",
+                "week%202/img/a.png",
+                "servers 3",
+            ],
+        )
         .has("week 2/img/a.png", &["pixels"])
-        .says(&["key.md:2: warning: this chapter is a draft", "early.md:1: warning: this link becomes plain text"])
+        .says(&[
+            "key.md:2: warning: this chapter is a draft",
+            "early.md:1: warning: this link becomes plain text",
+        ])
         .lacks("SECRET");
 }
 
 #[test]
 fn a_course_of_an_earlier_release_keeps_its_addresses_and_its_secrets() {
     let (public, private) = (chapter("Open", ""), chapter("SECRET", ""));
-    let mut files = vec![("7.1-locks.md", &*public), ("7.2-votes.md", &public), ("8-votes.md", &public), ("keys/1.md", &private), ("keys.qmd", "SECRET"), ("README.md", "SECRET")];
+    let mut files = vec![
+        ("7.1-locks.md", &*public),
+        ("7.2-votes.md", &public),
+        ("8-votes.md", &public),
+        ("keys/1.md", &private),
+        ("keys.qmd", "SECRET"),
+        ("README.md", "SECRET"),
+    ];
     Site::new("flat", &files, 0)
-        .has("locks.html", &["data-chapter=\".1-locks\"", "href=\"7.2-votes.html\""])
+        .has(
+            "locks.html",
+            &["data-chapter=\".1-locks\"", "href=\"7.2-votes.html\""],
+        )
         .has(".1-locks.html", &["href=\"locks.html\""])
         .has("votes.html", &["3 of 3"])
         .says(&["1.md: note: this chapter gets no page", "keys.qmd: note"])
         .lacks("SECRET");
     files.push(("_chapters.txt", "locks\nkeys/"));
-    Site::new("flat", &files, 0).has("locks.html", &["Next: SECRET"]).lacks("<h1>Open");
+    Site::new("flat", &files, 0)
+        .has("locks.html", &["Next: SECRET"])
+        .lacks("<h1>Open");
 }
 
 #[test]
 fn the_syntax_of_each_site_is_shown_and_ordinary_text_stays() {
     let github = [
+        (
+            "At https://example.org/a_b_c.",
+            "href=\"https://example.org/a_b_c\"",
+        ),
+        (r"A$\mbox{or}$B", "<mtext>or"),
         ("- [x] done", "checked"),
-        (r"\(x\) and \(see below\) \[1\]", "<mi>x</mi></math> and (see below) [1]"),
+        (
+            r"\(x\) and \(see below\) \[1\]",
+            "<mi>x</mi></math> and (see below) [1]",
+        ),
         ("$$\na\n- b\n$$", "<mi>b</mi></math>"),
         ("```math\nc\n```", "<mi>c</mi></math>"),
-        ("[[1]](b.md) [[1, 2]] `[[b]] {{ x }}` a == b == c", "\"b.html\">[1]</a> [[1, 2]] <code>[[b]] {{ x }}</code> a == b == c"),
+        (
+            "[[1]](b.md) [[1, 2]] `[[b]] {{ x }}` a == b == c",
+            "\"b.html\">[1]</a> [[1, 2]] <code>[[b]] {{ x }}</code> a == b == c",
+        ),
     ];
     let jekyll = [
-        ("---\nlayout: page\n---\n* SECRET\n{:toc}\n\nSo $$n$$ is{: .red} odd", "So <math><mi>n</mi></math> is odd"),
-        ("![]({{ site.baseurl }}/img/a.png) ![]({{ '/img/a.png' | relative_url }})", "\"img/a.png\" alt=\"\" /> <img src=\"img/a.png\""),
-        ("[one]({% link b.md %}) [two](/base/b/)", "\"b.html\">one</a> <a href=\"b.html\">two"),
-        ("{% comment %}SECRET{% endcomment %}{% raw %}{{ x }}{% endraw %}", "<p>{{ x }}</p>"),
-        ("{% highlight c %}\n*p*\n{% endhighlight %}", "language-c\">*p*"),
+        (
+            "---\nlayout: page\n---\n* SECRET\n{:toc}\n\nSo $$n$$ is{: .red} odd",
+            "So <math><mi>n</mi></math> is odd",
+        ),
+        (
+            "![]({{ site.baseurl }}/img/a.png) ![]({{ '/img/a.png' | relative_url }})",
+            "\"img/a.png\" alt=\"\" /> <img src=\"img/a.png\"",
+        ),
+        (
+            "[one]({% link b.md %}) [two](/base/b/)",
+            "\"b.html\">one</a> <a href=\"b.html\">two",
+        ),
+        (
+            "{% comment %}SECRET{% endcomment %}{% raw %}{{ x }}{% endraw %}",
+            "<p>{{ x }}</p>",
+        ),
+        (
+            "{% highlight c %}\n*p*\n{% endhighlight %}",
+            "language-c\">*p*",
+        ),
     ];
     let obsidian = [
-        ("![[a.png|200]]", "src=\"img/a.png\" alt=\"\" style=\"width: 200px\""),
+        (
+            "![[a.png|200]]",
+            "src=\"img/a.png\" alt=\"\" style=\"width: 200px\"",
+        ),
         ("[[B#Two words]]", "b.html#two-words\">B › Two words"),
         ("|a|\n|-|\n|[[b\\|cell]]|", "\"b.html\">cell</a></td>"),
-        ("> [!faq]- Why *so*?\n> Because.", "<summary>Why <em>so</em>?</summary>"),
-        ("==hot==%%SECRET%%\nnext ^abc", "<mark>hot</mark><br />\nnext <span id=\"abc\">"),
+        (
+            "> [!faq]- Why *so*?\n> Because.",
+            "<summary>Why <em>so</em>?</summary>",
+        ),
+        (
+            "==hot==%%SECRET%%\nnext ^abc",
+            "<mark>hot</mark><br />\nnext <span id=\"abc\">",
+        ),
     ];
     let quarto = [
-        ("Text\n\n# One {.unnumbered}\n\n# Two", "<h2 id=\"one\">One</h2>"),
-        ("::: {.callout-tip}\n## A < B\n*Hot*\n:::", "tip\"><p>A &lt; B</p>\n<p><em>Hot</em></p>\n<!----></div>"),
-        ("![Map](img/a.png){width=50%} [small]{.smallcaps}", "width: 50%\"></span> small"),
+        (
+            "Text\n\n# One {.unnumbered}\n\n# 2. Two\n[up](#two)",
+            "<h2 id=\"one\">One</h2>",
+        ),
+        (
+            "::: {.callout-tip}\n## A < B\n*Hot*\n:::",
+            "tip\"><p>A &lt; B</p>\n<p><em>Hot</em></p>\n<!----></div>",
+        ),
+        (
+            "![Map](img/a.png){width=50%} [small]{.smallcaps}",
+            "width: 50%\"></span> small",
+        ),
     ];
-    for (file, cases) in [("a.md", &github[..]), ("a.md", &jekyll), ("a.md", &obsidian), ("a.qmd", &quarto)] {
+    for (file, cases) in [
+        ("a.md", &github[..]),
+        ("a.md", &jekyll),
+        ("a.md", &obsidian),
+        ("a.qmd", &quarto),
+    ] {
         let (written, shown): (Vec<_>, Vec<_>) = cases.iter().copied().unzip();
-        let site = Site::new("syntax", &[(file, &written.join("\n\n")), ("b.md", "## Two words"), ("img/a.png", "")], 0);
+        let site = Site::new(
+            "syntax",
+            &[
+                (file, &written.join("\n\n")),
+                ("b.md", "## Two words"),
+                ("img/a.png", ""),
+            ],
+            0,
+        );
         site.has("a.html", &shown).lacks("SECRET");
         assert!(!site.1.contains("warning"), "{}", site.1);
     }
@@ -142,9 +257,19 @@ fn the_syntax_of_each_site_is_shown_and_ordinary_text_stays() {
 
 #[test]
 fn all_that_stays_raw_is_named_with_its_line_in_the_file() {
-    let text = "$$\nx\n$$\n{% include a.html %}\n{{< var b >}}\n[[Nowhere]]\nSee @fig-a.\n![](gone.png)\n```{r}\n#| echo: false\nSECRET\n```";
+    let text = "$$\nx\n$$\n{% include a.html %}\n{{< var b >}}\n[[Nowhere]]\nSee @fig-a.\n![](gone.png)\n```{r}\n#| echo: false\nSECRET\n```\n{% for a in b %}{% for c in a %}{% endfor %}SECRET{% endfor %}\n{% include n.html note='Aside' %}";
     Site::new("raw", &[("a.qmd", text)], 0)
-        .says(&[":4: warning: this template tag", "also line 5.", ":6: warning: this wiki link", ":7: warning: this citation", ":8:1: warning: There is no file", ":9: warning: this cell"])
+        .has("a.html", &[">Aside</small>"])
+        .says(&[
+            ":13: warning: this loop",
+            ":14: warning: this include",
+            ":4: warning: this template tag",
+            "also line 5.",
+            ":6: warning: this wiki link",
+            ":7: warning: this citation",
+            ":8:1: warning: There is no file",
+            ":9: warning: this cell",
+        ])
         .lacks("SECRET");
     let wrong = format!("$$\nx\n$$\n{}", FIGURE.replace("servers", "severs"));
     Site::new("raw", &[("a.md", &wrong)], 1).says(&["a.md:8:1: "]);
@@ -153,8 +278,14 @@ fn all_that_stays_raw_is_named_with_its_line_in_the_file() {
 #[test]
 fn the_settings_of_another_site_choose_and_order_its_pages() {
     let files = [
-        ("_config.yml", "collections:\n  talks:\n    output: true\nexclude: [keys]"),
-        ("_quarto.yml", "book:\n  chapters:\n    - z.qmd\n    - y.qmd"),
+        (
+            "_config.yml",
+            "collections:\n  talks:\n    output: true\nexclude: [keys]",
+        ),
+        (
+            "_quarto.yml",
+            "book:\n  chapters:\n    - z.qmd\n    - y.qmd",
+        ),
         ("y.qmd", ""),
         ("z.qmd", ""),
         ("_talks/a.md", "---\nnav_order: 10\n---"),
@@ -162,7 +293,12 @@ fn the_settings_of_another_site_choose_and_order_its_pages() {
         ("keys/a.md", "SECRET"),
         ("_drafts/a.md", "SECRET"),
     ];
-    Site::new("settings", &files, 0).has("index.html", &["<h3>", "z.html", "y.html", "talks-b.html", "talks-a.html"]).lacks("SECRET");
+    Site::new("settings", &files, 0)
+        .has(
+            "index.html",
+            &["<h3>", "z.html", "y.html", "talks-b.html", "talks-a.html"],
+        )
+        .lacks("SECRET");
 }
 
 #[test]
@@ -184,9 +320,16 @@ fn all_mistakes_that_stop_a_build_come_at_once() {
 #[test]
 fn the_glossary_explains_only_its_own_senses_and_can_be_switched() {
     let text = format!("It is O(log N) in terms of hops. The log has a term.\n\n{FIGURE}");
-    let files = [("a.md", &*chapter("A", &text)), ("b.md", &placed("B", "glossary: false", &text)), ("c.md", "---\nglossary: true\n---\nA znode")];
+    let files = [
+        ("a.md", &*chapter("A", &text)),
+        ("b.md", &placed("B", "glossary: false", &text)),
+        ("c.md", "---\nglossary: true\n---\nA znode"),
+    ];
     Site::new("senses", &files, 0)
-        .has("a.html", &["O(log N) in terms of hops.", "log</dfn>", "term</dfn>"])
+        .has(
+            "a.html",
+            &["O(log N) in terms of hops.", "log</dfn>", "term</dfn>"],
+        )
         .has("b.html", &["The log has a term."])
         .has("c.html", &["znode</dfn>"]);
 }

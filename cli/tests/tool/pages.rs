@@ -276,11 +276,7 @@ fn a_chapter_from_a_word_processor_is_read_all_the_same() {
     );
     assert_wrong(&file, &[]);
     let next = file.with_file_name("02-next.md");
-    let wrong = [
-        ("1:1", "no part"),
-        ("1:1", "no question"),
-        ("3:10", "whole number"),
-    ];
+    let wrong = [("3:10", "whole number")];
     assert_wrong(&next, &wrong);
 }
 

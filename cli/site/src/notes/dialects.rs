@@ -61,7 +61,7 @@ pub(super) fn translate(pass: &mut Pass<'_>) {
             b'{' => templates::tag(pass, at).or_else(|| attributes(pass, at)),
             b'$' => formulas::dollars(pass, at),
             b'\\' => formulas::latex(pass, at).or(Some(at + 2)),
-            b':' => division(pass, at, &mut open_divisions),
+            b':' => division(pass, at, &mut open_divisions).or_else(|| unsupported(pass, at)),
             b'%' | b'=' | b'^' => obsidian(pass, at).or_else(|| unsupported(pass, at)),
             b'[' | b'@' | b'!' | b'?' | b'+' => unsupported(pass, at),
             _ => None,
@@ -126,7 +126,13 @@ fn html(pass: &mut Pass<'_>, at: usize) -> Option<usize> {
 pub(super) fn value<'a>(list: &'a str, name: &str) -> Option<&'a str> {
     let rest = list.split_once(&format!("{name}="))?.1;
     match rest.chars().next()? {
-        quote @ ('"' | '\'') => rest[1..].split(quote).next(),
+        quote @ ('"' | '\'') => {
+            let (end, _) = rest
+                .match_indices(quote)
+                .skip(1)
+                .find(|(at, _)| !rest[..*at].ends_with('\\'))?;
+            Some(&rest[1..end])
+        }
         _ => rest.split([' ', '}']).next(),
     }
 }
@@ -245,15 +251,14 @@ fn division(pass: &mut Pass<'_>, at: usize, open: &mut Vec<&'static str>) -> Opt
 /// `%%a comment%%`, `==marked text==`, and the name `^name` at the end of a block.
 fn obsidian(pass: &mut Pass<'_>, at: usize) -> Option<usize> {
     let (before, rest) = pass.text.split_at(at);
-    if before.ends_with(|last: char| last.is_ascii_alphanumeric() || last == '=')
-        || pass.dialect == Dialect::Quarto
-    {
+    if pass.dialect == Dialect::Quarto {
         return None;
     }
+    let is_joined = before.ends_with(|last: char| last.is_ascii_alphanumeric() || last == '=');
     if let Some(comment) = rest.strip_prefix("%%") {
         let end = at + comment.find("%%")? + 4;
         if pass.dialect == Dialect::Obsidian
-            || (pass.source.is_note && !pass.text[at..end].contains("\n\n"))
+            || (pass.source.is_note && !is_joined && !pass.text[at..end].contains("\n\n"))
         {
             return Some(pass.replace(at..end, ""));
         }
@@ -264,7 +269,8 @@ fn obsidian(pass: &mut Pass<'_>, at: usize) -> Option<usize> {
         return Some(end);
     }
     if let Some((inner, end)) = pass.between(at, "==", "==") {
-        if inner.is_empty()
+        if is_joined
+            || inner.is_empty()
             || inner.trim_matches([' ', '=', '>', '<']) != inner
             || inner.contains('\n')
             || inner.matches('`').count() % 2 == 1
@@ -306,6 +312,17 @@ fn unsupported(pass: &mut Pass<'_>, at: usize) -> Option<usize> {
         "this admonition stays text. Write a quotation that begins with `> [!NOTE]`."
     } else if begins(&["+---", "+:--"]) && before.ends_with("\n\n") {
         "this grid table stays text. Write a table with `|---|` below its first row."
+    } else if begins(&[": "]) && before.ends_with('\n') {
+        "this definition or caption stays text, with its colon."
+    } else if before.ends_with([' ', '\n'])
+        && pass.between(at, ":", ":").is_some_and(|(name, _)| {
+            name.len() > 2
+                && name
+                    .bytes()
+                    .all(|byte| byte.is_ascii_lowercase() || byte == b'_')
+        })
+    {
+        "this emoji code stays text. Paste the emoji itself."
     } else if begins(&["[TOC]", "[toc]"]) {
         "this mark stays text, because a page has no table of contents."
     } else {

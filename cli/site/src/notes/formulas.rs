@@ -1,5 +1,7 @@
 //! The ways in which other sites mark a formula. All become `$…$` or `$$…$$`.
 
+use std::ops::Range;
+
 use super::{Dialect, Pass};
 
 /// A formula without line ends, at which Markdown might begin a list or a heading.
@@ -34,7 +36,7 @@ pub(super) fn dollars(pass: &mut Pass<'_>, at: usize) -> Option<usize> {
     }
     let is_inline = pass.dialect == Dialect::Jekyll && !is_apart && !inner.contains("\\begin");
     let mark = if is_inline { "$" } else { "$$" };
-    Some(pass.replace(at..end, format!("{mark}{}{mark}", one_line(inner))))
+    Some(write(pass, at..end, mark, inner))
 }
 
 /// `\(…\)`, `\[…\]`, and LaTeX without any mark.
@@ -69,7 +71,7 @@ pub(super) fn latex(pass: &mut Pass<'_>, at: usize) -> Option<usize> {
         let is_formula =
             has_command || (is_placed && (is_terse || inner.contains(['=', '^', '+', '{'])));
         if is_formula && !inner.contains(['`', '$']) && !inner.contains("\n\n") {
-            return Some(pass.replace(at..end, format!("{mark}{}{mark}", one_line(inner))));
+            return Some(write(pass, at..end, mark, inner));
         }
     }
     let command = pass.text[at + 1..]
@@ -85,4 +87,14 @@ pub(super) fn latex(pass: &mut Pass<'_>, at: usize) -> Option<usize> {
         pass.warn(at, "this LaTeX stays text. A formula stands between two `$`, with no space just inside them.");
     }
     None
+}
+
+fn write(pass: &mut Pass<'_>, range: Range<usize>, mark: &str, latex: &str) -> usize {
+    // Right before a digit or a capital, the formula would be taken for a price or a variable of the shell.
+    let gap = if pass.text[range.end..].starts_with(char::is_alphanumeric) {
+        "<!---->"
+    } else {
+        ""
+    };
+    pass.replace(range, format!("{mark}{}{mark}{gap}", one_line(latex)))
 }

@@ -28,6 +28,11 @@ const RESERVED: &AsciiSet = &CONTROLS
 
 const IMAGES: [&str; 8] = ["png", "jpg", "jpeg", "gif", "svg", "webp", "avif", "bmp"];
 
+pub(super) fn is_image(path: &str) -> bool {
+    path.rsplit_once('.')
+        .is_some_and(|(_, ending)| IMAGES.contains(&&*ending.to_lowercase()))
+}
+
 fn encoded(path: &str) -> String {
     utf8_percent_encode(path, RESERVED).to_string()
 }
@@ -99,7 +104,7 @@ fn wiki_link(pass: &mut Pass<'_>, inner: &str, range: Range<usize>) {
     } else {
         format!("{RESOLVED}{address}")
     };
-    if is_embedded && IMAGES.contains(&&*ending) {
+    if is_embedded && is_image(&found) {
         let words = words.replace("\\|", "|").replace('|', "\\|");
         pass.replace(range, format!("![{words}](<{address}>)"));
         return;
@@ -157,15 +162,33 @@ pub(super) fn paths(pass: &mut Pass<'_>) {
                     }
                 }
             }
-            Event::Start(Tag::CodeBlock(kind)) if is_figure(&kind) => {
+            Event::Start(Tag::CodeBlock(kind)) => {
                 let block = Block::read(&code(events.by_ref().map(|(event, _)| event)));
                 let script = block.option("src");
-                if !script.is_empty()
+                if is_figure(&kind)
+                    && !script.is_empty()
                     && pass.source.path.contains('/')
                     && let Some(new) = pass.targets.find(script, pass.source)
                 {
                     replace_value(pass, &range, script, &new);
                 }
+            }
+            Event::Text(_) if open.is_empty() && pass.source.is_note => {
+                bare_addresses(pass, range.clone())
+            }
+            Event::End(TagEnd::Heading(_))
+                if pass.dialect == Dialect::Quarto && words_end > range.start =>
+            {
+                pandoc_anchor(pass, range.start..words_end)
+            }
+            Event::Start(Tag::Paragraph)
+                if pass.text[range.clone()].starts_with('|')
+                    && pass.text[range.clone()].trim_end().ends_with('|') =>
+            {
+                pass.warn(
+                    range.start,
+                    "this table stays text. Its second line needs a `|---` for each column.",
+                );
             }
             // Obsidian keeps the line ends of a paragraph.
             Event::SoftBreak if pass.dialect == Dialect::Obsidian => {
@@ -174,6 +197,50 @@ pub(super) fn paths(pass: &mut Pass<'_>) {
             _ => {}
         }
         words_end = range.end;
+    }
+}
+
+/// Makes a link of each web address that begins in a range of text, as GitHub does.
+fn bare_addresses(pass: &mut Pass<'_>, range: Range<usize>) {
+    let text = pass.text;
+    for at in text[range.clone()]
+        .match_indices("http")
+        .map(|(at, _)| range.start + at)
+    {
+        let word = text[at..]
+            .split(|letter: char| !letter.is_ascii_graphic() || "<>|\"`".contains(letter))
+            .next()
+            .unwrap_or_default();
+        let address = word.trim_end_matches(|last| {
+            ".,;:!?*_']".contains(last) || (last == ')' && !word.contains('('))
+        });
+        if address.contains("://")
+            && !address.contains('\\')
+            && (at == 0 || text[..at].ends_with([' ', '\n', '\t', '(']))
+        {
+            pass.replace(at..at + address.len(), format!("<{address}>"));
+        }
+    }
+}
+
+/// Gives a heading Pandoc's anchor too, which has no number in front and keeps dots.
+fn pandoc_anchor(pass: &mut Pass<'_>, heading: Range<usize>) {
+    let words = pass.text[heading.clone()].trim_start_matches('#');
+    let names = words
+        .trim_start_matches(|letter: char| !letter.is_alphabetic())
+        .split_whitespace();
+    let names = names.map(|word| {
+        word.split('.')
+            .map(chapter::anchor)
+            .collect::<Vec<_>>()
+            .join(".")
+    });
+    let id = names
+        .filter(|name| !name.is_empty())
+        .collect::<Vec<_>>()
+        .join("-");
+    if id != chapter::anchor(words) {
+        pass.replace(heading.end..heading.end, format!("<a name=\"{id}\"></a>"));
     }
 }
 

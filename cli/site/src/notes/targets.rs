@@ -54,6 +54,10 @@ impl<'a> Targets<'a> {
             .filter(|path| markdown_stem(path).is_none())
         {
             add(path, path.clone());
+            // Jekyll serves a collection without its `_`.
+            if folder.setting("collections").is_some() {
+                add(path.trim_start_matches('_'), path.clone());
+            }
         }
         let mut by_name = BTreeMap::<_, Vec<_>>::new();
         for path in by_path.keys() {

@@ -1,6 +1,8 @@
 //! Jekyll's Liquid and Quarto's shortcodes. No template is run: only tags with a fixed meaning are translated.
 
 use super::Pass;
+use super::dialects::value;
+use super::references::is_image;
 use crate::chapter;
 use crate::figures::escaped;
 
@@ -35,19 +37,29 @@ fn statement(pass: &mut Pass<'_>, inner: &str, at: usize, end: usize) -> Option<
             format!("/{folder}{}", argument.trim().replace(' ', "%20")),
         ));
     }
-    if !matches!(name, "comment" | "raw" | "highlight") {
+    if name == "include" {
+        return include(pass, argument, at, end);
+    }
+    if !matches!(name, "comment" | "raw" | "highlight" | "for") {
         return None;
     }
+    let mut depth = 1;
     let (close, after) = pass.text[end..]
         .match_indices("{%")
         .find_map(|(offset, _)| {
             let (inner, after) = pass.between(end + offset, "{%", "%}")?;
-            (inner.trim_matches(['-', ' ']).strip_prefix("end") == Some(name))
-                .then_some((end + offset, after))
+            let word = inner.trim_matches('-').split_whitespace().next()?;
+            depth += i32::from(word == "for" && name == word)
+                - i32::from(word.strip_prefix("end") == Some(name));
+            (depth == 0).then_some((end + offset, after))
         })?;
     let content = &pass.text[end..close];
     let (open, shut) = match name {
         "comment" => return Some(pass.replace(at..after, "")),
+        "for" => {
+            pass.warn(at, "this loop is left out, because only Jekyll can run it.");
+            return Some(pass.replace(at..after, ""));
+        }
         "raw" => (String::new(), ""),
         _ if content.contains('\n') => (
             format!("````{argument}"),
@@ -61,6 +73,30 @@ fn statement(pass: &mut Pass<'_>, inner: &str, at: usize, end: usize) -> Option<
     };
     pass.replace(at..end, open);
     Some(pass.replace(close..after, shut))
+}
+
+/// Themes have includes for figures and side notes, whose content is in the parameters.
+fn include(pass: &mut Pass<'_>, list: &str, at: usize, end: usize) -> Option<usize> {
+    let image = list.split(['"', '\'']).find(|path| is_image(path));
+    let words = ["caption", "description", "note", "content", "text"]
+        .iter()
+        .find_map(|name| value(list, name))
+        .filter(|words| !words.is_empty());
+    image.or(words)?;
+    pass.warn(
+        at,
+        "this include is not run. The page shows only the image and the text that it is given.",
+    );
+    let image = image
+        .map(|path| format!("![](<{path}>)"))
+        .unwrap_or_default();
+    let Some(words) = words else {
+        return Some(pass.replace(at..end, image));
+    };
+    // The words stay in their place, so that their formulas are translated, too.
+    let from = at + pass.text[at..end].rfind(words)?;
+    pass.replace(from + words.len()..end, "</small>");
+    Some(pass.replace(at..from, format!("<small class=\"aside\">{image}")))
 }
 
 /// `{{ … }}`
