@@ -14,8 +14,10 @@ use crate::syntax::markdown::{OPTIONS, code, language};
 const MAX_FORMULA_BYTES: usize = 1_000;
 const STACK_BYTES: usize = 64 << 20;
 
-/// Common commands of LaTeX that the converter lacks, each with one that it has.
-const SYNONYMS: [(&str, &str); 6] = [
+/// Common commands of LaTeX that the converter lacks, each with the nearest that it has.
+const SYNONYMS: [(&str, &str); 8] = [
+    (r"\boxed", r"\underline"),
+    ("{smallmatrix", "{matrix"),
     (r"\mbox", r"\text"),
     (r"\hbox", r"\text"),
     (r"\dotsc", r"\ldots"),

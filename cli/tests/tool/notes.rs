@@ -166,6 +166,10 @@ fn a_course_of_an_earlier_release_keeps_its_addresses_and_its_secrets() {
 fn the_syntax_of_each_site_is_shown_and_ordinary_text_stays() {
     let github = [
         (
+            "## An end\n[a](#An-End) [b](b.md#Two%20words)",
+            "#an-end\">a</a> <a href=\"b.html#two-words",
+        ),
+        (
             "At https://example.org/a_b_c.",
             "href=\"https://example.org/a_b_c\"",
         ),

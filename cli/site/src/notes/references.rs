@@ -264,8 +264,13 @@ fn locate(pass: &Pass<'_>, address: &str) -> Result<Option<String>, String> {
     }
     let source = pass.source;
     let (path, rest) = address.split_at(address.find(['?', '#']).unwrap_or(address.len()));
+    let heading = heading_anchor(pass, path, rest);
+    if path.is_empty() {
+        return Ok(heading);
+    }
+    let rest = heading.as_deref().unwrap_or(rest);
     let is_hosted = path.starts_with(if source.is_note { "//" } else { "/" });
-    if path.is_empty() || is_hosted || links::is_remote(path) || path.contains("{{") {
+    if is_hosted || links::is_remote(path) || path.contains("{{") {
         return Ok(None);
     }
     let path = percent_decode_str(path)
@@ -285,6 +290,20 @@ fn locate(pass: &Pass<'_>, address: &str) -> Result<Option<String>, String> {
         None if parent.is_empty() && !source.is_note => Ok(None),
         None => Err(encoded(&links::joined(parent, &path))),
     }
+}
+
+/// The anchor for `#Two%20words` of Obsidian, or for `#Two-Words`, which GitHub finds in any case.
+fn heading_anchor(pass: &Pass<'_>, path: &str, fragment: &str) -> Option<String> {
+    let name = percent_decode_str(fragment.strip_prefix('#')?).decode_utf8_lossy();
+    let is_id = || {
+        ["=\"", "='", "=", "{#", "id "]
+            .iter()
+            .any(|start| pass.text.contains(&format!("{start}{name}")))
+    };
+    let is_spelled = name.contains(' ') || (path.is_empty() && name.contains(char::is_uppercase));
+    // With a colon, the link acts on a figure.
+    (pass.source.is_note && is_spelled && !name.contains(':') && !is_id())
+        .then(|| format!("#{}", chapter::anchor(&name)))
 }
 
 /// Rewrites the link or the image in `range`, whose words end at the byte `close`.
