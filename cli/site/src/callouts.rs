@@ -75,7 +75,7 @@ pub(crate) fn boxed<'a>(text: &'a str, events: Vec<Placed<'a>>) -> Vec<Placed<'a
                         Event::SoftBreak | Event::HardBreak => break,
                         _ if range.end <= from => {}
                         _ if range.start < from => {
-                            boxed.push((Event::Text(text[from..range.end].into()), range))
+                            boxed.push((Event::Text(text[from..range.end].into()), range));
                         }
                         _ => boxed.push((event, range)),
                     }
@@ -92,7 +92,7 @@ pub(crate) fn boxed<'a>(text: &'a str, events: Vec<Placed<'a>>) -> Vec<Placed<'a
                 boxed.push((event, range));
             }
             Event::End(TagEnd::BlockQuote(_)) if let Some(end) = ends.pop().flatten() => {
-                boxed.push(html(end))
+                boxed.push(html(end));
             }
             _ => boxed.push((event, range)),
         }

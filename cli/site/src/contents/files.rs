@@ -29,7 +29,7 @@ impl Contents {
             match former_name.filter(|_| source.has_whole_head()) {
                 // The links that students have handed in hold an assignment's address.
                 Some(name) if chapter::field(&source.text, "hand-in").is_some() => {
-                    source.name = name
+                    source.name = name;
                 }
                 name => source.former_name = name,
             }

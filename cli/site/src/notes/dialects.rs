@@ -168,15 +168,12 @@ fn attributes(pass: &mut Pass<'_>, at: usize) -> Option<usize> {
     }
     let line_start = |text: &str| text.rfind('\n').map_or(0, |end| end + 1);
     let line = &before[line_start(before)..];
-    if list.starts_with(':') {
+    if let Some(list) = list.strip_prefix(':') {
         // A table of contents replaces the list item above its mark.
         let above = line_start(before.trim_end());
         let is_contents =
-            list[1..].trim() == "toc" && before[above..].trim_start().starts_with(['*', '-', '1']);
-        return Some(pass.replace(
-            if is_contents { above } else { at }..end,
-            anchor_in(&list[1..]),
-        ));
+            list.trim() == "toc" && before[above..].trim_start().starts_with(['*', '-', '1']);
+        return Some(pass.replace(if is_contents { above } else { at }..end, anchor_in(list)));
     }
     if line.starts_with('#') && pass.ends_line(end) {
         // The parser reads a heading's attributes if they have an id.

@@ -174,12 +174,12 @@ pub(super) fn paths(pass: &mut Pass<'_>) {
                 }
             }
             Event::Text(_) if open.is_empty() && pass.source.is_note => {
-                bare_addresses(pass, range.clone())
+                bare_addresses(pass, range.clone());
             }
             Event::End(TagEnd::Heading(_))
                 if pass.dialect == Dialect::Quarto && words_end > range.start =>
             {
-                pandoc_anchor(pass, range.start..words_end)
+                pandoc_anchor(pass, range.start..words_end);
             }
             Event::Start(Tag::Paragraph)
                 if pass.text[range.clone()].starts_with('|')
@@ -192,7 +192,7 @@ pub(super) fn paths(pass: &mut Pass<'_>) {
             }
             // Obsidian keeps the line ends of a paragraph.
             Event::SoftBreak if pass.dialect == Dialect::Obsidian => {
-                _ = pass.replace(range.start..range.start, "  ")
+                pass.replace(range.start..range.start, "  ");
             }
             _ => {}
         }

@@ -26,9 +26,9 @@ impl<'a> Targets<'a> {
         let sources = || contents.left_out.iter().chain(&contents.introduction);
         let mut by_path = BTreeMap::from([(String::new(), "index.html".to_owned())]);
         let mut add = |path: &str, target: String| {
-            _ = by_path
+            by_path
                 .entry(path.trim_matches('/').to_lowercase())
-                .or_insert(target)
+                .or_insert(target);
         };
         let page = |source: &Source| format!("{}.html", source.name);
         for source in sources() {
