@@ -55,19 +55,17 @@ pub struct Variant {
 
 impl Assignment {
     /// The questions of this and each earlier version of the page `own`, and the text below them.
-    pub(crate) fn html(&self, own: &Source, contents: &Contents) -> Result<String> {
+    pub(crate) fn html(&self, own: &Source, contents: &Contents) -> String {
         let versions = std::iter::once(self).chain(&own.earlier);
         let templates = versions
             .map(|version| version.template(own, contents))
-            .collect::<Result<String>>()?;
+            .collect::<String>();
         let closing = prose(&self.closing, "closing-", contents);
-        Ok(format!(
-            "{templates}\n<div class=\"closing\">{closing}</div>"
-        ))
+        format!("{templates}\n<div class=\"closing\">{closing}</div>")
     }
 
     /// The template from which the page draws a student's questions.
-    fn template(&self, own: &Source, contents: &Contents) -> Result<String> {
+    fn template(&self, own: &Source, contents: &Contents) -> String {
         let Self { version, draw, .. } = self;
         let mut template =
             format!("<template data-edition=\"{version}\" data-questions=\"{draw}\">");
@@ -90,16 +88,20 @@ impl Assignment {
             let origin = exercise
                 .chapter
                 .as_ref()
-                .map_or(Ok(own), |name| contents.find(name))?;
+                .and_then(|name| contents.find(name).ok())
+                .unwrap_or(own);
             let _ = write!(
                 template,
                 "</header>{}{}{}</section>",
                 prose(&exercise.before, &format!("before-{number}-"), contents),
-                asked(&exercise.block, choices::are_shuffled(origin, contents)?),
+                asked(
+                    &exercise.block,
+                    choices::are_shuffled(origin, contents) == Ok(true)
+                ),
                 prose(&exercise.after, &format!("after-{number}-"), contents),
             );
         }
-        Ok(template + "</template>")
+        template + "</template>"
     }
 }
 

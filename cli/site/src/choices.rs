@@ -1,9 +1,7 @@
 //! The order in which a page shows a question's choices. Authors tend to write the tempting answer first and the right
 //! one second. Only the page is shuffled: events, stored answers and links count the choices as they are written.
 
-use anyhow::{Result, bail};
-
-use crate::chapter;
+use crate::chapter::{self, Wrong};
 use crate::contents::{Contents, Source};
 use crate::edition::checksum;
 use crate::syntax::block::{self, Line};
@@ -16,20 +14,17 @@ const SEED: u32 = 469;
 
 /// Whether the choices of a chapter are shuffled. A lecturer has to ask for that, because a choice such as "None of
 /// the above" depends on its place.
-pub(crate) fn are_shuffled(source: &Source, contents: &Contents) -> Result<bool> {
+pub(crate) fn are_shuffled(source: &Source, contents: &Contents) -> Result<bool, Wrong> {
     let Some(field) = chapter::field(&source.text, "shuffle") else {
         return Ok(source.is_built_in || contents.has_examination);
     };
     match &*field.text().to_lowercase() {
         "true" | "yes" => Ok(true),
         "false" | "no" => Ok(false),
-        other => {
-            let line = source.text[..field.at].matches('\n').count() + 1;
-            bail!(
-                "{}:{line}: `shuffle` is true or false, found `{other}`",
-                source.file.display()
-            )
-        }
+        other => Err((
+            field.at,
+            format!("`shuffle` is true or false, found `{other}`"),
+        )),
     }
 }
 

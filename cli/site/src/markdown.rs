@@ -14,12 +14,24 @@ use crate::syntax::markdown::{OPTIONS, code, language};
 const MAX_FORMULA_BYTES: usize = 1_000;
 const STACK_BYTES: usize = 64 << 20;
 
+/// Common commands of LaTeX that the converter lacks, each with the nearest that it has.
+const SYNONYMS: [(&str, &str); 8] = [
+    (r"\boxed", r"\underline"),
+    ("{smallmatrix", "{matrix"),
+    (r"\mbox", r"\text"),
+    (r"\hbox", r"\text"),
+    (r"\dotsc", r"\ldots"),
+    (r"\dotsb", r"\cdots"),
+    (r"\dotsm", r"\cdots"),
+    ("{eqnarray", "{align"),
+];
+
 /// The events of a text, with its footnotes at the end. `prefix` keeps their ids apart from others in the page.
 pub(crate) fn events<'a>(text: &'a str, prefix: &str) -> Vec<Event<'a>> {
     let (mut body, mut notes) = (Vec::new(), Vec::new());
     let mut is_in_note = false;
     let note = |name| format!("{prefix}note-{name}").into();
-    for (event, range) in parse(text) {
+    for (event, range) in crate::callouts::boxed(text, parse(text)) {
         let is_last_of_note = event == Event::End(TagEnd::FootnoteDefinition);
         is_in_note |= matches!(event, Event::Start(Tag::FootnoteDefinition(_)));
         let out = if is_in_note { &mut notes } else { &mut body };
@@ -28,6 +40,14 @@ pub(crate) fn events<'a>(text: &'a str, prefix: &str) -> Vec<Event<'a>> {
                 Ok(mathml) => Event::InlineHtml(mathml.into()),
                 Err(_) => Event::Text(text[range].into()),
             },
+            // The parser's own box has no name for screen readers.
+            Event::TaskListMarker(is_done) => {
+                let checked = if is_done { " checked" } else { "" };
+                Event::InlineHtml(
+                    format!("<input type=\"checkbox\" aria-label=\"Done\" disabled{checked}> ")
+                        .into(),
+                )
+            }
             Event::FootnoteReference(name) => Event::FootnoteReference(note(name)),
             Event::Start(Tag::FootnoteDefinition(name)) => {
                 Event::Start(Tag::FootnoteDefinition(note(name)))
@@ -38,6 +58,19 @@ pub(crate) fn events<'a>(text: &'a str, prefix: &str) -> Vec<Event<'a>> {
     }
     body.extend(notes);
     body
+}
+
+/// One line of Markdown as HTML, without a paragraph around it.
+pub(crate) fn inline(line: &str) -> String {
+    let events = events(line, "").into_iter().filter(|event| {
+        !matches!(
+            event,
+            Event::Start(Tag::Paragraph) | Event::End(TagEnd::Paragraph)
+        )
+    });
+    let mut html = String::new();
+    pulldown_cmark::html::push_html(&mut html, events);
+    html.replace('\n', " ")
 }
 
 /// The byte of each formula that stays text because it cannot be read, with the reason.
@@ -69,8 +102,9 @@ pub(crate) fn parse(text: &str) -> Vec<(Event<'_>, Range<usize>)> {
                 event = Event::Text("~".into());
             }
             // As in Pandoc, `$5-$10` is no formula. Nor are `5$/h or 6$/h` and `$HOME/$USER`.
-            Event::InlineMath(_)
-                if ends_price || next.is_ascii_digit() || next.is_ascii_uppercase() =>
+            Event::InlineMath(latex)
+                if !latex.starts_with('\\')
+                    && (ends_price || next.is_ascii_digit() || next.is_ascii_uppercase()) =>
             {
                 event = Event::Text(text[range.clone()].into());
             }
@@ -107,6 +141,11 @@ fn mathml(formula: &Event<'_>) -> Result<String, String> {
     if latex.len() > MAX_FORMULA_BYTES {
         return Err(format!("it has more than {MAX_FORMULA_BYTES} bytes"));
     }
+    let latex = &SYNONYMS
+        .iter()
+        .fold(latex.to_owned(), |latex, (lacking, known)| {
+            latex.replace(lacking, known)
+        });
     let convert = || {
         let converter = LatexToMathML::new(MathCoreConfig::default()).expect("there are no macros");
         let converted = converter.convert_with_local_state(latex, display);

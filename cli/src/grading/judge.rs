@@ -154,7 +154,7 @@ impl Judge {
         let assignment = self
             .assignments
             .entry(key)
-            .or_insert_with(|| Assignment::of(hand_in, &self.course));
+            .or_insert_with(|| Assignment::of_link(hand_in, &self.course));
         let assignment = assignment
             .as_ref()
             .map_err(|why| format!("not scored, because {why}"))?;

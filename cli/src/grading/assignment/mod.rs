@@ -149,8 +149,13 @@ impl Draft {
 }
 
 impl Assignment {
+    /// A chapter's assignment with today's questions, if it has one.
+    pub(crate) fn of(source: &Source, contents: &Contents) -> Result<Option<Self>, String> {
+        Draft::of(source, contents)?.map(Draft::run).transpose()
+    }
+
     /// The assignment that a link answers, in the link's version.
-    pub(crate) fn of(hand_in: &HandIn, contents: &Contents) -> Result<Self, String> {
+    pub(crate) fn of_link(hand_in: &HandIn, contents: &Contents) -> Result<Self, String> {
         let name = super::plain(&hand_in.assignment);
         let missing = || format!("the course has no assignment {name}");
         let built_in = contents.left_out.iter().filter(|source| source.is_built_in);
@@ -218,7 +223,7 @@ pub(crate) fn notes_of(file: &Path) -> Vec<String> {
             .iter()
             .filter(|source| !source.is_built_in);
         let source = own.find(|source| source.file.file_name() == file.file_name())?;
-        Some(Draft::of(source, &contents).ok()??.run().ok()?.notes)
+        Some(Assignment::of(source, &contents).ok()??.notes)
     };
     notes().unwrap_or_default()
 }
