@@ -7,10 +7,12 @@ mod grade;
 mod homework;
 mod lecture;
 mod lecturers;
+mod notes;
 mod own_course;
 mod pages;
 mod path;
 mod process;
+mod questions;
 mod released;
 mod serve;
 #[cfg(feature = "picture")]

@@ -59,17 +59,6 @@ fn manual() -> Vec<String> {
 }
 
 #[test]
-fn every_chapter_of_the_course_holds() {
-    let chapters = files("course", "md");
-    assert!(!chapters.is_empty());
-    let chapters: Vec<_> = chapters.iter().map(String::as_str).collect();
-    let (said, code) = check(&chapters);
-    assert_eq!(code, Some(0), "{said}");
-    assert!(!said.contains("before its script has finished"), "{said}");
-    assert!(said.contains("01-elections.md:33:1: right is “"), "{said}");
-}
-
-#[test]
 fn every_page_of_the_documentation_and_the_example_hold() {
     let pages = [
         manual(),
@@ -276,11 +265,7 @@ fn a_chapter_from_a_word_processor_is_read_all_the_same() {
     );
     assert_wrong(&file, &[]);
     let next = file.with_file_name("02-next.md");
-    let wrong = [
-        ("1:1", "no part"),
-        ("1:1", "no question"),
-        ("3:10", "whole number"),
-    ];
+    let wrong = [("3:10", "whole number")];
     assert_wrong(&next, &wrong);
 }
 
