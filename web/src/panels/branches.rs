@@ -97,7 +97,7 @@ pub(super) fn differences(stories: &Stories, on: &Callback<Action>) -> Html {
         <table class="stories">
             <thead><tr>{ for names.iter().map(|name| html! { <th scope="col">{ name }</th> }) }</tr></thead>
             <tbody>
-                { heading("The first difference") }
+                { heading("The first different answer or incident") }
                 <tr data-difference="first">{ for pair(0).map(cell) }</tr>
                 if !answers.is_empty() {
                     { heading("Answers that differ") }

@@ -70,7 +70,7 @@ pub const ROWS: [Row; 8] = [
         write: |it| grouped(it.traffic.between_servers()),
     },
     Row {
-        name: "Messages per commit",
+        name: "Log messages per commit",
         means: "messages that carry entries, acknowledge them or say that they are committed, for each committed entry",
         write: |it| tenths(it.traffic.replication, it.committed),
     },

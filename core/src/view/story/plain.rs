@@ -120,7 +120,8 @@ impl Memory {
     fn of_server(&self, fact: &ServerFact, server: Endpoint) -> Option<Told> {
         let whose = |session: &SessionId| match self.sessions.get(session) {
             Some(client) => format!("{client}'s session"),
-            None => "a client's session".to_owned(),
+            // A client that gave up while it connected has never learnt of this session.
+            None => format!("session {session}"),
         };
         Some(match fact {
             ServerFact::SessionSilent { session } => (
@@ -188,7 +189,7 @@ fn recipe(client: ClientId, call: &Call, progress: Progress) -> Option<Told> {
         Progress::Holds if call.kind.is_lock() => format!("{client} holds the lock {path}"),
         Progress::Holds => format!("{client} {} at {path}", call.kind.held()),
         Progress::Unsure => {
-            format!("{client} has lost its connection, and maybe what it held at {path}")
+            format!("{client} has lost its connection, and cannot tell what has changed at {path}")
         }
         Progress::Done => format!("{client} has finished the recipe {name} at {path}"),
         Progress::Failed(code) => {

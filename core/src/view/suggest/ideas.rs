@@ -311,11 +311,11 @@ fn raft_elections(world: &World) -> Vec<Suggestion> {
             idea(label, format!("timeout {rival}"))
         });
         let crash = idea(
-            format!("crash {candidate} before it is elected"),
+            format!("crash {candidate}, the candidate"),
             format!("crash {candidate}"),
         );
         let cut_off = idea(
-            format!("cut off {candidate} before it is elected"),
+            format!("cut off {candidate}, the candidate"),
             format!("isolate {candidate}"),
         );
         return rival.into_iter().chain([crash, cut_off]).collect();

@@ -21,6 +21,7 @@ use crate::menus::{examples, offers};
 use crate::state::action::Action;
 use crate::state::desk::Refusal;
 use crate::state::snapshot::Snapshot;
+use crate::state::snapshot::foremost;
 use crate::state::store::Store;
 use crate::widgets::popover::Popover;
 
@@ -160,9 +161,10 @@ fn servers(props: &Props, store: &Store) -> Html {
                 .find(|id| id.to_string() == typed(&event)),
         )
     });
-    let leader = offers::leader(view).map_or("on the leader".to_owned(), |leader| {
-        format!("on {}, leader", leader.id)
-    });
+    let leader = offers::leader(view)
+        .map_or(format!("on {}, no leader", foremost(view)), |leader| {
+            format!("on {}, leader", leader.id)
+        });
     html! {
         <select aria-label="Server" {onchange}>
             <option value="" selected={props.tree_of.is_none()}>{ leader }</option>

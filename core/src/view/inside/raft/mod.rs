@@ -76,13 +76,13 @@ const ASK_AGAIN: Rule = step("ask_again", "Repeat my request.", TERMS, Decides);
 const VOTED: Rule = question(
     "voted_for_other",
     "Have I voted for another in that term?",
-    ELECTION,
+    "Fig. 2 no. 2, §5.2",
     [Decides, Passes],
 );
 const LOG_BEHIND: Rule = question(
     "log_behind",
     "Is its log behind mine?",
-    "Raft §5.4.1",
+    "Fig. 2 no. 2, §5.4.1",
     [Decides, Passes],
 )
 .switched_by(&rules::UP_TO_DATE_VOTE);
@@ -154,26 +154,26 @@ const BEFORE_COMMIT: Rule = step(
 const MATCHES: Rule = question(
     "log_matches",
     "Do I have the previous entry?",
-    REPLICATION,
+    "Fig. 2 no. 2, §5.3",
     [Passes, Decides],
 );
 const CONFLICTS: Rule = question(
     "conflict",
     "Does an entry conflict with mine?",
-    REPLICATION,
+    "Fig. 2 no. 3, §5.3",
     [Decides, Passes],
 )
 .switched_by(&rules::TRUNCATE_ONLY_ON_CONFLICT);
 const NEW_ENTRIES: Rule = question(
     "new_entries",
     "Does it bring new entries?",
-    REPLICATION,
+    "Fig. 2 no. 4, §5.3",
     [Decides, Passes],
 );
 const LEADER_COMMIT: Rule = question(
     "leader_commit",
     "Can I raise commitIndex?",
-    REPLICATION,
+    "Fig. 2 no. 5, §5.3",
     [Decides, Passes],
 )
 .switched_by(&rules::COMMIT_BOUND_BY_NEW_ENTRIES);
