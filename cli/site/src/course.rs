@@ -321,7 +321,7 @@ impl Chapter {
         }
         let needs = self.prerequisites(all, contents);
         let top = if self.is_examination {
-            format!("<p class=\"part\">{minutes} minutes</p>\n<h1>{title}</h1>")
+            format!("<p class=\"part\">{minutes}</p>\n<h1>{title}</h1>")
         } else {
             format!("{positions}<h1>{title}</h1>\n{needs}")
         };

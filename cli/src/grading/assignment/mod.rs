@@ -229,7 +229,7 @@ pub(crate) fn notes_of(file: &Path) -> Vec<String> {
 }
 
 fn place(source: &Source, at: usize) -> String {
-    format!("{}:{}", source.file.display(), place_of(&source.text, at).0)
+    format!("{}:{}", source.file.display(), source.place(at).0)
 }
 
 /// The number in a field of the head, if the head has that field.
