@@ -163,7 +163,9 @@ impl Contents {
         };
         let built_in = std::mem::take(&mut contents.left_out);
         let folder = Folder::read(root, read);
-        let is_flat = contents.read_files(&folder, read)?;
+        let list = root.join(LIST).exists().then(|| read(&root.join(LIST)));
+        let list = list.transpose().map_err(anyhow::Error::msg)?;
+        let is_flat = contents.read_files(&folder, list.as_deref(), read)?;
         notes::translate(&mut contents, &folder);
         order::arrange(&mut contents.left_out, &folder);
         let named = contents
@@ -177,11 +179,10 @@ impl Contents {
                 contents.left_out.push(source);
             }
         }
-        let has_list = root.join(LIST).exists();
-        if has_list {
-            contents.select(&read(&root.join(LIST)).map_err(anyhow::Error::msg)?);
+        if let Some(list) = &list {
+            contents.select(list);
         }
-        contents.admit(&folder, has_list, is_flat);
+        contents.admit(&folder, list.is_some(), is_flat);
         if contents.chapters.is_empty() {
             let none = format!(
                 "{} has no chapters. A chapter is a Markdown file such as 01-elections.md.",
@@ -200,12 +201,16 @@ impl Contents {
     fn select(&mut self, list: &str) {
         let mut part = "";
         for (number, line) in (1..).zip(list.lines().map(str::trim)) {
-            if line.is_empty() || line.starts_with('#') {
+            let is_first_page = self
+                .introduction
+                .iter()
+                .any(|first| first.path == entry(line));
+            if line.is_empty() || line.starts_with('#') || is_first_page {
                 continue;
             }
             if let Some(title) = line.strip_suffix(':') {
                 part = title.trim();
-            } else if let Err(error) = self.take(line.trim_start_matches("- "), part) {
+            } else if let Err(error) = self.take(entry(line), part) {
                 self.mistakes.push(format!(
                     "{}:{number}: {error}",
                     self.folder.join(LIST).display()
@@ -265,6 +270,11 @@ impl Contents {
             format!("there is no chapter `{word}`. {cure}")
         })
     }
+}
+
+/// The chapter or the subfolder that a line of the list names.
+fn entry(line: &str) -> &str {
+    line.trim().trim_start_matches("- ")
 }
 
 /// The address, the file and the text of each built-in chapter.

@@ -163,6 +163,35 @@ fn a_course_of_an_earlier_release_keeps_its_addresses_and_its_secrets() {
 }
 
 #[test]
+fn a_file_without_a_head_publishes_no_other_file() {
+    let public = chapter("Open", "");
+    let mut files = vec![
+        ("1-open.md", &*public),
+        ("extra.md", "More"),
+        ("next.md", "---\ndraft: true\n---\nSECRET"),
+        ("LICENSE.md", "SECRET"),
+        ("solutions/exam.md", "SECRET"),
+        ("README.md", "SECRET"),
+    ];
+    Site::new("joined", &files, 0)
+        .has("extra.html", &["More"])
+        .lacks("SECRET");
+    files[0] = ("_chapters.txt", "extra");
+    Site::new("joined", &files, 0).lacks("SECRET");
+    files[0] = ("_chapters.txt", "README.md\nextra");
+    Site::new("joined", &files, 0).has("index.html", &["SECRET"]);
+}
+
+#[test]
+fn markdown_beside_html_is_read_or_named() {
+    let text = "---\nlayout: page\n---\n<figure>\n</figure>\n*Rye*\n\n<dl>\n<dt>[Oats](a.md)</dt>\n</dl>\n\n**Spelt: **old\n\n<pre>a[0](b)</pre>\n\n***Barley***";
+    let site = Site::new("html", &[("a.md", text)], 0);
+    site.has("a.html", &["<em>Rye"])
+        .says(&[":9: warning: this Markdown", ":12: warning: these `**`"]);
+    assert!(!site.1.contains("See also"), "{}", site.1);
+}
+
+#[test]
 fn the_syntax_of_each_site_is_shown_and_ordinary_text_stays() {
     let github = [
         (

@@ -4,7 +4,7 @@ use std::path::Path;
 
 use anyhow::Result;
 
-use super::{Contents, INTRODUCTION, LIST, Source};
+use super::{Contents, INTRODUCTION, Source, entry};
 use crate::addresses::Addresses;
 use crate::chapter;
 use crate::folder::{Folder, MAX_FILES, page_path};
@@ -12,11 +12,12 @@ use crate::folder::{Folder, MAX_FILES, page_path};
 impl Contents {
     /// Reads the first page, and all other Markdown into `left_out`.
     ///
-    /// Returns whether the course is *flat*: each chapter at its top has a whole head. Earlier releases built only such
-    /// courses, and promised that their subfolders and their README stay private.
+    /// Returns whether the course is *flat*: it has a list, or a chapter at its top has a whole head. Earlier releases
+    /// promised that the subfolders and the README of such a course stay private, and no further file may undo that.
     pub(super) fn read_files(
         &mut self,
         folder: &Folder,
+        list: Option<&str>,
         read: &dyn Fn(&Path) -> Result<String, String>,
     ) -> Result<bool> {
         let mut addresses = Addresses::new();
@@ -35,11 +36,15 @@ impl Contents {
             }
             self.left_out.push(source);
         }
-        let is_flat = self.left_out.iter().all(Source::has_whole_head)
-            && (!self.left_out.is_empty() || self.folder.join(LIST).exists());
+        let is_flat = list.is_some() || self.left_out.iter().any(Source::has_whole_head);
+        let has_notes = !is_flat || self.left_out.iter().any(|source| source.is_note);
+        let is_listed =
+            |path| list.is_some_and(|list| list.lines().any(|line| entry(line) == path));
         let first_pages = folder.notes().filter(|path| {
             *path == INTRODUCTION
-                || (!is_flat && page_path(path).is_empty() && folder.notes().count() > 1)
+                || ((!is_flat || is_listed(*path))
+                    && page_path(path).is_empty()
+                    && folder.notes().count() > 1)
         });
         let first_page = first_pages.min_by_key(|path| path.to_lowercase());
         for path in folder.notes() {
@@ -53,7 +58,7 @@ impl Contents {
                 Ok(text) if is_first_page => {
                     let source = Source::new("index".to_owned(), file, path, text);
                     self.introduction = Some(Source {
-                        is_note: !is_flat,
+                        is_note: has_notes || path != INTRODUCTION,
                         ..source
                     });
                 }
@@ -79,16 +84,22 @@ impl Contents {
     /// Gives a page to each own chapter that the list has not taken, or says why it gets none.
     pub(super) fn admit(&mut self, folder: &Folder, has_list: bool, is_flat: bool) {
         for source in std::mem::take(&mut self.left_out) {
+            let is_at_top = !source.path.contains('/');
+            let is_top_chapter = is_at_top && crate::is_chapter(&source.file);
+            // Earlier releases gave such a chapter a page, even as a draft.
+            let keeps_page = is_top_chapter && source.has_whole_head();
             let objection = if has_list {
                 Some("_chapters.txt does not list it")
-            } else if is_flat {
-                (source.path.contains('/') || !source.has_whole_head()).then_some(
-                    "the chapters `*.md` at the top all have whole heads, and such a course keeps its other files private. To publish it, list the chapters in _chapters.txt",
+            } else if keeps_page {
+                None
+            } else if is_flat && !is_top_chapter {
+                (!is_at_top || !source.has_whole_head()).then_some(
+                    "a chapter `*.md` at the top has a whole head, and such a course keeps its other files private. To publish it, list the chapters in _chapters.txt",
                 )
             } else {
                 folder.objection(&source.path, &source.text)
             };
-            match (objection, source.draft_mark().filter(|_| !is_flat)) {
+            match (objection, source.draft_mark().filter(|_| !keeps_page)) {
                 _ if source.is_built_in => {}
                 (Some(why), _) => self.remarks.push(format!(
                     "{}: note: this chapter gets no page, because {why}",

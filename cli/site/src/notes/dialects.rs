@@ -24,7 +24,7 @@ const DRAWN: [&str; 10] = [
 ];
 
 /// HTML whose content is no prose.
-const VERBATIM: [(&str, &str); 6] = [
+pub(super) const VERBATIM: [(&str, &str); 6] = [
     ("<!--", "-->"),
     ("<script", "</script>"),
     ("<style", "</style>"),
@@ -111,8 +111,17 @@ fn code_block(pass: &mut Pass<'_>, kind: &CodeBlockKind<'_>, range: Range<usize>
 
 fn html(pass: &mut Pass<'_>, at: usize) -> Option<usize> {
     let (tag, end) = pass.between(at, "<", ">")?;
-    // kramdown reads Markdown within such an element. CommonMark does so after an empty line.
-    if tag.contains(" markdown=") && pass.ends_line(end) {
+    let ends_block = matches!(pass.dialect, Dialect::Jekyll | Dialect::Quarto)
+        && matches!(
+            tag,
+            "/figure" | "/div" | "/table" | "/center" | "/details" | "/dl" | "/p"
+        )
+        && pass.text[end..]
+            .lines()
+            .nth(1)
+            .is_some_and(|next| !next.starts_with([' ', '\t', '<', '>']));
+    // kramdown reads Markdown after a block, and within a marked element. CommonMark does so after an empty line.
+    if (ends_block || tag.contains(" markdown=")) && pass.ends_line(end) {
         pass.replace(end..end, "\n");
     }
     let rest = &pass.text[at..];

@@ -5,7 +5,7 @@ use std::ops::Range;
 use percent_encoding::{AsciiSet, CONTROLS, percent_decode_str, utf8_percent_encode};
 use pulldown_cmark::{Event, LinkType, Options, Parser, Tag, TagEnd};
 
-use super::dialects::{anchor_in, is_attributes, value};
+use super::dialects::{VERBATIM, anchor_in, is_attributes, value};
 use super::{Dialect, Pass, attribute};
 use crate::figures::{Block, is_figure};
 use crate::folder::split;
@@ -156,6 +156,7 @@ pub(super) fn paths(pass: &mut Pass<'_>) {
                 }
             }
             Event::Start(Tag::HtmlBlock) | Event::InlineHtml(_) => {
+                markdown_in_html(pass, range.clone());
                 for (address, _) in links::in_html(&pass.text[range.clone()]) {
                     if let Ok(Some(new)) | Err(new) = locate(pass, &address) {
                         replace_value(pass, &range, &address, &new);
@@ -175,6 +176,12 @@ pub(super) fn paths(pass: &mut Pass<'_>) {
             }
             Event::Text(_) if open.is_empty() && pass.source.is_note => {
                 bare_addresses(pass, range.clone());
+                if &pass.text[range.clone()] == "*"
+                    && pass.text[range.end..].starts_with('*')
+                    && !pass.text[..range.start].ends_with('\\')
+                {
+                    pass.warn(range.start, "these `**` stay text. For bold words, move spaces and punctuation outside the stars.");
+                }
             }
             Event::End(TagEnd::Heading(_))
                 if pass.dialect == Dialect::Quarto && words_end > range.start =>
@@ -197,6 +204,16 @@ pub(super) fn paths(pass: &mut Pass<'_>) {
             _ => {}
         }
         words_end = range.end;
+    }
+}
+
+/// Warns of links and bold words in a range of HTML, where the parser does not read them.
+fn markdown_in_html(pass: &mut Pass<'_>, range: Range<usize>) {
+    let html = &pass.text[range.clone()];
+    let verbatim = VERBATIM.iter().filter_map(|(open, _)| html.find(open));
+    let prose = &html[..verbatim.min().unwrap_or(html.len())];
+    for (at, _) in prose.match_indices("](").chain(prose.match_indices("**")) {
+        pass.warn(range.start + at, "this Markdown stays text, because it is part of a block of HTML. Put an empty line between the tag and the Markdown.");
     }
 }
 

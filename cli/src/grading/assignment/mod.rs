@@ -13,7 +13,6 @@ use quorumscope_site::{self as site, Contents, Draw, Exercise, Files, Source};
 
 use super::examination::checksum;
 use crate::document::chapter;
-use crate::document::place_of;
 use crate::document::question::Question;
 use crate::{course, source};
 pub(crate) use hand_in::{HandIn, Marks};
