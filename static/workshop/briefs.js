@@ -49,7 +49,7 @@ export const REFERENCE = [
   ["await zk.getChildren(path, watch)", "Returns the names as an array, in no particular order. With a watch, write `const { children, event } = …`."],
   ["await event", "With `watch` true, waits until the watch fires or the session expires. `watch` may also be a function, which gets `{ type, path }`."],
   ["await zk.multi([Op.check(path, version), …])", "Does all operations or none. The others are `Op.create`, `Op.delete` and `Op.setData`."],
-  ["await zk.sync(path)", "Lets this copy's server catch up with the leader."],
+  ["await zk.sync(path)", "Lets this copy's server catch up with the leader. Without it, a read may miss even your own write, if that write got no reply."],
   ["zk.sessionId, zk.state", "The state is `\"connected\"`, `\"disconnected\"` or `\"expired\"`. `zk.onStateChange(listener)` reports each change. A session's timeout is one second."],
   ["error.code", "`\"NONODE\"`, `\"NODEEXISTS\"`, `\"BADVERSION\"`, `\"NOTEMPTY\"`, `\"CONNECTIONLOSS\"` or `\"SESSIONEXPIRED\"`. After `CONNECTIONLOSS`, the call may have taken effect or not."],
   ["await sleep(ms), basename(path)", "Waits in simulated time; gives the last part of a path. Timers, `Date`, `Math.random` and `crypto.randomUUID` follow the simulation, too."],

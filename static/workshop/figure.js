@@ -1,6 +1,6 @@
 // A report as a directed figure: the verdict, a picture of one moment, and numbered steps that lead to the end.
 
-/** @import { Moment, Picture, Report, Row } from "./worker/types.js" */
+/** @import { Account, Moment, Picture, Report, Row } from "./worker/types.js" */
 import { make } from "./dom.js";
 import { runLink } from "./links.js";
 import { shortPath } from "./worker/text.js";
@@ -59,6 +59,17 @@ function drawPicture({ znodes, hidden, copies, servers, resource }, before, acto
   return [make("div", {}, tree, lanes), make("ul", { className: "copies", ariaLabel: "Copies" }, ...cards), make("p", { className: "surroundings" }, make("span", {}, resource), make("span", { className: "servers" }, "Servers:", ...states))];
 }
 
+/** @param {Account} account */
+function drawAccount({ copy, belief, truth, cause: { sentences, line, rule } }) {
+  return make(
+    "div",
+    { className: "explanation" },
+    make("p", {}, make("b", {}, `${copy} believes`), ` that ${belief}. `, make("b", {}, "In fact,"), ` ${truth}. `),
+    make("p", { className: "cause" }, make("b", {}, line ? `Look at line ${line}.` : ""), ` ${sentences.join(" ")} `),
+    make("p", { className: "rule" }, rule ?? ""),
+  );
+}
+
 export class Figure {
   #verdict = make("div", { className: "verdict", role: "status" });
   #replay = make("div", { className: "replay" });
@@ -88,10 +99,10 @@ export class Figure {
    * @param {boolean} reveals Whether the page may scroll to the verdict.
    */
   show(report, reveals) {
-    const { hasPassed, headline, explanation, line, moments, steps } = report;
+    const { hasPassed, headline, explanation, account, line, moments, steps } = report;
     this.clear();
     this.node.dataset.verdict = hasPassed ? "passed" : "failed";
-    this.#verdict.append(make("p", { className: "headline" }, make("b", {}, headline[0]), headline[1]), make("p", { className: "explanation" }, explanation));
+    this.#verdict.append(make("p", { className: "headline" }, make("b", {}, headline[0]), headline[1]), account ? drawAccount(account) : make("p", { className: "explanation" }, explanation));
     this.#mark(line);
     // The buttons lie far from the verdict, so on a small screen it may be out of sight.
     if (reveals) this.#verdict.scrollIntoView({ block: "nearest" });
@@ -103,7 +114,7 @@ export class Figure {
    * @param {number[]} steps
    * @param {Report} report
    */
-  #direct(moments, steps, { recording = "", hasLanes }) {
+  #direct(moments, steps, { recording = "", hasLanes, account }) {
     const [picture, caption] = [make("div", { className: "picture" }), make("p", { className: "caption" })];
     const play = make("button", { className: "play" });
     const laboratory = make("a", { target: "_blank" }, "Replay in the laboratory ↗");
@@ -126,8 +137,8 @@ export class Figure {
       setPlaying(plays && next !== undefined);
       const lanes = hasLanes ? drawLanes(steps.map((step) => moments[step]), steps.filter((step) => step <= position).length) : undefined;
       if (moment.picture) picture.replaceChildren(...drawPicture(moment.picture, before, moment.copy, lanes));
-      // The last sentence stands in the verdict already.
-      caption.replaceChildren(make("time", {}, `${(moment.time / 1000).toFixed(3)} s`), moment.kind === "end" ? "The run ends here." : moment.text);
+      // Without an account, the last sentence stands in the verdict already.
+      caption.replaceChildren(make("time", {}, `${(moment.time / 1000).toFixed(3)} s`), moment.kind === "end" && !account ? "The run ends here." : moment.text);
       this.#mark(moment.line);
       cues.forEach((cue, index) => ((cue.ariaCurrent = steps[index] === position ? "step" : null), cue.classList.toggle("ahead", steps[index] > position)));
       this.calls.querySelector("[aria-current]")?.removeAttribute("aria-current");

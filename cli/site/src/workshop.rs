@@ -17,13 +17,14 @@ const OPTIONS: [&str; 7] = [
     "exercise", "task", "hint", "faults", "protocol", "runs", "id",
 ];
 const EXERCISES: [&str; 4] = ["lock", "election", "counter", "configuration"];
-const FAULTS: [&str; 6] = [
+const FAULTS: [&str; 7] = [
     "lost-reply",
     "lost-request",
     "expiry",
     "pause",
     "crash",
     "partition",
+    "lag",
 ];
 const MAX_RUNS: u32 = 2_000;
 /// The line between the draft and the solution.

@@ -1,7 +1,6 @@
 // The object `zk` that a program is given. It checks the arguments, and turns each call into a request.
 
 /** @import { Call, Session, WatchedEvent } from "./session.js" */
-import { hash } from "./random.js";
 import { describe } from "./text.js";
 
 const ANY_VERSION = -1;
@@ -66,6 +65,7 @@ export function makeHandle(session) {
     copy.spend("calls", 1);
     copy.spend("characters", JSON.stringify(call.fields).length);
     copy.lastCall = call;
+    run.facts?.noteCall(session, call);
     return session.request(call);
   }
 
@@ -113,9 +113,7 @@ export function makeHandle(session) {
     /** @param {unknown} path @param {unknown} [watch] */
     getChildren: (path, watch) =>
       read("getChildren", "children", path, watch).then(({ children, event }) => {
-        // A server keeps the children in a hash table, and returns them in its order.
-        const names = children.map((name) => ({ name, place: hash(run.seed, name) })).sort((left, right) => left.place - right.place);
-        const list = names.map(({ name }) => name);
+        const list = [...children];
         return Object.defineProperties(list, { children: { value: list }, event: { value: event } });
       }),
     /** @param {unknown} path */

@@ -21,6 +21,8 @@ export class Copy {
   role = "";
   /** The function of the program that runs now. */
   running = "";
+  /** The number of its present increment or publication. */
+  task = 0;
   /** @type {Call | undefined} */
   lastCall;
   /** The line of its last call of `zk` or `work`. @type {number | undefined} */
@@ -99,13 +101,12 @@ export class Copy {
   /**
    * Shuts the copy down for good, and closes its session.
    * @param {string} consequence
-   * @param {"goal" | "fault"} [kind] A fault is told among the causes of a failure.
    */
-  stop(consequence, kind = "goal") {
+  stop(consequence) {
     this.isStopped = this.isDone = true;
     this.role = "";
     this.run.ensemble.command(`program ${this.name} close`);
-    this.run.tell(kind, this, `${this.name} is shut down`, `${this.name} is shut down, so ${consequence}.`);
+    this.session.end = this.run.tell("goal", this, `${this.name} is shut down`, `${this.name} is shut down, so ${consequence}.`);
   }
 
   /** Ends a pause. */
@@ -143,6 +144,7 @@ export class Copy {
    */
   async call(name, ...values) {
     this.running = name;
+    const earlier = this.lastCall;
     let isInterrupted = false;
     try {
       return await this.#functions[name]?.(...values);
@@ -153,7 +155,8 @@ export class Copy {
     } finally {
       this.running = "";
       const call = !isInterrupted && this.run.isTraced && this.session.unanswered;
-      if (call) this.run.unawaited ??= `${name}() ended before its ${call.name}${call.line ? ` on line ${call.line}` : ""} was answered.`;
+      // A call that a watcher has made before is not this function's to await.
+      if (call && Number(call.id) > (earlier?.id ?? -1)) this.run.unawaited ??= { line: call.line, text: `${name}() ended before its ${call.name}${call.line ? ` on line ${call.line}` : ""} was answered.` };
     }
   }
 

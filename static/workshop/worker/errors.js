@@ -5,15 +5,23 @@ export const programFile = { url: "" };
 
 /** ZooKeeper's refusal of a call. */
 export class KeeperError extends Error {
+  #call;
+
   /**
    * @param {string} code
    * @param {string} why
-   * @param {number} [line] The line of the call.
+   * @param {{ line?: number, id?: number }} call
    */
-  constructor(code, why, line) {
+  constructor(code, why, { line, id }) {
     super(why);
     this.name = this.code = code;
     this.line = line;
+    this.#call = id;
+  }
+
+  /** The error as a symptom, in a traced run. */
+  get symptom() {
+    return this.#call === undefined ? undefined : { refused: this.#call };
   }
 }
 

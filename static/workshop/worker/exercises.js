@@ -3,11 +3,9 @@
 /** @import { Handle } from "./api.js" */
 /** @import { Copy } from "./copy.js" */
 /** @import { Run } from "./run.js" */
-import { basename } from "./api.js";
 import { isTransient } from "./errors.js";
-import { survey } from "./picture.js";
 import { Resource, tokenOf } from "./resource.js";
-import { describe, shortPath } from "./text.js";
+import { describe } from "./text.js";
 
 /**
  * @typedef {object} Exercise
@@ -16,8 +14,9 @@ import { describe, shortPath } from "./text.js";
  * @property {Record<string, string>} znodes Those that exist at the start, with their data.
  * @property {(run: Run) => (copy: Copy) => Promise<void>} begin The result drives one copy until it has shown progress after the faults.
  * @property {[string, string]} stuck The headline if the goal is not reached.
- * @property {string} [idle] The explanation if no function is stuck.
+ * @property {boolean} [hasTurns] Whether the copies compete for a role.
  * @property {boolean} [hasLanes] Whether the order of the calls explains a failure, so that the figure draws it.
+ * @property {boolean} [isAboutReads] Whether a lag only makes reads old, and holds up no write.
  * @property {string} success
  */
 
@@ -54,6 +53,7 @@ const LOCK = {
   functions: ["lock"],
   optional: ["unlock"],
   znodes: { "/lock": "" },
+  hasTurns: true,
   stuck: ["Nobody holds the lock", ", and nobody ever will."],
   success: "Each copy has held the lock and written to the file.",
   begin(run) {
@@ -95,6 +95,7 @@ const LOCK = {
 const ELECTION = {
   functions: ["lead"],
   znodes: { "/election": "" },
+  hasTurns: true,
   stuck: ["No copy takes over", ", although one should lead."],
   success: "Each copy has led in its turn.",
   begin(run) {
@@ -146,6 +147,8 @@ const COUNTER = {
     const waiting = [];
     /** The copies that have not finished an increment in this round. @type {Set<Copy>} */
     const busy = new Set();
+    /** The increments of this round. @type {{ copy: string, task: number, returned?: number }[]} */
+    const increments = [];
     run.resource = "No increment has returned.";
 
     /** @param {Copy} copy */
@@ -158,32 +161,28 @@ const COUNTER = {
       });
       if (!Number.isInteger(value)) await refuse(copy, `read() returns ${describe(value, 40)}`, "It must return the count, as a number.");
       if (value !== count) {
-        const round = run.moments.slice(roundStart);
-        const evidence = round.filter(({ kind }) => kind === "write" || kind === "doubt");
-        /** @type {(name: string, moments: typeof round) => number} */
-        const countOf = (name, moments) => moments.filter((moment) => moment.copy === name).length;
-        const returns = round.filter(({ kind }) => kind === "goal");
-        const repeaters = [..."ABC"].filter((name) => value > count && countOf(name, evidence) > countOf(name, returns));
-        const strong = value < count ? "An increment is lost" : repeaters.length > 0 ? "An increment counts twice" : "The count is too high";
-        const headline = /** @type {[string, string]} */ ([strong, `: ${value} instead of ${count}.`]);
-        const text = `${repeaters.length === 1 ? `${repeaters[0]} writes more than once for one increment. ` : ""}After ${count} increments, read() returns ${value}.`;
-        run.fail({ kind: value > count ? "twice" : "lost", headline, label: `${value}, not ${count}`, text, line: evidence.at(-1)?.line, copy, evidence });
+        const symptom = { count: { low: value < count, since: roundStart, increments } };
+        const strong = value < count ? "An increment is lost" : run.explain(symptom) ? "An increment counts twice" : "The count is too high";
+        const text = `After ${count} increments, read() returns ${value}.`;
+        run.fail({ kind: value > count ? "twice" : "lost", headline: [strong, `: ${value} instead of ${count}.`], label: `${value}, not ${count}`, text, line: copy.lastCall?.line, copy, symptom });
       }
       run.tell("goal", copy, `${copy.name} reads ${value}`, `${copy.name} reads ${value}, which is right.`, copy.lastCall?.line);
+      increments.length = 0;
       [isDone, isCalm, roundStart] = [isCalm, run.faults.haveEnded, run.moments.length];
     }
 
     return async (copy) => {
-      for (let number = 1; !isDone; ) {
+      while (!isDone) {
         busy.add(copy);
         // A copy may get ahead of the others, and far ahead of one that a fault holds up.
         for (let ahead = 0; ahead === 0 || (ahead < MAX_AHEAD && ((busy.size > 0 && run.faults.active > 0) || (run.trial.span > 0 && copy.random() < 0.1))); ahead++) {
           await copy.sleep(copy.random(0, 30));
-          const id = `${copy.name}-${number++}`;
+          const id = `${copy.name}-${++copy.task}`;
           await copy.retry((zk) => copy.call("increment", zk, id), "increment");
           busy.delete(copy);
           run.resource = `Increments that have returned: ${++count}.`;
-          run.tell("goal", copy, `${copy.name} has counted`, `${copy.name}'s increment returns.`, copy.lastCall?.line);
+          const moment = run.tell("goal", copy, `${copy.name} returns`, `${copy.name}'s increment ${id} returns.`, copy.lastCall?.line);
+          increments.push({ copy: copy.name, task: copy.task, returned: moment?.position });
         }
         // The last copy of a round reads the counter while the others wait.
         if (waiting.length < run.copies.length - 1) await new Promise((resolve) => waiting.push(() => resolve(0)));
@@ -200,25 +199,23 @@ const configuration = (version) => ({ host: `db${version}`, port: String(5000 + 
 const CONFIGURATION = {
   functions: ["publish", "read"],
   znodes: { "/config": "", "/config/host": "", "/config/port": "", "/config/password": "" },
+  isAboutReads: true,
   hasLanes: true,
-  stuck: ["The last configuration does not arrive", " at both readers."],
-  idle: "A reader still gets an old configuration, although A has published a newer one.",
+  stuck: ["A reader misses the last configuration", "."],
   success: "B and C have read only whole configurations, and the last one.",
   begin(run) {
     let [published, last] = [0, Infinity];
     let openForReaders = () => {};
     const firstPublished = new Promise((resolve) => (openForReaders = () => resolve(0)));
 
-    // A reader may see a write before A has its reply, so the story needs the moment at which the servers apply it.
-    let newest = 0;
-    run.observe = () => {
-      const changed = survey(run).znodes.filter(({ stat }) => stat.mzxid > newest);
-      if (newest > 0 && changed.length > 0) {
-        const text = `The servers apply A's write to ${changed.map(({ path }) => shortPath(path)).slice(0, 3).join(", ")}.`;
-        run.tell("change", run.copies[0], "A's write applies", text, run.copies[0].lastCall?.line, `writes ${changed.length > 1 ? `${changed.length} znodes` : basename(changed[0].path)}`);
-      }
-      newest = Math.max(newest, ...changed.map(({ stat }) => stat.mzxid));
-    };
+    /**
+     * The published values among those that a reader returns, oldest first.
+     * @param {Record<string, unknown>} found
+     */
+    const settingsIn = (found) =>
+      Array.from({ length: published }, (_, index) => Object.entries(configuration(index + 1)).map(([key, value]) => ({ key, value, number: index + 1 })))
+        .flat()
+        .filter(({ key, value }) => String(found[key]) === value);
 
     /** @param {Copy} copy */
     async function publish(copy) {
@@ -226,7 +223,7 @@ const CONFIGURATION = {
       for (; ; await copy.sleep(copy.random(0, interval))) {
         // The readers must see at least one change.
         const isLast = published > 0 && run.faults.haveEnded;
-        const version = ++published;
+        const version = (copy.task = ++published);
         run.resource = `A publishes configuration ${version}.`;
         await copy.retry((zk) => copy.call("publish", zk, configuration(version)), "publish");
         run.resource = `A has published configuration ${version}.`;
@@ -236,9 +233,7 @@ const CONFIGURATION = {
         if (isLast) break;
       }
       // The configuration must outlast its publisher.
-      const ephemeral = survey(run).znodes.findLast(({ owner, data }) => owner === copy.session && data.includes(configuration(last).host));
-      if (ephemeral) copy.stop(`its ephemeral znode ${shortPath(ephemeral.path)} vanishes`, "fault");
-      else copy.stop("its session ends");
+      copy.stop("its session ends");
     }
 
     /** @param {Copy} copy */
@@ -249,19 +244,21 @@ const CONFIGURATION = {
         while (copy.session.seen < seen) await zk.sync();
       });
       for (let version = 0; version !== last; await copy.sleep(copy.random(0, 60))) {
-        const start = run.moments.length;
         const found = await copy.retry((zk) => copy.call("read", zk), "read");
         const odd = Object.keys(configuration(0)).find((key) => !["string", "number"].includes(typeof found?.[key]));
         if (odd) await refuse(copy, `read() returns no string for ${odd}`, `It must return { host, port, password } with three strings, but ${copy.name} gets ${describe(found)}.`, copy.lastCall?.line);
         const before = version;
         version = Number(String(found.host).slice(2));
         if (!(version <= published) || Object.entries(configuration(version)).some(([key, value]) => String(found[key]) !== value)) {
-          const reads = run.moments.slice(start).filter((moment) => moment.copy === copy.name && moment.label.endsWith("reads")).slice(-4);
-          const changes = run.moments.filter(({ kind }) => kind === "change");
-          const during = changes.filter(({ time }) => time >= reads[0]?.time);
-          const evidence = [...(during.length > 0 ? during : changes).slice(-2), ...reads];
+          const settings = settingsIn(found);
+          const symptom = settings[0]?.number === settings.at(-1)?.number ? undefined : { mixed: { copy: copy.name, old: settings[0], new: settings.at(-1) } };
           const text = `${copy.name} returns ${describe(found)} from read(). A has never published that.`;
-          run.fail({ kind: "mixed", headline: [`${copy.name} reads a configuration that never existed`, "."], label: `${copy.name} has a mix`, text, line: copy.lastCall?.line, copy, evidence });
+          run.fail({ kind: "mixed", headline: [`${copy.name} reads a configuration that never existed`, "."], label: `${copy.name} has a mix`, text, line: copy.lastCall?.line, copy, symptom });
+        }
+        if (run.isTraced && last === published && version !== last) {
+          const [old] = settingsIn(found);
+          const text = `${copy.name} still returns configuration ${version}, although A has published configuration ${last}.`;
+          run.oldRead = { time: run.now, label: `${copy.name} still has ${version}`, text, line: copy.lastLine, copy, symptom: old && { behind: { copy: copy.name, old, last } } };
         }
         if (version !== before) run.tell("goal", copy, `${copy.name} reads ${version}`, `${copy.name} reads configuration ${version}.`, copy.lastCall?.line);
       }

@@ -2,7 +2,8 @@
 
 /** @import { Copy } from "./copy.js" */
 /** @import { Run } from "./run.js" */
-/** @import { Call } from "./session.js" */
+/** @import { Call, Loss } from "./session.js" */
+/** @import { Snapshot } from "./types.js" */
 import { generator } from "./random.js";
 import { SERVERS, SESSION_TIMEOUT } from "./session.js";
 
@@ -14,6 +15,7 @@ export const FAULT_NAMES = {
   pause: ["paused copy", "paused copies"],
   crash: ["crashed leader", "crashed leaders"],
   partition: ["partition", "partitions"],
+  lag: ["lagging server", "lagging servers"],
 };
 
 // Faults are due within this time from the start. One that has found no call by twice that time is dropped.
@@ -21,6 +23,8 @@ export const WINDOW = 1000;
 const MAX_FAULTS = 10;
 // So many of the first runs have one fault each, because such a failure is the easiest to understand.
 const SIMPLE_RUNS = 12;
+// How far a server lags: long enough for a copy to reconnect and read, but too short for the leader to give up on the server.
+const LAG = 220;
 
 export const isLoss = (/** @type {string} */ kind) => kind.startsWith("lost");
 
@@ -38,9 +42,10 @@ export const isLoss = (/** @type {string} */ kind) => kind.startsWith("lost");
 /**
  * @param {number} seed
  * @param {string[]} kinds
+ * @param {boolean} holdsWrites Whether a lag may hold up a write.
  * @returns {Fault[]}
  */
-export function drawFaults(seed, kinds) {
+export function drawFaults(seed, kinds, holdsWrites) {
   const random = generator(seed, "faults");
   const isSimple = seed <= SIMPLE_RUNS;
   const pick = () => kinds[Math.floor(random(0, kinds.length))];
@@ -50,7 +55,7 @@ export function drawFaults(seed, kinds) {
   /** @type {(kind: string, follows: boolean) => Fault} */
   const draw = (kind, follows) => {
     const duration = Math.round(random() < 0.4 ? random(50, 700) : SESSION_TIMEOUT + random(400, 900));
-    const needsWrite = isLoss(kind) && (isSimple || random() < 0.7);
+    const needsWrite = (isLoss(kind) || (kind === "lag" && holdsWrites)) && (isSimple || random() < 0.7);
     return { kind, at, follows, skip: Math.floor(random(0, needsWrite ? 3 : 8)), needsWrite, duration, choice: random() };
   };
   const faults = [];
@@ -72,6 +77,8 @@ export class Faults {
   active = 0;
   /** The copies and servers that are cut off. @type {Set<string>} */
   cutOff = new Set();
+  /** The servers that lag. @type {string[]} */
+  lagging = [];
   /** When the last fault ends. */
   endedAt = 0;
   /** @type {{ fault: Fault, skip: number }[]} */
@@ -104,19 +111,19 @@ export class Faults {
    * Lets one fault that is due strike, as a copy makes a call or uses the exercise's resource.
    * @param {Copy} copy
    * @param {Call} [call]
-   * @returns {"request" | "reply" | undefined} What the call loses.
+   * @returns {Loss | undefined} What the call loses.
    */
   strike(copy, call) {
     for (const armed of this.#armed) {
       const { fault } = armed;
       const loses = isLoss(fault.kind);
-      if (fault.follows || this.#run.elapsed < fault.at || (loses && !(fault.needsWrite ? call?.isWrite : call))) continue;
+      if (fault.follows || this.#run.elapsed < fault.at || (fault.needsWrite ? !call?.isWrite : loses && !call)) continue;
       if (armed.skip-- > 0 || !(loses || this.#begin(fault, copy, call))) continue;
       const [, sequel] = this.#armed.splice(this.#armed.indexOf(armed), this.#armed[this.#armed.indexOf(armed) + 1]?.fault.follows ? 2 : 1);
       if (sequel) this.#sequels.set(copy, sequel.fault);
       this.fired.push(fault);
       this.endedAt = Math.max(this.endedAt, this.#run.now);
-      return loses ? (fault.kind === "lost-reply" ? "reply" : "request") : undefined;
+      return loses ? (fault.kind === "lost-reply" ? "reply" : "request") : fault.needsWrite ? "connection" : undefined;
     }
     return undefined;
   }
@@ -137,7 +144,7 @@ export class Faults {
    * @param {Call} [call]
    * @returns {boolean} Whether the fault is possible now.
    */
-  #begin({ kind, duration, choice, follows }, copy, call) {
+  #begin({ kind, duration, choice, follows, needsWrite }, copy, call) {
     const run = this.#run;
     const command = (/** @type {string} */ line) => run.ensemble.command(line);
     const lasting = `for ${duration} ms`;
@@ -154,6 +161,7 @@ export class Faults {
       victim.session.isExpiryForced = true;
       return this.endAfter(SESSION_TIMEOUT / 5, () => {});
     }
+    if (kind === "lag") return this.#lag(needsWrite && !follows, choice, duration);
     if (kind === "crash") {
       // The delay lets the call get part of its way.
       return this.endAfter(choice * 30, () => {
@@ -169,6 +177,27 @@ export class Faults {
     const server = servers[Math.floor(choice * 100) % SERVERS];
     const cuts = servers.filter((other) => other !== server).map((other) => `cut ${server} ${other}`);
     return this.#cut(server, cuts, duration, `The server ${server} is cut off from the other servers ${lasting}.`);
+  }
+
+  /**
+   * Lets one follower hear late from the leader. That alone hides no write from its own copy, because a server asks the leader
+   * before it takes over a session. So a lag that meets a write holds up its commit instead, while the copy reconnects.
+   * @param {boolean} holdsWrite
+   * @param {number} choice
+   * @param {number} duration
+   */
+  #lag(holdsWrite, choice, duration) {
+    const run = this.#run;
+    const { servers } = /** @type {Snapshot} */ (JSON.parse(run.ensemble.snapshot()));
+    const [[leader], followers] = ["leader", "up"].map((wanted) => servers.flatMap((state, position) => (state === wanted ? `S${position + 1}` : [])));
+    if (!leader || followers.length === 0 || this.lagging.length > 0) return false;
+    this.lagging = holdsWrite ? followers : [followers[Math.floor(choice * followers.length)]];
+    for (const server of this.lagging) run.ensemble.command(holdsWrite ? `disk ${server} ${LAG}ms` : `link ${leader} -> ${server} latency ${LAG / 2}ms`);
+    const label = `${this.lagging.join(" and ")} ${this.lagging.length > 1 ? "lag" : "lags"}`;
+    run.tell("fault", undefined, label, holdsWrite ? `${label} behind the leader, so a write takes ${LAG} ms to commit.` : `${label} ${LAG / 2} ms behind the leader.`);
+    return this.endAfter(holdsWrite ? LAG : duration, () => {
+      for (const server of this.lagging.splice(0)) run.ensemble.command(holdsWrite ? `disk ${server} ok` : `link ${leader} -> ${server} normal`);
+    });
   }
 
   /**

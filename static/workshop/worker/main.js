@@ -1,12 +1,12 @@
 // The worker's entry. It does one job, and the page then removes it with its frame.
 
-/** @import { Ensemble, Job, Message, Report } from "./types.js" */
+/** @import { EnsembleClass, Job, Message, Report } from "./types.js" */
 import { EXERCISES } from "./exercises.js";
 import { checkSyntax, compile, seal } from "./realm.js";
 import { search } from "./search.js";
 import { describe } from "./text.js";
 
-/** @typedef {((options: { module_or_path: ArrayBuffer }) => Promise<unknown>) & { Ensemble: new (header: string) => Ensemble }} Bindings */
+/** @typedef {((options: { module_or_path: ArrayBuffer }) => Promise<unknown>) & { Ensemble: EnsembleClass }} Bindings */
 
 /**
  * @param {Bindings} bindings
@@ -24,7 +24,9 @@ async function work({ Ensemble }, job, send) {
   }
   const program = compile(job.source, [...exercise.functions, ...(exercise.optional ?? [])]);
   const report = await search({ Ensemble, protocol: job.protocol, exercise, program, realm: seal(send) }, job, send);
-  return { ...report, explanation: report.explanation + awaitAdvice(report, job.source) };
+  const advice = awaitAdvice(report, job.source);
+  if (report.account && report.unawaited) report.account.cause.sentences.push(advice.trim());
+  return { ...report, explanation: report.explanation + advice };
 }
 
 /**

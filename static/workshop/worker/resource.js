@@ -8,7 +8,7 @@
 const WRITE_TIMES = [40, 40, 60, 250];
 const STALL_TIME = 12_000;
 
-/** @typedef {{ session: Session, token: number, moment?: Moment, cause?: Moment }} Use */
+/** @typedef {{ session: Session, token: number, line?: number, claimed?: number, began: number, ended?: number }} Use */
 
 /**
  * The fencing token that a number or the path of a sequential znode stands for.
@@ -18,12 +18,6 @@ export function tokenOf(value) {
   const token = typeof value === "string" ? Number(/\d{10}$/.exec(value)?.[0]) : value;
   return typeof token === "number" && Number.isFinite(token) ? token : undefined;
 }
-
-/**
- * The call after which a copy took its turn, because its answer has probably misled the program.
- * @param {Use} use
- */
-const causeOf = ({ cause }) => (cause?.line ? `On line ${cause.line}, ${cause.text} ` : "");
 
 export class Resource {
   /** The writes that are under way. @type {Set<Use>} */
@@ -63,18 +57,17 @@ export class Resource {
     const { one, both } = this.#role;
     const role = `${one}, token ${token}`;
     // A leader writes again and again, which is news only the first time.
-    if (copy.role !== role) {
+    if (copy.role !== role || !this.#claims.has(session)) {
       copy.role = role;
       this.#claims.set(session, run.tell("goal", copy, `${name} ${one}`, `${name} ${session.isLive ? "" : "believes that it "}${role.replace(",", ", with")}.`, line));
     }
-    const use = { session, token, moment: this.#claims.get(session), cause: copy.lastCall?.moment };
+    /** @type {Use} */
+    const use = { session, token, line, claimed: this.#claims.get(session)?.position, began: run.moments.length };
     const rival = [...this.#uses].find((other) => other.session.copy !== copy && other.session.isLive);
     if (rival && session.isLive) {
       const names = [rival.session.copy.name, name].sort().join(" and ");
-      // A deletion while the rival was writing may have taken its znode away.
-      const lastDeletion = run.moments.findLast(({ kind, label, time }) => kind === "write" && label.endsWith("deletes") && time > (rival.cause?.time ?? 0));
-      const text = `${causeOf(use)}${name} begins to write to the file while ${rival.session.copy.name} still writes. Both have a live session.`;
-      run.fail({ kind: "overlap", headline: [`${names} both ${both}`, " at the same time."], label: `Both ${both}`, text, line: use.cause?.line ?? line, copy, evidence: [lastDeletion, rival.moment, use.cause] });
+      const text = `${name} begins to write to the file while ${rival.session.copy.name} still writes. Both have a live session.`;
+      run.fail({ kind: "overlap", headline: [`${names} both ${both}`, " at the same time."], label: `Both ${both}`, text, line, copy, symptom: this.#conflict(rival, use) });
     }
     this.#uses.add(use);
     run.faults.strike(copy);
@@ -85,23 +78,27 @@ export class Resource {
     }
     await copy.sleep(stalls ? STALL_TIME : WRITE_TIMES[Math.floor(copy.random(0, WRITE_TIMES.length))]);
     this.#uses.delete(use);
-    return this.#judge(use, line);
+    use.ended = run.moments.length;
+    return this.#judge(use);
   }
 
-  /**
-   * @param {Use} use
-   * @param {number} [line]
-   */
-  #judge(use, line) {
+  /** @param {Use[]} uses In the order of their turns. */
+  #conflict(...uses) {
+    const [earlier, later] = uses.map((use) => ({ ended: this.#run.moments.length, ...use, session: use.session.number, token: String(use.token) }));
+    return { conflict: { role: this.#role.one, earlier, later } };
+  }
+
+  /** @param {Use} use */
+  #judge(use) {
     const run = this.#run;
-    const { session, token } = use;
+    const { session, token, line } = use;
     const { copy } = session;
     const latest = this.#latest;
     if (latest && token < latest.token) {
       const text = `The file refuses ${copy.name}'s token ${token}, because it has seen ${latest.session.copy.name}'s token ${latest.token}.`;
       if (session.isLive) {
-        const why = `${causeOf(latest)}${text} But ${copy.name} has a live session. So either ${latest.session.copy.name} has written out of turn, or a later turn got a lower token.`;
-        run.fail({ kind: "overlap", headline: [`The file refuses ${copy.name}`, `, although it ${this.#role.one}.`], label: `${copy.name} is refused`, text: why, line, copy, evidence: [latest.cause, latest.moment, use.moment] });
+        const why = `${text} But ${copy.name} has a live session. So either ${latest.session.copy.name} has written out of turn, or a later turn got a lower token.`;
+        run.fail({ kind: "overlap", headline: [`The file refuses ${copy.name}`, `, although it ${this.#role.one}.`], label: `${copy.name} is refused`, text: why, line, copy, symptom: this.#conflict(latest, use) });
       }
       run.tell("effect", copy, `${copy.name} is refused`, text, line);
       return false;
@@ -110,11 +107,11 @@ export class Resource {
     if (successor) {
       const next = successor.session.copy.name;
       const text = `${copy.name} has lost its session, and ${next} has written with token ${successor.token}. The file still accepts ${copy.name}'s token ${token}. So either a later turn got no higher token, or ${copy.name} has written out of turn.`;
-      run.fail({ kind: "stale", headline: [`${copy.name} overwrites ${next}'s work`, ", after its own turn has ended."], label: `${copy.name} overwrites`, text, line, copy, evidence: [successor.moment, use.moment] });
+      run.fail({ kind: "stale", headline: [`${copy.name} overwrites ${next}'s work`, ", after its own turn has ended."], label: `${copy.name} overwrites`, text, line, copy, symptom: this.#conflict(use, successor) });
     }
     this.#latest = use;
     run.resource = `The file's highest token is ${token}.`;
-    for (const other of session.isLive ? run.copies.flatMap(({ sessions }) => sessions) : []) {
+    for (const other of session.isLive ? run.sessions : []) {
       if (other.id && !other.isLive) this.#successors.set(other, use);
     }
     return true;

@@ -2,10 +2,12 @@
 
 /** @import { Exercise } from "./exercises.js" */
 /** @import { Fault } from "./faults.js" */
-/** @import { Ensemble, Frame, Moment } from "./types.js" */
+/** @import { Session } from "./session.js" */
+/** @import { Account, EnsembleClass, Frame, Moment } from "./types.js" */
 import { Copy } from "./copy.js";
 import { diagnose } from "./diagnosis.js";
 import { KeeperError, lineOf } from "./errors.js";
+import { Facts } from "./facts.js";
 import { Faults } from "./faults.js";
 import { picture } from "./picture.js";
 import { generator } from "./random.js";
@@ -22,7 +24,7 @@ const MAX_MOMENTS = 2000;
 
 /**
  * @typedef {object} Bench What all runs of a job share.
- * @property {new (header: string) => Ensemble} Ensemble
+ * @property {EnsembleClass} Ensemble
  * @property {string} protocol
  * @property {Exercise} exercise
  * @property {(globals: object) => Record<string, Function | undefined>} program
@@ -46,7 +48,7 @@ const MAX_MOMENTS = 2000;
  * @property {string} text
  * @property {number} [line]
  * @property {Copy} [copy]
- * @property {(Moment | undefined)[]} [evidence]
+ * @property {object} [symptom] A `Symptom` of `web/workshop/src/account/facts.rs`.
  */
 
 export class Run {
@@ -59,11 +61,15 @@ export class Run {
   failure;
   /** What the picture says about the exercise's resource. */
   resource = "";
-  /** Lets the exercise look at a traced run whenever time has passed. */
-  observe = () => {};
+  /** Why a traced run has failed. @type {Account | undefined} */
+  account;
+  /** The sessions of all copies. @type {Session[]} */
+  sessions = [];
+  /** The last read that has returned an old configuration. @type {Omit<Failure, "kind" | "headline"> & { time: number } | undefined} */
+  oldRead;
   /** Whether a call has failed because of its connection or session. */
   hasInterruptedCall = false;
-  /** A sentence about the first function that has ended with a call still open. @type {string | undefined} */
+  /** A sentence about the first function that has ended with a call still open. @type {{ text: string, line?: number } | undefined} */
   unawaited;
   #startedAt = Infinity;
   #isOver = false;
@@ -88,6 +94,7 @@ export class Run {
     // As in ZooKeeper, a Raft leader without a majority must step down, or its clients would never move.
     const settings = bench.protocol === "raft" ? "set check-quorum on\nset pre-vote on\n" : "";
     this.ensemble = new bench.Ensemble(`protocol ${bench.protocol}\nservers ${SERVERS}\nseed ${seed}\nset session-timeout ${SESSION_TIMEOUT}ms\nset latency 2ms..8ms\nset client-latency 1ms..5ms\n${settings}`);
+    this.facts = isTraced ? new Facts(this) : undefined;
     this.faults = new Faults(this);
     this.copies = [0, 1, 2].map((position) => new Copy(this, position));
   }
@@ -159,16 +166,26 @@ export class Run {
    */
   tell(kind, copy, label, text, line, brief) {
     if (!this.isTraced || this.#isOver || this.elapsed < 0) return undefined;
-    if (this.moments.length >= MAX_MOMENTS && kind !== "end") return undefined;
-    const moment = { kind, time: this.now, copy: copy?.name, label, text, line, brief, picture: picture(this) };
+    const position = this.moments.length;
+    const moment = { kind, position, time: this.now, copy: copy?.name, label, text, line, brief, picture: position < MAX_MOMENTS || kind === "end" ? picture(this) : undefined };
     this.moments.push(moment);
     return moment;
+  }
+
+  /**
+   * @param {object} symptom
+   * @returns {Account | undefined}
+   */
+  explain(symptom) {
+    return (this.facts && JSON.parse(this.#bench.Ensemble.explain(this.facts.serialise(symptom)))) ?? undefined;
   }
 
   /** @param {Failure} failure */
   fail(failure) {
     if (this.#isOver) return;
     this.failure = failure;
+    this.account = failure.symptom && this.explain(failure.symptom);
+    failure.line = this.account?.cause.line ?? failure.line;
     this.tell("end", failure.copy, failure.label, failure.text, failure.line);
     this.#isOver = true;
   }
@@ -183,7 +200,7 @@ export class Run {
     const name = describe(Object(error).name ?? "error", 40).replaceAll('"', "");
     const headline = /** @type {[string, string]} */ ([line ? `Line ${line} throws ${name}` : "The program throws an error", ", and nothing catches it."]);
     const advice = error instanceof Error ? "" : " Only an Error knows its line: write throw new Error(…).";
-    this.fail({ kind: `error ${name}`, headline, label: copy ? `${copy.name} throws` : "Uncaught error", text: `${describe(error, 300).replace(/\.$/, "")}.${advice}`, line, copy });
+    this.fail({ kind: `error ${name}`, headline, label: copy ? `${copy.name} throws` : "Uncaught error", text: `${describe(error, 300).replace(/\.$/, "")}.${advice}`, line, copy, symptom: error instanceof KeeperError ? error.symptom : undefined });
   }
 
   async #drive() {
@@ -228,8 +245,7 @@ export class Run {
     const timer = this.#timers[this.#timers.length - 1];
     const frames = this.ensemble.advance(timer.at);
     this.now = Math.max(this.now, frames ? this.ensemble.now() : timer.at);
-    for (const copy of this.isTraced ? this.copies : []) this.#noteExpiry(copy);
-    if (this.isTraced) this.observe();
+    this.facts?.observe();
     if (!frames) return this.#timers.pop()?.task();
     for (const [name, frame] of /** @type {[string, Frame][]} */ (JSON.parse(frames))) {
       const copy = this.copies["ABC".indexOf(name)];
@@ -240,13 +256,5 @@ export class Run {
       }
       copy.schedule(() => session.receive(frame), { isQuiet: frame.kind === "pong" });
     }
-  }
-
-  /** @param {Copy} copy */
-  #noteExpiry(copy) {
-    const { name, session } = copy;
-    if (!session?.id || session.isExpiryTold || session.isLive || copy.isStopped) return;
-    session.isExpiryTold = true;
-    this.tell(session.isExpiryForced ? "fault" : "effect", copy, `${name}'s session expires`, `${name}'s session expires.`);
   }
 }

@@ -16,7 +16,7 @@ const STALL_EVERY = 40;
 // No solution that waits for watches makes so many calls in a run.
 const MANY_CALLS = 500;
 
-const isBroad = (/** @type {Fault} */ { kind }) => kind === "crash" || kind === "partition";
+const isBroad = (/** @type {Fault} */ { kind }) => kind === "crash" || kind === "partition" || kind === "lag";
 
 /** @type {(count: number, names: string[]) => string} */
 const counted = (count, [one, many]) => `${count === 1 ? "one" : count || "no"} ${count === 1 ? one : many}`;
@@ -62,7 +62,7 @@ async function shrink(bench, trial, failure, kinds) {
     const subset = misses % 2 && faults.length > 2 ? { ...trial, faults: faults.filter(() => random() < 0.5) } : without(faults[Math.floor(random(0, faults.length))]);
     if (subset.faults.length < faults.length && (await accept(varied(subset, random() < 0.5 ? 0 : random(0, WINDOW / 2))))) misses = 0;
   }
-  // A crash or a partition often matters only because it loses one reply or request, which is easier to follow.
+  // A crash, a partition or a lag often matters only because it loses one reply or request, which is easier to follow.
   const losses = kinds.filter(isLoss);
   for (let tries = 0; tries < SHRINK_TRIES && budget > 0 && losses.length > 0 && trial.faults.some(isBroad); tries++) {
     const broad = trial.faults.find(isBroad);
@@ -87,15 +87,16 @@ async function shrink(bench, trial, failure, kinds) {
 async function trace(bench, trial, summarise) {
   const run = new Run(bench, trial, true);
   await run.play();
-  const { failure, moments } = run;
-  const { steps, causes } = direct(run);
+  const { failure, account } = run;
+  const { moments, steps, faults } = direct(run);
   return {
     hasPassed: !failure,
     headline: failure?.headline ?? ["It works when nothing goes wrong", ". Now try to break it."],
-    explanation: failure ? (failure.kind === "interface" ? "" : causes) + failure.text : bench.exercise.success,
+    explanation: failure ? (failure.kind === "interface" ? "" : faults) + failure.text : bench.exercise.success,
+    account,
     summary: summarise(run.faults.fired.length),
     line: failure?.line,
-    unawaited: failure && run.unawaited,
+    unawaited: failure && (!account || run.unawaited?.line === failure.line) ? run.unawaited?.text : undefined,
     moments,
     steps,
     hasLanes: bench.exercise.hasLanes,
@@ -112,7 +113,7 @@ async function trace(bench, trial, summarise) {
 export async function search(bench, { faults: kinds, runs, protocol }, send) {
   const under = `under ${protocol === "raft" ? "Raft" : "Zab"}`;
   if (kinds.length === 0) return trace(bench, { seed: 1, faults: [], span: 0 }, () => `One run without faults, ${under}.`);
-  const trialOf = (/** @type {number} */ seed) => ({ seed, faults: drawFaults(seed, kinds), span: WINDOW, stalls: seed % STALL_EVERY === STALL_EVERY / 2 });
+  const trialOf = (/** @type {number} */ seed) => ({ seed, faults: drawFaults(seed, kinds, !bench.exercise.isAboutReads), span: WINDOW, stalls: seed % STALL_EVERY === STALL_EVERY / 2 });
   /** @type {Map<string, number>} */
   const tried = new Map();
   let mostCalls = 0;

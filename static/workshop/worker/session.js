@@ -6,17 +6,22 @@
 import { makeHandle } from "./api.js";
 import { EPOCH } from "./clock.js";
 import { KeeperError } from "./errors.js";
+import { hash } from "./random.js";
 import { tellCall, tellLoss } from "./story.js";
+import { shortPath } from "./text.js";
 
 export const SESSION_TIMEOUT = 1000;
 export const SERVERS = 3;
 // A call on an expired session takes this long to fail, so that a loop of such calls lets time pass.
 const REFUSAL_DELAY = 10;
+// Within this time, a request reaches the leader even over a slow link.
+const TRAVEL_TIME = 50;
 
 /** @type {Record<string, string[]>} */
 const WATCHES_OF_EVENT = { NodeCreated: ["data", "exist"], NodeDataChanged: ["data", "exist"], NodeChildrenChanged: ["child"], NodeDeleted: ["data", "exist", "child"] };
 
 /**
+ * @typedef {"request" | "reply" | "connection"} Loss
  * @typedef {{ type: string, state: string, path: string | null }} WatchedEvent
  * @typedef {{ list: string, path: string, notify: (event: WatchedEvent) => void, call: Call }} Watch
  *
@@ -28,8 +33,16 @@ const WATCHES_OF_EVENT = { NodeCreated: ["data", "exist"], NodeDataChanged: ["da
  * @property {number} [line]
  * @property {(event: WatchedEvent) => void} [notify]
  * @property {Function} [watcher] The function that the program has passed.
- * @property {"request" | "reply"} [loses]
- * @property {Moment} [moment]
+ * @property {Loss} [loses]
+ * @property {number} [id] Its position among the calls of a traced run.
+ * @property {number} [xid]
+ * @property {number} [zxid] That of its reply.
+ * @property {Answer} [answer]
+ * @property {string} [error]
+ * @property {[Loss, number]} [loss] What it has lost, and the position of that moment.
+ * @property {Moment} [moment] When it ended.
+ * @property {Moment} [applied] When the servers applied it.
+ * @property {Moment} [fired] When its watch fired.
  *
  * @typedef {{ call: Call, resolve: (answer: Answer) => void, reject: (error: Error) => void }} Pending
  */
@@ -45,13 +58,10 @@ export class Session {
   watches = [];
   /** @type {((state: string) => void)[]} */
   listeners = [];
-  /** The paths that replies to its creates have named. @type {Set<string>} */
-  created = new Set();
-  /** Its creates that got no reply. @type {Call[]} */
-  doubtful = [];
-  /** Whether a fault has ordered its expiry, and whether the story has told of its end. */
+  /** Whether a fault has ordered its expiry. */
   isExpiryForced = false;
-  isExpiryTold = false;
+  /** When the story has told of its end. @type {Moment | undefined} */
+  end;
   /** The requests that wait for their replies, oldest first. The library's own are undefined. @type {(Pending | undefined)[]} */
   #sent = [];
   /** The requests that wait for a connection. @type {Pending[]} */
@@ -65,6 +75,7 @@ export class Session {
   constructor(copy) {
     this.copy = copy;
     this.run = copy.run;
+    this.number = this.run.sessions.push(this) - 1;
     this.handle = makeHandle(this);
     this.#server = copy.position + copy.sessions.length;
     this.#connect();
@@ -118,7 +129,7 @@ export class Session {
    */
   noteBreak(lost) {
     const calls = this.#sent.flatMap((pending) => pending?.call ?? []);
-    const struck = calls.find(({ loses }) => loses === (lost ? "reply" : "request"));
+    const struck = calls.find(({ loses }) => loses && (loses === "reply") === Boolean(lost));
     // Of several requests with one verb, the network loses the first reply.
     const call = lost ? calls.find(({ verb }) => verb === (struck?.verb ?? verb)) : struck;
     if (call) tellLoss(this, call, lost);
@@ -152,8 +163,9 @@ export class Session {
     call.loses = this.run.faults.strike(this.copy, call);
     if (call.loses === "request") return this.#act("disconnect");
     if (call.loses === "reply") this.#act(`lose reply ${call.verb}`);
+    if (call.loses === "connection") this.run.after(TRAVEL_TIME, () => this.#sent.includes(pending) && this.#act("disconnect"));
     this.#lastSent = this.run.now;
-    this.run.ensemble.send(this.copy.name, JSON.stringify({ [call.verb]: call.fields }));
+    call.xid = this.run.ensemble.send(this.copy.name, JSON.stringify({ [call.verb]: call.fields }));
   }
 
   /** @param {string} id */
@@ -175,14 +187,17 @@ export class Session {
     const pending = this.#sent.shift();
     if (!pending) return;
     const { call } = pending;
+    call.zxid = zxid;
     const isAbsent = call.verb === "exists" && error === "NONODE";
     if (error && !isAbsent) {
       tellCall(this, call, error);
-      return pending.reject(new KeeperError(error, String(why), call.line));
+      return pending.reject(new KeeperError(error, String(why), call));
     }
     const list = isAbsent ? "exist" : call.verb === "children" ? "child" : "data";
     if (call.notify) this.watches.push({ list, path: String(call.fields.path), notify: call.notify, call });
-    for (const { path } of [result, ...result.parts]) if (path) this.created.add(path);
+    // A server keeps the children in a hash table, and returns them in its order.
+    const places = result.children.map((name) => ({ name, place: hash(this.run.seed, name) }));
+    result.children = places.sort((left, right) => left.place - right.place).map(({ name }) => name);
     // As in ZooKeeper, a znode's times can be compared with `Date.now()`.
     for (const { stat } of [result, ...result.parts]) if (stat) Object.assign(stat, { ctime: EPOCH + stat.ctime, mtime: EPOCH + stat.mtime });
     tellCall(this, call, result);
@@ -217,7 +232,8 @@ export class Session {
     const fired = this.watches.filter(isMeant);
     this.watches = this.watches.filter((watch) => !isMeant(watch));
     const { name } = this.copy;
-    if (event.path) this.run.tell("call", this.copy, `${name} gets an event`, `${name}'s watch fires: ${event.type} ${event.path}.`, fired[0]?.call.line);
+    const moment = event.path ? this.run.tell("call", this.copy, `${name}'s watch fires`, `${name}'s watch fires: ${event.type} ${shortPath(event.path)}.`, fired[0]?.call.line) : undefined;
+    for (const { call } of fired) call.fired = moment;
     // ZooKeeper's client keeps a set of watchers, so a function that several calls have registered is called once.
     const called = new Set();
     for (const { notify, call: { watcher } } of fired) {
@@ -234,12 +250,8 @@ export class Session {
   /** @param {Pending} pending */
   #fail({ call, reject }) {
     const [code, why] = this.state === "expired" ? ["SESSIONEXPIRED", "the session has ended, and its ephemeral znodes are gone"] : ["CONNECTIONLOSS", "the connection broke, so the call may have taken effect or not"];
-    if (call.verb === "create" && this.state !== "expired") {
-      this.doubtful.push(call);
-      this.created.delete(String(call.fields.path));
-    }
     this.run.hasInterruptedCall = true;
     tellCall(this, call, code);
-    reject(new KeeperError(code, why, call.line));
+    reject(new KeeperError(code, why, call));
   }
 }

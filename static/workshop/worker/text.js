@@ -19,3 +19,18 @@ export function describe(value, length = 120) {
   }
   return text.length > length ? `${text.slice(0, length - 1)}…` : text;
 }
+
+/**
+ * A znode as a sentence names it. A sequence number tells it from the others without its parent's path.
+ * @param {string} path
+ */
+export const znodeName = (path) => clip(shortPath(/\d{10}$/.test(path) ? path.slice(path.lastIndexOf("/") + 1) : path));
+
+/** @param {string} text */
+const clip = (text, letters = [...text]) => (letters.length > 64 ? `${letters.slice(0, 40).join("")}…${letters.slice(-12).join("")}` : text);
+
+/** @param {string} data JSON is easier to read without a second layer of quotation marks. */
+export const quoted = (data) => (/^[[{]/.test(data) ? clip(data) : `"${clip(data)}"`);
+
+/** @param {string[]} names */
+export const listOf = (names) => `[${names.slice(0, 6).map(znodeName).join(", ")}${names.length > 6 ? `, and ${names.length - 6} more` : ""}]`;

@@ -9,7 +9,7 @@ use crate::page::Page;
 const EXERCISES: [&str; 4] = ["lock", "election", "counter", "configuration"];
 
 /// Tries the chapter's draft and solution, and the exercise's programs. The first line of a wrong program is a comment
-/// that starts with words of its verdict, up to a colon.
+/// that starts with words of its verdict, up to a colon. The line that the explanation must name ends with `// blamed`.
 fn judge(exercise: &str, protocol: &str) {
     let page = Page::blank();
     page.open(CHAPTER);
@@ -20,12 +20,27 @@ fn judge(exercise: &str, protocol: &str) {
 
     let (wrong, mut right) = (programs(exercise, "wrong"), programs(exercise, "right"));
     assert!(wrong.len() >= 5 && right.len() >= 3);
-    for (_, source) in wrong {
+    for (name, source) in wrong {
         let (words, _) = source[3..].split_once(':').unwrap();
         workshop.write(&source);
         let verdict = workshop.try_to_break();
-        // Under Raft another run fails first, and may show the mistake from another side.
-        verdict.assert_fails_with(if protocol == "zab" { words } else { "failed" });
+        if protocol == "zab" {
+            verdict.assert_fails_with(words);
+            if let Some(index) = source.lines().position(|line| line.ends_with("// blamed")) {
+                verdict.assert_fails_with(&format!("Look at line {}.", index + 1));
+            }
+        } else if name == "wrong-no-sync.js" {
+            // Under Raft a session moves through the log, which does the work of a `sync`.
+            assert!(verdict.has_passed, "{verdict:?}");
+        } else {
+            // Under Raft another run fails first, and may show the mistake from another side.
+            verdict.assert_fails_with("failed");
+            assert_eq!(
+                verdict.text.contains("In fact,"),
+                source.contains("// blamed"),
+                "{name}: {verdict:?}"
+            );
+        }
     }
     right.push(("the solution".to_owned(), workshop.given("solution")));
     for (name, source) in right {
@@ -35,6 +50,7 @@ fn judge(exercise: &str, protocol: &str) {
         assert!(verdict.text.contains("no proof"), "{verdict:?}");
         // Every kind of fault has struck.
         assert!(!verdict.text.contains(" no lost") && !verdict.text.contains(", no "));
+        assert!(verdict.text.contains("lagging servers") && !verdict.text.contains(" no lag"));
         let recording = workshop.recording();
         assert!(recording.contains(&format!("protocol {protocol}")));
     }

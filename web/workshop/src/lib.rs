@@ -1,6 +1,8 @@
 //! The servers of the workshop. `static/workshop/worker` plays the client library and the faults, and calls this module
 //! for all that crosses the network. Like `quorumscope serve`, it records each frame as a `program` line.
 
+mod account;
+mod ledger;
 mod wire;
 
 use std::fmt::Write as _;
@@ -15,6 +17,8 @@ use quorumscope_core::zookeeper::Service;
 use quorumscope_core::zookeeper::frame::ToClient;
 use wasm_bindgen::prelude::wasm_bindgen;
 
+use account::Account;
+use ledger::Ledger;
 use wire::{Call, Frame, Snapshot};
 
 /// A program's open connection.
@@ -51,6 +55,7 @@ pub struct Ensemble {
     arrived: Vec<(char, Frame)>,
     /// The newest state that any server has served. It outlasts that server, so a closed session stays closed.
     newest: Service,
+    ledger: Option<Ledger>,
 }
 
 #[wasm_bindgen]
@@ -71,6 +76,7 @@ impl Ensemble {
             links: Vec::new(),
             arrived: Vec::new(),
             newest: Service::new(),
+            ledger: None,
         })
     }
 
@@ -79,13 +85,13 @@ impl Ensemble {
         wire::millis(self.world.now())
     }
 
-    /// Simulates until frames reach a program, at most until `limit`. Returns them as JSON.
+    /// Simulates until frames reach a program or the ledger has news, at most until `limit`. Returns the frames as JSON.
     pub fn advance(&mut self, limit: f64) -> Option<String> {
         let limit = Time::from_micros((limit * 1e3).round() as u64).max(self.world.now());
-        while self.arrived.is_empty() && self.step(limit) {}
+        while !self.has_news() && self.step(limit) {}
         self.settle();
-        let arrived = std::mem::take(&mut self.arrived);
-        (!arrived.is_empty()).then(|| wire::json(&arrived))
+        self.has_news()
+            .then(|| wire::json(&std::mem::take(&mut self.arrived)))
     }
 
     /// Runs a line of the language. Returns it as it is recorded, or nothing if it is impossible now.
@@ -122,11 +128,35 @@ impl Ensemble {
         }
     }
 
-    /// Sends a request, which is a `Call` in JSON. If the connection has just ended, `advance` reports that.
-    pub fn send(&mut self, name: char, call: &str) -> Result<(), String> {
+    /// Sends a request, which is a `Call` in JSON, and returns its xid. If the connection has just ended, `advance` reports that.
+    pub fn send(&mut self, name: char, call: &str) -> Result<Option<i32>, String> {
         let call: Call = serde_json::from_str(call).map_err(|error| error.to_string())?;
-        self.act(client(name), ProgramAction::Request(call.into()));
-        Ok(())
+        let is_sent = self.act(client(name), ProgramAction::Request(call.into()));
+        let process = self.process(client(name)).filter(|_| is_sent);
+        Ok(process.map(|process| process.last_xid().number()))
+    }
+
+    /// Starts to note what each transaction changes. The run stays the same.
+    #[wasm_bindgen(js_name = keepLedger)]
+    pub fn keep_ledger(&mut self) {
+        self.ledger = Some(Ledger::new());
+    }
+
+    /// The ledger's new entries, as JSON.
+    #[wasm_bindgen(js_name = takeChanges)]
+    pub fn take_changes(&mut self) -> String {
+        let entries = self
+            .ledger
+            .as_mut()
+            .map(|ledger| std::mem::take(&mut ledger.entries));
+        wire::json(&entries.unwrap_or_default())
+    }
+
+    /// The account of a failure, or `null`. Facts and account are JSON.
+    pub fn explain(facts: &str) -> Result<String, String> {
+        Ok(wire::json(
+            &Account::of(facts).map_err(|error| error.to_string())?,
+        ))
     }
 
     /// Whether the ensemble still has a program's latest session, whatever the program believes.
@@ -154,6 +184,14 @@ impl Ensemble {
 }
 
 impl Ensemble {
+    fn has_news(&self) -> bool {
+        !self.arrived.is_empty()
+            || self
+                .ledger
+                .as_ref()
+                .is_some_and(|ledger| !ledger.entries.is_empty())
+    }
+
     fn process(&self, client: ClientId) -> Option<&Client> {
         Some(self.world.client(client)?.process())
     }
@@ -182,6 +220,9 @@ impl Ensemble {
         for server in self.world.nodes().iter().filter_map(Node::server) {
             if server.service().last_zxid() > self.newest.last_zxid() && server.leader().is_some() {
                 self.newest = server.service().clone();
+                if let Some(ledger) = &mut self.ledger {
+                    ledger.catch_up(server);
+                }
             }
         }
         true

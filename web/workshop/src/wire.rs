@@ -231,7 +231,7 @@ impl From<&zookeeper::Stat> for Stat {
     }
 }
 
-fn text(data: Option<&Data>) -> String {
+pub(crate) fn text(data: Option<&Data>) -> String {
     data.and_then(Data::text).unwrap_or_default().to_owned()
 }
 

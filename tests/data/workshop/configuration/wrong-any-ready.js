@@ -19,7 +19,7 @@ async function read(zk) {
     if (!stat) await event;
     else {
       const config = await readAll(zk);
-      if ((await zk.exists("/config/ready")).stat) return config;
+      if ((await zk.exists("/config/ready")).stat) return config; // blamed
     }
   }
 }

@@ -1,6 +1,6 @@
 // A is shut down: the configuration vanishes with its publisher's session.
 async function publish(zk, config) {
-  await zk.create("/config/version-", JSON.stringify(config), { ephemeral: true, sequential: true });
+  await zk.create("/config/version-", JSON.stringify(config), { ephemeral: true, sequential: true }); // blamed
 }
 
 async function read(zk) {

@@ -14,6 +14,6 @@ async function publish(zk, config) {
 }
 
 async function read(zk) {
-  while (!(await zk.exists("/config/ready")).stat) await sleep(20);
+  while (!(await zk.exists("/config/ready")).stat) await sleep(20); // blamed
   return readAll(zk);
 }

@@ -3,7 +3,7 @@ async function increment(zk) {
   for (;;) {
     const { data, stat } = await zk.getData("/counter");
     try {
-      return await zk.setData("/counter", Number(data) + 1, stat.version);
+      return await zk.setData("/counter", Number(data) + 1, stat.version); // blamed
     } catch (error) {
       if (error.code !== "BADVERSION") return;
     }

@@ -5,7 +5,7 @@ async function increment(zk, id) {
     const state = data === "0" ? { count: 0 } : JSON.parse(data);
     if (state.last === id) return;
     try {
-      return await zk.setData("/counter", JSON.stringify({ ...state, count: state.count + 1, last: id }), stat.version);
+      return await zk.setData("/counter", JSON.stringify({ ...state, count: state.count + 1, last: id }), stat.version); // blamed
     } catch (error) {
       if (error.code !== "BADVERSION") throw error;
     }

@@ -14,5 +14,5 @@ async function lead(zk, work) {
     if (children.sort(byNumber)[0] === mine) break;
     await event;
   }
-  for (;;) await work(mine);
+  for (;;) await work(mine); // blamed
 }

@@ -1,4 +1,4 @@
-// both lead: Leads when its predecessor leaves, although that one may not have led.
+// fires the watch: Leads when its predecessor leaves, although that one may not have led.
 const byNumber = (left, right) => left.slice(-10) - right.slice(-10);
 
 async function join(zk) {
@@ -11,7 +11,7 @@ async function lead(zk, work) {
   const mine = await join(zk);
   const names = (await zk.getChildren("/election")).sort(byNumber);
   const before = names[names.indexOf(mine) - 1];
-  const { stat, event } = before ? await zk.exists(`/election/${before}`, true) : {};
+  const { stat, event } = before ? await zk.exists(`/election/${before}`, true) : {}; // blamed
   if (stat) await event;
   while (zk.state === "connected") await work(mine);
 }

@@ -14,5 +14,5 @@ async function lead(zk, work) {
     if (children.sort(byNumber)[0] === mine) break;
     await event;
   }
-  while (zk.state === "connected") await work(1);
+  while (zk.state === "connected") await work(1); // blamed
 }

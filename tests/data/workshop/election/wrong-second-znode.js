@@ -1,8 +1,8 @@
-// does not know: Creates a second znode after a lost reply.
+// already owns: Creates a second znode after a lost reply.
 const byNumber = (left, right) => left.slice(-10) - right.slice(-10);
 
 async function lead(zk, work) {
-  const mine = basename(await zk.create("/election/n-", "", { ephemeral: true, sequential: true }));
+  const mine = basename(await zk.create("/election/n-", "", { ephemeral: true, sequential: true })); // blamed
   for (;;) {
     const { children, event } = await zk.getChildren("/election", true);
     if (children.sort(byNumber)[0] === mine) break;

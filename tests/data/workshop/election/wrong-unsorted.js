@@ -8,7 +8,7 @@ async function join(zk) {
 async function lead(zk, work) {
   const mine = await join(zk);
   for (;;) {
-    const { children, event } = await zk.getChildren("/election", true);
+    const { children, event } = await zk.getChildren("/election", true); // blamed
     if (children[0] === mine) break;
     await event;
   }

@@ -12,7 +12,7 @@ async function lock(zk) {
 }
 
 async function unlock(zk, { path }) {
-  await zk.delete(path).catch((error) => {
+  await zk.delete(path).catch((error) => { // blamed
     if (error.code !== "NONODE") throw error;
   });
 }

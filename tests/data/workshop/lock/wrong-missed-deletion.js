@@ -13,7 +13,7 @@ async function lock(zk) {
     const names = (await zk.getChildren("/lock")).sort(byNumber);
     const place = names.indexOf(mine);
     if (place === 0) return `/lock/${mine}`;
-    const { event } = await zk.exists(`/lock/${names[place - 1]}`, true);
+    const { event } = await zk.exists(`/lock/${names[place - 1]}`, true); // blamed
     await event;
   }
 }

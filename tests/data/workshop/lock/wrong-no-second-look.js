@@ -1,4 +1,4 @@
-// out of turn: Takes any event for the lock, although the predecessor may only have left the queue.
+// without a new list: Takes any event for the lock, although the predecessor may only have left the queue.
 const byNumber = (left, right) => left.slice(-10) - right.slice(-10);
 
 async function join(zk) {
@@ -11,7 +11,7 @@ async function lock(zk) {
   const mine = await join(zk);
   const names = (await zk.getChildren("/lock")).sort(byNumber);
   const before = names[names.indexOf(mine) - 1];
-  const { stat, event } = before ? await zk.exists(`/lock/${before}`, true) : {};
+  const { stat, event } = before ? await zk.exists(`/lock/${before}`, true) : {}; // blamed
   if (stat) await event;
   return `/lock/${mine}`;
 }

@@ -4,7 +4,7 @@ const byNumber = (left, right) => left.slice(-10) - right.slice(-10);
 async function join(zk) {
   await zk.sync("/lock");
   const found = (await zk.getChildren("/lock")).find((name) => name.startsWith(`${zk.sessionId}-`));
-  return found ?? basename(await zk.create(`/lock/${zk.sessionId}-`, "", { sequential: true }));
+  return found ?? basename(await zk.create(`/lock/${zk.sessionId}-`, "", { sequential: true })); // blamed
 }
 
 async function lock(zk) {

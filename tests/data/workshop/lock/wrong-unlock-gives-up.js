@@ -1,4 +1,4 @@
-// has finished its turn: Its delete may never reach a server.
+// believes that it has deleted: Its delete may never reach a server.
 async function lock(zk) {
   const path = "/lock/holder";
   for (;;) {
@@ -11,4 +11,4 @@ async function lock(zk) {
   }
 }
 
-const unlock = (zk, { path }) => zk.delete(path).catch(() => {});
+const unlock = (zk, { path }) => zk.delete(path).catch(() => {}); // blamed
