@@ -162,8 +162,10 @@ const COUNTER = {
       if (!Number.isInteger(value)) await refuse(copy, `read() returns ${describe(value, 40)}`, "It must return the count, as a number.");
       if (value !== count) {
         const symptom = { count: { low: value < count, since: roundStart, increments } };
-        const strong = value < count ? "An increment is lost" : run.explain(symptom) ? "An increment counts twice" : "The count is too high";
-        const text = `After ${count} increments, read() returns ${value}.`;
+        const account = run.explain(symptom);
+        const strong = value < count ? "An increment is lost" : account ? "An increment counts twice" : "The count is too high";
+        const writes = run.moments.slice(roundStart).filter(({ kind }) => kind === "write").slice(-3);
+        const text = `${account ? "" : writes.map((write) => `${write.text} `).join("")}After ${count} increments, read() returns ${value}.`;
         run.fail({ kind: value > count ? "twice" : "lost", headline: [strong, `: ${value} instead of ${count}.`], label: `${value}, not ${count}`, text, line: copy.lastCall?.line, copy, symptom });
       }
       run.tell("goal", copy, `${copy.name} reads ${value}`, `${copy.name} reads ${value}, which is right.`, copy.lastCall?.line);

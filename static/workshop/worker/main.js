@@ -25,7 +25,7 @@ async function work({ Ensemble }, job, send) {
   const program = compile(job.source, [...exercise.functions, ...(exercise.optional ?? [])]);
   const report = await search({ Ensemble, protocol: job.protocol, exercise, program, realm: seal(send) }, job, send);
   const advice = awaitAdvice(report, job.source);
-  if (report.account && report.unawaited) report.account.cause.sentences.push(advice.trim());
+  if (report.account && advice) report.account.cause.sentences.push(advice.trim());
   return { ...report, explanation: report.explanation + advice };
 }
 
@@ -37,7 +37,7 @@ async function work({ Ensemble }, job, send) {
 function awaitAdvice({ headline, explanation, line, unawaited }, source) {
   const lines = source.split("\n");
   const code = lines[(line ?? 0) - 1] ?? "";
-  const isUnawaited = /throws|floods/.test(headline[0]) && /\b(zk\.\w+|work|sleep)\(/.test(code) && !code.includes("await");
+  const isUnawaited = /throws|floods/.test(headline[0]) && /\b(zk\.\w+|work|sleep)\(/.test(code) && !/await|return|=>/.test(code);
   const isMisused = (/** @type {string} */ text) => {
     const [, target] = /(?:const|let) (\{.*\}|\w+) = zk\.\w+\(/.exec(text) ?? [];
     return target && (target.startsWith("{") || !new RegExp(`await (${target}\\b|Promise)`).test(source));

@@ -148,7 +148,7 @@ impl Facts {
             _ if Some(change.at) < read.ended => {
                 let mut late = self.outcome(read);
                 late.sentences[0].pop();
-                late.sentences[0].push_str(", which is already out of date.");
+                late.sentences[0].push_str(", an answer from before that change.");
                 self.happening(change).then(late)
             }
             _ => self.outcome(read).then(self.happening(change)),

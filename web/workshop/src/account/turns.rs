@@ -143,6 +143,14 @@ impl Facts {
     /// A copy has deleted another's znode.
     fn theft(&self, delete: &Call, znode: &Change) -> Account {
         let (copy, owner) = (delete.copy, self.copy(znode.session));
+        // A copy that was robbed itself deletes the next holder's znode in good faith.
+        if let Some(own) = self.bids().rfind(|own| {
+            own.session == delete.session && own.path == znode.path && own.zxid < znode.zxid
+        }) && let Some(earlier) = self.deletion(own).and_then(|change| self.author(change))
+            && earlier.copy != copy
+        {
+            return self.theft(earlier, own);
+        }
         let mut writes = self
             .recent(copy, delete.sent)
             .filter(|call| call.id < delete.id && call.is_write());

@@ -116,13 +116,18 @@ impl Facts {
                 1 => "its only write has not taken effect".into(),
                 count => format!("none of its {count} writes has taken effect"),
             };
-            let mut cause = failed.map(|write| self.given_up(write)).unwrap_or_default();
-            if !last.is_write() {
-                cause = cause.then(self.outcome(last));
-            }
+            let mut cause = failed
+                .filter(|write| write.id != last.id)
+                .map(|write| self.outcome(write))
+                .unwrap_or_default();
             if let Some(other) = self.found(last).filter(|change| change.call.is_some()) {
-                cause = self.happening(other).then(cause);
+                cause = cause.then(self.happening(other));
             }
+            cause = cause.then(if last.is_write() {
+                self.given_up(last)
+            } else {
+                self.outcome(last)
+            });
             (
                 truth,
                 cause.blame(
@@ -296,9 +301,43 @@ impl Facts {
         ))
     }
 
+    fn never_created(&self, call: &Call) -> Option<Account> {
+        if call.error.as_deref() != Some("NONODE")
+            || matches!(call.verb, Verb::Create | Verb::Multi)
+        {
+            return None;
+        }
+        // The copy may have the path from another znode's data.
+        let reads = self
+            .recent(call.copy, call.sent)
+            .filter(|read| read.verb == Verb::Get);
+        let mut answers = reads.filter_map(|read| Some((read, self.found(read)?)));
+        let pointer =
+            answers.find(|(_, change)| change.data.len() > 1 && call.path.contains(&change.data));
+        let cause = pointer.and_then(|(read, change)| {
+            Some(self.happening(change).then(self.outcome(read)).blame(
+                self.author(change)?.line,
+                "Others see each write at once. Create a znode before you publish its path.",
+            ))
+        });
+        let cause = cause.unwrap_or_default().then(self.outcome(call)).blame(
+            call.line,
+            "Check the path, and create that znode first or catch this error.code.",
+        );
+        Some(Account::new(
+            call.copy,
+            format!("{} exists", call.name),
+            "its server has never had that znode",
+            cause,
+        ))
+    }
+
     /// The servers refuse a call, and the program has not expected that.
     pub(super) fn refused(&self, call: &Call) -> Option<Account> {
-        let (change, name) = (self.found(call)?, &call.name);
+        let name = &call.name;
+        let Some(change) = self.found(call) else {
+            return self.never_created(call);
+        };
         let (belief, truth) = match (call.error.as_deref()?, change.effect) {
             ("NONODE", Effect::Deleted) if call.verb != Verb::Create => {
                 ("still exists", "has been deleted")
