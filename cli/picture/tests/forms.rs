@@ -2,26 +2,33 @@
 
 use quorumscope_core::script::Protocol;
 use quorumscope_core::view::form::Form;
-use quorumscope_picture::{Colours, Paper, draw, open, parts};
+use quorumscope_picture::{Colours, Paper, Still, draw, open, parts};
 use roxmltree::Document;
+
+#[path = "forms/traces.rs"]
+mod traces;
 
 /// The visible words of a picture, with a bar between two texts.
 fn words(show: &str, script: &str, start: &str) -> String {
+    texts(&svg(&open(script, &[], start).unwrap(), show))
+}
+
+fn svg(still: &Still, show: &str) -> String {
     let paper = Paper {
         width: 860.0,
         height: None,
         colours: Colours::Light,
     };
-    let picture = draw(
-        &open(script, &[], start).unwrap(),
-        parts(show).unwrap(),
-        paper,
-    );
+    let picture = draw(still, parts(show).unwrap(), paper);
     assert!(
         !picture.contains("NaN") && !picture.contains("inf"),
-        "{show} of {script}"
+        "{show}: {picture}"
     );
-    let tree = Document::parse(&picture).unwrap();
+    picture
+}
+
+fn texts(picture: &str) -> String {
+    let tree = Document::parse(picture).unwrap();
     let texts = tree
         .descendants()
         .filter(|node| node.has_tag_name("text"))

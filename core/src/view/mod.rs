@@ -67,7 +67,7 @@ pub use coordination::{
     BeliefView, CardView, ClientWatchView, CoordinationView, EventView, NodeView, SessionStatus,
     WatchStatus, coordination_of,
 };
-pub use coordination::{StatementView, TieView};
+pub use coordination::{CallEnd, CallView, StatementView, TieView};
 pub use diagram::{Act, Arrow, Commit, Diagram, Fate, Fold, Lane, Past, Span, State, Wedge};
 pub use diagram::{LeaseBar, LeaseKind, LeaseOutcome};
 pub use digest::digest_of;

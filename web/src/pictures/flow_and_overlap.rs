@@ -4,36 +4,18 @@ use quorumscope_core::ids::Endpoint;
 use quorumscope_core::scene::Tone;
 use quorumscope_core::view::form::{Bracket, Card, Edge, Flow, Overlap};
 
-use super::form::shapes::{HEAD, LINE, Pen, target, way, width};
+use super::form::shapes::{CHIP, HEAD, LINE, Pen, target, way, width};
 use super::ring::{term_class, tone_class};
 use crate::input::intent::Target;
 use crate::svg::geometry::Point;
 use crate::svg::maths::clamp;
 
 const PADDING: f64 = 7.0;
-const CHIP: f64 = 20.0;
+
 /// The least height of a card, which then has only its heading.
 const LOWEST: f64 = 24.0;
 /// The height of a bracket with its words.
 const BRACKET: f64 = 50.0;
-
-fn chip(pen: &mut Pen<'_>, at: Point, text: &str, hue: u8, room: f64) -> f64 {
-    let wide = (width(text) + 10.0).min(room);
-    pen.rect(
-        "fo-hue",
-        term_class(hue.into()),
-        [at.x, at.y - CHIP / 2.0, wide, CHIP],
-        CHIP / 2.0,
-    );
-    pen.text(
-        "fo-middle fo-on-hue",
-        term_class(hue.into()),
-        at + Point::new(wide / 2.0, 0.0),
-        text,
-        room - 4.0,
-    );
-    wide
-}
 
 /// A card, with as much of its data and its note as its height allows.
 fn card(pen: &mut Pen<'_>, card: &Card, area: [f64; 4]) {
@@ -77,6 +59,13 @@ fn card(pen: &mut Pen<'_>, card: &Card, area: [f64; 4]) {
         ) + 3.0;
     }
     let reserved = if note.is_empty() { 0.0 } else { LINE };
+    for (text, hue) in &card.former {
+        // The present value and the note come first if the card is too low for all three.
+        if card.chips.len() < 2 && at.y + CHIP * card.chips.len() as f64 + reserved <= bottom {
+            pen.former_chip(at, text, *hue, room);
+            at.y += CHIP + 2.0;
+        }
+    }
     if !card.chips.is_empty() && at.y + reserved <= bottom {
         let mut x = 0.0;
         for (text, hue) in &card.chips {
@@ -87,7 +76,7 @@ fn card(pen: &mut Pen<'_>, card: &Card, area: [f64; 4]) {
                 }
                 (x, at.y) = (0.0, at.y + CHIP + 2.0);
             }
-            x += chip(pen, at + Point::new(x, 0.0), text, *hue, room) + 3.0;
+            x += pen.chip(at + Point::new(x, 0.0), text, *hue, room) + 3.0;
         }
         at.y += CHIP;
     }
@@ -153,6 +142,49 @@ fn edge(pen: &mut Pen<'_>, edge: &Edge, from: Point, to: Point) {
         }
         pen.path("fo-reach", "", curve);
         pen.button(first, Target::Link(one, other));
+    }
+}
+
+/// The cut links that are no way of the flow. They are named at the top, from `x` on, and drawn between neighbouring stages.
+fn other_cuts(pen: &mut Pen<'_>, flow: &Flow, areas: &[[f64; 4]], x: f64) {
+    let (picture, mut names) = (pen.picture, Vec::new());
+    for &(one, other) in &picture.cuts {
+        let is_way = flow
+            .edges
+            .iter()
+            .any(|edge| [Some((one, other)), Some((other, one))].contains(&edge.link));
+        if is_way || [one, other].iter().any(|end| pen.state(*end) == "cut off") {
+            continue;
+        }
+        names.push(format!("{one}–{other}"));
+        let place = |end| flow.cards.iter().position(|card| card.about == Some(end));
+        for (from, to) in [(one, other), (other, one)]
+            .into_iter()
+            .filter_map(|(from, to)| place(from).zip(place(to)))
+        {
+            if flow.cards[from].stage + 1 == flow.cards[to].stage {
+                let ([left, top, wide, high], [right, y, _, own]) = (areas[from], areas[to]);
+                let (from, to) = (
+                    Point::new(left + wide, top + 0.8 * high),
+                    Point::new(right, y + 0.2 * own),
+                );
+                let first = pen.shapes.len();
+                pen.line("fo-line fo-dashed", "tone-bad", from, to);
+                pen.line("fo-reach", "", from, to);
+                pen.cross((from + to) * 0.5);
+                pen.button(first, Target::Link(one, other));
+            }
+        }
+    }
+    if !names.is_empty() {
+        let right = pen.size.width - 8.0;
+        pen.text(
+            "fo-end fo-bold fo-toned",
+            "tone-bad",
+            Point::new(right, 20.0),
+            &format!("cut: {}", names.join(", ")),
+            right - x,
+        );
     }
 }
 
@@ -227,14 +259,14 @@ pub(super) fn flow(pen: &mut Pen<'_>, flow: &Flow) -> &'static str {
     for own in &flow.edges {
         edge(pen, own, ends(own).0, ends(own).1);
     }
+    other_cuts(pen, flow, &areas, x);
     for (own, area) in flow.cards.iter().zip(&areas) {
         card(pen, own, *area);
     }
     for own in &flow.edges {
         for (text, share) in own.cargo.iter().filter(|(text, _)| !text.is_empty()) {
             let at = along(ends(own).0, ends(own).1, f64::from(*share) / 100.0);
-            chip(
-                pen,
+            pen.chip(
                 at - Point::new(width(text) / 2.0 + 5.0, 0.0),
                 text,
                 own.hue,
@@ -317,13 +349,23 @@ pub(super) fn overlap(pen: &mut Pen<'_>, overlap: &Overlap) -> &'static str {
     let (left, wide) = pen.centred(150.0 * overlap.cards.len() as f64);
     let pitch = wide / overlap.cards.len().max(1) as f64;
     let middle = |place: usize| left + pitch * (place as f64 + 0.5);
-    // There is always room for two writes and a read, so that the cards stay in place.
+    // There is room for two writes above the cards, so that they stay in place. Majorities can do with half of it.
+    let above = if overlap
+        .brackets
+        .iter()
+        .any(|own| matches!(own.who, Endpoint::Client(_)))
+        || pen.size.height >= 3.0 * BRACKET + 124.0
+    {
+        2.0 * BRACKET
+    } else {
+        BRACKET
+    };
     let high = clamp(
         pen.size.height - 3.0 * BRACKET - 44.0,
-        64.0,
-        if pitch < 100.0 { 120.0 } else { 88.0 },
+        88.0,
+        if pitch < 100.0 { 120.0 } else { 92.0 },
     );
-    let top = (pen.size.height - high - 3.0 * BRACKET - 36.0).max(0.0) / 2.0 + 2.0 * BRACKET + 2.0;
+    let top = (pen.size.height - high - above - BRACKET - 36.0).max(0.0) / 2.0 + above + 2.0;
     pen.size.height = pen.size.height.max(top + high + BRACKET + 30.0);
     let gap = clamp(pitch / 9.0, 6.0, 16.0);
     for (place, own) in overlap.cards.iter().enumerate() {
@@ -362,6 +404,24 @@ pub(super) fn overlap(pen: &mut Pen<'_>, overlap: &Overlap) -> &'static str {
             bracket(pen, own, y, 1.0, &middle);
             y -= BRACKET;
         }
+    }
+    let is_free = overlap.brackets.iter().all(|own| !own.is_read);
+    if let Some((from, to, (text, tone))) = overlap.passed.as_ref().filter(|_| is_free) {
+        let [from, to] = [from, to].map(|id| Point::new(middle(id.position()), top + high + 3.0));
+        let (colour, down) = (tone_class(*tone), Point::new(0.0, 34.0));
+        pen.path(
+            "fo-line fo-thick",
+            colour,
+            way("MC  ", &[from, from + down, to + down, to + down * 0.2]),
+        );
+        pen.tip(colour, to + down, to);
+        pen.text(
+            "fo-middle fo-bold fo-toned",
+            colour,
+            (from + to) * 0.5 + down * 1.15,
+            text,
+            wide,
+        );
     }
     let at = Point::new(pen.size.width / 2.0, top + high + BRACKET + 18.0);
     pen.text("fo-middle", "", at, &overlap.rule, pen.size.width);

@@ -63,6 +63,14 @@ impl Canvas {
     }
 }
 
+/// The length of a wait: `580 ms`, `1.2 s`.
+fn length(millis: u64) -> String {
+    match millis {
+        ..1_000 => format!("{millis}\u{a0}ms"),
+        _ => format!("{}.{}\u{a0}s", millis / 1_000, millis / 100 % 10),
+    }
+}
+
 /// Lines of text below each other. `y` is the top of the first.
 fn paragraph(class: &'static str, x: f64, y: f64, lines: &[String]) -> Html {
     let line =

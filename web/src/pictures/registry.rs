@@ -106,9 +106,13 @@ fn form(input: &Input, source: &mut Source) -> Option<Picture> {
     Some(Picture::new(Room::Form, draw))
 }
 
-fn clients(input: &Input, _: &mut Source) -> Option<Picture> {
+fn clients(input: &Input, source: &mut Source) -> Option<Picture> {
     input.parts.clients.then(|| {
-        let scene = Fixed::new(Scene::of(input.model.player().world(), input.view.clone()));
+        let scene = Fixed::new(Scene::of(
+            input.model.player().world(),
+            input.view.clone(),
+            source.past(input.model),
+        ));
         let name = format!("Clients and {}s", scene.view.node_word);
         let (state, is_eventful) = (scene.view.state.clone(), scene.is_eventful());
         let draw = move |lit, on| html! { <Coordination scene={scene.clone()} {lit} {on} /> };

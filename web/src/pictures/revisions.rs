@@ -3,12 +3,13 @@
 use std::rc::Rc;
 
 use quorumscope_core::ids::ServerId;
+use quorumscope_core::view::form::Hues;
 use quorumscope_core::view::{
     About, CursorView, KeyView, LeaseView, ReaderView, RevisionsView, ServerView, View,
 };
 use yew::prelude::*;
 
-use super::ring::client_class;
+use super::ring::{client_class, term_class};
 use super::{Canvas, LINE_HEIGHT, MARGIN, MIN_SCALE, NARROW, paragraph, scales};
 use crate::fixed::Fixed;
 use crate::input::intent::{Intent, Target};
@@ -213,6 +214,7 @@ impl<'a> Sheet<'a> {
     /// A bar for each version, from its revision to the next change.
     fn key(&self, key: &KeyView) -> Html {
         let middle = ROW / 2.0;
+        let mut hues = Hues::default();
         let ends = key.versions.iter().skip(1).map(|it| it.revision);
         let versions = key.versions.iter().zip(ends.chain([i64::MAX]));
         let bars = versions.filter(|(_, end)| *end > self.first).map(|(it, end)| {
@@ -225,7 +227,7 @@ impl<'a> Sheet<'a> {
             let room = self.x(end) - x - 3.0;
             let tag = it.lease.as_ref().map(|id| format!(" lease {id}"));
             let tag = tag.filter(|tag| width(value, 12.0) + width(tag, 11.5) + 22.0 < room);
-            let class = classes!("re-version", (end == i64::MAX).then_some("re-live"), it.lease.as_ref().map(|_| "re-leased"));
+            let class = classes!("re-version", term_class(hues.of(value).into()), (end == i64::MAX).then_some("re-live"), it.lease.as_ref().map(|_| "re-leased"));
             html! {
                 <g {class}>
                     { title(&format!("Since revision {}: {value:?}", it.revision)) }
@@ -235,6 +237,19 @@ impl<'a> Sheet<'a> {
                 </g>
             }
         });
+        let reads = self.view.clients.iter().filter_map(|client| {
+            let (read, revision) = client.old_read.as_ref()?;
+            let x = self.x(*revision + 1);
+            (*read == key.key && *revision >= self.first).then(|| {
+                html! {
+                    <g class={client_class(client.id)}>
+                        { rect("re-read", [x - self.column, 0.0, self.column, ROW], 7.0) }
+                        { rect("co-badge", [x - 24.0, 5.0, 20.0, 20.0], 5.0) }
+                        { label("co-letter", x - 14.0, middle, &client.id.to_string()) }
+                    </g>
+                }
+            })
+        });
         let room = self.left - MARGIN - key.owner.map_or(6.0, |_| 22.0);
         let content = html! {
             <>
@@ -242,6 +257,7 @@ impl<'a> Sheet<'a> {
                 { label("co-name", MARGIN, middle, &format!("{} ", elide(&key.key, room, 14.0))) }
                 { for key.owner.map(|it| label("co-owner", self.left - 6.0, middle, &format!("{it} "))) }
                 { for bars }
+                { for reads }
             </>
         };
         let target = Target::Znode {

@@ -1,11 +1,13 @@
 //! A sequence from top to bottom. Time is not to scale: each moment at which something happens gets the room that its words need.
 
+use std::mem::discriminant;
+
 use quorumscope_core::ids::{Endpoint, MessageId};
 use quorumscope_core::scene::Tone;
 use quorumscope_core::sim::World;
 use quorumscope_core::time::{Duration, Time};
 use quorumscope_core::view::View;
-use quorumscope_core::view::form::{Entry, Happening, lanes_of};
+use quorumscope_core::view::form::{Entry, Happening, Hues, lanes_of};
 
 use super::form::shapes::{HEAD, LINE, Pen, width};
 use super::ring::{client_class, tone_class};
@@ -51,20 +53,44 @@ impl Sequence {
             .map(|end| (end, role(end)))
             .collect();
         let has_lane = |end: Endpoint| lanes.iter().any(|(own, _)| *own == end);
+        let is_dead = |id| {
+            view.clients
+                .iter()
+                .any(|client| client.id == id && client.state == "killed")
+        };
         let is_shown = |entry: &&Entry| match &entry.what {
-            Happening::Note(who, _) | Happening::Act(Some(who), _) => has_lane(*who),
+            Happening::Note(who, _)
+            | Happening::Routine(who, _)
+            | Happening::Result(who, _)
+            | Happening::Act(Some(who), _) => has_lane(*who),
             // Arrows tell what a client waits for. Only a lock is news, and only beside the file that it protects.
-            Happening::Standing(_, (_, tone)) => {
+            Happening::Standing(client, (_, tone)) => {
                 view.file_server.is_some()
+                    && !(*tone == Tone::Warning && is_dead(*client))
                     && matches!(tone, Tone::Good | Tone::Warning | Tone::Quiet)
             }
-            Happening::Majority(_) | Happening::Remark(..) => false,
+            Happening::Majority(_)
+            | Happening::Remark(..)
+            | Happening::Holds(_)
+            | Happening::Repair(..) => false,
             _ => true,
+        };
+        // While nothing else happens, only the latest routine of each server stays, so that routine pushes no news out.
+        let mut repeated = Vec::new();
+        let is_news = |entry: &&Entry| {
+            let Happening::Routine(who, _) = entry.what else {
+                repeated.clear();
+                return true;
+            };
+            let is_latest = !repeated.contains(&who);
+            repeated.extend(is_latest.then_some(who));
+            is_latest
         };
         let mut entries: Vec<_> = entries
             .iter()
             .rev()
             .filter(is_shown)
+            .filter(is_news)
             .take(MAX_ENTRIES)
             .cloned()
             .collect();
@@ -128,11 +154,25 @@ impl Lanes<'_> {
 /// The words that an entry writes beside a lifeline.
 fn note(what: &Happening) -> Option<(Endpoint, &str, Tone)> {
     match what {
-        Happening::Note(who, text) => Some((*who, text, Tone::Plain)),
+        Happening::Routine(who, text) => Some((*who, text, Tone::Quiet)),
+        Happening::Note(who, text) | Happening::Result(who, text) => {
+            Some((*who, text, Tone::Plain))
+        }
         Happening::Act(Some(who), (text, tone)) => Some((*who, text, *tone)),
         Happening::Standing(client, (text, tone)) => Some(((*client).into(), text, *tone)),
         _ => None,
     }
+}
+
+/// Whether two entries are notes of one kind and instant on different lifelines. They share a line, and so scroll out together.
+fn is_beside(before: &Entry, entry: &Entry, lanes: &Lanes<'_>) -> bool {
+    let place = |entry: &Entry| lanes.x(note(&entry.what)?.0);
+    let is_apart = place(before)
+        .zip(place(entry))
+        .is_some_and(|(left, right)| {
+            left < right && (lanes.side(right).0 > 0.0 || right - left > 1.5 * lanes.pitch)
+        });
+    is_apart && before.time == entry.time && discriminant(&before.what) == discriminant(&entry.what)
 }
 
 /// The height of each entry, and after them that of the present. A wait before an entry gets a line of its own.
@@ -154,6 +194,7 @@ fn heights(entries: &[Entry], lanes: &Lanes<'_>) -> Vec<f64> {
         }
         let step = match &entry.what {
             Happening::Gauge(..) => 0.0,
+            _ if before.is_some_and(|before| is_beside(before, entry, lanes)) => 0.0,
             Happening::Sent { .. } if is_same && follows_arrow => 0.0,
             Happening::Sent { .. } if before.is_some_and(|before| note(&before.what).is_some()) => {
                 reach + 24.0
@@ -182,12 +223,12 @@ fn heights(entries: &[Entry], lanes: &Lanes<'_>) -> Vec<f64> {
             reach = if width(text) > lanes.side(x).1 {
                 LINE
             } else {
-                0.0
+                reach
             };
         }
         heights.push(y);
         before = before
-            .filter(|_| is_same && step == 0.0 && !follows_arrow)
+            .filter(|_| is_same && step == 0.0 && !follows_arrow && note(&entry.what).is_none())
             .or(Some(entry));
     }
     heights.push(y + reach + 22.0);
@@ -344,7 +385,41 @@ fn lifelines(pen: &mut Pen<'_>, lanes: &Lanes<'_>, entries: &[Entry], heights: &
     }
 }
 
-/// All words but those on arrows: waits, notes, acts, and the gauge, which stands between `lanes.right` and `edge + wide`.
+/// The values of the gauge in a column around `x`. A value is struck out if the next one has destroyed it.
+fn values(pen: &mut Pen<'_>, entries: &[Entry], heights: &[f64], x: f64, room: f64) {
+    let all = entries
+        .iter()
+        .zip(heights)
+        .filter_map(|(entry, y)| match &entry.what {
+            Happening::Gauge(_, (value, tone)) => Some((value, *tone, y.max(TOP))),
+            _ => None,
+        });
+    let mut all = all.peekable();
+    while let Some((value, tone, y)) = all.next() {
+        let at = Point::new(x, y);
+        match all.peek() {
+            // Of the values from before the top of the picture, the last one stays there.
+            Some((.., next)) if *next < y + LINE => {}
+            Some((_, Tone::Bad, next)) if tone == Tone::Plain => {
+                pen.struck(at, value, room);
+                let to = Point::new(x, next - 11.0);
+                if to.y > y + 20.0 {
+                    pen.line("fo-line", "tone-bad", at + Point::new(0.0, 10.0), to);
+                    pen.tip("tone-bad", at, to);
+                }
+            }
+            _ => pen.text(
+                "fo-middle fo-large fo-toned",
+                tone_class(tone),
+                at,
+                value,
+                room,
+            ),
+        }
+    }
+}
+
+/// The words beside the lifelines: waits, notes and acts.
 fn words(
     pen: &mut Pen<'_>,
     lanes: &Lanes<'_>,
@@ -352,9 +427,10 @@ fn words(
     heights: &[f64],
     (edge, wide): (f64, f64),
 ) {
-    let (right, column) = (lanes.right, lanes.right.midpoint(edge + wide));
+    let right = lanes.right;
     let mut last: Option<(Time, f64)> = None;
-    for (place, (entry, y)) in entries.iter().zip(heights.iter().copied()).enumerate() {
+    let mut hues = Hues::default();
+    for (entry, y) in entries.iter().zip(heights.iter().copied()) {
         if let Some((time, above)) =
             last.filter(|(time, above)| entry.time.since(*time) >= NOTABLE && *above > TOP)
         {
@@ -371,21 +447,6 @@ fn words(
         }
         last = Some((entry.time, y));
         match &entry.what {
-            Happening::Gauge(_, (value, tone)) => {
-                // Of the values from before the top of the picture, the last one stays there.
-                let mut later = entries.iter().zip(heights).skip(place + 1);
-                if !later.any(|(entry, next)| {
-                    matches!(entry.what, Happening::Gauge(..)) && *next < y.max(TOP) + LINE
-                }) {
-                    pen.text(
-                        "fo-middle fo-large fo-toned",
-                        tone_class(*tone),
-                        Point::new(column, y.max(TOP)),
-                        value,
-                        edge + wide - right,
-                    );
-                }
-            }
             _ if y < TOP => {}
             Happening::Act(None, (text, tone)) => {
                 pen.line(
@@ -410,6 +471,15 @@ fn words(
                 };
                 let (side, room) = lanes.side(x);
                 pen.disc("fo-solid", tone_class(tone), Point::new(x, y), 4.0);
+                if matches!(what, Happening::Result(..)) && width(text) + 4.0 <= room {
+                    let left = if side > 0.0 {
+                        x + 7.0
+                    } else {
+                        x - 17.0 - width(text)
+                    };
+                    pen.chip(Point::new(left, y), text, hues.of(text), room + 6.0);
+                    continue;
+                }
                 let kind = if side > 0.0 {
                     "fo-toned fo-over"
                 } else {
@@ -469,5 +539,6 @@ pub(super) fn draw(pen: &mut Pen<'_>, sequence: &Sequence) -> &'static str {
         arrow(pen, sequence, &lanes, place, &heights);
     }
     words(pen, &lanes, entries, &heights, (edge, wide));
+    values(pen, entries, &heights, column, edge + wide - right);
     "Sequence of messages"
 }

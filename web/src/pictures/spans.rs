@@ -1,27 +1,36 @@
 //! Several runs on one time axis: a bar for each stretch in which a client holds, waits for or knows something.
 
-use quorumscope_core::ids::ClientId;
+use quorumscope_core::ids::{ClientId, Endpoint};
 use quorumscope_core::scene::Tone;
 use quorumscope_core::time::Time;
-use quorumscope_core::view::form::{Entry, Happening, Phrase};
+use quorumscope_core::view::form::{Entry, Happening, Hues, Phrase};
 
-use super::form::shapes::{LETTERS, LINE, Pen, width};
-use super::ring::{client_class, tone_class};
+use super::form::shapes::{LETTERS, LINE, Pen, way, width};
+use super::ring::{client_class, term_class, tone_class};
 use crate::svg::geometry::Point;
 use crate::svg::lettering::fitted;
 use crate::svg::maths::clamp;
 
 /// The axis shows at least so many milliseconds after the start, and at most so many in all.
-const SHORTEST: f64 = 400.0;
+const SHORTEST: f64 = 200.0;
 const LONGEST: f64 = 6_400.0;
 /// The most clients of one run.
 const MAX_CLIENTS: usize = 6;
+
+/// A stretch in which a client stands the same. It lasts until the next one begins.
+#[derive(PartialEq)]
+struct Bar {
+    from: f64,
+    phrase: Phrase,
+    /// The hue of the value that the client caches, or 0.
+    hue: u8,
+}
 
 /// Times are milliseconds after the instant at which the reader meets each run.
 #[derive(PartialEq)]
 struct Run {
     name: String,
-    rows: Vec<(ClientId, Vec<(f64, Phrase)>)>,
+    rows: Vec<(ClientId, Vec<Bar>)>,
     acts: Vec<(f64, Phrase)>,
 }
 
@@ -31,6 +40,7 @@ pub(crate) struct Axis {
     now: f64,
     to: f64,
     runs: Vec<Run>,
+    hues: Hues,
 }
 
 fn offset(start: Time, time: Time) -> f64 {
@@ -54,9 +64,10 @@ impl Axis {
         let grain = (to - from) / 600.0;
         Self {
             from,
-            now: (now / grain).ceil() * grain,
+            now: (now / grain).round() * grain,
             to,
             runs: Vec::new(),
+            hues: Hues::default(),
         }
     }
 
@@ -66,9 +77,15 @@ impl Axis {
             rows: Vec::new(),
             acts: Vec::new(),
         };
+        let mut cached = Vec::new();
         for entry in entries {
             let time = offset(start, entry.time);
             match &entry.what {
+                Happening::Holds(held) => {
+                    let value = held.values.first().and_then(Option::as_deref);
+                    cached.retain(|(who, _)| *who != held.who);
+                    cached.extend(value.map(|value| (held.who, self.hues.of(value))));
+                }
                 Happening::Standing(client, phrase) => {
                     let place = run.rows.partition_point(|(own, _)| own < client);
                     if run.rows.get(place).is_none_or(|(own, _)| own != client) {
@@ -79,14 +96,18 @@ impl Axis {
                     if time < self.from.max(0.0) {
                         bars.clear();
                     }
-                    bars.push((
-                        if time < 0.0 {
+                    let copy = cached
+                        .iter()
+                        .find(|(who, _)| *who == Endpoint::Client(*client));
+                    bars.push(Bar {
+                        from: if time < 0.0 {
                             self.from
                         } else {
                             time.max(self.from)
                         },
-                        phrase.clone(),
-                    ));
+                        phrase: phrase.clone(),
+                        hue: copy.map_or(0, |(_, hue)| *hue),
+                    });
                 }
                 Happening::Act(who, (text, tone)) if time >= self.from.max(0.0) => {
                     run.acts.push((
@@ -105,50 +126,107 @@ impl Axis {
     }
 }
 
-fn bar(pen: &mut Pen<'_>, client: ClientId, (text, tone): &Phrase, area: [f64; 4], room: f64) {
+/// Draws the shape of a bar, and returns the classes of the letters on it.
+fn shape(
+    pen: &mut Pen<'_>,
+    client: ClientId,
+    bar: &Bar,
+    area: [f64; 4],
+) -> (&'static str, &'static str) {
     let [left, top, wide, high] = area;
-    let (y, colour) = (top + high / 2.0, tone_class(*tone));
-    let is_inside = width(text) + 10.0 <= wide || room <= wide;
-    let letters = match tone {
-        _ if text.is_empty() => return,
+    let (own, hue) = (client_class(client), term_class(bar.hue.into()));
+    match bar.phrase.1 {
         Tone::Good => {
-            pen.rect("fo-own", client_class(client), area, 4.0);
-            "fo-inverse"
+            pen.rect("fo-own", own, area, 4.0);
+            return ("fo-inverse", "");
         }
         Tone::Busy => {
-            pen.line(
-                "fo-line fo-thick fo-dashed",
-                client_class(client),
-                Point::new(left, top + high - 2.0),
-                Point::new(left + wide, top + high - 2.0),
+            let corners = [
+                (left, top),
+                (left, top + high),
+                (left + wide, top + high),
+                (left + wide, top),
+            ];
+            pen.rect("fo-wait", own, area, 0.0);
+            pen.path(
+                "fo-line fo-dashed",
+                own,
+                way("MLLL", &corners.map(|(x, y)| Point::new(x, y))),
             );
-            ""
         }
-        _ => {
-            pen.rect("fo-box", colour, area, 4.0);
-            ""
+        tone @ (Tone::Plain | Tone::Warning) if bar.hue > 0 => {
+            pen.rect(
+                if tone == Tone::Plain {
+                    "fo-hue"
+                } else {
+                    "fo-hue fo-doomed"
+                },
+                hue,
+                area,
+                4.0,
+            );
+            return ("fo-on-hue", hue);
         }
+        // An answer is a moment, not a stretch.
+        Tone::Plain => pen.disc("fo-own", own, Point::new(left, top + high / 2.0), 4.0),
+        tone => pen.rect("fo-box", tone_class(tone), area, 4.0),
+    }
+    ("", "")
+}
+
+/// A bar with its words, which stand behind it if there is more `room` there. A wait also says how many `millis` it has lasted.
+fn bar(
+    pen: &mut Pen<'_>,
+    client: ClientId,
+    bar: &Bar,
+    area: [f64; 4],
+    room: f64,
+    millis: Option<f64>,
+) {
+    let ([left, top, wide, high], (text, tone)) = (area, &bar.phrase);
+    if text.is_empty() {
+        return;
+    }
+    let (kind, colour) = shape(pen, client, bar, area);
+    let y = top + high / 2.0;
+    let is_wait = *tone == Tone::Busy || *tone == Tone::Warning && bar.hue == 0;
+    let length = millis
+        .filter(|_| is_wait)
+        .map(|millis| super::length(millis as u64));
+    let mut inside = if *tone == Tone::Plain && bar.hue == 0 {
+        room
+    } else {
+        wide
+    } - 10.0;
+    let behind = room - wide - 8.0;
+    // The reason for a wait matters more than its length, unless there is no room for the reason anyway.
+    let fits = |length: &String| {
+        let left_over = inside - 1.1 * width(length);
+        left_over >= 0.0
+            && (width(text) + 6.0 <= left_over.max(behind) || inside < 80.0 || left_over > 130.0)
     };
-    if !is_inside {
+    if let Some(length) = length.filter(fits) {
         pen.text(
+            "fo-end fo-bold",
             "",
-            "",
-            Point::new(left + wide + 5.0, y),
-            &fitted(text, room - wide - 6.0, LETTERS).unwrap_or_default(),
-            room,
-        );
-    } else if wide > 44.0 {
-        pen.text(
-            "",
-            letters,
-            Point::new(
-                left + 5.0,
-                y - f64::from(u8::from(*tone == Tone::Busy)) * 2.0,
-            ),
-            &fitted(text, wide - 8.0, LETTERS).unwrap_or_default(),
+            Point::new(left + wide - 5.0, y),
+            &length,
             wide,
         );
+        inside -= 1.1 * width(&length) + 6.0;
     }
+    let (kind, colour, x, room) = if width(text) <= inside || behind <= inside {
+        (kind, colour, left + 7.0, inside)
+    } else {
+        ("fo-over", "", left + wide + 6.0, behind)
+    };
+    pen.text(
+        kind,
+        colour,
+        Point::new(x, y),
+        &fitted(text, room, LETTERS).unwrap_or_default(),
+        room,
+    );
 }
 
 pub(super) fn draw(pen: &mut Pen<'_>, axis: &Axis) -> &'static str {
@@ -216,16 +294,17 @@ pub(super) fn draw(pen: &mut Pen<'_>, axis: &Axis) -> &'static str {
                     pen.button(first, super::form::shapes::target((*client).into()));
                 }
             }
-            for (turn, (from, phrase)) in bars.iter().enumerate() {
-                let until = bars.get(turn + 1).map(|(next, _)| *next);
+            for (turn, own @ Bar { from, .. }) in bars.iter().enumerate() {
+                let until = bars.get(turn + 1).map(|next| next.from);
                 let long = (x(until.unwrap_or(axis.now)) - x(*from) - 1.0).max(3.0);
                 let high = (row - 4.0).min(30.0);
                 bar(
                     pen,
                     *client,
-                    phrase,
+                    own,
                     [x(*from), at.y - high / 2.0, long, high],
                     until.map_or(right - x(*from), |_| long),
+                    (*from > axis.from).then(|| until.unwrap_or(axis.now) - from),
                 );
             }
             y += row;

@@ -77,6 +77,18 @@ pub(super) fn arcs(world: &World) -> Arcs {
     if let Some(first) = servers.first().and_then(|id| nodes_of(world, *id).first()) {
         list_fingers(&mut arcs, first, servers.get(1).copied());
     }
+    // After crashes, it is the last node's list of successors that bridges the gap before the owner.
+    let last = servers.last().and_then(|id| nodes_of(world, *id).first());
+    if let Some((last, owner)) = last.zip(arcs.owner) {
+        let distance = |at: u16| at.wrapping_sub(last.position().number());
+        if arcs
+            .absent
+            .iter()
+            .any(|stop| distance(stop.at) < distance(owner))
+        {
+            list_successors(&mut arcs, last);
+        }
+    }
     arcs
 }
 
@@ -109,4 +121,20 @@ fn list_fingers(arcs: &mut Arcs, node: &Node, mut next: Option<ServerId>) {
         arcs.rows.insert(0, (text, finger.server, is_marked));
         arcs.fingers.push(finger.position.number());
     }
+}
+
+/// Lists the successors of a node in place of any fingers, and marks the owner of the key.
+fn list_successors(arcs: &mut Arcs, node: &Node) {
+    let (own, is_given, owner) = (node.pointers.own, arcs.shift > 0, arcs.owner);
+    arcs.title = if is_given {
+        format!("Successor list of N{}", own.number())
+    } else {
+        format!("Successor list of {}", own.server)
+    };
+    arcs.fingers.clear();
+    let rows = node.pointers.successors.iter().take(MAX_ROWS).map(|peer| {
+        let text = format!("{}{}", if is_given { "N" } else { "" }, peer.number());
+        (text, peer.server, owner == Some(peer.position.number()))
+    });
+    arcs.rows = rows.collect();
 }

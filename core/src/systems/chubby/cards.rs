@@ -4,6 +4,7 @@ use super::leases::{lease_timers, true_time};
 use crate::chubby::api::{Action, Mode, Node, Path, SessionId};
 use crate::chubby::client::{Client, Phase, Source};
 use crate::chubby::database::Database;
+use crate::chubby::language::Verb;
 use crate::chubby::master::Master;
 use crate::chubby::settings::Timing;
 use crate::chubby::{Chubby, chosen_database, has_given_up, master};
@@ -15,9 +16,10 @@ use crate::sim::host::ClientState;
 use crate::sorting::SharedSort;
 use crate::time::{Duration, Time};
 use crate::view::coordination::{
-    BeliefView, CardView, CoordinationView, MAX_CLIENTS, MAX_NODES, NodeView, SessionStatus,
-    StatementView, TieView,
+    BeliefView, CallEnd, CallView, CardView, CoordinationView, MAX_CALLS, MAX_CLIENTS, MAX_NODES,
+    NodeView, SessionStatus, StatementView, TieView,
 };
+use crate::view::form::hue_of;
 use crate::view::{LeaseKind, TimerView};
 
 /// The most cached nodes, and the most handles, that a card names.
@@ -72,6 +74,7 @@ fn statement(topic: &'static str, tone: Tone, text: impl Into<String>) -> Statem
         tone,
         timer: None,
         is_minor: false,
+        hue: 0,
     }
 }
 
@@ -188,6 +191,8 @@ impl Cell<'_> {
                 }
             }),
             exists: node.is_some(),
+            hue: node.map_or(0, hue),
+            version: node.map_or(0, |node| node.stat.content_generation.cast_signed()),
             is_empty_file: node
                 .is_some_and(|node| !node.stat.is_directory && node.contents.length == 0),
             owner: None,
@@ -249,12 +254,15 @@ impl Cell<'_> {
             phase: Some(phase),
             statements: vec![self.lease_at_master(id)],
             ties: self.ties(id),
+            calls: calls(client),
+            missed: None,
         };
         if runs {
             card.beliefs = self.beliefs(client);
             card.waits_for = self.waits_for(client);
             card.statements.push(self.own_lease(id));
             card.statements.extend(self.cache(client));
+            card.statements.extend(inbox(client));
             card.statements
                 .extend(handles(client).into_iter().chain(answer(client)));
         }
@@ -372,6 +380,8 @@ impl Cell<'_> {
             stale: client
                 .session()
                 .is_some_and(|own| !self.database.holds(own, &lock.path)),
+            hue: 0,
+            is_refusal: false,
         });
         beliefs.collect()
     }
@@ -423,7 +433,10 @@ impl Cell<'_> {
             rows.push(if is_old {
                 statement("cache", Tone::Bad, text + " ✗\u{a0}old")
             } else {
-                statement("cache", Tone::Plain, text)
+                StatementView {
+                    hue: cached.node.as_deref().map_or(0, hue),
+                    ..statement("cache", Tone::Plain, text)
+                }
             });
         }
         let note = match (rows.len(), client.cache().len()) {
@@ -456,6 +469,52 @@ fn numbers(node: &Node) -> StatementView {
         is_minor: !stat.is_ephemeral,
         ..statement("numbers", Tone::Quiet, text)
     }
+}
+
+fn hue(node: &Node) -> u8 {
+    match node.contents.text.as_bytes() {
+        [] => 0,
+        text => hue_of(text, node.stat.content_generation.saturating_sub(1)),
+    }
+}
+
+/// The client's latest reads and writes that have not failed. Its other operations show in its ties.
+fn calls(client: &Client) -> Vec<CallView> {
+    let older = client.records().count().saturating_sub(MAX_CALLS);
+    let calls = client.records().skip(older).filter_map(|record| {
+        let (verb, is_write) = match record.operation.verb {
+            Verb::Read(_) => ("read", false),
+            Verb::Call(Action::Write { .. }) => ("write", true),
+            _ => return None,
+        };
+        let end = match &record.answer {
+            None => None,
+            Some(answer) if matches!(answer.source, Source::Cache(_)) => {
+                Some((answer.at, CallEnd::Cached))
+            }
+            Some(answer) if answer.outcome.is_ok() => Some((answer.at, CallEnd::Done)),
+            Some(_) => return None,
+        };
+        Some(CallView {
+            path: record.operation.path.to_string(),
+            verb,
+            is_write,
+            value: None,
+            version: None,
+            invoked: record.invoked,
+            end,
+        })
+    });
+    calls.collect()
+}
+
+fn inbox(client: &Client) -> Option<StatementView> {
+    let text = match client.events() {
+        0 => return None,
+        1 => "1 event".to_owned(),
+        count => format!("{count} events"),
+    };
+    Some(statement("inbox", Tone::Good, text))
 }
 
 fn handles(client: &Client) -> Option<StatementView> {

@@ -109,6 +109,8 @@ pub(crate) const PICTURES: Pictures = Pictures {
     forms: Feeds {
         favourite: Some(Form::Spans),
         standing: tokens::standing,
+        has_session: tokens::has_session,
+        held: tokens::cached,
         ..Feeds::DEFAULT
     },
     ..Pictures::DEFAULT

@@ -4,12 +4,12 @@ use super::api::{Mode, Path, Response, Sequencer};
 use super::client::Phase;
 use super::client_of;
 use super::language::Operation;
-use super::{chosen_database, master};
+use super::{Chubby, chosen_database, master};
 use crate::file_server::Token;
 use crate::ids::ClientId;
 use crate::scene::Tone;
 use crate::sim::World;
-use crate::view::form::Phrase;
+use crate::view::form::{Held, Phrase};
 
 pub(super) fn held(world: &World, client: ClientId) -> Vec<Token> {
     let held = client_of(world, client)
@@ -53,7 +53,7 @@ pub(super) fn standing(world: &World, id: ClientId) -> Option<Phrase> {
         writes.find(|write| write.call.is_some_and(|call| call.session.client == id))
     {
         let cacher = write.waits_for.first()?.client;
-        return Some((format!("its write waits for {cacher}'s cache"), Tone::Plain));
+        return Some((format!("its write waits for {cacher}'s cache"), Tone::Busy));
     }
     let (words, tone) = match (client.phase(), client.awaited().next()) {
         (Phase::Jeopardy { .. }, None) if client.current().is_some() => {
@@ -81,4 +81,27 @@ pub(super) fn standing(world: &World, id: ClientId) -> Option<Phrase> {
         _ => return None,
     };
     Some((words.to_owned(), tone))
+}
+
+pub(super) fn has_session(world: &World, id: ClientId) -> bool {
+    chosen_database(world)
+        .sessions()
+        .any(|session| session.client == id)
+}
+
+/// The first file in the cache of each client, which is the one that its standing names.
+pub(super) fn cached(world: &World) -> Vec<Held> {
+    let copies = world.clients_of::<Chubby>().filter_map(|(id, client)| {
+        let (path, copy) = client
+            .cache()
+            .next()
+            .filter(|_| !world.is_client_killed(id))?;
+        let value = crate::kit::brief(&copy.node.as_deref()?.contents.text).to_string();
+        Some(Held {
+            who: id.into(),
+            key: path.to_string(),
+            values: vec![Some(value)],
+        })
+    });
+    copies.collect()
 }

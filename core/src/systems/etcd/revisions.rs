@@ -3,8 +3,9 @@
 use std::cmp::Reverse;
 
 use super::bytes::KeyRange;
-use crate::etcd::api::{Bytes, KeyValue, Revision};
+use crate::etcd::api::{Bytes, KeyValue, Request, Revision};
 use crate::etcd::client::Client;
+use crate::etcd::language::Operation;
 use crate::etcd::store::Store;
 use crate::etcd::{Etcd, seconds};
 use crate::ids::ClientId;
@@ -148,12 +149,26 @@ fn reader(
                 is_lock: false,
             }],
             cursors: Vec::new(),
+            old_read: None,
         };
     }
     ReaderView {
         id,
         notes: notes(store, client),
         cursors: cursors.collect(),
+        old_read: old_read(client),
+    }
+}
+
+fn old_read(client: &Client) -> Option<(String, Revision)> {
+    let record = client.running().or_else(|| client.records().last())?;
+    match (&record.operation, &record.answer) {
+        (Operation::Request(Request::Range(range)), Some((_, Ok(_))))
+            if range.revision > 0 && range.keys.end.is_empty() =>
+        {
+            Some((range.keys.key.to_string(), range.revision))
+        }
+        _ => None,
     }
 }
 

@@ -164,7 +164,7 @@ impl Explain for Fact {
             Self::Computes {
                 ticket, reading, ..
             } => Some(format!("#{ticket}: {reading}").replace(" €", "\u{a0}€")),
-            Self::Interrupted { .. } => Some("interrupt".into()),
+            Self::Interrupted { price } => Some(format!("interrupt: {price}\u{a0}€")),
             _ => None,
         }
     }

@@ -10,6 +10,7 @@ mod disk;
 mod history;
 mod language;
 mod overlap;
+mod past;
 mod picture;
 mod rules;
 mod server;
@@ -69,6 +70,7 @@ pub(crate) const PICTURES: Pictures = Pictures {
     forms: Feeds {
         favourite: Some(Form::Overlap),
         overlap: overlap::overlap,
+        held: past::held,
         caption: |kind, fields| {
             let request = fields.iter().find(|(name, _)| *name == "request");
             Some(request.map_or_else(

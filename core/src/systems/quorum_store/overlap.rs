@@ -4,7 +4,8 @@ use super::QuorumStore;
 use super::config::Config;
 use super::history::observe;
 use super::language::key;
-use super::picture::{Holding, focus, holdings};
+use super::past::Past;
+use super::picture::{Holding, Purged, focus, holdings};
 use super::version::{Version, Versions};
 use super::wire::Message;
 use crate::ids::{Endpoint, ServerId};
@@ -52,10 +53,13 @@ fn repliers(entries: &[Entry], ticket: Ticket) -> Option<(ServerId, Vec<ServerId
     Some((coordinator?, arrived))
 }
 
-fn card(world: &World, config: &Config, holding: &Holding) -> Card {
+fn card(world: &World, config: &Config, holding: &Holding, past: &mut Past<'_>) -> Card {
+    let former = past.former(holding.server).into_iter().collect();
     let mut note = match holding.hint_for {
         Some(replica) => format!("stands in for {replica}"),
         None if !holding.is_replica => "no replica".to_owned(),
+        None if holding.purged == Some(Purged::DeletedValue) => "was deleted".to_owned(),
+        None if holding.purged.is_some() => "empty".to_owned(),
         None if holding.is_behind => "behind".to_owned(),
         None => String::new(),
     };
@@ -69,18 +73,15 @@ fn card(world: &World, config: &Config, holding: &Holding) -> Card {
         );
     }
     let chip = |version: &Version| {
-        let hue = version.ticket.client.position() as u8 + 1;
+        let (text, hue) = past.chip(version.value.as_deref());
         let stamp = config
             .last_writer_wins
             .then(|| (format!("@{}", version.timestamp), hue));
-        std::iter::once((
-            version.value.as_deref().unwrap_or("(deleted)").to_owned(),
-            hue,
-        ))
-        .chain(stamp)
+        std::iter::once((text, hue)).chain(stamp)
     };
     Card {
         chips: holding.versions.0.iter().flat_map(chip).collect(),
+        former,
         ..Card::of(
             holding.server,
             0,
@@ -179,23 +180,41 @@ pub(super) fn overlap(world: &World, entries: &[Entry]) -> Overlap {
             },
         );
     }
-    let (r, w) = (r.unwrap_or(config.r), w.unwrap_or(config.w));
+    let mut past = Past::of(&focus, entries);
+    let passed = past.passed.map(|(from, to)| {
+        let holding = &holdings[to.position()];
+        let phrase = match holding.purged {
+            Some(_) => (format!("{} comes back", holding.versions), Tone::Bad),
+            None => (format!("{from} repairs {to}"), Tone::Busy),
+        };
+        (from, to, phrase)
+    });
+    let rule = if holdings.iter().any(|holding| holding.purged.is_some()) {
+        "The tombstones of the deletion are purged.".to_owned()
+    } else {
+        rule(&config, r.unwrap_or(config.r), w.unwrap_or(config.w))
+    };
+    let cards = holdings
+        .iter()
+        .map(|holding| card(world, &config, holding, &mut past));
+    Overlap {
+        cards: cards.collect(),
+        brackets,
+        rule,
+        passed,
+    }
+}
+
+/// What a read of `r` replicas and a write to `w` promise.
+fn rule(config: &Config, r: usize, w: usize) -> String {
     let (sum, n) = (format!("R + W = {r} + {w}"), config.n);
-    let rule = match r + w > n {
+    match r + w > n {
         true if (r, w) != (config.r, config.w) && !config.sloppy => {
             format!("{sum} > {n}, so such a read meets such a write.")
         }
         true if config.sloppy => format!("{sum} > {n}, but sloppy quorums need not meet."),
         true => format!("{sum} > {n}, so every read meets every write."),
         false => format!("{sum} ≤ {n}, so a read can miss a write."),
-    };
-    Overlap {
-        cards: holdings
-            .iter()
-            .map(|holding| card(world, &config, holding))
-            .collect(),
-        brackets,
-        rule,
     }
 }
 

@@ -14,6 +14,8 @@ use crate::systems::Idea;
 
 /// How many keys the board lists.
 const SHOWN_KEYS: usize = 8;
+/// How many operations of each client are searched for a deletion.
+const RECENT_OPERATIONS: usize = 32;
 
 /// The key that the stage and the state line are about: the one that a client has used last.
 pub(super) fn focus(world: &World) -> Text {
@@ -35,6 +37,33 @@ pub(super) struct Holding {
     pub(super) hint_for: Option<ServerId>,
     /// Whether it is a replica, and another server has a version that it lacks.
     pub(super) is_behind: bool,
+    /// Set for a replica once no server has the tombstone of a confirmed deletion, and no later write has come.
+    pub(super) purged: Option<Purged>,
+}
+
+/// What a replica has after the tombstones of a deletion are gone.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Purged {
+    Nothing,
+    DeletedValue,
+}
+
+/// Whether a confirmed deletion has replaced all that is `stored`, and has itself left no tombstone there.
+fn is_purged(world: &World, name: &Text, stored: &Versions, by: Resolution) -> bool {
+    let clients = world.clients_of::<QuorumStore>();
+    let done = clients.flat_map(|(_, client)| client.history.latest(RECENT_OPERATIONS));
+    let answers = done
+        .filter(|done| key(&done.operation.call) == &**name)
+        .filter_map(|done| done.result.as_ref().ok());
+    let mut versions = answers.flat_map(|answer| answer.versions.0.iter());
+    versions.any(|deletion| {
+        deletion.value.is_none()
+            && stored.0.iter().all(|version| {
+                version.value.is_some()
+                    && by.covers(deletion, version)
+                    && !by.covers(version, deletion)
+            })
+    })
 }
 
 pub(super) fn holdings(world: &World, key: &Text) -> Vec<Holding> {
@@ -43,6 +72,7 @@ pub(super) fn holdings(world: &World, key: &Text) -> Vec<Holding> {
     for (_, versions) in disks(world).flat_map(|(_, disk)| disk.of_key(key)) {
         all.merge(versions, by);
     }
+    let is_purged = is_purged(world, key, &all, by);
     let holding = |(server, disk): (ServerId, &super::disk::Disk)| {
         let mut versions = Versions::default();
         disk.of_key(key).for_each(|(_, it)| versions.merge(it, by));
@@ -52,6 +82,11 @@ pub(super) fn holdings(world: &World, key: &Text) -> Vec<Holding> {
             is_replica,
             hint_for: disk.of_key(key).map(|(it, _)| it).find(|it| *it != server),
             is_behind: is_replica && versions.lacks(&all, by).is_some(),
+            purged: (is_replica && is_purged).then_some(if versions.0.is_empty() {
+                Purged::Nothing
+            } else {
+                Purged::DeletedValue
+            }),
             versions,
         }
     };
@@ -61,6 +96,8 @@ pub(super) fn holdings(world: &World, key: &Text) -> Vec<Holding> {
 impl Holding {
     pub(super) fn tone(&self) -> Tone {
         match self {
+            _ if self.purged == Some(Purged::DeletedValue) => Tone::Bad,
+            _ if self.purged.is_some() => Tone::Good,
             Self {
                 is_behind: true, ..
             } => Tone::Warning,
@@ -80,7 +117,10 @@ impl Holding {
         match self.hint_for {
             Some(replica) => format!("{versions} for {replica}"),
             None if !self.is_replica => String::new(),
-            None if self.is_behind => format!("{versions} (behind)"),
+            None if self.purged == Some(Purged::DeletedValue) => {
+                format!("{versions} (was deleted)")
+            }
+            None if self.is_behind && self.purged.is_none() => format!("{versions} (behind)"),
             None => versions,
         }
     }

@@ -4,7 +4,7 @@ use super::QuorumStore;
 use super::client::Session;
 use super::config::Config;
 use super::coordinator::Phase;
-use super::picture::{Holding, focus, holdings};
+use super::picture::{Holding, Purged, focus, holdings};
 use super::version::{Resolution, Versions};
 use crate::kit;
 use crate::sentence::{Part, Sentence, Urgency, join, verb, words};
@@ -129,9 +129,17 @@ pub(super) fn tell(world: &World) -> Vec<Sentence> {
     for it in &all {
         merged.merge(&it.versions, config.resolution());
     }
+    let undead = those(|holding| holding.purged == Some(Purged::DeletedValue));
     if behind == replicas && merged.0.len() > 1 {
         let text = format!("The versions of {key} conflict, and no replica has them all.");
         sentences.push(Sentence::of_system(Urgency::Notable, words![text]));
+    } else if !undead.is_empty() {
+        let have = verb(undead.len(), " has", " have");
+        let text = format!(" a value of {key} that was deleted. No tombstone is left.");
+        sentences.push(Sentence::of_system(
+            Urgency::Notable,
+            words![&undead[..], have, text],
+        ));
     } else if !behind.is_empty() {
         let lack = verb(behind.len(), " lacks", " lack");
         sentences.push(Sentence::of_system(

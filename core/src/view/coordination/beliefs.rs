@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use super::BeliefView;
-use super::nodes::{own_path, quoted};
+use super::nodes::{hue, own_path, quoted};
 use crate::client::Client;
 use crate::client::recipes::{Kind, Progress};
 use crate::sorting::SharedSort;
@@ -38,6 +38,14 @@ impl Claim<'_> {
         }
     }
 
+    /// The hue of the znode, if the claim is its present value.
+    fn hue(self, tree: &DataTree, path: &str) -> u8 {
+        match (self, tree.get(path)) {
+            (Self::Value(data), Some(znode)) if znode.data() == Some(data) => hue(znode),
+            _ => 0,
+        }
+    }
+
     fn holds(self, tree: &DataTree, path: &str) -> bool {
         match (self, tree.get(path)) {
             (Self::Changed, _) | (Self::Missing, None) | (Self::Exists, Some(_)) => true,
@@ -62,6 +70,8 @@ pub(super) fn beliefs(client: &Client, service: Option<&Service>) -> Vec<BeliefV
             beliefs.push(BeliefView {
                 text: format!("it {} at {}", recipe.call().kind.held(), recipe.call().path),
                 stale: own.is_some_and(|(own, tree)| tree.get(&own).is_none()),
+                hue: 0,
+                is_refusal: false,
             });
         }
     }
@@ -69,10 +79,14 @@ pub(super) fn beliefs(client: &Client, service: Option<&Service>) -> Vec<BeliefV
     beliefs.extend(latest.map(|(path, claim, zxid)| BeliefView {
         text: claim.text(path),
         stale: tree_since(zxid).is_some_and(|tree| !claim.holds(tree, path)),
+        hue: tree_since(zxid).map_or(0, |tree| claim.hue(tree, path)),
+        is_refusal: false,
     }));
     beliefs.extend(refusal(client).map(|(verb, code)| BeliefView {
         text: format!("its {verb} failed: {}", code.name()),
         stale: false,
+        hue: 0,
+        is_refusal: true,
     }));
     beliefs
 }
@@ -129,13 +143,17 @@ fn relies_on(client: &Client, path: &str) -> bool {
     let mut requests = pending.filter_map(|it| it.request.as_ref());
     let is_changing =
         requests.any(|it| it.is_replicated() && it.path().is_some_and(|it| **it == *path));
+    !is_changing && !is_step(client, path)
+}
+
+/// Whether a recipe uses the znode for its own steps.
+pub(super) fn is_step(client: &Client, path: &str) -> bool {
     let is_below = |low: &str, high: &str| path::ancestry(low).any(|it| it == high);
-    let is_step = client.recipes().any(|recipe| {
+    client.recipes().any(|recipe| {
         let call = recipe.call();
         !matches!(call.kind, Kind::Configuration | Kind::Follow | Kind::Group)
             && (is_below(path, &call.path) || is_below(&call.path, path))
-    });
-    !is_changing && !is_step
+    })
 }
 
 fn claims<'a>(

@@ -1,7 +1,7 @@
 //! The card of one ZooKeeper client.
 
 use super::beliefs::beliefs;
-use super::requests::{failure, is_handled, trigger};
+use super::requests::{calls, failure, is_handled, trigger};
 use super::{CardView, ClientWatchView, EventView, SessionStatus, StatementView, WatchStatus};
 use crate::client::recipes::{Kind, Progress};
 use crate::client::{Client, State};
@@ -63,6 +63,8 @@ pub(super) fn card(
         phase: None,
         statements: Vec::new(),
         ties: Vec::new(),
+        calls: calls(client),
+        missed: None,
     };
     if !has_ended(node) {
         card.server = client.connection().map(|_| client.server());
@@ -70,15 +72,15 @@ pub(super) fn card(
         card.failure = failure(client);
         card.watches = watches(world, node);
         card.waits_for = waits_for(world, service, client, &card.watches);
-        // A watch that has fired leaves no line. A recipe sets its next watch by itself, so only other clients need to be told.
-        let is_used_up = !card.inbox.is_empty() && client.watched_paths().next().is_none();
-        if is_used_up && client.recipes().next().is_none() {
+        card.missed = service.and_then(|service| missed(client, service));
+        if card.missed.is_some() {
             card.statements.push(StatementView {
                 is_minor: false,
                 topic: "watch",
-                text: "used up, so no event will come".to_owned(),
+                text: "used up by the last event".to_owned(),
                 tone: Tone::Warning,
                 timer: None,
+                hue: 0,
             });
         }
         if node.is_paused() {
@@ -86,6 +88,18 @@ pub(super) fn card(
         }
     }
     card
+}
+
+/// The znode of the client's last event, if it has been written again and the client has neither watched nor read it since.
+fn missed(client: &Client, service: &Service) -> Option<String> {
+    let notice = client.notices().next_back()?;
+    let path = &notice.event.path;
+    // A recipe sets its next watch by itself.
+    let is_used_up = client.watched_paths().next().is_none()
+        && client.recipes().next().is_none()
+        && notice.event.kind != EventKind::NodeChildrenChanged;
+    let has_changed = service.tree().get(path)?.stat().mzxid > notice.zxid?;
+    (is_used_up && has_changed && !is_handled(client, notice.time, path)).then(|| path.to_string())
 }
 
 fn session(world: &World, client: &Client) -> SessionStatus {

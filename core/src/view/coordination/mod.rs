@@ -25,6 +25,8 @@ use crate::time::Time;
 
 /// The most clients that a view lists.
 pub(crate) const MAX_CLIENTS: usize = 8;
+/// The most operations of a client that its calls are taken from.
+pub(crate) const MAX_CALLS: usize = 6;
 
 /// A service and its clients. Long lists are shortened, and what is left out is counted.
 #[derive(Clone, PartialEq, Debug, Serialize)]
@@ -68,6 +70,12 @@ pub struct NodeView {
     /// Whether `value` only says that a file is empty.
     #[serde(skip)]
     pub is_empty_file: bool,
+    /// The hue of its value, which changes with every write, or 0.
+    #[serde(skip)]
+    pub hue: u8,
+    /// How often its value has been written, in its service's count.
+    #[serde(skip)]
+    pub version: i64,
 }
 
 /// A line on a node or a card, in the words of its service.
@@ -85,6 +93,9 @@ pub struct StatementView {
     /// Whether it only says what is usual, such as an empty cache. A short list leaves it out.
     #[serde(skip)]
     pub is_minor: bool,
+    /// The hue of the value that it names, or 0.
+    #[serde(skip)]
+    pub hue: u8,
 }
 
 /// What the service knows that a client has to do with a node.
@@ -132,6 +143,46 @@ pub struct CardView {
     /// Its ties to nodes, other than watches and ownership.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub ties: Vec<TieView>,
+    /// Its latest requests about nodes, oldest first. Each part of a multi is one.
+    #[serde(skip)]
+    pub calls: Vec<CallView>,
+    /// The node that has changed again since its event used up the client's last watch.
+    #[serde(skip)]
+    pub missed: Option<String>,
+}
+
+/// A request about one node.
+#[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub struct CallView {
+    /// The node. Until a sequential znode's name is known, this is its beginning.
+    pub path: String,
+    /// What is asked: `create`.
+    pub verb: &'static str,
+    /// Whether data goes to the node, and does not come from it.
+    pub is_write: bool,
+    /// The value that it is to store, in quotation marks.
+    pub value: Option<String>,
+    /// The version that it demands.
+    pub version: Option<i64>,
+    /// When the client issued it.
+    pub invoked: Time,
+    /// When and how it has ended.
+    pub end: Option<(Time, CallEnd)>,
+}
+
+/// How a request has ended for its client.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub enum CallEnd {
+    /// The service has answered it.
+    Done,
+    /// The service has refused it, and it has changed nothing.
+    Refused,
+    /// The client has this error in place of an answer. The request may have taken effect.
+    Unanswered(&'static str),
+    /// The client's own cache has answered it.
+    Cached,
 }
 
 /// A session, as the service sees it.
@@ -157,6 +208,12 @@ pub struct BeliefView {
     pub text: String,
     /// Whether the tree contradicts it by now.
     pub stale: bool,
+    /// The hue of the value that it names, or 0.
+    #[serde(skip)]
+    pub hue: u8,
+    /// Whether it only says that a request was refused.
+    #[serde(skip)]
+    pub is_refusal: bool,
 }
 
 /// A watch of a client.

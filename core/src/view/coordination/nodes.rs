@@ -6,6 +6,7 @@ use super::{CardView, NodeView};
 use crate::client::recipes::{Progress, Running};
 use crate::sim::World;
 use crate::sorting::SharedSort;
+use crate::view::form::hue_of;
 use crate::view::state::is_exclusive;
 use crate::view::tree::shown;
 use crate::zookeeper::{Data, DataTree, Znode, path};
@@ -65,6 +66,8 @@ fn node(world: &World, tree: &DataTree, path: &str) -> NodeView {
     });
     NodeView {
         is_empty_file: false,
+        hue: znode.map_or(0, hue),
+        version: znode.map_or(0, |znode| znode.version().into()),
         path: path.to_owned(),
         value: znode.and_then(Znode::data).map(quoted),
         exists: znode.is_some(),
@@ -73,6 +76,11 @@ fn node(world: &World, tree: &DataTree, path: &str) -> NodeView {
         grant: holder.map(|it| it.call().kind.held()),
         statements: Vec::new(),
     }
+}
+
+pub(super) fn hue(znode: &Znode) -> u8 {
+    let turn = znode.version().unsigned_abs().into();
+    znode.data().map_or(0, |data| hue_of(data.bytes(), turn))
 }
 
 /// The path of the znode that a recipe has created for itself.

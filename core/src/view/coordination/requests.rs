@@ -1,10 +1,66 @@
 //! The parts of a card that come from requests: failed writes, handled events, and how to fire a watch.
 
-use crate::client::Client;
+use super::beliefs::is_step;
+use super::{CallEnd, CallView, MAX_CALLS, quoted};
 use crate::client::recipes::Progress;
+use crate::client::{Client, Operation};
 use crate::sim::World;
 use crate::time::Time;
-use crate::zookeeper::{ErrorCode, path};
+use crate::zookeeper::{ErrorCode, Request, Response, path};
+
+/// The client's latest requests. Of a recipe's steps, only a lost race for a child of its znode is worth an arrow.
+pub(super) fn calls(client: &Client) -> Vec<CallView> {
+    let older = client.operations().count().saturating_sub(MAX_CALLS);
+    let mut calls = Vec::new();
+    for operation in client.operations().skip(older) {
+        let parts = match &operation.request {
+            Some(Request::Multi(parts) | Request::MultiRead(parts)) => &parts[..],
+            single => single.as_slice(),
+        };
+        calls.extend(parts.iter().filter_map(|part| call(operation, part)));
+    }
+    calls.retain(|call| {
+        let mut recipes = client.recipes();
+        let is_race = matches!(call.end, Some((_, CallEnd::Refused)))
+            && recipes.any(|recipe| {
+                recipe.progress() == Progress::Running
+                    && path::parent(&call.path) == Some(&recipe.call().path)
+            });
+        is_race || !is_step(client, &call.path)
+    });
+    calls
+}
+
+fn call(operation: &Operation, request: &Request) -> Option<CallView> {
+    let is_write = request.is_write() || matches!(request, Request::Check { .. });
+    let path = match &operation.answer {
+        Some((_, Ok(Response::Created { path, .. }))) => path,
+        _ => request.path()?,
+    };
+    let end = |reply| match ErrorCode::reported(reply) {
+        // Without a zxid no server has answered.
+        Some(code) if operation.zxid.is_none() || code == ErrorCode::ConnectionLoss => {
+            CallEnd::Unanswered(code.name())
+        }
+        Some(code) if is_write || code != ErrorCode::NoNode => CallEnd::Refused,
+        _ => CallEnd::Done,
+    };
+    Some(CallView {
+        path: path.to_string(),
+        verb: request.verb(),
+        is_write,
+        value: match request {
+            Request::Create { data, .. } | Request::Set { data, .. } => data.as_ref().map(quoted),
+            _ => None,
+        },
+        version: request.demanded_version().map(i64::from),
+        invoked: operation.invoked,
+        end: operation
+            .answer
+            .as_ref()
+            .map(|(time, reply)| (*time, end(reply))),
+    })
+}
 
 /// A recipe's latest write, if it was refused, and how often in a row. Other refusals are among the beliefs.
 pub(super) fn failure(client: &Client) -> Option<String> {

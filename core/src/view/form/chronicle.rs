@@ -6,6 +6,7 @@ use crate::explain::{Explain, Weight};
 use crate::file_server;
 use crate::gist::FactKind;
 use crate::ids::{ClientId, Endpoint, MessageId, ServerId};
+use crate::raft::{RaftFact, SnapshotFact, Term};
 use crate::scene::Tone;
 use crate::sim::{Body, BodyKind, Fact, Record, World, WorldFact};
 use crate::time::Time;
@@ -52,6 +53,26 @@ pub enum Happening {
     Majority(Bracket),
     /// A client holds, waits for or knows something else now.
     Standing(ClientId, Phrase),
+    /// A replica or a cache has other values now.
+    Holds(Held),
+    /// The first server brings the second up to date.
+    Repair(ServerId, ServerId),
+    /// A server does something that it does again and again.
+    Routine(Endpoint, String),
+    /// A server has computed a result, which another server may compute differently.
+    Result(Endpoint, String),
+}
+
+/// What a replica or a cache has of one key.
+#[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub struct Held {
+    /// The server or the client.
+    pub who: Endpoint,
+    /// The key or the path.
+    pub key: String,
+    /// Its values, of which a conflict has several. A tombstone is `None`.
+    pub values: Vec<Option<String>>,
 }
 
 /// A happening, and when it was.
@@ -72,6 +93,11 @@ pub struct Entry {
 pub(crate) enum Source {
     Message(Body),
     Crash(ServerId),
+    /// The election in this term.
+    Election(Term),
+    /// A client dies or is paused.
+    FallsSilent(ClientId),
+    Wakes(ClientId),
     Other,
 }
 
@@ -83,6 +109,18 @@ impl Entry {
             _ => None,
         }
     }
+}
+
+/// When a client has last died or been paused, and when it has woken up or, if it is dead, lost its session.
+pub fn silence_of(client: ClientId, entries: &[Entry]) -> Option<(Time, Option<Time>)> {
+    let first = entries
+        .iter()
+        .rposition(|entry| entry.source == Source::FallsSilent(client))?;
+    let end = entries[first..].iter().find(|entry| {
+        entry.source == Source::Wakes(client)
+            || matches!(entry.what, Happening::Standing(own, (_, Tone::Bad)) if own == client)
+    });
+    Some((entries[first].time, end.map(|entry| entry.time)))
 }
 
 impl Body {
@@ -105,6 +143,8 @@ pub(crate) struct Chronicle {
     has_begun: bool,
     /// The present gauge and standings.
     levels: Vec<Happening>,
+    held: Vec<Held>,
+    remarks: remarks::Remarks,
     last_ack: Option<String>,
 }
 
@@ -126,6 +166,7 @@ impl Chronicle {
         if self.entries.len() > MAX_ENTRIES {
             self.entries.drain(..MAX_ENTRIES / 2);
             self.levels.clear();
+            self.held.clear();
         }
         let feeds = Feeds::of(world);
         let mut add = |what, source| {
@@ -148,13 +189,35 @@ impl Chronicle {
             let majority = majorities::bracket(record).map(Happening::Majority);
             let source = match record.fact {
                 Fact::World(WorldFact::Crashed { server, .. }) => Source::Crash(server),
+                Fact::World(
+                    WorldFact::ClientKilled { client }
+                    | WorldFact::Paused {
+                        who: Endpoint::Client(client),
+                    },
+                ) => Source::FallsSilent(client),
+                Fact::World(WorldFact::Resumed {
+                    who: Endpoint::Client(client),
+                    ..
+                }) => Source::Wakes(client),
+                Fact::Raft(RaftFact::BecameLeader { term, .. }) => Source::Election(term),
                 _ => Source::Other,
             };
-            [news(world, record), majority, remarks::of(world, record)]
-                .into_iter()
-                .flatten()
-                .for_each(|what| add(what, source.clone()));
+            let remark = self.remarks.of(world, record);
+            [
+                news(world, record),
+                majority,
+                remark,
+                repair(world, record, &self.held),
+            ]
+            .into_iter()
+            .flatten()
+            .for_each(|what| add(what, source.clone()));
         }
+        let held = (feeds.held)(world);
+        for change in changes(&self.held, &held) {
+            add(Happening::Holds(change), Source::Other);
+        }
+        self.held = held;
         // A client's acknowledgement may end a wait without a word in the story.
         let is_from_client = world
             .arrived()
@@ -172,6 +235,12 @@ impl Chronicle {
             self.levels = levels;
         }
         self.has_begun = true;
+        self.take_sent(moves, world);
+    }
+
+    /// Takes in the messages that a move has sent.
+    fn take_sent(&mut self, moves: u64, world: &World) {
+        let feeds = Feeds::of(world);
         for message in self.deliveries.sent(world) {
             let (id, name, about) = (message.id, message.body.kind().name(), kind(&message.body));
             // Beside a file server, the lock service's own messages would bury the uploads.
@@ -219,9 +288,43 @@ impl Chronicle {
                 ),
                 is_reply: about.reply,
             };
-            add(sent, Source::Message(message.body.clone()));
+            self.entries.push(Entry {
+                moves,
+                time: world.now(),
+                what: sent,
+                source: Source::Message(message.body.clone()),
+            });
         }
     }
+}
+
+/// The holdings that differ from those before. A holder that is no longer listed has no values.
+fn changes<'a>(before: &'a [Held], now: &'a [Held]) -> impl Iterator<Item = Held> + 'a {
+    let emptied = before
+        .iter()
+        .filter(|old| now.iter().all(|new| new.who != old.who));
+    let emptied = emptied.map(|old| Held {
+        values: Vec::new(),
+        ..old.clone()
+    });
+    emptied.chain(now.iter().filter(|new| !before.contains(new)).cloned())
+}
+
+/// A server that installs a snapshot, or a replica that catches up with the message which has just arrived.
+fn repair(world: &World, record: &Record, held: &[Held]) -> Option<Happening> {
+    if let (
+        Fact::Raft(RaftFact::Snapshot(SnapshotFact::Installed { from, .. })),
+        Some(Endpoint::Server(to)),
+    ) = (&record.fact, record.who)
+    {
+        return Some(Happening::Repair(*from, to));
+    }
+    let replica = held.iter().find(|held| Some(held.who) == record.who)?;
+    let message = world.arrived().filter(|tag| tag.to == replica.who)?;
+    let (Endpoint::Server(from), Endpoint::Server(to)) = (message.from, message.to) else {
+        return None;
+    };
+    (record.fact.gist().kind == FactKind::Recovery).then_some(Happening::Repair(from, to))
 }
 
 /// What each server of a small system is now, such as `prepared`.
@@ -282,7 +385,10 @@ fn news(world: &World, record: &Record) -> Option<Happening> {
             _ => None,
         },
         Fact::System(fact) if let Some(note) = fact.explain().note() => {
-            Some(Happening::Note(record.who?, note))
+            Some(match record.fact.weight() {
+                Weight::Turn => Happening::Result(record.who?, note),
+                _ => Happening::Routine(record.who?, note),
+            })
         }
         fact => {
             let who = record.who?;

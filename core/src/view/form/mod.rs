@@ -4,6 +4,7 @@
 
 mod chronicle;
 pub(super) mod fuzzy;
+mod hues;
 mod majorities;
 mod remarks;
 mod standing;
@@ -15,7 +16,9 @@ use crate::sim::{InFlight, World};
 use crate::time::Duration;
 
 pub(crate) use chronicle::{Chronicle, Source};
-pub use chronicle::{Entry, Happening};
+pub use chronicle::{Entry, Happening, Held, silence_of};
+pub use hues::Hues;
+pub(crate) use hues::hue_of;
 pub(crate) use standing::all as standings_of;
 
 /// A form of picture.
@@ -78,6 +81,10 @@ pub(crate) struct Feeds {
     pub(crate) gauge: fn(&World) -> Option<(&'static str, Phrase)>,
     /// What a client holds, waits for or was told, if it takes part in a lock or a watch.
     pub(crate) standing: fn(&World, ClientId) -> Option<Phrase>,
+    /// Whether the service still keeps a session for a client.
+    pub(crate) has_session: fn(&World, ClientId) -> bool,
+    /// The values that replicas store or that clients cache. It is called after every event.
+    pub(crate) held: fn(&World) -> Vec<Held>,
 }
 
 impl Feeds {
@@ -91,6 +98,8 @@ impl Feeds {
         lanes: chronicle::lanes,
         gauge: chronicle::file,
         standing: standing::of_zookeeper,
+        has_session: standing::has_session,
+        held: standing::cached,
     };
 
     fn of(world: &World) -> &'static Self {
@@ -110,6 +119,8 @@ pub struct Card {
     pub title: String,
     /// The data in it. Chips with the same hue, counted from 1, belong together.
     pub chips: Vec<(String, u8)>,
+    /// The data that it had before, which is drawn struck out.
+    pub former: Vec<(String, u8)>,
     /// The state of the card's task or server.
     pub note: String,
     /// The colour of its frame and its note.
@@ -229,6 +240,8 @@ pub struct Overlap {
     pub brackets: Vec<Bracket>,
     /// What the sizes of the quorums promise.
     pub rule: String,
+    /// The latest value that one server has passed to another outside any request: giver, receiver and words.
+    pub passed: Option<(ServerId, ServerId, Phrase)>,
 }
 
 /// How far a message has come, in per cent.

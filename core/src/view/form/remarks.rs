@@ -1,27 +1,51 @@
 //! What a Raft server has just decided about another's log, in a few words beside its own.
 
-use super::Happening;
+use super::{Happening, Phrase};
 use crate::explain::Explain;
 use crate::ids::{Endpoint, ServerId};
-use crate::raft::{RaftFact, VoteRefusal};
+use crate::raft::{RaftFact, SnapshotFact, VoteRefusal};
 use crate::scene::Tone;
 use crate::server::ServerFact;
 use crate::sim::{Fact, Record, World};
 
-pub(super) fn of(world: &World, record: &Record) -> Option<Happening> {
-    if let (Fact::Server(fact), Some(Endpoint::Server(liar))) = (&record.fact, record.who)
-        && matches!(
-            fact,
-            ServerFact::VotedFalsely { .. } | ServerFact::ConfirmedFalsely { .. }
-        )
-    {
-        return Some(Happening::Remark(liar, (fact.what(), Tone::Bad)));
+/// Makes the remarks of a run, and takes back a rejection once it is overcome.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Remarks {
+    /// The servers whose latest remark is that they reject entries.
+    rejecting: Vec<ServerId>,
+}
+
+impl Remarks {
+    pub(super) fn of(&mut self, world: &World, record: &Record) -> Option<Happening> {
+        let Some(Endpoint::Server(server)) = record.who else {
+            return None;
+        };
+        let phrase = match record.fact {
+            Fact::Raft(RaftFact::Appended { .. } | RaftFact::BecameLeader { .. })
+                if self.rejecting.contains(&server) =>
+            {
+                Phrase::default()
+            }
+            _ => phrase(world, server, &record.fact)?,
+        };
+        self.rejecting.retain(|other| *other != server);
+        if matches!(record.fact, Fact::Raft(RaftFact::AppendRejected { .. })) {
+            self.rejecting.push(server);
+        }
+        Some(Happening::Remark(server, phrase))
     }
-    let (Fact::Raft(fact), Some(Endpoint::Server(server))) = (&record.fact, record.who) else {
-        return None;
+}
+
+fn phrase(world: &World, server: ServerId, fact: &Fact) -> Option<Phrase> {
+    let fact = match fact {
+        Fact::Server(
+            lie @ (ServerFact::VotedFalsely { .. } | ServerFact::ConfirmedFalsely { .. }),
+        ) => return Some((lie.what(), Tone::Bad)),
+        Fact::Raft(fact) => fact,
+        _ => return None,
     };
     let length = |id: ServerId| world.outline(id).map_or(0, |outline| outline.last);
-    let phrase = match *fact {
+    Some(match *fact {
         RaftFact::VoteGranted {
             to,
             up_to_date: false,
@@ -52,7 +76,9 @@ pub(super) fn of(world: &World, record: &Record) -> Option<Happening> {
             format!("replaces entry {from} by that of {leader}"),
             Tone::Warning,
         ),
+        RaftFact::Snapshot(SnapshotFact::Installed { from, .. }) => {
+            (format!("installs the snapshot of {from}"), Tone::Busy)
+        }
         _ => return None,
-    };
-    Some(Happening::Remark(server, phrase))
+    })
 }

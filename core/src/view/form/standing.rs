@@ -1,12 +1,13 @@
 //! What each client holds, waits for or knows, in a few words.
 
-use super::{Feeds, Phrase};
+use super::{Feeds, Held, Phrase};
 use crate::client::recipes::{Progress, Running};
 use crate::file_server;
 use crate::ids::ClientId;
 use crate::scene::Tone;
 use crate::sim::World;
 use crate::view::coordination::quoted;
+use crate::view::state::has_session_ended;
 use crate::view::{ClientView, client, service};
 use crate::zookeeper::Data;
 
@@ -43,6 +44,9 @@ fn standing(world: &World, client: &ClientView) -> Phrase {
         .iter()
         .max_by_key(|operation| operation.number);
     match ((Feeds::of(world).standing)(world, client.id), open) {
+        _ if client.state == "killed" && (Feeds::of(world).has_session)(world, client.id) => {
+            ("is dead, but has a session".to_owned(), Tone::Warning)
+        }
         _ if client.state == "killed" => ("is dead".to_owned(), Tone::Bad),
         // A holder's own request is the news while it lasts.
         (Some((_, Tone::Good)), Some(open)) => (open.text.clone(), Tone::Good),
@@ -54,6 +58,29 @@ fn standing(world: &World, client: &ClientView) -> Phrase {
             (answer.unwrap_or_default(), Tone::Plain)
         }
     }
+}
+
+pub(super) fn has_session(world: &World, id: ClientId) -> bool {
+    world.client(id).is_some_and(|node| {
+        let client = node.process();
+        client.session().is_some()
+            && !client.has_local_session()
+            && !has_session_ended(world, client)
+    })
+}
+
+/// The copy of each client that follows the recipe of a cache.
+pub(super) fn cached(world: &World) -> Vec<Held> {
+    let copies = world.clients().filter_map(|(id, node)| {
+        let recipe = node.process().recipes().last()?;
+        let copy = recipe.cached().filter(|_| !node.is_killed())?;
+        Some(Held {
+            who: id.into(),
+            key: recipe.call().path.to_string(),
+            values: vec![Some(copy)],
+        })
+    });
+    copies.collect()
 }
 
 /// The copy in a cache, and whether any server has applied a later change.

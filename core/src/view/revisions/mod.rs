@@ -73,6 +73,9 @@ pub struct ReaderView {
     pub notes: Vec<NoteView>,
     /// Its first few watches.
     pub cursors: Vec<CursorView>,
+    /// The key and the revision that it has asked for, if its latest operation has read one key in the past.
+    #[serde(skip)]
+    pub old_read: Option<(String, i64)>,
 }
 
 /// A clause about a client.

@@ -1,17 +1,18 @@
 //! The card of a client: its connection and session on top, then what it believes, waits for and has received.
 
 use quorumscope_core::scene::Tone;
-use quorumscope_core::view::{CardView, SessionStatus, TimerView};
+use quorumscope_core::view::{CallEnd, CardView, SessionStatus, StatementView, TimerView};
 use yew::prelude::*;
 
 use super::layout::{Card, LINE_HEIGHT, PADDING};
+use super::trail::Trail;
 use super::{Props, button};
 use crate::input::intent::Target;
-use crate::pictures::ring::client_class;
+use crate::pictures::ring::{client_class, term_class};
 use crate::svg::lettering;
 use crate::svg::lettering::{abbreviate, wrap};
 use crate::svg::number::num;
-use crate::svg::pen::{label, rect, title, translate};
+use crate::svg::pen::{label, path, rect, title, translate};
 
 const HEADER: f64 = 36.0;
 /// The width of the column of headings. A card below `NARROW` runs its text on after the heading.
@@ -28,6 +29,10 @@ enum Style {
     Warning,
     /// A timer, with its share that is left in thousandths, and whether it is a warning.
     Timer(u16, bool),
+    /// A value, with its hue.
+    Value(u8),
+    /// A wait, with its length in milliseconds.
+    Wait(u64),
 }
 
 impl Style {
@@ -44,9 +49,17 @@ impl Style {
         }
     }
 
+    fn of_statement(statement: &StatementView) -> Self {
+        match statement.hue {
+            0 if statement.tone == Tone::Good => Self::Event,
+            0 => Self::of(statement.tone, statement.timer),
+            hue => Self::Value(hue),
+        }
+    }
+
     const fn class(self) -> &'static str {
         match self {
-            Self::Plain | Self::Timer(_, false) => "co-plain",
+            Self::Plain | Self::Timer(_, false) | Self::Value(_) | Self::Wait(_) => "co-plain",
             Self::Quiet => "co-quiet",
             Self::Wrong => "co-wrong",
             Self::Event => "co-event",
@@ -70,10 +83,14 @@ pub(super) struct Row {
     lines: Vec<(f64, String)>,
 }
 
-fn statements(client: &CardView, hidden_lines: usize) -> Vec<(&'static str, Style, String)> {
+fn statements(
+    client: &CardView,
+    trail: &Trail,
+    hidden_lines: usize,
+) -> Vec<(&'static str, Style, String)> {
     // The timers come first, so that other rows never move them.
     let own = client.statements.iter();
-    let own = own.map(|it| (it.topic, Style::of(it.tone, it.timer), it.text.clone()));
+    let own = own.map(|it| (it.topic, Style::of_statement(it), it.text.clone()));
     let (mut all, own): (Vec<_>, Vec<_>) = own.partition(|(topic, ..)| *topic == "lease");
     let state = match client.state {
         "paused" => Some("paused, and notices nothing"),
@@ -90,6 +107,24 @@ fn statements(client: &CardView, hidden_lines: usize) -> Vec<(&'static str, Styl
             format!("cut off from {}", servers.join(", ")),
         ));
     }
+    let waits = trail.waits.iter().filter(|wait| wait.client == client.id);
+    all.extend(waits.map(|wait| {
+        let millis = wait.length.as_millis();
+        (
+            wait.heading,
+            Style::Wait(millis),
+            format!("{} {}", crate::pictures::length(millis), wait.words),
+        )
+    }));
+    if let Some(call) = client.calls.last()
+        && let Some((_, CallEnd::Unanswered(error))) = call.end
+    {
+        all.push((
+            "got",
+            Style::Wrong,
+            format!("{error} for its {}", call.verb),
+        ));
+    }
     all.extend(client.beliefs.iter().map(|belief| {
         if belief.stale {
             (
@@ -97,6 +132,10 @@ fn statements(client: &CardView, hidden_lines: usize) -> Vec<(&'static str, Styl
                 Style::Wrong,
                 format!("{} ✗\u{a0}no\u{a0}longer\u{a0}true", belief.text),
             )
+        } else if belief.is_refusal {
+            ("knows", Style::Wrong, belief.text.clone())
+        } else if belief.hue > 0 {
+            ("believes", Style::Value(belief.hue), belief.text.clone())
         } else {
             ("believes", Style::Plain, belief.text.clone())
         }
@@ -146,14 +185,19 @@ fn statements(client: &CardView, hidden_lines: usize) -> Vec<(&'static str, Styl
 }
 
 /// The rows of a card of this width, and the height that the card needs.
-pub(super) fn rows(client: &CardView, hidden_lines: usize, width: f64) -> (Vec<Row>, f64) {
+pub(super) fn rows(
+    client: &CardView,
+    trail: &Trail,
+    hidden_lines: usize,
+    width: f64,
+) -> (Vec<Row>, f64) {
     let (mut rows, mut y, mut previous) = (Vec::new(), HEADER, "");
     let (left, size) = if width < NARROW {
         (PADDING, 12.0)
     } else {
         (PADDING + HEADINGS, 13.0)
     };
-    for (topic, style, text) in statements(client, hidden_lines) {
+    for (topic, style, text) in statements(client, trail, hidden_lines) {
         let mut heading = if topic == previous { "" } else { topic };
         previous = topic;
         // A narrow card has no room for a heading and a timer in one line.
@@ -175,7 +219,12 @@ pub(super) fn rows(client: &CardView, hidden_lines: usize, width: f64) -> (Vec<R
         };
         let lines = wrap(&text, indent, width - left - PADDING, size);
         let edges = std::iter::once(left + indent).chain(std::iter::repeat(left));
-        let height = lines.len() as f64 * LINE_HEIGHT + 4.0;
+        let below = if matches!(style, Style::Wait(_)) {
+            18.0
+        } else {
+            4.0
+        };
+        let height = lines.len() as f64 * LINE_HEIGHT + below;
         rows.push(Row {
             heading,
             style,
@@ -234,6 +283,10 @@ fn row(row: &Row, width: f64) -> Html {
         <g {class} transform={translate(0.0, row.y)}>
             if matches!(row.style, Style::Wrong | Style::Event | Style::Warning) {
                 { rect("co-wash", place, 4.0) }
+            } else if let Style::Value(hue) = row.style {
+                { rect(classes!("co-tint", term_class(hue.into())), place, 4.0) }
+            } else if let Style::Wait(millis) = row.style {
+                { ruler(millis, place) }
             } else if let Style::Timer(share, _) = row.style {
                 { rect("co-gauge", place, 4.0) }
                 { rect("co-fill", [place[0], place[1], place[2] * f64::from(share) / 1_000.0, place[3]], 4.0) }
@@ -241,6 +294,20 @@ fn row(row: &Row, width: f64) -> Html {
             { label("co-heading", PADDING, LINE_HEIGHT / 2.0, row.heading) }
             { for lines.map(|(line, (x, text))| label("co-text", *x, (line as f64 + 0.5) * LINE_HEIGHT, text)) }
         </g>
+    }
+}
+
+/// A bar below the words of a wait, which fills the card after a second.
+fn ruler(millis: u64, [left, _, width, height]: [f64; 4]) -> Html {
+    let (left, length) = (
+        left + 5.0,
+        (width - 10.0) * millis.min(1_000) as f64 / 1_000.0,
+    );
+    html! {
+        <>
+            { rect("co-waited", [left, height + 2.0, length, 6.0], 0.0) }
+            { path("co-ends", format!("M{} {}v12m{} 0v-12", num(left), num(height - 1.0), num(length))) }
+        </>
     }
 }
 

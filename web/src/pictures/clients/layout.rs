@@ -1,7 +1,7 @@
 //! Where the service, its nodes and the cards lie. The service is on the left, and the lines have a column to themselves.
 
 use quorumscope_core::scene::Tone;
-use quorumscope_core::view::{CardView, CoordinationView, NodeView};
+use quorumscope_core::view::{CardView, NodeView};
 
 use super::Scene;
 use super::card::{self, Row};
@@ -13,6 +13,8 @@ pub(super) const NODE_HEIGHT: f64 = 38.0;
 pub(super) const SERVER_PITCH: f64 = 38.0;
 pub(super) const PADDING: f64 = 10.0;
 pub(super) const LINE_HEIGHT: f64 = 16.0;
+/// The room for a value that a node does not have.
+pub(super) const STRUCK_HEIGHT: f64 = 20.0;
 const GAP: f64 = 6.0;
 /// A narrower picture has short labels on its lines.
 const NARROW: f64 = 560.0;
@@ -64,10 +66,10 @@ impl Layout {
         let (share, gutter) = if is_narrow {
             (0.385, 0.15)
         } else {
-            (0.32, 0.23)
+            (0.3, 0.26)
         };
         let service_width = inner * share;
-        let cards = cards(view, inner * (share + gutter), inner, room);
+        let cards = cards(scene, inner * (share + gutter), inner, room);
 
         let servers_per_row = (((service_width - PADDING) / SERVER_PITCH) as usize).max(1);
         let server_rows = scene.cluster.servers.len().div_ceil(servers_per_row);
@@ -91,17 +93,23 @@ impl Layout {
         };
         let lines = |node| lines_of(node, across(node).1, is_narrow);
         let node_lines: Vec<_> = view.nodes.iter().map(lines).collect();
-        let extra = node_lines.iter().map(Vec::len).sum::<usize>() as f64 * LINE_HEIGHT;
+        let extras = node_lines
+            .iter()
+            .zip(&scene.trail.nodes)
+            .map(|(lines, changes)| {
+                lines.len() as f64 * LINE_HEIGHT + changes.struck.len() as f64 * STRUCK_HEIGHT
+            });
+        let extra: f64 = extras.clone().sum();
         let pitch = ((cards_end - top - PADDING - extra) / count).clamp(NODE_HEIGHT + GAP, 62.0);
         // A node with more lines needs no more air, and would move whenever a line comes or goes.
-        let pitch = if extra > 0.0 {
+        let pitch = if node_lines.iter().any(|lines| !lines.is_empty()) {
             NODE_HEIGHT + PADDING
         } else {
             pitch
         };
         let mut foot = top;
-        let nodes = view.nodes.iter().zip(&node_lines).map(|(node, lines)| {
-            let ((x, width), extra) = (across(node), lines.len() as f64 * LINE_HEIGHT);
+        let nodes = view.nodes.iter().zip(extras).map(|(node, extra)| {
+            let (x, width) = across(node);
             let height = NODE_HEIGHT + extra;
             foot += pitch + extra;
             Frame {
@@ -154,11 +162,11 @@ fn lines_of(node: &NodeView, width: f64, is_narrow: bool) -> Vec<(Tone, String)>
 }
 
 /// The cards share the room equally, so that a new row moves nothing. A card that needs more takes it from the others.
-fn cards(view: &CoordinationView, left: f64, right: f64, room: f64) -> Vec<Card> {
+fn cards(scene: &Scene, left: f64, right: f64, room: f64) -> Vec<Card> {
     let width = right - left;
     let card = |client: &CardView| {
-        let (lines, hidden) = connectors(view, client);
-        let (rows, height) = card::rows(client, hidden, width);
+        let (lines, hidden) = connectors(scene, client);
+        let (rows, height) = card::rows(client, &scene.trail, hidden, width);
         let height = height.max(lines.len() as f64 * PORT_PITCH + PADDING);
         Card {
             frame: Frame {
@@ -170,7 +178,7 @@ fn cards(view: &CoordinationView, left: f64, right: f64, room: f64) -> Vec<Card>
             rows,
         }
     };
-    let mut cards: Vec<Card> = view.clients.iter().map(card).collect();
+    let mut cards: Vec<Card> = scene.view.clients.iter().map(card).collect();
     let total = |least: f64| {
         cards
             .iter()
@@ -190,7 +198,7 @@ fn cards(view: &CoordinationView, left: f64, right: f64, room: f64) -> Vec<Card>
     cards
 }
 
-fn note(Scene { cluster, view }: &Scene) -> Option<String> {
+fn note(Scene { cluster, view, .. }: &Scene) -> Option<String> {
     let omitted = [
         (view.omitted_nodes, view.node_word),
         (view.omitted_clients, "client"),

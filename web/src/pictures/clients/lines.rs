@@ -1,10 +1,12 @@
-//! The lines from nodes to cards: solid to an owner, dashed to a watcher.
+//! The lines from nodes to cards: solid to an owner, dashed to a watcher, and an arrow for a request or an event.
 
 use quorumscope_core::sorting::SharedSort;
-use quorumscope_core::view::{CardView, CoordinationView, WatchStatus};
+use quorumscope_core::view::{CardView, WatchStatus};
 use yew::prelude::*;
 
+use super::Scene;
 use super::layout::Layout;
+use super::trail::{Arrow, Way};
 use crate::pictures::ring::client_class;
 use crate::svg::lettering;
 use crate::svg::number::num;
@@ -16,22 +18,26 @@ pub(super) const PORT_PITCH: f64 = 26.0;
 const MAX_LINES: usize = 4;
 
 #[derive(Clone, Copy)]
-pub(super) struct Connector {
+pub(super) struct Connector<'a> {
     /// The node's place in the view; none for the root.
     node: Option<usize>,
-    kind: Kind,
+    kind: Kind<'a>,
 }
 
 #[derive(Clone, Copy)]
-enum Kind {
+enum Kind<'a> {
     Owns,
     Watch(WatchStatus),
     /// Another tie, by its verb.
     Tie(&'static str),
+    Arrow(&'a Arrow),
 }
 
 /// A client's lines from top to bottom, and the number of those that are not drawn.
-pub(super) fn connectors(view: &CoordinationView, client: &CardView) -> (Vec<Connector>, usize) {
+pub(super) fn connectors<'a>(
+    Scene { view, trail, .. }: &'a Scene,
+    client: &CardView,
+) -> (Vec<Connector<'a>>, usize) {
     let watches = client.watches.iter().filter_map(|watch| {
         let node = view.nodes.iter().position(|node| node.path == watch.path);
         (node.is_some() || watch.path == "/").then_some(Connector {
@@ -53,15 +59,41 @@ pub(super) fn connectors(view: &CoordinationView, client: &CardView) -> (Vec<Con
         })
     });
     let mut lines: Vec<_> = watches.chain(tethers).chain(ties).take(MAX_LINES).collect();
-    lines.shared_sort_by_key(|line| (line.node, matches!(line.kind, Kind::Watch(_))));
     let hidden = total - lines.len();
+    // The latest arrows take the ports that are left. That of an event takes the port of the watch which it has used up.
+    let mut arrows = Vec::new();
+    for arrow in trail
+        .arrows
+        .iter()
+        .rev()
+        .filter(|arrow| arrow.client == client.id)
+    {
+        let node = Some(arrow.node);
+        lines.retain(|line| {
+            line.node != node
+                || arrow.way != Way::Event
+                || !matches!(line.kind, Kind::Watch(WatchStatus::Fired))
+        });
+        if lines.len() + arrows.len() < MAX_LINES {
+            arrows.insert(
+                0,
+                Connector {
+                    node,
+                    kind: Kind::Arrow(arrow),
+                },
+            );
+        }
+    }
+    lines.splice(..0, arrows);
+    lines.shared_sort_by_key(|line| (line.node, matches!(line.kind, Kind::Watch(_))));
     (lines, hidden)
 }
 
-pub(super) fn lines(view: &CoordinationView, layout: &Layout) -> Html {
+pub(super) fn lines(scene: &Scene, layout: &Layout) -> Html {
+    let view = &scene.view;
     let mut all = Vec::new();
     for (client, card) in view.clients.iter().zip(&layout.cards) {
-        let (lines, frame) = (connectors(view, client).0, card.frame);
+        let (lines, frame) = (connectors(scene, client).0, card.frame);
         let top = frame.y + (frame.height - (lines.len() as f64 - 1.0) * PORT_PITCH) / 2.0;
         let ports = lines.into_iter().enumerate();
         all.extend(
@@ -90,14 +122,44 @@ pub(super) fn lines(view: &CoordinationView, layout: &Layout) -> Html {
     html! { <g>{ for drawn }</g> }
 }
 
+/// The class of an arrow, and its long and its short label.
+fn look(arrow: &Arrow) -> (&'static str, String, String) {
+    let class = match arrow.way {
+        Way::Write => "co-arrow co-write",
+        Way::Read => "co-arrow",
+        Way::Refused => "co-arrow co-failed",
+        Way::Missing => "co-failed",
+        Way::Event => "co-arrow co-told",
+        Way::Owned => "co-past",
+    };
+    let long = format!("{} {}", arrow.ordinal, arrow.words);
+    (
+        class,
+        long.trim_start().to_owned(),
+        arrow.ordinal.to_owned(),
+    )
+}
+
+/// The shape at the end of an arrow, and its place. An arrow that has not arrived ends in a cross.
+fn tip(way: Way, node: (f64, f64), card: (f64, f64)) -> Option<(&'static str, (f64, f64))> {
+    Some(match way {
+        Way::Write => ("M2 0l7-3.5v7z", node),
+        Way::Read | Way::Event => ("M-2 0l-6-3.5v7z", card),
+        Way::Refused => ("M3-5l10 10m0-10l-10 10", node),
+        Way::Missing => ("M-9-5l10 10m0-10l-10 10", card),
+        Way::Owned => return None,
+    })
+}
+
 fn connector(
     client: &CardView,
     path: &str,
-    kind: Kind,
+    kind: Kind<'_>,
     [from, to]: [(f64, f64); 2],
     layout: &Layout,
 ) -> Html {
     let (class, long, short) = match kind {
+        Kind::Arrow(arrow) => look(arrow),
         Kind::Owns => ("co-tether", "owns".to_owned(), String::new()),
         Kind::Tie("holds") => ("co-tether", "holds".to_owned(), String::new()),
         Kind::Tie("must drop") => ("co-firing", "must drop".to_owned(), "drop".to_owned()),
@@ -116,20 +178,25 @@ fn connector(
             "{} owns {path}, which is deleted when the session ends",
             client.id
         ),
-        Kind::Watch(_) => format!("{} on {path}: {long}", client.id),
+        Kind::Watch(_) | Kind::Arrow(_) => format!("{} on {path}: {long}", client.id),
     };
     // The curve ends before the column of labels, so that no line crosses a label.
     let (text, column, padding) = if layout.is_narrow {
-        (short, 32.0, 4.0)
+        (short, 36.0, 4.0)
     } else {
-        (long, 94.0, 14.0)
+        (long, 112.0, 14.0)
     };
     let start = from.0.max(layout.service.width - 14.0);
     let end = to.0 - column;
     let bend = f64::midpoint(start, end);
     let [x0, y0, x1, x2, x3, x4, y4] = [from.0, from.1, start, bend, end, to.0, to.1].map(num);
     let width = (lettering::width(&text, 11.5) + padding).max(24.0);
-    let middle = to.0 - column / 2.0;
+    let middle = to.0 - column / 2.0 - 4.0;
+    let name = format!("{} {path}", client.id);
+    let (line, trace, tip) = match kind {
+        Kind::Arrow(arrow) => (None, Some(name), tip(arrow.way, from, to)),
+        _ => (Some(name), None, None),
+    };
     let event = match kind {
         Kind::Watch(WatchStatus::Firing(percent)) => {
             let share = f64::from(percent) / 100.0;
@@ -141,10 +208,14 @@ fn connector(
         _ => None,
     };
     html! {
-        <g key={format!("{}{path} {class}", client.id)} class={classes!("co-line", class, client_class(client.id))} role="img" data-line={format!("{} {path}", client.id)}>
+        <g key={format!("{}{path} {class}", client.id)} class={classes!("co-line", class, client_class(client.id))} role="img" data-line={line} data-trace={trace}>
             { title(&description) }
             <path class="co-way" d={format!("M{x0} {y0}H{x1}C{x2} {y0} {x2} {y4} {x3} {y4}H{x4}")} />
-            <circle class="co-port" r="3.2" transform={translate(from.0, from.1)} />
+            if let Some((d, (x, y))) = tip {
+                <path class="co-tip" {d} transform={translate(x, y)} />
+            } else {
+                <circle class="co-port" r="3.2" transform={translate(from.0, from.1)} />
+            }
             if !text.is_empty() {
                 { rect("co-pill", [middle - width / 2.0, to.1 - 9.5, width, 19.0], 9.5) }
                 { label("co-tag", middle, to.1, &text) }

@@ -4,14 +4,17 @@ mod card;
 mod layout;
 mod lines;
 mod service;
+mod trail;
 
 use std::rc::Rc;
 
 use quorumscope_core::sim::World;
+use quorumscope_core::view::form::Entry;
 use quorumscope_core::view::{About, CoordinationView, View, WatchStatus, coordination_of};
 use yew::prelude::*;
 
 use self::layout::Layout;
+use self::trail::Trail;
 use super::MIN_SCALE;
 use crate::fixed::Fixed;
 use crate::input::intent::{Intent, Target};
@@ -22,16 +25,22 @@ use crate::svg::pen::{menu_button, svg, translate, use_picture};
 pub(crate) struct Scene {
     pub(crate) cluster: Rc<View>,
     pub(crate) view: CoordinationView,
+    trail: Trail,
 }
 
 impl Scene {
     /// The cards of a world. A file's four generation numbers matter to no figure, so they stay in the laboratory.
-    pub(crate) fn of(world: &World, cluster: Rc<View>) -> Self {
+    pub(crate) fn of(world: &World, cluster: Rc<View>, past: Option<(&World, &[Entry])>) -> Self {
         let mut view = coordination_of(world);
         for node in &mut view.nodes {
             node.statements.retain(|statement| !statement.is_minor);
         }
-        Self { cluster, view }
+        let trail = Trail::of(&mut view, &cluster, past);
+        Self {
+            cluster,
+            view,
+            trail,
+        }
     }
 
     /// Whether an event is travelling. The picture draws no other messages, so time need not slow down for them.
@@ -70,7 +79,7 @@ fn picture(props: &Props, size: Size) -> Html {
         <g transform={translate(layout.margin, 0.0)}>
             { service::service(props, &layout) }
             { for view.clients.iter().zip(&layout.cards).map(|(client, card)| card::card(props, client, card)) }
-            { lines::lines(view, &layout) }
+            { lines::lines(&props.scene, &layout) }
         </g>
     };
     let units = Size {

@@ -6,13 +6,16 @@ use quorumscope_core::view::{NodeView, ServerView};
 use yew::prelude::*;
 
 use super::card::tone_class;
-use super::layout::{Frame, LINE_HEIGHT, Layout, NODE_HEIGHT, PADDING, SERVER_PITCH, node_text};
+use super::layout::{
+    Frame, LINE_HEIGHT, Layout, NODE_HEIGHT, PADDING, SERVER_PITCH, STRUCK_HEIGHT, node_text,
+};
+use super::trail::Changes;
 use super::{Props, button};
 use crate::input::intent::Target;
-use crate::pictures::ring::{CROWN, client_class};
-use crate::svg::lettering::{abbreviate, elide};
+use crate::pictures::ring::{CROWN, client_class, term_class};
+use crate::svg::lettering::{abbreviate, elide, width};
 use crate::svg::number::num;
-use crate::svg::pen::{label, rect, title, translate};
+use crate::svg::pen::{label, path, rect, title, translate};
 
 pub(super) fn service(props: &Props, layout: &Layout) -> Html {
     let (frame, root) = (layout.service, layout.root);
@@ -23,7 +26,7 @@ pub(super) fn service(props: &Props, layout: &Layout) -> Html {
         .nodes
         .iter()
         .zip(&layout.nodes)
-        .zip(&layout.node_lines);
+        .zip(layout.node_lines.iter().zip(&props.scene.trail.nodes));
     let notes = layout.notes.iter().enumerate();
     html! {
         <g>
@@ -99,11 +102,52 @@ fn branches(nodes: &[NodeView], layout: &Layout) -> String {
     elbows.collect::<Vec<_>>().concat()
 }
 
+fn strike(x: f64, y: f64, length: f64) -> Html {
+    path(
+        "co-strike",
+        format!("M{} {}h{}", num(x), num(y), num(length)),
+    )
+}
+
+/// A value on its hue.
+fn value(text: &str, hue: u8, (x, y): (f64, f64), room: f64, size: f64) -> Html {
+    let text = elide(text, room - 4.0, size);
+    html! {
+        <g class={classes!("co-value", term_class(hue.into()))}>
+            { rect("co-hue", [x - 2.0, y - 8.0, width(&text, size) + 9.0, 16.0], 5.0) }
+            { label("co-detail", x + 2.0, y, &text) }
+        </g>
+    }
+}
+
+/// The values that a node does not have, below its own at `y`.
+fn struck(changes: &Changes, (x, y): (f64, f64), room: f64, size: f64) -> Html {
+    let lines = changes
+        .struck
+        .iter()
+        .zip(1..)
+        .map(|((text, hue, reason), line)| {
+            let (y, wide) = (
+                y + f64::from(line) * STRUCK_HEIGHT,
+                (width(text, size) + 4.0).min(room),
+            );
+            let has_reason = wide + 8.0 + width(reason, size) <= room;
+            html! {
+                <g class="co-former">
+                    { value(text, *hue, (x, y), room, size) }
+                    { strike(x, y, wide) }
+                    { for has_reason.then(|| label("co-detail", x + wide + 8.0, y, reason)) }
+                </g>
+            }
+        });
+    lines.collect()
+}
+
 fn node(
     props: &Props,
     node: &NodeView,
     frame: Frame,
-    lines: &[(Tone, String)],
+    (lines, changes): (&Vec<(Tone, String)>, &Changes),
     is_narrow: bool,
 ) -> Html {
     let (inset, size) = node_text(is_narrow);
@@ -116,6 +160,7 @@ fn node(
         14.5,
     );
     let detail = match (node.grant, node.position) {
+        _ if changes.is_deleted => Some("deleted".to_owned()),
         _ if !node.exists => Some("does not exist".to_owned()),
         (Some(grant), _) => Some(grant.to_owned()),
         (_, Some(position)) if room < 7.5 * size => Some(format!("no. {position}")),
@@ -134,15 +179,30 @@ fn node(
     let whole: Vec<_> = whole.into_iter().flatten().chain(statements).collect();
     let (x, middle) = (frame.x + inset, frame.y + NODE_HEIGHT / 2.0);
     let top = middle - if detail.is_some() { 8.0 } else { 0.0 };
+    let is_value = node.exists && node.hue > 0 && node.grant.is_none() && node.position.is_none();
+    let detail = detail.map(|text| {
+        if is_value {
+            value(&text, node.hue, (x, middle + 8.0), room, size)
+        } else {
+            label("co-detail", x, middle + 8.0, &elide(&text, room, size))
+        }
+    });
+    let end = room - node.owner.map_or(0.0, |_| 18.0);
+    let has_tag =
+        !changes.tag.is_empty() && width(&name, 14.5) + width(&changes.tag, 13.0) + 4.0 < end;
+    let below = middle + 8.0 + changes.struck.len() as f64 * STRUCK_HEIGHT;
     let content = html! {
         <>
             { title(&whole.join(", ")) }
             { rect("co-frame", [frame.x, frame.y, frame.width, frame.height], 7.0) }
             { label("co-name", x, top, &name) }
             { for node.owner.map(|it| label("co-owner", x + room - 2.0, top, &it.to_string())) }
-            { for detail.map(|it| label("co-detail", x, middle + 8.0, &elide(&it, room, size))) }
+            { for changes.is_deleted.then(|| strike(x, top, width(&name, 14.0))) }
+            { for has_tag.then(|| label("co-news", x + end, top, &changes.tag)) }
+            { for detail }
+            { struck(changes, (x, middle + 8.0), room, size) }
             { for lines.iter().enumerate().map(|(line, (tone, text))| html! {
-                <g class={tone_class(*tone)}>{ label("co-text co-detail", x, middle + 8.0 + (line + 1) as f64 * LINE_HEIGHT, text) }</g>
+                <g class={tone_class(*tone)}>{ label("co-text co-detail", x, below + (line + 1) as f64 * LINE_HEIGHT, text) }</g>
             }) }
         </>
     };
@@ -151,7 +211,8 @@ fn node(
         node.owner.map(|_| "co-owned"),
         node.grant.map(|_| "co-holder"),
         is_narrow.then_some("co-narrow"),
-        (!node.exists).then_some("co-absent")
+        (!node.exists).then_some("co-absent"),
+        changes.is_deleted.then_some("co-deleted")
     );
     button(
         props,

@@ -7,7 +7,7 @@ use yew::prelude::*;
 use super::Props;
 use super::source::Picture;
 use crate::input::intent::{Intent, Target};
-use crate::pictures::ring::client_class;
+use crate::pictures::ring::{client_class, term_class};
 use crate::svg::geometry::{Point, Size};
 use crate::svg::lettering;
 use crate::svg::lettering::{elide, wrap};
@@ -19,6 +19,8 @@ pub(crate) const LETTERS: f64 = 12.5;
 pub(crate) const LINE: f64 = 16.0;
 /// The radius of a server or client.
 pub(crate) const HEAD: f64 = 14.0;
+/// The height of a value.
+pub(crate) const CHIP: f64 = 20.0;
 
 /// Collects the shapes of a form. Each has a class for its kind and one for its colour.
 pub(crate) struct Pen<'a> {
@@ -120,6 +122,44 @@ impl<'a> Pen<'a> {
             "tone-bad",
             way("MLML", &[at - down, at + down, at - up, at + up]),
         );
+    }
+
+    /// A value in its hue, from `at` to the right. Returns its width.
+    pub(crate) fn chip(&mut self, at: Point, text: &str, hue: u8, room: f64) -> f64 {
+        let (wide, colour) = ((width(text) + 10.0).min(room), term_class(hue.into()));
+        self.rect(
+            "fo-hue",
+            colour,
+            [at.x, at.y - CHIP / 2.0, wide, CHIP],
+            CHIP / 2.0,
+        );
+        self.text(
+            "fo-middle fo-on-hue",
+            colour,
+            at + Point::new(wide / 2.0, 0.0),
+            text,
+            room - 4.0,
+        );
+        wide
+    }
+
+    /// A text around `at` with a red line through it: something that is lost or replaced.
+    pub(crate) fn struck(&mut self, at: Point, text: &str, room: f64) {
+        let half = Point::new(width(text).min(room) / 2.0, 0.0);
+        self.line("fo-strike", "", at - half, at + half);
+        self.text("fo-middle", "", at, text, room);
+    }
+
+    /// The trace of a [`Self::chip`].
+    pub(crate) fn former_chip(&mut self, at: Point, text: &str, hue: u8, room: f64) {
+        let wide = (width(text) + 10.0).min(room);
+        self.rect(
+            "fo-open",
+            term_class(hue.into()),
+            [at.x, at.y - CHIP / 2.0, wide, CHIP],
+            CHIP / 2.0,
+        );
+        self.struck(at + Point::new(wide / 2.0, 0.0), text, room);
     }
 
     /// One line of text, which loses its middle if it is wider than `room`.

@@ -2,11 +2,14 @@
 
 use std::rc::Rc;
 
-use quorumscope_core::history::{Chronicler, Companion, Player};
+use quorumscope_core::history::{Chronicler, Companion, Player, Position};
 use quorumscope_core::ids::Endpoint;
+use quorumscope_core::sim::World;
 use quorumscope_core::time::Duration;
-use quorumscope_core::view::form::{Arcs, Flow, Form, Overlap, arcs_of, flow_of, overlap_of};
-use quorumscope_core::view::{Scope, View};
+use quorumscope_core::view::View;
+use quorumscope_core::view::form::{
+    Arcs, Entry, Flow, Form, Overlap, arcs_of, flow_of, overlap_of,
+};
 
 use crate::pictures::sequence::Sequence;
 use crate::pictures::slots::Logs;
@@ -89,10 +92,12 @@ pub(crate) struct Source {
     run: Option<(u32, u32)>,
     first: Chronicler,
     others: Vec<(Companion, Chronicler)>,
+    /// The first run where the reader has met it. Pictures mark what has changed since.
+    start: Option<(Position, World)>,
 }
 
 impl Source {
-    pub(crate) fn take(&mut self, form: Form, model: &Model, view: &View) -> Rc<Picture> {
+    fn follow(&mut self, model: &Model) {
         let run = Some((model.number(), model.current_branch()));
         if self.run != run {
             let others = model
@@ -103,8 +108,29 @@ impl Source {
                 run,
                 first: Chronicler::default(),
                 others: others.collect(),
+                start: None,
             };
         }
+        let start = model.start_position();
+        if model.player().position() < start {
+            self.start = None;
+        } else if self.start.as_ref().is_none_or(|(known, _)| *known != start) {
+            // The reader may have branched off before the start, so the past is that of this branch.
+            let mut past = model.player().clone();
+            past.go_to(start);
+            self.start = Some((start, past.world().clone()));
+        }
+    }
+
+    /// The first run at the start, unless the reader has gone back before it, and what has happened up to now.
+    pub(crate) fn past(&mut self, model: &Model) -> Option<(&World, &[Entry])> {
+        self.follow(model);
+        let (_, start) = self.start.as_ref()?;
+        Some((start, self.first.follow(model.player())))
+    }
+
+    pub(crate) fn take(&mut self, form: Form, model: &Model, view: &View) -> Rc<Picture> {
+        self.follow(model);
         let (player, met) = (model.player(), model.start_time());
         let mut runs = vec![(model.name(), player, met, &mut self.first)];
         for (companion, chronicler) in &mut self.others {
@@ -123,11 +149,20 @@ impl Source {
             Form::Arcs => Data::Arcs(arcs_of(world)),
             Form::Sequence => Data::Sequence(Sequence::of(world, view, runs[0].3.follow(player))),
             Form::Slots => {
+                let others = model
+                    .companions()
+                    .iter()
+                    .map(|other| other.player().world());
+                let mut starts = self
+                    .start
+                    .iter()
+                    .flat_map(|(_, first)| std::iter::once(first).chain(others.clone()));
                 let logs = runs.into_iter().map(|(name, player, start, chronicler)| {
                     let entries = chronicler.follow(player);
                     Logs::of(
                         name,
-                        &end_of_logs(player),
+                        player.world(),
+                        starts.next().unwrap_or(player.world()),
                         &entries[entries.partition_point(|entry| entry.time + RECENT < start)..],
                     )
                 });
@@ -151,24 +186,4 @@ impl Source {
             cuts: cuts.map(|link| (link.a, link.b)).collect(),
         })
     }
-}
-
-/// A view with the last entries of the longest log.
-fn end_of_logs(player: &Player) -> View {
-    let view = |log| {
-        View::of(
-            player.world(),
-            &Scope {
-                log,
-                details: false,
-            },
-        )
-    };
-    let last = view((1, 0))
-        .servers
-        .iter()
-        .map(|server| server.last)
-        .max()
-        .unwrap_or(0);
-    view((last.saturating_sub(Logs::COLUMNS) + 1, Logs::COLUMNS))
 }

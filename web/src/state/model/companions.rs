@@ -68,4 +68,9 @@ impl Model {
     pub(crate) fn start_time(&self) -> Time {
         self.origin.now()
     }
+
+    /// The exact place of [`Self::start_time`], before anything that the reader has done in that instant.
+    pub(crate) fn start_position(&self) -> quorumscope_core::history::Position {
+        self.origin.position()
+    }
 }

@@ -1,0 +1,219 @@
+//! A picture shows what has changed since its reader met the run.
+
+use super::{Document, assert_says, open, svg, texts};
+
+const RAFT: &str = "servers 3; seed 5; timeout S1; until S1 committed 1 and caught up; client A open S1 timeout 1s; \
+                    client B open S2 timeout 1s; until client A connected and client B connected and caught up";
+
+/// The picture after `lines`, for a reader who has met the run at `start`. Semicolons separate lines.
+fn drawn(show: &str, script: &str, start: &str, lines: &str) -> String {
+    let mut still = open(&script.replace("; ", "\n"), &[], start).unwrap();
+    let lines = lines.split("; ").chain(["say \"The end.\""]);
+    let steps = still
+        .direct(&lines.map(str::to_owned).collect::<Vec<_>>(), &[])
+        .unwrap();
+    still.go_to_step(steps - 1);
+    svg(&still, show)
+}
+
+fn after(show: &str, script: &str, start: &str, lines: &str) -> String {
+    texts(&drawn(show, script, start, lines)).replace('\u{a0}', " ")
+}
+
+#[track_caller]
+fn assert_lacks(picture: &str, words: &str) {
+    assert!(!picture.contains(words), "{words} is in {picture}");
+}
+
+#[test]
+fn a_replaced_entry_stays_in_the_slots_and_a_compacted_one_does_not() {
+    let script =
+        format!("set snapshot-keep 0; {RAFT}; partition S1 A | S2 S3 B; client A create /lost");
+    let replace = "client A kill; until S2 committed 4; heal all; until S1 committed 4";
+    let slots = |lines| after("slots", &script, "until S1 log 4", lines);
+    assert_says(&slots(replace), &["4|no-op", "/lost"]);
+    assert_lacks(
+        &slots(&format!("{replace}; wait 20ms; snapshot S1; wait 20ms")),
+        "/lost",
+    );
+}
+
+#[test]
+fn a_rejection_ends_when_the_follower_has_copied_the_entry() {
+    let script = format!("{RAFT}; cut S1 S3; client A create /a; until S2 committed 4; crash S1");
+    let slots = |end| {
+        after(
+            "slots",
+            &script,
+            "until S1 crashed",
+            &format!("timeout S2; until S2 leader; until {end}"),
+        )
+    };
+    assert_says(
+        &slots("message AppendEntriesReply S3 -> S2"),
+        &["rejects S2"],
+    );
+    let picture = slots("S3 committed 5");
+    assert_lacks(&picture, "rejects");
+    assert_eq!(picture.matches("copied").count(), 1, "{picture}");
+}
+
+#[test]
+fn a_joint_configuration_has_two_majorities() {
+    let script = format!(
+        "{RAFT}; add S4; add S5; reconfigure S1 S4 S5 explicit; until S5 joint; wait 100ms; crash S4; crash S5"
+    );
+    let overlap = |lines| after("overlap", &script, "until S5 crashed", lines);
+    assert_says(
+        &overlap("client A create /a; wait 80ms"),
+        &[
+            "old voters: 3 of 3, a majority",
+            "new voters: 1 of 3, no majority",
+            "is not committed",
+        ],
+    );
+    assert_says(
+        &overlap("client A create /a; restart S4; until znode /a"),
+        &["new voters: 2 of 3, a majority", "is committed"],
+    );
+}
+
+#[test]
+fn a_replica_without_a_deleted_value_is_not_behind() {
+    let overlap = |setting, end| {
+        let script = format!(
+            "protocol quorum-store; {setting}client A open S1; client A put cart milk; until converged and client A idle; crash S4; client A delete cart"
+        );
+        after(
+            "overlap",
+            &script,
+            "3500ms",
+            &format!("restart S4; until {end}"),
+        )
+    };
+    let purged = overlap(
+        "set tombstone-grace 2s; ",
+        "copy cart milk on S2 or copy cart milk on S3",
+    );
+    assert_says(
+        &purged,
+        &[
+            "tombstone|milk|was deleted",
+            "tombstone|empty",
+            "\"milk\" comes back",
+        ],
+    );
+    assert_lacks(&purged, "behind");
+    let kept = overlap("", "converged");
+    assert_says(&kept, &["S4|milk|tombstone", "repairs S4"]);
+    assert_lacks(&kept, "purged");
+}
+
+#[test]
+fn a_used_watch_is_mentioned_only_after_the_change_that_it_misses() {
+    let script =
+        format!("{RAFT}; client B exists /a watch; until client B idle; client A create /a one");
+    let cards = |lines| after("clients", &script, "until client B notified", lines);
+    let before = cards("wait 100ms");
+    assert_lacks(&before, "no event");
+    assert_lacks(&before, "used up");
+    assert_says(
+        &cards("client A set /a two; wait 100ms"),
+        &["\"two\"|\"one\"|before", "no event", "used up"],
+    );
+}
+
+#[test]
+fn a_refused_write_and_a_lost_reply_leave_different_marks() {
+    let script = format!("{RAFT}; client A create /a one");
+    let cards = |lines| {
+        after(
+            "clients",
+            &script,
+            "until znode /a and client A idle",
+            lines,
+        )
+    };
+    assert_says(
+        &cards("client B create /a two; until client B idle"),
+        &["\"one\"|\"two\"|refused", "1st create", "2nd create"],
+    );
+    let lost = cards(
+        "client A create /n- ephemeral sequential; until S1 committed 5; crash S1; until leader committed 6",
+    );
+    assert_says(
+        &lost,
+        &["|new|", "1st create", "no reply", "CONNECTIONLOSS"],
+    );
+    assert_lacks(&lost, "refused");
+}
+
+#[test]
+fn a_znode_is_deleted_with_its_session_but_not_by_a_restart() {
+    let script = format!("{RAFT}; client A create /a ephemeral");
+    let cards = |lines| {
+        after(
+            "clients",
+            &script,
+            "until znode /a and client A idle",
+            lines,
+        )
+    };
+    assert_says(
+        &cards("client A kill; until not znode /a"),
+        &["a|deleted", "owned", "until its session ended"],
+    );
+    assert_says(&cards("client A kill; wait 300ms"), &["300 ms so far"]);
+    assert_lacks(
+        &cards("crash S1; crash S2; crash S3; restart all; wait 10ms"),
+        "deleted",
+    );
+}
+
+#[test]
+fn a_wait_has_a_length_and_two_values_have_two_colours() {
+    let script = "protocol chubby; servers 3; timeout S1; until serving; client A write /a one; until client A idle; client B read /a";
+    let start = "until client B caches /a for 10ms";
+    let picture = drawn(
+        "spans",
+        script,
+        start,
+        "client A write /a two; until client A idle; client B read /a; wait 50ms",
+    );
+    let tree = Document::parse(&picture).unwrap();
+    let colour = |words| {
+        let text = tree
+            .descendants()
+            .find(|node| node.text() == Some(words))
+            .unwrap();
+        text.prev_sibling_element().unwrap().attribute("fill")
+    };
+    assert_ne!(colour("caches \"one\""), colour("caches \"two\""));
+    assert_says(
+        &after(
+            "spans",
+            script,
+            start,
+            "isolate B; client A write /a two; until write-waits /a; wait 260ms",
+        ),
+        &[" ms|its write waits for B"],
+    );
+}
+
+#[test]
+fn interrupts_do_not_push_a_sale_out_of_a_sequence() {
+    let script =
+        "protocol primary-backup; servers 3; set ticket-price on; set log-nondeterminism off";
+    let picture = after("sequence", script, "35ms", "request A buy; wait 1s");
+    assert_eq!(picture.matches("#1: ").count(), 2, "{picture}");
+    assert_eq!(picture.matches("interrupt: ").count() % 2, 0, "{picture}");
+}
+
+#[test]
+fn a_flow_names_a_cut_link_that_is_none_of_its_ways() {
+    let script = "protocol cdn; client B open S5; client B get news";
+    assert_says(
+        &after("flow", script, "500ms", "cut B S4; wait 1ms"),
+        &["cut: S4–B"],
+    );
+}

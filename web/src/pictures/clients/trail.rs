@@ -1,0 +1,314 @@
+//! What has changed since the reader met the run: deleted nodes, replaced values, requests, events and waits.
+
+use quorumscope_core::ids::ClientId;
+use quorumscope_core::sim::World;
+use quorumscope_core::sorting::SharedSort;
+use quorumscope_core::time::{Duration, Time};
+use quorumscope_core::view::form::{Entry, silence_of};
+use quorumscope_core::view::{
+    CallEnd, CallView, CardView, CoordinationView, NodeView, Scope, View, coordination_of,
+};
+
+/// The most deleted nodes that stay in the tree.
+const MAX_DELETED: usize = 3;
+/// A request that takes less is not said to wait.
+const NOTABLE: Duration = Duration::from_millis(150);
+/// More arrows than these are not numbered.
+const ORDINALS: [&str; 5] = ["1st", "2nd", "3rd", "4th", "5th"];
+/// The digits that a sequential znode adds to its name.
+const DIGITS: usize = 10;
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Way {
+    Write,
+    Read,
+    Refused,
+    /// An answer or an event that has not come.
+    Missing,
+    Event,
+    /// The client has owned the node until it was deleted.
+    Owned,
+}
+
+/// Something that has passed between a client and a node.
+pub(super) struct Arrow {
+    pub(super) client: ClientId,
+    /// The node's place in the view.
+    pub(super) node: usize,
+    pub(super) way: Way,
+    pub(super) words: String,
+    /// Its place in time among the arrows, or nothing.
+    pub(super) ordinal: &'static str,
+    time: Option<Time>,
+}
+
+/// The changes of one node.
+#[derive(Default)]
+pub(super) struct Changes {
+    pub(super) is_deleted: bool,
+    /// A word beside its name: `new`, or the version that a request was compared with.
+    pub(super) tag: String,
+    /// Values that it does not have, each with its hue and the reason.
+    pub(super) struck: Vec<(String, u8, &'static str)>,
+}
+
+/// A stretch of time on a card.
+pub(super) struct Wait {
+    pub(super) client: ClientId,
+    pub(super) heading: &'static str,
+    pub(super) length: Duration,
+    /// The words behind the length.
+    pub(super) words: String,
+}
+
+#[derive(Default)]
+pub(super) struct Trail {
+    /// One for each node of the view.
+    pub(super) nodes: Vec<Changes>,
+    pub(super) arrows: Vec<Arrow>,
+    pub(super) waits: Vec<Wait>,
+}
+
+impl Trail {
+    /// Compares `view` with the start, and puts the deleted nodes back into it.
+    pub(super) fn of(
+        view: &mut CoordinationView,
+        cluster: &View,
+        past: Option<(&World, &[Entry])>,
+    ) -> Self {
+        let mut trail = Self::default();
+        trail.nodes.resize_with(view.nodes.len(), Changes::default);
+        let Some((start, entries)) = past else {
+            return trail;
+        };
+        let before = coordination_of(start);
+        let applied = |view: &View| {
+            view.servers
+                .iter()
+                .filter(|server| server.up)
+                .map(|server| server.applied)
+                .max()
+        };
+        let scope = Scope {
+            log: (1, 0),
+            details: false,
+        };
+        // A node that is only left out, or that the running servers have yet to apply, is not deleted.
+        if before.omitted_nodes + view.omitted_nodes == 0
+            && applied(cluster) > applied(&View::of(start, &scope))
+        {
+            trail.compare(view, &before.nodes);
+        }
+        for card in &view.clients {
+            trail.add_events(view, card, start.now());
+            for call in card
+                .calls
+                .iter()
+                .filter(|call| is_shown(view, call, start.now()))
+            {
+                trail.add_call(view, &before.nodes, card.id, call);
+            }
+            let absence = absence(card, entries, cluster.time, start.now());
+            trail
+                .waits
+                .extend(absence.or_else(|| slow_call(card, cluster.time, start.now())));
+        }
+        trail.arrows.shared_sort_by_key(|arrow| arrow.time);
+        let timed: Vec<_> = trail
+            .arrows
+            .iter_mut()
+            .filter(|arrow| arrow.time.is_some())
+            .collect();
+        let has_order =
+            timed.first().map(|arrow| arrow.time) != timed.last().map(|arrow| arrow.time);
+        if has_order && timed.len() <= ORDINALS.len() {
+            for (arrow, ordinal) in timed.into_iter().zip(ORDINALS) {
+                arrow.ordinal = ordinal;
+            }
+        }
+        trail
+    }
+
+    fn compare(&mut self, view: &mut CoordinationView, before: &[NodeView]) {
+        let (mut next, mut room) = (0, MAX_DELETED);
+        for old in before.iter().filter(|old| old.exists) {
+            if let Some(place) = place_of(view, &old.path) {
+                next = place + 1;
+            } else if room > 0 {
+                let depth = |node: &NodeView| node.path.matches('/').count();
+                next += view.nodes[next..]
+                    .iter()
+                    .take_while(|node| depth(node) > depth(old))
+                    .count();
+                let mut gone = old.clone();
+                (gone.exists, gone.owner, gone.position, gone.grant) = (false, None, None, None);
+                gone.statements.clear();
+                view.nodes.insert(next, gone);
+                self.nodes.push(Changes::default());
+                (next, room) = (next + 1, room - 1);
+            }
+        }
+        for (place, node) in view.nodes.iter().enumerate() {
+            let changes = &mut self.nodes[place];
+            match existing(before, &node.path) {
+                None if node.exists => "new".clone_into(&mut changes.tag),
+                Some(old) if !node.exists => {
+                    changes.is_deleted = true;
+                    if let Some(owner) = old.owner {
+                        self.add(owner, place, Way::Owned, "owned", None);
+                    }
+                }
+                Some(old)
+                    if old
+                        .owner
+                        .zip(node.owner)
+                        .is_some_and(|(old, new)| old != new) =>
+                {
+                    changes
+                        .struck
+                        .extend(old.owner.map(|owner| (format!("{owner}'s"), 0, "deleted")))
+                }
+                Some(old) if old.value != node.value && old.hue > 0 => changes
+                    .struck
+                    .extend(old.value.clone().map(|value| (value, old.hue, "before"))),
+                _ => {}
+            }
+        }
+    }
+
+    /// Adds an arrow in place of the last one of its kind between the two.
+    fn add(&mut self, client: ClientId, node: usize, way: Way, words: &str, time: Option<Time>) {
+        self.arrows
+            .retain(|arrow| (arrow.client, arrow.node, arrow.way) != (client, node, way));
+        self.arrows.push(Arrow {
+            client,
+            node,
+            way,
+            words: words.to_owned(),
+            ordinal: "",
+            time,
+        });
+    }
+
+    fn add_events(&mut self, view: &CoordinationView, card: &CardView, start: Time) {
+        for event in card.inbox.iter().filter(|event| event.time >= start) {
+            if let Some(node) = place_of(view, &event.path) {
+                self.add(card.id, node, Way::Event, "event", Some(event.time));
+            }
+        }
+        if let Some(node) = card.missed.as_ref().and_then(|path| place_of(view, path)) {
+            self.add(card.id, node, Way::Missing, "no event", None);
+        }
+    }
+
+    fn add_call(
+        &mut self,
+        view: &CoordinationView,
+        before: &[NodeView],
+        client: ClientId,
+        call: &CallView,
+    ) {
+        let is_own =
+            |node: &NodeView| node.owner == Some(client) && existing(before, &node.path).is_none();
+        let is_numbered = |node: &NodeView| {
+            node.path
+                .strip_prefix(&call.path)
+                .is_some_and(|rest| rest.len() == DIGITS)
+                && is_own(node)
+        };
+        let Some(place) =
+            place_of(view, &call.path).or_else(|| view.nodes.iter().rposition(is_numbered))
+        else {
+            return;
+        };
+        let (node, sent) = (&view.nodes[place], Some(call.invoked));
+        let mut words = call.verb.to_owned();
+        if let Some(version) = call.version.filter(|_| node.exists) {
+            words = format!("{words} v{version}");
+            self.nodes[place].tag = format!("v{}", node.version);
+        }
+        match call.end {
+            Some((_, CallEnd::Refused)) => {
+                self.add(client, place, Way::Refused, &words, sent);
+                let struck = &mut self.nodes[place].struck;
+                if struck.len() < 2 && call.value != node.value && node.grant.is_none() {
+                    struck.extend(call.value.clone().map(|value| (value, 2, "refused")));
+                }
+            }
+            Some((time, CallEnd::Unanswered(_))) => {
+                // The request reaches the node only if the tree shows its effect.
+                if call.is_write
+                    && (is_own(node) || call.value.is_some() && call.value == node.value)
+                {
+                    self.add(client, place, Way::Write, &words, sent);
+                }
+                self.add(client, place, Way::Missing, "no reply", Some(time));
+            }
+            // A write begins a change, and a read matters when its answer arrives.
+            Some((_, CallEnd::Done)) | None if call.is_write => {
+                self.add(client, place, Way::Write, &words, sent)
+            }
+            Some((time, CallEnd::Done)) => self.add(client, place, Way::Read, &words, Some(time)),
+            _ => {}
+        }
+    }
+}
+
+fn place_of(view: &CoordinationView, path: &str) -> Option<usize> {
+    view.nodes.iter().position(|node| node.path == path)
+}
+
+fn existing<'a>(nodes: &'a [NodeView], path: &str) -> Option<&'a NodeView> {
+    nodes.iter().find(|node| node.exists && node.path == path)
+}
+
+/// Whether a call has ended since the start, or has stored the value that a later call has failed to replace.
+fn is_shown(view: &CoordinationView, call: &CallView, start: Time) -> bool {
+    let Some((time, end)) = call.end else {
+        return call.invoked >= start;
+    };
+    let mut others = view.clients.iter().flat_map(|card| &card.calls);
+    let has_lost = |other: &CallView| {
+        other.path == call.path
+            && matches!(other.end, Some((time, CallEnd::Refused)) if time > start)
+    };
+    time > start
+        || end == CallEnd::Done
+            && call.value.is_some()
+            && existing(&view.nodes, &call.path).is_some_and(|node| node.value == call.value)
+            && others.any(has_lost)
+}
+
+/// The client's latest request, if it has been slow.
+fn slow_call(card: &CardView, now: Time, start: Time) -> Option<Wait> {
+    let call = card.calls.last().filter(|_| card.state != "killed")?;
+    let end = call.end.map_or(now, |(time, _)| time);
+    let length = end.since(call.invoked);
+    (end > start && length >= NOTABLE).then(|| Wait {
+        client: card.id,
+        heading: "waited",
+        length,
+        words: format!("for its {}", call.verb),
+    })
+}
+
+/// How long the session of a dead client has outlived it, or how long a client was paused.
+fn absence(card: &CardView, entries: &[Entry], now: Time, start: Time) -> Option<Wait> {
+    let is_dead = card.state == "killed";
+    let (from, until) = silence_of(card.id, entries)?;
+    let is_over = until.is_some();
+    let until = until
+        .or((is_dead || card.state == "paused").then_some(now))
+        .filter(|until| *until >= start && *until > from)?;
+    let words = match (is_dead, is_over) {
+        (true, true) => "until its session ended",
+        (false, true) => "without a ping",
+        (_, false) => "so far",
+    };
+    Some(Wait {
+        client: card.id,
+        heading: "silent",
+        length: until.since(from),
+        words: words.to_owned(),
+    })
+}

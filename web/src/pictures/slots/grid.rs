@@ -1,0 +1,381 @@
+//! Draws the logs of each run as a grid.
+
+use super::{Cell, Column, Logs, Mark, Row};
+use crate::pictures::form::shapes::{HEAD, LETTERS, LINE, Pen, target, way, width};
+use crate::pictures::ring::{term_class, tone_class};
+use crate::svg::geometry::Point;
+use crate::svg::lettering::fitted;
+use crate::svg::maths::clamp;
+
+/// The width of the names at the left, and of the gutter in which messages fly.
+const NAMES: f64 = 54.0;
+const GUTTER: f64 = 22.0;
+const REMARK: f64 = 150.0;
+
+/// An operation, or only what it acts on if there is no room for its verb.
+fn brief(operation: &str, room: f64) -> &str {
+    let object = operation.find('/').filter(|_| width(operation) > room);
+    object.map_or(operation, |start| &operation[start..])
+}
+
+/// One place of one log, with the mark of what has become of it.
+fn draw_place(pen: &mut Pen<'_>, cell: Option<&Cell>, mark: Option<&Mark>, area: [f64; 4]) {
+    let [left, top, wide, high] = area;
+    let at = |share: f64| Point::new(left + wide / 2.0, top + high * share);
+    match (cell, mark) {
+        (Some(cell), Some(Mark::Lost(operation, term))) => {
+            draw_cell(pen, cell, "", [left, top, wide, high / 2.0 - 1.0]);
+            pen.rect(
+                "fo-open fo-doomed",
+                term_class(*term),
+                [left, at(0.5).y + 1.0, wide, high / 2.0 - 1.0],
+                6.0,
+            );
+            pen.struck(at(0.75), brief(operation, wide - 6.0), wide - 4.0);
+        }
+        (None, Some(Mark::Lost(operation, term))) => {
+            pen.rect("fo-open fo-doomed", term_class(*term), area, 6.0);
+            pen.struck(at(0.5), brief(operation, wide - 6.0), wide - 4.0);
+            pen.cross(Point::new(left + wide - 3.0, top + 3.0));
+        }
+        (None, Some(Mark::Feigned)) => {
+            pen.rect("fo-box fo-dashed", "tone-bad", area, 6.0);
+            pen.lines(
+                "fo-middle fo-toned",
+                "tone-bad",
+                at(0.5) - Point::new(0.0, LINE / 2.0),
+                "confirmed, not\u{a0}stored",
+                wide,
+                2,
+            );
+        }
+        (Some(cell), Some(Mark::Copied)) if cell.operation.is_empty() => {
+            draw_cell(pen, cell, "copied", area);
+            pen.rect("fo-line fo-thick", "tone-busy", area, 6.0);
+        }
+        (Some(cell), Some(Mark::Doomed)) => {
+            draw_cell(pen, cell, &cell.operation, area);
+            pen.rect("fo-line fo-thick", "tone-bad", area, 6.0);
+        }
+        (Some(cell), _) => draw_cell(pen, cell, &cell.operation, area),
+        (None, _) => {}
+    }
+}
+
+fn draw_cell(pen: &mut Pen<'_>, cell: &Cell, note: &str, area: [f64; 4]) {
+    let [left, top, wide, high] = area;
+    let (middle, colour) = (
+        Point::new(left + wide / 2.0, top + high / 2.0),
+        term_class(cell.term),
+    );
+    if cell.stamp.is_empty() {
+        pen.rect("fo-card fo-dashed", "tone-bad", area, 6.0);
+        return pen.text("fo-middle fo-toned", "tone-bad", middle, "hole", wide);
+    }
+    pen.rect(
+        if cell.is_committed {
+            "fo-hue"
+        } else {
+            "fo-open"
+        },
+        colour,
+        area,
+        6.0,
+    );
+    let raise = Point::new(
+        0.0,
+        if note.is_empty() {
+            0.0
+        } else {
+            (LINE / 2.0).min(high / 4.0)
+        },
+    );
+    let letters = if cell.is_committed {
+        "fo-middle fo-bold fo-on-hue"
+    } else {
+        "fo-middle fo-bold"
+    };
+    pen.text(letters, colour, middle - raise, &cell.stamp, wide);
+    pen.text(
+        &letters.replace("fo-bold", ""),
+        colour,
+        middle + raise,
+        brief(note, wide - 4.0),
+        wide,
+    );
+}
+
+/// The head and the foot of each column. The rows reach from `first` to `bottom`.
+fn headings(
+    pen: &mut Pen<'_>,
+    columns: &[Column],
+    [cells, pitch, first, bottom]: [f64; 4],
+    is_first: bool,
+) {
+    for (place, (index, operation, progress)) in columns.iter().enumerate() {
+        let x = cells + pitch * place as f64;
+        if is_first
+            && pen
+                .lit
+                .entries
+                .is_some_and(|(from, to)| (from..=to).contains(index))
+        {
+            pen.rect(
+                "fo-mark",
+                "fo-accent",
+                [
+                    x - 3.0,
+                    first - 2.0 * LINE - 6.0,
+                    pitch,
+                    bottom - first + 3.0 * LINE + 8.0,
+                ],
+                8.0,
+            );
+        }
+        pen.text(
+            "fo-small",
+            "",
+            Point::new(x + 2.0, first - LINE - 11.0),
+            &index.to_string(),
+            pitch,
+        );
+        pen.text(
+            "fo-bold",
+            "",
+            Point::new(x + 2.0, first - 12.0),
+            &fitted(
+                brief(operation, pitch / 1.1 - 6.0),
+                pitch / 1.1 - 6.0,
+                LETTERS,
+            )
+            .unwrap_or_default(),
+            pitch,
+        );
+        let colour = if *progress == "open" {
+            "tone-quiet"
+        } else {
+            "tone-good"
+        };
+        pen.text(
+            "fo-middle fo-toned",
+            colour,
+            Point::new(x + pitch / 2.0 - 3.0, bottom + 6.0),
+            progress,
+            pitch,
+        );
+    }
+}
+
+/// The name of a server, with its state below.
+fn name(pen: &mut Pen<'_>, own: &Row, at: Point, is_first: bool) {
+    let shapes = pen.shapes.len();
+    let is_faulty = ["down", "paused", "cut off"].contains(&own.state);
+    pen.rect(
+        "fo-halo",
+        "",
+        [at.x - 26.0, at.y - HEAD - 3.0, 52.0, 2.0 * HEAD + 6.0],
+        8.0,
+    );
+    pen.text(
+        "fo-middle fo-large",
+        "",
+        at - Point::new(0.0, 7.0),
+        &own.server.to_string(),
+        NAMES,
+    );
+    let (word, colour) = match (own.state, own.sync) {
+        (state, _) if is_faulty => (state, "tone-bad"),
+        _ if own.lies => ("lies", "tone-bad"),
+        (state @ ("leader" | "master"), _) => (state, "tone-good"),
+        (_, Some(way)) => (way, "fo-accent fo-bold"),
+        (state, None) => (state, "tone-quiet"),
+    };
+    pen.text(
+        "fo-middle fo-tiny fo-toned",
+        colour,
+        at + Point::new(0.0, 8.0),
+        word,
+        NAMES + 16.0,
+    );
+    // Acts go to every run, so the first run's names are the only buttons.
+    if is_first {
+        pen.button(shapes, target(own.server.into()));
+    }
+}
+
+/// The messages between the rows, and who has brought whom up to date, in the gutter at `left`.
+fn messages(pen: &mut Pen<'_>, logs: &Logs, left: f64, middle: &dyn Fn(usize) -> f64) {
+    for (place, row) in logs.rows.iter().enumerate() {
+        if let Some(helper) = logs
+            .rows
+            .iter()
+            .position(|other| Some(other.server) == row.helper)
+        {
+            let [from, to] =
+                [helper, place].map(|row| Point::new(left + GUTTER + 2.0, middle(row) - 7.0));
+            let out = Point::new(-28.0, 0.0);
+            pen.path(
+                "fo-line fo-thick",
+                "tone-busy",
+                way("MC  ", &[from, from + out, to + out, to + out * 0.2]),
+            );
+            pen.tip("tone-busy", to + out, to);
+        }
+    }
+    for (from, to, share, is_refusal) in &logs.flying {
+        let (x, colour) = (
+            left + GUTTER - 4.0,
+            if *is_refusal { "tone-bad" } else { "tone-busy" },
+        );
+        let (from, to, share) = (
+            Point::new(x, middle(*from)),
+            Point::new(x, middle(*to)),
+            f64::from(*share) / 100.0,
+        );
+        let control = Point::new(x - 26.0, from.y.midpoint(to.y));
+        pen.path("fo-line fo-faint", colour, way("MQ ", &[from, control, to]));
+        pen.tip(colour, control, to);
+        pen.disc(
+            "fo-solid",
+            colour,
+            from * ((1.0 - share) * (1.0 - share))
+                + control * (2.0 * share * (1.0 - share))
+                + to * (share * share),
+            4.0,
+        );
+    }
+}
+
+/// The log of one server, and its remark up to `right`. `area` gives the room of a number of columns from a column on.
+fn draw_row(
+    pen: &mut Pen<'_>,
+    own: &Row,
+    columns: &[Column],
+    area: &dyn Fn(usize, usize) -> [f64; 4],
+    right: f64,
+) {
+    let [cells, top, wide, high] = area(0, 1);
+    let (pitch, y) = (wide + 6.0, top + high / 2.0);
+    let compacted = columns
+        .iter()
+        .filter(|(index, ..)| *index <= own.base)
+        .count();
+    if compacted > 0 {
+        let is_copy = own.helper.is_some() && own.sync.is_none_or(|way| way == "SNAP");
+        pen.rect(
+            "fo-box",
+            if is_copy { "tone-busy" } else { "tone-quiet" },
+            area(0, compacted),
+            6.0,
+        );
+        pen.text(
+            "fo-middle",
+            "",
+            Point::new(cells + area(0, compacted)[2] / 2.0, y),
+            &if compacted > 2 {
+                format!("snapshot up to entry {}", own.base)
+            } else {
+                "snapshot".to_owned()
+            },
+            pitch * compacted as f64,
+        );
+    }
+    let filled = columns.iter().rposition(|(index, ..)| {
+        own.cells.iter().any(|(own, _)| own == index)
+            || own.marks.iter().any(|(own, _)| own == index)
+    });
+    let free = cells + pitch * filled.map_or(compacted, |column| column + 1) as f64;
+    if let Some((text, tone)) = own.remark.as_ref().filter(|_| right - free > 130.0) {
+        let room = right - free - 4.0;
+        let raise = if width(text) > room { LINE / 2.0 } else { 0.0 };
+        pen.lines(
+            "fo-toned fo-over",
+            tone_class(*tone),
+            Point::new(free + 2.0, y - raise),
+            text,
+            room,
+            2,
+        );
+    }
+    for (column, (index, ..)) in columns.iter().enumerate() {
+        let cell = own.cells.iter().find(|(own, _)| own == index);
+        let mark = own.marks.iter().find(|(own, _)| own == index);
+        draw_place(
+            pen,
+            cell.map(|(_, cell)| cell),
+            mark.map(|(_, mark)| mark),
+            area(column, 1),
+        );
+    }
+}
+
+fn grid(pen: &mut Pen<'_>, logs: &Logs, [left, top, wide, high]: [f64; 4], is_first: bool) {
+    // A wide grid keeps a column free for remarks. A narrow one has them only where a row ends early.
+    let room = wide - NAMES - GUTTER - if wide > 600.0 { REMARK } else { 0.0 };
+    // Columns get narrower before one with a mark leaves the picture.
+    let marks = logs.rows.iter().flat_map(|row| &row.marks);
+    let oldest = marks.map(|(index, _)| *index).min().unwrap_or(u64::MAX);
+    let marked = logs
+        .columns
+        .iter()
+        .filter(|(index, ..)| *index >= oldest)
+        .count() as f64;
+    let count = (room / 84.0).max(marked.min(room / 56.0)).floor();
+    let count = clamp(count, 3.0, logs.columns.len().max(4) as f64);
+    let columns = &logs.columns[logs.columns.len().saturating_sub(count as usize)..];
+    let (pitch, cells) = ((room / count).min(132.0), left + NAMES + GUTTER);
+    let named = if logs.name.is_empty() {
+        0.0
+    } else {
+        LINE + 4.0
+    };
+    let row = clamp(
+        (high - named - 3.0 * LINE - 24.0) / logs.rows.len() as f64,
+        30.0,
+        72.0,
+    );
+    let first = top + named + 2.0 * LINE + 8.0;
+    let bottom = first + row * logs.rows.len() as f64;
+    pen.size.height = pen.size.height.max(bottom + LINE + 2.0);
+    pen.text(
+        "fo-large",
+        "",
+        Point::new(cells, top + 9.0),
+        &logs.name,
+        room,
+    );
+    headings(pen, columns, [cells, pitch, first, bottom], is_first);
+    let middle = |place: usize| first + row * (place as f64 + 0.5) - 3.0;
+    for (place, own) in logs.rows.iter().enumerate() {
+        let at = Point::new(left + GUTTER + NAMES / 2.0 - 4.0, middle(place));
+        name(pen, own, at, is_first);
+        let area = |column: usize, count: usize| {
+            [
+                cells + pitch * column as f64,
+                first + row * place as f64,
+                pitch * count as f64 - 6.0,
+                row - 6.0,
+            ]
+        };
+        draw_row(pen, own, columns, &area, left + wide);
+    }
+    messages(pen, logs, left, &middle);
+}
+
+pub(crate) fn draw(pen: &mut Pen<'_>, runs: &[Logs]) -> &'static str {
+    let count = runs.len() as f64;
+    let ((left, wide), high) = (pen.centred(780.0 * count), pen.size.height);
+    if runs.iter().all(|logs| logs.columns.is_empty()) {
+        pen.nothing("The logs are empty.");
+    }
+    for (place, logs) in runs.iter().enumerate() {
+        let stacked = (high / count).max(80.0 + 30.0 * logs.rows.len() as f64);
+        let area = if wide / count < 290.0 {
+            [left, 4.0 + stacked * place as f64, wide, stacked]
+        } else {
+            [left + wide / count * place as f64, 4.0, wide / count, high]
+        };
+        grid(pen, logs, area, place == 0);
+    }
+    "Logs"
+}

@@ -1,0 +1,309 @@
+//! The end of the logs, large: a row for each server and a column for each place, with one grid for each run.
+
+mod grid;
+
+use quorumscope_core::ids::{Endpoint, ServerId};
+use quorumscope_core::scene::Tone;
+use quorumscope_core::sim::World;
+use quorumscope_core::view::form::{Entry, Happening, Phrase};
+use quorumscope_core::view::{EntryView, Family, Scope, ServerView, View};
+
+pub(super) use self::grid::draw;
+use super::form::source::states;
+use super::log::heads;
+use crate::inspector::slots::{ballot_and_value, has_slots};
+
+/// The messages with which a Zab leader says how it brings a follower up to date.
+const SYNCS: [&str; 3] = ["DIFF", "TRUNC", "SNAP"];
+
+#[derive(PartialEq)]
+struct Cell {
+    /// The term, the ballot or the zxid.
+    stamp: String,
+    /// The operation, where it is not that of the column.
+    operation: String,
+    term: u64,
+    is_committed: bool,
+}
+
+/// What has become of a place in one server's log since the reader met the run.
+#[derive(PartialEq)]
+enum Mark {
+    /// It had this operation of this term, and has another or none now.
+    Lost(String, u64),
+    /// It has an entry that only other servers had.
+    Copied,
+    /// The server has confirmed an entry that it does not have.
+    Feigned,
+    /// Its entry is committed, but the newest leader lacks it.
+    Doomed,
+}
+
+#[derive(PartialEq)]
+struct Row {
+    server: ServerId,
+    state: &'static str,
+    lies: bool,
+    /// How the leader has brought the server up to date.
+    sync: Option<&'static str>,
+    /// The server's latest verdict on another server's log.
+    remark: Option<Phrase>,
+    /// The last place that only its snapshot holds.
+    base: u64,
+    cells: Vec<(u64, Cell)>,
+    marks: Vec<(u64, Mark)>,
+    /// The server that has sent it a snapshot or its history.
+    helper: Option<ServerId>,
+}
+
+/// A place, its operation, and how far it has come.
+type Column = (u64, String, &'static str);
+
+/// The logs of one run.
+#[derive(PartialEq)]
+pub(crate) struct Logs {
+    name: String,
+    columns: Vec<Column>,
+    rows: Vec<Row>,
+    /// The messages between servers: their rows, their place in per cent, and whether they say no.
+    flying: Vec<(usize, usize, u8, bool)>,
+}
+
+fn cell(view: &View, server: &ServerView, entry: &EntryView) -> Cell {
+    let stamp = match ballot_and_value(view, server, entry.index) {
+        Some((ballot, _)) => ballot.to_owned(),
+        None if entry.kind == "hole" => String::new(),
+        None => entry.zxid.map_or_else(
+            || entry.term.to_string(),
+            |zxid| format!("⟨{}, {}⟩", zxid.epoch(), zxid.counter()),
+        ),
+    };
+    let own = heads::operation(view, server, entry);
+    let is_other = heads::of_column(view, entry.index) != Some(own);
+    Cell {
+        stamp,
+        operation: if is_other {
+            own.to_owned()
+        } else {
+            String::new()
+        },
+        term: entry.term,
+        is_committed: entry.committed,
+    }
+}
+
+/// How far a place has come in the whole cluster.
+fn progress(view: &View, index: u64) -> &'static str {
+    // The records of a small system are each server's own, and servers that are all down know of no commit.
+    if view.protocol.system().is_some() || view.servers.iter().all(|server| !server.up) {
+        return "";
+    }
+    let entries = || {
+        view.servers
+            .iter()
+            .flat_map(|server| &server.log)
+            .filter(|entry| entry.index == index && entry.kind != "hole")
+    };
+    // Under Paxos a value is chosen once a majority has it in one ballot, whether or not anybody knows.
+    let is_on_majority = entries().any(|entry| {
+        2 * entries().filter(|other| other.label == entry.label).count() > view.servers.len()
+    });
+    match (
+        has_slots(&view.servers[0]),
+        entries().any(|entry| entry.applied),
+        entries().any(|entry| entry.committed),
+    ) {
+        (true, true, _) => "executed",
+        (true, _, is_known) if is_known || is_on_majority => "chosen",
+        (false, _, true) => "committed",
+        _ if entries().next().is_none() => "",
+        _ => "open",
+    }
+}
+
+/// A server's latest remark.
+fn remark(entries: &[Entry], server: ServerId) -> Option<Phrase> {
+    let mut own = entries.iter().rev().filter_map(|entry| match &entry.what {
+        Happening::Remark(who, phrase) if *who == server => Some(phrase),
+        _ => None,
+    });
+    own.next().cloned().or_else(|| {
+        let (helper, way) = help(entries, server)?;
+        Some((format!("{} from {helper}", way?), Tone::Busy))
+    })
+}
+
+/// A server's entry at a place, unless there is a hole.
+fn entry_at(server: &ServerView, index: u64) -> Option<&EntryView> {
+    server
+        .log
+        .iter()
+        .find(|entry| entry.index == index && entry.kind != "hole")
+}
+
+/// What makes two entries at one place the same. Paxos proposes the same value again with a new ballot.
+#[derive(PartialEq)]
+enum Identity<'a> {
+    Term(u64),
+    Value(&'a str),
+}
+
+fn identity<'a>(view: &'a View, server: &ServerView, index: u64) -> Option<Identity<'a>> {
+    let entry = entry_at(server, index)?;
+    Some(
+        ballot_and_value(view, server, index).map_or(Identity::Term(entry.term), |(_, value)| {
+            Identity::Value(value)
+        }),
+    )
+}
+
+fn mark(view: &View, before: &View, server: &ServerView, index: u64) -> Option<Mark> {
+    // The records of a small system are each server's own, and a snapshot loses nothing.
+    if view.protocol.system().is_some() || index <= server.snapshot.base {
+        return None;
+    }
+    let now = identity(view, server, index);
+    let earlier = before
+        .servers
+        .iter()
+        .find(|earlier| earlier.id == server.id)?;
+    if let Some(old) = entry_at(earlier, index).filter(|_| identity(before, earlier, index) != now)
+    {
+        return Some(Mark::Lost(
+            heads::operation(before, earlier, old).to_owned(),
+            old.term,
+        ));
+    }
+    let leaders = view.servers.iter().filter(|other| other.role == "leader");
+    let leader = leaders.max_by_key(|leader| leader.term);
+    let Some(entry) = entry_at(server, index) else {
+        let is_confirmed = leader?
+            .peers
+            .iter()
+            .any(|peer| peer.peer == server.id && peer.match_index >= index);
+        return (is_confirmed && view.liars.contains(&server.id)).then_some(Mark::Feigned);
+    };
+    let lacks_it = |leader: &ServerView| {
+        leader.term >= server.term
+            && index > leader.snapshot.base
+            && identity(view, leader, index) != now
+    };
+    // Only Raft promises that a leader has every committed entry as soon as it is elected.
+    if entry.committed && !has_slots(server) && server.zab.is_none() && leader.is_some_and(lacks_it)
+    {
+        return Some(Mark::Doomed);
+    }
+    let was_elsewhere = before
+        .servers
+        .iter()
+        .any(|other| identity(before, other, index) == now);
+    (was_elsewhere && entry_at(earlier, index).is_none()).then_some(Mark::Copied)
+}
+
+/// The server that has last brought `server` up to date, and under Zab the way in which it did.
+fn help(entries: &[Entry], server: ServerId) -> Option<(ServerId, Option<&'static str>)> {
+    entries.iter().rev().find_map(|entry| match entry.what {
+        Happening::Repair(from, to) if to == server => Some((from, None)),
+        Happening::Sent {
+            ends: (Endpoint::Server(from), to),
+            kind,
+            ..
+        } if to == server.into() => {
+            let way = SYNCS
+                .into_iter()
+                .find(|way| kind.eq_ignore_ascii_case(way))?;
+            Some((from, Some(way)))
+        }
+        _ => None,
+    })
+}
+
+fn view_of(world: &World, log: (u64, u64)) -> View {
+    View::of(
+        world,
+        &Scope {
+            log,
+            details: false,
+        },
+    )
+}
+
+impl Logs {
+    /// The most places that are drawn.
+    const COLUMNS: u64 = 6;
+
+    /// `start` is the run where the reader has met it, and `entries` tell what has happened since.
+    pub(super) fn of(name: &str, world: &World, start: &World, entries: &[Entry]) -> Self {
+        let [end, old_end] = [world, start].map(|world| {
+            view_of(world, (1, 0))
+                .servers
+                .iter()
+                .map(|server| server.last)
+                .max()
+                .unwrap_or(0)
+        });
+        // Lost entries keep their columns, but do not push the logs out of the picture.
+        let last = old_end.clamp(end, end + Self::COLUMNS / 2);
+        let first = last.saturating_sub(Self::COLUMNS) + 1;
+        let [view, before] = &[world, start].map(|world| view_of(world, (first, Self::COLUMNS)));
+        let states = states(view);
+        let column = |index| {
+            (
+                index,
+                heads::of_column(view, index).unwrap_or_default().to_owned(),
+                progress(view, index),
+            )
+        };
+        let row = |server: &ServerView| Row {
+            server: server.id,
+            lies: view.liars.contains(&server.id),
+            state: states
+                .iter()
+                .find(|(end, _)| *end == server.id.into())
+                .map_or(server.role, |(_, state)| {
+                    if *state == "leader" && has_slots(server) {
+                        "master"
+                    } else {
+                        state
+                    }
+                }),
+            sync: help(entries, server.id).and_then(|(_, way)| way),
+            helper: help(entries, server.id).map(|(helper, _)| helper),
+            remark: remark(entries, server.id),
+            marks: (first..=last)
+                .filter_map(|index| Some((index, mark(view, before, server, index)?)))
+                .collect(),
+            base: server.snapshot.base,
+            cells: server
+                .log
+                .iter()
+                .map(|entry| (entry.index, cell(view, server, entry)))
+                .collect(),
+        };
+        let row_of = |end| {
+            view.servers
+                .iter()
+                .position(|server| end == server.id.into())
+        };
+        let flying = view
+            .messages
+            .iter()
+            .filter(|message| message.family != Family::Beat)
+            .filter_map(|message| {
+                let share = view.time.since(message.sent).as_micros() * 100
+                    / message.arrives.since(message.sent).as_micros().max(1);
+                Some((
+                    row_of(message.from)?,
+                    row_of(message.to)?,
+                    share.min(100) as u8,
+                    message.positive == Some(false),
+                ))
+            });
+        Self {
+            name: name.to_owned(),
+            columns: (first..=last).map(column).collect(),
+            rows: view.servers.iter().map(row).collect(),
+            flying: flying.collect(),
+        }
+    }
+}
