@@ -182,6 +182,9 @@ fn list(pen: &mut Pen<'_>, arcs: &Arcs, mut at: Point) {
             40.0,
         );
         pen.text("", "", at + Point::new(50.0, 0.0), text, LIST - 50.0);
+        if pen.state((*server).into()) == "down" {
+            pen.cross(at + Point::new(5.5, 0.0));
+        }
     }
 }
 

@@ -2,7 +2,11 @@
 
 use std::rc::Rc;
 
-use quorumscope_core::view::{About, CompartmentView, MachineView, RecordView, StorageView};
+use quorumscope_core::ids::ServerId;
+use quorumscope_core::sim::World;
+use quorumscope_core::view::{
+    About, CompartmentView, EntryView, MachineView, RecordView, Scope, StorageView, View,
+};
 use yew::prelude::*;
 
 use super::ring::term_class;
@@ -24,6 +28,7 @@ const MAX_WIDTH: f64 = 860.0;
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
     pub(crate) view: Fixed<StorageView>,
+    pub(crate) applied: Rc<[(ServerId, EntryView)]>,
     pub(crate) lit: Rc<About>,
     pub(crate) on: Callback<Intent>,
 }
@@ -153,15 +158,64 @@ fn machine(props: &Props, server: &MachineView, row: &Row) -> Html {
                 }
             </g>
             <g>{ for records }</g>
+            { for applied(props, server, row) }
             <g class={classes!("pi-loss", at_risk)}>{ paragraph("pi-small", memory, height + 3.0, &loss) }</g>
         </>
     }
 }
 
-fn values(compartment: &CompartmentView, left: f64, row: &Row) -> Html {
+/// The last command that each running server has applied, if it is near the end of the logs.
+pub(crate) fn last_applied(world: &World, cluster: &View) -> Rc<[(ServerId, EntryView)]> {
+    const NEAR: u64 = 6;
+    let last = cluster
+        .servers
+        .iter()
+        .map(|server| server.last)
+        .max()
+        .unwrap_or(0);
+    let scope = Scope {
+        log: (last.saturating_sub(NEAR) + 1, NEAR),
+        details: false,
+    };
+    let servers = View::of(world, &scope).servers.into_iter();
+    let running = servers.filter(|server| server.up && server.system.is_none());
+    running
+        .filter_map(|server| {
+            Some((
+                server.id,
+                server
+                    .log
+                    .into_iter()
+                    .rfind(|entry| entry.applied && entry.kind == "command")?,
+            ))
+        })
+        .collect()
+}
+
+/// That command in the server's memory, in the colour that it has on the disk, if the line of the records is free.
+fn applied(props: &Props, server: &MachineView, row: &Row) -> Option<Html> {
+    const WORD: f64 = 74.0;
+    let (_, entry) = props.applied.iter().find(|(id, _)| *id == server.id)?;
+    let width = lettering::width(&entry.label, 11.5) + 10.0;
+    let is_free = server.memory.records.is_empty()
+        && value_lines(&server.memory, row).len() <= row.value_lines;
+    (is_free && WORD + width <= row.inner()).then(|| html! {
+        <g class={term_class(entry.term)} transform={translate(row.edges[0] + PADDING, row.compartment.height - CHIP - 5.0)}>
+            { label("pi-count", 0.0, CHIP / 2.0, "has applied") }
+            { rect("pi-chip", [WORD, 0.0, width, CHIP], CHIP / 2.0) }
+            { label("pi-label", WORD + width / 2.0, CHIP / 2.0, &entry.label) }
+        </g>
+    })
+}
+
+fn value_lines(compartment: &CompartmentView, row: &Row) -> Vec<String> {
     let unbroken = |it: &String| it.replace(' ', "\u{a0}");
     let values: Vec<_> = compartment.values.iter().map(unbroken).collect();
-    let mut lines = wrap(&values.join("\u{a0}· "), 0.0, row.inner() + 8.0, 11.5);
+    wrap(&values.join("\u{a0}· "), 0.0, row.inner() + 8.0, 11.5)
+}
+
+fn values(compartment: &CompartmentView, left: f64, row: &Row) -> Html {
+    let mut lines = value_lines(compartment, row);
     // Without records, their line is free for values.
     let room = row.value_lines + usize::from(compartment.records.is_empty());
     if lines.len() > room {

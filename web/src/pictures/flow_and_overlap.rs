@@ -21,12 +21,17 @@ const BRACKET: f64 = 50.0;
 fn card(pen: &mut Pen<'_>, card: &Card, area: [f64; 4]) {
     let ([left, top, wide, high], first) = (area, pen.shapes.len());
     let state = card.about.map_or("", |end| pen.state(end));
+    let both = format!("{}, {state}", card.note);
+    let padding = if wide < 80.0 { 3.0 } else { PADDING };
     let (note, tone) = match state {
         "down" if card.tone != Tone::Bad && card.note != "done" => ("crashed", Tone::Bad),
+        "cut off" if !card.note.is_empty() && width(&both) < wide - 2.0 * padding => {
+            (both.as_str(), Tone::Bad)
+        }
         "paused" | "cut off" => (state, Tone::Bad),
         _ => (card.note.as_str(), card.tone),
     };
-    let (colour, room) = (tone_class(tone), wide - 2.0 * PADDING);
+    let (colour, room) = (tone_class(tone), wide - 2.0 * padding);
     pen.rect(
         "fo-halo",
         "",
@@ -46,7 +51,7 @@ fn card(pen: &mut Pen<'_>, card: &Card, area: [f64; 4]) {
     if state == "down" {
         pen.cross(Point::new(left + wide - 3.0, top + 3.0));
     }
-    let (mut at, bottom) = (Point::new(left + PADDING, top + 13.0), top + high - 7.0);
+    let (mut at, bottom) = (Point::new(left + padding, top + 13.0), top + high - 7.0);
     if !card.title.is_empty() {
         // A narrow card breaks its heading before the name of its server.
         at.y += pen.lines(
@@ -95,7 +100,7 @@ fn card(pen: &mut Pen<'_>, card: &Card, area: [f64; 4]) {
             "fo-solid",
             colour,
             [
-                left + PADDING,
+                left + padding,
                 top + high - 5.0,
                 room * f64::from(share) / 100.0,
                 3.0,
@@ -362,7 +367,7 @@ pub(super) fn overlap(pen: &mut Pen<'_>, overlap: &Overlap) -> &'static str {
     };
     let high = clamp(
         pen.size.height - 3.0 * BRACKET - 44.0,
-        88.0,
+        64.0,
         if pitch < 100.0 { 120.0 } else { 92.0 },
     );
     let top = (pen.size.height - high - above - BRACKET - 36.0).max(0.0) / 2.0 + above + 2.0;

@@ -10,7 +10,7 @@ use yew::prelude::*;
 
 use super::board::Board;
 use super::clients::{Coordination, Scene};
-use super::disk::Disks;
+use super::disk::{Disks, last_applied};
 use super::form::{FormPicture, Source};
 use super::history::{History, HistoryScene};
 use super::load::Load;
@@ -159,7 +159,8 @@ fn disk(input: &Input, _: &mut Source) -> Option<Picture> {
     input.parts.disk.then(|| {
         let view = Fixed::new(storage_of(input.model.player().world()));
         let state = view.state.clone();
-        let draw = move |lit, on| html! { <Disks view={view.clone()} {lit} {on} /> };
+        let applied = last_applied(input.model.player().world(), input.view);
+let draw = move |lit, on| html! { <Disks view={view.clone()} applied={applied.clone()} {lit} {on} /> };
         Picture::new(Room::Rows, draw).described("Disks", state)
     })
 }

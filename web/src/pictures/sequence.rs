@@ -28,6 +28,8 @@ pub(crate) struct Sequence {
     entries: Vec<Entry>,
     /// The messages on their way, each with its place in per cent and whether it is held back.
     flying: Vec<(MessageId, u8, bool)>,
+    /// Whether the last lifeline is a file server. Its file stands close to it.
+    has_file: bool,
 }
 
 impl Sequence {
@@ -95,6 +97,13 @@ impl Sequence {
             .cloned()
             .collect();
         entries.reverse();
+        // The routine before the first message is only the setting. If part of it scrolled out, one server would seem to have had more.
+        let first = entries
+            .iter()
+            .find(|entry| matches!(entry.what, Happening::Sent { .. }))
+            .map_or(0, |entry| entry.moves);
+        entries
+            .retain(|entry| entry.moves >= first || !matches!(entry.what, Happening::Routine(..)));
         let is_known = |id| {
             entries
                 .iter()
@@ -120,6 +129,7 @@ impl Sequence {
         Self {
             lanes,
             flying: flying.collect(),
+            has_file: view.file_server.is_some(),
             entries,
         }
     }
@@ -200,6 +210,7 @@ fn heights(entries: &[Entry], lanes: &Lanes<'_>) -> Vec<f64> {
                 reach + 24.0
             }
             Happening::Sent { .. } => reach + 18.0,
+            Happening::Act(None, _) => reach + LINE + 9.0,
             Happening::Arrived(_) | Happening::Lost(_) => reach + 13.0,
             _ if is_same
                 && matches!(
@@ -437,7 +448,7 @@ fn words(
             let text = format!("{} ms later", entry.time.since(time).as_millis());
             let at = Point::new(
                 if lanes.left - edge > 100.0 {
-                    edge + 60.0
+                    (lanes.left - 110.0).max(edge)
                 } else {
                     lanes.left + 8.0
                 },
@@ -508,7 +519,9 @@ pub(super) fn draw(pen: &mut Pen<'_>, sequence: &Sequence) -> &'static str {
     let is_wide = wide > 560.0;
     let right = edge + wide - gauge.map_or(0.0, |_| if is_wide { 80.0 } else { 54.0 });
     let (before, after) = match (is_wide, gauge) {
+        (true, None) if sequence.lanes.len() > 4 => (40.0, 40.0),
         (true, None) => (170.0, 170.0),
+        (true, Some(_)) if sequence.has_file => (130.0, 30.0),
         (true, Some(_)) => (40.0, 170.0),
         (false, _) => (30.0, 26.0),
     };

@@ -203,7 +203,7 @@ fn bar(
     let fits = |length: &String| {
         let left_over = inside - 1.1 * width(length);
         left_over >= 0.0
-            && (width(text) + 6.0 <= left_over.max(behind) || inside < 80.0 || left_over > 130.0)
+            && (width(text) + 6.0 <= left_over.max(behind) || inside < 80.0 || left_over > 90.0)
     };
     if let Some(length) = length.filter(fits) {
         pen.text(

@@ -136,15 +136,12 @@ fn a_refused_write_and_a_lost_reply_leave_different_marks() {
     };
     assert_says(
         &cards("client B create /a two; until client B idle"),
-        &["\"one\"|\"two\"|refused", "1st create", "2nd create"],
+        &["\"one\"|\"two\"|refused", "1. create", "2. create"],
     );
     let lost = cards(
         "client A create /n- ephemeral sequential; until S1 committed 5; crash S1; until leader committed 6",
     );
-    assert_says(
-        &lost,
-        &["|new|", "1st create", "no reply", "CONNECTIONLOSS"],
-    );
+    assert_says(&lost, &["|new|", "1. create", "no reply", "CONNECTIONLOSS"]);
     assert_lacks(&lost, "refused");
 }
 
@@ -215,5 +212,34 @@ fn a_flow_names_a_cut_link_that_is_none_of_its_ways() {
     assert_says(
         &after("flow", script, "500ms", "cut B S4; wait 1ms"),
         &["cut: S4–B"],
+    );
+}
+
+#[test]
+fn both_cards_name_the_decision_of_a_consensus() {
+    let script = format!("{RAFT}; client A recipe consensus /c red");
+    let picture = after(
+        "clients",
+        &script,
+        "600ms",
+        "client B recipe consensus /c blue; wait 400ms",
+    );
+    assert_eq!(
+        picture.matches("the decision is \"red\"").count(),
+        2,
+        "{picture}"
+    );
+}
+
+#[test]
+fn a_restarted_server_has_a_command_in_memory_only_once_it_has_applied_it() {
+    let script = format!(
+        "{RAFT}; client A create /a; until client A idle and caught up; client A kill; client B kill; crash S1; crash S2; crash S3"
+    );
+    let disks = |lines| after("disk", &script, "until S3 crashed", lines);
+    assert_lacks(&disks("restart all; wait 10ms"), "has applied");
+    assert_says(
+        &disks("restart all; until znode /a on S1"),
+        &["has applied|create /a"],
     );
 }

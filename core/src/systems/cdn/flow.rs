@@ -154,7 +154,7 @@ fn client_card(world: &World, id: ClientId, client: &kit::Requester<Browser>) ->
                 let did = if last.server == ORIGIN {
                     "published it"
                 } else if is_old {
-                    "got an old page"
+                    "has an old page"
                 } else {
                     "got the page"
                 };

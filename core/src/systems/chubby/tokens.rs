@@ -74,6 +74,16 @@ pub(super) fn standing(world: &World, id: ClientId) -> Option<Phrase> {
             };
             let words = match copy.node.as_deref().map(|node| &*node.contents.text) {
                 None | Some("") => format!("caches {path}"),
+                Some(text)
+                    if chosen_database(world)
+                        .node(path)
+                        .is_none_or(|node| *node.contents.text != *text) =>
+                {
+                    return Some((
+                        format!("stale: {:?}", crate::kit::brief(text)),
+                        Tone::Warning,
+                    ));
+                }
                 Some(text) => format!("caches {:?}", crate::kit::brief(text)),
             };
             return Some((words, Tone::Plain));
@@ -96,7 +106,7 @@ pub(super) fn cached(world: &World) -> Vec<Held> {
             .cache()
             .next()
             .filter(|_| !world.is_client_killed(id))?;
-        let value = crate::kit::brief(&copy.node.as_deref()?.contents.text).to_string();
+        let value = crate::kit::brief(&copy.node.as_deref()?.contents.text);
         Some(Held {
             who: id.into(),
             key: path.to_string(),

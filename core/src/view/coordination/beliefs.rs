@@ -5,8 +5,9 @@ use std::sync::Arc;
 use super::BeliefView;
 use super::nodes::{hue, own_path, quoted};
 use crate::client::Client;
-use crate::client::recipes::{Kind, Progress};
+use crate::client::recipes::{Kind, Progress, Running};
 use crate::sorting::SharedSort;
+use crate::view::form::hue_of;
 use crate::view::state::is_exclusive;
 use crate::zookeeper::{
     Data, DataTree, ErrorCode, EventKind, Request, Response, Service, Zxid, path,
@@ -75,6 +76,15 @@ pub(super) fn beliefs(client: &Client, service: Option<&Service>) -> Vec<BeliefV
             });
         }
     }
+    let agreements = client
+        .recipes()
+        .filter(|recipe| recipe.call().kind == Kind::Consensus);
+    beliefs.extend(agreements.flat_map(Running::found).map(|value| BeliefView {
+        text: format!("the decision is {}", quoted(&Data::from(&*value))),
+        stale: false,
+        hue: hue_of(value.as_bytes(), 0),
+        is_refusal: false,
+    }));
     let latest = latest_claims(client).into_iter();
     beliefs.extend(latest.map(|(path, claim, zxid)| BeliefView {
         text: claim.text(path),

@@ -411,6 +411,7 @@ pub(super) fn caption(kind: &'static str, fields: &Fields) -> Option<String> {
     let kind = kind.trim_start_matches("Paxos");
     Some(match fields {
         [("token", token), _, ("data", data)] => format!("{data}, token {token}"),
+        [("ticket", ticket), ("request", _)] => format!("{kind} {ticket}"),
         [("inputs", _), ("after", _), ..] => "request".to_owned(),
         [("inputs", _), ("reading", reading), ("after", _), ..] => {
             format!("log: {reading}")

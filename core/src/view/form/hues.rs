@@ -8,7 +8,7 @@ pub(crate) fn hue_of(value: &[u8], turn: u64) -> u8 {
         b"green" => 3,
         b"pink" => 4,
         b"yellow" => 5,
-        _ => [1, 5, 4, 3, 2][(turn % 5) as usize],
+        _ => [1, 5, 3, 4, 2][(turn % 5) as usize],
     }
 }
 

@@ -5,6 +5,7 @@ use quorumscope_core::view::{CallEnd, CardView, SessionStatus, StatementView, Ti
 use yew::prelude::*;
 
 use super::layout::{Card, LINE_HEIGHT, PADDING};
+use super::service::strike;
 use super::trail::Trail;
 use super::{Props, button};
 use crate::input::intent::Target;
@@ -33,6 +34,7 @@ enum Style {
     Value(u8),
     /// A wait, with its length in milliseconds.
     Wait(u64),
+    Struck,
 }
 
 impl Style {
@@ -59,7 +61,9 @@ impl Style {
 
     const fn class(self) -> &'static str {
         match self {
-            Self::Plain | Self::Timer(_, false) | Self::Value(_) | Self::Wait(_) => "co-plain",
+            Self::Plain | Self::Timer(_, false) | Self::Value(_) | Self::Wait(_) | Self::Struck => {
+                "co-plain"
+            }
             Self::Quiet => "co-quiet",
             Self::Wrong => "co-wrong",
             Self::Event => "co-event",
@@ -116,6 +120,11 @@ fn statements(
             format!("{} {}", crate::pictures::length(millis), wait.words),
         )
     }));
+    let errors = trail.errors.iter().filter(|(id, _)| *id == client.id);
+    for (_, belief) in errors {
+        all.push(("believed", Style::Struck, belief.clone()));
+        all.push(("knows", Style::Event, "its session has expired".to_owned()));
+    }
     if let Some(call) = client.calls.last()
         && let Some((_, CallEnd::Unanswered(error))) = call.end
     {
@@ -285,6 +294,8 @@ fn row(row: &Row, width: f64) -> Html {
                 { rect("co-wash", place, 4.0) }
             } else if let Style::Value(hue) = row.style {
                 { rect(classes!("co-tint", term_class(hue.into())), place, 4.0) }
+            } else if row.style == Style::Struck {
+                { for lines.clone().map(|(line, (x, text))| strike(*x, (line as f64 + 0.5) * LINE_HEIGHT, lettering::width(text.trim_end(), 12.5))) }
             } else if let Style::Wait(millis) = row.style {
                 { ruler(millis, place) }
             } else if let Style::Timer(share, _) = row.style {

@@ -93,13 +93,8 @@ impl Layout {
         };
         let lines = |node| lines_of(node, across(node).1, is_narrow);
         let node_lines: Vec<_> = view.nodes.iter().map(lines).collect();
-        let extras = node_lines
-            .iter()
-            .zip(&scene.trail.nodes)
-            .map(|(lines, changes)| {
-                lines.len() as f64 * LINE_HEIGHT + changes.struck.len() as f64 * STRUCK_HEIGHT
-            });
-        let extra: f64 = extras.clone().sum();
+        let extras = extra_heights(scene, &node_lines);
+        let extra: f64 = extras.iter().sum();
         let pitch = ((cards_end - top - PADDING - extra) / count).clamp(NODE_HEIGHT + GAP, 62.0);
         // A node with more lines needs no more air, and would move whenever a line comes or goes.
         let pitch = if node_lines.iter().any(|lines| !lines.is_empty()) {
@@ -141,6 +136,23 @@ impl Layout {
             cards,
         }
     }
+}
+
+/// How much higher than usual each node is, for its words or for the ends of its lines.
+fn extra_heights(scene: &Scene, node_lines: &[Vec<(Tone, String)>]) -> Vec<f64> {
+    let ends: Vec<_> = scene
+        .view
+        .clients
+        .iter()
+        .flat_map(|client| connectors(scene, client).0)
+        .collect();
+    let nodes = node_lines.iter().zip(&scene.trail.nodes).enumerate();
+    let extras = nodes.map(|(place, (lines, changes))| {
+        let words = lines.len() as f64 * LINE_HEIGHT + changes.struck.len() as f64 * STRUCK_HEIGHT;
+        let ends = ends.iter().filter(|end| end.node == Some(place)).count();
+        words.max(ends as f64 * 11.0 - NODE_HEIGHT)
+    });
+    extras.collect()
 }
 
 /// The inset of the text in a node, and the size of its small letters.

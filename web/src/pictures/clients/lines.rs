@@ -20,7 +20,7 @@ const MAX_LINES: usize = 4;
 #[derive(Clone, Copy)]
 pub(super) struct Connector<'a> {
     /// The node's place in the view; none for the root.
-    node: Option<usize>,
+    pub(super) node: Option<usize>,
     kind: Kind<'a>,
 }
 
@@ -122,7 +122,7 @@ pub(super) fn lines(scene: &Scene, layout: &Layout) -> Html {
     html! { <g>{ for drawn }</g> }
 }
 
-/// The class of an arrow, and its long and its short label.
+/// The class of an arrow, which is also its key, and its long and its short label.
 fn look(arrow: &Arrow) -> (&'static str, String, String) {
     let class = match arrow.way {
         Way::Write => "co-arrow co-write",
@@ -136,7 +136,7 @@ fn look(arrow: &Arrow) -> (&'static str, String, String) {
     (
         class,
         long.trim_start().to_owned(),
-        arrow.ordinal.to_owned(),
+        arrow.ordinal.trim_end_matches('.').to_owned(),
     )
 }
 

@@ -102,7 +102,7 @@ fn branches(nodes: &[NodeView], layout: &Layout) -> String {
     elbows.collect::<Vec<_>>().concat()
 }
 
-fn strike(x: f64, y: f64, length: f64) -> Html {
+pub(super) fn strike(x: f64, y: f64, length: f64) -> Html {
     path(
         "co-strike",
         format!("M{} {}h{}", num(x), num(y), num(length)),

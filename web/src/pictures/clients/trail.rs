@@ -14,7 +14,7 @@ const MAX_DELETED: usize = 3;
 /// A request that takes less is not said to wait.
 const NOTABLE: Duration = Duration::from_millis(150);
 /// More arrows than these are not numbered.
-const ORDINALS: [&str; 5] = ["1st", "2nd", "3rd", "4th", "5th"];
+const ORDINALS: [&str; 6] = ["1.", "2.", "3.", "4.", "5.", "6."];
 /// The digits that a sequential znode adds to its name.
 const DIGITS: usize = 10;
 
@@ -67,6 +67,8 @@ pub(super) struct Trail {
     pub(super) nodes: Vec<Changes>,
     pub(super) arrows: Vec<Arrow>,
     pub(super) waits: Vec<Wait>,
+    /// What a client wrongly believed until it learned that its session had expired.
+    pub(super) errors: Vec<(ClientId, String)>,
 }
 
 impl Trail {
@@ -100,7 +102,17 @@ impl Trail {
             trail.compare(view, &before.nodes);
         }
         for card in &view.clients {
-            trail.add_events(view, card, start.now());
+            trail.add_events(view, card, start.now(), cluster.time);
+            let earlier = before
+                .clients
+                .iter()
+                .filter(|old| old.id == card.id && card.state == "expired");
+            let beliefs = earlier.filter_map(|old| old.beliefs.iter().find(|belief| belief.stale));
+            trail
+                .errors
+                .extend(beliefs.map(|belief| (card.id, belief.text.clone())));
+        }
+        for card in &view.clients {
             for call in card
                 .calls
                 .iter()
@@ -158,19 +170,11 @@ impl Trail {
                         self.add(owner, place, Way::Owned, "owned", None);
                     }
                 }
-                Some(old)
-                    if old
-                        .owner
-                        .zip(node.owner)
-                        .is_some_and(|(old, new)| old != new) =>
-                {
+                Some(old) if old.value != node.value && old.hue > 0 && node.grant.is_none() => {
                     changes
                         .struck
-                        .extend(old.owner.map(|owner| (format!("{owner}'s"), 0, "deleted")))
+                        .extend(old.value.clone().map(|value| (value, old.hue, "before")))
                 }
-                Some(old) if old.value != node.value && old.hue > 0 => changes
-                    .struck
-                    .extend(old.value.clone().map(|value| (value, old.hue, "before"))),
                 _ => {}
             }
         }
@@ -190,14 +194,14 @@ impl Trail {
         });
     }
 
-    fn add_events(&mut self, view: &CoordinationView, card: &CardView, start: Time) {
+    fn add_events(&mut self, view: &CoordinationView, card: &CardView, start: Time, now: Time) {
         for event in card.inbox.iter().filter(|event| event.time >= start) {
             if let Some(node) = place_of(view, &event.path) {
                 self.add(card.id, node, Way::Event, "event", Some(event.time));
             }
         }
         if let Some(node) = card.missed.as_ref().and_then(|path| place_of(view, path)) {
-            self.add(card.id, node, Way::Missing, "no event", None);
+            self.add(card.id, node, Way::Missing, "no event", Some(now));
         }
     }
 
@@ -273,6 +277,7 @@ fn is_shown(view: &CoordinationView, call: &CallView, start: Time) -> bool {
             && matches!(other.end, Some((time, CallEnd::Refused)) if time > start)
     };
     time > start
+        || time == start && matches!(end, CallEnd::Unanswered(_))
         || end == CallEnd::Done
             && call.value.is_some()
             && existing(&view.nodes, &call.path).is_some_and(|node| node.value == call.value)
@@ -302,12 +307,12 @@ fn absence(card: &CardView, entries: &[Entry], now: Time, start: Time) -> Option
         .filter(|until| *until >= start && *until > from)?;
     let words = match (is_dead, is_over) {
         (true, true) => "until its session ended",
-        (false, true) => "without a ping",
+        (false, true) => "until it woke up",
         (_, false) => "so far",
     };
     Some(Wait {
         client: card.id,
-        heading: "silent",
+        heading: if is_dead { "silent" } else { "paused" },
         length: until.since(from),
         words: words.to_owned(),
     })

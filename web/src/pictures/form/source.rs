@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use quorumscope_core::history::{Chronicler, Companion, Player, Position};
+use quorumscope_core::history::{Chronicler, Companion, Position};
 use quorumscope_core::ids::Endpoint;
 use quorumscope_core::sim::World;
 use quorumscope_core::time::Duration;

@@ -49,8 +49,8 @@ fn draw_place(pen: &mut Pen<'_>, cell: Option<&Cell>, mark: Option<&Mark>, area:
                 2,
             );
         }
-        (Some(cell), Some(Mark::Copied)) if cell.operation.is_empty() => {
-            draw_cell(pen, cell, "copied", area);
+        (Some(cell), Some(Mark::Gained(how))) if cell.operation.is_empty() => {
+            draw_cell(pen, cell, how, area);
             pen.rect("fo-line fo-thick", "tone-busy", area, 6.0);
         }
         (Some(cell), Some(Mark::Doomed)) => {
@@ -223,6 +223,10 @@ fn messages(pen: &mut Pen<'_>, logs: &Logs, left: f64, middle: &dyn Fn(usize) ->
         }
     }
     for (from, to, share, is_refusal) in &logs.flying {
+        let helps =
+            |one: usize, other: usize| logs.rows[other].helper == Some(logs.rows[one].server);
+        // The arrow of the help lies on the same way, so only the message itself is drawn.
+        let has_way = helps(*from, *to) || helps(*to, *from);
         let (x, colour) = (
             left + GUTTER - 4.0,
             if *is_refusal { "tone-bad" } else { "tone-busy" },
@@ -233,8 +237,10 @@ fn messages(pen: &mut Pen<'_>, logs: &Logs, left: f64, middle: &dyn Fn(usize) ->
             f64::from(*share) / 100.0,
         );
         let control = Point::new(x - 26.0, from.y.midpoint(to.y));
-        pen.path("fo-line fo-faint", colour, way("MQ ", &[from, control, to]));
-        pen.tip(colour, control, to);
+        if !has_way {
+            pen.path("fo-line fo-faint", colour, way("MQ ", &[from, control, to]));
+            pen.tip(colour, control, to);
+        }
         pen.disc(
             "fo-solid",
             colour,
@@ -321,9 +327,9 @@ fn grid(pen: &mut Pen<'_>, logs: &Logs, [left, top, wide, high]: [f64; 4], is_fi
         .filter(|(index, ..)| *index >= oldest)
         .count() as f64;
     let count = (room / 84.0).max(marked.min(room / 56.0)).floor();
-    let count = clamp(count, 3.0, logs.columns.len().max(4) as f64);
+    let count = clamp(count, 3.0, logs.columns.len().max(3) as f64);
     let columns = &logs.columns[logs.columns.len().saturating_sub(count as usize)..];
-    let (pitch, cells) = ((room / count).min(132.0), left + NAMES + GUTTER);
+    let (pitch, cells) = ((room / count).min(160.0), left + NAMES + GUTTER);
     let named = if logs.name.is_empty() {
         0.0
     } else {

@@ -31,8 +31,8 @@ struct Cell {
 enum Mark {
     /// It had this operation of this term, and has another or none now.
     Lost(String, u64),
-    /// It has an entry that only other servers had.
-    Copied,
+    /// It has an entry that only other servers had, or has filled a hole.
+    Gained(&'static str),
     /// The server has confirmed an entry that it does not have.
     Feigned,
     /// Its entry is committed, but the newest leader lacks it.
@@ -193,11 +193,18 @@ fn mark(view: &View, before: &View, server: &ServerView, index: u64) -> Option<M
     {
         return Some(Mark::Doomed);
     }
+    if earlier
+        .log
+        .iter()
+        .any(|old| old.index == index && old.kind == "hole")
+    {
+        return Some(Mark::Gained("was a hole"));
+    }
     let was_elsewhere = before
         .servers
         .iter()
         .any(|other| identity(before, other, index) == now);
-    (was_elsewhere && entry_at(earlier, index).is_none()).then_some(Mark::Copied)
+    (was_elsewhere && entry_at(earlier, index).is_none()).then_some(Mark::Gained("copied"))
 }
 
 /// The server that has last brought `server` up to date, and under Zab the way in which it did.
