@@ -48,12 +48,12 @@ fn offset(start: Time, time: Time) -> f64 {
 }
 
 impl Axis {
-    /// An axis that doubles when the present nears its end, so that the last bar always has room for its words.
+    /// An axis that grows when the present nears its end, so that the last bar always has room for its words.
     pub(super) fn new(start: Time, now: Time) -> Self {
         let now = offset(start, now);
         let mut to = SHORTEST;
         while to < LONGEST && now > 0.7 * to {
-            to *= 2.0;
+            to += if to < 1_600.0 { to.min(400.0) } else { 800.0 };
         }
         let (from, to) = if now > 0.7 * to {
             (now - 0.7 * to, now + 0.3 * to)

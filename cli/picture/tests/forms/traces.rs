@@ -29,7 +29,7 @@ fn assert_lacks(picture: &str, words: &str) {
 fn a_replaced_entry_stays_in_the_slots_and_a_compacted_one_does_not() {
     let script =
         format!("set snapshot-keep 0; {RAFT}; partition S1 A | S2 S3 B; client A create /lost");
-    let replace = "client A kill; until S2 committed 4; heal all; until S1 committed 4";
+    let replace = "client A kill; wait 5ms; crash S1; until S2 committed 4; heal all; restart S1; until S1 committed 4";
     let slots = |lines| after("slots", &script, "until S1 log 4", lines);
     assert_says(&slots(replace), &["4|no-op", "/lost"]);
     assert_lacks(
@@ -211,7 +211,7 @@ fn a_flow_names_a_cut_link_that_is_none_of_its_ways() {
     let script = "protocol cdn; client B open S5; client B get news";
     assert_says(
         &after("flow", script, "500ms", "cut B S4; wait 1ms"),
-        &["cut: S4–B"],
+        &["cut: B–S4"],
     );
 }
 

@@ -87,6 +87,35 @@ pub(super) struct Row {
     lines: Vec<(f64, String)>,
 }
 
+/// What the client has been through: a wait, a wrong belief, a request without an answer.
+fn past(client: &CardView, trail: &Trail) -> Vec<(&'static str, Style, String)> {
+    let mut all = Vec::new();
+    let waits = trail.waits.iter().filter(|wait| wait.client == client.id);
+    all.extend(waits.map(|wait| {
+        let millis = wait.length.as_millis();
+        (
+            wait.heading,
+            Style::Wait(millis),
+            format!("{} {}", crate::pictures::length(millis), wait.words),
+        )
+    }));
+    let errors = trail.errors.iter().filter(|(id, _)| *id == client.id);
+    for (_, belief) in errors {
+        all.push(("believed", Style::Struck, belief.clone()));
+        all.push(("knows", Style::Event, "its session has expired".to_owned()));
+    }
+    if let Some(call) = client.calls.last()
+        && let Some((_, CallEnd::Unanswered(error))) = call.end
+    {
+        all.push((
+            "got",
+            Style::Wrong,
+            format!("{error} for its {}", call.verb),
+        ));
+    }
+    all
+}
+
 fn statements(
     client: &CardView,
     trail: &Trail,
@@ -111,29 +140,7 @@ fn statements(
             format!("cut off from {}", servers.join(", ")),
         ));
     }
-    let waits = trail.waits.iter().filter(|wait| wait.client == client.id);
-    all.extend(waits.map(|wait| {
-        let millis = wait.length.as_millis();
-        (
-            wait.heading,
-            Style::Wait(millis),
-            format!("{} {}", crate::pictures::length(millis), wait.words),
-        )
-    }));
-    let errors = trail.errors.iter().filter(|(id, _)| *id == client.id);
-    for (_, belief) in errors {
-        all.push(("believed", Style::Struck, belief.clone()));
-        all.push(("knows", Style::Event, "its session has expired".to_owned()));
-    }
-    if let Some(call) = client.calls.last()
-        && let Some((_, CallEnd::Unanswered(error))) = call.end
-    {
-        all.push((
-            "got",
-            Style::Wrong,
-            format!("{error} for its {}", call.verb),
-        ));
-    }
+    all.extend(past(client, trail));
     all.extend(client.beliefs.iter().map(|belief| {
         if belief.stale {
             (

@@ -11,7 +11,7 @@ use quorumscope_core::view::{
 
 /// The most deleted nodes that stay in the tree.
 const MAX_DELETED: usize = 3;
-/// A request that takes less is not said to wait.
+/// A shorter wait or silence is not shown.
 const NOTABLE: Duration = Duration::from_millis(150);
 /// More arrows than these are not numbered.
 const ORDINALS: [&str; 6] = ["1.", "2.", "3.", "4.", "5.", "6."];
@@ -304,7 +304,7 @@ fn absence(card: &CardView, entries: &[Entry], now: Time, start: Time) -> Option
     let is_over = until.is_some();
     let until = until
         .or((is_dead || card.state == "paused").then_some(now))
-        .filter(|until| *until >= start && *until > from)?;
+        .filter(|until| *until >= start && until.since(from) >= NOTABLE)?;
     let words = match (is_dead, is_over) {
         (true, true) => "until its session ended",
         (false, true) => "until it woke up",

@@ -124,6 +124,21 @@ impl<'a> Pen<'a> {
         );
     }
 
+    /// Like [`Self::text`], but the letters get smaller before any is left out.
+    fn squeezed(&mut self, kind: &str, colour: &str, at: Point, text: &str, room: f64) {
+        if width(text) <= room {
+            self.text(kind, colour, at, text, room);
+        } else {
+            self.text(
+                &format!("{kind} fo-tiny"),
+                colour,
+                at,
+                text,
+                (room + 4.0) * LETTERS / 11.0,
+            );
+        }
+    }
+
     /// A value in its hue, from `at` to the right. Returns its width.
     pub(crate) fn chip(&mut self, at: Point, text: &str, hue: u8, room: f64) -> f64 {
         let (wide, colour) = ((width(text) + 10.0).min(room), term_class(hue.into()));
@@ -133,12 +148,12 @@ impl<'a> Pen<'a> {
             [at.x, at.y - CHIP / 2.0, wide, CHIP],
             CHIP / 2.0,
         );
-        self.text(
+        self.squeezed(
             "fo-middle fo-on-hue",
             colour,
             at + Point::new(wide / 2.0, 0.0),
             text,
-            room - 4.0,
+            room - 2.0,
         );
         wide
     }
@@ -147,7 +162,7 @@ impl<'a> Pen<'a> {
     pub(crate) fn struck(&mut self, at: Point, text: &str, room: f64) {
         let half = Point::new(width(text).min(room) / 2.0, 0.0);
         self.line("fo-strike", "", at - half, at + half);
-        self.text("fo-middle", "", at, text, room);
+        self.squeezed("fo-middle", "", at, text, room);
     }
 
     /// The trace of a [`Self::chip`].

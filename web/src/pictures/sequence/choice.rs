@@ -1,0 +1,116 @@
+//! Chooses the lifelines of a sequence, and the entries that it shows.
+
+use quorumscope_core::ids::Endpoint;
+use quorumscope_core::scene::Tone;
+use quorumscope_core::sim::World;
+use quorumscope_core::view::View;
+use quorumscope_core::view::form::{Entry, Happening, lanes_of};
+
+use super::Sequence;
+
+/// The most entries that are laid out, and the most lifelines.
+const MAX_ENTRIES: usize = 120;
+const MAX_LANES: usize = 8;
+
+impl Sequence {
+    pub(crate) fn of(world: &World, view: &View, entries: &[Entry]) -> Self {
+        let role = |end| match end {
+            Endpoint::Server(id) => view
+                .servers
+                .get(id.position())
+                .map_or("", |server| server.role),
+            Endpoint::Client(id)
+                if view
+                    .file_server
+                    .as_ref()
+                    .is_some_and(|server| server.id == id) =>
+            {
+                "file server"
+            }
+            Endpoint::Client(_) => "",
+        };
+        let lanes: Vec<_> = lanes_of(world)
+            .into_iter()
+            .take(MAX_LANES)
+            .map(|end| (end, role(end)))
+            .collect();
+        let has_lane = |end: Endpoint| lanes.iter().any(|(own, _)| *own == end);
+        let is_dead = |id| {
+            view.clients
+                .iter()
+                .any(|client| client.id == id && client.state == "killed")
+        };
+        let is_shown = |entry: &&Entry| match &entry.what {
+            Happening::Note(who, _)
+            | Happening::Routine(who, _)
+            | Happening::Result(who, _)
+            | Happening::Act(Some(who), _) => has_lane(*who),
+            // Arrows tell what a client waits for. Only a lock is news, and only beside the file that it protects.
+            Happening::Standing(client, (_, tone)) => {
+                view.file_server.is_some()
+                    && !(*tone == Tone::Warning && is_dead(*client))
+                    && matches!(tone, Tone::Good | Tone::Warning | Tone::Quiet)
+            }
+            Happening::Majority(_)
+            | Happening::Remark(..)
+            | Happening::Holds(_)
+            | Happening::Repair(..) => false,
+            _ => true,
+        };
+        // While nothing else happens, only the latest routine of each server stays, so that routine pushes no news out.
+        let mut repeated = Vec::new();
+        let is_news = |entry: &&Entry| {
+            let Happening::Routine(who, _) = entry.what else {
+                repeated.clear();
+                return true;
+            };
+            let is_latest = !repeated.contains(&who);
+            repeated.extend(is_latest.then_some(who));
+            is_latest
+        };
+        let mut entries: Vec<_> = entries
+            .iter()
+            .rev()
+            .filter(is_shown)
+            .filter(is_news)
+            .take(MAX_ENTRIES)
+            .cloned()
+            .collect();
+        entries.reverse();
+        // The routine before the first message is only the setting. If part of it scrolled out, one server would seem to have had more.
+        let first = entries
+            .iter()
+            .find(|entry| matches!(entry.what, Happening::Sent { .. }))
+            .map_or(0, |entry| entry.moves);
+        entries
+            .retain(|entry| entry.moves >= first || !matches!(entry.what, Happening::Routine(..)));
+        let is_known = |id| {
+            entries
+                .iter()
+                .any(|entry| matches!(entry.what, Happening::Sent { id: own, .. } if own == id))
+        };
+        let flying = view
+            .messages
+            .iter()
+            .filter(|message| is_known(message.id))
+            .map(|message| {
+                let share = view.time.since(message.sent).as_micros() * 100
+                    / message.arrives.since(message.sent).as_micros().max(1);
+                (
+                    message.id,
+                    if message.held {
+                        60
+                    } else {
+                        share.clamp(12, 100) as u8
+                    },
+                    message.held,
+                )
+            });
+        Self {
+            lanes,
+            flying: flying.collect(),
+            has_file: view.file_server.is_some(),
+            entries,
+        }
+    }
+}
