@@ -1,20 +1,19 @@
 //! A sequence from top to bottom. Time is not to scale: each moment at which something happens gets the room that its words need.
 
+mod choice;
+
+use std::mem::discriminant;
+
 use quorumscope_core::ids::{Endpoint, MessageId};
 use quorumscope_core::scene::Tone;
-use quorumscope_core::sim::World;
 use quorumscope_core::time::{Duration, Time};
-use quorumscope_core::view::View;
-use quorumscope_core::view::form::{Entry, Happening, lanes_of};
+use quorumscope_core::view::form::{Entry, Happening, Hues};
 
 use super::form::shapes::{HEAD, LINE, Pen, width};
 use super::ring::{client_class, tone_class};
 use crate::input::intent::Target;
 use crate::svg::geometry::Point;
 
-/// The most entries that are laid out, and the most lifelines.
-const MAX_ENTRIES: usize = 120;
-const MAX_LANES: usize = 8;
 /// A longer wait between two moments is written out.
 const NOTABLE: Duration = Duration::from_millis(45);
 const TOP: f64 = 58.0;
@@ -26,77 +25,8 @@ pub(crate) struct Sequence {
     entries: Vec<Entry>,
     /// The messages on their way, each with its place in per cent and whether it is held back.
     flying: Vec<(MessageId, u8, bool)>,
-}
-
-impl Sequence {
-    pub(super) fn of(world: &World, view: &View, entries: &[Entry]) -> Self {
-        let role = |end| match end {
-            Endpoint::Server(id) => view
-                .servers
-                .get(id.position())
-                .map_or("", |server| server.role),
-            Endpoint::Client(id)
-                if view
-                    .file_server
-                    .as_ref()
-                    .is_some_and(|server| server.id == id) =>
-            {
-                "file server"
-            }
-            Endpoint::Client(_) => "",
-        };
-        let lanes: Vec<_> = lanes_of(world)
-            .into_iter()
-            .take(MAX_LANES)
-            .map(|end| (end, role(end)))
-            .collect();
-        let has_lane = |end: Endpoint| lanes.iter().any(|(own, _)| *own == end);
-        let is_shown = |entry: &&Entry| match &entry.what {
-            Happening::Note(who, _) | Happening::Act(Some(who), _) => has_lane(*who),
-            // Arrows tell what a client waits for. Only a lock is news, and only beside the file that it protects.
-            Happening::Standing(_, (_, tone)) => {
-                view.file_server.is_some()
-                    && matches!(tone, Tone::Good | Tone::Warning | Tone::Quiet)
-            }
-            Happening::Majority(_) | Happening::Remark(..) => false,
-            _ => true,
-        };
-        let mut entries: Vec<_> = entries
-            .iter()
-            .rev()
-            .filter(is_shown)
-            .take(MAX_ENTRIES)
-            .cloned()
-            .collect();
-        entries.reverse();
-        let is_known = |id| {
-            entries
-                .iter()
-                .any(|entry| matches!(entry.what, Happening::Sent { id: own, .. } if own == id))
-        };
-        let flying = view
-            .messages
-            .iter()
-            .filter(|message| is_known(message.id))
-            .map(|message| {
-                let share = view.time.since(message.sent).as_micros() * 100
-                    / message.arrives.since(message.sent).as_micros().max(1);
-                (
-                    message.id,
-                    if message.held {
-                        60
-                    } else {
-                        share.clamp(12, 100) as u8
-                    },
-                    message.held,
-                )
-            });
-        Self {
-            lanes,
-            flying: flying.collect(),
-            entries,
-        }
-    }
+    /// Whether the last lifeline is a file server. Its file stands close to it.
+    has_file: bool,
 }
 
 /// Where the lifelines stand.
@@ -128,11 +58,25 @@ impl Lanes<'_> {
 /// The words that an entry writes beside a lifeline.
 fn note(what: &Happening) -> Option<(Endpoint, &str, Tone)> {
     match what {
-        Happening::Note(who, text) => Some((*who, text, Tone::Plain)),
+        Happening::Routine(who, text) => Some((*who, text, Tone::Quiet)),
+        Happening::Note(who, text) | Happening::Result(who, text) => {
+            Some((*who, text, Tone::Plain))
+        }
         Happening::Act(Some(who), (text, tone)) => Some((*who, text, *tone)),
         Happening::Standing(client, (text, tone)) => Some(((*client).into(), text, *tone)),
         _ => None,
     }
+}
+
+/// Whether two entries are notes of one kind and instant on different lifelines. They share a line, and so scroll out together.
+fn is_beside(before: &Entry, entry: &Entry, lanes: &Lanes<'_>) -> bool {
+    let place = |entry: &Entry| lanes.x(note(&entry.what)?.0);
+    let is_apart = place(before)
+        .zip(place(entry))
+        .is_some_and(|(left, right)| {
+            left < right && (lanes.side(right).0 > 0.0 || right - left > 1.5 * lanes.pitch)
+        });
+    is_apart && before.time == entry.time && discriminant(&before.what) == discriminant(&entry.what)
 }
 
 /// The height of each entry, and after them that of the present. A wait before an entry gets a line of its own.
@@ -154,11 +98,13 @@ fn heights(entries: &[Entry], lanes: &Lanes<'_>) -> Vec<f64> {
         }
         let step = match &entry.what {
             Happening::Gauge(..) => 0.0,
+            _ if before.is_some_and(|before| is_beside(before, entry, lanes)) => 0.0,
             Happening::Sent { .. } if is_same && follows_arrow => 0.0,
             Happening::Sent { .. } if before.is_some_and(|before| note(&before.what).is_some()) => {
                 reach + 24.0
             }
             Happening::Sent { .. } => reach + 18.0,
+            Happening::Act(None, _) => reach + LINE + 9.0,
             Happening::Arrived(_) | Happening::Lost(_) => reach + 13.0,
             _ if is_same
                 && matches!(
@@ -182,12 +128,12 @@ fn heights(entries: &[Entry], lanes: &Lanes<'_>) -> Vec<f64> {
             reach = if width(text) > lanes.side(x).1 {
                 LINE
             } else {
-                0.0
+                reach
             };
         }
         heights.push(y);
         before = before
-            .filter(|_| is_same && step == 0.0 && !follows_arrow)
+            .filter(|_| is_same && step == 0.0 && !follows_arrow && note(&entry.what).is_none())
             .or(Some(entry));
     }
     heights.push(y + reach + 22.0);
@@ -344,7 +290,41 @@ fn lifelines(pen: &mut Pen<'_>, lanes: &Lanes<'_>, entries: &[Entry], heights: &
     }
 }
 
-/// All words but those on arrows: waits, notes, acts, and the gauge, which stands between `lanes.right` and `edge + wide`.
+/// The values of the gauge in a column around `x`. A value is struck out if the next one has destroyed it.
+fn values(pen: &mut Pen<'_>, entries: &[Entry], heights: &[f64], x: f64, room: f64) {
+    let all = entries
+        .iter()
+        .zip(heights)
+        .filter_map(|(entry, y)| match &entry.what {
+            Happening::Gauge(_, (value, tone)) => Some((value, *tone, y.max(TOP))),
+            _ => None,
+        });
+    let mut all = all.peekable();
+    while let Some((value, tone, y)) = all.next() {
+        let at = Point::new(x, y);
+        match all.peek() {
+            // Of the values from before the top of the picture, the last one stays there.
+            Some((.., next)) if *next < y + LINE => {}
+            Some((_, Tone::Bad, next)) if tone == Tone::Plain => {
+                pen.struck(at, value, room);
+                let to = Point::new(x, next - 11.0);
+                if to.y > y + 20.0 {
+                    pen.line("fo-line", "tone-bad", at + Point::new(0.0, 10.0), to);
+                    pen.tip("tone-bad", at, to);
+                }
+            }
+            _ => pen.text(
+                "fo-middle fo-large fo-toned",
+                tone_class(tone),
+                at,
+                value,
+                room,
+            ),
+        }
+    }
+}
+
+/// The words beside the lifelines: waits, notes and acts.
 fn words(
     pen: &mut Pen<'_>,
     lanes: &Lanes<'_>,
@@ -352,16 +332,17 @@ fn words(
     heights: &[f64],
     (edge, wide): (f64, f64),
 ) {
-    let (right, column) = (lanes.right, lanes.right.midpoint(edge + wide));
+    let right = lanes.right;
     let mut last: Option<(Time, f64)> = None;
-    for (place, (entry, y)) in entries.iter().zip(heights.iter().copied()).enumerate() {
+    let mut hues = Hues::default();
+    for (entry, y) in entries.iter().zip(heights.iter().copied()) {
         if let Some((time, above)) =
             last.filter(|(time, above)| entry.time.since(*time) >= NOTABLE && *above > TOP)
         {
             let text = format!("{} ms later", entry.time.since(time).as_millis());
             let at = Point::new(
                 if lanes.left - edge > 100.0 {
-                    edge + 60.0
+                    (lanes.left - 110.0).max(edge)
                 } else {
                     lanes.left + 8.0
                 },
@@ -371,21 +352,6 @@ fn words(
         }
         last = Some((entry.time, y));
         match &entry.what {
-            Happening::Gauge(_, (value, tone)) => {
-                // Of the values from before the top of the picture, the last one stays there.
-                let mut later = entries.iter().zip(heights).skip(place + 1);
-                if !later.any(|(entry, next)| {
-                    matches!(entry.what, Happening::Gauge(..)) && *next < y.max(TOP) + LINE
-                }) {
-                    pen.text(
-                        "fo-middle fo-large fo-toned",
-                        tone_class(*tone),
-                        Point::new(column, y.max(TOP)),
-                        value,
-                        edge + wide - right,
-                    );
-                }
-            }
             _ if y < TOP => {}
             Happening::Act(None, (text, tone)) => {
                 pen.line(
@@ -410,6 +376,15 @@ fn words(
                 };
                 let (side, room) = lanes.side(x);
                 pen.disc("fo-solid", tone_class(tone), Point::new(x, y), 4.0);
+                if matches!(what, Happening::Result(..)) && width(text) + 4.0 <= room {
+                    let left = if side > 0.0 {
+                        x + 7.0
+                    } else {
+                        x - 17.0 - width(text)
+                    };
+                    pen.chip(Point::new(left, y), text, hues.of(text), room + 6.0);
+                    continue;
+                }
                 let kind = if side > 0.0 {
                     "fo-toned fo-over"
                 } else {
@@ -438,7 +413,9 @@ pub(super) fn draw(pen: &mut Pen<'_>, sequence: &Sequence) -> &'static str {
     let is_wide = wide > 560.0;
     let right = edge + wide - gauge.map_or(0.0, |_| if is_wide { 80.0 } else { 54.0 });
     let (before, after) = match (is_wide, gauge) {
+        (true, None) if sequence.lanes.len() > 4 => (40.0, 40.0),
         (true, None) => (170.0, 170.0),
+        (true, Some(_)) if sequence.has_file => (130.0, 30.0),
         (true, Some(_)) => (40.0, 170.0),
         (false, _) => (30.0, 26.0),
     };
@@ -469,5 +446,6 @@ pub(super) fn draw(pen: &mut Pen<'_>, sequence: &Sequence) -> &'static str {
         arrow(pen, sequence, &lanes, place, &heights);
     }
     words(pen, &lanes, entries, &heights, (edge, wide));
+    values(pen, entries, &heights, column, edge + wide - right);
     "Sequence of messages"
 }
