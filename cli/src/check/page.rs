@@ -28,6 +28,18 @@ pub(super) struct Checked {
     pub(super) ran: Vec<(usize, String, Ran)>,
 }
 
+fn formula_warnings(body: &str) -> impl Iterator<Item = (usize, String)> {
+    site::unreadable_formulas(body)
+        .into_iter()
+        .map(|(at, why)| {
+            let why = sentence(&why);
+            (
+                at,
+                format!("warning: this formula stays text. {why} For a dollar sign, write \\$."),
+            )
+        })
+}
+
 /// Checks the page in `file`, alone or as a page of its course.
 pub(super) fn check(
     file: &Path,
@@ -73,19 +85,7 @@ pub(super) fn check(
                 .into_iter()
                 .map(in_body),
         );
-        warnings.extend(
-            site::unreadable_formulas(&text[from..])
-                .into_iter()
-                .map(|(at, why)| {
-                    Mistake::new(
-                        from + at,
-                        format!(
-                            "warning: this formula stays text. {} For a dollar sign, write \\$.",
-                            sentence(&why)
-                        ),
-                    )
-                }),
-        );
+        warnings.extend(formula_warnings(&text[from..]).map(in_body));
     }
     let (document, ignored) = Document::read_with_warnings(&text[from..], from, format);
     warnings.extend(ignored);
