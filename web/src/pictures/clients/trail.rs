@@ -173,7 +173,7 @@ impl Trail {
                 Some(old) if old.value != node.value && old.hue > 0 && node.grant.is_none() => {
                     changes
                         .struck
-                        .extend(old.value.clone().map(|value| (value, old.hue, "before")))
+                        .extend(old.value.clone().map(|value| (value, old.hue, "before")));
                 }
                 _ => {}
             }
@@ -250,7 +250,7 @@ impl Trail {
             }
             // A write begins a change, and a read matters when its answer arrives.
             Some((_, CallEnd::Done)) | None if call.is_write => {
-                self.add(client, place, Way::Write, &words, sent)
+                self.add(client, place, Way::Write, &words, sent);
             }
             Some((time, CallEnd::Done)) => self.add(client, place, Way::Read, &words, Some(time)),
             _ => {}

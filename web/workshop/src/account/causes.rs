@@ -232,7 +232,7 @@ impl Facts {
             (_, Some(erasure)) if erasure.call.is_none() => {
                 cause = cause
                     .then(self.happening(erasure))
-                    .blame(first.line, EPHEMERAL)
+                    .blame(first.line, EPHEMERAL);
             }
             (Some((read, _)), Some(erasure)) if first.error.is_some() => {
                 cause = cause.then(self.happening(erasure)).then(self.outcome(read))
