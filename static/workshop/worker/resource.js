@@ -107,7 +107,7 @@ export class Resource {
     if (successor) {
       const next = successor.session.copy.name;
       const text = `${copy.name} has lost its session, and ${next} has written with token ${successor.token}. The file still accepts ${copy.name}'s token ${token}. So either a later turn got no higher token, or ${copy.name} has written out of turn.`;
-      run.fail({ kind: "stale", headline: [`${copy.name} overwrites ${next}'s work`, ", after its own turn has ended."], label: `${copy.name} overwrites`, text, line, copy, symptom: this.#conflict(use, successor) });
+      run.fail({ kind: "stale", headline: [`${copy.name} overwrites ${next}'s work`, ", after its own session has ended."], label: `${copy.name} overwrites`, text, line, copy, symptom: this.#conflict(use, successor) });
     }
     this.#latest = use;
     run.resource = `The file's highest token is ${token}.`;

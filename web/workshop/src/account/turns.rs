@@ -256,8 +256,13 @@ impl Facts {
         let mut events = vec![takes(earlier), takes(later)];
         events.extend(expiry.map(|at| (at, self.ending(earlier.session, ""))));
         events.sort_by_key(|(at, _)| *at);
+        // The line of a `return` is unknown, and the last call before it has not chosen the token.
+        let line = later.line.filter(|_| {
+            self.recent(new, later.began)
+                .all(|call| call.line != later.line)
+        });
         let cause = events.into_iter().fold(Cause::default(), |cause, (_, next)| cause.then(next))
-            .blame(later.line, "A token must grow with each turn, so the servers must choose it. Use the znode's sequence number or its stat.czxid.");
+            .blame(line, "A token must grow with each turn, so the servers must choose it. Use the znode's sequence number or its stat.czxid.");
         let truth =
             format!("{old} has had an earlier turn, and {new} has no higher token than that one");
         Some(Account::new(

@@ -317,7 +317,7 @@ impl Facts {
         let cause = pointer.and_then(|(read, change)| {
             Some(self.happening(change).then(self.outcome(read)).blame(
                 self.author(change)?.line,
-                "Others see each write at once. Create a znode before you publish its path.",
+                "Others may see each write at once. Create a znode before you publish its path.",
             ))
         });
         let cause = cause.unwrap_or_default().then(self.outcome(call)).blame(

@@ -103,7 +103,7 @@ impl Facts {
             return None;
         } else {
             let cause = self.happening(znode).say(format!("{copy} finishes its turn without a delete of that znode."))
-                .blame(create.line, "An ephemeral znode stays as long as its session lives, unless a copy deletes it.");
+                .blame(None, "An ephemeral znode stays as long as its session lives, unless a copy deletes it.");
             (
                 "it has made way for the others",
                 blocks,
