@@ -35,9 +35,10 @@ fn judge(exercise: &str, protocol: &str) {
         } else {
             // Under Raft another run fails first, and may show the mistake from another side.
             verdict.assert_fails_with("failed");
+            // A program that makes no call has no belief to explain.
             assert_eq!(
                 verdict.text.contains("In fact,"),
-                source.contains("// blamed"),
+                name != "wrong-idle.js",
                 "{name}: {verdict:?}"
             );
         }

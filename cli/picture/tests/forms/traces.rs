@@ -158,9 +158,9 @@ fn a_znode_is_deleted_with_its_session_but_not_by_a_restart() {
     };
     assert_says(
         &cards("client A kill; until not znode /a"),
-        &["a|deleted", "owned", "until its session ended"],
+        &["a|deleted", "owned", "died", "before its session"],
     );
-    assert_says(&cards("client A kill; wait 300ms"), &["300 ms so far"]);
+    assert_says(&cards("client A kill; wait 300ms"), &["300 ms ago"]);
     assert_lacks(
         &cards("crash S1; crash S2; crash S3; restart all; wait 10ms"),
         "deleted",

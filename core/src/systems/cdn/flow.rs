@@ -41,20 +41,15 @@ fn cache_card(world: &World, page: &str, id: ServerId) -> Card {
         );
     } else if let Some(copy) = cache.copies.get(page) {
         let ((word, tone), age) = (standing(world, cache, copy, now), copy.age(now));
-        let word = if tone == Tone::Warning {
-            "outdated"
-        } else {
-            word
+        // The age is only HTTP's cautious estimate, so the card tells the time that is left.
+        // Tens of milliseconds can be read while they count down.
+        let left = cache.ttl.saturating_sub(age).as_millis().div_ceil(10) * 10;
+        card.note = match tone {
+            Tone::Good if left > 0 => format!("fresh for {left}\u{a0}ms"),
+            Tone::Warning if left > 0 => format!("outdated, {left}\u{a0}ms left"),
+            _ => word.to_owned(),
         };
-        // Tens of milliseconds can be read while they count up.
-        (card.note, card.tone) = (
-            format!(
-                "{} of {} ms old, {word}",
-                age.as_millis() / 10 * 10,
-                cache.ttl.as_millis()
-            ),
-            tone,
-        );
+        card.tone = tone;
         card.chips = version(copy.content.version);
         card.progress = Some(
             (cache.ttl.saturating_sub(age).as_micros() * 100 / cache.ttl.as_micros().max(1)) as u8,

@@ -58,7 +58,13 @@ fn card(world: &World, config: &Config, holding: &Holding, past: &mut Past<'_>) 
     let mut note = match holding.hint_for {
         Some(replica) => format!("stands in for {replica}"),
         None if !holding.is_replica => "no replica".to_owned(),
-        None if holding.purged == Some(Purged::DeletedValue) => "was deleted".to_owned(),
+        None if holding.purged == Some(Purged::DeletedValue) => {
+            if past.has_missed_delete(holding.server) {
+                "missed the delete".to_owned()
+            } else {
+                "was deleted".to_owned()
+            }
+        }
         None if holding.purged.is_some() => "empty".to_owned(),
         None if holding.is_behind => "behind".to_owned(),
         None => String::new(),

@@ -67,6 +67,16 @@ impl<'a> Past<'a> {
         })
     }
 
+    /// Whether tombstones are on record, and none of them was on this server.
+    pub(super) fn has_missed_delete(&self, server: ServerId) -> bool {
+        let mut deleted = self
+            .changes
+            .iter()
+            .filter(|held| held.values.contains(&None))
+            .peekable();
+        deleted.peek().is_some() && deleted.all(|held| held.who != Endpoint::Server(server))
+    }
+
     /// The last value that a server has had and no longer has.
     pub(super) fn former(&mut self, server: ServerId) -> Option<(String, u8)> {
         let mut own = self

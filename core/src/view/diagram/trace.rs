@@ -278,7 +278,8 @@ impl Diagram {
                 at,
                 to: concerned(fact),
                 harms: harms(fact),
-                what: fact.what(),
+                // A record does not tell whether the reader or the script has acted.
+                what: fact.told_of("").trim_start().to_owned(),
             }),
             _ => {}
         }

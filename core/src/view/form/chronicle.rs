@@ -57,10 +57,6 @@ pub enum Happening {
     Holds(Held),
     /// The first server brings the second up to date.
     Repair(ServerId, ServerId),
-    /// A server does something that it does again and again.
-    Routine(Endpoint, String),
-    /// A server has computed a result, which another server may compute differently.
-    Result(Endpoint, String),
 }
 
 /// What a replica or a cache has of one key.
@@ -98,10 +94,22 @@ pub(crate) enum Source {
     /// A client dies or is paused.
     FallsSilent(ClientId),
     Wakes(ClientId),
+    /// A small system's note, with the weight of its fact.
+    Note(Weight),
     Other,
 }
 
 impl Entry {
+    /// Whether it notes a result, which another server may compute differently.
+    pub fn is_result(&self) -> bool {
+        self.source == Source::Note(Weight::Turn)
+    }
+
+    /// Whether it notes something that a server does again and again.
+    pub fn is_routine(&self) -> bool {
+        matches!(self.source, Source::Note(_)) && !self.is_result()
+    }
+
     /// The message that sets out, if it is one of the service that has messages of type `T`.
     pub(crate) fn message<T: 'static>(&self) -> Option<&T> {
         match &self.source {
@@ -183,6 +191,9 @@ impl Chronicle {
                     loss.map_or(Happening::Arrived(id), |_| Happening::Lost(id)),
                     Source::Other,
                 );
+                if let Some(note) = ignored(world, id) {
+                    add(note, Source::Other);
+                }
             }
         }
         for record in told {
@@ -200,6 +211,9 @@ impl Chronicle {
                     ..
                 }) => Source::Wakes(client),
                 Fact::Raft(RaftFact::BecameLeader { term, .. }) => Source::Election(term),
+                Fact::System(ref fact) if fact.explain().note().is_some() => {
+                    Source::Note(record.fact.weight())
+                }
                 _ => Source::Other,
             };
             let remark = self.remarks.of(world, record);
@@ -327,6 +341,27 @@ fn repair(world: &World, record: &Record, held: &[Held]) -> Option<Happening> {
     (record.fact.gist().kind == FactKind::Recovery).then_some(Happening::Repair(from, to))
 }
 
+/// A note at a backup that has just received a customer's request. No fact tells that it does nothing.
+fn ignored(world: &World, id: MessageId) -> Option<Happening> {
+    let request = world.arrived().filter(|tag| {
+        tag.id == id
+            && matches!(tag.kind, BodyKind::System(MessageKind::PrimaryBackup(_)))
+            && matches!(tag.from, Endpoint::Client(_))
+    })?;
+    let scope = Scope {
+        log: (1, 0),
+        details: false,
+    };
+    let is_backup = |server: &ServerView| {
+        request.to == Endpoint::Server(server.id) && !server.paused && server.role == "backup"
+    };
+    View::of(world, &scope)
+        .servers
+        .iter()
+        .any(is_backup)
+        .then(|| Happening::Note(request.to, "ignores it".to_owned()))
+}
+
 /// What each server of a small system is now, such as `prepared`.
 fn states(world: &World) -> Vec<Happening> {
     if world.settings().protocol.system().is_none() {
@@ -385,10 +420,7 @@ fn news(world: &World, record: &Record) -> Option<Happening> {
             _ => None,
         },
         Fact::System(fact) if let Some(note) = fact.explain().note() => {
-            Some(match record.fact.weight() {
-                Weight::Turn => Happening::Result(record.who?, note),
-                _ => Happening::Routine(record.who?, note),
-            })
+            Some(Happening::Note(record.who?, note))
         }
         fact => {
             let who = record.who?;

@@ -102,7 +102,7 @@ pub(super) fn of(world: &World, entries: &[Entry]) -> Overlap {
             None if is_shared(server.id) => (server.role, Tone::Good),
             None => (server.role, Tone::Plain),
         };
-        let shared = if is_shared(server.id) {
+        let shared = if is_shared(server.id) && tone != Tone::Bad {
             ", in both"
         } else {
             ""

@@ -10,7 +10,7 @@ async function join(zk) {
 async function lock(zk) {
   const mine = await join(zk);
   for (;;) {
-    const names = (await zk.getChildren("/lock")).sort(byNumber); // blamed
+    const names = (await zk.getChildren("/lock")).sort(byNumber);
     const place = names.indexOf(mine);
     if (place === 0) return { path: `/lock/${mine}`, token: Date.now() };
     const { stat, event } = await zk.exists(`/lock/${names[place - 1]}`, true);

@@ -68,7 +68,7 @@ pub(super) fn connectors<'a>(
         .rev()
         .filter(|arrow| arrow.client == client.id)
     {
-        let node = Some(arrow.node);
+        let node = arrow.node;
         lines.retain(|line| {
             line.node != node
                 || arrow.way != Way::Event
@@ -84,6 +84,18 @@ pub(super) fn connectors<'a>(
             );
         }
     }
+    // After an event and a refused attempt, the card says that the client watches again.
+    let has_arrow = |node, way| {
+        arrows.iter().any(|line| {
+            line.node == node && matches!(line.kind, Kind::Arrow(arrow) if arrow.way == way)
+        })
+    };
+    lines.retain(|line| {
+        !(matches!(line.kind, Kind::Watch(WatchStatus::Held(_)))
+            && client.failure.is_some()
+            && has_arrow(line.node, Way::Event)
+            && has_arrow(line.node, Way::Refused))
+    });
     lines.splice(..0, arrows);
     lines.shared_sort_by_key(|line| (line.node, matches!(line.kind, Kind::Watch(_))));
     (lines, hidden)
@@ -111,13 +123,15 @@ pub(super) fn lines(scene: &Scene, layout: &Layout) -> Html {
         let frame = line.node.map_or(layout.root, |node| layout.nodes[node]);
         let y = frame.y + frame.height * (sharing(place) + 0.5) / sharing(all.len());
         let path = line.node.map_or("/", |node| &view.nodes[node].path);
-        connector(
-            client,
-            path,
-            line.kind,
-            [(frame.x + frame.width, y), *to],
-            layout,
-        )
+        let edge = layout.service.x + layout.service.width;
+        let (path, from) = match line.kind {
+            Kind::Arrow(arrow) if arrow.way == Way::Stopped => {
+                ("the cluster", (edge + (to.0 - edge) * 0.15, to.1))
+            }
+            Kind::Arrow(Arrow { node: None, .. }) => ("the cluster", (edge, to.1)),
+            _ => (path, (frame.x + frame.width, y)),
+        };
+        connector(client, path, line.kind, [from, *to], layout)
     });
     html! { <g>{ for drawn }</g> }
 }
@@ -127,7 +141,8 @@ fn look(arrow: &Arrow) -> (&'static str, String, String) {
     let class = match arrow.way {
         Way::Write => "co-arrow co-write",
         Way::Read => "co-arrow",
-        Way::Refused => "co-arrow co-failed",
+        Way::Unsent => "co-unsent",
+        Way::Refused | Way::Stopped => "co-arrow co-failed",
         Way::Missing => "co-failed",
         Way::Event => "co-arrow co-told",
         Way::Owned => "co-past",
@@ -147,7 +162,8 @@ fn tip(way: Way, node: (f64, f64), card: (f64, f64)) -> Option<(&'static str, (f
         Way::Read | Way::Event => ("M-2 0l-6-3.5v7z", card),
         Way::Refused => ("M3-5l10 10m0-10l-10 10", node),
         Way::Missing => ("M-9-5l10 10m0-10l-10 10", card),
-        Way::Owned => return None,
+        Way::Stopped => ("M-5-5l10 10m0-10l-10 10", node),
+        Way::Owned | Way::Unsent => return None,
     })
 }
 

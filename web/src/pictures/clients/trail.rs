@@ -1,10 +1,11 @@
 //! What has changed since the reader met the run: deleted nodes, replaced values, requests, events and waits.
 
 use quorumscope_core::ids::ClientId;
+use quorumscope_core::scene::Tone;
 use quorumscope_core::sim::World;
 use quorumscope_core::sorting::SharedSort;
 use quorumscope_core::time::{Duration, Time};
-use quorumscope_core::view::form::{Entry, silence_of};
+use quorumscope_core::view::form::{Entry, Happening, silence_of};
 use quorumscope_core::view::{
     CallEnd, CallView, CardView, CoordinationView, NodeView, Scope, View, coordination_of,
 };
@@ -23,8 +24,12 @@ pub(super) enum Way {
     Write,
     Read,
     Refused,
-    /// An answer or an event that has not come.
+    /// The answer to a write that has taken effect has not come.
     Missing,
+    /// A request has no answer, and no effect that the tree shows.
+    Stopped,
+    /// A change has caused no event.
+    Unsent,
     Event,
     /// The client has owned the node until it was deleted.
     Owned,
@@ -33,8 +38,8 @@ pub(super) enum Way {
 /// Something that has passed between a client and a node.
 pub(super) struct Arrow {
     pub(super) client: ClientId,
-    /// The node's place in the view.
-    pub(super) node: usize,
+    /// The node's place in the view; none if the arrow touches no node.
+    pub(super) node: Option<usize>,
     pub(super) way: Way,
     pub(super) words: String,
     /// Its place in time among the arrows, or nothing.
@@ -120,6 +125,7 @@ impl Trail {
             {
                 trail.add_call(view, &before.nodes, card.id, call);
             }
+            trail.add_expiry(card, entries);
             let absence = absence(card, entries, cluster.time, start.now());
             trail
                 .waits
@@ -167,7 +173,7 @@ impl Trail {
                 Some(old) if !node.exists => {
                     changes.is_deleted = true;
                     if let Some(owner) = old.owner {
-                        self.add(owner, place, Way::Owned, "owned", None);
+                        self.add(owner, Some(place), Way::Owned, "owned", None);
                     }
                 }
                 Some(old) if old.value != node.value && old.hue > 0 && node.grant.is_none() => {
@@ -181,7 +187,14 @@ impl Trail {
     }
 
     /// Adds an arrow in place of the last one of its kind between the two.
-    fn add(&mut self, client: ClientId, node: usize, way: Way, words: &str, time: Option<Time>) {
+    fn add(
+        &mut self,
+        client: ClientId,
+        node: Option<usize>,
+        way: Way,
+        words: &str,
+        time: Option<Time>,
+    ) {
         self.arrows
             .retain(|arrow| (arrow.client, arrow.node, arrow.way) != (client, node, way));
         self.arrows.push(Arrow {
@@ -197,11 +210,25 @@ impl Trail {
     fn add_events(&mut self, view: &CoordinationView, card: &CardView, start: Time, now: Time) {
         for event in card.inbox.iter().filter(|event| event.time >= start) {
             if let Some(node) = place_of(view, &event.path) {
-                self.add(card.id, node, Way::Event, "event", Some(event.time));
+                self.add(card.id, Some(node), Way::Event, "event", Some(event.time));
             }
         }
         if let Some(node) = card.missed.as_ref().and_then(|path| place_of(view, path)) {
-            self.add(card.id, node, Way::Missing, "no event", Some(now));
+            self.add(card.id, Some(node), Way::Unsent, "no event", Some(now));
+        }
+    }
+
+    /// The answer that has ended a wrong belief. A Chubby client, which has a phase, may give up by itself.
+    fn add_expiry(&mut self, card: &CardView, entries: &[Entry]) {
+        if card.phase.is_none() && self.errors.iter().any(|(client, _)| *client == card.id) {
+            let told = entries.iter().rfind(|entry| matches!(entry.what, Happening::Standing(client, (_, Tone::Bad)) if client == card.id));
+            self.add(
+                card.id,
+                None,
+                Way::Event,
+                "expired",
+                told.map(|entry| entry.time),
+            );
         }
     }
 
@@ -233,7 +260,7 @@ impl Trail {
         }
         match call.end {
             Some((_, CallEnd::Refused)) => {
-                self.add(client, place, Way::Refused, &words, sent);
+                self.add(client, Some(place), Way::Refused, &words, sent);
                 let struck = &mut self.nodes[place].struck;
                 if struck.len() < 2 && call.value != node.value && node.grant.is_none() {
                     struck.extend(call.value.clone().map(|value| (value, 2, "refused")));
@@ -244,15 +271,24 @@ impl Trail {
                 if call.is_write
                     && (is_own(node) || call.value.is_some() && call.value == node.value)
                 {
-                    self.add(client, place, Way::Write, &words, sent);
+                    self.add(client, Some(place), Way::Write, &words, sent);
+                    self.add(client, Some(place), Way::Missing, "no reply", Some(time));
+                } else if call.value.is_some()
+                    && existing(before, &node.path)
+                        .is_some_and(|old| node.exists && old.version == node.version)
+                {
+                    self.add(client, None, Way::Stopped, &words, sent);
+                } else {
+                    self.add(client, None, Way::Stopped, "no reply", Some(time));
                 }
-                self.add(client, place, Way::Missing, "no reply", Some(time));
             }
             // A write begins a change, and a read matters when its answer arrives.
             Some((_, CallEnd::Done)) | None if call.is_write => {
-                self.add(client, place, Way::Write, &words, sent);
+                self.add(client, Some(place), Way::Write, &words, sent);
             }
-            Some((time, CallEnd::Done)) => self.add(client, place, Way::Read, &words, Some(time)),
+            Some((time, CallEnd::Done)) => {
+                self.add(client, Some(place), Way::Read, &words, Some(time));
+            }
             _ => {}
         }
     }
@@ -306,13 +342,14 @@ fn absence(card: &CardView, entries: &[Entry], now: Time, start: Time) -> Option
         .or((is_dead || card.state == "paused").then_some(now))
         .filter(|until| *until >= start && until.since(from) >= NOTABLE)?;
     let words = match (is_dead, is_over) {
-        (true, true) => "until its session ended",
+        (true, true) => "before its session ended",
         (false, true) => "until it woke up",
-        (_, false) => "so far",
+        (true, false) => "ago",
+        (false, false) => "so far",
     };
     Some(Wait {
         client: card.id,
-        heading: if is_dead { "silent" } else { "paused" },
+        heading: if is_dead { "died" } else { "paused" },
         length: until.since(from),
         words: words.to_owned(),
     })

@@ -41,10 +41,7 @@ impl Sequence {
                 .any(|client| client.id == id && client.state == "killed")
         };
         let is_shown = |entry: &&Entry| match &entry.what {
-            Happening::Note(who, _)
-            | Happening::Routine(who, _)
-            | Happening::Result(who, _)
-            | Happening::Act(Some(who), _) => has_lane(*who),
+            Happening::Note(who, _) | Happening::Act(Some(who), _) => has_lane(*who),
             // Arrows tell what a client waits for. Only a lock is news, and only beside the file that it protects.
             Happening::Standing(client, (_, tone)) => {
                 view.file_server.is_some()
@@ -60,7 +57,7 @@ impl Sequence {
         // While nothing else happens, only the latest routine of each server stays, so that routine pushes no news out.
         let mut repeated = Vec::new();
         let is_news = |entry: &&Entry| {
-            let Happening::Routine(who, _) = entry.what else {
+            let (&Happening::Note(who, _), true) = (&entry.what, entry.is_routine()) else {
                 repeated.clear();
                 return true;
             };
@@ -82,8 +79,7 @@ impl Sequence {
             .iter()
             .find(|entry| matches!(entry.what, Happening::Sent { .. }))
             .map_or(0, |entry| entry.moves);
-        entries
-            .retain(|entry| entry.moves >= first || !matches!(entry.what, Happening::Routine(..)));
+        entries.retain(|entry| entry.moves >= first || !entry.is_routine());
         let is_known = |id| {
             entries
                 .iter()

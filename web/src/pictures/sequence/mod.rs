@@ -9,10 +9,11 @@ use quorumscope_core::scene::Tone;
 use quorumscope_core::time::{Duration, Time};
 use quorumscope_core::view::form::{Entry, Happening, Hues};
 
-use super::form::shapes::{HEAD, LINE, Pen, width};
+use super::form::shapes::{HEAD, LETTERS, LINE, Pen, width};
 use super::ring::{client_class, tone_class};
 use crate::input::intent::Target;
 use crate::svg::geometry::Point;
+use crate::svg::lettering::wrap;
 
 /// A longer wait between two moments is written out.
 const NOTABLE: Duration = Duration::from_millis(45);
@@ -56,12 +57,10 @@ impl Lanes<'_> {
 }
 
 /// The words that an entry writes beside a lifeline.
-fn note(what: &Happening) -> Option<(Endpoint, &str, Tone)> {
-    match what {
-        Happening::Routine(who, text) => Some((*who, text, Tone::Quiet)),
-        Happening::Note(who, text) | Happening::Result(who, text) => {
-            Some((*who, text, Tone::Plain))
-        }
+fn note(entry: &Entry) -> Option<(Endpoint, &str, Tone)> {
+    match &entry.what {
+        Happening::Note(who, text) if entry.is_routine() => Some((*who, text, Tone::Quiet)),
+        Happening::Note(who, text) => Some((*who, text, Tone::Plain)),
         Happening::Act(Some(who), (text, tone)) => Some((*who, text, *tone)),
         Happening::Standing(client, (text, tone)) => Some(((*client).into(), text, *tone)),
         _ => None,
@@ -70,13 +69,15 @@ fn note(what: &Happening) -> Option<(Endpoint, &str, Tone)> {
 
 /// Whether two entries are notes of one kind and instant on different lifelines. They share a line, and so scroll out together.
 fn is_beside(before: &Entry, entry: &Entry, lanes: &Lanes<'_>) -> bool {
-    let place = |entry: &Entry| lanes.x(note(&entry.what)?.0);
+    let place = |entry: &Entry| lanes.x(note(entry)?.0);
     let is_apart = place(before)
         .zip(place(entry))
         .is_some_and(|(left, right)| {
             left < right && (lanes.side(right).0 > 0.0 || right - left > 1.5 * lanes.pitch)
         });
-    is_apart && before.time == entry.time && discriminant(&before.what) == discriminant(&entry.what)
+    is_apart
+        && (before.time, before.is_routine()) == (entry.time, entry.is_routine())
+        && discriminant(&before.what) == discriminant(&entry.what)
 }
 
 /// The height of each entry, and after them that of the present. A wait before an entry gets a line of its own.
@@ -100,7 +101,7 @@ fn heights(entries: &[Entry], lanes: &Lanes<'_>) -> Vec<f64> {
             Happening::Gauge(..) => 0.0,
             _ if before.is_some_and(|before| is_beside(before, entry, lanes)) => 0.0,
             Happening::Sent { .. } if is_same && follows_arrow => 0.0,
-            Happening::Sent { .. } if before.is_some_and(|before| note(&before.what).is_some()) => {
+            Happening::Sent { .. } if before.is_some_and(|before| note(before).is_some()) => {
                 reach + 24.0
             }
             Happening::Sent { .. } => reach + 18.0,
@@ -122,8 +123,7 @@ fn heights(entries: &[Entry], lanes: &Lanes<'_>) -> Vec<f64> {
         if step > 0.0 {
             (y, reach) = (y + step, 0.0);
         }
-        if let Some((x, text)) =
-            note(&entry.what).and_then(|(who, text, _)| Some((lanes.x(who)?, text)))
+        if let Some((x, text)) = note(entry).and_then(|(who, text, _)| Some((lanes.x(who)?, text)))
         {
             reach = if width(text) > lanes.side(x).1 {
                 LINE
@@ -133,7 +133,7 @@ fn heights(entries: &[Entry], lanes: &Lanes<'_>) -> Vec<f64> {
         }
         heights.push(y);
         before = before
-            .filter(|_| is_same && step == 0.0 && !follows_arrow && note(&entry.what).is_none())
+            .filter(|_| is_same && step == 0.0 && !follows_arrow && note(entry).is_none())
             .or(Some(entry));
     }
     heights.push(y + reach + 22.0);
@@ -368,15 +368,15 @@ fn words(
                     wide,
                 );
             }
-            what => {
+            _ => {
                 let Some((x, text, tone)) =
-                    note(what).and_then(|(who, text, tone)| Some((lanes.x(who)?, text, tone)))
+                    note(entry).and_then(|(who, text, tone)| Some((lanes.x(who)?, text, tone)))
                 else {
                     continue;
                 };
                 let (side, room) = lanes.side(x);
                 pen.disc("fo-solid", tone_class(tone), Point::new(x, y), 4.0);
-                if matches!(what, Happening::Result(..)) && width(text) + 4.0 <= room {
+                if entry.is_result() && width(text) + 4.0 <= room {
                     let left = if side > 0.0 {
                         x + 7.0
                     } else {
@@ -390,6 +390,12 @@ fn words(
                 } else {
                     "fo-end fo-toned fo-over"
                 };
+                // A note that is too long loses its last clause, rather than the middle of a word.
+                let is_long = wrap(text, 0.0, room, LETTERS).len() > 2;
+                let text = text
+                    .rsplit_once(": ")
+                    .filter(|_| is_long)
+                    .map_or(text, |(head, _)| head);
                 pen.lines(
                     kind,
                     tone_class(tone),

@@ -11,6 +11,8 @@ use crate::svg::maths::clamp;
 const NAMES: f64 = 54.0;
 const GUTTER: f64 = 22.0;
 const REMARK: f64 = 150.0;
+/// How far the arrows from one log to another stand out at the right.
+const TRUNK: f64 = 24.0;
 
 /// An operation, or only what it acts on if there is no room for its verb.
 fn brief(operation: &str, room: f64) -> &str {
@@ -203,22 +205,32 @@ fn name(pen: &mut Pen<'_>, own: &Row, at: Point, is_first: bool) {
     }
 }
 
-/// The messages between the rows, and who has brought whom up to date, in the gutter at `left`.
-fn messages(pen: &mut Pen<'_>, logs: &Logs, left: f64, middle: &dyn Fn(usize) -> f64) {
+/// The messages between the rows in the gutter at `left`, and who has brought whom up to date at the `end` of the logs.
+fn messages(
+    pen: &mut Pen<'_>,
+    logs: &Logs,
+    [left, end, pitch]: [f64; 3],
+    middle: &dyn Fn(usize) -> f64,
+) {
     for (place, row) in logs.rows.iter().enumerate() {
         if let Some(helper) = logs
             .rows
             .iter()
             .position(|other| Some(other.server) == row.helper)
         {
-            let [from, to] =
-                [helper, place].map(|row| Point::new(left + GUTTER + 2.0, middle(row) - 7.0));
-            let out = Point::new(-28.0, 0.0);
+            let [from, to] = [helper, place].map(|row| Point::new(end, middle(row)));
+            let giver = &logs.rows[helper];
+            let last = giver.cells.last().map_or(giver.base, |(index, _)| *index);
+            // The arrow begins at the helper's last entry, but stays within the three columns that every grid has.
+            let empty = logs.columns.iter().filter(|(index, ..)| *index > last);
+            let origin = from - Point::new(pitch * empty.count().min(3) as f64, 0.0);
+            let out = Point::new(TRUNK, 0.0);
             pen.path(
                 "fo-line fo-thick",
                 "tone-busy",
-                way("MC  ", &[from, from + out, to + out, to + out * 0.2]),
+                way("MLLL", &[origin, from + out, to + out, to + out * 0.3]),
             );
+            pen.disc("fo-solid", "tone-busy", origin, 4.0);
             pen.tip("tone-busy", to + out, to);
         }
     }
@@ -237,10 +249,13 @@ fn messages(pen: &mut Pen<'_>, logs: &Logs, left: f64, middle: &dyn Fn(usize) ->
             f64::from(*share) / 100.0,
         );
         let control = Point::new(x - 26.0, from.y.midpoint(to.y));
-        if !has_way {
-            pen.path("fo-line fo-faint", colour, way("MQ ", &[from, control, to]));
-            pen.tip(colour, control, to);
+        if has_way {
+            let at = Point::new(end + TRUNK, from.y + (to.y - from.y) * share);
+            pen.disc("fo-solid", colour, at, 4.0);
+            continue;
         }
+        pen.path("fo-line fo-faint", colour, way("MQ ", &[from, control, to]));
+        pen.tip(colour, control, to);
         pen.disc(
             "fo-solid",
             colour,
@@ -252,13 +267,13 @@ fn messages(pen: &mut Pen<'_>, logs: &Logs, left: f64, middle: &dyn Fn(usize) ->
     }
 }
 
-/// The log of one server, and its remark up to `right`. `area` gives the room of a number of columns from a column on.
+/// The log of one server, and its remark between `least` and `right`. `area` gives the room of a number of columns from a column on.
 fn draw_row(
     pen: &mut Pen<'_>,
     own: &Row,
     columns: &[Column],
     area: &dyn Fn(usize, usize) -> [f64; 4],
-    right: f64,
+    [least, right]: [f64; 2],
 ) {
     let [cells, top, wide, high] = area(0, 1);
     let (pitch, y) = (wide + 6.0, top + high / 2.0);
@@ -291,6 +306,7 @@ fn draw_row(
             || own.marks.iter().any(|(own, _)| own == index)
     });
     let free = cells + pitch * filled.map_or(compacted, |column| column + 1) as f64;
+    let free = free.max(least);
     if let Some((text, tone)) = own.remark.as_ref().filter(|_| right - free > 130.0) {
         let room = right - free - 4.0;
         let raise = if width(text) > room { LINE / 2.0 } else { 0.0 };
@@ -316,8 +332,10 @@ fn draw_row(
 }
 
 fn grid(pen: &mut Pen<'_>, logs: &Logs, [left, top, wide, high]: [f64; 4], is_first: bool) {
+    let has_help = logs.rows.iter().any(|row| row.helper.is_some());
+    let arrows = if has_help { TRUNK } else { 0.0 };
     // A wide grid keeps a column free for remarks. A narrow one has them only where a row ends early.
-    let room = wide - NAMES - GUTTER - if wide > 600.0 { REMARK } else { 0.0 };
+    let room = wide - NAMES - GUTTER - arrows - if wide > 600.0 { REMARK } else { 0.0 };
     // Columns get narrower before one with a mark leaves the picture.
     let marks = logs.rows.iter().flat_map(|row| &row.marks);
     let oldest = marks.map(|(index, _)| *index).min().unwrap_or(u64::MAX);
@@ -352,6 +370,12 @@ fn grid(pen: &mut Pen<'_>, logs: &Logs, [left, top, wide, high]: [f64; 4], is_fi
     );
     headings(pen, columns, [cells, pitch, first, bottom], is_first);
     let middle = |place: usize| first + row * (place as f64 + 0.5) - 3.0;
+    let end = cells + pitch * columns.len() as f64 - 6.0;
+    let remarks = if has_help && wide > 600.0 {
+        [end + TRUNK + 6.0, left + wide]
+    } else {
+        [cells, left + wide - arrows]
+    };
     for (place, own) in logs.rows.iter().enumerate() {
         let at = Point::new(left + GUTTER + NAMES / 2.0 - 4.0, middle(place));
         name(pen, own, at, is_first);
@@ -363,9 +387,9 @@ fn grid(pen: &mut Pen<'_>, logs: &Logs, [left, top, wide, high]: [f64; 4], is_fi
                 row - 6.0,
             ]
         };
-        draw_row(pen, own, columns, &area, left + wide);
+        draw_row(pen, own, columns, &area, remarks);
     }
-    messages(pen, logs, left, &middle);
+    messages(pen, logs, [left, end, pitch], &middle);
 }
 
 pub(crate) fn draw(pen: &mut Pen<'_>, runs: &[Logs]) -> &'static str {

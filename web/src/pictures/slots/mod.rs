@@ -69,7 +69,7 @@ pub(crate) struct Logs {
     flying: Vec<(usize, usize, u8, bool)>,
 }
 
-fn cell(view: &View, server: &ServerView, entry: &EntryView) -> Cell {
+fn cell(view: &View, before: &View, server: &ServerView, entry: &EntryView) -> Cell {
     let stamp = match ballot_and_value(view, server, entry.index) {
         Some((ballot, _)) => ballot.to_owned(),
         None if entry.kind == "hole" => String::new(),
@@ -80,6 +80,13 @@ fn cell(view: &View, server: &ServerView, entry: &EntryView) -> Cell {
     };
     let own = heads::operation(view, server, entry);
     let is_other = heads::of_column(view, entry.index) != Some(own);
+    // A server that is still down has not learned of a commit since the start.
+    let is_unaware = !server.up
+        && before.servers.iter().any(|earlier| {
+            earlier.id == server.id
+                && !earlier.up
+                && entry_at(earlier, entry.index).is_some_and(|old| !old.committed)
+        });
     Cell {
         stamp,
         operation: if is_other {
@@ -88,7 +95,7 @@ fn cell(view: &View, server: &ServerView, entry: &EntryView) -> Cell {
             String::new()
         },
         term: entry.term,
-        is_committed: entry.committed,
+        is_committed: entry.committed && !is_unaware,
     }
 }
 
@@ -284,7 +291,7 @@ impl Logs {
             cells: server
                 .log
                 .iter()
-                .map(|entry| (entry.index, cell(view, server, entry)))
+                .map(|entry| (entry.index, cell(view, before, server, entry)))
                 .collect(),
         };
         let row_of = |end| {
