@@ -243,3 +243,11 @@ fn a_restarted_server_has_a_command_in_memory_only_once_it_has_applied_it() {
         &["has applied|create /a"],
     );
 }
+
+#[test]
+fn a_znode_that_another_client_has_created_again_names_the_deleted_one() {
+    let script = format!("{RAFT}; client A recipe simplelock /l; until client A holds /l");
+    let lines = "client B recipe simplelock /l; client A release /l; until client B holds /l";
+    let picture = after("clients", &script, "until client A holds /l", lines);
+    assert_says(&picture, &["A's znode|deleted"]);
+}

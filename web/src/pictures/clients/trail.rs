@@ -176,6 +176,15 @@ impl Trail {
                         self.add(owner, Some(place), Way::Owned, "owned", None);
                     }
                 }
+                // An ephemeral znode never changes its owner, so this is another znode of the same name.
+                Some(old)
+                    if let Some(owner) = old.owner
+                        && node.owner.is_some_and(|new| new != owner) =>
+                {
+                    changes
+                        .struck
+                        .push((format!("{owner}'s znode"), 2, "deleted"));
+                }
                 Some(old) if old.value != node.value && old.hue > 0 && node.grant.is_none() => {
                     changes
                         .struck
