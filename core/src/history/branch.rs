@@ -192,7 +192,18 @@ impl Branch {
     }
 
     /// The next thing happens, if it is due by `until`: an event, or a step of the script.
+    #[inline]
     pub(super) fn go_on(&mut self, until: Time) -> Moved {
+        if self.goals.is_empty() {
+            self.move_once(until)
+        } else {
+            self.move_toward_goals(until)
+        }
+    }
+
+    /// Kept out of line, so that a run without a task does not pay for it at each event.
+    #[inline(never)]
+    fn move_toward_goals(&mut self, until: Time) -> Moved {
         // A goal with a span can be reached at an instant without an event.
         let Some(ripe) = self
             .goals
@@ -394,7 +405,9 @@ impl Branch {
             self.journal.extend(records);
         }
         self.keyframes.offer(&self.frontier);
-        self.goals.look(self.frontier.seen());
+        if !self.goals.is_empty() {
+            self.goals.look(self.frontier.seen());
+        }
         if self.take_in_violations() {
             Moved::Violation
         } else {

@@ -131,6 +131,10 @@ impl Watches {
         forked
     }
 
+    pub(super) fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
     pub(super) fn look(&mut self, seen: Seen<'_>) {
         let now = seen.world().now();
         let open = self.0.iter_mut().filter(|watch| watch.reached.is_none());

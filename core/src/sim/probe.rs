@@ -42,6 +42,7 @@ pub(crate) struct Handled {
 }
 
 impl Probe {
+    #[cold]
     pub(super) fn before_step(&mut self, id: ServerId, process: &mut dyn Process, input: &Input) {
         if let Some(executions) = process.executions() {
             executions.start();
@@ -66,6 +67,7 @@ impl Probe {
         });
     }
 
+    #[cold]
     pub(super) fn after_step(
         &mut self,
         id: ServerId,
@@ -140,6 +142,7 @@ impl World {
     }
 
     /// The cause to store with an input that has to wait for its process.
+    #[cold]
     pub(super) fn defer(&mut self) -> Option<EventId> {
         let Some(probe) = &mut self.probe else {
             return self.cause;

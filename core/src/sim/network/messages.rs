@@ -50,6 +50,7 @@ pub enum BodyKind {
 }
 
 impl BodyKind {
+    #[inline]
     pub(in crate::sim) fn of(message: &PeerMessage) -> Self {
         match message {
             PeerMessage::Raft(message) => Self::Raft(message.kind()),
