@@ -123,7 +123,8 @@ fn a_log_has_changed_when_an_entry_replaces_another() {
         "S3",
     );
     page.run("until S1 leader");
-    page.advance(16);
+    // The entry has arrived, and the disk has not confirmed it yet.
+    page.advance(12);
     page.reads("[data-variable=log].changed", "other entries → 2 entries");
 }
 

@@ -22,11 +22,15 @@ pub(super) fn acts(world: &World, on: Endpoint) -> Vec<Idea> {
         .flat_map(|(_, client)| client.records());
     let writes =
         records.filter(|record| matches!(record.operation.verb, Verb::Call(Action::Write { .. })));
+    let needs_no_quotes = |path: &&str| {
+        path.chars()
+            .all(|letter| letter.is_alphanumeric() || letter == '/')
+    };
     let file = writes
         .max_by_key(|record| record.invoked)
-        .map_or("/config".to_owned(), |record| {
-            record.operation.path.quoted()
-        });
+        .map(|record| record.operation.path.as_str())
+        .filter(needs_no_quotes)
+        .unwrap_or("/config");
     let mut acts = vec![
         act(format!("Read {file}"), format!("read {file}")),
         act(
