@@ -28,11 +28,12 @@ const CLASSIC_SCRIPTS: [&str; 7] = [
 ];
 
 /// The style sheets that pages link to.
-const SHEETS: [&str; 4] = [
+const SHEETS: [&str; 5] = [
     "pages/site.css",
     "course/map.css",
     "course/chapter.css",
     "course/examination.css",
+    "course/notes.css",
 ];
 
 /// Puts the pages, the scenarios and whatever else is in `static/` into a new folder, and the still pictures of
