@@ -113,3 +113,13 @@ fn small_systems_always_have_suggestions_and_all_are_in_sight() {
         assert_eq!(page.eval(CUT), json!(0), "{protocol}");
     }
 }
+
+#[test]
+fn heal_all_ends_the_dropping_of_messages_and_its_suggestion() {
+    let (page, _) = Page::led();
+    page.advance(500);
+    page.run("drop all RequestVote");
+    page.see("[data-try='drop none']");
+    page.click("[data-act=heal]:not([aria-disabled])");
+    page.wait_until(&format!("!{OFFERED}.includes('drop none')"));
+}

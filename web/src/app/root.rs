@@ -339,6 +339,7 @@ impl App {
             }
             acts
         };
+        self.suggested.note_commands(model.player().commands_done());
         self.suggested.take(
             &self.view,
             &taken.state,

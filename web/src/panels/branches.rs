@@ -86,7 +86,17 @@ pub(super) fn differences(stories: &Stories, on: &Callback<Action>) -> Html {
             .then(|| html! { <tr>{ cell(Some(own)) }{ cell(Some(other)) }</tr> })
     });
     let answers: Vec<Html> = answers.take(MAX_ROWS).collect();
-    let pair = |nth: usize| [0, 1].map(|side| episodes[side].get(first[side] + nth));
+    // Each column begins at its own time, so an act of both runs could seem to belong to one.
+    let is_consequence = |episode: &&Episode| !episode.is_asked || episode.request().is_some();
+    let pair = |nth: usize| {
+        [0, 1].map(|side| {
+            episodes[side]
+                .iter()
+                .skip(first[side])
+                .filter(is_consequence)
+                .nth(nth)
+        })
+    };
     let later = (1..MAX_ROWS)
         .map(pair)
         .take_while(|pair| pair.iter().any(Option::is_some));
@@ -97,7 +107,7 @@ pub(super) fn differences(stories: &Stories, on: &Callback<Action>) -> Html {
         <table class="stories">
             <thead><tr>{ for names.iter().map(|name| html! { <th scope="col">{ name }</th> }) }</tr></thead>
             <tbody>
-                { heading("The first different answer or incident") }
+                { heading("The first difference, apart from acts") }
                 <tr data-difference="first">{ for pair(0).map(cell) }</tr>
                 if !answers.is_empty() {
                     { heading("Answers that differ") }

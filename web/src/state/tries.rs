@@ -29,9 +29,18 @@ pub(crate) struct Suggested {
     /// The cluster at that time.
     view: Option<Rc<View>>,
     acts: Vec<Suggestion>,
+    /// How many commands the run had done at the last look.
+    commands: usize,
 }
 
 impl Suggested {
+    /// Asks for a new list after any command, because the view does not show all that a command can change.
+    pub(crate) fn note_commands(&mut self, commands: usize) {
+        if std::mem::replace(&mut self.commands, commands) != commands {
+            self.situation = None;
+        }
+    }
+
     /// The suggestions that apply now. `make` is asked for a new list when the situation has changed.
     pub(crate) fn take(
         &mut self,
@@ -61,6 +70,7 @@ impl Suggested {
                 at: now,
                 view: Some(view.clone()),
                 acts,
+                commands: self.commands,
             };
         }
         self.acts.clone()
