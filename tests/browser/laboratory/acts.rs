@@ -116,9 +116,13 @@ fn small_systems_always_have_suggestions_and_all_are_in_sight() {
 
 #[test]
 fn heal_all_ends_the_dropping_of_messages_and_its_suggestion() {
-    let (page, _) = Page::led();
-    page.advance(500);
-    page.run("drop all RequestVote");
+    let page = Page::at("laboratory.html?paused&seed=1");
+    for line in
+        "wait 1s; client A; wait 300ms; drop all AppendEntries; client A create /a; wait 60ms"
+            .split("; ")
+    {
+        page.run(line);
+    }
     page.see("[data-try='drop none']");
     page.click("[data-act=heal]:not([aria-disabled])");
     page.wait_until(&format!("!{OFFERED}.includes('drop none')"));

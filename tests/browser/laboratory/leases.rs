@@ -101,6 +101,9 @@ fn the_menu_of_a_client_offers_the_data_of_its_run() {
         let page = Page::at(&format!("laboratory.html?paused&protocol={protocol}"));
         page.run(&format!("client A {write} /jobs 1"));
         page.run("until client A idle");
+        page.see(".ring [data-client=A]");
+        page.next_frame();
+        page.wait_for_transitions();
         page.click(".ring [data-client=A]");
         page.wait_until(&format!(
             "$(`[data-command='client A {read} /jobs']`) !== null"
