@@ -22,6 +22,8 @@ export class Director {
   #watching;
   /** @type {Progress | undefined} */
   #progress;
+  /** @type {Promise<void> | undefined} */
+  #skipping;
   #isPrinting = false;
   #figure;
   #goTo;
@@ -60,8 +62,15 @@ export class Director {
     return ended;
   }
 
-  // Goes to the last step, by way of those that have no picture yet.
-  async skip() {
+  // Goes to the last step, by way of those that have no picture yet. Two such walks at once would keep each other's pictures.
+  skip() {
+    const walk = (this.#skipping ??= this.#walk());
+    return walk.finally(() => {
+      if (this.#skipping === walk) this.#skipping = undefined;
+    });
+  }
+
+  async #walk() {
     const watching = this.#watching;
     const count = this.#progress?.steps ?? 0;
     for (let step = 0; step < count && watching === this.#watching; step++) {
@@ -75,7 +84,7 @@ export class Director {
 
   stop() {
     this.#watching?.abort();
-    this.#watching = this.#progress = undefined;
+    this.#watching = this.#progress = this.#skipping = undefined;
     this.#stills = [];
     this.print(this.#isPrinting);
   }

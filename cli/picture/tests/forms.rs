@@ -121,7 +121,7 @@ fn slots_say_why_a_vote_was_refused() {
     let script = "servers 3\ntimeout S1\nuntil leader committed 1 and caught up\ncut S1 S3\nclient A open S1\nuntil S2 log 2\ncrash S1\ntimeout S3\n";
     assert_says(
         &words("slots", script, "until S2 term 2"),
-        &["refuses S3, whose log"],
+        &["refused S3, whose log"],
     );
 }
 

@@ -97,6 +97,23 @@ fn with_reduced_motion_the_steps_are_still_pictures() {
 }
 
 #[test]
+fn skipping_again_and_again_keeps_each_step_its_own_picture() {
+    let page = Course::with(QUESTION);
+    page.devtools(
+        "Emulation.setEmulatedMedia",
+        &json!({ "features": [{ "name": "prefers-reduced-motion", "value": "reduce" }] }),
+    );
+    page.eval("setInterval(() => $('quorum-question >>> .skip')?.click(), 5)");
+    page.eval("$('quorum-question >>> li button').click()");
+    page.see("quorum-question >>> .right");
+    page.see(".stills");
+    assert_eq!(
+        page.eval("$$('.stills > li > p').map(caption => caption.textContent)"),
+        page.eval("$$('.cues button').map((step, at) => `${at + 1}. ${step.title}`)")
+    );
+}
+
+#[test]
 fn a_task_says_when_its_goal_is_out_of_reach_and_starts_again() {
     let page = Course::with(
         r#"<pre><code class="language-quorumscope">show ring

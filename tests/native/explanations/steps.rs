@@ -106,6 +106,24 @@ fn the_article_at_the_head_of_a_reason_is_not_the_client_a() {
 }
 
 #[test]
+fn every_automatic_step_has_a_label() {
+    for (question, answer) in [
+        (
+            "partition S1 | S2 S3; until S2 leader or S3 leader",
+            "leader",
+        ),
+        (
+            "client A create /a ephemeral; until znode /a; client A kill; until not znode /a",
+            "not znode /a",
+        ),
+        ("wait 1ms", "leader"),
+    ] {
+        let cues = cues(LED, question, answer);
+        assert!(cues.iter().all(|cue| cue.label().is_some()), "{cues:#?}");
+    }
+}
+
+#[test]
 fn a_written_step_has_the_label_in_its_brackets_or_none() {
     let question = r#"say "[S2 waits] S2 waits, as S3 does."; crash S3; say "S3 crashes [at last] now."; wait 10ms"#;
     let cues = cues(LED, question, "S3 crashed");

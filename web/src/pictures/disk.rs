@@ -9,7 +9,8 @@ use quorumscope_core::view::{
 };
 use yew::prelude::*;
 
-use super::ring::term_class;
+use super::clients::strike;
+use super::ring::{CROWN, term_class};
 use super::{Canvas, LINE_HEIGHT, MARGIN, MIN_SCALE, NARROW, paragraph, scales};
 use crate::fixed::Fixed;
 use crate::input::intent::{Intent, Target};
@@ -24,11 +25,21 @@ const PADDING: f64 = 7.0;
 const CHIP: f64 = 21.0;
 const MAX_WIDTH: f64 = 860.0;
 
+/// The last command that a running server has applied.
+#[derive(PartialEq)]
+pub(crate) struct Applied {
+    server: ServerId,
+    entry: EntryView,
+    leads: bool,
+    /// Whether the server was down when the reader met the run, with this entry on its disk.
+    is_replayed: bool,
+}
+
 /// Properties of [`Disks`].
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
     pub(crate) view: Fixed<StorageView>,
-    pub(crate) applied: Rc<[(ServerId, EntryView)]>,
+    pub(crate) applied: Rc<[Applied]>,
     pub(crate) lit: Rc<About>,
     pub(crate) on: Callback<Intent>,
 }
@@ -133,6 +144,10 @@ fn machine(props: &Props, server: &MachineView, row: &Row) -> Html {
     let absent = classes!((!server.up).then_some("co-absent"));
     let loss = loss(server, row.width - memory);
     let at_risk = server.unsaved.is_some().then_some("pi-risk");
+    let last = props.applied.iter().find(|last| last.server == server.id);
+    let replayed = last
+        .filter(|last| last.is_replayed && server.unsaved.is_none())
+        .map(|last| &last.entry);
     // Both compartments share one keyed list, so that a record glides when it is saved.
     let records = [(&server.disk, true), (&server.memory, false)]
         .into_iter()
@@ -148,6 +163,9 @@ fn machine(props: &Props, server: &MachineView, row: &Row) -> Html {
                     { label("pi-empty", memory + width / 2.0, height / 2.0, "empty") }
                 }
             </g>
+            if last.is_some_and(|last| last.leads && last.is_replayed) {
+                <path d={CROWN} transform={format!("{}scale(0.5)", translate(MARGIN + side / 2.0, (height - side) / 2.0 + 16.0))} />
+            }
             { channel(server, memory + width, disk, height / 2.0) }
             <g class="pi-disk" role="group" aria-label={format!("Disk of {}", server.id)}>
                 { rect("pi-box", [disk, 0.0, width, height], 2.0) }
@@ -158,14 +176,35 @@ fn machine(props: &Props, server: &MachineView, row: &Row) -> Html {
                 }
             </g>
             <g>{ for records }</g>
-            { for applied(props, server, row) }
-            <g class={classes!("pi-loss", at_risk)}>{ paragraph("pi-small", memory, height + 3.0, &loss) }</g>
+            { for last.and_then(|last| applied(last, server, row)) }
+            if let Some(entry) = replayed {
+                { replay(entry, row) }
+            } else {
+                <g class={classes!("pi-loss", at_risk)}>{ paragraph("pi-small", memory, height + 3.0, &loss) }</g>
+            }
         </>
     }
 }
 
+/// An arrow below the row, from the disk back into the memory.
+fn replay(entry: &EntryView, row: &Row) -> Html {
+    let Size { width, height } = row.compartment;
+    let [to, from] = row.edges.map(|left| left + width * 0.55);
+    let words = if row.width < NARROW {
+        format!("replays entry {}", entry.index)
+    } else {
+        format!("replays entry {}, now known to be committed", entry.index)
+    };
+    html! {
+        <g class="pi-replay">
+            <path d={format!("M{} {}v14q0 6-6 6H{}q-6 0-6-6v-12m-5 6l5-6l5 6", num(from), num(height), num(to + 6.0))} />
+            { label("pi-small", from.midpoint(to), height + 10.0, &words) }
+        </g>
+    }
+}
+
 /// The last command that each running server has applied, if it is near the end of the logs.
-pub(crate) fn last_applied(world: &World, cluster: &View) -> Rc<[(ServerId, EntryView)]> {
+pub(crate) fn last_applied(world: &World, cluster: &View, start: Option<&World>) -> Rc<[Applied]> {
     const NEAR: u64 = 6;
     let last = cluster
         .servers
@@ -178,24 +217,34 @@ pub(crate) fn last_applied(world: &World, cluster: &View) -> Rc<[(ServerId, Entr
         details: false,
     };
     let servers = View::of(world, &scope).servers.into_iter();
+    let before = start
+        .map(|start| View::of(start, &scope).servers)
+        .unwrap_or_default();
     let running = servers.filter(|server| server.up && server.system.is_none());
     running
         .filter_map(|server| {
-            Some((
-                server.id,
-                server
-                    .log
-                    .into_iter()
-                    .rfind(|entry| entry.applied && entry.kind == "command")?,
-            ))
+            let entry = server
+                .log
+                .into_iter()
+                .rfind(|entry| entry.applied && entry.kind == "command")?;
+            let crashed = before.iter().filter(|old| old.id == server.id && !old.up);
+            let is_replayed = crashed
+                .flat_map(|old| &old.log)
+                .any(|old| (old.index, old.term) == (entry.index, entry.term));
+            Some(Applied {
+                server: server.id,
+                entry,
+                leads: server.role == "leader",
+                is_replayed,
+            })
         })
         .collect()
 }
 
 /// That command in the server's memory, in the colour that it has on the disk, if the line of the records is free.
-fn applied(props: &Props, server: &MachineView, row: &Row) -> Option<Html> {
+fn applied(last: &Applied, server: &MachineView, row: &Row) -> Option<Html> {
     const WORD: f64 = 74.0;
-    let (_, entry) = props.applied.iter().find(|(id, _)| *id == server.id)?;
+    let entry = &last.entry;
     let width = lettering::width(&entry.label, 11.5) + 10.0;
     let is_free = server.memory.records.is_empty()
         && value_lines(&server.memory, row).len() <= row.value_lines;
@@ -204,6 +253,10 @@ fn applied(props: &Props, server: &MachineView, row: &Row) -> Option<Html> {
             { label("pi-count", 0.0, CHIP / 2.0, "has applied") }
             { rect("pi-chip", [WORD, 0.0, width, CHIP], CHIP / 2.0) }
             { label("pi-label", WORD + width / 2.0, CHIP / 2.0, &entry.label) }
+            if last.is_replayed && WORD + width + 100.0 <= row.inner() {
+                { label("pi-count", WORD + width + 14.0, CHIP / 2.0, "empty before") }
+                { strike(WORD + width + 13.0, CHIP / 2.0, lettering::width("empty", 12.0)) }
+            }
         </g>
     })
 }

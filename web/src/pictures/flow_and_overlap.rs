@@ -132,7 +132,8 @@ fn edge(pen: &mut Pen<'_>, edge: &Edge, from: Point, to: Point) {
     };
     pen.path(kind, colour, curve.clone());
     if let Some(distance) = edge.distance.filter(|_| to.x - from.x > 36.0) {
-        let at = along(from, to, 0.5) - Point::new(0.0, 10.0);
+        // A steep edge would cross a label at its middle, so the label stands outside the bend at its right end.
+        let at = to + Point::new(-22.0, if to.y - from.y > 8.0 { 10.0 } else { -10.0 });
         pen.text(
             "fo-middle fo-small fo-over",
             "",
@@ -194,7 +195,12 @@ fn other_cuts(pen: &mut Pen<'_>, flow: &Flow, areas: &[[f64; 4]], x: f64) {
 }
 
 pub(super) fn flow(pen: &mut Pen<'_>, flow: &Flow) -> &'static str {
-    let (left, wide) = pen.centred(860.0);
+    // A last stage that nothing has reached yet takes no room.
+    let last = flow.cards.iter().map(|card| card.stage).max();
+    let names = last
+        .and_then(|last| flow.stages.get(..=last.max(1)))
+        .unwrap_or(&flow.stages[..]);
+    let (left, wide) = pen.centred(if names.len() == 2 { 500.0 } else { 860.0 });
     let mut x = left + HEAD + 6.0;
     for (end, (words, _)) in &flow.aside {
         let words = if pen.state(*end).is_empty() {
@@ -220,12 +226,12 @@ pub(super) fn flow(pen: &mut Pen<'_>, flow: &Flow) -> &'static str {
         });
     }
     let count = |stage| flow.cards.iter().filter(|card| card.stage == stage).count() as f64;
-    let (stages, top) = (flow.stages.len() as f64, 62.0);
+    let (stages, top) = (names.len() as f64, 62.0);
     let most = (0..flow.stages.len()).map(count).fold(1.0, f64::max);
     pen.size.height = pen.size.height.max(top + most * (LOWEST + 4.0));
     let gap = clamp(wide / 7.0 - 38.0, 14.0, 64.0);
     let (column, high) = ((wide + gap) / stages, pen.size.height - top - 4.0);
-    for (stage, name) in flow.stages.iter().enumerate() {
+    for (stage, name) in names.iter().enumerate() {
         pen.text(
             "fo-middle fo-small",
             "",

@@ -5,6 +5,7 @@ use std::rc::Rc;
 
 use quorumscope_core::experiments::load_of;
 use quorumscope_core::scene::Table;
+use quorumscope_core::sim::World;
 use quorumscope_core::view::{About, Sentence, View, board_of, revisions_of, storage_of};
 use yew::prelude::*;
 
@@ -12,7 +13,7 @@ use super::board::Board;
 use super::clients::{Coordination, Scene};
 use super::disk::{Disks, last_applied};
 use super::form::{FormPicture, Source};
-use super::history::{History, HistoryScene};
+use super::history::{History, HistoryScene, former_copies};
 use super::load::Load;
 use super::revisions::{Revisions, RevisionsScene};
 use crate::fixed::Fixed;
@@ -100,6 +101,14 @@ impl Pictures {
     }
 }
 
+/// The run where the reader of a figure has met it.
+fn start<'a>(input: &Input, source: &'a mut Source) -> Option<&'a World> {
+    if input.is_laboratory {
+        return None;
+    }
+    Some(source.past(input.model)?.0)
+}
+
 fn form(input: &Input, source: &mut Source) -> Option<Picture> {
     let picture = source.take(input.parts.form?, input.model, input.view);
     let draw = move |lit, on| html! { <FormPicture picture={picture.clone()} {lit} {on} /> };
@@ -132,11 +141,18 @@ fn load(input: &Input, _: &mut Source) -> Option<Picture> {
     })
 }
 
-fn history(input: &Input, _: &mut Source) -> Option<Picture> {
+fn history(input: &Input, source: &mut Source) -> Option<Picture> {
     input.parts.history.then(|| {
-        let view = input.model.player().history_view(input.view);
+        let view = input.model.player().history_view_with_refusal(input.view);
         let (state, cluster) = (view.state.clone(), input.view.clone());
-        let scene = Fixed::new(HistoryScene { cluster, view });
+        let former = start(input, source)
+            .map(|start| former_copies(&view, start))
+            .unwrap_or_default();
+        let scene = Fixed::new(HistoryScene {
+            cluster,
+            view,
+            former,
+        });
         let copies = !input.is_laboratory && !input.parts.ring;
         let draw = move |lit, on| html! { <History scene={scene.clone()} {copies} {lit} {on} /> };
         Picture::new(Room::Rows, draw).described("History", state)
@@ -155,12 +171,12 @@ fn revisions(input: &Input, _: &mut Source) -> Option<Picture> {
     })
 }
 
-fn disk(input: &Input, _: &mut Source) -> Option<Picture> {
+fn disk(input: &Input, source: &mut Source) -> Option<Picture> {
     input.parts.disk.then(|| {
         let view = Fixed::new(storage_of(input.model.player().world()));
         let state = view.state.clone();
-        let applied = last_applied(input.model.player().world(), input.view);
-let draw = move |lit, on| html! { <Disks view={view.clone()} applied={applied.clone()} {lit} {on} /> };
+        let applied = last_applied(input.model.player().world(), input.view, start(input, source));
+        let draw = move |lit, on| html! { <Disks view={view.clone()} applied={applied.clone()} {lit} {on} /> };
         Picture::new(Room::Rows, draw).described("Disks", state)
     })
 }

@@ -52,7 +52,7 @@ pub(crate) fn elide(word: &str, room: f64, size: f64) -> String {
         return word.to_owned();
     }
     // One ellipsis is enough: an abbreviated name keeps its number.
-    if let Some((front, number)) = word.split_once("-…") {
+    if let Some((front, number)) = word.split_once("-…").or_else(|| word.split_once("_…")) {
         let ends = front.char_indices().rev();
         let mut shorter =
             ends.map(|(end, _)| format!("{}…{number}", front[..end].trim_end_matches('-')));

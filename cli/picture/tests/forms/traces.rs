@@ -251,3 +251,115 @@ fn a_znode_that_another_client_has_created_again_names_the_deleted_one() {
     let picture = after("clients", &script, "until client A holds /l", lines);
     assert_says(&picture, &["A's znode|deleted"]);
 }
+
+#[test]
+fn a_server_replays_only_what_it_had_on_its_disk() {
+    let disks = |script: &str| {
+        after(
+            "disk",
+            &format!("{RAFT}; {script}"),
+            "until S3 crashed and znode /a",
+            "restart S3; until znode /a on S3; wait 20ms",
+        )
+    };
+    assert_eq!(
+        disks("client A create /a; until znode /a on S3; wait 20ms; crash S3")
+            .matches("replays entry")
+            .count(),
+        1
+    );
+    assert_lacks(&disks("crash S3; client A create /a"), "replays");
+}
+
+#[test]
+fn an_installed_snapshot_shows_what_its_server_lacked() {
+    let script = format!(
+        "set snapshot-keep 0; {RAFT}; crash S3; client A create /a; until client A idle; snapshot S1"
+    );
+    let picture = after(
+        "slots",
+        &script,
+        "until S1 snapshot 4",
+        "restart S3; until S3 snapshot 4 and S3 applied 4",
+    );
+    assert_says(&picture, &["had it|had it|had it|lacked it"]);
+}
+
+#[test]
+fn a_refused_connection_and_a_replaced_copy_stay_in_the_history() {
+    let script = format!(
+        "set election-timeout 600ms..900ms; {RAFT}; client A create /a one; until znode /a on S3; link S1 -> S3 latency 250ms; client A set /a two"
+    );
+    let history = |lines| {
+        after(
+            "history",
+            &script,
+            "until znode /a = two and client A idle",
+            lines,
+        )
+    };
+    assert_says(
+        &history("client A connect S3; wait 100ms"),
+        &["connect to S3", "S3 was behind"],
+    );
+    let later = history("wait 600ms; client A connect S3; wait 100ms");
+    assert_lacks(&later, "refused");
+    assert_says(&later, &["\"two\"|\"one\""]);
+}
+
+#[test]
+fn votes_stay_on_the_ring_until_the_leader_is_at_work() {
+    let ring = |lines| drawn("ring", "servers 3; seed 23", "1ms", lines);
+    assert_eq!(ring("until leader").matches(">voted for S2<").count(), 2);
+    assert_lacks(&ring("until leader committed 1"), "voted for");
+}
+
+#[test]
+fn a_woken_holder_is_told_in_the_order_of_time() {
+    let script = format!(
+        "{RAFT}; client A create /a one; client A recipe lock /locks/a; until client A holds /locks/a; pause A; client A set /a two"
+    );
+    let picture = after(
+        "clients",
+        &script,
+        "until S1 committed 8",
+        "resume A; until client A expired",
+    );
+    let rows =
+        ["believed", "paused", "|got", "knows"].map(|row| picture.find(row).expect(&picture));
+    assert!(rows.is_sorted(), "{picture}");
+    assert_says(
+        &picture,
+        &["1. set: no connection", "2. session expired", "|/locks/a|"],
+    );
+    assert_lacks(&picture, "inbox");
+}
+
+#[test]
+fn a_session_never_shows_more_time_than_its_timeout() {
+    let picture = after(
+        "clients",
+        RAFT,
+        "until client B connected",
+        "client A exists /a; until client A idle",
+    );
+    assert_says(&picture, &["a full 1.0 s left"]);
+    assert_lacks(&picture, "1.1 s");
+}
+
+#[test]
+fn one_event_for_several_writes_shows_the_values_between() {
+    let script = format!(
+        "{RAFT}; client A create /a one; until znode /a on S2; client B get /a watch; until client B idle; isolate B; client A set /a two; client A set /a three"
+    );
+    let picture = after(
+        "clients",
+        &script,
+        "until znode /a = three and client B disconnected",
+        "heal all; until client B notified",
+    );
+    assert_says(
+        &picture,
+        &["\"three\"|\"two\"|replaced", "1. set ×2", "2. event"],
+    );
+}

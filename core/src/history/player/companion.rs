@@ -137,7 +137,10 @@ impl Direction {
             }),
         ) {
             let news = words![format!("Every run gets `{command}`.")];
-            *first = Cue::new(first.at, vec![news], first.about.clone());
+            *first = Cue {
+                label: Some("In each run".into()),
+                ..Cue::new(first.at, vec![news], first.about.clone())
+            };
         }
         self.cues.append(&mut ends);
     }

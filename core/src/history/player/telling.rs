@@ -2,10 +2,11 @@
 
 use super::Player;
 use crate::check::Monitor;
-use crate::explain::Weight;
-use crate::ids::EventId;
+use crate::explain::{Explain, Weight};
+use crate::ids::{Endpoint, EventId};
 use crate::script::{Command, Header};
-use crate::sim::{Record, World};
+use crate::server::{CloseReason, ServerFact};
+use crate::sim::{Fact, Record, World};
 use crate::time::Time;
 use crate::view::{
     Folded, HistoryView, InvariantView, LineView, RowView, Scope, VerdictView, View, ViolationView,
@@ -74,6 +75,31 @@ impl Player {
     pub fn history_view(&self, view: &View) -> HistoryView {
         let history = self.branch().frontier.monitor.history();
         HistoryView::of(self.world(), history, &view.clients)
+    }
+
+    /// [`Self::history_view`] with one more bar, if a server has lately refused a client that had seen newer data.
+    pub fn history_view_with_refusal(&self, view: &View) -> HistoryView {
+        /// How many of the latest records are searched.
+        const RECENT: usize = 2_000;
+        let mut history = self.history_view(view);
+        for record in self
+            .branch()
+            .journal
+            .until(self.world().event())
+            .take(RECENT)
+        {
+            if let Fact::Server(ServerFact::ClosedConnection {
+                reason: CloseReason::ClientIsAhead,
+                ..
+            }) = record.fact
+                && let Some(Endpoint::Server(server)) = record.who
+                && let Some(Endpoint::Client(client)) = record.fact.gist().peer
+            {
+                history.add_refusal(client, server, record.time);
+                break;
+            }
+        }
+        history
     }
 
     /// The invariants, and which of them are violated.

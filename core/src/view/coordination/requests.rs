@@ -2,13 +2,13 @@
 
 use super::beliefs::is_step;
 use super::{CallEnd, CallView, MAX_CALLS, quoted};
-use crate::client::recipes::Progress;
+use crate::client::recipes::{Kind, Progress};
 use crate::client::{Client, Operation};
 use crate::sim::World;
 use crate::time::Time;
 use crate::zookeeper::{ErrorCode, Request, Response, path};
 
-/// The client's latest requests. Of a recipe's steps, only a lost race for a child of its znode is worth an arrow.
+/// The client's latest requests. Of a recipe's steps, only those on a child of its znode are worth an arrow: a lost race, a job or a proposal.
 pub(super) fn calls(client: &Client) -> Vec<CallView> {
     let older = client.operations().count().saturating_sub(MAX_CALLS);
     let mut calls = Vec::new();
@@ -20,13 +20,13 @@ pub(super) fn calls(client: &Client) -> Vec<CallView> {
         calls.extend(parts.iter().filter_map(|part| call(operation, part)));
     }
     calls.retain(|call| {
-        let mut recipes = client.recipes();
-        let is_race = matches!(call.end, Some((_, CallEnd::Refused)))
-            && recipes.any(|recipe| {
-                recipe.progress() == Progress::Running
-                    && path::parent(&call.path) == Some(&recipe.call().path)
-            });
-        is_race || !is_step(client, &call.path)
+        let is_refused = matches!(call.end, Some((_, CallEnd::Refused)));
+        let is_notable = client.recipes().any(|recipe| {
+            path::parent(&call.path) == Some(&recipe.call().path)
+                && (is_refused && recipe.progress() == Progress::Running
+                    || matches!(recipe.call().kind, Kind::Produce | Kind::Consensus))
+        });
+        is_notable || !is_step(client, &call.path)
     });
     calls
 }

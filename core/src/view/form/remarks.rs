@@ -62,18 +62,18 @@ fn phrase(world: &World, server: ServerId, fact: &Fact) -> Option<Phrase> {
             ..
         } => {
             let lack = if length(to) < length(server) {
-                "log is behind"
+                "log was behind"
             } else {
-                "last term is older"
+                "last term was older"
             };
-            (format!("refuses {to}, whose {lack}"), Tone::Warning)
+            (format!("refused {to}, whose {lack}"), Tone::Warning)
         }
         RaftFact::AppendRejected { from, .. } => (
             format!("rejects {from}: lacks the entry before"),
             Tone::Warning,
         ),
         RaftFact::Truncated { from, leader, .. } => (
-            format!("replaces entry {from} by that of {leader}"),
+            format!("replaces entry {from} with that of {leader}"),
             Tone::Warning,
         ),
         RaftFact::Snapshot(SnapshotFact::Installed { from, .. }) => {

@@ -87,6 +87,8 @@ pub enum Judgement {
     Stale,
     /// The answer breaks a promise of the service.
     Violation,
+    /// It is an attempt to connect, which a server has refused because the client has seen newer data.
+    Refused,
 }
 
 /// One server's copy of a key.
@@ -128,6 +130,38 @@ pub(super) type Observe = fn(&World) -> (Vec<Observed>, bool);
 pub(super) type Copies = fn(&World, Option<&str>) -> Vec<CopyView>;
 
 impl HistoryView {
+    /// Adds a bar for a connection that `server` has refused, unless that was before the first operation.
+    pub(crate) fn add_refusal(&mut self, client: ClientId, server: ServerId, time: Time) {
+        let place = self.operations.partition_point(|bar| bar.invoked <= time);
+        if place == 0 {
+            return;
+        }
+        let missed = self
+            .operations
+            .iter_mut()
+            .filter_map(|bar| bar.misses.as_mut());
+        for position in missed.chain(&mut self.subject) {
+            *position += usize::from(*position >= place);
+        }
+        let bar = BarView {
+            client,
+            number: 0,
+            server: Some(server),
+            text: format!("connect to {server}"),
+            argument: None,
+            result: Some("refused".to_owned()),
+            invoked: time,
+            ended: Some(time),
+            judgement: Judgement::Refused,
+            point: None,
+            misses: None,
+            why: format!(
+                "{server} refused the connection, because {client} had seen a change that {server} lacked."
+            ),
+        };
+        self.operations.insert(place, bar);
+    }
+
     /// The history up to the instant of `world`. `history` may know what happens later.
     pub(crate) fn of(world: &World, history: &History, clients: &[ClientView]) -> Self {
         let own = Pictures::of(world).history;

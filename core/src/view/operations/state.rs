@@ -25,7 +25,7 @@ pub(super) fn why(all: &[Observed], it: &Observed) -> String {
     let missed = missed.map(|it| it + " it began").unwrap_or_default();
     match (bar.judgement, it.access) {
         (Judgement::Pending, _) => format!("{own} has no answer yet."),
-        (Judgement::Answered, _) => format!("{own} returned {result}."),
+        (Judgement::Answered | Judgement::Refused, _) => format!("{own} returned {result}."),
         (Judgement::Unknown, _) if it.revision.is_some() => {
             format!(
                 "{own} returned {result} from a server without a leader. That may never have been committed."

@@ -5,13 +5,13 @@ use quorumscope_core::view::{CallEnd, CardView, SessionStatus, StatementView, Ti
 use yew::prelude::*;
 
 use super::layout::{Card, LINE_HEIGHT, PADDING};
-use super::service::strike;
+use super::service::{short, strike};
 use super::trail::Trail;
 use super::{Props, button};
 use crate::input::intent::Target;
 use crate::pictures::ring::{client_class, term_class};
 use crate::svg::lettering;
-use crate::svg::lettering::{abbreviate, wrap};
+use crate::svg::lettering::wrap;
 use crate::svg::number::num;
 use crate::svg::pen::{label, path, rect, title, translate};
 
@@ -87,9 +87,11 @@ pub(super) struct Row {
     lines: Vec<(f64, String)>,
 }
 
-/// What the client has been through: a wait, a wrong belief, a request without an answer.
+/// What the client has been through, in its order: a wrong belief, a wait, a failed request, the truth.
 fn past(client: &CardView, trail: &Trail) -> Vec<(&'static str, Style, String)> {
-    let mut all = Vec::new();
+    let error = trail.errors.iter().find(|(id, _)| *id == client.id);
+    let mut all =
+        Vec::from_iter(error.map(|(_, belief)| ("believed", Style::Struck, belief.clone())));
     let waits = trail.waits.iter().filter(|wait| wait.client == client.id);
     all.extend(waits.map(|wait| {
         let millis = wait.length.as_millis();
@@ -99,11 +101,8 @@ fn past(client: &CardView, trail: &Trail) -> Vec<(&'static str, Style, String)> 
             format!("{} {}", crate::pictures::length(millis), wait.words),
         )
     }));
-    let errors = trail.errors.iter().filter(|(id, _)| *id == client.id);
-    for (_, belief) in errors {
-        all.push(("believed", Style::Struck, belief.clone()));
-        all.push(("knows", Style::Event, "its session has expired".to_owned()));
-    }
+    let demand = trail.demands.iter().rfind(|(id, _)| *id == client.id);
+    all.extend(demand.map(|(_, words)| ("expected", Style::Plain, words.clone())));
     if let Some(call) = client.calls.last()
         && let Some((_, CallEnd::Unanswered(error))) = call.end
     {
@@ -113,6 +112,7 @@ fn past(client: &CardView, trail: &Trail) -> Vec<(&'static str, Style, String)> 
             format!("{error} for its {}", call.verb),
         ));
     }
+    all.extend(error.map(|_| ("knows", Style::Event, "its session has expired".to_owned())));
     all
 }
 
@@ -156,12 +156,10 @@ fn statements(
             ("believes", Style::Plain, belief.text.clone())
         }
     }));
-    all.extend(
-        client
-            .waits_for
-            .clone()
-            .map(|it| ("waits for", Style::Plain, it)),
-    );
+    all.extend(client.waits_for.iter().map(|goal| {
+        let words: Vec<_> = goal.split(' ').map(short).collect();
+        ("waits for", Style::Plain, words.join(" "))
+    }));
     all.extend(
         client
             .failure
@@ -176,7 +174,8 @@ fn statements(
             format!("{hidden_lines} more, not drawn"),
         ));
     }
-    if client.inbox.is_empty() && client.failure.is_none() && client.phase.is_none() {
+    // An empty inbox is news only if an event could have come.
+    if client.inbox.is_empty() && client.failure.is_none() && !client.watches.is_empty() {
         all.push(("inbox", Style::Quiet, "empty".to_owned()));
     } else if client.omitted_events > 0 {
         all.push((
@@ -194,9 +193,12 @@ fn statements(
             } else {
                 Style::Event
             },
-            format!("{} {}", abbreviate(&it.path), it.change),
+            format!("{} {}", short(&it.path), it.change),
         )
     }));
+    if all.is_empty() && client.state == "connected" {
+        all.push(("waits for", Style::Quiet, "nothing".to_owned()));
+    }
     all
 }
 
@@ -214,6 +216,15 @@ pub(super) fn rows(
         (PADDING + HEADINGS, 13.0)
     };
     for (topic, style, text) in statements(client, trail, hidden_lines) {
+        // A narrow card leaves an old event to its arrow.
+        if width < NARROW
+            && style == Style::Handled
+            && client.omitted_events == 0
+            && client.inbox.len() == 1
+            && trail.has_event(client.id)
+        {
+            continue;
+        }
         let mut heading = if topic == previous { "" } else { topic };
         previous = topic;
         // A narrow card has no room for a heading and a timer in one line.
@@ -315,16 +326,19 @@ fn row(row: &Row, width: f64) -> Html {
     }
 }
 
-/// A bar below the words of a wait, which fills the card after a second.
+/// A bar below the words of a wait, on a scale from 0 to the next whole second.
 fn ruler(millis: u64, [left, _, width, height]: [f64; 4]) -> Html {
-    let (left, length) = (
-        left + 5.0,
-        (width - 10.0) * millis.min(1_000) as f64 / 1_000.0,
-    );
+    let seconds = millis.div_ceil(1_000).max(1);
+    let end = format!("{seconds} s");
+    let (start, whole) = (left + 17.0, width - 27.0 - lettering::width(&end, 12.0));
+    let length = whole * f64::from((millis / seconds) as u32) / 1_000.0;
     html! {
         <>
-            { rect("co-waited", [left, height + 2.0, length, 6.0], 0.0) }
-            { path("co-ends", format!("M{} {}v12m{} 0v-12", num(left), num(height - 1.0), num(length))) }
+            { label("co-heading", left + 5.0, height + 6.0, "0") }
+            { rect("co-track", [start, height + 3.0, whole, 6.0], 0.0) }
+            { rect("co-waited", [start, height + 3.0, length, 6.0], 0.0) }
+            { path("co-ends", format!("M{} {}v12m{} 0v-12", num(start), num(height), num(whole))) }
+            { label("co-heading", start + whole + 5.0, height + 6.0, &end) }
         </>
     }
 }
@@ -365,10 +379,12 @@ fn session(status: SessionStatus, width: f64) -> Html {
     let (long, short, share) = match status {
         SessionStatus::Running(timer) => {
             let (left, total) = (timer.remaining.as_millis(), timer.total.as_millis().max(1));
-            let tenths = left.div_ceil(100);
+            // The leader rounds a deadline up to its next tick, so more than the timeout may be left.
+            let tenths = left.div_ceil(100).min(total / 100);
+            let full = if left > total { "a full " } else { "" };
             let time = format!("{}.{} s", tenths / 10, tenths % 10);
             (
-                format!("session: {time} left"),
+                format!("session: {full}{time} left"),
                 format!("session {time}"),
                 (left as f64 / total as f64).min(1.0),
             )

@@ -126,8 +126,9 @@ pub(super) fn lines(scene: &Scene, layout: &Layout) -> Html {
         let edge = layout.service.x + layout.service.width;
         let (path, from) = match line.kind {
             Kind::Arrow(arrow) if arrow.way == Way::Stopped => {
-                ("the cluster", (edge + (to.0 - edge) * 0.15, to.1))
+                ("the cluster", (edge + (to.0 - edge) * 0.05, to.1))
             }
+            Kind::Arrow(arrow) if arrow.way == Way::Cached => ("its cache", (edge, to.1)),
             Kind::Arrow(Arrow { node: None, .. }) => ("the cluster", (edge, to.1)),
             _ => (path, (frame.x + frame.width, y)),
         };
@@ -141,6 +142,7 @@ fn look(arrow: &Arrow) -> (&'static str, String, String) {
     let class = match arrow.way {
         Way::Write => "co-arrow co-write",
         Way::Read => "co-arrow",
+        Way::Cached => "co-arrow co-cached",
         Way::Unsent => "co-unsent",
         Way::Refused | Way::Stopped => "co-arrow co-failed",
         Way::Missing => "co-failed",
@@ -151,7 +153,12 @@ fn look(arrow: &Arrow) -> (&'static str, String, String) {
     (
         class,
         long.trim_start().to_owned(),
-        arrow.ordinal.trim_end_matches('.').to_owned(),
+        match (arrow.ordinal, arrow.way) {
+            ("", Way::Event) if arrow.node.is_some() => "event",
+            ("", Way::Cached) => "read",
+            (ordinal, _) => ordinal.trim_end_matches('.'),
+        }
+        .to_owned(),
     )
 }
 
@@ -160,6 +167,7 @@ fn tip(way: Way, node: (f64, f64), card: (f64, f64)) -> Option<(&'static str, (f
     Some(match way {
         Way::Write => ("M2 0l7-3.5v7z", node),
         Way::Read | Way::Event => ("M-2 0l-6-3.5v7z", card),
+        Way::Cached => ("M-2 10l-6-3.5v7z", card),
         Way::Refused => ("M3-5l10 10m0-10l-10 10", node),
         Way::Missing => ("M-9-5l10 10m0-10l-10 10", card),
         Way::Stopped => ("M-5-5l10 10m0-10l-10 10", node),
@@ -207,7 +215,18 @@ fn connector(
     let bend = f64::midpoint(start, end);
     let [x0, y0, x1, x2, x3, x4, y4] = [from.0, from.1, start, bend, end, to.0, to.1].map(num);
     let width = (lettering::width(&text, 11.5) + padding).max(24.0);
-    let middle = to.0 - column / 2.0 - 4.0;
+    let middle = to.0 - column.max(if layout.is_narrow { 0.0 } else { width + 20.0 }) / 2.0 - 4.0;
+    // A read from the cache turns back around its label, and never reaches the service.
+    let is_loop = matches!(kind, Kind::Arrow(arrow) if arrow.way == Way::Cached);
+    let way = if is_loop {
+        format!(
+            "M{x4} {}H{}a10 10 0 0 0 0 20H{x4}",
+            num(to.1 - 10.0),
+            num(middle - width / 2.0 + 6.0)
+        )
+    } else {
+        format!("M{x0} {y0}H{x1}C{x2} {y0} {x2} {y4} {x3} {y4}H{x4}")
+    };
     let name = format!("{} {path}", client.id);
     let (line, trace, tip) = match kind {
         Kind::Arrow(arrow) => (None, Some(name), tip(arrow.way, from, to)),
@@ -226,7 +245,7 @@ fn connector(
     html! {
         <g key={format!("{}{path} {class}", client.id)} class={classes!("co-line", class, client_class(client.id))} role="img" data-line={line} data-trace={trace}>
             { title(&description) }
-            <path class="co-way" d={format!("M{x0} {y0}H{x1}C{x2} {y0} {x2} {y4} {x3} {y4}H{x4}")} />
+            <path class="co-way" d={way} />
             if let Some((d, (x, y))) = tip {
                 <path class="co-tip" {d} transform={translate(x, y)} />
             } else {

@@ -14,6 +14,7 @@ use quorumscope_core::view::{About, CoordinationView, View, WatchStatus, coordin
 use yew::prelude::*;
 
 use self::layout::Layout;
+pub(super) use self::service::strike;
 use self::trail::Trail;
 use super::MIN_SCALE;
 use crate::fixed::Fixed;

@@ -102,7 +102,28 @@ fn branches(nodes: &[NodeView], layout: &Layout) -> String {
     elbows.collect::<Vec<_>>().concat()
 }
 
-pub(super) fn strike(x: f64, y: f64, length: f64) -> Html {
+/// [`abbreviate`], also for the names of an election, whose number follows `n_`.
+pub(super) fn short(path: &str) -> String {
+    let name = path.rsplit('/').next().unwrap_or_default();
+    match name.rsplit_once("_00000000") {
+        Some((front, number)) if number.len() == 2 => format!("{front}_…{number}"),
+        _ => abbreviate(path),
+    }
+}
+
+/// The name of a node, or its whole path if another node has the same name and there is room.
+fn name_of(node: &NodeView, nodes: &[NodeView], room: f64) -> String {
+    let name = node.path.rsplit('/').next();
+    let namesakes = nodes
+        .iter()
+        .filter(|other| other.path.rsplit('/').next() == name);
+    short(
+        name.filter(|_| namesakes.count() == 1 || width(&node.path, 14.5) > room)
+            .unwrap_or(&node.path),
+    )
+}
+
+pub(crate) fn strike(x: f64, y: f64, length: f64) -> Html {
     path(
         "co-strike",
         format!("M{} {}h{}", num(x), num(y), num(length)),
@@ -152,10 +173,9 @@ fn node(
 ) -> Html {
     let (inset, size) = node_text(is_narrow);
     let room = frame.width - 2.0 * inset;
-    let name = node.path.rsplit('/').next().unwrap_or_default();
     // Bold letters are wider than the estimate.
     let name = elide(
-        &abbreviate(name),
+        &name_of(node, &props.scene.view.nodes, room),
         room - node.owner.map_or(0.0, |_| 12.0),
         14.5,
     );
@@ -165,6 +185,9 @@ fn node(
         (Some(grant), _) => Some(grant.to_owned()),
         (_, Some(position)) if room < 7.5 * size => Some(format!("no. {position}")),
         (_, Some(position)) if room < 10.0 * size => Some(format!("no. {position} in queue")),
+        (_, Some(position)) if !changes.tag.is_empty() => {
+            Some(format!("{}, no. {position} in queue", changes.tag))
+        }
         (_, Some(position)) => Some(format!("no. {position} in the queue")),
         _ => node.value.clone(),
     };
@@ -188,8 +211,9 @@ fn node(
         }
     });
     let end = room - node.owner.map_or(0.0, |_| 18.0);
-    let has_tag =
-        !changes.tag.is_empty() && width(&name, 14.5) + width(&changes.tag, 13.0) + 4.0 < end;
+    let has_tag = !changes.tag.is_empty()
+        && node.position.is_none()
+        && width(&name, 14.5) + width(&changes.tag, 13.0) + 4.0 < end;
     let below = middle + 8.0 + changes.struck.len() as f64 * STRUCK_HEIGHT;
     let content = html! {
         <>

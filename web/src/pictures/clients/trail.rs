@@ -9,6 +9,7 @@ use quorumscope_core::view::form::{Entry, Happening, silence_of};
 use quorumscope_core::view::{
     CallEnd, CallView, CardView, CoordinationView, NodeView, Scope, View, coordination_of,
 };
+use quorumscope_core::zookeeper::ErrorCode;
 
 /// The most deleted nodes that stay in the tree.
 const MAX_DELETED: usize = 3;
@@ -23,6 +24,8 @@ const DIGITS: usize = 10;
 pub(super) enum Way {
     Write,
     Read,
+    /// The client's own cache has answered a read.
+    Cached,
     Refused,
     /// The answer to a write that has taken effect has not come.
     Missing,
@@ -74,9 +77,17 @@ pub(super) struct Trail {
     pub(super) waits: Vec<Wait>,
     /// What a client wrongly believed until it learned that its session had expired.
     pub(super) errors: Vec<(ClientId, String)>,
+    /// The version that a refused request has demanded, beside the present one.
+    pub(super) demands: Vec<(ClientId, String)>,
 }
 
 impl Trail {
+    pub(super) fn has_event(&self, client: ClientId) -> bool {
+        self.arrows
+            .iter()
+            .any(|arrow| arrow.client == client && arrow.way == Way::Event)
+    }
+
     /// Compares `view` with the start, and puts the deleted nodes back into it.
     pub(super) fn of(
         view: &mut CoordinationView,
@@ -131,6 +142,9 @@ impl Trail {
                 .waits
                 .extend(absence.or_else(|| slow_call(card, cluster.time, start.now())));
         }
+        for card in &view.clients {
+            trail.add_skipped(view, card, start.now());
+        }
         trail.arrows.shared_sort_by_key(|arrow| arrow.time);
         let timed: Vec<_> = trail
             .arrows
@@ -184,6 +198,7 @@ impl Trail {
                     changes
                         .struck
                         .push((format!("{owner}'s znode"), 2, "deleted"));
+                    self.add(owner, Some(place), Way::Owned, "owned", None);
                 }
                 Some(old) if old.value != node.value && old.hue > 0 && node.grant.is_none() => {
                     changes
@@ -227,6 +242,52 @@ impl Trail {
         }
     }
 
+    /// The writes between a client's last read and its first event, if that one event stands for several.
+    fn add_skipped(&mut self, view: &CoordinationView, card: &CardView, start: Time) {
+        let ([event], Some(read)) = (&card.inbox[..], card.calls.last()) else {
+            return;
+        };
+        let Some(place) = place_of(view, &event.path)
+            .filter(|_| event.time >= start && !read.is_write && read.path == event.path)
+        else {
+            return;
+        };
+        let is_between = |call: &&CallView| {
+            call.path == event.path
+                && call.value.is_some()
+                && read.end.is_some_and(|(time, _)| time <= call.invoked)
+                && matches!(call.end, Some((time, CallEnd::Done)) if time <= event.time)
+        };
+        let node = &view.nodes[place];
+        for writer in &view.clients {
+            let writes: Vec<_> = writer.calls.iter().filter(is_between).collect();
+            if let [skipped @ .., last] = &writes[..]
+                && !skipped.is_empty()
+                && skipped.iter().all(|call| call.verb == last.verb)
+                && last.value == node.value
+            {
+                // A card lists only its latest calls, so the number is known only if an earlier call is among them.
+                let words = if is_between(&&writer.calls[0]) {
+                    last.verb.to_owned()
+                } else {
+                    format!("{} ×{}", last.verb, writes.len())
+                };
+                self.add(
+                    writer.id,
+                    Some(place),
+                    Way::Write,
+                    &words,
+                    Some(last.invoked),
+                );
+                let values = skipped.iter().rev().filter_map(|call| call.value.clone());
+                let struck = values
+                    .zip(0..3)
+                    .map(|(value, turn)| (value, (node.hue + turn) % 5 + 1, "replaced"));
+                self.nodes[place].struck.splice(..0, struck);
+            }
+        }
+    }
+
     /// The answer that has ended a wrong belief. A Chubby client, which has a phase, may give up by itself.
     fn add_expiry(&mut self, card: &CardView, entries: &[Entry]) {
         if card.phase.is_none() && self.errors.iter().any(|(client, _)| *client == card.id) {
@@ -235,7 +296,7 @@ impl Trail {
                 card.id,
                 None,
                 Way::Event,
-                "expired",
+                "session expired",
                 told.map(|entry| entry.time),
             );
         }
@@ -270,12 +331,22 @@ impl Trail {
         match call.end {
             Some((_, CallEnd::Refused)) => {
                 self.add(client, Some(place), Way::Refused, &words, sent);
+                if let Some(version) = call
+                    .version
+                    .filter(|version| node.exists && *version != node.version)
+                {
+                    let words = format!(
+                        "{} at v{version}, but it is at v{}",
+                        node.path, node.version
+                    );
+                    self.demands.push((client, words));
+                }
                 let struck = &mut self.nodes[place].struck;
                 if struck.len() < 2 && call.value != node.value && node.grant.is_none() {
                     struck.extend(call.value.clone().map(|value| (value, 2, "refused")));
                 }
             }
-            Some((time, CallEnd::Unanswered(_))) => {
+            Some((time, CallEnd::Unanswered(error))) => {
                 // The request reaches the node only if the tree shows its effect.
                 if call.is_write
                     && (is_own(node) || call.value.is_some() && call.value == node.value)
@@ -286,6 +357,9 @@ impl Trail {
                     && existing(before, &node.path)
                         .is_some_and(|old| node.exists && old.version == node.version)
                 {
+                    if error == ErrorCode::ConnectionLoss.name() {
+                        words.push_str(": no connection");
+                    }
                     self.add(client, None, Way::Stopped, &words, sent);
                 } else {
                     self.add(client, None, Way::Stopped, "no reply", Some(time));
@@ -297,6 +371,9 @@ impl Trail {
             }
             Some((time, CallEnd::Done)) => {
                 self.add(client, Some(place), Way::Read, &words, Some(time));
+            }
+            Some((time, CallEnd::Cached)) => {
+                self.add(client, None, Way::Cached, "read from cache", Some(time));
             }
             _ => {}
         }
@@ -322,7 +399,7 @@ fn is_shown(view: &CoordinationView, call: &CallView, start: Time) -> bool {
             && matches!(other.end, Some((time, CallEnd::Refused)) if time > start)
     };
     time > start
-        || time == start && matches!(end, CallEnd::Unanswered(_))
+        || time == start && matches!(end, CallEnd::Unanswered(_) | CallEnd::Cached)
         || end == CallEnd::Done
             && call.value.is_some()
             && existing(&view.nodes, &call.path).is_some_and(|node| node.value == call.value)

@@ -1,16 +1,20 @@
 //! The picture `history`: the servers' copies, a lane of bars for each client, and the verdict on one operation.
 
 mod timeline;
+mod values;
 
 use std::rc::Rc;
 
-use quorumscope_core::ids::ClientId;
+use quorumscope_core::ids::{ClientId, ServerId};
 use quorumscope_core::sorting::SharedSort;
 use quorumscope_core::time::Time;
 use quorumscope_core::view::{About, BarView, CopyView, HistoryView, Judgement, View};
 use yew::prelude::*;
 
 use self::timeline::{BOLD, Placed, Timeline};
+pub(super) use self::values::former_copies;
+use self::values::tint;
+use super::clients::strike;
 use super::ring::client_class;
 use super::{Canvas, LINE_HEIGHT, MARGIN, MIN_SCALE, NARROW, paragraph, scales};
 use crate::fixed::Fixed;
@@ -43,6 +47,8 @@ const TIGHTEST: (f64, f64) = (MIN_SCALE, 0.2);
 pub(crate) struct HistoryScene {
     pub(crate) cluster: Rc<View>,
     pub(crate) view: HistoryView,
+    /// The copies that servers have replaced since the reader met the run.
+    pub(crate) former: Vec<(ServerId, String)>,
 }
 
 /// Properties of [`History`].
@@ -126,7 +132,7 @@ impl Layout {
     }
 
     fn new(props: &Props, room: Size, scale: f64, indexes: &[usize], stretch: f64) -> Self {
-        let HistoryScene { cluster, view } = &*props.scene;
+        let HistoryScene { cluster, view, .. } = &*props.scene;
         let width = (room.width / scale).min(MAX_WIDTH);
         let timeline = Timeline::new(&view.operations, indexes, cluster.time, stretch);
         let copies_per_row = (((width - LEFT - MARGIN) / COPY.width) as usize).max(1);
@@ -193,7 +199,7 @@ impl Layout {
         );
         self.canvas.drawn.height = self.canvas.drawn.height.max(top + height);
         let bars = self.timeline.bars.iter();
-        let bars = bars.map(|it| self.bar(view, it, Some(it.index) == chosen, choose));
+        let bars = bars.map(|it| self.bar(&props.scene, it, Some(it.index) == chosen, choose));
         let content = html! {
             <>
                 if self.top > 0.0 {
@@ -215,20 +221,35 @@ impl Layout {
     }
 
     fn copies(&self, props: &Props) -> Html {
-        let HistoryScene { cluster, view } = &*props.scene;
+        let HistoryScene {
+            cluster,
+            view,
+            former,
+        } = &*props.scene;
         let columns = self.copies_per_row.min(view.copies.len());
-        let pitch = ((self.canvas.drawn.width - LEFT - MARGIN) / columns as f64).min(170.0);
+        let pitch = ((self.canvas.drawn.width - LEFT - MARGIN) / columns as f64).min(190.0);
         let one = |(number, copy): (usize, &CopyView)| {
             let x = LEFT + (number % columns) as f64 * pitch;
             let y = 20.0 + (number / columns) as f64 * (COPY.height + 4.0);
             let value = copy.value.as_deref().unwrap_or_default();
             let (state, is_fault) = super::condition(cluster, copy.server, copy.outdated);
+            let text = elide(value, pitch - 16.0, BOLD);
+            let after = x + 20.0 + lettering::width(&text, BOLD);
+            let old = former.iter().find(|(server, old)| {
+                *server == copy.server && after + lettering::width(old, BOLD) + 10.0 < x + pitch
+            });
             let content = html! {
                 <>
                     { rect("co-frame", [x, y, pitch - 6.0, COPY.height], 7.0) }
                     { label("co-name", x + 8.0, y + 12.0, &format!("{} ", copy.server)) }
                     { label(if is_fault { "pi-state pi-fault" } else { "pi-state" }, x + pitch - 14.0, y + 12.0, state) }
-                    { label("pi-value", x + 8.0, y + 28.0, &elide(value, pitch - 16.0, BOLD)) }
+                    { for tint(view, value, &text, (x + 8.0, y + 27.0)) }
+                    { label("pi-value", x + 8.0, y + 27.0, &text) }
+                    if let Some((_, old)) = old {
+                        { for tint(view, old, old, (after, y + 27.0)) }
+                        { label("pi-small", after + 3.0, y + 27.0, old) }
+                        { strike(after, y + 27.0, lettering::width(old, BOLD)) }
+                    }
                 </>
             };
             let is_down = offers::server(cluster, copy.server).is_none_or(|it| !it.up);
@@ -289,7 +310,7 @@ impl Layout {
 
     fn bar(
         &self,
-        view: &HistoryView,
+        HistoryScene { cluster, view, .. }: &HistoryScene,
         placed: &Placed,
         is_chosen: bool,
         choose: &Callback<Id>,
@@ -310,15 +331,24 @@ impl Layout {
             Judgement::Stale => Some(verdict(placed, "stale, allowed", point)),
             Judgement::Violation => Some(verdict(placed, "✗ not allowed", point)),
             Judgement::Unknown => Some(verdict(placed, "unknown", None)),
+            Judgement::Refused => bar
+                .server
+                .map(|server| verdict(placed, &format!("{server} was behind"), None)),
             _ => None,
         };
-        let took = bar.ended.map(|it| it.since(bar.invoked).as_millis());
+        let value = bar.result.as_ref().or(bar.argument.as_ref());
+        let waiting = (bar.judgement == Judgement::Pending).then_some(cluster.time);
+        let took = bar
+            .ended
+            .or(waiting)
+            .map(|it| it.since(bar.invoked).as_millis());
         let took = took.filter(|_| width > lettering::width(&placed.lines[1], BOLD) + 60.0);
         html! {
             <g key={format!("{} {} {}", bar.client, bar.invoked.as_micros(), bar.number)} transform={translate(0.0, self.y(bar, placed))}
                 class={classes!("pi-bar", client_class(bar.client))} data-judgement={word(bar.judgement)}>
                 <g class="co-button" role="button" tabindex="0" aria-pressed={is_chosen.to_string()} {onclick} {onkeydown}>
                     { rect("co-frame", [left, 0.0, width, BAR], 5.0) }
+                    { for value.and_then(|value| tint(view, value, &placed.lines[1], (left + 6.0, 25.0))) }
                     { label("pi-request", left + 6.0, 11.0, &format!("{} ", placed.lines[0])) }
                     { label("pi-value", left + 6.0, 25.0, &placed.lines[1]) }
                     { for took.map(|it| label("pi-state", placed.right - 6.0, 25.0, &format!(" {it} ms"))) }
@@ -408,6 +438,7 @@ const fn word(judgement: Judgement) -> &'static str {
         Judgement::Stale => "stale",
         Judgement::Violation => "violation",
         Judgement::Linearizable => "linearizable",
+        Judgement::Refused => "refused",
         _ => "answered",
     }
 }

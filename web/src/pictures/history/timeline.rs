@@ -51,7 +51,7 @@ fn lines(bar: &BarView) -> [String; 2] {
         (Some(result), ..) => format!("→ {result}"),
         (None, Some(argument), _) => argument.clone(),
         (None, None, Judgement::Pending) => "…".into(),
-        (None, None, Judgement::Unknown) => "?".into(),
+        (None, None, Judgement::Unknown) => "no answer".into(),
         (None, None, _) => "→ ok".into(),
     };
     [

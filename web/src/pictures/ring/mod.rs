@@ -11,6 +11,7 @@ mod zab_progress;
 mod apart;
 mod client;
 mod commit;
+mod election;
 mod explain;
 mod file_server;
 pub(super) mod hover;
@@ -211,6 +212,11 @@ fn Ring(RingProps { stage: props, size }: &RingProps) -> Html {
         },
         _ => Html::default(),
     };
+    let votes = if props.menus {
+        election::votes(view)
+    } else {
+        Vec::new()
+    };
     let Size { width, height } = layout.size;
     html! {
         <svg class={classes!("ring", props.playing.then_some("playing"), resizing.then_some("resizing"), props.path.as_ref().map(|_| "following"))} ref={picture} viewBox={format!("0 0 {} {}", num(width), num(height))}
@@ -236,6 +242,7 @@ fn Ring(RingProps { stage: props, size }: &RingProps) -> Html {
                 { zab::votes(view, &layout) }
                 { zab::synchronisation(view, &layout) }
             }
+            { election::arrows(view, &layout, &votes) }
             { deaths(view, &layout) }
             { messages(view, &layout, &marks) }
             { timer::arcs(view, &layout) }
@@ -246,7 +253,7 @@ fn Ring(RingProps { stage: props, size }: &RingProps) -> Html {
             if crate::FULL && scene.is_some() {
                 <scene::Cast view={Rc::clone(view)} layout={Rc::clone(&layout)} marks={Rc::clone(&marks)} />
             } else {
-                { servers(view, &layout, &marks) }
+                { servers(view, &layout, &marks, &votes) }
             }
             { clients(view, &layout, &marks) }
             { path_layer(path::Layer::Numbers) }
@@ -339,11 +346,11 @@ fn deaths(view: &View, layout: &Layout) -> Html {
 }
 
 /// The servers.
-fn servers(view: &View, layout: &Layout, marks: &Marks) -> Html {
+fn servers(view: &View, layout: &Layout, marks: &Marks, votes: &[(ServerId, ServerId)]) -> Html {
     let nodes = view.servers.iter().filter_map(|server| {
         let endpoint = Endpoint::from(server.id);
         Some(html! {
-            <ServerNode key={server.id.number()} face={Face::of(view, server, layout)}
+            <ServerNode key={server.id.number()} face={Face::of(view, server, layout).with_votes(votes)}
                 spot={*layout.spot_of(server.id)?} scale={layout.scale()}
                 mark={marks.of(endpoint)} />
         })

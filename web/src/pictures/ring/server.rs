@@ -94,6 +94,18 @@ impl Face {
         }
     }
 
+    /// The same face in a figure that still draws these votes, each from a voter to its candidate.
+    pub(super) fn with_votes(mut self, votes: &[(ServerId, ServerId)]) -> Self {
+        if let Some((_, candidate)) = votes.iter().find(|(voter, _)| *voter == self.id) {
+            self.voted_for = Some(*candidate);
+        }
+        // The winner's open marks are about its first entry, and would be read as missing votes.
+        if self.zab.is_none() && votes.iter().any(|(_, candidate)| *candidate == self.id) {
+            self.answers.clear();
+        }
+        self
+    }
+
     /// How the count of a candidate stands, in the fewest words; under Zab also that of promises and
     /// of acknowledgements of its history. A leader's is told by the marks alone: it counts all day.
     fn count(&self, is_brief: bool) -> Option<String> {

@@ -90,7 +90,7 @@ pub(super) fn synchronisation(view: &View, layout: &Layout) -> Html {
 }
 
 /// A line with a tip.
-fn arrow(way: Segment) -> Html {
+pub(super) fn arrow(way: Segment) -> Html {
     let Segment { from, to } = way;
     let turn = num(rotation(way.bearing()));
     let place = format!("translate({} {})rotate({turn})", num(to.x), num(to.y));

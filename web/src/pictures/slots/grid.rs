@@ -40,6 +40,23 @@ fn draw_place(pen: &mut Pen<'_>, cell: Option<&Cell>, mark: Option<&Mark>, area:
             pen.struck(at(0.5), brief(operation, wide - 6.0), wide - 4.0);
             pen.cross(Point::new(left + wide - 3.0, top + 3.0));
         }
+        (None, Some(Mark::Covered(term))) => {
+            let (kind, colour, words) = match term {
+                Some(term) => ("fo-open", term_class(*term), "had it"),
+                None => (
+                    "fo-box fo-dashed",
+                    "tone-bad",
+                    if wide < 64.0 { "lacked" } else { "lacked it" },
+                ),
+            };
+            pen.rect(
+                kind,
+                colour,
+                [left + 3.0, at(0.5).y, wide - 6.0, high / 2.0 - 3.0],
+                4.0,
+            );
+            pen.text("fo-middle", "", at(0.73), words, wide);
+        }
         (None, Some(Mark::Feigned)) => {
             pen.rect("fo-box fo-dashed", "tone-bad", area, 6.0);
             pen.lines(
@@ -53,7 +70,7 @@ fn draw_place(pen: &mut Pen<'_>, cell: Option<&Cell>, mark: Option<&Mark>, area:
         }
         (Some(cell), Some(Mark::Gained(how))) if cell.operation.is_empty() => {
             draw_cell(pen, cell, how, area);
-            pen.rect("fo-line fo-thick", "tone-busy", area, 6.0);
+            pen.rect("fo-line fo-thick", "tone-plain", area, 6.0);
         }
         (Some(cell), Some(Mark::Doomed)) => {
             draw_cell(pen, cell, &cell.operation, area);
@@ -175,7 +192,7 @@ fn name(pen: &mut Pen<'_>, own: &Row, at: Point, is_first: bool) {
     pen.rect(
         "fo-halo",
         "",
-        [at.x - 26.0, at.y - HEAD - 3.0, 52.0, 2.0 * HEAD + 6.0],
+        [at.x - 20.0, at.y - HEAD - 3.0, 52.0, 2.0 * HEAD + 6.0],
         8.0,
     );
     pen.text(
@@ -239,8 +256,12 @@ fn messages(
             |one: usize, other: usize| logs.rows[other].helper == Some(logs.rows[one].server);
         // The arrow of the help lies on the same way, so only the message itself is drawn.
         let has_way = helps(*from, *to) || helps(*to, *from);
+        // Messages that have only just set out would pile up on their sender's name.
+        if *share == 0 {
+            continue;
+        }
         let (x, colour) = (
-            left + GUTTER - 4.0,
+            left + GUTTER - 7.0,
             if *is_refusal { "tone-bad" } else { "tone-busy" },
         );
         let (from, to, share) = (
@@ -282,6 +303,11 @@ fn draw_row(
         .filter(|(index, ..)| *index <= own.base)
         .count();
     if compacted > 0 {
+        let has_past = own
+            .marks
+            .iter()
+            .any(|(_, mark)| matches!(mark, Mark::Covered(_)));
+        let y = if has_past { top + high / 4.0 } else { y };
         let is_copy = own.helper.is_some() && own.sync.is_none_or(|way| way == "SNAP");
         pen.rect(
             "fo-box",
@@ -307,7 +333,13 @@ fn draw_row(
     });
     let free = cells + pitch * filled.map_or(compacted, |column| column + 1) as f64;
     let free = free.max(least);
-    if let Some((text, tone)) = own.remark.as_ref().filter(|_| right - free > 130.0) {
+    // A feigned entry says the same as its remark.
+    let is_told = own.marks.iter().any(|(_, mark)| *mark == Mark::Feigned);
+    if let Some((text, tone)) = own
+        .remark
+        .as_ref()
+        .filter(|_| !is_told && right - free > 130.0)
+    {
         let room = right - free - 4.0;
         let raise = if width(text) > room { LINE / 2.0 } else { 0.0 };
         pen.lines(

@@ -37,6 +37,8 @@ enum Mark {
     Feigned,
     /// Its entry is committed, but the newest leader lacks it.
     Doomed,
+    /// Another server's snapshot covers the place, at which it had an entry of this term, or none.
+    Covered(Option<u64>),
 }
 
 #[derive(PartialEq)]
@@ -214,6 +216,17 @@ fn mark(view: &View, before: &View, server: &ServerView, index: u64) -> Option<M
     (was_elsewhere && entry_at(earlier, index).is_none()).then_some(Mark::Gained("copied"))
 }
 
+/// What a server had at a place before it was sent a snapshot, if that place existed then.
+fn covered(before: &View, server: &ServerView, index: u64) -> Option<Mark> {
+    let earlier = before
+        .servers
+        .iter()
+        .find(|earlier| earlier.id == server.id)?;
+    let is_covered = (earlier.snapshot.base + 1..=server.snapshot.base).contains(&index)
+        && before.servers.iter().any(|other| other.last >= index);
+    is_covered.then(|| Mark::Covered(entry_at(earlier, index).map(|entry| entry.term)))
+}
+
 /// The server that has last brought `server` up to date, and under Zab the way in which it did.
 fn help(entries: &[Entry], server: ServerId) -> Option<(ServerId, Option<&'static str>)> {
     entries.iter().rev().find_map(|entry| match entry.what {
@@ -285,7 +298,15 @@ impl Logs {
             helper: help(entries, server.id).map(|(helper, _)| helper),
             remark: remark(entries, server.id),
             marks: (first..=last)
-                .filter_map(|index| Some((index, mark(view, before, server, index)?)))
+                .filter_map(|index| {
+                    let covered = covered(before, server, index).filter(|_| {
+                        matches!(help(entries, server.id), Some((_, None | Some("SNAP"))))
+                    });
+                    Some((
+                        index,
+                        covered.or_else(|| mark(view, before, server, index))?,
+                    ))
+                })
                 .collect(),
             base: server.snapshot.base,
             cells: server

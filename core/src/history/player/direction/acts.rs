@@ -67,8 +67,18 @@ fn clause(fact: Option<&WorldFact>, told: &str) -> String {
 
 /// A few words for acts of one kind, each with its first subject. A client's call has no fact.
 pub(super) fn label<'a>(
-    acts: impl Iterator<Item = (Option<Endpoint>, Option<&'a WorldFact>)>,
+    acts: impl Iterator<Item = (Option<Endpoint>, Option<&'a WorldFact>)> + Clone,
 ) -> Option<String> {
+    let network = acts.clone().find_map(|(_, fact)| match fact? {
+        WorldFact::HealedAll => Some("The network heals"),
+        WorldFact::Partitioned { .. } => Some("The network splits"),
+        WorldFact::Cut { .. } => Some("A link is cut"),
+        WorldFact::MessageDropped { .. } => Some("A lost message"),
+        _ => None,
+    });
+    if let Some(words) = network {
+        return Some(words.to_owned());
+    }
     let deeds = acts.map(|(who, fact)| match fact {
         Some(fact) => deed(fact),
         None => Some((who?, "calls", "call")),

@@ -206,12 +206,21 @@ impl Rehearsal {
         let mut cues = std::mem::take(&mut self.named);
         if cues.is_empty() {
             cues = self.choose(player, &beginning, &mut subjects);
+            for cue in cues.iter_mut().rev().skip(1) {
+                // A step of no known kind is named by the place where it happens.
+                cue.label
+                    .get_or_insert_with(|| match cue.about.endpoints.first() {
+                        Some(actor) => format!("At {actor}"),
+                        None => "A change".into(),
+                    });
+            }
         } else if cues.len() < 2 || !is_eventful || cues.last().is_some_and(|last| last.at != end) {
             // An author's sentence may describe a state, so it stays at its own place.
             cues.push(player.state_cue(&subjects, &[], &[]));
         }
         if cues.len() < 2 {
             cues.insert(0, beginning.state_cue(&subjects, &[], &[]));
+            cues[0].label = Some("The start".into());
         }
         if let Some(last) = cues.last_mut() {
             last.at = end;

@@ -54,14 +54,17 @@ pub(super) struct Rows<'a> {
     pub(super) start: usize,
 }
 
-/// The actors of a fact with a verb, for the kinds of fact that one verb fits.
+/// The actors of a fact with a verb, or the kind of the fact if no verb fits all of that kind.
 fn label(fact: &Fact, gist: &Gist, actors: &[Endpoint]) -> Option<String> {
     let is_replica = matches!(fact, Fact::Raft(_) | Fact::Zab(_));
     let (one, many) = match gist.kind {
         FactKind::Campaign if is_replica => ("asks for votes", "ask for votes"),
         FactKind::Vote if is_replica => ("votes", "vote"),
+        FactKind::Vote => ("agrees", "agree"),
         FactKind::Victory if is_replica => ("wins", "win"),
-        FactKind::StepDown if is_replica => ("steps down", "step down"),
+        FactKind::Victory => ("takes over", "take over"),
+        FactKind::Campaign => ("tries a ballot", "try ballots"),
+        FactKind::StepDown => ("steps down", "step down"),
         FactKind::Refusal if is_replica => ("refuses", "refuse"),
         FactKind::Proposal | FactKind::Append if is_replica => ("appends", "append"),
         FactKind::Commit if is_replica => ("commits", "commit"),
@@ -69,7 +72,22 @@ fn label(fact: &Fact, gist: &Gist, actors: &[Endpoint]) -> Option<String> {
         FactKind::Reply => ("replies", "reply"),
         FactKind::Answer => ("has a result", "have results"),
         FactKind::Notification => ("gets an event", "get an event"),
-        _ => return None,
+        FactKind::Request => ("asks", "ask"),
+        FactKind::Retry => ("tries again", "try again"),
+        FactKind::Status => ("has news", "have news"),
+        kind => {
+            let words = match kind {
+                FactKind::Loss => "A lost message",
+                FactKind::Refusal => "A refusal",
+                FactKind::Timeout => "A timeout",
+                FactKind::Wait => "A wait",
+                FactKind::Expiry => "Time is up",
+                FactKind::Effect => "The effect",
+                FactKind::Recovery => "Recovery",
+                _ => return None,
+            };
+            return Some(words.to_owned());
+        }
     };
     (!actors.is_empty()).then(|| format!("{} {}", List(actors), verb(actors.len(), one, many)))
 }
