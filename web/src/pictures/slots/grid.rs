@@ -192,7 +192,7 @@ fn name(pen: &mut Pen<'_>, own: &Row, at: Point, is_first: bool) {
     pen.rect(
         "fo-halo",
         "",
-        [at.x - 20.0, at.y - HEAD - 3.0, 52.0, 2.0 * HEAD + 6.0],
+        [at.x - 26.0, at.y - HEAD - 3.0, 52.0, 2.0 * HEAD + 6.0],
         8.0,
     );
     pen.text(
@@ -269,7 +269,7 @@ fn messages(
             Point::new(x, middle(*to)),
             f64::from(*share) / 100.0,
         );
-        let control = Point::new(x - 26.0, from.y.midpoint(to.y));
+        let control = Point::new(x - 20.0, from.y.midpoint(to.y));
         if has_way {
             let at = Point::new(end + TRUNK, from.y + (to.y - from.y) * share);
             pen.disc("fo-solid", colour, at, 4.0);
