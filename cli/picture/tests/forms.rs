@@ -5,6 +5,8 @@ use quorumscope_core::view::form::Form;
 use quorumscope_picture::{Colours, Paper, Still, draw, open, parts};
 use roxmltree::Document;
 
+#[path = "forms/outcomes.rs"]
+mod outcomes;
 #[path = "forms/traces.rs"]
 mod traces;
 

@@ -12,6 +12,17 @@ use super::{
 
 pub(crate) use expand::gated;
 
+/// What a small system feeds to the forms, if it has words of its own.
+macro_rules! small_feeds {
+    ($system:expr) => {
+        (cfg!(feature = "small-systems")
+            && $system == Some($crate::contract::System::PrimaryBackup))
+        .then_some(&$crate::systems::primary_backup::picture::FEEDS)
+    };
+}
+
+pub(crate) use small_feeds;
+
 expand::list! {
     in crate::systems;
     zookeeper {

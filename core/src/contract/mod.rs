@@ -31,7 +31,7 @@ pub(crate) use hosted::{Boot, Effect, Event, Hosted, Operation};
 pub use list::{
     Fact, Listed, Log, Memory, Message, MessageKind, Protocol, Record, Running, System, Visitor,
 };
-pub(crate) use list::{gated, of_service};
+pub(crate) use list::{gated, of_service, small_feeds};
 pub use log_cursor::LogCursor;
 pub use named::Named;
 pub(crate) use named::named;

@@ -60,6 +60,8 @@ pub struct RatesView {
     pub sent: u64,
     /// Answers that came in time.
     pub answered: u64,
+    /// How many servers were paused or down at the instant.
+    pub stopped: usize,
 }
 
 /// Whether a world has a load or costs.
@@ -106,6 +108,7 @@ pub fn load_of(world: &World) -> LoadView {
             offered: rate(counts.offered),
             sent: rate(counts.sent),
             answered: rate(counts.answered),
+            stopped: load.stopped.0[place],
         });
     }
     view

@@ -1,4 +1,4 @@
-//! Arcs on a circle: each node owns the numbers before it, and a lookup hops across.
+//! Arcs on a circle: each node owns the numbers before it, and the first node of a lookup asks the others.
 
 use std::f64::consts::TAU;
 
@@ -18,6 +18,9 @@ const MARGIN: f64 = 44.0;
 /// and for the list beside it.
 const LIST: f64 = 220.0;
 const ROW: f64 = 24.0;
+/// The arrow of a question, and that from a node to the node which it names in its answer.
+const ASKS: (&str, &str) = ("fo-line fo-thick", "fo-accent");
+const NAMES: (&str, &str) = ("fo-line fo-dashed", "tone-plain");
 
 #[derive(Clone, Copy)]
 struct Circle {
@@ -35,7 +38,7 @@ impl Circle {
     fn hop(self, from: u16, to: u16) -> (String, Point, Point) {
         let (from, to) = (self.at(from, -9.0), self.at(to, -9.0));
         let middle = (from + to) * 0.5;
-        let control = middle + (self.centre - middle) * (0.15 + 50.0 / self.radius).min(0.9);
+        let control = middle + (self.centre - middle) * (0.1 + 30.0 / self.radius).min(0.9);
         (
             way("MQ ", &[from, control, to]),
             control,
@@ -53,7 +56,7 @@ fn paint(server: ServerId) -> (&'static str, &'static str) {
     )
 }
 
-/// A word at a number, as near to `out` as the words before it allow.
+/// A word at a number, as near to `out` as the words before it allow. Returns whether it has found room.
 fn label(
     pen: &mut Pen<'_>,
     circle: Circle,
@@ -61,7 +64,7 @@ fn label(
     (number, out): (u16, f64),
     style: (&str, &str),
     text: &str,
-) {
+) -> bool {
     let bearing = circle.at(number, 1.0) - circle.at(number, 0.0);
     let wide = (1.08 * width(text)).min(circle.radius);
     let away = Point::new(bearing.x * wide / 2.0, bearing.y * LINE / 2.0) * out.signum();
@@ -72,91 +75,103 @@ fn label(
             LINE - 2.0,
         )
     };
-    let mut places = [0.0, 1.0, 2.0, 3.0].into_iter().map(area);
+    let mut places = (0..if out < 0.0 { 6 } else { 4 })
+        .map(f64::from)
+        .map(|step| area(step).within(pen.size));
     if let Some(free) = places.find(|area| taken.iter().all(|other| area.overlap(*other) <= 0.0)) {
         taken.push(free);
-        pen.text(
-            style.0,
-            style.1,
-            free.within(pen.size).centre(),
-            text,
-            circle.radius,
-        );
+        pen.text(style.0, style.1, free.centre(), text, circle.radius);
+        return true;
     }
+    false
 }
 
-/// The arc of each node.
-fn ranges(pen: &mut Pen<'_>, circle: Circle, arcs: &Arcs) {
+/// The arc of each node. A newcomer's has a rim in the colour of its former owner.
+fn ranges(pen: &mut Pen<'_>, circle: Circle, [arcs, before]: &[Arcs; 2]) {
     for (place, node) in arcs.nodes.iter().enumerate() {
         // An arc cannot end where it begins, so a single node's begins one number later.
         let from = arcs.nodes[(place + arcs.nodes.len() - 1) % arcs.nodes.len()]
             .at
             .wrapping_add(16);
-        let (start, end) = (
-            way("M", &[circle.at(from, 0.0)]),
-            way(" ", &[circle.at(node.at.wrapping_add(8), 0.0)]),
-        );
         let is_long = u8::from(
             node.at.wrapping_sub(from) > 32_768
                 && (arcs.nodes.len() == 1 || node.at.wrapping_sub(from) < 65_500),
         );
+        let arc = |out: f64| {
+            let (start, end) = (
+                way("M", &[circle.at(from, out)]),
+                way(" ", &[circle.at(node.at.wrapping_add(8), out)]),
+            );
+            format!(
+                "{start}A{0} {0} 0 {is_long} 1{end}",
+                num(circle.radius + out)
+            )
+        };
         let (kind, colour) = paint(node.server);
-        pen.path(
-            kind,
-            colour,
-            format!("{start}A{0} {0} 0 {is_long} 1{end}", num(circle.radius)),
-        );
+        pen.path(kind, colour, arc(0.0));
+        let former = before
+            .nodes
+            .iter()
+            .min_by_key(|old| old.at.wrapping_sub(node.at));
+        if let Some(former) = former.filter(|old| old.at != node.at && arcs.path.is_empty()) {
+            pen.path(
+                "fo-pipe fo-wide fo-dashed",
+                paint(former.server).1,
+                arc(10.0),
+            );
+        }
     }
 }
 
-/// The fingers and the hops of a lookup. Returns the places of the hops' numbers.
+/// The fingers and the hops of a lookup. Returns the places that words must keep clear of.
 fn lookup(pen: &mut Pen<'_>, circle: Circle, arcs: &Arcs) -> Vec<Area> {
+    let mut taken = Vec::new();
+    let Some((&first, asked)) = arcs.path.split_first() else {
+        return taken;
+    };
     for finger in &arcs.fingers {
         pen.path(
             "fo-line fo-faint",
             "tone-quiet",
-            circle.hop(arcs.path[0], *finger).0,
+            circle.hop(first, *finger).0,
         );
     }
-    let mut taken = Vec::new();
-    let last = arcs
-        .path
-        .last()
-        .copied()
-        .zip(arcs.owner)
-        .filter(|(from, to)| from != to);
-    let hops = arcs
-        .path
-        .windows(2)
-        .map(|pair| (pair[0], pair[1]))
-        .chain(last);
-    for (place, (from, to)) in hops.enumerate() {
-        let ((curve, control, middle), is_hop) =
-            (circle.hop(from, to), place + 1 < arcs.path.len());
-        pen.path(
-            if is_hop {
-                "fo-line fo-thick"
-            } else {
-                "fo-line fo-dashed"
-            },
-            "fo-accent",
-            curve,
+    let mut arrow = |pen: &mut Pen<'_>, (kind, colour), from, to| {
+        let (curve, control, middle) = circle.hop(from, to);
+        pen.path(kind, colour, curve);
+        pen.tip(colour, control, circle.at(to, -9.0));
+        taken.push(Area::around(middle, 20.0, 20.0));
+        middle
+    };
+    let named = asked.windows(2).map(|pair| (pair[0], pair[1]));
+    let last = arcs.path.last().copied().zip(arcs.owner);
+    for (from, to) in named.chain(last).filter(|(from, to)| from != to) {
+        arrow(pen, NAMES, from, to);
+    }
+    // A lookup is iterative: its first node asks all the others itself.
+    for (place, node) in asked.iter().enumerate() {
+        let middle = arrow(pen, ASKS, first, *node);
+        pen.disc("fo-solid", "fo-accent", middle, 10.0);
+        pen.text(
+            "fo-middle fo-bold",
+            "fo-inverse",
+            middle,
+            &(place + 1).to_string(),
+            20.0,
         );
-        pen.tip("fo-accent", control, circle.at(to, -9.0));
-        // The step to the owner is no hop, so it has no number.
-        if is_hop {
-            pen.disc("fo-solid", "fo-accent", middle, 10.0);
-            pen.text(
-                "fo-middle fo-bold",
-                "fo-inverse",
-                middle,
-                &(place + 1).to_string(),
-                20.0,
-            );
-            taken.push(Area::around(middle, 20.0, 20.0));
-        }
     }
     taken
+}
+
+/// What the two kinds of arrow mean, in one line from `at` on.
+fn legend(pen: &mut Pen<'_>, mut at: Point) {
+    for ((kind, colour), text) in [(ASKS, "asks"), (NAMES, "points to")] {
+        let tip = at + Point::new(28.0, 0.0);
+        pen.line(kind, colour, at, tip);
+        pen.tip(colour, at, tip);
+        pen.text("", "", tip + Point::new(6.0, 0.0), text, LIST);
+        at.x += 80.0;
+    }
 }
 
 /// The list beside the circle, whose heading is at `at`.
@@ -189,7 +204,13 @@ fn list(pen: &mut Pen<'_>, arcs: &Arcs, mut at: Point) {
 }
 
 /// The nodes with their names. Those of a lookup come first, so that their names find room.
-fn nodes(pen: &mut Pen<'_>, circle: Circle, arcs: &Arcs, mut taken: Vec<Area>, wide: f64) {
+fn nodes(
+    pen: &mut Pen<'_>,
+    circle: Circle,
+    [arcs, before]: &[Arcs; 2],
+    taken: &mut Vec<Area>,
+    wide: f64,
+) {
     let is_visited = |node: &&Stop| arcs.path.contains(&node.at) || arcs.owner == Some(node.at);
     let others = arcs.nodes.iter().filter(|node| !is_visited(node));
     for node in arcs
@@ -226,7 +247,8 @@ fn nodes(pen: &mut Pen<'_>, circle: Circle, arcs: &Arcs, mut taken: Vec<Area>, w
             } else {
                 String::new()
             };
-            let text = match (arcs.shift, state) {
+            let is_new = state.is_empty() && before.nodes.iter().all(|old| old.at != node.at);
+            let text = match (arcs.shift, if is_new { "new" } else { state }) {
                 (0, "") => format!("{} {number}", node.server),
                 (0, state) => format!("{} {state}", node.server),
                 (shift, "") if wide > 520.0 => format!("N{} ({})", node.at >> shift, node.server),
@@ -234,26 +256,21 @@ fn nodes(pen: &mut Pen<'_>, circle: Circle, arcs: &Arcs, mut taken: Vec<Area>, w
             };
             let style = (
                 "fo-middle fo-bold fo-toned",
-                if state.is_empty() {
+                if is_new {
+                    "tone-good"
+                } else if state.is_empty() {
                     "tone-plain"
                 } else {
                     "tone-bad"
                 },
             );
-            label(
-                pen,
-                circle,
-                &mut taken,
-                (node.at, 13.0),
-                style,
-                text.trim_end(),
-            );
+            label(pen, circle, taken, (node.at, 13.0), style, text.trim_end());
         }
         pen.button(first, Target::Server(node.server));
     }
 }
 
-pub(super) fn draw(pen: &mut Pen<'_>, arcs: &Arcs) -> &'static str {
+pub(super) fn draw(pen: &mut Pen<'_>, both @ [arcs, before]: &[Arcs; 2]) -> &'static str {
     if arcs.nodes.is_empty() {
         pen.nothing("No server is on the circle.");
     }
@@ -271,31 +288,60 @@ pub(super) fn draw(pen: &mut Pen<'_>, arcs: &Arcs) -> &'static str {
         centre: Point::new(left + room / 2.0, pen.size.height / 2.0),
         radius,
     };
-    ranges(pen, circle, arcs);
+    ranges(pen, circle, both);
     let mut taken = lookup(pen, circle, arcs);
-    for Stop {
-        at,
-        server,
-        label: name,
-        ..
-    } in &arcs.keys
-    {
+    nodes(pen, circle, both, &mut taken, wide);
+    for key in &arcs.keys {
+        let former = before
+            .keys
+            .iter()
+            .find(|old| old.label == key.label && old.server != key.server);
+        let (kind, colour, from) = match former {
+            Some(old) => (
+                "fo-middle fo-over fo-bold fo-toned",
+                "fo-accent",
+                format!("{} → ", name(before, old.server)),
+            ),
+            None => ("fo-middle fo-over", "tone-plain", String::new()),
+        };
+        let is_number =
+            arcs.shift > 0 && key.label.starts_with(|first: char| first.is_ascii_digit());
+        let word = if is_number { "key " } else { "" };
+        let text = format!("{word}{}: {from}{}", key.label, name(arcs, key.server));
         pen.line(
             "fo-line fo-thick",
-            "tone-plain",
-            circle.at(*at, -13.0),
-            circle.at(*at, 7.0),
+            colour,
+            circle.at(key.at, -13.0),
+            circle.at(key.at, 7.0),
         );
-        label(
-            pen,
-            circle,
-            &mut taken,
-            (*at, -17.0),
-            ("fo-middle fo-over", ""),
-            &key_label(arcs, name, *server),
-        );
+        // The arrows of a lookup are inside the circle, so a key stands outside if it can.
+        let is_beside = !arcs.path.is_empty()
+            && circle.at(key.at, 13.0).x > 1.08 * width(&text)
+            && circle.at(key.at, 0.0).x < circle.centre.x - radius / 2.0;
+        if !(is_beside
+            && label(
+                pen,
+                circle,
+                &mut taken,
+                (key.at, 13.0),
+                (kind, colour),
+                &text,
+            ))
+        {
+            label(
+                pen,
+                circle,
+                &mut taken,
+                (key.at, -17.0),
+                (kind, colour),
+                &text,
+            );
+        }
     }
-    nodes(pen, circle, arcs, taken, wide);
+    if !arcs.path.is_empty() && (room < wide || pen.size.height / 2.0 - radius > 48.0) {
+        let x = if room < wide { room + 10.0 } else { 4.0 };
+        legend(pen, Point::new(left + x, pen.size.height - 14.0));
+    }
     if room < wide {
         let at = Point::new(
             left + room + 10.0,
@@ -306,13 +352,10 @@ pub(super) fn draw(pen: &mut Pen<'_>, arcs: &Arcs) -> &'static str {
     "Circle of numbers"
 }
 
-/// A key with its owner. On a given ring, both go by their numbers.
-fn key_label(arcs: &Arcs, name: &str, server: ServerId) -> String {
-    let owner = arcs.nodes.iter().find(|node| node.server == server);
-    let Some(owner) = owner.filter(|_| arcs.shift > 0) else {
-        return format!("{name}: {server}");
-    };
-    let is_number = name.starts_with(|first: char| first.is_ascii_digit());
-    let word = if is_number { "key " } else { "" };
-    format!("{word}{name}: N{}", owner.at >> arcs.shift)
+/// The name of a server. On a given ring, it goes by its number.
+fn name(arcs: &Arcs, server: ServerId) -> String {
+    match arcs.nodes.iter().find(|node| node.server == server) {
+        Some(node) if arcs.shift > 0 => format!("N{}", node.at >> arcs.shift),
+        _ => server.to_string(),
+    }
 }

@@ -12,6 +12,7 @@ use super::chart::{chart, legend, units_of};
 use crate::fixed::Fixed;
 use crate::input::intent::{Intent, Target};
 use crate::svg::geometry::Size;
+use crate::svg::lettering::width;
 use crate::svg::maths::clamp;
 use crate::svg::pen::{curve, label, menu_button, rect, title, use_picture};
 
@@ -104,9 +105,9 @@ fn rates(view: &LoadView, right: f64, bottom: f64) -> Html {
     let (legend, y) = legend(entries.collect(), [LEFT, right], 30.0);
     let ends = [y + 18.0, bottom];
     let scale = Scale::linear(highest as f64);
-    // The axis doubles when the run reaches its end, and slides once it is at its longest.
+    // The axis grows when the run reaches its end, and slides once it is at its longest.
     let now = seconds(view.time);
-    let mut spans = [2.0, 4.0, 8.0].into_iter();
+    let mut spans = [2.0, 4.0, 6.0, 10.0].into_iter();
     let span = spans.find(|it| *it >= now).unwrap_or(SECONDS);
     let start = (now - span).max(0.0);
     let x = |time: f64| LEFT + (right - LEFT) * (time - start).max(0.0) / span;
@@ -120,8 +121,21 @@ fn rates(view: &LoadView, right: f64, bottom: f64) -> Html {
         let point = |it: &RatesView| (x(seconds(it.time)), scale.y(rate(it) as f64, ends));
         curve(classes!("ex-curve", class), view.rates.iter().map(point))
     };
+    let stretches = view.rates.chunk_by(|one, next| one.stopped == next.stopped);
+    let faults = stretches.filter(|stretch| stretch[0].stopped > 0).map(|stretch| {
+        let [from, to] = [0, stretch.len() - 1].map(|place| x(seconds(stretch[place].time)));
+        let count = format!("{} of {} stopped", stretch[0].stopped, view.queues.len());
+        let text = [count.as_str(), "fault"].into_iter().find(|text| width(text, 12.0) + 8.0 < to - from);
+        html! {
+            <>
+                { rect("ex-fault", [from, ends[0], (to - from).max(2.0), bottom - ends[0]], 0.0) }
+                { for text.map(|text| label("pi-small pi-fault", from + 4.0, ends[0] + 11.0, text)) }
+            </>
+        }
+    });
     html! {
         <>
+            { for faults }
             { label("pi-heading", LEFT, 11.0, "Requests a second") }
             { legend }
             { scale.grid([LEFT, right], ends) }

@@ -258,6 +258,7 @@ impl<'a> Sheet<'a> {
                 { for key.owner.map(|it| label("co-owner", self.left - 6.0, middle, &format!("{it} "))) }
                 { for bars }
                 { for reads }
+                { for self.refusal(key) }
             </>
         };
         let target = Target::Znode {
@@ -266,6 +267,25 @@ impl<'a> Sheet<'a> {
         };
         let class = classes!("re-key", key.owner.map(client_class));
         html! { <g transform={translate(0.0, self.y)}>{ self.button(target, class, content) }</g> }
+    }
+
+    /// A value that a client has failed to write, struck out right of the present if there is room.
+    fn refusal(&self, key: &KeyView) -> Option<Html> {
+        let mut refused = self.view.clients.iter().flat_map(|client| &client.refused);
+        let (_, value) = refused.find(|(own, _)| *own == key.key)?;
+        let (x, y) = (self.x(self.view.revision + 1), ROW / 2.0);
+        let (value, room) = (
+            elide(value, self.column - 15.0, 12.5),
+            self.width - x - self.column,
+        );
+        (room > 0.0).then(|| html! {
+            <>
+                { rect("re-refused", [x + 3.0, 3.0, self.column - 6.0, ROW - 6.0], 5.0) }
+                { label("pi-small", x + 9.0, y, &value) }
+                { rect("re-strike", [x + 6.0, y, width(&value, 12.0) + 6.0, 1.0], 0.0) }
+                { for (room > 54.0).then(|| label("pi-small pi-fault", x + self.column + 3.0, y, "refused")) }
+            </>
+        })
     }
 
     fn lease(&mut self, lease: &LeaseView) {

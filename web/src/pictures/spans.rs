@@ -1,6 +1,6 @@
 //! Several runs on one time axis: a bar for each stretch in which a client holds, waits for or knows something.
 
-use quorumscope_core::ids::{ClientId, Endpoint};
+use quorumscope_core::ids::{ClientId, Endpoint, ServerId};
 use quorumscope_core::scene::Tone;
 use quorumscope_core::time::Time;
 use quorumscope_core::view::form::{Entry, Happening, Hues, Phrase};
@@ -32,6 +32,8 @@ struct Run {
     name: String,
     rows: Vec<(ClientId, Vec<Bar>)>,
     acts: Vec<(f64, Phrase)>,
+    /// Each change of the leader.
+    leaders: Vec<(f64, Option<ServerId>)>,
 }
 
 #[derive(PartialEq)]
@@ -53,7 +55,7 @@ impl Axis {
         let now = offset(start, now);
         let mut to = SHORTEST;
         while to < LONGEST && now > 0.7 * to {
-            to += if to < 1_600.0 { to.min(400.0) } else { 800.0 };
+            to += if to < 2_400.0 { to.min(400.0) } else { 800.0 };
         }
         let (from, to) = if now > 0.7 * to {
             (now - 0.7 * to, now + 0.3 * to)
@@ -76,15 +78,19 @@ impl Axis {
             name: name.to_owned(),
             rows: Vec::new(),
             acts: Vec::new(),
+            leaders: Vec::new(),
         };
         let mut cached = Vec::new();
         for entry in entries {
             let time = offset(start, entry.time);
             match &entry.what {
                 Happening::Holds(held) => {
-                    let value = held.values.first().and_then(Option::as_deref);
+                    let hue = held
+                        .values
+                        .first()
+                        .map(|value| value.as_ref().map_or(0, |value| self.hues.of(value)));
                     cached.retain(|(who, _)| *who != held.who);
-                    cached.extend(value.map(|value| (held.who, self.hues.of(value))));
+                    cached.extend(hue.map(|hue| (held.who, hue)));
                 }
                 Happening::Standing(client, phrase) => {
                     let place = run.rows.partition_point(|(own, _)| own < client);
@@ -99,6 +105,10 @@ impl Axis {
                     let copy = cached
                         .iter()
                         .find(|(who, _)| *who == Endpoint::Client(*client));
+                    // An answer from before the start would seem to come at the edge of the axis.
+                    if time < 0.0 && phrase.1 == Tone::Plain && copy.is_none() && self.now > 0.0 {
+                        continue;
+                    }
                     bars.push(Bar {
                         from: if time < 0.0 {
                             self.from
@@ -117,6 +127,15 @@ impl Axis {
                             *tone,
                         ),
                     ));
+                }
+                Happening::Leads(leader)
+                    if run.leaders.last().is_none_or(|(_, last)| last != leader) =>
+                {
+                    if time < self.from.max(0.0) {
+                        run.leaders = vec![(self.from, *leader)];
+                    } else {
+                        run.leaders.push((time, *leader));
+                    }
                 }
                 _ => {}
             }
@@ -147,6 +166,8 @@ fn shape(
                 (left + wide, top + high),
                 (left + wide, top),
             ];
+            // The lines of the axis must not show through the words.
+            pen.rect("fo-inverse", "", area, 0.0);
             pen.rect("fo-wait", own, area, 0.0);
             pen.path(
                 "fo-line fo-dashed",
@@ -168,7 +189,10 @@ fn shape(
             return ("fo-on-hue", hue);
         }
         // An answer is a moment, not a stretch.
-        Tone::Plain => pen.disc("fo-own", own, Point::new(left, top + high / 2.0), 4.0),
+        Tone::Plain => {
+            pen.disc("fo-own", own, Point::new(left, top + high / 2.0), 4.0);
+            return ("fo-over", "");
+        }
         tone => pen.rect("fo-box", tone_class(tone), area, 4.0),
     }
     ("", "")
@@ -203,7 +227,10 @@ fn bar(
     let fits = |length: &String| {
         let left_over = inside - 1.1 * width(length);
         left_over >= 0.0
-            && (width(text) + 6.0 <= left_over.max(behind) || inside < 80.0 || left_over > 90.0)
+            && (width(text) + 6.0 <= left_over.max(behind)
+                || inside < 80.0
+                || width(text) > inside.max(behind)
+                || left_over > 90.0)
     };
     if let Some(length) = length.filter(fits) {
         pen.text(
@@ -229,27 +256,36 @@ fn bar(
     );
 }
 
-pub(super) fn draw(pen: &mut Pen<'_>, axis: &Axis) -> &'static str {
-    let (edge, wide) = pen.centred(860.0);
-    let (left, right) = (edge + 40.0, edge + wide);
-    let x = |time: f64| left + (right - left) * (time - axis.from) / (axis.to - axis.from);
-    let rows = axis.runs.iter().map(|run| run.rows.len()).sum::<usize>() as f64;
-    if rows == 0.0 {
-        pen.nothing("There is no client yet.");
+/// A row at the height `y` with the leaders, and the length of each gap between them.
+fn leaders(pen: &mut Pen<'_>, run: &Run, now: f64, y: f64, x: &dyn Fn(f64) -> f64) {
+    for (turn, (from, leader)) in run.leaders.iter().enumerate() {
+        let until = run.leaders.get(turn + 1).map_or(now, |(next, _)| *next);
+        let wide = (x(until) - x(*from) - 1.0).max(3.0);
+        let (kind, colour, mut lines) = match leader {
+            Some(server) => ("fo-box", "tone-busy", vec![format!("{server} leads")]),
+            None => ("fo-box fo-dashed", "tone-bad", vec!["no leader".to_owned()]),
+        };
+        lines.extend((leader.is_none() && turn > 0).then(|| super::length((until - from) as u64)));
+        lines.retain(|text| width(text) < wide);
+        pen.rect(kind, colour, [x(*from), y - 17.0, wide, 34.0], 4.0);
+        let mut at = Point::new(
+            x(*from) + wide / 2.0,
+            if lines.len() > 1 { y - 7.0 } else { y },
+        );
+        for text in lines {
+            pen.text("fo-middle", "", at, &text, wide);
+            at.y += 14.0;
+        }
     }
-    let headings = (LINE + 8.0) * axis.runs.len() as f64;
-    let row = clamp(
-        (pen.size.height - headings - 48.0) / rows.max(1.0),
-        24.0,
-        52.0,
-    );
-    let (mut y, bottom) = (22.0, 22.0 + headings + rows * row + 4.0);
-    pen.size.height = pen.size.height.max(bottom + 22.0);
+}
+
+/// The time axis at the height `bottom`, with a line up from each of its ticks.
+fn scale(pen: &mut Pen<'_>, axis: &Axis, bottom: f64, x: &dyn Fn(f64) -> f64) {
     pen.line(
         "fo-line fo-faint",
         "tone-quiet",
-        Point::new(left, bottom),
-        Point::new(right, bottom),
+        Point::new(x(axis.from), bottom),
+        Point::new(x(axis.to), bottom),
     );
     let step = (axis.to - axis.from.max(0.0)).min(LONGEST) / 4.0;
     let first = (axis.from.max(0.0) / step).ceil();
@@ -271,6 +307,26 @@ pub(super) fn draw(pen: &mut Pen<'_>, axis: &Axis) -> &'static str {
             80.0,
         );
     }
+}
+
+pub(super) fn draw(pen: &mut Pen<'_>, axis: &Axis) -> &'static str {
+    let (edge, wide) = pen.centred(860.0);
+    let (left, right) = (edge + 40.0, edge + wide);
+    let x = |time: f64| left + (right - left) * (time - axis.from) / (axis.to - axis.from);
+    let rows = axis.runs.iter().map(|run| run.rows.len()).sum::<usize>() as f64;
+    if rows == 0.0 {
+        pen.nothing("There is no client yet.");
+    }
+    let has_leaders = matches!(&axis.runs[..], [run] if run.leaders.len() > 1);
+    let headings = (LINE + 8.0) * axis.runs.len() as f64 + if has_leaders { 44.0 } else { 0.0 };
+    let row = clamp(
+        (pen.size.height - headings - 48.0) / rows.max(1.0),
+        24.0,
+        52.0,
+    );
+    let (mut y, bottom) = (22.0, 22.0 + headings + rows * row + 4.0);
+    pen.size.height = pen.size.height.max(bottom + 22.0);
+    scale(pen, axis, bottom, &x);
     for (place, run) in axis.runs.iter().enumerate() {
         pen.text("fo-large", "", Point::new(edge, y + 11.0), &run.name, wide);
         let top = y;
@@ -308,6 +364,9 @@ pub(super) fn draw(pen: &mut Pen<'_>, axis: &Axis) -> &'static str {
                 );
             }
             y += row;
+        }
+        if has_leaders {
+            leaders(pen, run, axis.now, y + 22.0, &x);
         }
         let mut free = 0.0;
         for (time, (text, tone)) in &run.acts {

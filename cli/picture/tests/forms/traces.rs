@@ -6,7 +6,7 @@ const RAFT: &str = "servers 3; seed 5; timeout S1; until S1 committed 1 and caug
                     client B open S2 timeout 1s; until client A connected and client B connected and caught up";
 
 /// The picture after `lines`, for a reader who has met the run at `start`. Semicolons separate lines.
-fn drawn(show: &str, script: &str, start: &str, lines: &str) -> String {
+pub(super) fn drawn(show: &str, script: &str, start: &str, lines: &str) -> String {
     let mut still = open(&script.replace("; ", "\n"), &[], start).unwrap();
     let lines = lines.split("; ").chain(["say \"The end.\""]);
     let steps = still
@@ -16,12 +16,12 @@ fn drawn(show: &str, script: &str, start: &str, lines: &str) -> String {
     svg(&still, show)
 }
 
-fn after(show: &str, script: &str, start: &str, lines: &str) -> String {
+pub(super) fn after(show: &str, script: &str, start: &str, lines: &str) -> String {
     texts(&drawn(show, script, start, lines)).replace('\u{a0}', " ")
 }
 
 #[track_caller]
-fn assert_lacks(picture: &str, words: &str) {
+pub(super) fn assert_lacks(picture: &str, words: &str) {
     assert!(!picture.contains(words), "{words} is in {picture}");
 }
 

@@ -26,6 +26,7 @@ pub(crate) use processor::Processor;
 pub(crate) use session::PATH;
 
 use super::Settings;
+use crate::digest::Unhashed;
 use crate::ids::ServerId;
 use crate::machine::Input;
 use crate::spec::load as setting;
@@ -96,6 +97,8 @@ pub(crate) struct Load {
     connections_opened: u64,
     /// The counts at the last ticks, oldest first.
     samples: VecDeque<(Time, Counts)>,
+    /// For each sample, how many servers were paused or down.
+    pub(crate) stopped: Unhashed<VecDeque<usize>>,
 }
 
 /// The load of a world, if it has one. Without the feature the array is empty, so no code for a load is linked.
@@ -165,6 +168,7 @@ impl Load {
             has_started: false,
             connections_opened: 0,
             samples: VecDeque::new(),
+            stopped: Unhashed::default(),
         }
     }
 
@@ -177,11 +181,13 @@ impl Load {
         &mut self.processors[server.position()]
     }
 
-    fn on_tick(&mut self, now: Time, servers: u16) {
+    fn on_tick(&mut self, now: Time, servers: u16, stopped: usize) {
         self.agenda.add(now + TICK, Event::Tick);
         if self.samples.len() > REMEMBERED_TICKS {
             self.samples.pop_front();
+            self.stopped.0.pop_front();
         }
+        self.stopped.0.push_back(stopped);
         self.samples.push_back((now, self.crowd.counts));
         for server in (1..=servers).map(ServerId::new) {
             self.processor_mut(server).sample(now);

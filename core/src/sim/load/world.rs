@@ -143,10 +143,18 @@ impl World {
         };
         self.begin(at, None);
         let servers = self.servers();
+        let stopped = match event {
+            Event::Tick => self
+                .nodes()
+                .iter()
+                .filter(|node| node.is_paused() || !node.is_up())
+                .count(),
+            _ => 0,
+        };
         self.with_load(|load, now| {
             let (crowd, agenda) = (&mut load.crowd, &mut load.agenda);
             match event {
-                Event::Tick => load.on_tick(now, servers),
+                Event::Tick => load.on_tick(now, servers, stopped),
                 Event::Arrival(stream) => crowd.on_arrival(now, stream, &load.reachable, agenda),
                 Event::Reach(server, attempt) => load.on_reach(now, server, attempt),
                 Event::Answer(attempt) => crowd.on_answer(now, attempt),

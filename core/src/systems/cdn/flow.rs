@@ -3,6 +3,7 @@
 use super::client::Browser;
 use super::language::{caches, origin_fetches};
 use super::picture::{current_version, focus, standing};
+use super::server::Server;
 use super::{Cdn, FIRST_EDGE, MAPPER, ORIGIN, PARENT, Rules};
 use crate::ids::{ClientId, Endpoint, ServerId};
 use crate::kit;
@@ -10,10 +11,51 @@ use crate::rules::Switches;
 use crate::scene::Tone;
 use crate::sentence::verb;
 use crate::sim::World;
-use crate::view::form::{Card, Edge, Entry, Flow, Happening, progress_of};
+use crate::view::form::{Card, Edge, Ending, Entry, Flow, Happening, Held, progress_of};
 
 fn version(number: u64) -> Vec<(String, u8)> {
     vec![(format!("version {number}"), number as u8)]
+}
+
+/// The version that each cache has of the page in the picture.
+pub(super) fn held(world: &World) -> Vec<Held> {
+    let page = focus(world);
+    let copies = caches(world).filter_map(|(id, cache, _)| {
+        let values = vec![Some(cache.copies.get(page)?.content.version.to_string())];
+        Some(Held {
+            who: id.into(),
+            key: page.to_owned(),
+            values,
+        })
+    });
+    copies.collect()
+}
+
+/// The last version that a cache has had and no longer has.
+fn former(entries: &[Entry], page: &str, cache: Endpoint) -> Option<u64> {
+    let mut versions = entries.iter().rev().filter_map(|entry| match &entry.what {
+        Happening::Holds(held) if held.who == cache && held.key == page => {
+            Some(held.values.iter().flatten().next())
+        }
+        _ => None,
+    });
+    let now = versions.next()?;
+    versions
+        .flatten()
+        .find(|old| Some(*old) != now)?
+        .parse()
+        .ok()
+}
+
+/// The mapper's latest choice of an edge.
+pub(super) fn endings(world: &World, _: &[Entry]) -> Vec<Ending> {
+    let mappings = world
+        .clients_of::<Cdn>()
+        .filter_map(|(id, _)| Some((id, kit::client_of::<Browser>(world, id)?.stub.mapping?)));
+    let latest = mappings.max_by_key(|(_, (_, until))| *until);
+    let ending = latest
+        .map(|(id, (edge, _))| Ending::of(MAPPER, format!("chose {edge} for {id}"), Tone::Good));
+    ending.into_iter().collect()
 }
 
 fn cache_card(world: &World, page: &str, id: ServerId) -> Card {
@@ -26,6 +68,15 @@ fn cache_card(world: &World, page: &str, id: ServerId) -> Card {
     let Some((_, cache, now)) = caches(world).find(|(own, ..)| *own == id) else {
         return card;
     };
+    let requests = cache.hits + cache.misses;
+    if id == PARENT && requests > 1 {
+        card.title = format!("{id}: {requests} requests");
+    } else if let (Some(Server::Mapper(mapper)), Some(node)) =
+        (kit::server_of::<Cdn>(world, MAPPER), world.node(MAPPER))
+        && mapper.is_full(id, None, node.clock().local(world.now()))
+    {
+        card.title = format!("{id}: full");
+    }
     if let Some(fetch) = cache
         .fetches
         .iter()
@@ -80,6 +131,10 @@ pub(super) fn flow(world: &World, entries: &[Entry]) -> Flow {
     for id in kit::servers_from(FIRST_EDGE, world.servers()) {
         cards.push(cache_card(world, page, id));
         links.push((above.into(), id.into()));
+    }
+    for card in &mut cards {
+        let old = card.about.and_then(|cache| former(entries, page, cache));
+        card.former = old.map(version).unwrap_or_default();
     }
     for (id, _) in world.clients_of::<Cdn>() {
         let Some(client) = kit::client_of::<Browser>(world, id) else {

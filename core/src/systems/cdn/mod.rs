@@ -122,6 +122,8 @@ pub(crate) const PICTURES: Pictures = Pictures {
     forms: Feeds {
         favourite: Some(Form::Flow),
         flow: flow::flow,
+        held: flow::held,
+        endings: flow::endings,
         caption: |kind, fields| {
             let (_, value) = fields.first()?;
             Some(match kind {

@@ -207,6 +207,16 @@ impl Mapper {
         live.map(|(edge, _)| *edge)
     }
 
+    /// Whether an edge has all the clients that it can take, without counting the one that `asks`.
+    pub(super) fn is_full(&self, edge: ServerId, asks: Option<ClientId>, now: Time) -> bool {
+        let others = self
+            .mapped
+            .iter()
+            .filter(|(other, _)| Some(**other) != asks);
+        let load = others.filter(|(_, (own, until))| *own == edge && now < *until);
+        self.capacity > 0 && load.count() >= self.capacity
+    }
+
     /// The edges stand in a row, in the order of their numbers.
     ///
     /// A mapper that hears no edge may be cut off itself. It then names the nearest one, as Amazon's Route 53 does when
@@ -225,16 +235,11 @@ impl Mapper {
                 && unanswered.contains(&edge)
                 && !self.heard[&edge].1.contains(&client)
         };
-        let is_full = |edge| {
-            let others = self.mapped.iter().filter(|(other, _)| **other != client);
-            let load = others.filter(|(_, (own, until))| *own == edge && cx.now < *until);
-            self.capacity > 0 && load.count() >= self.capacity
-        };
         let rank = |edge: &ServerId| {
             (
                 is_out_of_reach(*edge),
                 is_silent(*edge),
-                is_full(*edge),
+                self.is_full(*edge, Some(client), cx.now),
                 edge.number().abs_diff(near.number()),
             )
         };

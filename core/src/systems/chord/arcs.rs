@@ -2,7 +2,7 @@
 
 use super::circle::Key;
 use super::node::Node;
-use super::picture::{latest, path, per_cent};
+use super::picture::{latest, path, per_cent, shares};
 use super::survey::{Survey, nodes_of};
 use super::wire::Verb;
 use crate::ids::ServerId;
@@ -54,14 +54,15 @@ pub(super) fn arcs(world: &World) -> Arcs {
         .filter(|(_, job)| job.end.is_none() || job.request.operation.verb == Verb::Lookup);
     let Some((client, job)) = lookup else {
         "Share of the circle".clone_into(&mut arcs.title);
+        let shares = shares(world, &survey);
         let servers = world
             .nodes()
             .iter()
             .map(crate::sim::Node::id)
-            .filter(|id| survey.share(*id) > 0);
+            .filter(|id| shares[id.position()] > 0);
         arcs.rows = servers
             .take(MAX_ROWS)
-            .map(|id| (per_cent(survey.share(id)), id, false))
+            .map(|id| (per_cent(&shares, id), id, false))
             .collect();
         return arcs;
     };

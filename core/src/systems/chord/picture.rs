@@ -175,11 +175,7 @@ pub(super) fn board(world: &World) -> Vec<Table> {
         let own = survey.at(*index);
         nodes_of(world, own.server)[0].pointers.own == own
     };
-    let shares: Vec<_> = world
-        .nodes()
-        .iter()
-        .map(|it| survey.share(it.id()))
-        .collect();
+    let shares = shares(world, &survey);
     let largest = shares.iter().copied().max().unwrap_or(0);
     let server = |index: usize| {
         let (own, pointers) = (survey.at(index), &survey.members[index].pointers);
@@ -198,7 +194,7 @@ pub(super) fn board(world: &World) -> Vec<Table> {
                 survey.has_right_list(index),
             )),
             Cell::new(keys_on(nodes_of(world, own.server)).to_string()),
-            Cell::new(per_cent(share)).progress(share, largest),
+            Cell::new(per_cent(&shares, own.server)).progress(share, largest),
         ]
     };
     vec![
@@ -217,8 +213,20 @@ pub(super) fn board(world: &World) -> Vec<Table> {
     ]
 }
 
-pub(super) fn per_cent(share: u64) -> String {
-    let tenths = (share * 1_000) >> BITS;
+/// How many numbers each server owns, S1 first.
+pub(super) fn shares(world: &World, survey: &Survey<'_>) -> Vec<u64> {
+    world
+        .nodes()
+        .iter()
+        .map(|node| survey.share(node.id()))
+        .collect()
+}
+
+/// A server's share of the circle. The running sum is rounded, so that all shares add up to 100.
+pub(super) fn per_cent(shares: &[u64], server: ServerId) -> String {
+    let sum =
+        |count: usize| (shares[..count].iter().sum::<u64>() * 1_000 + (1 << (BITS - 1))) >> BITS;
+    let tenths = sum(server.position() + 1) - sum(server.position());
     format!("{}.{} %", tenths / 10, tenths % 10)
 }
 
@@ -257,7 +265,10 @@ pub(super) fn inspect(world: &World, of: Endpoint) -> Vec<(&'static str, String)
             ("predecessor", list(&[node.pointers.predecessor])),
             ("successors", list(&node.pointers.successors)),
             ("fingers", or_none(fingers)),
-            ("share of the circle", per_cent(Survey::of(world).share(id))),
+            (
+                "share of the circle",
+                per_cent(&shares(world, &Survey::of(world)), id),
+            ),
             ("keys", or_none(keys)),
         ]);
     }

@@ -1,7 +1,7 @@
 //! Chubby's files and the cards of its clients. A file shows what the cell knows, and a card what its client believes.
 
 use super::leases::{lease_timers, true_time};
-use crate::chubby::api::{Action, Mode, Node, Path, SessionId};
+use crate::chubby::api::{Action, Event, Mode, Node, Path, SessionId};
 use crate::chubby::client::{Client, Phase, Source};
 use crate::chubby::database::Database;
 use crate::chubby::language::Verb;
@@ -16,8 +16,8 @@ use crate::sim::host::ClientState;
 use crate::sorting::SharedSort;
 use crate::time::{Duration, Time};
 use crate::view::coordination::{
-    BeliefView, CallEnd, CallView, CardView, CoordinationView, MAX_CALLS, MAX_CLIENTS, MAX_NODES,
-    NodeView, SessionStatus, StatementView, TieView,
+    BeliefView, CallEnd, CallView, CardView, CoordinationView, EventView, MAX_CALLS, MAX_CLIENTS,
+    MAX_NODES, NodeView, SessionStatus, StatementView, TieView,
 };
 use crate::view::form::hue_of;
 use crate::view::{Extent, LeaseKind, TimerView};
@@ -263,7 +263,8 @@ impl Cell<'_> {
             card.waits_for = self.waits_for(client);
             card.statements.push(self.own_lease(id));
             card.statements.extend(self.cache(client));
-            card.statements.extend(inbox(client));
+            card.inbox.extend(last_event(client));
+            card.omitted_events = client.events().saturating_sub(1);
             card.statements
                 .extend(handles(client).into_iter().chain(answer(client)));
         }
@@ -365,6 +366,17 @@ impl Cell<'_> {
         for (path, _) in client.into_iter().flat_map(Client::cache).take(MAX_NAMED) {
             if !owed.contains(&path) {
                 tie(path, "caches");
+            }
+        }
+        // An ephemeral file lasts as long as a client has it open.
+        for (path, handle) in client.into_iter().flat_map(Client::handles).take(MAX_NAMED) {
+            if handle.is_open()
+                && self
+                    .database
+                    .node(path)
+                    .is_some_and(|node| node.stat.is_ephemeral)
+            {
+                tie(path, "keeps");
             }
         }
         ties
@@ -509,13 +521,24 @@ fn calls(client: &Client) -> Vec<CallView> {
     calls.collect()
 }
 
-fn inbox(client: &Client) -> Option<StatementView> {
-    let text = match client.events() {
-        0 => return None,
-        1 => "1 event".to_owned(),
-        count => format!("{count} events"),
-    };
-    Some(statement("inbox", Tone::Good, text))
+fn last_event(client: &Client) -> Option<EventView> {
+    let (time, path, event) = client.last_event.0.as_ref()?;
+    Some(EventView {
+        time: *time,
+        path: path.to_string(),
+        change: match event {
+            Event::ContentsModified => "was changed",
+            Event::ChildAdded(_) => "has a new child",
+            Event::ChildRemoved(_) => "has lost a child",
+            Event::ChildModified(_) => "has a changed child",
+            Event::LockAcquired => "was locked",
+            Event::ConflictingLock => "is wanted by another client",
+            Event::HandleInvalid => "has an invalid handle",
+        },
+        handled: client
+            .records()
+            .any(|record| record.invoked >= *time && record.operation.path == *path),
+    })
 }
 
 fn handles(client: &Client) -> Option<StatementView> {

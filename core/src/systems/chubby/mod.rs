@@ -51,12 +51,13 @@ use crate::file_server::Token;
 use crate::ids::{ClientId, ServerId};
 use crate::paxos;
 use crate::rules::Switches;
+use crate::scene::Tone;
 use crate::sim::host::{AnyPaxosCluster, Dice, PaxosCluster, RandomRun, Service};
 use crate::sim::{Node, Settings, World};
 use crate::spec::{Call, Manual, Spec};
 use crate::systems::{ServiceFact, System};
 use crate::time::{Duration, Time};
-use crate::view::form::{Feeds, Form};
+use crate::view::form::{Ending, Feeds, Form};
 use crate::view::{Parameter, Pictures};
 
 pub(crate) use check::CHECKS;
@@ -111,6 +112,21 @@ pub(crate) const PICTURES: Pictures = Pictures {
         standing: tokens::standing,
         has_session: tokens::has_session,
         held: tokens::cached,
+        caption: |kind, fields| match (kind, fields) {
+            ("Prepare" | "Promise" | "Nack", [(_, ballot), ..]) => Some(format!("{kind} {ballot}")),
+            _ => (Feeds::DEFAULT.caption)(kind, fields),
+        },
+        endings: |world, _| {
+            let serving = master(world).filter(|(.., master)| master.has_lease());
+            let ending = serving.map(|(id, _, master)| {
+                Ending::of(
+                    id,
+                    format!("master of epoch {}", master.epoch()),
+                    Tone::Good,
+                )
+            });
+            ending.into_iter().collect()
+        },
         ..Feeds::DEFAULT
     },
     ..Pictures::DEFAULT

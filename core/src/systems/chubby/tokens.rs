@@ -106,11 +106,14 @@ pub(super) fn cached(world: &World) -> Vec<Held> {
             .cache()
             .next()
             .filter(|_| !world.is_client_killed(id))?;
-        let value = crate::kit::brief(&copy.node.as_deref()?.contents.text);
+        let value = copy
+            .node
+            .as_deref()
+            .map(|node| crate::kit::brief(&node.contents.text));
         Some(Held {
             who: id.into(),
             key: path.to_string(),
-            values: vec![Some(value)],
+            values: vec![value],
         })
     });
     copies.collect()

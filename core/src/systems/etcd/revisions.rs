@@ -3,8 +3,8 @@
 use std::cmp::Reverse;
 
 use super::bytes::KeyRange;
-use crate::etcd::api::{Bytes, KeyValue, Request, Revision};
-use crate::etcd::client::Client;
+use crate::etcd::api::{Bytes, KeyValue, Op, Put, Request, Response, Revision};
+use crate::etcd::client::{Answer, Client, Failure};
 use crate::etcd::language::Operation;
 use crate::etcd::store::Store;
 use crate::etcd::{Etcd, seconds};
@@ -150,6 +150,7 @@ fn reader(
             }],
             cursors: Vec::new(),
             old_read: None,
+            refused: Vec::new(),
         };
     }
     ReaderView {
@@ -157,6 +158,7 @@ fn reader(
         notes: notes(store, client),
         cursors: cursors.collect(),
         old_read: old_read(client),
+        refused: refused(client),
     }
 }
 
@@ -169,6 +171,28 @@ fn old_read(client: &Client) -> Option<(String, Revision)> {
             Some((range.keys.key.to_string(), range.revision))
         }
         _ => None,
+    }
+}
+
+const fn has_failed(answer: &Answer) -> bool {
+    matches!(answer, Answer::Reply(reply) if matches!(reply.response, Response::Txn { succeeded: false, .. }))
+}
+
+fn refused(client: &Client) -> Vec<(String, String)> {
+    let record = client.running().or_else(|| client.records().last());
+    let pair = |put: &Put| (put.key.to_string(), shortened(&put.value));
+    match record.map(|record| (&record.operation, &record.answer)) {
+        Some((Operation::Request(Request::Txn(txn)), Some((_, Ok(answer)))))
+            if has_failed(answer) =>
+        {
+            let puts = txn.success.iter().filter_map(|op| match op {
+                Op::Put(put) => Some(pair(put)),
+                _ => None,
+            });
+            puts.collect()
+        }
+        Some((Operation::Fenced { put, .. }, Some((_, Err(Failure::Fenced))))) => vec![pair(put)],
+        _ => Vec::new(),
     }
 }
 
@@ -210,11 +234,19 @@ fn notes(store: &Store, client: &Client) -> Vec<NoteView> {
         notes.push(note(format!("lost its watch: {why}"), true));
     }
     let latest = client.running().or_else(|| client.records().last());
+    // The answer "watching" is no longer true of a lost watch.
+    let latest = latest.filter(|record| {
+        client.lost_watch().is_none()
+            || !matches!(record.answer, Some((_, Ok(Answer::Watching(_)))))
+    });
     notes.extend(latest.map(|record| {
         let operation = shortened(&record.operation);
         match &record.answer {
             None => note(format!("waits: {operation}"), false),
-            Some((_, Ok(answer))) => note(format!("{operation} → {}", shortened(answer)), false),
+            Some((_, Ok(answer))) => note(
+                format!("{operation} → {}", shortened(answer)),
+                has_failed(answer),
+            ),
             Some((_, Err(failure))) => note(format!("{operation} → {}", failure.name()), true),
         }
     }));

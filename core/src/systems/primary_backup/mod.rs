@@ -11,13 +11,14 @@
 //! | `copy`, `shared_disk`, `client` | the three parts |
 //! | `reading` | the clock and the interrupts, which make the program nondeterministic |
 //! | `message`, `record`, `fact`, `rules`, `invariants` | the tables and words of the system |
-//! | `state_line` | what there is to say of a cluster, and what to try next |
+//! | `state_line`, `picture` | what there is to say of a cluster, and what to try next |
 
 mod client;
 mod copy;
 mod fact;
 mod invariants;
 mod message;
+pub(crate) mod picture;
 mod reading;
 mod record;
 mod rules;

@@ -14,7 +14,7 @@ use crate::scene::Tone;
 use crate::sim::World;
 use crate::sorting::SharedSort;
 use crate::view::Judgement;
-use crate::view::form::{Bracket, Card, Entry, Happening, Overlap, Phrase};
+use crate::view::form::{Bracket, Card, Entry, Happening, Held, Overlap, Phrase};
 
 /// The coordinator of a client's request, and the other servers whose replies it had when it answered.
 fn repliers(entries: &[Entry], ticket: Ticket) -> Option<(ServerId, Vec<ServerId>)> {
@@ -114,6 +114,39 @@ fn written(versions: &Versions, ticket: Ticket, holdings: &[Holding], config: &C
     }
 }
 
+/// Names the servers that have stored a write, although its client did not wait for them.
+fn beyond_quorum(
+    entries: &[Entry],
+    focus: &str,
+    versions: &Versions,
+    ticket: Ticket,
+    quorum: &[ServerId],
+) -> String {
+    let own = versions.0.iter().find(|version| version.ticket == ticket);
+    let Some(value) = own.and_then(|own| own.value.as_deref()) else {
+        return String::new();
+    };
+    let since = entries.iter().filter(|entry| entry.time >= ticket.began);
+    let holders = since.filter_map(|entry| match &entry.what {
+        Happening::Holds(Held {
+            who: Endpoint::Server(server),
+            key,
+            values,
+        }) if key == focus && values.iter().flatten().any(|held| held == value) => Some(*server),
+        _ => None,
+    });
+    let mut others: Vec<_> = holders
+        .filter(|server| !quorum.contains(server))
+        .map(Endpoint::Server)
+        .collect();
+    others.shared_sort();
+    others.dedup();
+    match others[..] {
+        [] => String::new(),
+        _ => format!(" (spread to {})", crate::view::List(&others)),
+    }
+}
+
 pub(super) fn overlap(world: &World, entries: &[Entry]) -> Overlap {
     let (config, focus) = (Config::of(world.settings()), focus(world));
     let (holdings, (observed, _)) = (holdings(world, &focus), observe(world));
@@ -174,7 +207,13 @@ pub(super) fn overlap(world: &World, entries: &[Entry]) -> Overlap {
             Some(Err(error)) => (format!("{}: {error}", operation.label), Tone::Bad),
             Some(Ok(answer)) if is_stale => (format!("read {answer}: stale"), Tone::Warning),
             Some(Ok(answer)) if is_read => (format!("read {answer}"), Tone::Good),
-            Some(Ok(answer)) => written(&answer.versions, ticket, &holdings, &config),
+            Some(Ok(answer)) => {
+                let (words, tone) = written(&answer.versions, ticket, &holdings, &config);
+                (
+                    words + &beyond_quorum(entries, &focus, &answer.versions, ticket, &members),
+                    tone,
+                )
+            }
         };
         brackets.insert(
             0,
@@ -187,14 +226,9 @@ pub(super) fn overlap(world: &World, entries: &[Entry]) -> Overlap {
         );
     }
     let mut past = Past::of(&focus, entries);
-    let passed = past.passed.map(|(from, to)| {
-        let holding = &holdings[to.position()];
-        let phrase = match holding.purged {
-            Some(_) => (format!("{} comes back", holding.versions), Tone::Bad),
-            None => (format!("{from} repairs {to}"), Tone::Busy),
-        };
-        (from, to, phrase)
-    });
+    let passed = past
+        .passed
+        .map(|(from, to)| (from, to, passing(from, &holdings[to.position()])));
     let rule = if holdings.iter().any(|holding| holding.purged.is_some()) {
         "The tombstones of the deletion are purged.".to_owned()
     } else {
@@ -208,6 +242,14 @@ pub(super) fn overlap(world: &World, entries: &[Entry]) -> Overlap {
         brackets,
         rule,
         passed,
+    }
+}
+
+/// The words on the arrow from the server that has passed a value on.
+fn passing(from: ServerId, to: &Holding) -> Phrase {
+    match to.purged {
+        Some(_) => (format!("{} comes back", to.versions), Tone::Bad),
+        None => (format!("{from} repairs {}", to.server), Tone::Busy),
     }
 }
 

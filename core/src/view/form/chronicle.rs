@@ -1,18 +1,18 @@
 //! What has happened in a run, in the few words that a sequence or a time axis has room for.
 
 use super::{Bracket, Feeds, Fields, Phrase, majorities, remarks, standing};
-use crate::contract::MessageKind;
+use crate::contract::{MessageKind, Stance};
 use crate::explain::{Explain, Weight};
 use crate::file_server;
 use crate::gist::FactKind;
 use crate::ids::{ClientId, Endpoint, MessageId, ServerId};
 use crate::raft::{RaftFact, SnapshotFact, Term};
 use crate::scene::Tone;
-use crate::sim::{Body, BodyKind, Fact, Record, World, WorldFact};
+use crate::sim::{Body, BodyKind, Fact, InFlight, Record, World, WorldFact};
 use crate::time::Time;
 use crate::view::build::kind;
 use crate::view::causes::Deliveries;
-use crate::view::{Family, Scope, ServerView, View, details_of_message};
+use crate::view::{Family, Scope, ServerView, View, details_of_message, leader_of};
 
 /// The most entries that are kept. Then the older half goes.
 const MAX_ENTRIES: usize = 4_000;
@@ -57,6 +57,8 @@ pub enum Happening {
     Holds(Held),
     /// The first server brings the second up to date.
     Repair(ServerId, ServerId),
+    /// Another server leads now, or none does.
+    Leads(Option<ServerId>),
 }
 
 /// What a replica or a cache has of one key.
@@ -96,6 +98,8 @@ pub(crate) enum Source {
     Wakes(ClientId),
     /// A small system's note, with the weight of its fact.
     Note(Weight),
+    /// A small system's server is in a new state.
+    State(Stance),
     Other,
 }
 
@@ -153,7 +157,6 @@ pub(crate) struct Chronicle {
     levels: Vec<Happening>,
     held: Vec<Held>,
     remarks: remarks::Remarks,
-    last_ack: Option<String>,
 }
 
 impl Chronicle {
@@ -236,16 +239,29 @@ impl Chronicle {
         let is_from_client = world
             .arrived()
             .is_some_and(|tag| matches!(tag.from, Endpoint::Client(_)));
-        if !told.is_empty() || is_from_client || !self.has_begun {
+        // So may a small system's disk change its state.
+        let is_small = world.settings().protocol.system().is_some();
+        if !told.is_empty() || is_from_client || is_small || !self.has_begun {
             let gauge = (feeds.gauge)(world).map(|(name, value)| Happening::Gauge(name, value));
             let standings = standing::all(world)
                 .into_iter()
                 .map(|(client, phrase)| Happening::Standing(client, phrase));
-            let levels: Vec<_> = standings.chain(gauge).chain(states(world)).collect();
-            levels
-                .iter()
-                .filter(|level| !self.levels.contains(level))
-                .for_each(|level| add(level.clone(), Source::Other));
+            let leader = Happening::Leads(leader_of(world));
+            let levels: Vec<_> = standings
+                .chain(gauge)
+                .chain(states(world))
+                .chain([leader])
+                .collect();
+            for level in levels.iter().filter(|level| !self.levels.contains(level)) {
+                let running = match level {
+                    Happening::Note(who, _) => world.running(*who),
+                    _ => None,
+                };
+                add(
+                    level.clone(),
+                    running.map_or(Source::Other, |running| Source::State(running.stance().1)),
+                );
+            }
             self.levels = levels;
         }
         self.has_begun = true;
@@ -281,10 +297,7 @@ impl Chronicle {
                 "Vote" => "votes yes".to_owned(),
                 _ => caption,
             };
-            // A backup acknowledges each heartbeat with the same words.
-            if name == "InputsAck"
-                && self.last_ack.replace(caption.clone()).as_ref() == Some(&caption)
-            {
+            if feeds.repeats_with_heartbeats && is_repetition(&self.entries, message) {
                 continue;
             }
             self.flying.push(id);
@@ -310,6 +323,24 @@ impl Chronicle {
             });
         }
     }
+}
+
+/// Whether a server's last message to another server was the same, and is not lost.
+fn is_repetition(entries: &[Entry], message: &InFlight) -> bool {
+    let way = (message.from, message.to);
+    let last = entries
+        .iter()
+        .enumerate()
+        .rev()
+        .find_map(|(place, entry)| match entry.what {
+            Happening::Sent { id, ends, .. } if ends == way => Some((id, &entries[place..])),
+            _ => None,
+        });
+    matches!(way, (Endpoint::Server(_), Endpoint::Server(_)))
+        && last.is_some_and(|(id, since)| {
+            matches!(&since[0].source, Source::Message(body) if *body == message.body)
+                && since.iter().all(|entry| entry.what != Happening::Lost(id))
+        })
 }
 
 /// The holdings that differ from those before. A holder that is no longer listed has no values.
@@ -341,24 +372,12 @@ fn repair(world: &World, record: &Record, held: &[Held]) -> Option<Happening> {
     (record.fact.gist().kind == FactKind::Recovery).then_some(Happening::Repair(from, to))
 }
 
-/// A note at a backup that has just received a customer's request. No fact tells that it does nothing.
+/// A note at a server that ignores the request which it has just received.
 fn ignored(world: &World, id: MessageId) -> Option<Happening> {
-    let request = world.arrived().filter(|tag| {
-        tag.id == id
-            && matches!(tag.kind, BodyKind::System(MessageKind::PrimaryBackup(_)))
-            && matches!(tag.from, Endpoint::Client(_))
-    })?;
-    let scope = Scope {
-        log: (1, 0),
-        details: false,
-    };
-    let is_backup = |server: &ServerView| {
-        request.to == Endpoint::Server(server.id) && !server.paused && server.role == "backup"
-    };
-    View::of(world, &scope)
-        .servers
-        .iter()
-        .any(is_backup)
+    let request = world
+        .arrived()
+        .filter(|tag| tag.id == id && matches!(tag.from, Endpoint::Client(_)))?;
+    (Feeds::of(world).ignores_clients)(world, request.to)
         .then(|| Happening::Note(request.to, "ignores it".to_owned()))
 }
 
@@ -376,10 +395,11 @@ fn states(world: &World) -> Vec<Happening> {
     )
     .servers
     .into_iter();
-    let notable = servers.filter(|server| server.up && server.role != "idle");
+    let notable =
+        servers.filter(|server| server.up && !["idle", "starting"].contains(&server.role));
     // That a server is blocked is the point of such a run, so that word comes with its meaning.
     let words = |server: &ServerView| match server.role {
-        "blocked" => "blocked: may not decide by itself".to_owned(),
+        "blocked" => "blocked: may not decide".to_owned(),
         role => role.to_owned(),
     };
     notable
@@ -404,6 +424,15 @@ fn news(world: &World, record: &Record) -> Option<Happening> {
             WorldFact::HealedAll | WorldFact::Healed { .. } => {
                 act(None, "the network heals", Tone::Good)
             }
+            WorldFact::Cut {
+                from,
+                to,
+                both: true,
+            } => act(
+                None,
+                &format!("the link between {from} and {to} is cut"),
+                Tone::Bad,
+            ),
             WorldFact::Cut { from, to, .. } => act(
                 None,
                 &format!("the link from {from} to {to} is cut"),
@@ -443,13 +472,6 @@ pub(super) fn caption(kind: &'static str, fields: &Fields) -> Option<String> {
     let kind = kind.trim_start_matches("Paxos");
     Some(match fields {
         [("token", token), _, ("data", data)] => format!("{data}, token {token}"),
-        [("ticket", ticket), ("request", _)] => format!("{kind} {ticket}"),
-        [("inputs", _), ("after", _), ..] => "request".to_owned(),
-        [("inputs", _), ("reading", reading), ("after", _), ..] => {
-            format!("log: {reading}")
-        }
-        [("inputs", count), _] if kind == "InputsAck" && count == "0" => return None,
-        [("inputs", count), _] if kind == "InputsAck" => format!("has {count}"),
         [(_, first), ("accepted before", before)] => format!("{kind} {first}: has {before}"),
         [(_, first), (_, second), ..] => format!("{kind} {first}, {second}"),
         [(_, first)] => format!("{kind} {first}"),

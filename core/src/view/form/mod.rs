@@ -3,6 +3,7 @@
 //! A service feeds them from its own folder through `Feeds`. The page lays them out without knowing the service.
 
 mod chronicle;
+mod endings;
 pub(super) mod fuzzy;
 mod hues;
 mod majorities;
@@ -10,6 +11,7 @@ mod remarks;
 mod standing;
 
 use super::Pictures;
+use crate::contract::small_feeds;
 use crate::ids::{ClientId, Endpoint, ServerId};
 use crate::scene::Tone;
 use crate::sim::{InFlight, World};
@@ -17,6 +19,7 @@ use crate::time::Duration;
 
 pub(crate) use chronicle::{Chronicle, Source};
 pub use chronicle::{Entry, Happening, Held, silence_of};
+pub use endings::{Ending, endings_of};
 pub use hues::Hues;
 pub(crate) use hues::hue_of;
 pub(crate) use standing::all as standings_of;
@@ -85,6 +88,11 @@ pub(crate) struct Feeds {
     pub(crate) has_session: fn(&World, ClientId) -> bool,
     /// The values that replicas store or that clients cache. It is called after every event.
     pub(crate) held: fn(&World) -> Vec<Held>,
+    pub(crate) endings: fn(&World, &[Entry]) -> Vec<Ending>,
+    /// Whether a server does nothing with a client's request. No fact tells that.
+    pub(crate) ignores_clients: fn(&World, Endpoint) -> bool,
+    /// Whether servers repeat their last message with each heartbeat. A sequence draws that only after a loss.
+    pub(crate) repeats_with_heartbeats: bool,
 }
 
 impl Feeds {
@@ -100,10 +108,13 @@ impl Feeds {
         standing: standing::of_zookeeper,
         has_session: standing::has_session,
         held: standing::cached,
+        endings: endings::blocked,
+        ignores_clients: |_, _| false,
+        repeats_with_heartbeats: false,
     };
 
     fn of(world: &World) -> &'static Self {
-        &Pictures::of(world).forms
+        small_feeds!(world.settings().protocol.system()).unwrap_or(&Pictures::of(world).forms)
     }
 }
 

@@ -76,6 +76,9 @@ pub struct ReaderView {
     /// The key and the revision that it has asked for, if its latest operation has read one key in the past.
     #[serde(skip)]
     pub old_read: Option<(String, i64)>,
+    /// The keys and values that its latest operation has not written, because a comparison failed.
+    #[serde(skip)]
+    pub refused: Vec<(String, String)>,
 }
 
 /// A clause about a client.

@@ -23,7 +23,8 @@ const RECENT: Duration = Duration::from_millis(10);
 pub(crate) enum Data {
     Flow(Flow),
     Sequence(Sequence),
-    Arcs(Arcs),
+    /// The circle now, and at the start.
+    Arcs(Box<[Arcs; 2]>),
     Overlap(Overlap),
     Slots(Vec<Logs>),
     Spans(Axis),
@@ -146,7 +147,10 @@ impl Source {
         let data = match form {
             Form::Flow => Data::Flow(flow_of(world, runs[0].3.follow(player))),
             Form::Overlap => Data::Overlap(overlap_of(world, runs[0].3.follow(player))),
-            Form::Arcs => Data::Arcs(arcs_of(world)),
+            Form::Arcs => {
+                let start = self.start.as_ref().map_or(world, |(_, start)| start);
+                Data::Arcs(Box::new([world, start].map(arcs_of)))
+            }
             Form::Sequence => Data::Sequence(Sequence::of(world, view, runs[0].3.follow(player))),
             Form::Slots => {
                 let others = model

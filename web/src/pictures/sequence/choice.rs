@@ -4,7 +4,7 @@ use quorumscope_core::ids::Endpoint;
 use quorumscope_core::scene::Tone;
 use quorumscope_core::sim::World;
 use quorumscope_core::view::View;
-use quorumscope_core::view::form::{Entry, Happening, lanes_of};
+use quorumscope_core::view::form::{Entry, Happening, endings_of, lanes_of};
 
 use super::Sequence;
 
@@ -15,10 +15,14 @@ const MAX_LANES: usize = 8;
 impl Sequence {
     pub(crate) fn of(world: &World, view: &View, entries: &[Entry]) -> Self {
         let role = |end| match end {
-            Endpoint::Server(id) => view
-                .servers
-                .get(id.position())
-                .map_or("", |server| server.role),
+            Endpoint::Server(id) => {
+                view.servers
+                    .get(id.position())
+                    .map_or("", |server| match &server.system {
+                        Some(system) if server.role == "idle" => system.part,
+                        _ => server.role,
+                    })
+            }
             Endpoint::Client(id)
                 if view
                     .file_server
@@ -35,6 +39,8 @@ impl Sequence {
             .map(|end| (end, role(end)))
             .collect();
         let has_lane = |end: Endpoint| lanes.iter().any(|(own, _)| *own == end);
+        let mut endings = endings_of(world, entries);
+        endings.retain(|ending| has_lane(ending.who));
         let is_dead = |id| {
             view.clients
                 .iter()
@@ -51,6 +57,7 @@ impl Sequence {
             Happening::Majority(_)
             | Happening::Remark(..)
             | Happening::Holds(_)
+            | Happening::Leads(_)
             | Happening::Repair(..) => false,
             _ => true,
         };
@@ -74,12 +81,6 @@ impl Sequence {
             .cloned()
             .collect();
         entries.reverse();
-        // The routine before the first message is only the setting. If part of it scrolled out, one server would seem to have had more.
-        let first = entries
-            .iter()
-            .find(|entry| matches!(entry.what, Happening::Sent { .. }))
-            .map_or(0, |entry| entry.moves);
-        entries.retain(|entry| entry.moves >= first || !entry.is_routine());
         let is_known = |id| {
             entries
                 .iter()
@@ -104,6 +105,7 @@ impl Sequence {
             });
         Self {
             lanes,
+            endings,
             flying: flying.collect(),
             has_file: view.file_server.is_some(),
             entries,

@@ -1,17 +1,19 @@
 //! A sequence from top to bottom. Time is not to scale: each moment at which something happens gets the room that its words need.
 
+mod arrows;
 mod choice;
+mod feet;
 
 use std::mem::discriminant;
 
 use quorumscope_core::ids::{Endpoint, MessageId};
 use quorumscope_core::scene::Tone;
 use quorumscope_core::time::{Duration, Time};
-use quorumscope_core::view::form::{Entry, Happening, Hues};
+use quorumscope_core::view::form::{Ending, Entry, Happening, Hues};
 
+use self::arrows::{Arrow, arrow, caption, dodges};
 use super::form::shapes::{HEAD, LETTERS, LINE, Pen, width};
-use super::ring::{client_class, tone_class};
-use crate::input::intent::Target;
+use super::ring::tone_class;
 use crate::svg::geometry::Point;
 use crate::svg::lettering::wrap;
 
@@ -24,6 +26,7 @@ pub(crate) struct Sequence {
     /// Each with its role.
     lanes: Vec<(Endpoint, &'static str)>,
     entries: Vec<Entry>,
+    endings: Vec<Ending>,
     /// The messages on their way, each with its place in per cent and whether it is held back.
     flying: Vec<(MessageId, u8, bool)>,
     /// Whether the last lifeline is a file server. Its file stands close to it.
@@ -102,7 +105,7 @@ fn heights(entries: &[Entry], lanes: &Lanes<'_>) -> Vec<f64> {
             _ if before.is_some_and(|before| is_beside(before, entry, lanes)) => 0.0,
             Happening::Sent { .. } if is_same && follows_arrow => 0.0,
             Happening::Sent { .. } if before.is_some_and(|before| note(before).is_some()) => {
-                reach + 24.0
+                reach + 26.0
             }
             Happening::Sent { .. } => reach + 18.0,
             Happening::Act(None, _) => reach + LINE + 9.0,
@@ -138,117 +141,6 @@ fn heights(entries: &[Entry], lanes: &Lanes<'_>) -> Vec<f64> {
     }
     heights.push(y + reach + 22.0);
     heights
-}
-
-/// The arrow of the message that `entries` begins with.
-fn arrow(
-    pen: &mut Pen<'_>,
-    sequence: &Sequence,
-    lanes: &Lanes<'_>,
-    place: usize,
-    heights: &[f64],
-) -> Option<()> {
-    let Happening::Sent {
-        id,
-        ends,
-        caption: (caption, tone),
-        is_reply,
-        ..
-    } = &sequence.entries[place].what
-    else {
-        return None;
-    };
-    let (from, x) = (
-        Point::new(lanes.x(ends.0)?, heights[place]),
-        lanes.x(ends.1)?,
-    );
-    let ends_at = |entry: &Entry| matches!(entry.what, Happening::Arrived(own) | Happening::Lost(own) if own == *id);
-    let end = sequence.entries.iter().position(ends_at);
-    let is_lost = end.is_some_and(|end| matches!(sequence.entries[end].what, Happening::Lost(_)));
-    let flying = sequence.flying.iter().find(|(own, ..)| own == id);
-    let share = flying.map_or(
-        if is_lost && pen.state(ends.1) != "down" {
-            0.6
-        } else {
-            1.0
-        },
-        |(_, share, _)| f64::from(*share) / 100.0,
-    );
-    let to = Point::new(
-        from.x + (x - from.x) * share,
-        heights[end.unwrap_or(sequence.entries.len())],
-    );
-    if to.y < TOP {
-        return None;
-    }
-    // An arrow from before the top of the picture enters it on its way.
-    let from = from + (to - from) * ((TOP - from.y).max(0.0) / (to.y - from.y).max(1.0));
-    let colour = match (ends.0, ends.1) {
-        _ if *tone != Tone::Plain => tone_class(*tone),
-        (Endpoint::Client(client), _) if !is_reply => client_class(client),
-        (_, Endpoint::Client(client)) => client_class(client),
-        _ => "tone-busy",
-    };
-    let first = pen.shapes.len();
-    pen.line(
-        if *is_reply {
-            "fo-line fo-dashed"
-        } else {
-            "fo-line"
-        },
-        colour,
-        from,
-        to,
-    );
-    if is_lost {
-        pen.cross(to);
-    } else {
-        pen.tip(colour, from, to);
-    }
-    let way = (x - from.x).signum();
-    let fate = if is_lost {
-        "lost"
-    } else if flying.is_some_and(|(.., held)| *held) {
-        "held back"
-    } else {
-        ""
-    };
-    pen.text(
-        if way > 0.0 {
-            "fo-toned fo-over"
-        } else {
-            "fo-end fo-toned fo-over"
-        },
-        "tone-bad",
-        to + Point::new(10.0 * way, 1.0),
-        fate,
-        90.0,
-    );
-    // A message to several servers has its words once on each side.
-    let is_repeated = sequence.entries[..place].iter().rev().take_while(|entry| entry.moves == sequence.entries[place].moves).any(|entry| {
-        matches!(&entry.what, Happening::Sent { ends: (_, to), .. } if lanes.x(*to).is_some_and(|other| (other - from.x) * way > 0.0))
-    });
-    if !is_repeated && heights[place] > TOP + 4.0 {
-        let room = (x - from.x).abs().max(lanes.pitch) + 30.0;
-        let at = from + Point::new(8.0 * way, -7.0);
-        pen.text(
-            if way > 0.0 {
-                "fo-toned fo-over"
-            } else {
-                "fo-end fo-toned fo-over"
-            },
-            colour,
-            at,
-            caption,
-            room,
-        );
-    }
-    if flying.is_some() {
-        pen.disc("fo-halo", "", to, 14.0);
-        pen.line("fo-reach", "", from, to);
-        pen.button(first, Target::Message(*id));
-    }
-    None
 }
 
 /// The lifelines with their heads. A line is broken while its owner is down, paused or cut off.
@@ -330,11 +222,12 @@ fn words(
     lanes: &Lanes<'_>,
     entries: &[Entry],
     heights: &[f64],
+    arrows: &[Arrow],
     (edge, wide): (f64, f64),
 ) {
     let right = lanes.right;
     let mut last: Option<(Time, f64)> = None;
-    let mut hues = Hues::default();
+    let (mut hues, mut last_note) = (Hues::default(), None);
     for (entry, y) in entries.iter().zip(heights.iter().copied()) {
         if let Some((time, above)) =
             last.filter(|(time, above)| entry.time.since(*time) >= NOTABLE && *above > TOP)
@@ -374,8 +267,16 @@ fn words(
                 else {
                     continue;
                 };
-                let (side, room) = lanes.side(x);
-                pen.disc("fo-solid", tone_class(tone), Point::new(x, y), 4.0);
+                let (mut side, room) = lanes.side(x);
+                let (at, reach) = (Point::new(x, y), side * (width(text) + 12.0));
+                // A note dodges an arrow, unless a neighbour's note may stand on the other side.
+                let is_first = last_note
+                    .replace(y)
+                    .is_none_or(|above: f64| y - above >= 1.0);
+                if is_first && dodges(arrows, lanes, at, reach) {
+                    side = -side;
+                }
+                pen.disc("fo-solid", tone_class(tone), at, 4.0);
                 if entry.is_result() && width(text) + 4.0 <= room {
                     let left = if side > 0.0 {
                         x + 7.0
@@ -419,7 +320,7 @@ pub(super) fn draw(pen: &mut Pen<'_>, sequence: &Sequence) -> &'static str {
     let is_wide = wide > 560.0;
     let right = edge + wide - gauge.map_or(0.0, |_| if is_wide { 80.0 } else { 54.0 });
     let (before, after) = match (is_wide, gauge) {
-        (true, None) if sequence.lanes.len() > 4 => (40.0, 40.0),
+        (true, None) if sequence.lanes.len() > 4 => (54.0, 54.0),
         (true, None) => (170.0, 170.0),
         (true, Some(_)) if sequence.has_file => (130.0, 30.0),
         (true, Some(_)) => (40.0, 170.0),
@@ -434,7 +335,10 @@ pub(super) fn draw(pen: &mut Pen<'_>, sequence: &Sequence) -> &'static str {
     };
     let mut heights = heights(entries, &lanes);
     // A short sequence is stretched a little. A long one loses its beginning.
-    let (room, needed) = (pen.size.height - TOP - 18.0, heights[entries.len()]);
+    let (room, needed) = (
+        pen.size.height - TOP - (feet::height(sequence, &lanes) + 8.0).max(18.0),
+        heights[entries.len()],
+    );
     let stretch = (room / needed).clamp(0.92, 1.3);
     for y in &mut heights {
         *y = TOP + 4.0 + *y * stretch - (needed * stretch - room).max(0.0);
@@ -448,10 +352,14 @@ pub(super) fn draw(pen: &mut Pen<'_>, sequence: &Sequence) -> &'static str {
         gauge.unwrap_or_default(),
         80.0,
     );
-    for place in 0..entries.len() {
-        arrow(pen, sequence, &lanes, place, &heights);
+    feet::draw(pen, sequence, &lanes, &heights);
+    let arrows: Vec<_> = (0..entries.len())
+        .filter_map(|place| arrow(pen, sequence, &lanes, place, &heights))
+        .collect();
+    for own in &arrows {
+        caption(pen, entries, &lanes, &arrows, own);
     }
-    words(pen, &lanes, entries, &heights, (edge, wide));
+    words(pen, &lanes, entries, &heights, &arrows, (edge, wide));
     values(pen, entries, &heights, column, edge + wide - right);
     "Sequence of messages"
 }

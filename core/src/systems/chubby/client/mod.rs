@@ -19,12 +19,13 @@ use std::sync::Arc;
 
 use imbl::{OrdMap, Vector};
 
-use super::api::{Call, Error, Handle, Node, Outcome, Path, Sequencer, SessionId};
+use super::api::{Call, Error, Event, Handle, Node, Outcome, Path, Sequencer, SessionId};
 use super::fact::{ClientFact, Fact};
 use super::journal::Journal;
 use super::settings::Timing;
 use super::wire::{ToClient, ToServer};
 use super::{Chubby, Rules};
+use crate::digest::Unhashed;
 use crate::rules::Switches;
 use crate::sim::host::{
     self, ClientEvent, ClientInput, ClientOutline, ClientStart, ClientState, OperationOutline,
@@ -130,6 +131,8 @@ pub(crate) struct Client {
     /// When the client last opened a session or answered an operation.
     last_active: Time,
     events: u64,
+    /// The latest event with its arrival, which only the pictures need.
+    pub(super) last_event: Unhashed<Option<(Time, Path, Event)>>,
     /// Whether to close once the operations are done.
     closing: bool,
     journal: Journal<Observation>,
@@ -167,6 +170,7 @@ impl host::Client<Chubby> for Client {
             operations: 0,
             last_active: cx.now,
             events: 0,
+            last_event: Unhashed(None),
             closing: false,
             journal: Journal::after(0),
             alarm: None,

@@ -233,6 +233,7 @@ impl Client {
                         handle.fail(Error::InvalidHandle);
                     }
                     self.events += 1;
+                    self.last_event.0 = Some((cx.now, path.clone(), event.clone()));
                     self.journal.push(Observation::Notified(revision));
                     tell(cx, ClientFact::Event(path, event));
                 }
