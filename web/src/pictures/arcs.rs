@@ -252,6 +252,10 @@ fn nodes(
                 (0, "") => format!("{} {number}", node.server),
                 (0, state) => format!("{} {state}", node.server),
                 (shift, "") if wide > 520.0 => format!("N{} ({})", node.at >> shift, node.server),
+                // A phone has no room for a word beside the circle. The dashed disc tells that a node is no member.
+                (shift, _) if wide <= 520.0 && (is_new || !is_member) => {
+                    format!("N{}", node.at >> shift)
+                }
                 (shift, state) => format!("N{} {state}", node.at >> shift),
             };
             let style = (
