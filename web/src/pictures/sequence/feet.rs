@@ -23,7 +23,7 @@ pub(super) fn height(sequence: &Sequence, lanes: &Lanes<'_>) -> f64 {
 
 /// The room for a foot's words, which are bold. The edge of the picture pushes an outer foot towards its neighbour.
 fn room(lanes: &Lanes<'_>) -> f64 {
-    ((lanes.pitch.min((lanes.left + lanes.pitch) / 1.5) - 12.0) / 1.1).max(59.0)
+    ((lanes.pitch.min((lanes.left + lanes.pitch) / 1.5) - 12.0) / 1.1).max(62.0)
 }
 
 pub(super) fn draw(pen: &mut Pen<'_>, sequence: &Sequence, lanes: &Lanes<'_>, heights: &[f64]) {
@@ -52,7 +52,7 @@ pub(super) fn draw(pen: &mut Pen<'_>, sequence: &Sequence, lanes: &Lanes<'_>, he
             + if width(text) + 10.0 < room(lanes) {
                 16.0
             } else {
-                4.0
+                0.0
             };
         let x = Area::around(Point::new(x, top), wide + 2.0, 1.0)
             .within(pen.size)
