@@ -48,12 +48,8 @@ pub(super) fn draw(pen: &mut Pen<'_>, sequence: &Sequence, lanes: &Lanes<'_>, he
                 0.0,
             );
         }
-        let wide = 1.1 * width(text).min(room(lanes))
-            + if width(text) + 10.0 < room(lanes) {
-                16.0
-            } else {
-                0.0
-            };
+        let padding = if high > 2.0 * LINE { 0.0 } else { 12.0 };
+        let wide = 1.1 * width(text).min(room(lanes)) + padding;
         let x = Area::around(Point::new(x, top), wide + 2.0, 1.0)
             .within(pen.size)
             .centre()
