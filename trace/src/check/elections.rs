@@ -1,0 +1,113 @@
+//! The rules of votes and leaders (§5.2, §5.4.1).
+
+use super::{Campaign, Checker, Leader, Shown, Violation, Vote};
+use crate::{Index, Message, Position, Server, Term};
+
+impl<'a> Checker<'a> {
+    pub(super) fn handle_vote_request(&mut self, request: &'a Message, last: Position) {
+        if self.logs.is_empty() && last.index > self.preloaded.value {
+            self.preloaded = self.shown(last.index);
+        }
+        self.check_vote(request.from, request);
+        // The request may have been made before the server acknowledged entries of this term or a later one.
+        self.check_last(request.from, last, request.term);
+        let campaigns = &mut self.servers[request.from].campaigns;
+        campaigns.entry(request.term).or_insert(Campaign {
+            request,
+            grants: Vec::new(),
+        });
+    }
+
+    pub(super) fn handle_grant(&mut self, request: &'a Message, last: Position) {
+        self.check_vote(request.to, request);
+        let owed =
+            self.servers[request.to]
+                .promises
+                .owed(request.term, request.arrival(), &self.logs);
+        if let Some(owed) = owed.filter(|owed| last < owed.last) {
+            self.violations
+                .push(Violation::VoteForOlderLog { request, owed });
+        }
+    }
+
+    fn check_vote(&mut self, voter: Server, request: &Message) {
+        let (term, candidate) = (request.term, request.from);
+        let first = *self.servers[voter].votes.entry(term).or_insert(Vote {
+            candidate,
+            line: self.line,
+        });
+        if first.candidate != candidate {
+            self.violations.push(Violation::SecondVote {
+                term,
+                first,
+                second: candidate,
+            });
+        }
+    }
+
+    /// Notes that the vote which answers `request` has reached the candidate.
+    pub(super) fn count_vote(&mut self, request: &Message) {
+        if let Some(campaign) = self.servers[request.from].campaigns.get_mut(&request.term)
+            && request.to != request.from
+            && campaign
+                .grants
+                .iter()
+                .all(|(voter, _)| *voter != request.to)
+        {
+            campaign.grants.push((request.to, self.line));
+            // The winner's log is noted now, because it may append entries and be deposed before it sends anything.
+            if campaign.grants.len() + 1 == self.trace.majority() {
+                self.logs.insert(request.term, campaign.request.body.end());
+            }
+        }
+    }
+
+    pub(super) fn has_won(&self, server: Server, term: Term) -> bool {
+        let campaign = self.servers[server].campaigns.get(&term);
+        campaign.map_or(0, |campaign| campaign.grants.len()) + 1 >= self.trace.majority()
+    }
+
+    /// Whether the sender of an append or snapshot is the leader of its term.
+    pub(super) fn check_leader(&mut self, message: &'a Message) -> bool {
+        let (server, term) = (message.from, message.term);
+        if let Some(&Leader { first, .. }) = self.leaders.get(&term) {
+            if first.from != server {
+                self.violations.push(Violation::SecondLeader { first });
+            }
+            return first.from == server;
+        }
+        if !self.has_won(server, term) {
+            self.violations.push(Violation::TooFewVotes { term });
+            return false;
+        }
+        let mut confirmed = vec![Shown::default(); self.servers.len()];
+        confirmed[server].value = Index::MAX;
+        self.leaders.insert(
+            term,
+            Leader {
+                first: message,
+                confirmed,
+                replicated: 0,
+            },
+        );
+        self.servers[server].last_led = self.servers[server].last_led.max(term);
+        self.violations.extend(self.missing_commit(server, term));
+        true
+    }
+
+    /// Only commits of lower terms count, because a leader may learn of its election after its successor has committed.
+    fn missing_commit(&self, leader: Server, term: Term) -> Option<Violation<'a>> {
+        let request = self.servers[leader].campaigns.get(&term)?.request;
+        let (earlier, commit) = self.announced.range(..term).next_back()?;
+        let entry = Position {
+            term: self.logs.term_at(*earlier, commit.value)?,
+            index: commit.value,
+        };
+        let is_missing = self.logs.term_at(term, entry.index)? != entry.term;
+        is_missing.then_some(Violation::CommittedMissing {
+            request,
+            entry,
+            claimed: commit.line,
+        })
+    }
+}

@@ -1,0 +1,143 @@
+//! Proofs about commits and applies.
+
+use super::events::{entry, quoted};
+use super::{Proof, Words};
+use crate::{Body, EventKind, Index, Line, Message, Position, Term};
+
+const FOLLOWER_COMMIT: &str = "Does a follower raise commitIndex only after the log check, \
+    and only to the lower of leaderCommit and the last index of that request?";
+
+impl Proof<'_> {
+    /// Cites the best confirmations that the leader of a term has received, as many as a majority needs.
+    fn cite_confirmations(&mut self, term: Term, index: Index) {
+        let mut confirmed = self.checker.leaders[&term].confirmed.clone();
+        confirmed.retain(|confirmation| confirmation.line > 0);
+        confirmed.sort_by_key(|confirmation| (confirmation.value, confirmation.line));
+        for confirmation in confirmed.iter().rev().take(self.trace.majority() - 1) {
+            self.cite(confirmation.line);
+            if confirmation.value < index {
+                self.remark(
+                    confirmation.line,
+                    &format!("This does not cover entry {index}."),
+                );
+            }
+        }
+    }
+
+    fn cite_claim(&mut self, index: Index) {
+        if !matches!(self.event(self.line).kind, EventKind::Apply { .. }) {
+            self.cite(self.line).label = format!("commits entry {index}");
+        }
+    }
+
+    pub(super) fn old_term_committed(&mut self, term: Term, old: Position) -> Words {
+        let leader = self.checker.leaders[&term].first.from;
+        if let Some(campaign) = self.checker.servers[leader].campaigns.get(&term) {
+            self.cite(campaign.request.sent);
+        }
+        self.cite_confirmations(term, old.index);
+        self.cite_claim(old.index);
+        let lost = self.lost_reply(|answer| {
+            !answer.is_vote()
+                && answer.request.body.end().term == answer.request.term
+                && answer.request.term == term
+        });
+        (
+            format!(
+                "Server {} treats {} as committed, before a majority has confirmed any entry of term {term}.",
+                self.name,
+                entry(old)
+            ),
+            format!(
+                "A majority is not enough for an entry of an earlier term, as the paper's Figure 8 shows. \
+                Does the leader raise commitIndex to N only if log[N].term equals currentTerm?{lost}"
+            ),
+        )
+    }
+
+    pub(super) fn unconfirmed_committed(&mut self, term: Term, index: Index) -> Words {
+        let (name, trace) = (self.name, self.trace);
+        self.cite_claim(index);
+        let is_request = matches!(self.event(self.line).kind, EventKind::Send(_));
+        let has_successor = self
+            .arrivals(0)
+            .any(|(_, message)| message.is_from_leader() && message.term > term);
+        let leader = self.checker.leaders.get(&term);
+        let Some(leader) = leader
+            .filter(|leader| leader.first.from == self.server && (is_request || !has_successor))
+        else {
+            self.cite_arrival(0, Message::is_from_leader);
+            return (
+                format!(
+                    "Server {name} treats entry {index} as committed, before any leader has the confirmations to commit it."
+                ),
+                format!("{FOLLOWER_COMMIT} Does it apply entries only up to commitIndex?"),
+            );
+        };
+        if leader.first.sent < self.line {
+            self.cite_leading(leader.first.sent, term);
+        }
+        self.cite_confirmations(term, index);
+        let is_stale = |message| {
+            trace.answer(message).is_some_and(|answer| {
+                answer.is_positive && !answer.is_vote() && answer.request.term < term
+            })
+        };
+        let stale = if self.cite_arrival(leader.first.sent, is_stale) {
+            " Does it ignore replies to requests of an earlier term?"
+        } else {
+            ""
+        };
+        let lost = self.lost_reply(|answer| {
+            !answer.is_vote()
+                && answer.request.term == term
+                && answer.reach >= index
+                && leader.confirmed[answer.reply.from].value < index
+        });
+        let copies = leader
+            .confirmed
+            .iter()
+            .filter(|confirmation| confirmation.value >= index)
+            .count();
+        (
+            format!(
+                "Server {name} treats entry {index} as committed with {copies} of the {} confirmations that it needs, its own included.",
+                trace.majority()
+            ),
+            format!(
+                "Is matchIndex set from the request that was answered (prevLogIndex plus its entries), not from the leader's present log? \
+                Is it reset after an election? Does a commit need more than half of all servers?{stale}{lost}"
+            ),
+        )
+    }
+
+    pub(super) fn applies_differ(&mut self, index: Index, first: Line, values: [&str; 2]) -> Words {
+        let [old, new] = values.map(quoted);
+        let other = self.trace.servers[self.trace.actor(self.event(first))];
+        self.cite(first);
+        // Either server may be the wrong one, so the proof shows how each learned of the commit.
+        for apply in [first, self.line] {
+            let server = self.trace.actor(self.event(apply));
+            let appends = self.trace.messages.iter().filter(|message| {
+                message.to == server
+                    && matches!(message.body, Body::Append { commit, .. } if commit >= index)
+            });
+            if let Some(line) = appends
+                .filter_map(|append| append.received)
+                .filter(|line| *line < apply)
+                .max()
+            {
+                self.cite(line);
+            }
+        }
+        (
+            format!(
+                "Server {} applies {new} at index {index}, where server {other} applied {old}.",
+                self.name
+            ),
+            format!(
+                "Either apply may be the wrong one. {FOLLOWER_COMMIT} Does it replace conflicting entries, and apply each command with its own index?"
+            ),
+        )
+    }
+}

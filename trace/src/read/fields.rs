@@ -1,0 +1,192 @@
+//! The JSON of one line, and how it is told from the program's own output.
+
+use super::Problem;
+use crate::{Index, Position};
+use serde::Deserialize;
+use serde_json::{Deserializer, Value};
+
+/// The format's fields, null where absent. They stay untyped, because a field that an event does not use may hold anything.
+#[derive(Default, Deserialize)]
+#[serde(default)]
+pub(super) struct Fields {
+    pub(super) raft_trace: Value,
+    pub(super) servers: Value,
+    pub(super) t: Value,
+    pub(super) e: Value,
+    pub(super) id: Value,
+    pub(super) from: Value,
+    pub(super) to: Value,
+    pub(super) r#type: Value,
+    pub(super) term: Value,
+    pub(super) last: Value,
+    pub(super) prev: Value,
+    pub(super) entries: Value,
+    pub(super) values: Value,
+    pub(super) commit: Value,
+    pub(super) re: Value,
+    pub(super) ok: Value,
+    pub(super) r#match: Value,
+    pub(super) name: Value,
+    pub(super) node: Value,
+    pub(super) index: Value,
+    pub(super) value: Value,
+    pub(super) up: Value,
+    pub(super) role: Value,
+}
+
+/// Why a line holds neither a header nor an event.
+pub(super) enum NoEvent {
+    Output,
+    CutOff,
+    Damaged,
+}
+
+const EVENTS: [&str; 7] = ["send", "recv", "start", "crash", "apply", "link", "state"];
+
+impl Fields {
+    /// Finds the event in a line. Text around it is ignored: a logger's prefix, or output that lacked its newline.
+    pub(super) fn parse(line: &str) -> Result<Fields, NoEvent> {
+        let line = line.trim_end();
+        let mut braces = line.match_indices('{').map(|(start, _)| start);
+        let start = braces.find(|start| line[start + 1..].trim_start().starts_with('"'));
+        let (before, json) = line.split_at(start.unwrap_or(line.len()));
+        let mut objects = Deserializer::from_str(json).into_iter::<Fields>();
+        match objects.next() {
+            _ if resembles_event(before) => Err(NoEvent::Damaged),
+            Some(Ok(_)) if resembles_event(&json[objects.byte_offset()..]) => Err(NoEvent::Damaged),
+            Some(Ok(fields)) if fields.belongs_to_trace() => Ok(fields),
+            Some(Err(error)) if resembles_event(json) || begins_like_event(line) => {
+                Err(if error.is_eof() {
+                    NoEvent::CutOff
+                } else {
+                    NoEvent::Damaged
+                })
+            }
+            _ => Err(NoEvent::Output),
+        }
+    }
+
+    /// Whether an object is meant as a line of the trace, and is not a structured log's.
+    fn belongs_to_trace(&self) -> bool {
+        self.e.as_str().is_some_and(|kind| EVENTS.contains(&kind))
+            || !self.raft_trace.is_null()
+            || self.t.is_number() && !(self.e.is_null() && self.id.is_null())
+    }
+}
+
+/// Whether broken text holds a piece of an event. Skipping such a line could hide a vote, and so accuse its receiver.
+fn resembles_event(text: &str) -> bool {
+    !text.is_empty()
+        && (["\"e\":", "\"raft_trace\"", "'e':", "\"recv\",\"id\""].iter())
+            .any(|key| text.contains(key))
+}
+
+fn begins_like_event(line: &str) -> bool {
+    (["{\"t\":", "{\"e\":"].iter()).any(|start| line.starts_with(start) || start.starts_with(line))
+}
+
+/// Converts a field, or says what it must be.
+pub(super) fn field<'a, T>(
+    name: &'static str,
+    value: &'a Value,
+    expected: &'static str,
+    convert: impl FnOnce(&'a Value) -> Option<T>,
+) -> Result<T, Problem> {
+    if value.is_null() {
+        return Err(Problem::Missing(name, expected));
+    }
+    convert(value).ok_or(Problem::Invalid(name, expected))
+}
+
+/// Converts a field that may be absent.
+pub(super) fn optional<T>(
+    name: &'static str,
+    value: &Value,
+    convert: impl FnOnce(&'static str, &Value) -> Result<T, Problem>,
+) -> Result<Option<T>, Problem> {
+    (!value.is_null()).then(|| convert(name, value)).transpose()
+}
+
+/// JavaScript's integers end here, and sums of two such numbers cannot overflow.
+const MAX_NUMBER: u64 = 1 << 53;
+
+fn as_number(value: &Value) -> Option<u64> {
+    value.as_u64().filter(|number| *number <= MAX_NUMBER)
+}
+
+fn as_pair(value: &Value) -> Option<&[Value; 2]> {
+    value.as_array()?.as_slice().try_into().ok()
+}
+
+pub(super) fn number(name: &'static str, value: &Value) -> Result<u64, Problem> {
+    field(name, value, "an integer from 0 to 2^53", as_number)
+}
+
+pub(super) fn boolean(name: &'static str, value: &Value) -> Result<bool, Problem> {
+    field(name, value, "true or false", Value::as_bool)
+}
+
+/// A term. Some programs write -1 where they have none.
+fn as_term(value: &Value) -> Option<u64> {
+    as_number(value).or_else(|| (value.as_i64()? < 0).then_some(0))
+}
+
+pub(super) fn term(value: &Value) -> Result<u64, Problem> {
+    field("term", value, "an integer up to 2^53", as_term)
+}
+
+pub(super) fn position(name: &'static str, value: &Value) -> Result<Position, Problem> {
+    let expected = "[index, term], where the first entry has index 1 and the empty log has index 0";
+    field(name, value, expected, |value| {
+        let [index, term] = as_pair(value)?;
+        Some(match as_number(index)? {
+            0 => Position::default(),
+            index => Position {
+                index,
+                term: as_term(term)?,
+            },
+        })
+    })
+}
+
+/// The last entry of each run that follows the entry at `index`.
+pub(super) fn runs(
+    name: &'static str,
+    value: &Value,
+    mut index: Index,
+) -> Result<Box<[Position]>, Problem> {
+    field(
+        name,
+        value,
+        "a list of runs, [[term, count], …]",
+        |value| {
+            let mut runs: Vec<Position> = Vec::new();
+            for run in value.as_array()? {
+                let [term, count] = as_pair(run)?;
+                let (term, count) = (as_term(term)?, as_number(count)?);
+                index = Some(index + count).filter(|end| *end <= MAX_NUMBER)?;
+                if count > 0 {
+                    runs.pop_if(|run| run.term == term);
+                    runs.push(Position { term, index });
+                }
+            }
+            Some(runs.into())
+        },
+    )
+}
+
+pub(super) fn values(name: &'static str, value: &Value) -> Result<Vec<(Index, Box<str>)>, Problem> {
+    field(name, value, "an object such as {\"4\":\"x\"}", |value| {
+        let values = value.as_object()?.iter();
+        values
+            .map(|(index, value)| Some((index.parse().ok()?, text(value))))
+            .collect()
+    })
+}
+
+/// A command or a name. Any other JSON stands for its own text.
+pub(super) fn text(value: &Value) -> Box<str> {
+    value
+        .as_str()
+        .map_or_else(|| value.to_string().into(), Box::from)
+}
