@@ -28,6 +28,8 @@ pub struct Trace {
     pub is_cut_off: bool,
     /// The damaged line at which reading stopped. The events before it are whole.
     pub damage: Option<ReadError>,
+    /// Skipped lines that may be the remains of an event.
+    pub(crate) fragments: Vec<Line>,
 }
 
 /// One line of a trace.

@@ -51,7 +51,7 @@ pub struct Stall {
 /// What a cluster waits for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum StallKind {
-    /// The last leader has crashed, or it or a majority has shown a higher term.
+    /// No append or snapshot arrives from a leader that a majority can still follow.
     NoLeader,
     /// An entry has been sent, but no line shows a commit that reaches its index.
     NoCommit,

@@ -26,8 +26,9 @@ impl<'a> Checker<'a> {
         };
         let compactable = &mut self.servers[request.from].compactable;
         *compactable = justified.max(*compactable);
-        if justified > self.justified.value {
-            self.justified = self.shown(justified);
+        self.justified = self.justified.max(justified);
+        if !is_old && justified > self.due.value {
+            self.due = self.shown(justified);
         }
     }
 
@@ -35,7 +36,7 @@ impl<'a> Checker<'a> {
     /// in the term in which it happened.
     pub(super) fn check_claim(&mut self, term: Term, index: Index) {
         self.claimed = self.claimed.max(index);
-        if index <= self.justified.value.max(self.preloaded.value) || self.servers.len() == 1 {
+        if index <= self.justified.max(self.preloaded.value) || self.servers.len() == 1 {
             return;
         }
         let is_replicated = self

@@ -62,7 +62,7 @@ impl<'a> Checker<'a> {
         }
     }
 
-    pub(super) fn has_won(&self, server: Server, term: Term) -> bool {
+    pub(crate) fn has_won(&self, server: Server, term: Term) -> bool {
         let campaign = self.servers[server].campaigns.get(&term);
         campaign.map_or(0, |campaign| campaign.grants.len()) + 1 >= self.trace.majority()
     }

@@ -57,7 +57,9 @@ pub(crate) struct Checker<'a> {
     pub(crate) leaders: BTreeMap<Term, Leader<'a>>,
     logs: Logs,
     /// The highest index that any leader has had the right to commit.
-    justified: Shown,
+    justified: Index,
+    /// The highest entry that a majority has confirmed to the leader of its own term, which Figure 2 tells to commit it.
+    due: Shown,
     /// The highest commit that a message has announced, for the terms that raised it.
     announced: BTreeMap<Term, Shown>,
     /// The highest commit in any line.
@@ -116,7 +118,8 @@ impl<'a> Checker<'a> {
                 .collect(),
             leaders: BTreeMap::new(),
             logs: Logs::default(),
-            justified: Shown::default(),
+            justified: 0,
+            due: Shown::default(),
             announced: BTreeMap::new(),
             claimed: 0,
             preloaded: Shown::default(),
@@ -139,7 +142,7 @@ impl<'a> Checker<'a> {
             EventKind::Send(message) => self.handle_send(&self.trace.messages[message]),
             EventKind::Receive(message) => self.handle_receive(message),
             EventKind::Crash(server) => {
-                self.servers[server].term_at_crash = self.servers[server].term.now()
+                self.servers[server].term_at_crash = self.servers[server].term.now();
             }
             EventKind::Apply {
                 server,
@@ -296,7 +299,19 @@ impl<'a> Checker<'a> {
                 .iter()
                 .filter(|message| trace.answer(message).is_some())
         };
+        let mut lost = replies().filter(|reply| reply.received.is_none() && reply.sent < self.line);
+        let fragment = lost.next().and_then(|reply| {
+            trace
+                .fragments
+                .iter()
+                .rfind(|line| (reply.sent..self.line).contains(line))
+        });
         match rule {
+            Rule::ElectedByMajority | Rule::CommitOwnTerm | Rule::QuorumCommits
+                if fragment.is_some() =>
+            {
+                Err(Problem::Fragment.at(fragment.copied()))
+            }
             Rule::ElectedByMajority
                 if replies().count() >= MANY_REPLIES
                     && replies().all(|reply| reply.received.is_none()) =>

@@ -26,8 +26,8 @@ pub(crate) struct Stretch<'a> {
     pub(crate) lasts_to_end: bool,
     /// The highest commit that had been shown at its start.
     pub(crate) committed: Index,
-    /// The first higher index that a leader had the right to commit in it.
-    pub(crate) justified: Option<Shown>,
+    /// The first higher index that a leader should have committed in it.
+    pub(crate) due: Option<Shown>,
     /// Whether the latest leader had sent no entry of its own term by its end.
     pub(crate) lacks_own_entry: bool,
 }
@@ -42,7 +42,6 @@ impl Stretch<'_> {
 pub(super) struct Progress<'a> {
     /// The latest leader's append that reaches farthest.
     frontier: Option<&'a Message>,
-    has_leader: bool,
     /// The present stretch and the longest one, for each [`StallKind`].
     open: [Option<Stretch<'a>>; 2],
     longest: [Option<Stretch<'a>>; 2],
@@ -63,18 +62,22 @@ impl<'a> Progress<'a> {
     pub(super) fn handle(&mut self, event: &'a Event, checker: &Checker<'a>) {
         let trace = checker.trace;
         match event.kind {
-            EventKind::Send(message) => self.follow_leader(&trace.messages[message], checker),
-            EventKind::Receive(message) => {
-                self.count_refusal(trace, &trace.messages[message], event.line)
+            EventKind::Send(message) if trace.messages[message].is_from_leader() => {
+                let appends = self.frontier.into_iter().chain([&trace.messages[message]]);
+                self.frontier = appends.max_by_key(|append| (append.term, append.body.end().index));
             }
-            EventKind::Crash(server) => {
-                self.has_leader &= self.frontier.is_some_and(|append| append.from != server)
+            EventKind::Receive(message)
+                if is_from_current_leader(&trace.messages[message], checker) =>
+            {
+                self.track(StallKind::NoLeader, false, event, checker);
+            }
+            EventKind::Receive(message) => {
+                self.count_refusal(trace, &trace.messages[message], event.line);
             }
             _ => {}
         }
         // A single server leads without sending anything.
-        let lacks_leader = !self.has_leader && trace.servers.len() > 1;
-        self.track(StallKind::NoLeader, lacks_leader, event, checker);
+        self.track(StallKind::NoLeader, trace.servers.len() > 1, event, checker);
         if self.open[StallKind::NoCommit as usize]
             .is_some_and(|stretch| stretch.committed < checker.claimed)
         {
@@ -90,25 +93,6 @@ impl<'a> Progress<'a> {
         }
     }
 
-    fn follow_leader(&mut self, message: &'a Message, checker: &Checker) {
-        if message.is_from_leader() {
-            let reach = |append: &Message| (append.term, append.body.end().index);
-            let frontier = self
-                .frontier
-                .filter(|frontier| reach(frontier) >= reach(message))
-                .unwrap_or(message);
-            self.has_leader |= frontier.term == message.term;
-            self.frontier = Some(frontier);
-        }
-        if let Some(append) = self.frontier {
-            let has_moved_on =
-                |server: &usize| checker.servers[*server].term.now().value > append.term;
-            let remaining =
-                checker.servers.len() - (0..checker.servers.len()).filter(has_moved_on).count();
-            self.has_leader &= !has_moved_on(&append.from) && remaining >= checker.trace.majority();
-        }
-    }
-
     fn track(&mut self, kind: StallKind, is_waiting: bool, event: &'a Event, checker: &Checker) {
         let open = &mut self.open[kind as usize];
         if is_waiting {
@@ -118,15 +102,15 @@ impl<'a> Progress<'a> {
                 to: event,
                 lasts_to_end: true,
                 committed: checker.claimed,
-                justified: None,
+                due: None,
                 lacks_own_entry: false,
             });
             stretch.to = event;
             stretch.lacks_own_entry = self
                 .frontier
                 .is_some_and(|append| append.body.end().term < append.term);
-            if checker.justified.value > stretch.committed {
-                stretch.justified.get_or_insert(checker.justified);
+            if checker.due.value > stretch.committed {
+                stretch.due.get_or_insert(checker.due);
             }
         } else if let Some(stretch) = open.take() {
             self.keep_if_longest(Stretch {
@@ -190,4 +174,12 @@ impl<'a> Progress<'a> {
         stretches.sort_by_key(|stretch| Reverse(stretch.micros()));
         (self.most_refusals, stretches)
     }
+}
+
+/// Whether a message comes from a leader whose term neither it nor too many others have left.
+fn is_from_current_leader(message: &Message, checker: &Checker) -> bool {
+    let remains = |server: &usize| checker.servers[*server].term.now().value <= message.term;
+    message.is_from_leader()
+        && remains(&message.from)
+        && (0..checker.servers.len()).filter(remains).count() >= checker.trace.majority()
 }

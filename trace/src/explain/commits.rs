@@ -44,7 +44,7 @@ impl Proof<'_> {
         });
         (
             format!(
-                "Server {} treats {} as committed, before a majority has confirmed any entry of term {term}.",
+                "Server {} treats {} as committed, before it has a majority's confirmations for any entry of term {term}.",
                 self.name,
                 entry(old)
             ),
@@ -59,19 +59,32 @@ impl Proof<'_> {
         let (name, trace) = (self.name, self.trace);
         self.cite_claim(index);
         let is_request = matches!(self.event(self.line).kind, EventKind::Send(_));
-        let has_successor = self
+        let appends = self
             .arrivals(0)
-            .any(|(_, message)| message.is_from_leader() && message.term > term);
+            .filter(|(_, message)| message.is_from_leader());
+        let latest = appends.map(|(_, append)| append.term).max();
+        let has_successor = |term| latest > Some(term);
         let leader = self.checker.leaders.get(&term);
-        let Some(leader) = leader
-            .filter(|leader| leader.first.from == self.server && (is_request || !has_successor))
-        else {
-            self.cite_arrival(0, Message::is_from_leader);
+        let Some(leader) = leader.filter(|leader| {
+            leader.first.from == self.server && (is_request || !has_successor(term))
+        }) else {
+            // The winner of an election may commit before its first append shows that it leads.
+            let campaign = self.checker.servers[self.server].campaigns.last_key_value();
+            let won = campaign
+                .map(|(term, _)| *term)
+                .filter(|term| self.checker.has_won(self.server, *term) && !has_successor(*term));
+            let advice = if let Some(term) = won {
+                self.cite_campaign(term);
+                "It has just won an election. Is matchIndex reset then? Does a commit need more than half of all servers?"
+            } else {
+                self.cite_arrival(0, Message::is_from_leader);
+                FOLLOWER_COMMIT
+            };
             return (
                 format!(
                     "Server {name} treats entry {index} as committed, before any leader has the confirmations to commit it."
                 ),
-                format!("{FOLLOWER_COMMIT} Does it apply entries only up to commitIndex?"),
+                format!("{advice} Does it apply entries only up to commitIndex?"),
             );
         };
         if leader.first.sent < self.line {

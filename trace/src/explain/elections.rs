@@ -46,7 +46,7 @@ impl Proof<'_> {
     }
 
     /// Cites the server's vote request of a term and the votes that it received, and gives the request's line.
-    fn cite_campaign(&mut self, term: Term) -> Option<Line> {
+    pub(super) fn cite_campaign(&mut self, term: Term) -> Option<Line> {
         let campaign = self.checker.servers[self.server].campaigns.get(&term)?;
         for (_, line) in campaign.grants.iter().take(self.trace.majority() - 1) {
             self.cite(*line);
@@ -104,7 +104,7 @@ impl Proof<'_> {
             self.cite(line);
             "It received one server's vote twice. Does it count voters, or replies?"
         } else {
-            "Does it count only granted votes, start again in each term, and wait for more than half of all servers? Do only leaders send heartbeats?"
+            "Does it count only granted votes, start again in each term, and wait for more than half of all servers? Does a former leader check its role before every request?"
         }.into()
     }
 
@@ -120,14 +120,19 @@ impl Proof<'_> {
                     format!("server {}", self.trace.servers[candidate])
                 }
             });
-        let advice = if self.cite_restart(first.line) {
-            "It restarted in between. Are votedFor and currentTerm stored before the message leaves, and read back at the start?"
-        } else if second == self.server {
+        let restart = if self.cite_restart(first.line) {
+            "It restarted in between. Are votedFor and currentTerm stored before the message leaves, and read back at the start? "
+        } else {
+            ""
+        };
+        let advice = if second == self.server {
             "Does it raise currentTerm for every election, and fill in the requests before it releases its lock?"
         } else if self.cite_arrival(first.line, |message| {
             message.is_from_leader() && message.term == term
         }) {
             "It heard from this term's leader in between. Does becoming a follower change votedFor? Only a higher term may clear it."
+        } else if !restart.is_empty() {
+            ""
         } else {
             "Is votedFor checked and set under one lock, also for a candidate's own vote? Is it cleared only when the term rises?"
         };
@@ -136,7 +141,7 @@ impl Proof<'_> {
                 "Server {} votes twice in term {term}: first for {one}, then for {other}.",
                 self.name
             ),
-            advice.into(),
+            format!("{restart}{advice}").trim_end().into(),
         )
     }
 

@@ -46,9 +46,12 @@ struct Activity {
     granted: Vec<Line>,
     denied: Vec<Line>,
     refused: Vec<Line>,
+    unanswered: Vec<Line>,
     crashes: Vec<Line>,
     lost: Vec<Line>,
     messages: usize,
+    /// Whether any server hears from a majority, itself included, in the second half. Old messages still arrive in the first.
+    is_connected: bool,
 }
 
 impl Activity {
@@ -57,6 +60,14 @@ impl Activity {
         let start = stretch.from.line;
         let end = stretch.to.line + usize::from(stretch.lasts_to_end);
         let events = trace.between(start - 1, end);
+        let answers = trace
+            .messages
+            .iter()
+            .filter_map(|reply| trace.answer(reply));
+        let answered: BTreeSet<Line> = answers
+            .map(|answer| answer.request.sent)
+            .filter(|line| (start..end).contains(line))
+            .collect();
         for message in sent(trace, events) {
             activity.messages += 1;
             if message.received.is_none() {
@@ -69,9 +80,21 @@ impl Activity {
                 Some((true, true)) => activity.granted.push(message.sent),
                 Some((true, false)) => activity.denied.push(message.sent),
                 Some((false, false)) => activity.refused.push(message.sent),
+                None if message.term > 0
+                    && message.received.is_some()
+                    && !answered.contains(&message.sent) =>
+                {
+                    activity.unanswered.push(message.sent);
+                }
                 _ => {}
             }
         }
+        let late =
+            sent(trace, &events[events.len() / 2..]).filter(|message| message.received.is_some());
+        let routes: BTreeSet<_> = late.map(|message| (message.to, message.from)).collect();
+        activity.is_connected = (0..trace.servers.len()).any(|server| {
+            routes.range((server, 0)..(server + 1, 0)).count() + 1 >= trace.majority()
+        });
         // An election or a leadership counts only if its first request lies in the stretch.
         let mut firsts = BTreeMap::new();
         for request in sent(trace, trace.between(0, end))
@@ -96,13 +119,18 @@ impl Activity {
         activity
     }
 
-    fn kinds(&self) -> [(&[Line], &'static str, &'static str); 6] {
+    fn kinds(&self) -> [(&[Line], &'static str, &'static str); 7] {
         [
             (&self.elections, "election", "elections"),
             (&self.granted, "granted vote", "granted votes"),
             (&self.denied, "refused vote", "refused votes"),
             (&self.leaders, "new leader", "new leaders"),
             (&self.refused, "refused append", "refused appends"),
+            (
+                &self.unanswered,
+                "unanswered request",
+                "unanswered requests",
+            ),
             (&self.crashes, "crash", "crashes"),
         ]
     }
@@ -132,25 +160,33 @@ impl Activity {
         const OFTEN: usize = 5;
         let lacks_commit = stretch.kind == StallKind::NoCommit;
         let is_long = self.messages >= 2 * OFTEN * trace.servers.len();
-        let is_withheld = stretch
-            .justified
-            .filter(|_| lacks_commit)
-            .is_some_and(|justified| {
-                let leader = trace.actor(&trace.events[trace.event_at(justified.line)]);
-                let later = sent(trace, trace.between(justified.line, stretch.to.line));
-                later
-                    .filter(|message| message.from == leader && message.is_from_leader())
-                    .count()
-                    >= OFTEN * trace.servers.len()
-            });
+        let is_withheld = stretch.due.filter(|_| lacks_commit).is_some_and(|due| {
+            let EventKind::Receive(reply) = trace.events[trace.event_at(due.line)].kind else {
+                return false;
+            };
+            let term = trace
+                .answer(&trace.messages[reply])
+                .map(|answer| answer.request.term);
+            let later = sent(trace, trace.between(due.line, stretch.to.line));
+            later
+                .filter(|message| Some(message.term) == term && message.is_from_leader())
+                .count()
+                >= OFTEN * trace.servers.len()
+        });
         Some(if is_withheld && stretch.lasts_to_end {
             "A majority confirmed a later entry to a leader. Does the leader raise matchIndex and commitIndex, and send leaderCommit?"
-        } else if 3 * self.lost.len() > self.messages && self.lost.len() >= OFTEN {
-            "Many messages are lost. While no majority can exchange messages, even a correct Raft waits."
+        } else if self.unanswered.len() >= OFTEN + trace.servers.len() * self.crashes.len()
+            && stretch.lasts_to_end
+        {
+            "Requests arrive, but get no answer. Does a handler wait for a lock that is held during an RPC, or during a send on a channel?"
+        } else if !lacks_commit && stretch.lasts_to_end && self.elections.is_empty() {
+            "No election starts. If a majority is up and connected, do the timers for heartbeats and elections run, or do they wait for a lock?"
+        } else if !self.is_connected && self.lost.len() >= OFTEN {
+            "Were too many servers down or cut off? While no majority can exchange messages, even a correct Raft waits."
         } else if self.leaders.len() >= OFTEN + self.crashes.len() {
             "Leaders keep changing. Are heartbeats much more frequent than election timeouts, and does each one reset the follower's timer?"
         } else if self.elections.len() >= OFTEN
-            && self.leaders.is_empty()
+            && self.leaders.len() <= 1
             && self.denied.len() > self.granted.len()
         {
             "Most votes are refused. Is each election timeout drawn anew? Does a higher term clear votedFor? Does a refused request leave the timer running?"
@@ -160,8 +196,6 @@ impl Activity {
             "Followers keep refusing appends. Does nextIndex fall quickly enough, by a whole term for each refusal?"
         } else if lacks_commit && stretch.lacks_own_entry && is_long {
             "The latest leader has sent no entry of its own term. Until it gets one, even a correct Raft commits nothing new."
-        } else if !lacks_commit && stretch.lasts_to_end && self.elections.is_empty() {
-            "No election starts. If a majority is up and connected, does the election timer run, or does it wait for a lock?"
         } else {
             return None;
         })
@@ -174,17 +208,17 @@ pub(crate) fn stall(trace: &Trace, stretch: &Stretch) -> Stall {
     } = *stretch;
     let (from, to, micros) = (stretch.from.line, stretch.to.line, stretch.micros());
     let (lack, source) = match (kind, stretch.committed) {
-        (StallKind::NoLeader, _) => ("no leader that a majority can follow".into(), "Raft §5.2"),
+        (StallKind::NoLeader, _) => ("no server hears from a current leader".into(), "Raft §5.2"),
         (StallKind::NoCommit, 0) => (
-            "no commit, although a leader has had an entry".into(),
+            "no commit appears, although a leader has had an entry".into(),
             "Raft §5.3",
         ),
         (StallKind::NoCommit, index) => (
-            format!("no commit beyond entry {index}, although a leader has had more"),
+            format!("no commit beyond entry {index} appears, although a leader has had more"),
             "Raft §5.3",
         ),
     };
-    let span = if lasts_to_end { "For its last" } else { "For" };
+    let span = if lasts_to_end { "For the last" } else { "For" };
     let activity = Activity::of(trace, stretch);
     let examples = activity
         .kinds()
@@ -198,9 +232,9 @@ pub(crate) fn stall(trace: &Trace, stretch: &Stretch) -> Stall {
     lines.extend([from, to]);
     lines.extend(
         stretch
-            .justified
+            .due
             .filter(|_| kind == StallKind::NoCommit)
-            .map(|justified| justified.line),
+            .map(|due| due.line),
     );
     let steps = lines.into_iter().map(|line| {
         let mut step = trace.describe(line);
@@ -210,7 +244,7 @@ pub(crate) fn stall(trace: &Trace, stretch: &Stretch) -> Stall {
         step
     });
     let explanation = Explanation {
-        headline: format!("{span} {}, the trace shows {lack}.", duration(micros)),
+        headline: format!("{span} {}, {lack}.", duration(micros)),
         advice: activity.advice(trace, stretch).map_or_else(
             || activity.summary(),
             |advice| format!("{} {advice}", activity.summary()),

@@ -88,13 +88,13 @@ impl Proof<'_> {
             matches!(message.body, Body::Append { .. })
                 && message.body.end().index < owed.last.index
         }) {
-            advice.push("An append that ends before that entry arrived later. Does AppendEntries cut the log only where an entry conflicts?");
+            advice.push("An append that ends before that entry arrived later. Does AppendEntries cut the log only where an entry conflicts, and always there?");
         }
         if self.cite_arrival(since, is_snapshot) {
             advice.push("A snapshot arrived later. Does InstallSnapshot keep the entries that follow it, and the snapshot's last index and term?");
         }
         if advice.is_empty() {
-            advice.push("Does AppendEntries store every entry before it reports success? Are indexes and terms still right after the log is compacted?");
+            advice.push("Does AppendEntries replace conflicting entries, and store all new ones, before it reports success? Are indexes and terms still right after the log is compacted?");
             if self.answer().is_some_and(|answer| !answer.is_vote()) {
                 advice.push("Does it report success whenever the terms and the previous entry match, also if nothing is new?");
             }

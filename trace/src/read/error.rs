@@ -26,6 +26,10 @@ pub(crate) enum Problem {
     LongLine,
     #[error("The header is missing. A Raft trace begins with a line such as {HEADER}.")]
     NoHeader,
+    #[error(
+        "The file holds no trace, which would begin with a line such as {HEADER}. Its first line is {0:?}."
+    )]
+    OnlyText(String),
     #[error("A second trace begins here. Write each run to its own file.")]
     SecondHeader,
     #[error("\"servers\" must list 1 to {MAX_SERVERS} different integers.")]
@@ -34,6 +38,10 @@ pub(crate) enum Problem {
         "This line is damaged: it is not one whole JSON object. Write each line with one call, under a lock."
     )]
     Syntax,
+    #[error(
+        "This line may be a damaged \"recv\", without which a later line seems to break a rule. If it is your program's output, write that to another file."
+    )]
+    Fragment,
     #[error("\"{0}\" is missing. It must be {1}.")]
     Missing(&'static str, &'static str),
     #[error("\"{0}\" must be {1}.")]

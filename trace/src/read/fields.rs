@@ -2,7 +2,7 @@
 
 use super::Problem;
 use crate::{Index, Position};
-use serde::Deserialize;
+use serde::{Deserialize, de::IgnoredAny};
 use serde_json::{Deserializer, Value};
 
 /// The format's fields, null where absent. They stay untyped, because a field that an event does not use may hold anything.
@@ -32,11 +32,16 @@ pub(super) struct Fields {
     pub(super) value: Value,
     pub(super) up: Value,
     pub(super) role: Value,
+    /// These two mark the line of a structured log.
+    msg: Option<IgnoredAny>,
+    level: Option<IgnoredAny>,
 }
 
 /// Why a line holds neither a header nor an event.
 pub(super) enum NoEvent {
     Output,
+    /// Output, or too little of an event to tell.
+    Fragment,
     CutOff,
     Damaged,
 }
@@ -46,43 +51,68 @@ const EVENTS: [&str; 7] = ["send", "recv", "start", "crash", "apply", "link", "s
 impl Fields {
     /// Finds the event in a line. Text around it is ignored: a logger's prefix, or output that lacked its newline.
     pub(super) fn parse(line: &str) -> Result<Fields, NoEvent> {
+        /// How many objects of a line are tried, which keeps the search linear.
+        const MAX_OBJECTS: usize = 8;
         let line = line.trim_end();
-        let mut braces = line.match_indices('{').map(|(start, _)| start);
-        let start = braces.find(|start| line[start + 1..].trim_start().starts_with('"'));
-        let (before, json) = line.split_at(start.unwrap_or(line.len()));
-        let mut objects = Deserializer::from_str(json).into_iter::<Fields>();
-        match objects.next() {
-            _ if resembles_event(before) => Err(NoEvent::Damaged),
-            Some(Ok(_)) if resembles_event(&json[objects.byte_offset()..]) => Err(NoEvent::Damaged),
-            Some(Ok(fields)) if fields.belongs_to_trace() => Ok(fields),
-            Some(Err(error)) if resembles_event(json) || begins_like_event(line) => {
-                Err(if error.is_eof() {
-                    NoEvent::CutOff
-                } else {
-                    NoEvent::Damaged
-                })
+        let braces = line.match_indices('{').map(|(start, _)| start);
+        let starts = braces.filter(|start| line[start + 1..].trim_start().starts_with('"'));
+        let mut rest = 0;
+        for start in starts.take(MAX_OBJECTS) {
+            let Some(before) = line.get(rest..start) else {
+                continue;
+            };
+            if resembles_event(before) {
+                return Err(NoEvent::Damaged);
             }
-            _ => Err(NoEvent::Output),
+            let mut objects = Deserializer::from_str(&line[start..]).into_iter::<Fields>();
+            if let Some(Ok(fields)) = objects.next() {
+                rest = start + objects.byte_offset();
+                if fields.belongs_to_trace() {
+                    return if resembles_event(&line[rest..]) {
+                        Err(NoEvent::Damaged)
+                    } else {
+                        Ok(fields)
+                    };
+                }
+            } else if resembles_event(&line[start..]) {
+                break;
+            }
         }
+        let rest = &line[rest..];
+        let (opened, closed) = (rest.matches('{').count(), rest.matches('}').count());
+        Err(match resembles_event(rest) {
+            true if opened > closed && rest.matches("\"e\"").count() < 2 => NoEvent::CutOff,
+            true => NoEvent::Damaged,
+            false if opened != closed || rest.contains('\0') => NoEvent::Fragment,
+            false => NoEvent::Output,
+        })
     }
 
     /// Whether an object is meant as a line of the trace, and is not a structured log's.
     fn belongs_to_trace(&self) -> bool {
         self.e.as_str().is_some_and(|kind| EVENTS.contains(&kind))
             || !self.raft_trace.is_null()
-            || self.t.is_number() && !(self.e.is_null() && self.id.is_null())
+            || self.msg.or(self.level).is_none()
+                && self.t.is_number()
+                && !(self.e.is_null() && self.id.is_null())
     }
 }
 
 /// Whether broken text holds a piece of an event. Skipping such a line could hide a vote, and so accuse its receiver.
 fn resembles_event(text: &str) -> bool {
-    !text.is_empty()
-        && (["\"e\":", "\"raft_trace\"", "'e':", "\"recv\",\"id\""].iter())
-            .any(|key| text.contains(key))
-}
-
-fn begins_like_event(line: &str) -> bool {
-    (["{\"t\":", "{\"e\":"].iter()).any(|start| line.starts_with(start) || start.starts_with(line))
+    /// The keys that come first in an event, as written or sorted.
+    const STARTS: [&str; 4] = ["{\"t\":", "{\"e\":", "{\"id\":", "{\"commit\":"];
+    // Single quotes count, because Python prints a dictionary with them.
+    if !text.contains('"') && !text.contains('\'') {
+        return false;
+    }
+    let has = |words: &[&str]| text.split(['"', '\'']).any(|word| words.contains(&word));
+    STARTS
+        .iter()
+        .any(|start| text.starts_with(start) || start.starts_with(text))
+        || has(&["raft_trace"])
+        || has(&["e"]) && (has(&["t"]) || has(&EVENTS))
+        || has(&["send", "recv"]) && text.contains("\"id\":")
 }
 
 /// Converts a field, or says what it must be.

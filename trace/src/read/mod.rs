@@ -12,6 +12,7 @@ use fields::{Fields, NoEvent, boolean, field, number, optional, position, term, 
 use lines::Lines;
 use serde::Deserialize;
 use serde_json::Value;
+use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::io::Read;
 
@@ -35,6 +36,8 @@ pub struct Reader<'a> {
     /// Each message's place in the trace.
     ids: BTreeMap<Id, usize>,
     first_time: Option<f64>,
+    /// The start of a first line that is no header. A tracer that gives up leaves its reason there.
+    first_output: Option<String>,
     /// An event that lacks its end. It is ordinary unless another event follows.
     cut_off: Option<Line>,
 }
@@ -60,6 +63,7 @@ impl<'a> Reader<'a> {
             trace: Trace::default(),
             ids: BTreeMap::new(),
             first_time: None,
+            first_output: None,
             cut_off: None,
         })
     }
@@ -90,7 +94,10 @@ impl<'a> Reader<'a> {
     pub fn finish(mut self) -> Result<Trace, ReadError> {
         self.advance(usize::MAX)?;
         if self.trace.servers.is_empty() {
-            return Err(Problem::NoHeader.at(self.cut_off));
+            return Err(self
+                .first_output
+                .map_or(Problem::NoHeader, Problem::OnlyText)
+                .at(self.cut_off));
         }
         self.trace.lines = self.lines.number;
         self.trace.is_cut_off = self.cut_off.is_some();
@@ -98,8 +105,15 @@ impl<'a> Reader<'a> {
     }
 
     fn read_line(&mut self) -> Result<(), Problem> {
-        match &Fields::parse(&String::from_utf8_lossy(&self.lines.text)) {
+        let bytes = &self.lines.text;
+        // The strict conversion is several times faster.
+        let line = str::from_utf8(bytes).map_or_else(|_| String::from_utf8_lossy(bytes), Cow::from);
+        match &Fields::parse(&line) {
+            Err(NoEvent::Output) if self.lines.number == 1 => {
+                self.first_output = Some(line.trim().chars().take(300).collect());
+            }
             Err(NoEvent::Output) => {}
+            Err(NoEvent::Fragment) => self.trace.fragments.push(self.lines.number),
             _ if self.cut_off.is_some() => return Err(Problem::Syntax),
             Err(NoEvent::Damaged) => return Err(Problem::Syntax),
             Err(NoEvent::CutOff) => self.cut_off = Some(self.lines.number),

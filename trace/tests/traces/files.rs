@@ -1,0 +1,209 @@
+//! Files as programs and people leave them.
+
+use crate::run::{Run, judge};
+use flate2::{Compression, write::GzEncoder};
+use quorumscope_trace::{MAX_LINES, read};
+use serde_json::json;
+use std::io::{self, Read, Write};
+
+fn committed() -> Run {
+    Run::replicated().apply(0, 2, "é").clone()
+}
+
+fn gzip(bytes: &[u8]) -> Vec<u8> {
+    let mut encoder = GzEncoder::new(Vec::new(), Compression::fast());
+    encoder.write_all(bytes).unwrap();
+    encoder.finish().unwrap()
+}
+
+#[test]
+fn every_way_to_save_a_trace_gives_the_same_finding() {
+    let mut run = committed();
+    let expected = run
+        .apply(1, 2, "è")
+        .breaks("state_machine_safety", &[10], "é");
+    let text = run.text();
+    let packed = gzip(text.as_bytes());
+    let variants: [Vec<u8>; 9] = [
+        text.replace('\n', "\r\n").into(),
+        text.replace('\n', "\r").into(),
+        format!("\u{feff}{}", text.trim_end()).into(),
+        format!("\u{feff}{text}")
+            .encode_utf16()
+            .flat_map(u16::to_le_bytes)
+            .collect(),
+        text.replace("}\n", ", \"mine\": {\"e\": 1}, \"role\": 7}\n")
+            .into(),
+        text.replace('\n', " ok\n12:00:01 {3 x} {\"a\":1}").into(),
+        [gzip(&text.as_bytes()[..100]), gzip(&text.as_bytes()[100..])].concat(),
+        packed[..packed.len() - 6].to_vec(),
+        packed,
+    ];
+    for variant in variants {
+        assert_eq!(judge(variant).unwrap().findings[0].explanation, expected);
+    }
+}
+
+#[test]
+fn the_programs_output_is_skipped_but_counted() {
+    for output in [
+        "",
+        "=== RUN TestX",
+        "{1 2 [{3 x}]}",
+        "{",
+        "[1,2]",
+        "7",
+        r#"{"t":5,"node":1,"msg":"send"}"#,
+        r#"{"e":"timeout"}"#,
+        "{'id': 1, 'state': 'leader'}",
+        r#"{"t":5,"id":1,"msg":"elected"}"#,
+    ] {
+        let text = format!("\n{}", committed().apply(1, 2, "y").text())
+            .replace('\n', &format!("\n{output}\n"));
+        assert_eq!(judge(text).expect(output).findings[0].line, 23);
+    }
+}
+
+#[test]
+fn a_trace_may_end_at_any_byte() {
+    let text = committed().text();
+    for end in text.find('\n').unwrap()..text.len() {
+        for tail in ["", "FAIL\n", "\nFAIL\n"] {
+            assert!(
+                judge([&text.as_bytes()[..end], tail.as_bytes()].concat())
+                    .unwrap()
+                    .findings
+                    .is_empty()
+            );
+        }
+    }
+    assert!(read(&text.as_bytes()[..text.len() - 3]).unwrap().is_cut_off);
+}
+
+#[test]
+fn an_event_that_lacks_its_end_or_a_byte_of_its_syntax_is_named() {
+    let text = committed().text();
+    for (place, line) in text.lines().enumerate().take(9).skip(1) {
+        let cuts = (2..line.len()).map(|end| line[..end].to_owned());
+        let holes = line
+            .match_indices(['{', '"', ':'])
+            .map(|(hole, _)| [&line[..hole], &line[hole + 1..]].concat());
+        for damaged in cuts.chain(holes) {
+            assert_eq!(
+                judge(text.replace(line, &damaged))
+                    .expect_err(&damaged)
+                    .line,
+                Some(place + 1),
+                "{damaged}"
+            );
+        }
+    }
+}
+
+#[test]
+fn any_piece_of_a_votes_arrival_keeps_the_leader_from_being_accused() {
+    let text = committed().text();
+    let line = text.lines().nth(4).unwrap();
+    for place in 1..line.len() {
+        for piece in [
+            line[place..].to_owned(),
+            format!("12:00 {}", &line[..place]),
+            "\0".repeat(place),
+        ] {
+            assert_eq!(
+                judge(text.replace(line, &piece)).expect_err(&piece).line,
+                Some(5)
+            );
+        }
+    }
+}
+
+#[test]
+fn a_wrong_field_is_named_with_its_line() {
+    for (line, name, value, error) in [
+        (1, "servers", json!([0, 0]), "\"servers\" must list 1 to 15"),
+        (1, "raft_trace", json!(2), "\"raft_trace\" must be 1"),
+        (2, "to", json!(3), "\"to\" must be one of the header's"),
+        (2, "last", json!([-1, 0]), "\"last\" must be [index, term]"),
+        (4, "ok", json!(null), "\"ok\" is missing"),
+        (4, "re", json!(99), "This reply has no request"),
+        (5, "e", json!("rcv"), "\"e\" must be send"),
+        (5, "e", json!(null), "\"e\" is missing"),
+        (5, "id", json!(99), "A message arrives, but"),
+        (6, "id", json!(2), "The message of line 2 has the same"),
+        (
+            6,
+            "entries",
+            json!([[1, 1_u64 << 53], [1, 1]]),
+            "\"entries\" must be",
+        ),
+        (8, "re", json!(2), "This reply names the message of line 2"),
+        (9, "raft_trace", json!(1), "A second trace begins"),
+    ] {
+        let mut run = committed();
+        run.lines[line - 1][name] = value;
+        run.is_refused(&format!("Line {line}: {error}"));
+    }
+}
+
+#[test]
+fn a_finding_survives_later_damage_but_not_signs_of_missing_lines() {
+    let mut run = committed();
+    run.apply(1, 2, "y");
+    assert_eq!(
+        judge(run.clone().event(json!({"e": "recv"})).text())
+            .unwrap()
+            .findings[0]
+            .line,
+        11
+    );
+    run.append([0, 1], 1, [0, 0])
+        .reply(12, true)
+        .is_refused("Line 13: This reply answers the request of line 12");
+}
+
+#[test]
+fn any_number_in_any_field_gets_a_verdict_in_the_order_of_the_lines() {
+    let mut run = committed();
+    run.restart(1)
+        .vote([1, 2], 2, [2, 1])
+        .answer(true)
+        .arrive()
+        .send("snapshot", [1, 2], 2)
+        .with("last", [2, 1])
+        .answer(true)
+        .arrive();
+    let text = run.state(2, 2, [2, 1]).text();
+    for (place, _) in text.match_indices(['0', '1', '2']) {
+        for number in ["0", "1", "2", "3", "-1", "9007199254740992", "1e300"] {
+            let report = judge([&text[..place], number, &text[place + 1..]].concat());
+            for finding in report.iter().flat_map(|report| &report.findings) {
+                assert_eq!(finding.explanation.steps.last().unwrap().line, finding.line);
+            }
+        }
+    }
+}
+
+/// Repeats its bytes for ever.
+struct Endless(io::Cursor<Vec<u8>>);
+
+impl Read for Endless {
+    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
+        self.0
+            .set_position(self.0.position() % self.0.get_ref().len() as u64);
+        self.0.read(buffer)
+    }
+}
+
+#[test]
+#[ignore = "inflates 256 MiB: cargo xtask test --all"]
+fn endless_input_meets_a_limit_also_when_it_is_compressed() {
+    for (piece, limit) in [
+        (" ".repeat(1 << 20), "16 MiB"),
+        (" ".repeat(1 << 20) + "x\n", "256 MiB"),
+        ("\n".repeat(MAX_LINES / 100), "4 million lines"),
+    ] {
+        let error = read(Endless(io::Cursor::new(gzip(piece.as_bytes())))).unwrap_err();
+        assert!(error.to_string().contains(limit), "{error}");
+    }
+}

@@ -1,0 +1,7 @@
+//! Small traces, written message by message.
+
+mod files;
+mod progress;
+mod rules;
+mod run;
+mod traps;
