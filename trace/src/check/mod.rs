@@ -6,6 +6,7 @@ mod elections;
 mod logs;
 mod progress;
 mod replication;
+mod tracer;
 mod violation;
 
 pub(crate) use bounds::{Owed, Shown};
@@ -13,9 +14,8 @@ pub use logs::Logs;
 pub(crate) use progress::{Refusals, Stretch};
 pub(crate) use violation::{Violation, Vote};
 
-use crate::read::Problem;
 use crate::{
-    Body, EventKind, Index, Line, Message, Position, ReadError, Report, Rule, Server, Term, Trace,
+    Body, EventKind, Index, Line, Message, Position, ReadError, Report, Server, Term, Trace,
     explain,
 };
 use bounds::{Maximum, Promises};
@@ -257,7 +257,7 @@ impl<'a> Checker<'a> {
     fn report(mut self, server: Server) -> Result<Report, ReadError> {
         self.violations.sort_by_key(Violation::rule);
         self.violations.dedup_by_key(|violation| violation.rule());
-        self.check_tracer(server, self.violations[0].rule())?;
+        self.check_tracer(server, self.violations[0])?;
         let findings = self
             .violations
             .iter()
@@ -268,67 +268,5 @@ impl<'a> Checker<'a> {
             stalls: Vec::new(),
             logs: self.logs,
         })
-    }
-
-    /// Looks for the usual mistakes of a tracer, which would make a correct server seem to break this rule.
-    fn check_tracer(&self, server: Server, rule: Rule) -> Result<(), ReadError> {
-        /// A network may well lose fewer replies than this, all in a row.
-        const MANY_REPLIES: usize = 10;
-        let trace = self.trace;
-        let mut crash = None;
-        for event in trace
-            .between(0, self.line + 1)
-            .iter()
-            .filter(|event| trace.actor(event) == server)
-        {
-            match (&event.kind, crash) {
-                (EventKind::Crash(_), _) => crash = Some(event.line),
-                (EventKind::Start(_), _) => crash = None,
-                (EventKind::Send(_), Some(crash)) => {
-                    return Err(Problem::ActsWhileDown(crash).at(event.line));
-                }
-                (_, Some(crash)) if event.line == self.line => {
-                    return Err(Problem::ActsWhileDown(crash).at(event.line));
-                }
-                _ => {}
-            }
-        }
-        let replies = || {
-            trace
-                .messages
-                .iter()
-                .filter(|message| trace.answer(message).is_some())
-        };
-        let mut lost = replies().filter(|reply| reply.received.is_none() && reply.sent < self.line);
-        let fragment = lost.next().and_then(|reply| {
-            trace
-                .fragments
-                .iter()
-                .rfind(|line| (reply.sent..self.line).contains(line))
-        });
-        match rule {
-            Rule::ElectedByMajority | Rule::CommitOwnTerm | Rule::QuorumCommits
-                if fragment.is_some() =>
-            {
-                Err(Problem::Fragment.at(fragment.copied()))
-            }
-            Rule::ElectedByMajority
-                if replies().count() >= MANY_REPLIES
-                    && replies().all(|reply| reply.received.is_none()) =>
-            {
-                Err(Problem::RepliesNeverArrive.at(replies().next().map(|reply| reply.sent)))
-            }
-            // A vote request that gives the log's length, with a dummy entry, shifts every log that is derived from it.
-            Rule::VoteUpToDate
-            | Rule::AcknowledgedStays
-            | Rule::LogMatching
-            | Rule::LeaderCompleteness
-            | Rule::CommitOwnTerm
-                if self.preloaded.value > 0 =>
-            {
-                Err(Problem::LogNotEmpty.at(self.preloaded.line))
-            }
-            _ => Ok(()),
-        }
     }
 }

@@ -91,6 +91,12 @@ impl Proof<'_> {
             self.cite_leading(leader.first.sent, term);
         }
         self.cite_confirmations(term, index);
+        // The last reply most likely led to the commit, even if it confirms little.
+        self.cite_arrival(leader.first.sent, |reply| {
+            trace
+                .answer(reply)
+                .is_some_and(|answer| answer.is_positive && !answer.is_vote())
+        });
         let is_stale = |message| {
             trace.answer(message).is_some_and(|answer| {
                 answer.is_positive && !answer.is_vote() && answer.request.term < term

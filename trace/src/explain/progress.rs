@@ -181,7 +181,7 @@ impl Activity {
             "Requests arrive, but get no answer. Does a handler wait for a lock that is held during an RPC, or during a send on a channel?"
         } else if !lacks_commit && stretch.lasts_to_end && self.elections.is_empty() {
             "No election starts. If a majority is up and connected, do the timers for heartbeats and elections run, or do they wait for a lock?"
-        } else if !self.is_connected && self.lost.len() >= OFTEN {
+        } else if !self.is_connected && is_long && self.lost.len() >= OFTEN {
             "Were too many servers down or cut off? While no majority can exchange messages, even a correct Raft waits."
         } else if self.leaders.len() >= OFTEN + self.crashes.len() {
             "Leaders keep changing. Are heartbeats much more frequent than election timeouts, and does each one reset the follower's timer?"
@@ -239,7 +239,7 @@ pub(crate) fn stall(trace: &Trace, stretch: &Stretch) -> Stall {
     let steps = lines.into_iter().map(|line| {
         let mut step = trace.describe(line);
         if activity.lost.contains(&line) {
-            step.text += " The message never arrives.";
+            step.text += " No line shows its arrival.";
         }
         step
     });

@@ -62,7 +62,7 @@ impl Fields {
                 continue;
             };
             if resembles_event(before) {
-                return Err(NoEvent::Damaged);
+                break;
             }
             let mut objects = Deserializer::from_str(&line[start..]).into_iter::<Fields>();
             if let Some(Ok(fields)) = objects.next() {
@@ -74,8 +74,6 @@ impl Fields {
                         Ok(fields)
                     };
                 }
-            } else if resembles_event(&line[start..]) {
-                break;
             }
         }
         let rest = &line[rest..];

@@ -34,7 +34,8 @@ fn every_way_to_save_a_trace_gives_the_same_finding() {
             .collect(),
         text.replace("}\n", ", \"mine\": {\"e\": 1}, \"role\": 7}\n")
             .into(),
-        text.replace('\n', " ok\n12:00:01 {3 x} {\"a\":1}").into(),
+        text.replace('\n', " ok\n12:00:01 {3 x} {\"a\":1} {\"b\"}")
+            .into(),
         [gzip(&text.as_bytes()[..100]), gzip(&text.as_bytes()[100..])].concat(),
         packed[..packed.len() - 6].to_vec(),
         packed,
