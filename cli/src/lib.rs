@@ -13,6 +13,7 @@ pub mod document;
 pub mod fuzz;
 mod grading;
 mod narration;
+mod raft_trace;
 mod run;
 mod source;
 
@@ -61,6 +62,11 @@ fn print_line(line: &str) {
 /// Prints a line on the standard error. Unlike `eprintln!`, it does not panic if the reader has closed the pipe.
 fn print_error(line: &str) {
     let _ = writeln!(std::io::stderr(), "{line}");
+}
+
+/// Whether a terminal obeys this character, or reverses the direction of the text at it.
+fn is_terminal_control(letter: char) -> bool {
+    letter.is_control() || matches!(letter, '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}')
 }
 
 /// A span of simulated time in seconds, to be shown or divided.

@@ -18,6 +18,7 @@ mod run;
 mod serve;
 mod shrink;
 mod sweep;
+mod trace;
 mod values;
 
 use clap::{Parser, Subcommand};
@@ -73,6 +74,8 @@ enum Task {
     Rules(rules::Rules),
     /// Measures how fast this machine simulates.
     Bench(bench::Bench),
+    /// Checks traces of your own Raft, and shows the first rule that each breaks.
+    Trace(trace::Args),
     /// Replays traces recorded from ZooKeeper or etcd and says what differs.
     Conform(conform::Conform),
 }
@@ -98,6 +101,7 @@ pub(crate) fn run() -> Verdict {
         Task::Rules(task) => Ok(rules::rules(&task)),
         Task::Grade(task) => grade::grade(&task),
         Task::Bench(task) => Ok(bench::bench(&task)),
+        Task::Trace(task) => Ok(trace::trace(&task)),
         Task::Conform(task) => conform::conform(&task),
     };
     outcome.unwrap_or_else(|error| {

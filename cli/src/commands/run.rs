@@ -1,5 +1,7 @@
 //! `quorumscope run`: runs a script, and tells what happened.
 
+use std::path::PathBuf;
+
 use quorumscope_core::history::Player;
 use quorumscope_core::ids::ClientId;
 use quorumscope_core::time::Time;
@@ -9,7 +11,7 @@ use super::values::{client, time};
 use crate::narration::Narration;
 use crate::run::{Finished, complaints, release_notice, run_to_end};
 use crate::source::Source;
-use crate::{Verdict, print_line};
+use crate::{Verdict, print_line, raft_trace};
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct Run {
@@ -31,6 +33,9 @@ pub(crate) struct Run {
     /// End with a verdict, and print what happened only for --client. An empty file is refused.
     #[arg(long, conflicts_with = "json")]
     verdict: bool,
+    /// Also write the run to this file as a Raft trace, which `quorumscope trace` reads.
+    #[arg(long, value_name = "OUT")]
+    trace: Option<PathBuf>,
 }
 
 pub(crate) fn run(task: &Run) -> Result<Verdict, String> {
@@ -87,6 +92,12 @@ pub(crate) fn run(task: &Run) -> Result<Verdict, String> {
         .chain(&complaints)
     {
         eprintln!("{line}");
+    }
+    if let Some(file) = &task.trace {
+        let commands = &player.commands()[..player.commands_done()];
+        let text = raft_trace::write(player.header(), commands, player.now())
+            .map_err(|reason| format!("{name}: no trace is written: {reason}"))?;
+        std::fs::write(file, text).map_err(|error| format!("{}: {error}", file.display()))?;
     }
     if task.verdict {
         let (commands, now) = (player.commands_done(), player.now());

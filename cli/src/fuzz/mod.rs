@@ -24,7 +24,7 @@ use quorumscope_core::time::{Duration, Time};
 use serde::{Deserialize, Serialize};
 
 pub use seeds::{Seeds, Share};
-pub use trial::run_seed;
+pub use trial::{run_seed, trace_seed};
 
 /// What a fuzzer varies, besides what the seed says.
 #[derive(Clone, PartialEq, Eq, Debug)]

@@ -5,7 +5,7 @@ use quorumscope_core::client::Client;
 use quorumscope_core::client::recipes::{Progress, Running};
 use quorumscope_core::history::{Player, Recording, Timed};
 use quorumscope_core::script::{
-    Command, Header, Located, Names, Script, Step, execute, parse_command_with,
+    Command, Header, Located, Names, Script, Setting, Step, execute, parse_command_with,
 };
 use quorumscope_core::server::Server;
 use quorumscope_core::sim::World;
@@ -22,6 +22,7 @@ use super::faults::incidents::Incidents;
 use super::recovery::calm;
 use super::recovery::endurance;
 use super::{Finding, Options, Outcome, Tally, plan, small};
+use crate::raft_trace;
 
 /// A run while it is made: the world, what watches it, and what was done to it.
 pub(crate) struct Trial {
@@ -31,6 +32,8 @@ pub(crate) struct Trial {
     tally: Tally,
     /// Whether each server led after the event before.
     led: Vec<bool>,
+    /// Whether commands that a Raft trace cannot describe are refused.
+    is_traced: bool,
 }
 
 /// Runs one seed.
@@ -38,18 +41,36 @@ pub(crate) struct Trial {
 /// # Panics
 /// If a name in [`Options::off`] is no rule's.
 pub fn run_seed(seed: u64, options: &Options) -> Outcome {
-    let (trial, end) = run(seed, options);
+    let (trial, end) = run(seed, options, false);
     trial.outcome(seed, end.err())
 }
 
-fn run(seed: u64, options: &Options) -> (Trial, Result<(), calm::Failed>) {
+/// Runs one seed without changes of members, and returns it as a Raft trace. The error says why the format cannot
+/// describe a run with these options.
+///
+/// # Panics
+/// If a name in [`Options::off`] is no rule's.
+pub fn trace_seed(seed: u64, options: &Options) -> Result<String, String> {
+    let (trial, _) = run(seed, options, true);
+    // A run halts at a violation, which the messages may show only later.
+    let end = trial.world.now() + Duration::from_millis(500);
+    raft_trace::write(&trial.recording.header, &trial.recording.commands, end)
+}
+
+fn run(seed: u64, options: &Options, is_traced: bool) -> (Trial, Result<(), calm::Failed>) {
     let mut dice = Dice::new(seed);
-    let header = plan::header(seed, options, &mut dice);
+    let mut header = plan::header(seed, options, &mut dice);
+    if is_traced {
+        header
+            .settings
+            .retain(|setting| *setting != Setting::Reconfig(true));
+    }
     if !header.protocol.has(Ability::Znodes) {
         return small::run(header, options.duration);
     }
     let clocks = plan::Clocks::of(&header);
     let mut trial = Trial::new(header);
+    trial.is_traced = is_traced;
     let followers = Followers::new(seed);
     let incidents = Incidents::new(seed);
     let mut adversary = Adversary::new(options.protocol, clocks, followers, incidents, &mut dice);
@@ -80,6 +101,7 @@ impl Trial {
                 commands: Vec::new(),
             },
             tally: Tally::default(),
+            is_traced: false,
         }
     }
 
@@ -126,6 +148,9 @@ impl Trial {
     /// whether the cluster could.
     pub(crate) fn command(&mut self, command: &Command) -> bool {
         self.settle();
+        if self.is_traced && raft_trace::objection(command).is_some() {
+            return false;
+        }
         let Ok(command) = execute(&mut self.world, command) else {
             return false;
         };
@@ -246,7 +271,7 @@ mod tests {
             duration: Duration::from_secs(2),
             ..Options::default()
         };
-        let (trial, _) = run(seed, &options);
+        let (trial, _) = run(seed, &options, false);
         let Recording { header, commands } = &trial.recording;
         let mut world = World::new(header.world().unwrap());
         let mut dice = Dice::new(seed);

@@ -164,9 +164,8 @@ pub(crate) fn excerpt(row: &Row) -> String {
 
 /// A text on one line, without what a terminal would obey or what reverses its direction.
 fn printable(text: &str) -> String {
-    let is_override = |letter| matches!(letter, '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
-    let words = text
-        .split(|letter: char| letter.is_control() || letter.is_whitespace() || is_override(letter));
+    let words =
+        text.split(|letter: char| letter.is_whitespace() || crate::is_terminal_control(letter));
     words
         .filter(|word| !word.is_empty())
         .collect::<Vec<_>>()
