@@ -79,7 +79,8 @@ fn run(seed: u64, options: &Options, is_traced: bool) -> (Trial, Result<(), calm
     if trial.is_safe() {
         end = calm::recover(&mut trial);
     }
-    if trial.is_safe() && end.is_ok() {
+    // The last phase tests liveness, which no rule of a trace judges.
+    if trial.is_safe() && end.is_ok() && !is_traced {
         end = endurance::endure(&mut trial, seed);
     }
     (trial, end)

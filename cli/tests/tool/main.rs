@@ -18,3 +18,4 @@ mod serve;
 #[cfg(feature = "picture")]
 mod slides;
 mod sweep;
+mod trace;
