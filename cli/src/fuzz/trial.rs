@@ -60,10 +60,13 @@ pub fn trace_seed(seed: u64, options: &Options) -> Result<String, String> {
 fn run(seed: u64, options: &Options, is_traced: bool) -> (Trial, Result<(), calm::Failed>) {
     let mut dice = Dice::new(seed);
     let mut header = plan::header(seed, options, &mut dice);
-    if is_traced {
-        header
-            .settings
-            .retain(|setting| *setting != Setting::Reconfig(true));
+    for setting in header.settings.iter_mut().filter(|_| is_traced) {
+        match setting {
+            Setting::Reconfig(is_allowed) => *is_allowed = false,
+            // Without new members, only a short log makes a server need a snapshot.
+            Setting::SnapshotEvery(entries @ 0) => *entries = 8,
+            _ => {}
+        }
     }
     if !header.protocol.has(Ability::Znodes) {
         return small::run(header, options.duration);

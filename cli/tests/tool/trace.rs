@@ -79,7 +79,8 @@ fn a_run_that_the_format_cannot_describe_leaves_no_file() {
         ("lie S1 votes", "do not lie"),
         ("until leader\nadd S6", "fixed voters"),
         (
-            "set reconfig on\nclient A reconfig leaving S5\nwait 2s",
+            "set reconfig on\nuntil leader\nclient A addauth digest super:secret\nuntil client A idle\n\
+             client A reconfig leaving S5\nwait 2s",
             "changes the members",
         ),
     ] {
@@ -93,7 +94,7 @@ fn a_run_that_the_format_cannot_describe_leaves_no_file() {
 fn replies_name_their_requests_despite_a_pause_a_slow_disk_and_duplicates() {
     let lines = objects(&written(
         "pairs",
-        "servers 3\nset duplicate 30%\nset election-timeout 2s..3s\ntimeout S1\nclient A open S1\nuntil client A connected\n\
+        "servers 3\nset duplicate 30%\nset election-timeout 2s..3s\ntimeout S1\nuntil S1 committed 1\nclient A open S1\nuntil client A connected\n\
          disk S2 120ms\npause S2\nclient A create /x\nclient A create /y\nwait 200ms\nresume S2\nwait 1s\ncrash S1\nwait 100ms",
     ));
     let with =
