@@ -7,7 +7,6 @@ use std::path::{Path, PathBuf};
 
 use quorumscope_trace::{Explanation, Finding, Line, ReadError, Report, Rule, StallKind, Trace};
 use serde_json::{Value, json};
-use walkdir::WalkDir;
 
 use crate::{Verdict, is_terminal_control, print_error, print_line};
 
@@ -72,17 +71,7 @@ fn files_at(root: &Path) -> Vec<(PathBuf, Option<String>)> {
         return vec![(root.into(), None)];
     }
     let mut files = Vec::new();
-    for entry in WalkDir::new(root).sort_by_key(|entry| natural_key(entry.file_name())) {
-        match entry {
-            Ok(entry) if is_trace(entry.file_name()) && !entry.path().is_dir() => {
-                files.push((entry.into_path(), None))
-            }
-            Ok(_) => {}
-            Err(error) => {
-                files.push((error.path().unwrap_or(root).into(), Some(error.to_string())))
-            }
-        }
-    }
+    search(root, &mut files);
     if files.is_empty() {
         files.push((
             root.into(),
@@ -90,6 +79,22 @@ fn files_at(root: &Path) -> Vec<(PathBuf, Option<String>)> {
         ));
     }
     files
+}
+
+fn search(folder: &Path, files: &mut Vec<(PathBuf, Option<String>)>) {
+    let mut entries: Vec<_> = match folder.read_dir().and_then(Iterator::collect) {
+        Ok(entries) => entries,
+        Err(error) => return files.push((folder.into(), Some(error.to_string()))),
+    };
+    entries.sort_by_cached_key(|entry| natural_key(&entry.file_name()));
+    for entry in entries {
+        // A symbolic link counts as a file, so the search cannot loop.
+        if entry.file_type().is_ok_and(|kind| kind.is_dir()) {
+            search(&entry.path(), files);
+        } else if is_trace(&entry.file_name()) {
+            files.push((entry.path(), None));
+        }
+    }
 }
 
 fn is_trace(name: &OsStr) -> bool {
