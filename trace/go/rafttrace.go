@@ -47,7 +47,7 @@ var traceMeanings = map[string]struct{ names, form, what string }{
 	"prevTerm":  {`pre(v|vious)?(log|entry)?term`, "FIELD", "the term before the entries"},
 	"commit":    {`(leader)?commit(ted)?(index|idx)?`, "FIELD", "the commit index"},
 	"entries":   {`(log|new)?(entries|entrys)|logs?`, "FIELD", "the slice of entries"},
-	"ok":        {`(is)?(success|succeed(ed)?|ok|accept(ed)?|(vote)?grant(ed)?)`, "FIELD == VALUE", "that the request is granted"},
+	"ok":        {`(is)?(success|succeed(ed)?|ok|accept(ed)?|(vote)?grant(ed)?|vote)`, "FIELD == VALUE", "that the request is granted"},
 	"other":     {`(is)?prevote`, "FIELD == VALUE", `that this is a pre-vote, or a heartbeat that checks no log (or write "none")`},
 	"match":     {``, "FIELD", `the last index that a success confirms (or write "none")`},
 	"index":     {`(log)?(index|idx)`, "FIELD", "the entry's index"},
@@ -79,7 +79,7 @@ type traceRPC struct {
 	traceEnd
 	kind           string
 	method         reflect.Method
-	request, reply int // the ids of the two messages
+	request, reply int // the ids of the two messages; 0 if the sender was down
 }
 
 // A tracer records one network, and so one test.
@@ -187,10 +187,12 @@ func (rn *Network) traceCall(req reqMsg) reqMsg {
 	traceWith(rn.endCh, rn.done, func(t *tracer) {
 		method, known := t.raft.methods[strings.TrimPrefix(req.svcMeth, "Raft.")]
 		call := &traceRPC{traceEnd: t.ends[req.endname], method: method}
-		if !known || !t.alive(call.from) {
+		if !known {
 			return
 		}
-		call.request = t.send(call.from.node, call.to, t.describeRequest(call, req.args))
+		if t.alive(call.from) {
+			call.request = t.send(call.from.node, call.to, t.describeRequest(call, req.args))
+		}
 		caller, diverted := req.replyCh, make(chan replyMsg)
 		req.replyCh, t.calls[diverted] = diverted, call
 		go func() {
@@ -219,11 +221,9 @@ func (rn *Network) traceHandle(server *Server, req reqMsg, handle func() replyMs
 	lost := false
 	down := func(t *tracer) bool { return t.lives[call.to] == nil || t.lives[call.to].server != server }
 	traceWith(rn.endCh, rn.done, func(t *tracer) {
-		if call = t.calls[req.replyCh]; call == nil && !t.alive(t.ends[req.endname].from) {
-			lost = true
-		} else if call == nil {
+		if call = t.calls[req.replyCh]; call == nil {
 			t.doubt("%s arrived unrecorded. Does the method exist, and does processReq begin with traceCall?", req.svcMeth)
-		} else if lost = down(t); !lost {
+		} else if lost = call.request == 0 || down(t); !lost {
 			t.write("recv", traceEvent{"id": call.request})
 		}
 	})
@@ -419,7 +419,7 @@ func (t *tracer) describeEntries(message traceEvent, args reflect.Value, index i
 	for i := 0; i < entries.Len() && len(t.doubts) == 0; i++ {
 		entry := traceFollow(entries.Index(i))
 		term := t.number(entry, "term")
-		if index++; t.has(entry, "index") && t.number(entry, "index") != index {
+		if index++; t.has(entry, "index") && t.number(entry, "index") != index && len(t.doubts) == 0 {
 			t.ask(fmt.Sprintf("The entry after index %d says that its index is %d. Is that field meant to differ? If not, it is a bug.",
 				index-1, t.number(entry, "index")), entry.Type().Name()+".index", "none")
 		}

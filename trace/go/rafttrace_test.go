@@ -1,0 +1,161 @@
+package labrpc
+
+import (
+	"encoding/gob"
+	"path/filepath"
+	"strings"
+	"sync"
+	"testing"
+)
+
+func TestHealthyRunIsRecorded(t *testing.T) {
+	type Put struct{ Key *string }
+	gob.Register(Put{})
+	c, key, long := newCluster(t, MakeService(&Raft{})), "k", strings.Repeat("x", 5000)
+	c.elect()
+	c.traceLink(c.ends[0][2].endname, false)
+	entries := Append{1, 0, 0, 0, []Entry{{1, Put{&key}}, {1, long}}}
+	c.call(0, 2, "AppendEntries", entries, nil)
+	c.traceLink(c.ends[0][2].endname, true)
+	var calls sync.WaitGroup
+	for i := 0; i < 20; i++ {
+		calls.Add(1)
+		go func() {
+			defer calls.Done()
+			c.call(0, 1, "AppendEntries", entries, Reply{1, true})
+		}()
+	}
+	calls.Wait()
+	c.ends[0][0].TraceState(1, "leader", 2, 1, 2)
+	c.TraceApply(0, 1, Put{&key})
+	c.call(0, 2, "InstallSnapshot", Snapshot{1, 2, 1}, Reply{1, false})
+	close(c.done)
+	c.elect()
+	c.expect(21, `"entries":[[1,2]]`)
+	c.expect(44, `"recv"`)
+	c.expect(2, `{\"Key\":\"k\"}`)
+	c.expect(2, `"last":[2,1]`)
+	c.expect(2, `"link"`)
+	c.expect(1, `"\"xxxxxxxxx…`)
+	c.expect(0, `"ok":false`)
+}
+
+func TestForgottenVoteIsRecordedFromProcesses(t *testing.T) {
+	unknown := newCluster(t, nil)
+	unknown.path = filepath.Join(traceFolder, t.Name()+"-1.jsonl")
+	unknown.expect(1, "func init() { labrpc.TraceRaft(&Raft{}) }")
+	TraceRaft(&Raft{})
+	defer func() { traceRaft = nil }()
+	c := newCluster(t, nil)
+	c.elect()
+	c.traceCrash(c.name(1))
+	c.start(1)
+	c.call(2, 1, "RequestVote", Vote{1, 0, 0}, Reply{1, true})
+	c.expect(2, `"ok":true`)
+}
+
+func TestCrashedServersAreSilent(t *testing.T) {
+	c := newCluster(t, MakeService(&Raft{}))
+	for _, node := range []int{1, 0} {
+		ends, server := c.ends[node], c.servers[node]
+		c.during = func() { c.traceCrash(node) }
+		if c.elect() {
+			t.Errorf("a reply passes the crash of server %d", node)
+		}
+		c.TraceApply(node, 1, "x")
+		c.start(node)
+		old := *c
+		old.ends[node], old.servers[node] = ends, server
+		old.during = func() { t.Errorf("the old server %d takes part in an RPC", node) }
+		old.elect()
+		ends[node].TraceState(1, "leader", 0, 0, 0)
+	}
+	c.expect(3, `"vote"`)
+	c.expect(1, `"vote_reply"`)
+	c.expect(2, `"recv"`)
+	c.expect(0, `"state"`)
+	c.expect(0, `"apply"`)
+}
+
+func TestRestartWithoutCrashIsRefused(t *testing.T) {
+	c := newCluster(t, MakeService(&Raft{}))
+	c.start(1)
+	c.expect(1, "starts server 1 while it is still running")
+}
+
+func TestCallsPassWithoutUsableFolder(t *testing.T) {
+	defer func(folder string) { traceFolder = folder }(traceFolder)
+	for _, traceFolder = range []string{"", "go.mod"} {
+		if c := newCluster(t, MakeService(&Raft{})); !c.elect() || c.path != "" {
+			t.Errorf("with folder %q, the call is lost or %q is written", traceFolder, c.path)
+		}
+	}
+}
+
+func TestFieldsAreUnderstoodOrAskedFor(t *testing.T) {
+	type Header struct{ LeaderTerm uint64 }
+	type Place struct{ Index, Term uint32 }
+	type Nested struct {
+		Header
+		PrevLog        *Place
+		Logs           []*Place
+		CommittedIndex int16
+	}
+	type Bare struct{ Term, LeaderId int }
+	type Coded struct{ Term, Status int }
+	type Twice struct {
+		Reply
+		Accepted bool
+	}
+	type Matched struct {
+		Reply
+		MatchIndex int
+	}
+	type Poll struct {
+		Vote
+		Kind string
+	}
+	vote, beat, yes := Vote{1, 0, 0}, Append{Term: 1}, Reply{1, true}
+	defer func() { traceNames = nil }()
+	for _, test := range []struct {
+		method               string
+		args, reply          interface{}
+		key, answer, written string
+	}{
+		{"AppendEntryHandler", Nested{Header{3}, &Place{4, 2}, []*Place{{5, 2}, {6, 3}}, 0}, yes, "", "",
+			`"entries":[[2,1],[3,1]],"from":0,"id":1,"prev":[4,2],"term":3`},
+		{"AppendEntries", Bare{1, 0}, yes, "", "", `"commit":0`},
+		{"AppendEntries", Nested{Header{1}, nil, []*Place{{7, 1}}, 0}, yes, "Place.index", "none", `"prev":[0,0]`},
+		{"AppendEntries", beat, Coded{1, 2}, "Coded.ok", "Status == 2 or 3", `"ok":true`},
+		{"AppendEntries", beat, Twice{yes, false}, "Twice.ok", "Accepted", `"ok":false`},
+		{"AppendEntries", beat, Matched{yes, 4}, "Matched.match", "MatchIndex", `"match":4`},
+		{"AppendEntries", Append{Term: 1, LeaderCommit: 1}, yes, "Append.commit", "LeaderCommit - 1", `"commit":0`},
+		{"RequestVote", Vote{1, -1, 0}, yes, "Vote.lastIndex", "LastLogIndex + 1", `"last":[0,0]`},
+		{"RequestVote", Vote{1, 1, 0}, yes, "Vote.lastIndex", "LastLogIndex - 1", `"last":[0,0]`},
+		{"RequestVote", Poll{vote, "trial"}, yes, "Poll.other", "Kind == trial", `"RequestVote reply"`},
+		{"RequestPreVote", vote, yes, "RequestPreVote", "other", `"RequestPreVote reply"`},
+	} {
+		for _, traceNames = range []map[string]string{nil, {test.key: "Mistyped"}, {test.key: test.answer}} {
+			c := newCluster(t, MakeService(&Raft{}))
+			c.declare(test.method, test.args, test.reply)
+			if !c.call(0, 1, test.method, test.args, test.reply) {
+				t.Errorf("%+v is lost", test.args)
+			}
+			if test.key == "" || traceNames[test.key] == test.answer {
+				c.expect(1, test.written)
+			} else {
+				c.expect(1, "\t\""+test.key+`": "`)
+				c.expect(0, "raft_trace")
+			}
+		}
+	}
+}
+
+func TestWrongAnswerAccusesNobody(t *testing.T) {
+	traceNames = map[string]string{"Reply.ok": "Success == false"}
+	defer func() { traceNames = nil }()
+	c := newCluster(t, MakeService(&Raft{}))
+	c.elect()
+	c.call(0, 1, "AppendEntries", Append{Term: 1}, nil)
+	c.expect(1, `Check "Reply.ok"`)
+}
