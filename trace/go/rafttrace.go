@@ -30,6 +30,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -49,7 +50,7 @@ var traceMeanings = map[string]struct{ names, form, what string }{
 	"entries":   {`(log|new)?(entries|entrys)|logs?`, "FIELD", "the slice of entries"},
 	"ok":        {`(is)?(success|succeed(ed)?|ok|accept(ed)?|(vote)?grant(ed)?|vote)`, "FIELD == VALUE", "that the request is granted"},
 	"other":     {`(is)?prevote`, "FIELD == VALUE", `that this is a pre-vote, or a heartbeat that checks no log (or write "none")`},
-	"match":     {``, "FIELD", `the last index that a success confirms (or write "none")`},
+	"match":     {``, "FIELD", `the leader its new matchIndex (write "FIELD - 1" for a next index, or "none" if it uses the request)`},
 	"index":     {`(log)?(index|idx)`, "FIELD", "the entry's index"},
 	"sender":    {names: `(leader|candidate)?id|leader|candidate|from`},
 	"snapshot":  {names: `.*snapshot(data)?`},
@@ -58,6 +59,7 @@ var traceMeanings = map[string]struct{ names, form, what string }{
 
 var (
 	traceFolder = os.Getenv("RAFT_TRACE")
+	traceHooked int32 // 1 once traceCall has run
 	traceRaft   *Service
 	tracers     sync.Map // by the network's channel of requests, which each ClientEnd has too
 )
@@ -79,7 +81,8 @@ type traceRPC struct {
 	traceEnd
 	kind           string
 	method         reflect.Method
-	request, reply int // the ids of the two messages; 0 if the sender was down
+	reach          int64 // the last index of an append
+	request, reply int   // the ids of the two messages; 0 if the sender was down
 }
 
 // A tracer records one network, and so one test.
@@ -183,7 +186,9 @@ func (rn *Network) traceLink(name interface{}, up bool) {
 }
 
 // traceCall records a request, and diverts the reply to record its arrival.
+// It replaces the request's channel, so processReq must go on with the result.
 func (rn *Network) traceCall(req reqMsg) reqMsg {
+	atomic.StoreInt32(&traceHooked, 1)
 	traceWith(rn.endCh, rn.done, func(t *tracer) {
 		method, known := t.raft.methods[strings.TrimPrefix(req.svcMeth, "Raft.")]
 		call := &traceRPC{traceEnd: t.ends[req.endname], method: method}
@@ -221,9 +226,11 @@ func (rn *Network) traceHandle(server *Server, req reqMsg, handle func() replyMs
 	lost := false
 	down := func(t *tracer) bool { return t.lives[call.to] == nil || t.lives[call.to].server != server }
 	traceWith(rn.endCh, rn.done, func(t *tracer) {
-		if call = t.calls[req.replyCh]; call == nil {
+		// There is no call if the request is older than the trace, or the network has given up on it.
+		call = t.calls[req.replyCh]
+		if _, known := t.raft.methods[req.svcMeth[len("Raft."):]]; !known || atomic.LoadInt32(&traceHooked) == 0 {
 			t.doubt("%s arrived unrecorded. Does the method exist, and does processReq begin with traceCall?", req.svcMeth)
-		} else if lost = call.request == 0 || down(t); !lost {
+		} else if lost = call == nil || call.request == 0 || down(t); !lost {
 			t.write("recv", traceEvent{"id": call.request})
 		}
 	})
@@ -339,8 +346,9 @@ func (t *tracer) send(from, to int, message traceEvent) int {
 // The rest of this file reads the fields of messages.
 
 var (
-	traceMethod = regexp.MustCompile(`^(?:handle|on|accept|request|install|rpc)*(vote|append|snapshot)(?:entries|entry|logs?|handler|request|rpc)*$`)
-	traceAnswer = regexp.MustCompile(`^([\pL\w.]+)(?: *== *(.+)| *([+-]) *(\d+))?$`)
+	traceMethod  = regexp.MustCompile(`^(?:handle|on|accept|request|install|rpc)*(vote|append|snapshot)(?:entries|entry|logs?|handler|request|rpc)*$`)
+	traceAnswer  = regexp.MustCompile(`^([\pL\w.]+)(?: *== *(.+)| *([+-]) *(\d+))?$`)
+	traceNoMatch = regexp.MustCompile(`(?i)^x|conflict|term$|id$`)
 	// These match "Name:type" of a field that may change what the other fields mean.
 	traceHints = map[string]*regexp.Regexp{
 		"other": regexp.MustCompile(`(?i):bool$|(type|kind|mode|phase|stage|prevote|beat):`),
@@ -377,7 +385,7 @@ func (t *tracer) describeRequest(call *traceRPC, data []byte) traceEvent {
 		if !t.sent["append"] && message["commit"] != int64(0) {
 			t.askShift(args, "commit", "is above 0 before any entry was sent")
 		}
-		t.describeEntries(message, args, prev[0])
+		call.reach = t.describeEntries(message, args, prev[0])
 	case call.kind == "vote" && bare:
 		message["last"], t.logless = [2]int64{}, true
 	default:
@@ -406,14 +414,14 @@ func (t *tracer) expectSuccess(kind string) {
 	}
 }
 
-func (t *tracer) describeEntries(message traceEvent, args reflect.Value, index int64) {
+func (t *tracer) describeEntries(message traceEvent, args reflect.Value, index int64) (reach int64) {
 	if t.has(args, "snapshot") {
 		t.doubt("%s carries a snapshot. Snapshots are understood only in an RPC of their own.", args.Type().Name())
 	}
 	entries := t.find(args, "entries").of(args)
 	if entries.Kind() != reflect.Slice {
 		t.askField(args, "entries")
-		return
+		return index
 	}
 	runs, values := [][2]int64{}, map[int64]string{}
 	for i := 0; i < entries.Len() && len(t.doubts) == 0; i++ {
@@ -441,6 +449,7 @@ func (t *tracer) describeEntries(message traceEvent, args reflect.Value, index i
 			t.doubt("Your vote requests do not say where the log ends. Add LastLogIndex and LastLogTerm (Raft §5.4.1).")
 		}
 	}
+	return index
 }
 
 func (t *tracer) describeReply(call *traceRPC, data []byte) traceEvent {
@@ -458,10 +467,25 @@ func (t *tracer) describeReply(call *traceRPC, data []byte) traceEvent {
 			t.unmet[call.kind] = key
 		}
 	}
-	if call.kind == "append" && t.has(reply, "match") && message["ok"] == true {
+	if call.kind == "append" && message["ok"] == true && (t.has(reply, "match") || traceExceeds(reply, call.reach)) {
 		message["match"] = t.index(reply, "match")
 	}
 	return message
+}
+
+// traceExceeds tells whether an unexplained field of a reply may confirm more than the request held.
+func traceExceeds(reply reflect.Value, reach int64) bool {
+	for _, leaf := range traceLeaves(reply.Type(), "", nil) {
+		index, _ := traceInteger(leaf.of(reply))
+		if strings.Contains(leaf.name, "Next") {
+			index--
+		}
+		name := reply.Type().Name()
+		if index > reach && !traceNoMatch.MatchString(leaf.name) && !strings.HasPrefix(traceNames[name+".ok"], leaf.name) {
+			return traceNames[name+".match"] != "none"
+		}
+	}
+	return false
 }
 
 // decode reads the bytes that travel, because the sender's own struct may change while it is sent.
@@ -605,7 +629,7 @@ func (t *tracer) number(message reflect.Value, meaning string) int64 {
 // index reads a number, and doubts it at any sign that the log does not begin at 1.
 func (t *tracer) index(message reflect.Value, meaning string) int64 {
 	field := t.find(message, meaning)
-	t.shifted = t.shifted || field.shift != 0 && meaning != "commit"
+	t.shifted = t.shifted || field.shift != 0 && meaning != "commit" && meaning != "match"
 	if index, ok := traceInteger(field.of(message)); ok && (index < 0 || t.shifted) {
 		t.askShift(message, meaning, fmt.Sprint("is ", index))
 	}

@@ -111,6 +111,10 @@ func TestFieldsAreUnderstoodOrAskedFor(t *testing.T) {
 		Reply
 		MatchIndex int
 	}
+	type Ahead struct {
+		Reply
+		LogEnd int
+	}
 	type Poll struct {
 		Vote
 		Kind string
@@ -129,6 +133,8 @@ func TestFieldsAreUnderstoodOrAskedFor(t *testing.T) {
 		{"AppendEntries", beat, Coded{1, 2}, "Coded.ok", "Status == 2 or 3", `"ok":true`},
 		{"AppendEntries", beat, Twice{yes, false}, "Twice.ok", "Accepted", `"ok":false`},
 		{"AppendEntries", beat, Matched{yes, 4}, "Matched.match", "MatchIndex", `"match":4`},
+		{"AppendEntries", beat, Ahead{yes, 1}, "Ahead.match", "LogEnd", `"match":1`},
+		{"AppendEntries", Append{1, 1, 1, 0, []Entry{{1, 1}}}, Ahead{yes, 2}, "", "", `"ok":true`},
 		{"AppendEntries", Append{Term: 1, LeaderCommit: 1}, yes, "Append.commit", "LeaderCommit - 1", `"commit":0`},
 		{"RequestVote", Vote{1, -1, 0}, yes, "Vote.lastIndex", "LastLogIndex + 1", `"last":[0,0]`},
 		{"RequestVote", Vote{1, 1, 0}, yes, "Vote.lastIndex", "LastLogIndex - 1", `"last":[0,0]`},
@@ -158,4 +164,17 @@ func TestWrongAnswerAccusesNobody(t *testing.T) {
 	c.elect()
 	c.call(0, 1, "AppendEntries", Append{Term: 1}, nil)
 	c.expect(1, `Check "Reply.ok"`)
+}
+
+// On a busy machine, the network may give up on a request before its handler starts.
+func TestAbandonedRequestIsLost(t *testing.T) {
+	c, caller := newCluster(t, MakeService(&Raft{})), make(chan replyMsg)
+	req := c.traceCall(reqMsg{c.ends[0][1].endname, "Raft.RequestVote", encode(Vote{Term: 1}), caller})
+	req.replyCh <- replyMsg{}
+	<-caller
+	if c.traceHandle(c.servers[1], req, func() replyMsg { return replyMsg{ok: true} }).ok {
+		t.Error("the request is handled")
+	}
+	c.expect(1, `"vote"`)
+	c.expect(0, `"recv"`)
 }

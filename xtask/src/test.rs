@@ -1,12 +1,12 @@
 //! Every check, in the order in which a mistake shows soonest.
 
-use crate::{browser, build, clients, hosts, scripts, semver};
-use anyhow::{Result, bail};
+use crate::{apt, browser, build, clients, hosts, scripts, semver};
+use anyhow::{Context, Result, bail, ensure};
 use std::env::consts::EXE_SUFFIX;
 use std::fmt;
 use std::thread;
 use std::time::{Duration, Instant};
-use xtask::shell::{EVERYTHING, FEATURES, command, run, run_and_read, target};
+use xtask::shell::{EVERYTHING, FEATURES, command, find, root, run, run_and_read, target};
 use xtask::tools::{self, WASM_TARGET};
 
 /// One part of the checks.
@@ -28,7 +28,7 @@ enum Tier {
     OnRequest,
 }
 
-const STEPS: [Step; 15] = [
+const STEPS: [Step; 16] = [
     Step {
         name: "format",
         holds: "rustfmt has nothing to change",
@@ -82,7 +82,11 @@ const STEPS: [Step; 15] = [
         holds: "long random runs and exhaustive searches",
         tier: Tier::Slow,
         check: |tests| {
-            let random = ignored_tests("--tests", &["--skip", REAL_ETCD], tests);
+            let random = ignored_tests(
+                "--tests",
+                &["--skip", REAL_ETCD, "--skip", GO_TRACER],
+                tests,
+            );
             random.and(ignored_tests(EXPLORERS, &[], tests))
         },
     },
@@ -104,6 +108,12 @@ const STEPS: [Step; 15] = [
             clients::install_java()?;
             clients::run_scripts("java_", |line| tests.read(line))
         },
+    },
+    Step {
+        name: "go",
+        holds: "the Go tracer passes gofmt, go vet and its tests, and the checker reads what it writes",
+        tier: Tier::Slow,
+        check: go,
     },
     Step {
         name: "wasm",
@@ -335,6 +345,24 @@ fn ignored_tests(targets: &str, filter: &[&str], tests: &mut Tests) -> Result<()
     cargo.args(EVERYTHING);
     cargo.args(["--features", "quorumscope-tests/cross-check"]);
     cargo.args(["--", "--ignored"]).args(filter);
+    run_and_read(&mut cargo, |line| tests.read(line))
+}
+
+/// Part of the name of the test that needs Go.
+const GO_TRACER: &str = "go_tracer";
+
+fn go(tests: &mut Tests) -> Result<()> {
+    if find("go").is_none() {
+        apt::install(&["golang-go"]).context("install Go")?;
+    }
+    let mut formatted = true;
+    run_and_read(&mut command("gofmt", &["-l", "trace/go"]), |_| {
+        formatted = false
+    })?;
+    ensure!(formatted, "run `gofmt -w trace/go`");
+    run(command("go", &["vet"]).current_dir(root().join("trace/go")))?;
+    let mut cargo = command("cargo", &["test", "--locked", "--test=go"]);
+    cargo.args(["--package", "quorumscope-trace", "--", "--ignored"]);
     run_and_read(&mut cargo, |line| tests.read(line))
 }
 
