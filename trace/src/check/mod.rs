@@ -6,6 +6,7 @@ mod elections;
 mod logs;
 mod progress;
 mod replication;
+mod tracer;
 mod violation;
 
 pub(crate) use bounds::{Owed, Shown};
@@ -13,9 +14,8 @@ pub use logs::Logs;
 pub(crate) use progress::{Refusals, Stretch};
 pub(crate) use violation::{Violation, Vote};
 
-use crate::read::Problem;
 use crate::{
-    Body, EventKind, Index, Line, Message, Position, ReadError, Report, Rule, Server, Term, Trace,
+    Body, EventKind, Index, Line, Message, Position, ReadError, Report, Server, Term, Trace,
     explain,
 };
 use bounds::{Maximum, Promises};
@@ -57,7 +57,9 @@ pub(crate) struct Checker<'a> {
     pub(crate) leaders: BTreeMap<Term, Leader<'a>>,
     logs: Logs,
     /// The highest index that any leader has had the right to commit.
-    justified: Shown,
+    justified: Index,
+    /// The highest entry that a majority has confirmed to the leader of its own term, which Figure 2 tells to commit it.
+    due: Shown,
     /// The highest commit that a message has announced, for the terms that raised it.
     announced: BTreeMap<Term, Shown>,
     /// The highest commit in any line.
@@ -116,7 +118,8 @@ impl<'a> Checker<'a> {
                 .collect(),
             leaders: BTreeMap::new(),
             logs: Logs::default(),
-            justified: Shown::default(),
+            justified: 0,
+            due: Shown::default(),
             announced: BTreeMap::new(),
             claimed: 0,
             preloaded: Shown::default(),
@@ -139,7 +142,7 @@ impl<'a> Checker<'a> {
             EventKind::Send(message) => self.handle_send(&self.trace.messages[message]),
             EventKind::Receive(message) => self.handle_receive(message),
             EventKind::Crash(server) => {
-                self.servers[server].term_at_crash = self.servers[server].term.now()
+                self.servers[server].term_at_crash = self.servers[server].term.now();
             }
             EventKind::Apply {
                 server,
@@ -254,7 +257,7 @@ impl<'a> Checker<'a> {
     fn report(mut self, server: Server) -> Result<Report, ReadError> {
         self.violations.sort_by_key(Violation::rule);
         self.violations.dedup_by_key(|violation| violation.rule());
-        self.check_tracer(server, self.violations[0].rule())?;
+        self.check_tracer(server, self.violations[0])?;
         let findings = self
             .violations
             .iter()
@@ -265,55 +268,5 @@ impl<'a> Checker<'a> {
             stalls: Vec::new(),
             logs: self.logs,
         })
-    }
-
-    /// Looks for the usual mistakes of a tracer, which would make a correct server seem to break this rule.
-    fn check_tracer(&self, server: Server, rule: Rule) -> Result<(), ReadError> {
-        /// A network may well lose fewer replies than this, all in a row.
-        const MANY_REPLIES: usize = 10;
-        let trace = self.trace;
-        let mut crash = None;
-        for event in trace
-            .between(0, self.line + 1)
-            .iter()
-            .filter(|event| trace.actor(event) == server)
-        {
-            match (&event.kind, crash) {
-                (EventKind::Crash(_), _) => crash = Some(event.line),
-                (EventKind::Start(_), _) => crash = None,
-                (EventKind::Send(_), Some(crash)) => {
-                    return Err(Problem::ActsWhileDown(crash).at(event.line));
-                }
-                (_, Some(crash)) if event.line == self.line => {
-                    return Err(Problem::ActsWhileDown(crash).at(event.line));
-                }
-                _ => {}
-            }
-        }
-        let replies = || {
-            trace
-                .messages
-                .iter()
-                .filter(|message| trace.answer(message).is_some())
-        };
-        match rule {
-            Rule::ElectedByMajority
-                if replies().count() >= MANY_REPLIES
-                    && replies().all(|reply| reply.received.is_none()) =>
-            {
-                Err(Problem::RepliesNeverArrive.at(replies().next().map(|reply| reply.sent)))
-            }
-            // A vote request that gives the log's length, with a dummy entry, shifts every log that is derived from it.
-            Rule::VoteUpToDate
-            | Rule::AcknowledgedStays
-            | Rule::LogMatching
-            | Rule::LeaderCompleteness
-            | Rule::CommitOwnTerm
-                if self.preloaded.value > 0 =>
-            {
-                Err(Problem::LogNotEmpty.at(self.preloaded.line))
-            }
-            _ => Ok(()),
-        }
     }
 }
