@@ -98,7 +98,8 @@ func encode(message interface{}) []byte {
 // call tells whether the reply arrives unchanged. A nil reply stands for a lost request.
 func (c *cluster) call(from, to int, method string, args, reply interface{}) bool {
 	caller, answer := make(chan replyMsg, 1), replyMsg{}
-	req := c.traceCall(reqMsg{c.ends[from][to].endname, "Raft." + method, encode(args), caller})
+	req := reqMsg{c.ends[from][to].endname, "Raft." + method, encode(args), caller}
+	c.traceCall(&req)
 	if reply != nil {
 		answer = c.traceHandle(c.servers[to], req, func() replyMsg {
 			c.during()

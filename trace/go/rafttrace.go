@@ -4,7 +4,7 @@
 //	AddServer:     rn.traceStart(servername, rs)
 //	DeleteServer:  rn.traceCrash(servername)
 //	Enable:        rn.traceLink(endname, enabled)
-//	processReq:    req = rn.traceCall(req)
+//	processReq:    rn.traceCall(&req)
 //
 // In processReq, also wrap the call of server.dispatch, and keep its arguments as they are:
 //
@@ -186,8 +186,7 @@ func (rn *Network) traceLink(name interface{}, up bool) {
 }
 
 // traceCall records a request, and diverts the reply to record its arrival.
-// It replaces the request's channel, so processReq must go on with the result.
-func (rn *Network) traceCall(req reqMsg) reqMsg {
+func (rn *Network) traceCall(req *reqMsg) {
 	atomic.StoreInt32(&traceHooked, 1)
 	traceWith(rn.endCh, rn.done, func(t *tracer) {
 		method, known := t.raft.methods[strings.TrimPrefix(req.svcMeth, "Raft.")]
@@ -213,7 +212,6 @@ func (rn *Network) traceCall(req reqMsg) reqMsg {
 			caller <- reply
 		}()
 	})
-	return req
 }
 
 // traceHandle records a request's arrival and its reply. The messages of a crashed server are lost, not just left out:

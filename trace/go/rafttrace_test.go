@@ -169,7 +169,8 @@ func TestWrongAnswerAccusesNobody(t *testing.T) {
 // On a busy machine, the network may give up on a request before its handler starts.
 func TestAbandonedRequestIsLost(t *testing.T) {
 	c, caller := newCluster(t, MakeService(&Raft{})), make(chan replyMsg)
-	req := c.traceCall(reqMsg{c.ends[0][1].endname, "Raft.RequestVote", encode(Vote{Term: 1}), caller})
+	req := reqMsg{c.ends[0][1].endname, "Raft.RequestVote", encode(Vote{Term: 1}), caller}
+	c.traceCall(&req)
 	req.replyCh <- replyMsg{}
 	<-caller
 	if c.traceHandle(c.servers[1], req, func() replyMsg { return replyMsg{ok: true} }).ok {
