@@ -12,4 +12,5 @@ mod manual;
 mod page;
 mod releases;
 mod smoke;
+mod trace;
 mod workshop;

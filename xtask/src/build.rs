@@ -4,7 +4,7 @@ use anyhow::Result;
 use std::path::PathBuf;
 use std::process::Stdio;
 use xtask::shell::{build_pictures, command, root, run, target};
-use xtask::tools::{self, BOTH, FIGURE, FULL, compile, linked};
+use xtask::tools::{self, BOTH, FIGURE, FULL, TRACE, compile, linked};
 
 /// How Cargo is asked for the program that makes the page.
 pub(crate) const PAGE: &[&str] = &["--package", "xtask-page"];
@@ -13,14 +13,20 @@ pub(crate) const PAGE: &[&str] = &["--package", "xtask-page"];
 pub(crate) fn build() -> Result<()> {
     prepare()?;
     begin_pictures();
-    println!("Compiling the page's three modules for size (several minutes)");
+    println!("Compiling the page's four modules for size (several minutes)");
     run(compile(&[FULL]).args(["--profile", "web", "--no-default-features"]))?;
     // Cargo gives both modules the same file name.
     std::fs::copy(linked("web", FULL), linked("web", FIGURE))?;
-    run(compile(&BOTH).args(["--profile", "web"]))?;
+    compile_modules("web")?;
     page("small")?;
     println!("The page is in dist/: any web host, or a folder on one, can serve it.");
     Ok(())
+}
+
+/// Compiles the modules that every build has.
+fn compile_modules(profile: &str) -> Result<()> {
+    run(compile(&BOTH).args(["--profile", profile]))?;
+    run(compile(&[TRACE]).args(["--profile", profile]))
 }
 
 /// Installs the target, and the optional tools from npm.
@@ -39,7 +45,7 @@ pub(crate) fn for_trunk() -> Result<()> {
     tools::install_target()?;
     if std::env::var("TRUNK_PROFILE").is_ok_and(|profile| profile == "release") {
         tools::install_npm_tools();
-        run(compile(&BOTH).args(["--profile", "web"]))?;
+        compile_modules("web")?;
         return page("trunk-release");
     }
     debug("trunk")
@@ -54,7 +60,7 @@ fn debug(what: &str) -> Result<()> {
         cargo
     };
     let mut building = tool("build").arg("--quiet").stderr(Stdio::null()).spawn()?;
-    let compiled = run(&mut compile(&BOTH));
+    let compiled = compile_modules("dev");
     // If that build has failed, `cargo run` tries again and says why.
     building.wait()?;
     compiled?;

@@ -15,7 +15,15 @@ use xtask::site::{self, File};
 /// The port that is tried first.
 const PORT: u16 = 8080;
 /// What the page is made of.
-const SOURCES: [&str; 6] = ["core", "web", "static", "scenarios", "course", "docs"];
+const SOURCES: [&str; 7] = [
+    "core",
+    "trace",
+    "web",
+    "static",
+    "scenarios",
+    "course",
+    "docs",
+];
 /// How long no file must have changed before a build begins: editors write several at once.
 const QUIET: Duration = Duration::from_millis(100);
 /// How long a browser waits for news before it asks again.

@@ -15,6 +15,9 @@ pub const FULL: &str = "quorumscope-web";
 pub const FIGURE: &str = "quorumscope-figure";
 /// The name of the module that runs in the workshop's worker.
 pub const WORKSHOP: &str = "quorumscope-workshop";
+/// The name of the module of `trace.html`. It is compiled alone, because `flate2` would switch on a feature of one of the
+/// core's dependencies, and the page's tests would then compile the core again.
+pub const TRACE: &str = "quorumscope-trace-page";
 
 /// The packages of the page and of the workshop. Compiled together, they share one build of the core.
 pub const BOTH: [&str; 2] = [FULL, WORKSHOP];

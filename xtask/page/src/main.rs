@@ -10,6 +10,7 @@ mod package;
 mod pages;
 mod parts;
 mod stills;
+mod trace;
 mod weight;
 mod workshop;
 

@@ -1,6 +1,6 @@
 //! The steps from the compiler's WebAssembly to the page.
 
-use crate::{element, gzip, package, pages, parts, weight, workshop};
+use crate::{element, gzip, package, pages, parts, trace, weight, workshop};
 use anyhow::{Context, Result};
 use quorumscope_site::RELEASE;
 use std::fs;
@@ -16,6 +16,7 @@ pub(crate) fn quick() -> Result<()> {
     let folder = begin(false)?;
     bind("debug", FULL, &folder)?;
     write_scripts(&folder, FULL)?;
+    trace::write(&folder, "debug")?;
     workshop::write(&folder, "debug")?;
     finish(&folder)
 }
@@ -31,6 +32,7 @@ pub(crate) fn small() -> Result<()> {
     thread::scope(|scope| {
         let figure = scope.spawn(|| {
             gzip::write(&folder, FIGURE)?;
+            trace::write(&folder, "web")?;
             workshop::write(&folder, "web")
         });
         gzip::write(&folder, FULL)?;
@@ -49,6 +51,7 @@ pub(crate) fn for_trunk(profile: &str) -> Result<()> {
     let folder = folder.context("Trunk calls this with TRUNK_STAGING_DIR set")?;
     pages::complete(&folder)?;
     bind(profile, FULL, &folder)?;
+    trace::write(&folder, profile)?;
     workshop::write(&folder, profile)?;
     if profile == "debug" {
         return write_scripts(&folder, FULL);

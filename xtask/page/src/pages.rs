@@ -28,12 +28,13 @@ const CLASSIC_SCRIPTS: [&str; 7] = [
 ];
 
 /// The style sheets that pages link to.
-const SHEETS: [&str; 5] = [
+const SHEETS: [&str; 6] = [
     "pages/site.css",
     "course/map.css",
     "course/chapter.css",
     "course/examination.css",
     "course/notes.css",
+    "trace/trace.css",
 ];
 
 /// Puts the pages, the scenarios and whatever else is in `static/` into a new folder, and the still pictures of

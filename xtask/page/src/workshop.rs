@@ -44,23 +44,29 @@ pub(crate) fn write(folder: &Path, profile: &str) -> Result<()> {
 /// The packages carry no comment that esbuild would keep.
 const EDITOR_LICENCE: &str = "/*! CodeMirror and Lezer, copyright Marijn Haverbeke and others. MIT licence: see THIRD-PARTY-NOTICES.txt */";
 
-/// The script that hands the page the worker's script and the compressed module.
-fn engine(sources: &Path, profile: &str) -> Result<String> {
+/// A module's bindings as a classic script, and the module itself in gzip and Base64.
+pub(crate) fn packed_module(profile: &str, module: &str) -> Result<(String, String)> {
     let mut output = Bindgen::new()
-        .input_path(linked(profile, WORKSHOP))
+        .input_path(linked(profile, module))
         .no_modules(true)?
         .remove_name_section(true)
         .remove_producers_section(true)
         .generate_output()?;
-    let worker = classic_script(&sources.join("worker/main.js"), "wasm_bindgen")?;
     let wasm = output.wasm_mut().emit_wasm();
     let packed = match profile {
         "debug" => gzip::compress(&wasm, Compression::fast())?,
         _ => gzip::smallest(&wasm)?,
     };
+    Ok((output.js().to_owned(), BASE64_STANDARD.encode(packed)))
+}
+
+/// The script that hands the page the worker's script and the compressed module.
+fn engine(sources: &Path, profile: &str) -> Result<String> {
+    let (bindings, packed) = packed_module(profile, WORKSHOP)?;
+    let worker = classic_script(&sources.join("worker/main.js"), "wasm_bindgen")?;
     let detail = json!({
-        "script": format!("{}\n{worker}", output.js()),
-        "packed": BASE64_STANDARD.encode(packed),
+        "script": format!("{bindings}\n{worker}"),
+        "packed": packed,
     });
     Ok(format!(
         "document.currentScript.dispatchEvent(new CustomEvent(\"part\", {{ detail: {detail} }}));\n"
@@ -69,7 +75,7 @@ fn engine(sources: &Path, profile: &str) -> Result<String> {
 
 /// Joins a module and those that it imports into one function, which ends by calling `start` with `argument`.
 /// A build without npm has no bundler. In return, the modules' top-level names must differ.
-fn classic_script(entry: &Path, argument: &str) -> Result<String> {
+pub(crate) fn classic_script(entry: &Path, argument: &str) -> Result<String> {
     let mut code = String::new();
     append(entry, &mut Vec::new(), &mut code)?;
     Ok(format!(
