@@ -259,6 +259,9 @@ impl<'a> Chart<'a> {
             matches!(message.body, Body::Reply { .. }),
             flight.1.is_some(),
         );
+        let is_outside = |moment| self.columns.binary_search(&moment).is_err();
+        let is_far = loud.is_none() && (is_outside(flight.0) || flight.1.is_some_and(is_outside));
+        let class = classes!(class, is_far.then_some("far"));
         html! { <g {class} data-arrives={arrives.to_string()}>{ arrow(self.way(flight, message), is_reply, arrives) }</g> }
     }
 

@@ -14,6 +14,16 @@ pub(crate) struct Standing {
     pub(crate) role: Option<Role>,
 }
 
+impl Standing {
+    /// The standing as a lane shows it, where a candidate looks like a follower.
+    pub(crate) fn on_lane(self) -> Self {
+        Self {
+            role: self.role.filter(|role| *role == Role::Leader),
+            ..self
+        }
+    }
+}
+
 /// A log. Its last position names all its entries (§5.3), so a log of any length takes the same room.
 #[derive(Clone, Copy, Default)]
 pub(crate) struct Log {
@@ -112,7 +122,7 @@ impl Known {
             is_down,
             ..Standing::default()
         };
-        (self.commit, self.campaign, self.log.is_stale) = (0, None, true);
+        (self.commit, self.campaign, self.log.is_stale) = (0, None, self.log.known > 0);
     }
 
     fn take_role(&mut self, role: Role) {
@@ -213,7 +223,8 @@ pub(crate) fn learn(servers: &mut [Known], run: &Run, event: &Event) {
         EventKind::Send(message) => server.send(run, message),
         EventKind::Receive(message) => {
             let body = &run.trace.messages[message].body;
-            if !matches!(body, Body::Vote { .. }) {
+            let is_heartbeat = matches!(body, Body::Append { runs, .. } if runs.is_empty());
+            if !is_heartbeat && !matches!(body, Body::Vote { .. }) {
                 server.bound = server.bound.max(body.end().index);
             }
         }

@@ -71,9 +71,7 @@ pub(crate) fn columns(scene: &Scene) -> BTreeSet<Index> {
 
 pub(crate) fn logs(scene: &Scene) -> Html {
     let (run, indexes) = (&scene.run, columns(scene));
-    let Some(highest) = indexes.last() else {
-        return html! { <p>{ "No line has shown an entry yet." }</p> };
-    };
+    let highest = indexes.last().unwrap_or(&0);
     let servers = run.servers_at(scene.moment);
     let follows_gap = |index: Index| index > 1 && !indexes.contains(&(index - 1));
     let gaps = indexes.iter().filter(|index| follows_gap(**index)).count();
@@ -105,6 +103,9 @@ pub(crate) fn logs(scene: &Scene) -> Html {
                     </g>
                 }
                 { for rows }
+                if indexes.is_empty() {
+                    <g class="indices">{ label("", WIDTH / 2.0, HEAD + height / 2.0, "No entry is known here.") }</g>
+                }
             </svg>
             <p class="key">{ "Solid: announced as committed · Faint: before a crash · ?: unknown" }</p>
         </>

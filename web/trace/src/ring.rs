@@ -103,6 +103,9 @@ impl Layout {
                 0.0
             };
             ("middle", outwards * (self.disc * (1.0 + crown) + 12.0))
+        } else if server == 0 {
+            // The next server may wear a crown.
+            ("start", Point::new(self.disc + 6.0, -self.disc - 6.0))
         } else if seat.x < self.centre.x - 1.0 {
             ("end", Point::new(-self.disc - 6.0, -9.0))
         } else {

@@ -12,7 +12,7 @@ const STRIDE: usize = 1024;
 pub(crate) struct Run {
     pub(crate) trace: Trace,
     pub(crate) report: Report,
-    /// For each server, the moments at which its standing changes.
+    /// For each server, the moments at which its lane changes.
     pub(crate) lanes: Vec<Vec<(usize, Standing)>>,
     /// The moments at which a server becomes a candidate.
     pub(crate) elections: Vec<usize>,
@@ -43,8 +43,10 @@ impl Run {
             let before = servers[server].standing;
             learn(&mut servers, self, event);
             let after = servers[server].standing;
+            if after.on_lane() != before.on_lane() {
+                self.lanes[server].push((moment, after.on_lane()));
+            }
             if after != before {
-                self.lanes[server].push((moment, after));
                 self.crashes.extend(after.is_down.then_some(moment));
                 self.elections
                     .extend((after.role == Some(Role::Candidate)).then_some(moment));
