@@ -313,7 +313,10 @@ impl<'a> Chart<'a> {
                     1.0 - share
                 })
             }
-            None => Point::new(spot.x, spot.y - 19.0 * if times > 1.0 { -1.0 } else { 1.0 }),
+            None => Point::new(
+                spot.x,
+                spot.y - (0.3 * self.spacing()).min(19.0) * if times > 1.0 { -1.0 } else { 1.0 },
+            ),
         });
         let places = places.map(|place| {
             Point::new(
@@ -363,7 +366,10 @@ impl<'a> Chart<'a> {
             taken.extend(area);
             html! {
                 <g class={self.scene.tone(moment)} onclick={seek.reform(move |_| moment)}>
-                    { area.map(|area| label("says", area.centre().x, area.centre().y, &text)) }
+                    if let Some(area) = area {
+                        { rect("veil", [area.corner.x, area.corner.y, width, area.size.height], 4.0) }
+                        { label("says", area.centre().x, area.centre().y, &text) }
+                    }
                     { self.scene.step_at(moment).map(|step| badge(step, anchor)) }
                 </g>
             }

@@ -93,7 +93,8 @@ impl Job {
         let bytes = Uint8Array::new(&buffer).to_vec();
         let mut reader = Reader::new(&bytes[..])?;
         let mut since = Date::now();
-        while reader.advance(64)? {
+        // A single line can have megabytes.
+        while reader.advance(1)? {
             self.pause(&mut since, name, reader.lines()).await?;
         }
         let trace = reader.finish()?;

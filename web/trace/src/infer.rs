@@ -42,7 +42,7 @@ pub(crate) struct Log {
 pub(crate) struct Known {
     pub(crate) standing: Standing,
     pub(crate) log: Log,
-    /// The log cannot reach beyond this index.
+    /// No line suggests an entry beyond this index.
     pub(crate) bound: Index,
     pub(crate) commit: Index,
     /// One bit for each server to which the link is down.
@@ -221,17 +221,19 @@ pub(crate) fn learn(servers: &mut [Known], run: &Run, event: &Event) {
     let server = &mut servers[actor(run, event)];
     match event.kind {
         EventKind::Send(message) => server.send(run, message),
-        EventKind::Receive(message) => {
-            let body = &run.trace.messages[message].body;
-            let is_heartbeat = matches!(body, Body::Append { runs, .. } if runs.is_empty());
-            if !is_heartbeat && !matches!(body, Body::Vote { .. }) {
-                server.bound = server.bound.max(body.end().index);
+        EventKind::Receive(message) => match &run.trace.messages[message].body {
+            // A candidate may win and add entries before it sends anything.
+            Body::Reply { ok: Some(true), .. } if server.standing.role == Some(Role::Candidate) => {
+                server.bound = Index::MAX;
             }
-        }
+            Body::Append { runs, .. } if runs.is_empty() => {}
+            Body::Vote { .. } => {}
+            body => server.bound = server.bound.max(body.end().index),
+        },
         EventKind::Start(_) => server.forget(false),
         EventKind::Crash(_) => server.forget(true),
         EventKind::Link { to, up, .. } => {
-            server.cuts = (server.cuts & !(1 << to)) | (u16::from(!up) << to)
+            server.cuts = (server.cuts & !(1 << to)) | (u16::from(!up) << to);
         }
         EventKind::State {
             term,
@@ -245,7 +247,7 @@ pub(crate) fn learn(servers: &mut [Known], run: &Run, event: &Event) {
                 (Log::new(last, event.line, None), last.index, commit);
             server.take_role(role);
         }
-        // The index of an apply need not be the log's.
-        EventKind::Apply { .. } => {}
+        // The index of an apply need not be the log's, so it marks no entry as committed.
+        EventKind::Apply { index, .. } => server.bound = server.bound.max(index),
     }
 }

@@ -138,8 +138,8 @@ impl Layout {
 
     fn event(&self, scene: &Scene) -> Html {
         let run = &scene.run;
-        let mut place =
-            self.seats[actor(run, &run.trace.events[scene.moment])] + Point::new(0.0, self.disc);
+        let seat = self.seats[actor(run, &run.trace.events[scene.moment])];
+        let mut place = seat + Segment::new(seat, self.centre).along() * (self.disc + 8.0);
         let message = run.message(scene.moment).map(|message| {
             let (way, arrives) = (
                 self.way(message.from, message.to).shifted(5.0),
