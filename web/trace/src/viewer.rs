@@ -55,7 +55,7 @@ pub(crate) fn Viewer(props: &Props) -> Html {
             </div>
             <div class="servers">
                 <Ring ..(*scene).clone() />
-                <p>{ format!("Terms, roles and logs at line {line}, as far as the messages show") }</p>
+                <p>{ format!("The servers at line {line}, as far as the messages show") }</p>
                 { logs(&scene) }
             </div>
             { controls(&scene) }
