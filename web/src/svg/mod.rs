@@ -5,4 +5,5 @@ pub(crate) mod lettering;
 pub(crate) mod maths;
 pub(crate) mod number;
 pub(crate) mod pen;
+pub(crate) mod shapes;
 pub(crate) mod size;

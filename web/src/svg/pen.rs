@@ -6,6 +6,7 @@ use yew::prelude::*;
 
 use super::geometry::Size;
 use super::number::num;
+pub(crate) use super::shapes::{curve, label, path, rect, title, translate};
 use super::size::use_size;
 use crate::input::intent::{Intent, Target};
 
@@ -29,39 +30,6 @@ pub(crate) fn svg(class: Classes, name: String, units: Size, height: f64, conten
         <svg {class} role="group" aria-label={name} height={num(height).to_string()}
             viewBox={format!("0 0 {} {}", num(units.width), num(units.height))}>{ content }</svg>
     }
-}
-
-pub(crate) fn rect(class: impl Into<Classes>, area: [f64; 4], radius: f64) -> Html {
-    let [x, y, width, height] = area;
-    let lengths = [x, y, width.max(0.0), height.max(0.0), radius];
-    let [x, y, width, height, rx] = lengths.map(|length| num(length).to_string());
-    html! { <rect class={class.into()} {x} {y} {width} {height} {rx} /> }
-}
-
-pub(crate) fn label(class: impl Into<Classes>, x: f64, y: f64, text: &str) -> Html {
-    html! { <text class={class.into()} x={num(x).to_string()} y={num(y).to_string()}>{ text }</text> }
-}
-
-pub(crate) fn path(class: impl Into<Classes>, d: String) -> Html {
-    html! { <path class={class.into()} {d} /> }
-}
-
-/// A line through points.
-pub(crate) fn curve(class: Classes, points: impl IntoIterator<Item = (f64, f64)>) -> Html {
-    let steps = points.into_iter().enumerate().map(|(place, (x, y))| {
-        let verb = if place == 0 { 'M' } else { 'L' };
-        format!("{verb}{} {}", num(x), num(y))
-    });
-    path(class, steps.collect())
-}
-
-/// The tooltip of the enclosing shape, which is also its name for screen readers.
-pub(crate) fn title(text: &str) -> Html {
-    html! { <title>{ text }</title> }
-}
-
-pub(crate) fn translate(x: f64, y: f64) -> String {
-    format!("translate({} {})", num(x), num(y))
 }
 
 /// A shape that opens the menu of `target` by pointer or keyboard.

@@ -111,14 +111,7 @@ impl PartialEq for StageProps {
     }
 }
 
-/// The class that sets the colour of a term. Term 0 has a neutral one, which no other term has: no
-/// election has begun yet. The others follow in a cycle of five.
-pub fn term_class(term: u64) -> &'static str {
-    match term {
-        0 => "t0",
-        _ => ["t1", "t2", "t3", "t4", "t5"][((term - 1) % 5) as usize],
-    }
-}
+pub use crate::svg::shapes::term_class;
 
 /// The class that sets the colour of a client: of all that is its own.
 pub(crate) fn client_class(client: ClientId) -> &'static str {

@@ -301,8 +301,7 @@ fn marks(face: &Face, scale: f64) -> Html {
     }
 }
 
-/// What a leader wears.
-pub(crate) const CROWN: &str = "M-13 -37v-13l6.5 6 6.5 -9 6.5 9 6.5 -6v13z";
+pub(crate) use crate::svg::shapes::CROWN;
 
 /// The priority that an operator has given it.
 fn priority(face: &Face) -> Html {
