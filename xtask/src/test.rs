@@ -357,7 +357,7 @@ fn go(tests: &mut Tests) -> Result<()> {
     }
     let mut formatted = true;
     run_and_read(&mut command("gofmt", &["-l", "trace/go"]), |_| {
-        formatted = false
+        formatted = false;
     })?;
     ensure!(formatted, "run `gofmt -w trace/go`");
     run(command("go", &["vet"]).current_dir(root().join("trace/go")))?;

@@ -199,7 +199,7 @@ pub(super) fn flow(pen: &mut Pen<'_>, flow: &Flow) -> &'static str {
     let last = flow.cards.iter().map(|card| card.stage).max();
     let names = last
         .and_then(|last| flow.stages.get(..=last.max(1)))
-        .unwrap_or(&flow.stages[..]);
+        .unwrap_or(flow.stages);
     let (left, wide) = pen.centred(if names.len() == 2 { 500.0 } else { 860.0 });
     let mut x = left + HEAD + 6.0;
     for (end, (words, _)) in &flow.aside {

@@ -468,15 +468,15 @@ fn news(world: &World, record: &Record) -> Option<Happening> {
 }
 
 /// The kind of a message with its first two fields.
-pub(super) fn caption(kind: &'static str, fields: &Fields) -> Option<String> {
+pub(super) fn caption(kind: &'static str, fields: &Fields) -> String {
     let kind = kind.trim_start_matches("Paxos");
-    Some(match fields {
+    match fields {
         [("token", token), _, ("data", data)] => format!("{data}, token {token}"),
         [(_, first), ("accepted before", before)] => format!("{kind} {first}: has {before}"),
         [(_, first), (_, second), ..] => format!("{kind} {first}, {second}"),
         [(_, first)] => format!("{kind} {first}"),
         [] => kind.to_owned(),
-    })
+    }
 }
 
 /// The clients, then the file server if there is one, or else the servers.

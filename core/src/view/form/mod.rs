@@ -102,7 +102,7 @@ impl Feeds {
         flow: fuzzy::flow,
         arcs: |_| Arcs::default(),
         overlap: majorities::of,
-        caption: chronicle::caption,
+        caption: |kind, fields| Some(chronicle::caption(kind, fields)),
         lanes: chronicle::lanes,
         gauge: chronicle::file,
         standing: standing::of_zookeeper,
