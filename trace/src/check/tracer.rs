@@ -3,7 +3,7 @@
 use super::{Checker, Violation};
 use crate::model::Answer;
 use crate::read::Problem;
-use crate::{EventKind, Position, ReadError, Rule, Server};
+use crate::{Body, EventKind, Position, ReadError, Rule, Server};
 
 /// A network may well lose fewer replies than this, all in a row.
 const MANY_REPLIES: usize = 10;
@@ -39,6 +39,29 @@ impl Checker<'_> {
                 if self.preloaded.value > 0 =>
             {
                 Err(Problem::LogNotEmpty.at(self.preloaded.line))
+            }
+            Rule::ConsistencyCheck | Rule::QuorumCommits => self.check_entries_sent(),
+            _ => Ok(()),
+        }
+    }
+
+    /// Fails if followers keep confirming logs that no message has filled: the optional `entries` is missing or misspelt.
+    fn check_entries_sent(&self) -> Result<(), ReadError> {
+        let messages = || self.trace.messages.iter();
+        if messages()
+            .any(|message| matches!(&message.body, Body::Append { runs, .. } if !runs.is_empty()))
+        {
+            return Ok(());
+        }
+        let mut confirmed = messages()
+            .filter_map(|reply| self.trace.answer(reply))
+            .filter(|answer| {
+                answer.is_positive
+                    && matches!(answer.request.body, Body::Append { prev, .. } if prev.index > 0)
+            });
+        match confirmed.next() {
+            Some(first) if 1 + confirmed.count() >= MANY_REPLIES => {
+                Err(Problem::EntriesNeverSent.at(first.request.sent))
             }
             _ => Ok(()),
         }

@@ -74,6 +74,10 @@ pub(crate) enum Problem {
         "This log has entries before any server has led, so the logs cannot be judged. They must start empty, with \"last\" at index 0."
     )]
     LogNotEmpty,
+    #[error(
+        "This append follows an entry, but no append of the trace carries one, so the logs cannot be judged. Write \"entries\", as [[term, count], …]."
+    )]
+    EntriesNeverSent,
 }
 
 impl Problem {

@@ -81,7 +81,9 @@ impl Fields {
         Err(match resembles_event(rest) {
             true if opened > closed && rest.matches("\"e\"").count() < 2 => NoEvent::CutOff,
             true => NoEvent::Damaged,
-            false if opened != closed || rest.contains('\0') => NoEvent::Fragment,
+            false if opened != closed || rest.contains('\0') || names_arrival(line) => {
+                NoEvent::Fragment
+            }
             false => NoEvent::Output,
         })
     }
@@ -111,6 +113,15 @@ fn resembles_event(text: &str) -> bool {
         || has(&["raft_trace"])
         || has(&["e"]) && (has(&["t"]) || has(&EVENTS))
         || has(&["send", "recv"]) && text.contains("\"id\":")
+}
+
+/// Whether a line gives `e` the value `recv` in any notation, as a language does that prints an object its own way.
+fn names_arrival(line: &str) -> bool {
+    let words = line
+        .split(|c: char| !c.is_alphanumeric())
+        .filter(|word| !word.is_empty());
+    let mut pairs = words.clone().zip(words.skip(1));
+    pairs.any(|(key, value)| key.eq_ignore_ascii_case("e") && value.eq_ignore_ascii_case("recv"))
 }
 
 /// Converts a field, or says what it must be.

@@ -250,7 +250,7 @@ fn header(fields: &Fields) -> Result<Vec<i64>, Problem> {
     if fields.raft_trace != 1 {
         return Err(Problem::Invalid(
             "raft_trace",
-            "1, the only version that this release reads",
+            "1, without quotes or decimals: the only version that this release reads",
         ));
     }
     let servers = Vec::<i64>::deserialize(&fields.servers).map_err(|_| Problem::Servers)?;

@@ -208,3 +208,29 @@ fn endless_input_meets_a_limit_also_when_it_is_compressed() {
         assert!(error.to_string().contains(limit), "{error}");
     }
 }
+
+#[test]
+fn an_arrival_in_another_notation_keeps_the_leader_from_being_accused() {
+    let text = committed().text();
+    let line = text.lines().nth(4).unwrap();
+    for arrival in [
+        r#"{"T":5,"E":"Recv","Id":4}"#,
+        "{ t: 5, e: 'recv', id: 4 }",
+        "{t=5, e=recv, id=4}",
+        "map[e:recv id:4 t:5]",
+    ] {
+        let error = judge(text.replace(line, arrival)).expect_err(arrival);
+        assert_eq!(error.line, Some(5));
+    }
+}
+
+#[test]
+fn a_tracer_that_never_writes_entries_accuses_no_server() {
+    let mut run = Run::new();
+    run.vote([0, 1], 1, [0, 0]).answer(true).arrive();
+    for index in 0..12 {
+        run.append([0, 1], 1, [index, 1]).with("commit", index);
+        run.with("Entries", [[1, 1]]).answer(true).arrive();
+    }
+    run.is_refused("Line 10: This append follows an entry");
+}
