@@ -397,6 +397,8 @@ mod tests {
             .map(|file| file.unwrap().file_name().into_string().unwrap());
         let mut pages: Vec<_> = files.filter(|name| is_html(name)).collect();
         pages.sort();
+        // A lecturer's site lacks the page for Raft traces, so a chapter's link to it would be dead.
+        pages.retain(|name| name != "trace.html");
         assert_eq!(pages, BUILT);
     }
 

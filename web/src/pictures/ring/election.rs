@@ -1,6 +1,7 @@
 //! The votes of an election in a figure. They stay until the winner is at work, so a still picture shows why it leads.
 
 use quorumscope_core::ids::ServerId;
+use quorumscope_core::spec::Ability;
 use quorumscope_core::view::{ServerView, View};
 use quorumscope_core::zab::Phase;
 use yew::prelude::*;
@@ -46,13 +47,14 @@ pub(super) fn arrows(view: &View, layout: &Layout, votes: &[(ServerId, ServerId)
         let way = layout.link(from.into(), to.into())?;
         let zab = crate::menus::offers::server(view, from)?.zab.as_ref();
         let middle = way.at(0.46);
+        let has_room = view.servers.len() <= 3 && (way.to - way.from).length() >= LABELLED;
         Some(html! {
             <g class="cast-vote k-vote">
                 // A server that still looks for a leader has its arrow already.
                 if zab.is_none_or(|zab| zab.phase != Some(Phase::Election)) {
                     { arrow(way.shortened(clear, clear)) }
                 }
-                if crate::FULL && zab.is_some() && view.servers.len() <= 3 && (way.to - way.from).length() >= LABELLED {
+                if crate::FULL && view.protocol.has(Ability::Epochs) && has_room {
                     <g transform={translate(middle.x, middle.y)}>
                         { rect("", [-29.0, -17.0, 58.0, 34.0], 6.0) }
                         { label("", 0.0, -7.0, "vote") }

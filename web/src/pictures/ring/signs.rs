@@ -11,7 +11,7 @@ use super::client::HELD;
 use super::geometry::{Point, Segment};
 use super::message::MOURNED;
 use super::server::CROWN;
-use super::{commit, link, message, poll, zab};
+use super::{commit, election, link, message, poll, zab};
 use crate::inspector::facts;
 use crate::menus::members;
 use crate::menus::offers::{has_znodes, is_system};
@@ -240,10 +240,10 @@ pub(crate) static SIGNS: [Sign; 24] = [
         drawn: || arrow("transfer"),
     },
     Sign {
-        class: "proposal",
+        class: "proposal cast-vote",
         name: "votes for",
         meaning: "The server where the arrow begins votes for the one at its tip. While the arrow is dashed, the vote may still change.",
-        is_on: |view| !zab::proposals(view).is_empty(),
+        is_on: |view| !zab::proposals(view).is_empty() || !election::votes(view).is_empty(),
         drawn: || arrow("proposal k-vote"),
     },
     Sign {
