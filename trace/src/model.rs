@@ -30,6 +30,18 @@ pub struct Trace {
     pub damage: Option<ReadError>,
     /// Skipped lines that may be the remains of an event.
     pub(crate) fragments: Vec<Line>,
+    pub(crate) prev_key: KeyUse,
+    pub(crate) entries_key: KeyUse,
+}
+
+/// Whether any append has an optional key. A tracer that misnames one makes correct logs look wrong.
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+pub(crate) enum KeyUse {
+    #[default]
+    Never,
+    /// Never, but the append of this line has a similar key.
+    Misnamed(Line),
+    Used,
 }
 
 /// One line of a trace.

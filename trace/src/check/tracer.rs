@@ -1,7 +1,7 @@
 //! The usual mistakes of a tracer, which make a correct server seem to break a rule.
 
 use super::{Checker, Violation};
-use crate::model::Answer;
+use crate::model::{Answer, KeyUse};
 use crate::read::Problem;
 use crate::{Body, EventKind, Position, ReadError, Rule, Server};
 
@@ -40,20 +40,31 @@ impl Checker<'_> {
             {
                 Err(Problem::LogNotEmpty.at(self.preloaded.line))
             }
-            Rule::ConsistencyCheck | Rule::QuorumCommits => self.check_entries_sent(),
+            Rule::ConsistencyCheck
+            | Rule::LogMatching
+            | Rule::CommitOwnTerm
+            | Rule::QuorumCommits => self.check_optional_keys(),
             _ => Ok(()),
         }
     }
 
-    /// Fails if followers keep confirming logs that no message has filled: the optional `entries` is missing or misspelt.
-    fn check_entries_sent(&self) -> Result<(), ReadError> {
-        let messages = || self.trace.messages.iter();
-        if messages()
-            .any(|message| matches!(&message.body, Body::Append { runs, .. } if !runs.is_empty()))
-        {
+    /// Fails if an optional key is misnamed, or if followers keep confirming logs although no append has `entries`.
+    fn check_optional_keys(&self) -> Result<(), ReadError> {
+        for (name, key) in [
+            ("prev", self.trace.prev_key),
+            ("entries", self.trace.entries_key),
+        ] {
+            if let KeyUse::Misnamed(line) = key {
+                return Err(Problem::KeyNeverUsed(name).at(line));
+            }
+        }
+        if self.trace.entries_key == KeyUse::Used {
             return Ok(());
         }
-        let mut confirmed = messages()
+        let mut confirmed = self
+            .trace
+            .messages
+            .iter()
             .filter_map(|reply| self.trace.answer(reply))
             .filter(|answer| {
                 answer.is_positive
@@ -61,7 +72,7 @@ impl Checker<'_> {
             });
         match confirmed.next() {
             Some(first) if 1 + confirmed.count() >= MANY_REPLIES => {
-                Err(Problem::EntriesNeverSent.at(first.request.sent))
+                Err(Problem::KeyNeverUsed("entries").at(first.request.sent))
             }
             _ => Ok(()),
         }

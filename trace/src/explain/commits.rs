@@ -1,6 +1,6 @@
 //! Proofs about commits and applies.
 
-use super::events::{entry, quoted};
+use super::events::{entry, quoted_pair};
 use super::{Proof, Words};
 use crate::{Body, EventKind, Index, Line, Message, Position, Term};
 
@@ -42,15 +42,23 @@ impl Proof<'_> {
                 && answer.request.body.end().term == answer.request.term
                 && answer.request.term == term
         });
+        let (counter, question) = if leader == self.server {
+            (
+                "it",
+                "Does the leader raise commitIndex to N only if log[N].term equals currentTerm?",
+            )
+        } else {
+            self.cite_arrival(0, Message::is_from_leader);
+            ("its leader", FOLLOWER_COMMIT)
+        };
         (
             format!(
-                "Server {} treats {} as committed, before it has a majority's confirmations for any entry of term {term}.",
+                "Server {} treats {} as committed, before {counter} has a majority's confirmations for any entry of term {term}.",
                 self.name,
                 entry(old)
             ),
             format!(
-                "A majority is not enough for an entry of an earlier term, as the paper's Figure 8 shows. \
-                Does the leader raise commitIndex to N only if log[N].term equals currentTerm?{lost}"
+                "A majority is not enough for an entry of an earlier term, as the paper's Figure 8 shows. {question}{lost}"
             ),
         )
     }
@@ -131,7 +139,7 @@ impl Proof<'_> {
     }
 
     pub(super) fn applies_differ(&mut self, index: Index, first: Line, values: [&str; 2]) -> Words {
-        let [old, new] = values.map(quoted);
+        let [old, new] = quoted_pair(values);
         let other = self.trace.servers[self.trace.actor(self.event(first))];
         self.cite(first);
         // Either server may be the wrong one, so the proof shows how each learned of the commit.

@@ -224,3 +224,18 @@ pub(super) fn quoted(text: &str) -> String {
         _ => format!("{text:?}"),
     }
 }
+
+/// Two different commands, shortened so that they still differ.
+pub(super) fn quoted_pair(texts: [&str; 2]) -> [String; 2] {
+    const CONTEXT: usize = 12;
+    let quotes = texts.map(quoted);
+    if quotes[0] != quotes[1] {
+        return quotes;
+    }
+    let pairs = texts[0].chars().zip(texts[1].chars());
+    let shared = pairs.take_while(|(left, right)| left == right).count();
+    texts.map(|text| {
+        let rest = text.chars().skip(shared.saturating_sub(CONTEXT));
+        quoted(&std::iter::once('…').chain(rest).collect::<String>())
+    })
+}

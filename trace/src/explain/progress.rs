@@ -2,7 +2,7 @@
 
 use super::sent;
 use crate::check::{Refusals, Stretch};
-use crate::{EventKind, Explanation, Line, Stall, StallKind, Trace};
+use crate::{Body, EventKind, Explanation, Line, Stall, StallKind, Trace};
 use std::collections::{BTreeMap, BTreeSet};
 
 pub(crate) fn hint(trace: &Trace, refusals: &Refusals) -> Explanation {
@@ -50,6 +50,8 @@ struct Activity {
     crashes: Vec<Line>,
     lost: Vec<Line>,
     messages: usize,
+    /// How many of the messages have the type `other`.
+    others: usize,
     /// Whether any server hears from a majority, itself included, in the second half. Old messages still arrive in the first.
     is_connected: bool,
 }
@@ -70,6 +72,7 @@ impl Activity {
             .collect();
         for message in sent(trace, events) {
             activity.messages += 1;
+            activity.others += usize::from(matches!(message.body, Body::Other { .. }));
             if message.received.is_none() {
                 activity.lost.push(message.sent);
             }
@@ -180,7 +183,11 @@ impl Activity {
         {
             "Requests arrive, but get no answer. Does a handler wait for a lock that is held during an RPC, or during a send on a channel?"
         } else if !lacks_commit && stretch.lasts_to_end && self.elections.is_empty() {
-            "No election starts. If a majority is up and connected, do the timers for heartbeats and elections run, or do they wait for a lock?"
+            if self.others > 0 {
+                "No election starts, but other messages are sent. If these are pre-votes, do they reach a majority, and are they granted?"
+            } else {
+                "No election starts. If a majority is up and connected, do the timers for heartbeats and elections run, or do they wait for a lock?"
+            }
         } else if !self.is_connected && is_long && self.lost.len() >= OFTEN {
             "Were too many servers down or cut off? While no majority can exchange messages, even a correct Raft waits."
         } else if self.leaders.len() >= OFTEN + self.crashes.len() {
@@ -210,11 +217,11 @@ pub(crate) fn stall(trace: &Trace, stretch: &Stretch) -> Stall {
     let (lack, source) = match (kind, stretch.committed) {
         (StallKind::NoLeader, _) => ("no server hears from a current leader".into(), "Raft §5.2"),
         (StallKind::NoCommit, 0) => (
-            "no commit appears, although a leader has had an entry".into(),
+            "no commit appears, although a leader held an entry".into(),
             "Raft §5.3",
         ),
         (StallKind::NoCommit, index) => (
-            format!("no commit beyond entry {index} appears, although a leader has had more"),
+            format!("no commit beyond entry {index} appears, although a leader held later entries"),
             "Raft §5.3",
         ),
     };
@@ -243,12 +250,18 @@ pub(crate) fn stall(trace: &Trace, stretch: &Stretch) -> Stall {
         }
         step
     });
+    // A tester's faults make correct servers wait, so the advice must not read as a finding.
+    let summary = activity.summary();
+    let advice = [
+        Some(summary.as_str()),
+        (2 * activity.lost.len() > activity.messages)
+            .then_some("Such losses delay a correct Raft, too."),
+        (!lasts_to_end).then_some("The wait ended, so look into it only if a test failed."),
+        activity.advice(trace, stretch),
+    ];
     let explanation = Explanation {
         headline: format!("{span} {}, {lack}.", duration(micros)),
-        advice: activity.advice(trace, stretch).map_or_else(
-            || activity.summary(),
-            |advice| format!("{} {advice}", activity.summary()),
-        ),
+        advice: advice.into_iter().flatten().collect::<Vec<_>>().join(" "),
         source,
         steps: steps.collect(),
     };

@@ -1,7 +1,7 @@
 //! Proofs about logs.
 
 use super::elections::STORE_LOG;
-use super::events::{content, ending, entry, quoted};
+use super::events::{content, ending, entry, quoted_pair};
 use super::{Proof, Words};
 use crate::check::Owed;
 use crate::{Body, Line, Message, Position, Term};
@@ -39,7 +39,7 @@ impl Proof<'_> {
         };
         (
             format!(
-                "Server {} accepts {} after {}, an entry that it never accepted.",
+                "Server {} accepts {}, but never accepted the request's previous entry, {}.",
                 self.name,
                 content(request),
                 entry(prev)
@@ -88,7 +88,7 @@ impl Proof<'_> {
             matches!(message.body, Body::Append { .. })
                 && message.body.end().index < owed.last.index
         }) {
-            advice.push("An append that ends before that entry arrived later. Does AppendEntries cut the log only where an entry conflicts, and always there?");
+            advice.push("A shorter append arrived later. Does AppendEntries cut the log at the first conflicting entry, and leave it whole if none conflicts?");
         }
         if self.cite_arrival(since, is_snapshot) {
             advice.push("A snapshot arrived later. Does InstallSnapshot keep the entries that follow it, and the snapshot's last index and term?");
@@ -166,7 +166,7 @@ impl Proof<'_> {
         first: Line,
         values: [&str; 2],
     ) -> Words {
-        let [old, new] = values.map(quoted);
+        let [old, new] = quoted_pair(values);
         self.remark(first, &format!("Entry {} holds {old}.", position.index));
         self.remark(self.line, &format!("Entry {} holds {new}.", position.index));
         self.cite_restart(first);

@@ -75,9 +75,9 @@ pub(crate) enum Problem {
     )]
     LogNotEmpty,
     #[error(
-        "This append follows an entry, but no append of the trace carries one, so the logs cannot be judged. Write \"entries\", as [[term, count], …]."
+        "No append has \"{0}\", so the logs cannot be judged. Write it under exactly this name, also when it is empty."
     )]
-    EntriesNeverSent,
+    KeyNeverUsed(&'static str),
 }
 
 impl Problem {

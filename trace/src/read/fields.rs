@@ -115,13 +115,27 @@ fn resembles_event(text: &str) -> bool {
         || has(&["send", "recv"]) && text.contains("\"id\":")
 }
 
-/// Whether a line gives `e` the value `recv` in any notation, as a language does that prints an object its own way.
+/// Whether a line gives `e` the value `recv` and has an `id`, in any notation, as a language does that prints an object its own way.
 fn names_arrival(line: &str) -> bool {
-    let words = line
+    let mut words = line
         .split(|c: char| !c.is_alphanumeric())
         .filter(|word| !word.is_empty());
-    let mut pairs = words.clone().zip(words.skip(1));
+    let mut pairs = words.clone().zip(words.clone().skip(1));
     pairs.any(|(key, value)| key.eq_ignore_ascii_case("e") && value.eq_ignore_ascii_case("recv"))
+        && words.any(|word| word.eq_ignore_ascii_case("id"))
+}
+
+/// Whether a line has a key that contains `stem` in any case, with a value other than null.
+pub(super) fn has_similar_key(line: &[u8], stem: &str) -> bool {
+    let line = String::from_utf8_lossy(line).to_ascii_lowercase();
+    let mut pairs = line.split('"').zip(line.split('"').skip(1));
+    // A key that ends in a backslash lies inside a command's text.
+    pairs.any(|(key, rest)| {
+        key.contains(stem)
+            && !key.ends_with('\\')
+            && rest.starts_with(':')
+            && !rest.contains("null")
+    })
 }
 
 /// Converts a field, or says what it must be.

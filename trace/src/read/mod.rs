@@ -7,6 +7,7 @@ mod lines;
 pub(crate) use error::Problem;
 pub use error::ReadError;
 
+use crate::model::KeyUse;
 use crate::{Body, Event, EventKind, Line, Message, Role, Server, Trace};
 use fields::{Fields, NoEvent, boolean, field, number, optional, position, term, text};
 use lines::Lines;
@@ -190,7 +191,10 @@ impl<'a> Reader<'a> {
         let body = match field("type", &fields.r#type, TYPES, Value::as_str)? {
             "vote" => Body::Vote { last: last()? },
             "snapshot" => Body::Snapshot { last: last()? },
-            "append" => append(fields)?,
+            "append" => {
+                self.note_optional_keys(fields);
+                append(fields)?
+            }
             kind @ ("vote_reply" | "append_reply" | "snapshot_reply") => {
                 self.reply(kind, (from, to), fields)?
             }
@@ -216,6 +220,19 @@ impl<'a> Reader<'a> {
             body,
         });
         Ok(messages.len() - 1)
+    }
+
+    fn note_optional_keys(&mut self, fields: &Fields) {
+        for (key, value, stem) in [
+            (&mut self.trace.prev_key, &fields.prev, "prev"),
+            (&mut self.trace.entries_key, &fields.entries, "entr"),
+        ] {
+            if !value.is_null() {
+                *key = KeyUse::Used;
+            } else if *key == KeyUse::Never && fields::has_similar_key(&self.lines.text, stem) {
+                *key = KeyUse::Misnamed(self.lines.number);
+            }
+        }
     }
 
     fn reply(&self, kind: &str, route: (Server, Server), fields: &Fields) -> Result<Body, Problem> {

@@ -224,13 +224,38 @@ fn an_arrival_in_another_notation_keeps_the_leader_from_being_accused() {
     }
 }
 
-#[test]
-fn a_tracer_that_never_writes_entries_accuses_no_server() {
+/// A leader commits entries one by one, and its tracer gives `prev` and `entries` these names.
+fn with_keys(appends: u64, [prev, entries]: [&str; 2]) -> String {
     let mut run = Run::new();
     run.vote([0, 1], 1, [0, 0]).answer(true).arrive();
-    for index in 0..12 {
-        run.append([0, 1], 1, [index, 1]).with("commit", index);
-        run.with("Entries", [[1, 1]]).answer(true).arrive();
+    for index in 0..appends {
+        run.send("append", [0, 1], 1)
+            .with("commit", index)
+            .with(prev, [index, 1]);
+        run.with(entries, [[1, 1]]).answer(true).arrive();
     }
-    run.is_refused("Line 10: This append follows an entry");
+    run.text()
+}
+
+#[test]
+fn a_tracer_that_misnames_an_optional_field_accuses_no_server() {
+    for (appends, keys, start) in [
+        (3, ["Prev", "entries"], "Line 6: No append has \"prev\""),
+        (
+            3,
+            ["prevLogIndex", "entries"],
+            "Line 6: No append has \"prev\"",
+        ),
+        (
+            3,
+            ["prev", "logEntries"],
+            "Line 6: No append has \"entries\"",
+        ),
+        (12, ["prev", "batch"], "Line 10: No append has \"entries\""),
+    ] {
+        let error = judge(with_keys(appends, keys)).unwrap_err().to_string();
+        assert!(error.starts_with(start), "{error}");
+    }
+    let empty = with_keys(12, ["prev", "entries"]).replace("[[1,1]]", "[]");
+    assert_eq!(judge(empty).unwrap().findings[0].line, 10);
 }

@@ -39,6 +39,7 @@ fn split_votes_are_counted_from_the_last_append_also_beside_a_cut_off_server() {
     );
     assert!(stall.lasts_to_end);
     let advice = stall.explanation.advice;
+    assert!(advice.contains("Such losses delay a correct Raft") && !advice.contains("wait ended"));
     assert!(
         advice.contains(
             "18 elections, 6 refused votes, 1 crash, 31 messages, of which 18 never arrived"
@@ -68,6 +69,12 @@ fn a_commit_is_missed_only_while_an_entry_waits() {
             .unwrap()
     };
     assert_eq!((idle(2).from, idle(2).to, idle(0).to), (6, 10, 89));
+    assert!(
+        idle(2)
+            .explanation
+            .advice
+            .contains("none lost. The wait ended")
+    );
     assert!(
         idle(0)
             .explanation
@@ -122,4 +129,15 @@ fn silent_followers_are_told_from_a_leader_that_is_cut_off() {
             .advice
             .contains("No election starts")
     );
+}
+
+#[test]
+fn timers_are_not_suspected_while_servers_send_pre_votes() {
+    let mut run = Run::replicated();
+    run.apply(0, 2, "x");
+    for _ in 0..20 {
+        run.send("other", [1, 2], 0).arrive();
+    }
+    let advice = run.is_clean().stalls.remove(0).explanation.advice;
+    assert!(advice.contains("If these are pre-votes"), "{advice}");
 }

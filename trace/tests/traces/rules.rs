@@ -124,7 +124,7 @@ fn an_acknowledged_entry_stays() {
     run.clone().state(1, 1, [1, 1]).breaks(
         "acknowledged_stays",
         &[8, 11],
-        "only where an entry conflicts",
+        "leave it whole if none conflicts",
     );
     run.append([0, 1], 1, [2, 1]).answer(false).breaks(
         "acknowledged_stays",
@@ -202,6 +202,11 @@ fn an_old_entry_needs_all_servers_or_a_new_entry() {
     run.clone()
         .apply(0, 3, "x")
         .breaks("commit_own_term", &[10, 17], "entry 3 of term 1");
+    run.clone().state(1, 2, [3, 1]).with("commit", 3).breaks(
+        "commit_own_term",
+        &[10, 15, 17],
+        "Does a follower raise commitIndex",
+    );
     run.clone()
         .append([0, 1], 2, [3, 1])
         .with("entries", [[2, 1]])
@@ -239,4 +244,13 @@ fn applies_agree_and_their_text_cannot_steer_a_terminal() {
         .apply(0, 1, "x")
         .apply(1, 1, "\x1b[2J\n")
         .breaks("state_machine_safety", &[10], r#""\u{1b}[2J\n""#);
+}
+
+#[test]
+fn two_long_commands_are_quoted_where_they_differ() {
+    let [old, new] = ["key=ä", "key=ö"].map(|key| format!("{key:-^200}"));
+    Run::replicated()
+        .apply(0, 2, &old)
+        .apply(1, 2, &new)
+        .breaks("state_machine_safety", &[10], "key=ö");
 }

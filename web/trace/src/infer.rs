@@ -170,7 +170,12 @@ impl Known {
         if agrees || !matches!(request.body, Body::Vote { .. }) {
             self.take_role(Role::Follower);
         }
-        // The reply to a snapshot promises nothing: some servers install it later, or never.
+        // The reply to a snapshot promises nothing: some servers install it later, or never. But it may replace the log.
+        if let Body::Snapshot { last } = request.body
+            && self.log.term_at(run, last.index) != Some(last.term)
+        {
+            self.log.known = self.log.known.min(self.commit);
+        }
         let Body::Append { prev, commit, .. } = request.body else {
             return;
         };
@@ -198,8 +203,8 @@ impl Known {
             && Some(self.log.line) < request.received
             && self.log.term_at(run, prev.index) == Some(prev.term)
         {
-            // The entry was lost, or went into a snapshot.
-            self.log.known = prev.index - 1;
+            // The entry went into a snapshot, or was lost with any number of those before it.
+            self.log.known = 0;
         }
     }
 }

@@ -107,7 +107,12 @@ pub(crate) fn logs(scene: &Scene) -> Html {
                     <g class="indices">{ label("", WIDTH / 2.0, HEAD + height / 2.0, "No entry is known here.") }</g>
                 }
             </svg>
-            <p class="key">{ "Solid: announced as committed · Faint: before a crash · ?: unknown" }</p>
+            <p class="key">
+                { "Solid: announced as committed. Dashed: not yet. ?\u{a0}is unknown." }
+                if servers.iter().any(|server| server.log.is_stale) {
+                    { " A faded row is from before a crash." }
+                }
+            </p>
         </>
     }
 }

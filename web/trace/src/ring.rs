@@ -10,7 +10,7 @@ use crate::run::Scene;
 use crate::svg::geometry::{Point, Segment, Size};
 use crate::svg::number::{fine, num};
 use crate::svg::shapes::{CROWN, path, term_class, title, translate};
-use crate::svg::{arrow, badge, cross, line, maths, real, use_picture};
+use crate::svg::{arrow, badge, cross, lettering, line, maths, real, use_picture};
 
 /// The radius of the disc on which [`CROWN`] sits.
 const FACE: f64 = 29.0;
@@ -47,7 +47,7 @@ impl Layout {
         let largest = (size.height / 9.0).min(32.0);
         // The crown needs room above the first server, and the labels beside the others.
         let radius =
-            ((size.height - 2.9 * largest - 8.0) / depth.max(1.0)).min(size.width / 2.0 - 84.0);
+            ((size.height - 2.9 * largest - 8.0) / depth.max(1.0)).min(size.width / 2.0 - 92.0);
         let disc = largest.min(0.62 * radius * maths::sin(PI / real(count.max(2))));
         let centre = Point::new(
             size.width / 2.0,
@@ -102,7 +102,12 @@ impl Layout {
             } else {
                 0.0
             };
-            ("middle", outwards * (self.disc * (1.0 + crown) + 12.0))
+            let (anchor, gap) = match outwards.x {
+                ..-0.5 => ("end", 7.0),
+                0.5.. => ("start", 7.0),
+                _ => ("middle", 12.0),
+            };
+            (anchor, outwards * (self.disc * (1.0 + crown) + gap))
         } else if server == 0 {
             // The next server may wear a crown.
             ("start", Point::new(self.disc + 6.0, -self.disc - 6.0))
@@ -116,7 +121,7 @@ impl Layout {
                 data-server={name.to_string()} data-role={role} data-term={term.clone()}>
                 { title(&format!("Server {name}: {role}, term {term}, as far as the messages show")) }
                 <text class="name" text-anchor={anchor} transform={translate(offset.x, offset.y)}>
-                    { name }
+                    { if is_crowded || !(0..10).contains(&name) { lettering::elide(&name.to_string(), 56.0, 14.0).to_string() } else { format!("server {name}") } }
                     if !is_crowded {
                         <tspan class="role" x="0" dy="16">{ role }</tspan>
                     }

@@ -119,10 +119,19 @@ fn an_answered_snapshot_leaves_its_entries_unknown() {
 }
 
 #[test]
-fn a_refused_entry_becomes_unknown() {
+fn a_snapshot_of_another_log_leaves_only_committed_entries_known() {
+    let mut script = Script::with_entries(3);
+    script.append(1, r#""prev":[3,1],"commit":1"#, 1, true);
+    let id = script.send(0, 1, 2, r#""snapshot","last":[3,2]"#);
+    script.send(1, 0, 2, &format!(r#""snapshot_reply","re":{id}"#));
+    assert_eq!(script.log(1), [Some(1), None, None]);
+}
+
+#[test]
+fn a_refused_entry_makes_the_log_unknown() {
     let mut script = Script::with_entries(3);
     script.append(1, r#""prev":[3,1],"commit":0"#, 1, false);
-    assert_eq!(script.log(1)[2], None);
+    assert_eq!(script.log(1), [None; 3]);
 }
 
 #[test]

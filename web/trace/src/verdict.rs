@@ -17,9 +17,10 @@ pub(crate) fn figure(rule: Rule) -> (&'static str, &'static str) {
         Rule::VoteUpToDate | Rule::LeaderCompleteness => {
             harm("rules.html#2-a-server-refuses-a-candidate-that-is-behind")
         }
-        Rule::AcknowledgedStays => {
-            harm("rules.html#3-a-follower-confirms-only-entries-on-its-disk")
-        }
+        Rule::AcknowledgedStays => (
+            "rules.html#3-a-follower-confirms-only-entries-on-its-disk",
+            "See the harm of a lost entry, whatever lost it ›",
+        ),
         Rule::ElectedByMajority | Rule::QuorumCommits | Rule::StateMachineSafety => {
             harm("rules.html#7-a-quorum-is-more-than-half-of-the-servers")
         }
@@ -63,7 +64,7 @@ pub(crate) fn verdict(scene: &Scene) -> Html {
                 if let Some(topic) = topic {
                     <p><b>{ &topic.headline }</b>{ " " }{ advice }</p>
                 }
-                if run.trace.messages.is_empty() {
+                if run.trace.messages.is_empty() && run.trace.servers.len() > 1 {
                     <p class="problem">{ "The trace has no messages. Is the tracer called when a server sends one?" }</p>
                 }
                 if run.trace.is_cut_off {

@@ -24,8 +24,13 @@ type State = UseStateHandle<Scene>;
 pub(crate) fn Viewer(props: &Props) -> Html {
     let scene = use_state(|| Scene::of_topic(props.run.clone(), 0));
     let list = use_node_ref();
-    use_effect_with((list.clone(), (*scene).clone()), |(list, _)| {
+    let has_opened = use_mut_ref(|| false);
+    use_effect_with((list.clone(), (*scene).clone()), move |(list, _)| {
         reveal_present(list);
+        // A run opens at its headline.
+        if has_opened.replace(true) {
+            uncover_present(list);
+        }
     });
     let run = &scene.run;
     if run.trace.events.is_empty() {
@@ -55,7 +60,7 @@ pub(crate) fn Viewer(props: &Props) -> Html {
             </div>
             <div class="servers">
                 <Ring ..(*scene).clone() />
-                <p>{ format!("The servers at line {line}, as far as the messages show") }</p>
+                <p>{ format!("Terms and logs at line {line}, as far as the messages show") }</p>
                 { logs(&scene) }
             </div>
             { controls(&scene) }
@@ -74,6 +79,22 @@ fn reveal_present(list: &NodeRef) -> Option<()> {
     let room = list.get_bounding_client_rect();
     let way = (row.bottom() - room.bottom()).max(0.0) + (row.top() - room.top()).min(0.0);
     list.scroll_by_with_x_and_y(0.0, way);
+    Some(())
+}
+
+/// Scrolls the page until the controls, which stick to its lower edge, no longer cover the present row.
+fn uncover_present(list: &NodeRef) -> Option<()> {
+    let viewer = list.cast::<HtmlElement>()?.closest("main").ok()??;
+    let area = |selector| {
+        Some(
+            viewer
+                .query_selector(selector)
+                .ok()??
+                .get_bounding_client_rect(),
+        )
+    };
+    let covered = area("li [aria-current]")?.bottom() - area(".controls")?.top();
+    web_sys::window()?.scroll_by_with_x_and_y(0.0, covered.max(0.0));
     Some(())
 }
 
