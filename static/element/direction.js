@@ -51,12 +51,14 @@ export class Director {
         if (this.#isPrinting) return;
         const progress = (this.#progress = /** @type {CustomEvent<Progress>} */ (event).detail);
         if (!progress.steps) return this.stop();
-        // The event comes just before the figure is drawn.
-        if (progress.arrived && !this.#stills[progress.step]) setTimeout(() => this.#progress?.step === progress.step && this.#keep(progress.step));
         if (progress.done) end(true);
       };
       this.#figure.addEventListener("quorum-change", look, { signal });
     });
+    const keep = () => {
+      if (!this.#isPrinting && this.#progress?.arrived && !this.#stills[this.#progress.step]) this.#keep(this.#progress.step);
+    };
+    this.#figure.shadowRoot?.addEventListener("drawn", keep, { capture: true, signal });
     await this.#drawn();
     if (calm.matches && !signal.aborted) await this.skip();
     return ended;
@@ -75,7 +77,12 @@ export class Director {
     const count = this.#progress?.steps ?? 0;
     for (let step = 0; step < count && watching === this.#watching; step++) {
       if (this.#stills[step] && step < count - 1) continue;
-      this.#goTo(step);
+      // On a slow machine, Yew spreads one picture over several tasks.
+      await new Promise((done) => {
+        this.#figure.shadowRoot?.addEventListener("drawn", done, { capture: true, once: true });
+        watching?.signal.addEventListener("abort", done);
+        this.#goTo(step);
+      });
       await this.#drawn();
       if (watching === this.#watching) this.#keep(step);
     }

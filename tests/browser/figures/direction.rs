@@ -103,6 +103,8 @@ fn skipping_again_and_again_keeps_each_step_its_own_picture() {
         "Emulation.setEmulatedMedia",
         &json!({ "features": [{ "name": "prefers-reduced-motion", "value": "reduce" }] }),
     );
+    // Yew reads this clock to decide when to pause a render, so it pauses wherever it can, as on a slow machine.
+    page.eval("(time => { Date.now = () => time += 20 })(Date.now())");
     page.eval("setInterval(() => $('quorum-question >>> .skip')?.click(), 5)");
     page.eval("$('quorum-question >>> li button').click()");
     page.see("quorum-question >>> .right");

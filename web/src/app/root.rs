@@ -217,10 +217,14 @@ impl Component for App {
     }
 
     fn rendered(&mut self, ctx: &Context<Self>, first: bool) {
+        let shell = &ctx.props().shell;
         if !first {
+            let has_steps = shell.model.borrow().performance().is_some();
+            if has_steps {
+                shell.drawn();
+            }
             return;
         }
-        let shell = &ctx.props().shell;
         let redo = super::runs::redo(shell);
         self.hands = Some(Hands::with_redo(shell, self.on.clone(), redo));
         if shell.model.borrow().playback.playing {

@@ -129,7 +129,7 @@ impl Shell {
         }
     }
 
-    /// Tells the element that the first picture stands.
+    /// Tells the element that a picture stands: the first one, or one of the numbered steps.
     pub fn drawn(&self) {
         if let Ok(event) = Event::new("drawn") {
             let _ = self.root.dispatch_event(&event);
