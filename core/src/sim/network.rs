@@ -26,6 +26,7 @@ use super::network::traffic::Traffic;
 use super::queue::{Due, Queue};
 use super::settings::{LinkSettings, Settings};
 use crate::ids::{ConnectionId, Endpoint, MessageId};
+use crate::machine::PeerMessage;
 use crate::random::{Bits, Random, Stream};
 use crate::sorted::{SortedMap, SortedSet};
 use crate::time::{Duration, Time};
@@ -157,7 +158,16 @@ impl Network {
             let arrives = leaves + second_latency.between(link.latency.0, link.latency.1);
             self.launch(now, parcel.clone(), arrives, None, queue);
         }
-        let doom = loss.chance(link.loss_ppm).then(|| Doom {
+        let mut is_lost = loss.chance(link.loss_ppm);
+        // No server repeats its report of live sessions. ZooKeeper sends it over TCP, where a loss only delays it.
+        if is_lost
+            && link.loss_ppm < 1_000_000
+            && matches!(parcel.body, Body::Peer(PeerMessage::Touch(_)))
+        {
+            flight = flight + second_latency.between(link.latency.0, link.latency.1);
+            is_lost = false;
+        }
+        let doom = is_lost.then(|| Doom {
             at: now + flight.fraction(200 + where_lost.below(600), 1_000),
             why: Death::Lost,
         });
