@@ -371,13 +371,15 @@ pub(super) fn overlap(pen: &mut Pen<'_>, overlap: &Overlap) -> &'static str {
     } else {
         BRACKET
     };
+    let reads = overlap.brackets.iter().filter(|own| own.is_read);
+    let below = BRACKET * reads.clone().count().max(1) as f64;
     let high = clamp(
-        pen.size.height - 3.0 * BRACKET - 44.0,
+        pen.size.height - 2.0 * BRACKET - below - 44.0,
         64.0,
         if pitch < 100.0 { 120.0 } else { 92.0 },
     );
-    let top = (pen.size.height - high - above - BRACKET - 36.0).max(0.0) / 2.0 + above + 2.0;
-    pen.size.height = pen.size.height.max(top + high + BRACKET + 30.0);
+    let top = (pen.size.height - high - above - below - 36.0).max(0.0) / 2.0 + above + 2.0;
+    pen.size.height = pen.size.height.max(top + high + below + 30.0);
     let gap = clamp(pitch / 9.0, 6.0, 16.0);
     for (place, own) in overlap.cards.iter().enumerate() {
         card(
@@ -407,14 +409,18 @@ pub(super) fn overlap(pen: &mut Pen<'_>, overlap: &Overlap) -> &'static str {
             );
         }
     }
-    let mut y = top - 17.0;
-    for own in overlap.brackets.iter().rev() {
-        if own.is_read {
-            bracket(pen, own, top + high + 17.0, -1.0, &middle);
-        } else {
-            bracket(pen, own, y, 1.0, &middle);
-            y -= BRACKET;
-        }
+    for (row, own) in reads.enumerate() {
+        bracket(
+            pen,
+            own,
+            top + high + 17.0 + BRACKET * row as f64,
+            -1.0,
+            &middle,
+        );
+    }
+    let writes = overlap.brackets.iter().filter(|own| !own.is_read);
+    for (row, own) in writes.rev().enumerate() {
+        bracket(pen, own, top - 17.0 - BRACKET * row as f64, 1.0, &middle);
     }
     let is_free = overlap.brackets.iter().all(|own| !own.is_read);
     if let Some((from, to, (text, tone))) = overlap.passed.as_ref().filter(|_| is_free) {
@@ -434,7 +440,7 @@ pub(super) fn overlap(pen: &mut Pen<'_>, overlap: &Overlap) -> &'static str {
             wide,
         );
     }
-    let at = Point::new(pen.size.width / 2.0, top + high + BRACKET + 18.0);
+    let at = Point::new(pen.size.width / 2.0, top + high + below + 18.0);
     pen.text("fo-middle", "", at, &overlap.rule, pen.size.width);
     "Quorums"
 }

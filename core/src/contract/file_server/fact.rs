@@ -55,7 +55,7 @@ impl Explain for Fact {
             Self::Answered { is_stored: true } => "learns that its upload is stored".into(),
             Self::Answered { is_stored: false } => "learns that its upload was refused".into(),
             Self::Asked(upload) => format!(
-                "asks the cell whether {}'s token {} is still valid",
+                "asks the cell whether {}'s sequencer {} is still valid",
                 upload.client, upload.token.text
             ),
             Self::Stored(upload) => format!("stores {} from {}", upload.quoted(), upload.client),

@@ -147,9 +147,15 @@ fn beyond_quorum(
     }
 }
 
-pub(super) fn overlap(world: &World, entries: &[Entry]) -> Overlap {
-    let (config, focus) = (Config::of(world.settings()), focus(world));
-    let (holdings, (observed, _)) = (holdings(world, &focus), observe(world));
+/// The brackets of the latest requests, with the quorums of the last read and the last write.
+fn brackets(
+    world: &World,
+    entries: &[Entry],
+    config: &Config,
+    focus: &str,
+    holdings: &[Holding],
+) -> (Vec<Bracket>, usize, usize) {
+    let (observed, _) = observe(world);
     let mut operations = Vec::new();
     for (_, client) in world.clients_of::<QuorumStore>() {
         operations.extend(
@@ -160,16 +166,21 @@ pub(super) fn overlap(world: &World, entries: &[Entry]) -> Overlap {
         );
         operations.extend(client.open().map(|open| (open, None)));
     }
-    operations.retain(|(operation, _)| key(&operation.call) == &*focus);
+    operations.retain(|(operation, _)| key(&operation.call) == focus);
     operations.shared_sort_by_key(|(operation, _)| operation.ticket.began);
+    let has_own_quorums = operations.iter().any(|(operation, _)| {
+        let is_read = operation.call.name() == "get";
+        config.quorum(&operation.call) != if is_read { config.r } else { config.w }
+    });
     let mut brackets: Vec<Bracket> = Vec::new();
     // The rule speaks of the latest read and write, which may have their own quorums.
     let (mut r, mut w) = (None, None);
     for (operation, result) in operations.into_iter().rev() {
         let (ticket, is_read) = (operation.ticket, operation.call.name() == "get");
-        // Two writes can conflict, and a read matters only if no write came after it.
+        let needed = config.quorum(&operation.call);
+        // Two writes can conflict. A read matters until a write follows it, or a read with the same quorum.
         let is_shown = if is_read {
-            brackets.is_empty()
+            brackets.len() < 2 && w.is_none() && r != Some(needed)
         } else {
             brackets.iter().filter(|other| !other.is_read).count() < 2
         };
@@ -177,7 +188,6 @@ pub(super) fn overlap(world: &World, entries: &[Entry]) -> Overlap {
         let Some((coordinator, mut members)) = replies.filter(|_| is_shown) else {
             continue;
         };
-        let needed = config.quorum(&operation.call);
         (if is_read { &mut r } else { &mut w }).get_or_insert(needed);
         // The coordinator's own copy needs no message.
         let own = &holdings[coordinator.position()];
@@ -199,7 +209,7 @@ pub(super) fn overlap(world: &World, entries: &[Entry]) -> Overlap {
             (seen.bar.client, seen.bar.number) == (ticket.client, ticket.number)
                 && matches!(seen.bar.judgement, Judgement::Stale | Judgement::Violation)
         });
-        let phrase = match result {
+        let mut phrase = match result {
             None => (
                 format!("{}: waits for {needed}", operation.label),
                 Tone::Busy,
@@ -208,13 +218,20 @@ pub(super) fn overlap(world: &World, entries: &[Entry]) -> Overlap {
             Some(Ok(answer)) if is_stale => (format!("read {answer}: stale"), Tone::Warning),
             Some(Ok(answer)) if is_read => (format!("read {answer}"), Tone::Good),
             Some(Ok(answer)) => {
-                let (words, tone) = written(&answer.versions, ticket, &holdings, &config);
+                let (words, tone) = written(&answer.versions, ticket, holdings, config);
                 (
-                    words + &beyond_quorum(entries, &focus, &answer.versions, ticket, &members),
+                    words + &beyond_quorum(entries, focus, &answer.versions, ticket, &members),
                     tone,
                 )
             }
         };
+        if has_own_quorums && matches!(result, Some(Ok(_))) {
+            phrase.0 = format!(
+                "{} = {needed}: {}",
+                if is_read { 'R' } else { 'W' },
+                phrase.0
+            );
+        }
         brackets.insert(
             0,
             Bracket {
@@ -225,6 +242,13 @@ pub(super) fn overlap(world: &World, entries: &[Entry]) -> Overlap {
             },
         );
     }
+    (brackets, r.unwrap_or(config.r), w.unwrap_or(config.w))
+}
+
+pub(super) fn overlap(world: &World, entries: &[Entry]) -> Overlap {
+    let (config, focus) = (Config::of(world.settings()), focus(world));
+    let holdings = holdings(world, &focus);
+    let (brackets, r, w) = brackets(world, entries, &config, &focus, &holdings);
     let mut past = Past::of(&focus, entries);
     let passed = past
         .passed
@@ -232,7 +256,7 @@ pub(super) fn overlap(world: &World, entries: &[Entry]) -> Overlap {
     let rule = if holdings.iter().any(|holding| holding.purged.is_some()) {
         "The tombstones of the deletion are purged.".to_owned()
     } else {
-        rule(&config, r.unwrap_or(config.r), w.unwrap_or(config.w))
+        rule(&config, r, w)
     };
     let cards = holdings
         .iter()
@@ -256,11 +280,12 @@ fn passing(from: ServerId, to: &Holding) -> Phrase {
 /// What a read of `r` replicas and a write to `w` promise.
 fn rule(config: &Config, r: usize, w: usize) -> String {
     let (sum, n) = (format!("R + W = {r} + {w}"), config.n);
+    // R and W are the defaults on the sliders, so other quorums go without these letters.
+    let is_own = (r, w) != (config.r, config.w);
     match r + w > n {
-        true if (r, w) != (config.r, config.w) && !config.sloppy => {
-            format!("{sum} > {n}, so such a read meets such a write.")
-        }
         true if config.sloppy => format!("{sum} > {n}, but sloppy quorums need not meet."),
+        true if is_own => format!("{r} + {w} > {n}, so a read from {r} meets a write to {w}."),
+        false if is_own => format!("{r} + {w} ≤ {n}, so a read from {r} can miss a write to {w}."),
         true => format!("{sum} > {n}, so every read meets every write."),
         false => format!("{sum} ≤ {n}, so a read can miss a write."),
     }

@@ -12,7 +12,7 @@ use crate::sim::{Body, BodyKind, Fact, InFlight, Record, World, WorldFact};
 use crate::time::Time;
 use crate::view::build::kind;
 use crate::view::causes::Deliveries;
-use crate::view::{Family, Scope, ServerView, View, details_of_message, leader_of};
+use crate::view::{Family, Pictures, Scope, ServerView, View, details_of_message, leader_of};
 
 /// The most entries that are kept. Then the older half goes.
 const MAX_ENTRIES: usize = 4_000;
@@ -284,8 +284,8 @@ impl Chronicle {
             {
                 continue;
             }
-            let Some(caption) =
-                (feeds.caption)(name, &details_of_message(world, id).unwrap_or_default())
+            let fields = details_of_message(world, id).unwrap_or_default();
+            let Some(caption) = upload(world, &fields).or_else(|| (feeds.caption)(name, &fields))
             else {
                 continue;
             };
@@ -451,6 +451,16 @@ fn news(world: &World, record: &Record) -> Option<Happening> {
         Fact::System(fact) if let Some(note) = fact.explain().note() => {
             Some(Happening::Note(record.who?, note))
         }
+        fact if world.settings().file_server.compares
+            && record.who == Some(file_server::ID.into())
+            && fact.gist().kind == FactKind::Effect =>
+        {
+            let word = Pictures::of(world).token_word;
+            Some(Happening::Note(
+                record.who?,
+                format!("has seen no higher {word}"),
+            ))
+        }
         fact => {
             let who = record.who?;
             let is_told = match world.file_server() {
@@ -467,11 +477,21 @@ fn news(world: &World, record: &Record) -> Option<Happening> {
     }
 }
 
+/// The data of an upload, with the proof of its lock in the service's word.
+fn upload(world: &World, fields: &Fields) -> Option<String> {
+    let [("token", token), _, ("data", data)] = fields else {
+        return None;
+    };
+    Some(format!(
+        "{data}, {} {token}",
+        Pictures::of(world).token_word
+    ))
+}
+
 /// The kind of a message with its first two fields.
 pub(super) fn caption(kind: &'static str, fields: &Fields) -> String {
     let kind = kind.trim_start_matches("Paxos");
     match fields {
-        [("token", token), _, ("data", data)] => format!("{data}, token {token}"),
         [(_, first), ("accepted before", before)] => format!("{kind} {first}: has {before}"),
         [(_, first), (_, second), ..] => format!("{kind} {first}, {second}"),
         [(_, first)] => format!("{kind} {first}"),

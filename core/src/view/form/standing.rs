@@ -51,6 +51,14 @@ fn standing(world: &World, client: &ClientView) -> Phrase {
         // A holder's own request is the news while it lasts.
         (Some((_, Tone::Good)), Some(open)) => (open.text.clone(), Tone::Good),
         (None, Some(open)) => (format!("waits: {}", open.text), Tone::Busy),
+        // Beside a file server, the order of the holders' tokens decides which upload is stored.
+        (Some((held, Tone::Good)), None)
+            if world.file_server().is_some()
+                && let [token] = &world.tokens_of(client.id)[..] =>
+        {
+            let word = crate::view::Pictures::of(world).token_word;
+            (format!("{held}, {word}\u{a0}{}", token.text), Tone::Good)
+        }
         (Some(own), _) => own,
         (None, None) => {
             let answer =
