@@ -22,6 +22,8 @@ mod sequence;
 mod slots;
 mod spans;
 pub(crate) mod sweep;
+#[cfg(test)]
+mod tests;
 
 use quorumscope_core::ids::{Endpoint, ServerId};
 use quorumscope_core::view::View;
@@ -65,9 +67,10 @@ impl Canvas {
 
 /// The length of a wait: `580 ms`, `1.2 s`.
 fn length(millis: u64) -> String {
+    let tenths = (millis + 50) / 100;
     match millis {
         ..1_000 => format!("{millis}\u{a0}ms"),
-        _ => format!("{}.{}\u{a0}s", millis / 1_000, millis / 100 % 10),
+        _ => format!("{}.{}\u{a0}s", tenths / 10, tenths % 10),
     }
 }
 

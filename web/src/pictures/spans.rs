@@ -34,6 +34,8 @@ struct Run {
     acts: Vec<(f64, Phrase)>,
     /// Each change of the leader.
     leaders: Vec<(f64, Option<ServerId>)>,
+    /// Whether the protocol calls its leader a master.
+    has_master: bool,
 }
 
 #[derive(PartialEq)]
@@ -73,12 +75,13 @@ impl Axis {
         }
     }
 
-    pub(super) fn add(&mut self, name: &str, start: Time, entries: &[Entry]) {
+    pub(super) fn add(&mut self, name: &str, has_master: bool, start: Time, entries: &[Entry]) {
         let mut run = Run {
             name: name.to_owned(),
             rows: Vec::new(),
             acts: Vec::new(),
             leaders: Vec::new(),
+            has_master,
         };
         let mut cached = Vec::new();
         for entry in entries {
@@ -258,12 +261,13 @@ fn bar(
 
 /// A row at the height `y` with the leaders, and the length of each gap between them.
 fn leaders(pen: &mut Pen<'_>, run: &Run, now: f64, y: f64, x: &dyn Fn(f64) -> f64) {
+    let word = if run.has_master { "master" } else { "leader" };
     for (turn, (from, leader)) in run.leaders.iter().enumerate() {
         let until = run.leaders.get(turn + 1).map_or(now, |(next, _)| *next);
         let wide = (x(until) - x(*from) - 1.0).max(3.0);
         let (kind, colour, mut lines) = match leader {
-            Some(server) => ("fo-box", "tone-busy", vec![format!("{server} leads")]),
-            None => ("fo-box fo-dashed", "tone-bad", vec!["no leader".to_owned()]),
+            Some(server) => ("fo-box", "tone-busy", vec![format!("{word} {server}")]),
+            None => ("fo-box fo-dashed", "tone-bad", vec![format!("no {word}")]),
         };
         lines.extend((leader.is_none() && turn > 0).then(|| super::length((until - from) as u64)));
         lines.retain(|text| width(text) < wide);

@@ -225,6 +225,8 @@ fn note(Scene { cluster, view, .. }: &Scene) -> Option<String> {
         Some("All servers are down, so the tree is not drawn.".to_owned())
     } else if view.clients.is_empty() {
         Some("No client has started yet.".to_owned())
+    } else if omitted.is_empty() && super::is_behind(cluster) {
+        Some("The last log entries are not applied to this tree yet.".to_owned())
     } else {
         (!omitted.is_empty()).then(|| format!("Not drawn: {}.", omitted.join(" and ")))
     }

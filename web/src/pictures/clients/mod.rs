@@ -9,6 +9,7 @@ mod trail;
 use std::rc::Rc;
 
 use quorumscope_core::sim::World;
+use quorumscope_core::spec::Ability;
 use quorumscope_core::view::form::Entry;
 use quorumscope_core::view::{About, CoordinationView, View, WatchStatus, coordination_of};
 use yew::prelude::*;
@@ -49,6 +50,14 @@ impl Scene {
         let mut watches = self.view.clients.iter().flat_map(|it| &it.watches);
         watches.any(|it| matches!(it.status, WatchStatus::Firing(..100)))
     }
+}
+
+/// Whether the tree may lack a committed change: the leader is gone, and no running server has applied the longest log.
+pub(super) fn is_behind(cluster: &View) -> bool {
+    let running = || cluster.servers.iter().filter(|server| server.up);
+    cluster.protocol.has(Ability::Znodes)
+        && running().all(|server| server.role != "leader")
+        && running().map(|server| server.applied).max() < running().map(|server| server.last).max()
 }
 
 /// Properties of [`Coordination`].

@@ -5,6 +5,7 @@ use std::rc::Rc;
 use quorumscope_core::history::{Chronicler, Companion, Position};
 use quorumscope_core::ids::Endpoint;
 use quorumscope_core::sim::World;
+use quorumscope_core::spec::Ability;
 use quorumscope_core::time::Duration;
 use quorumscope_core::view::View;
 use quorumscope_core::view::form::{
@@ -175,7 +176,8 @@ impl Source {
             _ => {
                 let mut axis = Axis::new(met, player.now());
                 for (name, player, start, chronicler) in runs {
-                    axis.add(name, start, chronicler.follow(player));
+                    let has_master = player.world().settings().protocol.has(Ability::Slots);
+                    axis.add(name, has_master, start, chronicler.follow(player));
                 }
                 Data::Spans(axis)
             }

@@ -68,6 +68,18 @@ const fn id_of(bar: &BarView) -> Id {
     (bar.client, bar.invoked, bar.number)
 }
 
+/// The operation that the box explains. A stale read gives way to its client's next request while that one waits.
+pub(super) fn explained(view: &HistoryView) -> Option<usize> {
+    let subject = &view.operations[view.subject?];
+    let waiting = view
+        .operations
+        .iter()
+        .position(|it| it.client == subject.client && it.judgement == Judgement::Pending);
+    waiting
+        .filter(|_| subject.judgement == Judgement::Stale)
+        .or(view.subject)
+}
+
 /// The picture, as large as its container.
 #[function_component]
 pub(crate) fn History(props: &Props) -> Html {
@@ -79,7 +91,8 @@ pub(crate) fn History(props: &Props) -> Html {
         .filter(|(_, since)| *since == subject)
         .and_then(|(id, _)| view.operations.iter().position(|it| id_of(it) == id));
     let choose = Callback::from(move |id| choice.set(Some((id, subject))));
-    let draw = |size| Layout::fit(props, size).picture(props, chosen.or(view.subject), &choose);
+    let draw =
+        |size| Layout::fit(props, size).picture(props, chosen.or_else(|| explained(view)), &choose);
     use_picture(draw)
 }
 

@@ -50,7 +50,7 @@ fn lines(bar: &BarView) -> [String; 2] {
     let detail = match (&bar.result, &bar.argument, bar.judgement) {
         (Some(result), ..) => format!("→ {result}"),
         (None, Some(argument), _) => argument.clone(),
-        (None, None, Judgement::Pending) => "…".into(),
+        (None, None, Judgement::Pending) => "waits".into(),
         (None, None, Judgement::Unknown) => "no answer".into(),
         (None, None, _) => "→ ok".into(),
     };

@@ -16,7 +16,10 @@ pub(super) struct Arrow {
     place: usize,
     from: Point,
     to: Point,
+    /// The colour of its words.
     colour: &'static str,
+    /// What has become of the message, unless it travels as usual.
+    fate: &'static str,
 }
 
 /// The arrow of the message at `place` among the entries.
@@ -62,12 +65,13 @@ pub(super) fn arrow(
     }
     // An arrow from before the top of the picture enters it on its way.
     let from = from + (to - from) * ((TOP - from.y).max(0.0) / (to.y - from.y).max(1.0));
-    let colour = match (ends.0, ends.1) {
-        _ if *tone != Tone::Plain => tone_class(*tone),
-        (Endpoint::Client(client), _) if !is_reply => client_class(client),
-        (_, Endpoint::Client(client)) => client_class(client),
-        _ => "tone-busy",
+    let own = match (ends.0, ends.1) {
+        _ if *tone != Tone::Plain => Some(tone_class(*tone)),
+        (Endpoint::Client(client), _) if !is_reply => Some(client_class(client)),
+        (_, Endpoint::Client(client)) => Some(client_class(client)),
+        _ => None,
     };
+    let colour = own.unwrap_or("tone-busy");
     let first = pen.shapes.len();
     pen.line(
         if *is_reply {
@@ -84,7 +88,6 @@ pub(super) fn arrow(
     } else {
         pen.tip(colour, from, to);
     }
-    let way = (x - from.x).signum();
     let fate = if is_lost {
         "lost"
     } else if flying.is_some_and(|(.., held)| *held) {
@@ -92,17 +95,6 @@ pub(super) fn arrow(
     } else {
         ""
     };
-    pen.text(
-        if way > 0.0 {
-            "fo-toned fo-over"
-        } else {
-            "fo-end fo-toned fo-over"
-        },
-        "tone-bad",
-        to + Point::new(10.0 * way, 1.0),
-        fate,
-        90.0,
-    );
     if flying.is_some() {
         pen.disc("fo-halo", "", to, 14.0);
         pen.line("fo-reach", "", from, to);
@@ -112,7 +104,9 @@ pub(super) fn arrow(
         place,
         from,
         to,
-        colour,
+        // Blue letters would contradict a value such as "red".
+        colour: own.unwrap_or("tone-plain"),
+        fate,
     })
 }
 
@@ -124,6 +118,18 @@ pub(super) fn caption(
     arrows: &[Arrow],
     own: &Arrow,
 ) {
+    let way = (own.to.x - own.from.x).signum();
+    pen.text(
+        if way > 0.0 {
+            "fo-toned fo-over"
+        } else {
+            "fo-end fo-toned fo-over"
+        },
+        "tone-bad",
+        own.to + Point::new(10.0 * way, 1.0),
+        own.fate,
+        90.0,
+    );
     let Happening::Sent {
         ends,
         caption: (text, _),

@@ -7,6 +7,7 @@ use quorumscope_core::view::View;
 use quorumscope_core::view::form::{Entry, Happening, endings_of, lanes_of};
 
 use super::Sequence;
+use crate::inspector::slots::has_slots;
 
 /// The most entries that are laid out, and the most lifelines.
 const MAX_ENTRIES: usize = 120;
@@ -20,6 +21,7 @@ impl Sequence {
                     .get(id.position())
                     .map_or("", |server| match &server.system {
                         Some(system) if server.role == "idle" => system.part,
+                        _ if server.role == "leader" && has_slots(server) => "master",
                         _ => server.role,
                     })
             }

@@ -26,7 +26,7 @@ fn draw_place(pen: &mut Pen<'_>, cell: Option<&Cell>, mark: Option<&Mark>, area:
     let at = |share: f64| Point::new(left + wide / 2.0, top + high * share);
     match (cell, mark) {
         (Some(cell), Some(Mark::Lost(operation, term))) => {
-            draw_cell(pen, cell, "", [left, top, wide, high / 2.0 - 1.0]);
+            draw_cell(pen, cell, Some(""), [left, top, wide, high / 2.0 - 1.0]);
             pen.rect(
                 "fo-open fo-doomed",
                 term_class(*term),
@@ -68,21 +68,38 @@ fn draw_place(pen: &mut Pen<'_>, cell: Option<&Cell>, mark: Option<&Mark>, area:
                 2,
             );
         }
-        (Some(cell), Some(Mark::Gained(how))) if cell.operation.is_empty() => {
-            draw_cell(pen, cell, how, area);
+        (Some(cell), Some(Mark::Gained(how))) => {
+            let has_room = cell.operation.is_empty() || one_line(cell, wide).is_some();
+            draw_cell(pen, cell, has_room.then_some(how), area);
             pen.rect("fo-line fo-thick", "tone-plain", area, 6.0);
         }
         (Some(cell), Some(Mark::Doomed)) => {
-            draw_cell(pen, cell, &cell.operation, area);
+            draw_cell(pen, cell, None, area);
             pen.rect("fo-line fo-thick", "tone-bad", area, 6.0);
         }
-        (Some(cell), _) => draw_cell(pen, cell, &cell.operation, area),
+        (Some(cell), _) => draw_cell(pen, cell, None, area),
         (None, _) => {}
     }
 }
 
-fn draw_cell(pen: &mut Pen<'_>, cell: &Cell, note: &str, area: [f64; 4]) {
+/// The stamp of a cell with its own operation behind it, if both fit.
+fn one_line(cell: &Cell, room: f64) -> Option<String> {
+    let line = format!(
+        "{} {}",
+        cell.stamp,
+        brief(&cell.operation, room / 1.1 - width(&cell.stamp) - 6.0)
+    );
+    (!cell.operation.is_empty() && 1.1 * width(&line) <= room).then_some(line)
+}
+
+/// A `note` takes the second line, so the operation moves up behind the stamp.
+fn draw_cell(pen: &mut Pen<'_>, cell: &Cell, note: Option<&str>, area: [f64; 4]) {
     let [left, top, wide, high] = area;
+    let line = note.and_then(|_| one_line(cell, wide));
+    let (stamp, note) = (
+        line.as_ref().unwrap_or(&cell.stamp),
+        note.unwrap_or(&cell.operation),
+    );
     let (middle, colour) = (
         Point::new(left + wide / 2.0, top + high / 2.0),
         term_class(cell.term),
@@ -114,7 +131,7 @@ fn draw_cell(pen: &mut Pen<'_>, cell: &Cell, note: &str, area: [f64; 4]) {
     } else {
         "fo-middle fo-bold"
     };
-    pen.text(letters, colour, middle - raise, &cell.stamp, wide);
+    pen.text(letters, colour, middle - raise, stamp, wide);
     pen.text(
         &letters.replace("fo-bold", ""),
         colour,

@@ -20,7 +20,7 @@ const SYNCS: [&str; 3] = ["DIFF", "TRUNC", "SNAP"];
 struct Cell {
     /// The term, the ballot or the zxid.
     stamp: String,
-    /// The operation, where it is not that of the column.
+    /// The operation, unless it stands at the head of the column.
     operation: String,
     term: u64,
     is_committed: bool,
@@ -71,6 +71,15 @@ pub(crate) struct Logs {
     flying: Vec<(usize, usize, u8, bool)>,
 }
 
+/// Whether the logs have different operations at a place, so that none can head its column.
+fn is_disputed(view: &View, index: u64) -> bool {
+    let head = heads::of_column(view, index);
+    view.servers.iter().any(|server| {
+        entry_at(server, index)
+            .is_some_and(|entry| Some(heads::operation(view, server, entry)) != head)
+    })
+}
+
 fn cell(view: &View, before: &View, server: &ServerView, entry: &EntryView) -> Cell {
     let stamp = match ballot_and_value(view, server, entry.index) {
         Some((ballot, _)) => ballot.to_owned(),
@@ -81,7 +90,6 @@ fn cell(view: &View, before: &View, server: &ServerView, entry: &EntryView) -> C
         ),
     };
     let own = heads::operation(view, server, entry);
-    let is_other = heads::of_column(view, entry.index) != Some(own);
     // A server that is still down has not learned of a commit since the start.
     let is_unaware = !server.up
         && before.servers.iter().any(|earlier| {
@@ -91,7 +99,7 @@ fn cell(view: &View, before: &View, server: &ServerView, entry: &EntryView) -> C
         });
     Cell {
         stamp,
-        operation: if is_other {
+        operation: if is_disputed(view, entry.index) {
             own.to_owned()
         } else {
             String::new()
@@ -102,7 +110,7 @@ fn cell(view: &View, before: &View, server: &ServerView, entry: &EntryView) -> C
 }
 
 /// How far a place has come in the whole cluster.
-fn progress(view: &View, index: u64) -> &'static str {
+fn progress(view: &View, before: &View, index: u64) -> &'static str {
     // The records of a small system are each server's own, and servers that are all down know of no commit.
     if view.protocol.system().is_some() || view.servers.iter().all(|server| !server.up) {
         return "";
@@ -117,15 +125,27 @@ fn progress(view: &View, index: u64) -> &'static str {
     let is_on_majority = entries().any(|entry| {
         2 * entries().filter(|other| other.label == entry.label).count() > view.servers.len()
     });
+    // A server forgets a commit when it restarts, but the entry stays committed.
+    let mut earlier = before
+        .servers
+        .iter()
+        .filter_map(|server| entry_at(server, index));
+    let was_committed =
+        earlier.any(|old| old.committed && entries().any(|entry| entry.term == old.term));
+    let is_compacted = view
+        .servers
+        .iter()
+        .any(|server| index <= server.snapshot.base);
     match (
         has_slots(&view.servers[0]),
         entries().any(|entry| entry.applied),
-        entries().any(|entry| entry.committed),
+        was_committed || entries().any(|entry| entry.committed),
     ) {
         (true, true, _) => "executed",
         (true, _, is_known) if is_known || is_on_majority => "chosen",
         (false, _, true) => "committed",
-        _ if entries().next().is_none() => "",
+        // A snapshot settles the place, but does not tell with which entry.
+        _ if is_compacted || entries().next().is_none() => "",
         _ => "open",
     }
 }
@@ -275,10 +295,11 @@ impl Logs {
         let [view, before] = &[world, start].map(|world| view_of(world, (first, Self::COLUMNS)));
         let states = states(view);
         let column = |index| {
+            let head = heads::of_column(view, index).filter(|_| !is_disputed(view, index));
             (
                 index,
-                heads::of_column(view, index).unwrap_or_default().to_owned(),
-                progress(view, index),
+                head.unwrap_or_default().to_owned(),
+                progress(view, before, index),
             )
         };
         let row = |server: &ServerView| Row {
@@ -340,5 +361,39 @@ impl Logs {
             rows: view.servers.iter().map(row).collect(),
             flying: flying.collect(),
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::pictures::tests::{LED, played};
+
+    fn logs(lines: &str) -> Logs {
+        let [start, now] = ["wait 1ms", lines]
+            .map(|rest| played("servers 3\nset snapshot-keep 0", &format!("{LED}; {rest}")));
+        Logs::of("", now.world(), start.world(), &[])
+    }
+
+    #[test]
+    fn a_committed_entry_is_not_open_after_a_restart() {
+        assert_eq!(
+            logs("crash S1; crash S2; crash S3; restart all").columns[0].2,
+            "committed"
+        );
+        let compacted = logs(
+            "client A create /a; wait 200ms; crash S3; snapshot S1; snapshot S2; wait 50ms; restart S3",
+        );
+        assert_eq!(compacted.columns[2].2, "");
+    }
+
+    #[test]
+    fn where_logs_differ_each_cell_names_its_operation_and_the_column_none() {
+        let logs = logs("partition S1 A | S2 S3; client A create /a; until S2 log 3");
+        assert_eq!([&logs.columns[0].1, &logs.columns[2].1], ["no-op", ""]);
+        assert_eq!(
+            [0, 1].map(|row| &logs.rows[row].cells[2].1.operation),
+            ["create /a", "no-op"]
+        );
     }
 }
