@@ -465,6 +465,15 @@ impl Player {
             self.seek_move(to.moves.saturating_sub(1));
             while self.cursor().moves < to.moves && self.step() {}
         }
+        // A command at this very instant comes after the position, so only time may pass.
+        let last = self.branch().frontier.cursor.moves;
+        if let Some(past) = &mut self.past
+            && past.moves < last
+            && past.world.now() < to.time
+        {
+            self.revision += 1;
+            past.replay(&[], to.time);
+        }
         if self.now() < to.time {
             self.advance(to.time.since(self.now()));
         }

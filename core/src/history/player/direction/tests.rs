@@ -230,3 +230,12 @@ fn without_its_rule_the_end_of_a_session_deletes_nothing() {
         "{direction:#?}"
     );
 }
+
+#[test]
+fn a_position_after_a_wait_lies_before_the_command_of_that_instant() {
+    let mut player = met("until leader\n", "1s");
+    let before = player.position();
+    player.run("crash S2").unwrap();
+    player.go_to(before);
+    assert_eq!(player.position(), before);
+}
