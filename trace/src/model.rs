@@ -204,7 +204,7 @@ impl Trace {
     }
 
     /// The server at which an event happens.
-    pub(crate) fn actor(&self, event: &Event) -> Server {
+    pub fn actor(&self, event: &Event) -> Server {
         match event.kind {
             EventKind::Send(message) => self.messages[message].from,
             EventKind::Receive(message) => self.messages[message].to,

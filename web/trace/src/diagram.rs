@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use quorumscope_trace::{Body, EventKind, Message, Role, Server};
 use yew::prelude::*;
 
-use crate::infer::{Standing, actor};
+use crate::infer::Standing;
 use crate::log::names_width;
 use crate::run::Scene;
 use crate::svg::geometry::{Area, Point, Segment, Size};
@@ -147,7 +147,7 @@ impl<'a> Chart<'a> {
         let run = &self.scene.run;
         Point::new(
             self.x(moment),
-            self.y(actor(run, &run.trace.events[moment])),
+            self.y(run.trace.actor(&run.trace.events[moment])),
         )
     }
 

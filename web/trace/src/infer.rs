@@ -1,8 +1,6 @@
 //! What the lines so far show of each server. Only the pictures use it: no rule rests on it.
 
-use quorumscope_trace::{
-    Body, Event, EventKind, Index, Line, Message, Position, Role, Rule, Server, Term,
-};
+use quorumscope_trace::{Body, Event, EventKind, Index, Line, Message, Position, Role, Rule, Term};
 
 use crate::run::Run;
 
@@ -209,21 +207,8 @@ impl Known {
     }
 }
 
-/// The server at which an event happens.
-pub(crate) fn actor(run: &Run, event: &Event) -> Server {
-    match event.kind {
-        EventKind::Send(message) => run.trace.messages[message].from,
-        EventKind::Receive(message) => run.trace.messages[message].to,
-        EventKind::Start(server)
-        | EventKind::Crash(server)
-        | EventKind::Link { from: server, .. }
-        | EventKind::Apply { server, .. }
-        | EventKind::State { server, .. } => server,
-    }
-}
-
 pub(crate) fn learn(servers: &mut [Known], run: &Run, event: &Event) {
-    let server = &mut servers[actor(run, event)];
+    let server = &mut servers[run.trace.actor(event)];
     match event.kind {
         EventKind::Send(message) => server.send(run, message),
         EventKind::Receive(message) => match &run.trace.messages[message].body {

@@ -5,7 +5,7 @@ use std::f64::consts::{PI, TAU};
 use quorumscope_trace::{Body, Role};
 use yew::prelude::*;
 
-use crate::infer::{Known, Standing, actor};
+use crate::infer::{Known, Standing};
 use crate::run::Scene;
 use crate::svg::geometry::{Point, Segment, Size};
 use crate::svg::number::{fine, num};
@@ -143,7 +143,7 @@ impl Layout {
 
     fn event(&self, scene: &Scene) -> Html {
         let run = &scene.run;
-        let seat = self.seats[actor(run, &run.trace.events[scene.moment])];
+        let seat = self.seats[run.trace.actor(&run.trace.events[scene.moment])];
         let mut place = seat + Segment::new(seat, self.centre).along() * (self.disc + 8.0);
         let message = run.message(scene.moment).map(|message| {
             let (way, arrives) = (

@@ -4,7 +4,7 @@ use quorumscope_trace::{Body, EventKind, Explanation, Line, Message, Report, Rol
 use yew::Properties;
 
 use crate::fixed::Fixed;
-use crate::infer::{Known, Standing, actor, learn};
+use crate::infer::{Known, Standing, learn};
 
 /// The number of events between two checkpoints.
 const STRIDE: usize = 1024;
@@ -39,7 +39,7 @@ impl Run {
         let end = self.trace.events.len().min((done + 1) * STRIDE);
         for moment in done * STRIDE..end {
             let event = &self.trace.events[moment];
-            let server = actor(self, event);
+            let server = self.trace.actor(event);
             let before = servers[server].standing;
             learn(&mut servers, self, event);
             let after = servers[server].standing;
