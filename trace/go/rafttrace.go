@@ -441,8 +441,9 @@ func (t *tracer) describeEntries(message traceEvent, args reflect.Value, index i
 			}
 		}
 	}
+	message["entries"] = runs
 	if len(runs) > 0 {
-		message["entries"], message["values"] = runs, values
+		message["values"] = values
 		if t.logless {
 			t.doubt("Your vote requests do not say where the log ends. Add LastLogIndex and LastLogTerm (Raft §5.4.1).")
 		}

@@ -141,7 +141,9 @@ impl Proof<'_> {
     pub(super) fn applies_differ(&mut self, index: Index, first: Line, values: [&str; 2]) -> Words {
         let [old, new] = quoted_pair(values);
         let other = self.trace.servers[self.trace.actor(self.event(first))];
-        self.cite(first);
+        for (line, server, value) in [(first, other, &old), (self.line, self.name, &new)] {
+            self.cite(line).text = format!("Server {server} applies {value} at index {index}.");
+        }
         // Either server may be the wrong one, so the proof shows how each learned of the commit.
         for apply in [first, self.line] {
             let server = self.trace.actor(self.event(apply));

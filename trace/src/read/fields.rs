@@ -3,7 +3,7 @@
 use super::Problem;
 use crate::{Index, Position};
 use serde::{Deserialize, de::IgnoredAny};
-use serde_json::{Deserializer, Value};
+use serde_json::{Deserializer, Map, Value};
 
 /// The format's fields, null where absent. They stay untyped, because a field that an event does not use may hold anything.
 #[derive(Default, Deserialize)]
@@ -125,16 +125,17 @@ fn names_arrival(line: &str) -> bool {
         && words.any(|word| word.eq_ignore_ascii_case("id"))
 }
 
-/// Whether a line has a key that contains `stem` in any case, with a value other than null.
-pub(super) fn has_similar_key(line: &[u8], stem: &str) -> bool {
-    let line = String::from_utf8_lossy(line).to_ascii_lowercase();
-    let mut pairs = line.split('"').zip(line.split('"').skip(1));
-    // A key that ends in a backslash lies inside a command's text.
-    pairs.any(|(key, rest)| {
-        key.contains(stem)
-            && !key.ends_with('\\')
-            && rest.starts_with(':')
-            && !rest.contains("null")
+/// Whether an event has a key that begins with one of the `stems` in any case, and holds an index or entries.
+pub(super) fn has_similar_key(line: &[u8], stems: &[&str]) -> bool {
+    let start = line.iter().position(|byte| *byte == b'{').unwrap_or(0);
+    let mut objects = Deserializer::from_slice(&line[start..]).into_iter::<Map<_, _>>();
+    let object = objects.next().and_then(Result::ok).unwrap_or_default();
+    object.iter().any(|(key, value)| {
+        let is_filled = value.as_u64() > Some(0) || value.get(0).is_some_and(|first| first != 0);
+        is_filled
+            && stems
+                .iter()
+                .any(|stem| key.to_ascii_lowercase().replace('_', "").starts_with(stem))
     })
 }
 

@@ -223,13 +223,17 @@ impl<'a> Reader<'a> {
     }
 
     fn note_optional_keys(&mut self, fields: &Fields) {
-        for (key, value, stem) in [
-            (&mut self.trace.prev_key, &fields.prev, "prev"),
-            (&mut self.trace.entries_key, &fields.entries, "entr"),
+        for (key, value, stems) in [
+            (&mut self.trace.prev_key, &fields.prev, &["pre"][..]),
+            (
+                &mut self.trace.entries_key,
+                &fields.entries,
+                &["entr", "logentr", "newentr", "logs"],
+            ),
         ] {
             if !value.is_null() {
                 *key = KeyUse::Used;
-            } else if *key == KeyUse::Never && fields::has_similar_key(&self.lines.text, stem) {
+            } else if *key == KeyUse::Never && fields::has_similar_key(&self.lines.text, stems) {
                 *key = KeyUse::Misnamed(self.lines.number);
             }
         }

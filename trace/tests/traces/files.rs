@@ -240,22 +240,28 @@ fn with_keys(appends: u64, [prev, entries]: [&str; 2]) -> String {
 #[test]
 fn a_tracer_that_misnames_an_optional_field_accuses_no_server() {
     for (appends, keys, start) in [
-        (3, ["Prev", "entries"], "Line 6: No append has \"prev\""),
+        (3, ["Prev", "entries"], "Line 10: No append has \"prev\""),
         (
             3,
             ["prevLogIndex", "entries"],
-            "Line 6: No append has \"prev\"",
+            "Line 10: No append has \"prev\"",
         ),
         (
             3,
             ["prev", "logEntries"],
             "Line 6: No append has \"entries\"",
         ),
+        (3, ["preLog", "entries"], "Line 10: No append has \"prev\""),
+        (3, ["prev", "logs"], "Line 6: No append has \"entries\""),
         (12, ["prev", "batch"], "Line 10: No append has \"entries\""),
     ] {
         let error = judge(with_keys(appends, keys)).unwrap_err().to_string();
         assert!(error.starts_with(start), "{error}");
     }
+    let early = with_keys(1, ["prevote", "entries"])
+        .replace("[0,1],", "false,")
+        .replace("\"commit\":0", "\"commit\":1");
+    assert_eq!(judge(early).unwrap().findings[0].line, 6);
     let empty = with_keys(12, ["prev", "entries"]).replace("[[1,1]]", "[]");
     assert_eq!(judge(empty).unwrap().findings[0].line, 10);
 }

@@ -168,12 +168,7 @@ impl Known {
         if agrees || !matches!(request.body, Body::Vote { .. }) {
             self.take_role(Role::Follower);
         }
-        // The reply to a snapshot promises nothing: some servers install it later, or never. But it may replace the log.
-        if let Body::Snapshot { last } = request.body
-            && self.log.term_at(run, last.index) != Some(last.term)
-        {
-            self.log.known = self.log.known.min(self.commit);
-        }
+        // The reply to a snapshot promises nothing: some servers install it later, or never.
         let Body::Append { prev, commit, .. } = request.body else {
             return;
         };
@@ -218,6 +213,11 @@ pub(crate) fn learn(servers: &mut [Known], run: &Run, event: &Event) {
             }
             Body::Append { runs, .. } if runs.is_empty() => {}
             Body::Vote { .. } => {}
+            // The server may install the snapshot at any time, in place of its log.
+            Body::Snapshot { last } if server.log.term_at(run, last.index) != Some(last.term) => {
+                server.bound = server.bound.max(server.log.known).max(last.index);
+                server.log.known = server.log.known.min(server.commit);
+            }
             body => server.bound = server.bound.max(body.end().index),
         },
         EventKind::Start(_) => server.forget(false),

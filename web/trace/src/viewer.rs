@@ -24,11 +24,12 @@ type State = UseStateHandle<Scene>;
 pub(crate) fn Viewer(props: &Props) -> Html {
     let scene = use_state(|| Scene::of_topic(props.run.clone(), 0));
     let list = use_node_ref();
-    let has_opened = use_mut_ref(|| false);
-    use_effect_with((list.clone(), (*scene).clone()), move |(list, _)| {
+    let tab = use_mut_ref(|| None);
+    use_effect_with((list.clone(), (*scene).clone()), move |(list, scene)| {
         reveal_present(list);
-        // A run opens at its headline.
-        if has_opened.replace(true) {
+        // A tab opens at its headline.
+        let shown = Some((scene.topic, scene.is_folded));
+        if tab.replace(shown) == shown {
             uncover_present(list);
         }
     });
