@@ -81,6 +81,8 @@ enum ShrinkStage {
     Settings,
     Servers,
     Times,
+    /// Any two neighbours, which may only go together, as a crash and its restart do.
+    Pairs,
 }
 
 impl Shrinker {
@@ -240,11 +242,12 @@ impl Shrinker {
             ShrinkStage::Steps(_) => ShrinkStage::Settings,
             ShrinkStage::Settings if self.may_lose_servers => ShrinkStage::Servers,
             ShrinkStage::Settings | ShrinkStage::Servers => ShrinkStage::Times,
-            ShrinkStage::Times if self.has_changed => {
+            ShrinkStage::Times | ShrinkStage::Pairs if self.has_changed => {
                 self.has_changed = false;
                 ShrinkStage::Steps(1)
             }
-            ShrinkStage::Times => return false,
+            ShrinkStage::Times => ShrinkStage::Pairs,
+            ShrinkStage::Pairs => return false,
         };
         // The last steps go first, so that the places of the others stay what they are.
         self.edits = match self.stage {
@@ -252,6 +255,7 @@ impl Shrinker {
                 .step_by(size)
                 .map(|first| Edit::Without(first..steps.min(first + size)))
                 .collect(),
+            ShrinkStage::Pairs => (2..=steps).map(|end| Edit::Without(end - 2..end)).collect(),
             ShrinkStage::Settings => (0..self.best.header.settings.len())
                 .map(Edit::Unset)
                 .collect(),
