@@ -227,7 +227,7 @@ impl Cell<'_> {
         };
         let runs = !matches!(state, "killed" | "closed");
         let phase = match client.phase() {
-            _ if !runs => ("has ended", Tone::Quiet),
+            _ if !runs => ("not running", Tone::Quiet),
             Phase::None => ("no session", Tone::Quiet),
             Phase::Opening => ("opens a session", Tone::Quiet),
             Phase::Safe if client.lease_end() < world.now() => ("thinks it is safe", Tone::Warning),

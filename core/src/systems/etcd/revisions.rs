@@ -220,7 +220,7 @@ fn notes(store: &Store, client: &Client) -> Vec<NoteView> {
                 )
             } else {
                 note(
-                    format!("holds {name} since revision {}", fence.revision),
+                    format!("holds {name} by its key of revision {}", fence.revision),
                     false,
                 )
             }

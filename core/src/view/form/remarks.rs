@@ -52,7 +52,7 @@ fn phrase(world: &World, server: ServerId, fact: &Fact) -> Option<Phrase> {
             ..
         } => (format!("votes for {to}, whose log is behind"), Tone::Bad),
         RaftFact::VoteGranted { to, .. } if length(to) < length(server) => (
-            format!("votes for {to}: its last term is newer"),
+            format!("votes for {to}, whose last term is newer"),
             Tone::Busy,
         ),
         RaftFact::VoteGranted { to, .. } => (format!("votes for {to}"), Tone::Busy),

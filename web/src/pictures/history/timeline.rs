@@ -65,7 +65,9 @@ impl Timeline {
     pub(super) fn new(all: &[BarView], indexes: &[usize], now: Time, stretch: f64) -> Self {
         // An operation may begin and end in one instant, and still needs two places.
         let span = |bar: &BarView| {
-            let open = (bar.judgement == Judgement::Pending).then_some(now);
+            // A waiting operation overlaps one that begins at this very instant.
+            let open = (bar.judgement == Judgement::Pending)
+                .then(|| Time::from_micros(now.as_micros() + 1));
             let end = bar.ended.or(open).unwrap_or(bar.invoked).as_micros();
             (
                 bar.invoked,
@@ -133,5 +135,22 @@ impl Timeline {
         let (left, right) = (left.calls, right.answers);
         let whole = after.since(*before).as_micros();
         Some(left + (right - left) * time.since(*before).as_micros() as f64 / whole as f64)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use quorumscope_core::view::Scope;
+
+    use super::Timeline;
+    use crate::pictures::tests::{LED, played};
+
+    #[test]
+    fn a_waiting_write_overlaps_a_read_that_begins_now() {
+        let lines = "client B open S2; wait 200ms; client A create /a; wait 5ms; client B get /a";
+        let player = played("servers 3", &format!("{LED}; {lines}"));
+        let view = player.history_view(&player.view(&Scope::default()));
+        let bars = Timeline::new(&view.operations, &[0, 1], player.now(), 1.0).bars;
+        assert!(bars[0].left < bars[1].left && bars[1].left < bars[0].right);
     }
 }
