@@ -134,8 +134,8 @@ fn a_load_keeps_the_mark_of_a_fault_that_is_over() {
 fn spans_have_a_row_for_the_leader_once_it_changes() {
     let script = format!("{CHUBBY}; client A acquire /l");
     let spans = |lines| after("spans", &script, "until client A holds /l", lines);
-    assert_says(&spans("crash S1; wait 100ms"), &["S1 leads|no leader|"]);
-    assert_lacks(&spans("wait 100ms"), "leads");
+    assert_says(&spans("crash S1; wait 100ms"), &["master S1|no master|"]);
+    assert_lacks(&spans("wait 100ms"), "master");
 }
 
 #[test]
