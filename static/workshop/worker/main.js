@@ -37,7 +37,7 @@ async function work({ Ensemble }, job, send) {
 function awaitAdvice({ headline, explanation, line, unawaited }, source) {
   const lines = source.split("\n");
   const code = lines[(line ?? 0) - 1] ?? "";
-  const isUnawaited = /throws|floods/.test(headline[0]) && /\b(zk\.\w+|work|sleep)\(/.test(code) && !/await|return|=>/.test(code);
+  const isUnawaited = /throws|floods/.test(headline[0]) && /\b(zk\.\w+|work|sleep)\(/.test(code) && !/await|return|=>/.test(code) && !source.includes("await Promise.");
   const isMisused = (/** @type {string} */ text) => {
     const [, target] = /(?:const|let) (\{.*\}|\w+) = zk\.\w+\(/.exec(text) ?? [];
     return target && (target.startsWith("{") || !new RegExp(`await (${target}\\b|Promise)`).test(source));

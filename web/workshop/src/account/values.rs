@@ -118,10 +118,21 @@ impl Facts {
             };
             let mut cause = failed
                 .filter(|write| write.id != last.id)
-                .map(|write| self.outcome(write))
+                // A refusal leaves no doubt, so a later read is not to blame.
+                .map(|write| {
+                    if write.zxid.is_some() {
+                        self.given_up(write)
+                    } else {
+                        self.outcome(write)
+                    }
+                })
                 .unwrap_or_default();
             if let Some(other) = self.found(last).filter(|change| change.call.is_some()) {
-                cause = cause.then(self.happening(other));
+                cause = if Some(other.zxid) <= failed.and_then(|write| write.zxid) {
+                    self.happening(other).then(cause)
+                } else {
+                    cause.then(self.happening(other))
+                };
             }
             cause = cause.then(if last.is_write() {
                 self.given_up(last)
@@ -312,8 +323,11 @@ impl Facts {
             .recent(call.copy, call.sent)
             .filter(|read| read.verb == Verb::Get);
         let mut answers = reads.filter_map(|read| Some((read, self.found(read)?)));
-        let pointer =
-            answers.find(|(_, change)| change.data.len() > 1 && call.path.contains(&change.data));
+        let pointer = answers.find(|(_, change)| {
+            let parent = call.path.rsplit_once('/').map(|(parent, _)| parent);
+            change.data.len() > 1
+                && (call.path == change.data || parent == Some(change.data.as_str()))
+        });
         let cause = pointer.and_then(|(read, change)| {
             Some(self.happening(change).then(self.outcome(read)).blame(
                 self.author(change)?.line,
@@ -326,7 +340,7 @@ impl Facts {
         );
         Some(Account::new(
             call.copy,
-            format!("{} exists", call.name),
+            format!("{} exists", call.path),
             "its server has never had that znode",
             cause,
         ))
