@@ -121,7 +121,7 @@ impl Layout {
                 data-server={name.to_string()} data-role={role} data-term={term.clone()}>
                 { title(&format!("Server {name}: {role}, term {term}, as far as the messages show")) }
                 <text class="name" text-anchor={anchor} transform={translate(offset.x, offset.y)}>
-                    { if is_crowded || !(0..10).contains(&name) { lettering::elide(&name.to_string(), 56.0, 14.0).to_string() } else { format!("server {name}") } }
+                    { if is_crowded || !(0..10).contains(&name) { lettering::elide(&name.to_string(), 56.0, 14.0) } else { format!("server {name}") } }
                     if !is_crowded {
                         <tspan class="role" x="0" dy="16">{ role }</tspan>
                     }
