@@ -1,7 +1,7 @@
 //! What a server must still know, given what it has sent.
 
 use crate::{Index, Line, Logs, Position, Term};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// A term or an index, and the line that first showed it.
 #[derive(Clone, Copy, Debug, Default)]
@@ -28,6 +28,32 @@ impl Maximum {
     pub(super) fn before(&self, line: Line) -> Shown {
         let earlier = self.0.partition_point(|shown| shown.line < line);
         self.0[..earlier].last().copied().unwrap_or_default()
+    }
+}
+
+/// The highest commit index up to each term. It keeps only the terms that raise the index.
+#[derive(Default)]
+pub(super) struct Commits(BTreeMap<Term, Shown>);
+
+impl Commits {
+    pub(super) fn raise(&mut self, term: Term, commit: Shown) {
+        if commit.value > self.index_until(term) {
+            self.0.insert(term, commit);
+            while let Some((&later, known)) = self.0.range(term + 1..).next()
+                && known.value <= commit.value
+            {
+                self.0.remove(&later);
+            }
+        }
+    }
+
+    pub(super) fn index_until(&self, term: Term) -> Index {
+        let highest = self.0.range(..=term).next_back();
+        highest.map_or(0, |(_, commit)| commit.value)
+    }
+
+    pub(super) fn before(&self, term: Term) -> Option<(&Term, &Shown)> {
+        self.0.range(..term).next_back()
     }
 }
 

@@ -26,7 +26,7 @@ impl<'a> Checker<'a> {
         };
         let compactable = &mut self.servers[request.from].compactable;
         *compactable = justified.max(*compactable);
-        self.justified = self.justified.max(justified);
+        self.justified.raise(request.term, self.shown(justified));
         if !is_old && justified > self.due.value {
             self.due = self.shown(justified);
         }
@@ -36,7 +36,8 @@ impl<'a> Checker<'a> {
     /// in the term in which it happened.
     pub(super) fn check_claim(&mut self, term: Term, index: Index) {
         self.claimed = self.claimed.max(index);
-        if index <= self.justified.max(self.preloaded.value) || self.servers.len() == 1 {
+        let justified = self.justified.index_until(Term::MAX);
+        if index <= justified.max(self.preloaded.value) || self.servers.len() == 1 {
             return;
         }
         let is_replicated = self
@@ -54,21 +55,10 @@ impl<'a> Checker<'a> {
         );
     }
 
-    /// Notes a message's commit, so that the nearest term at or below any term holds the highest one.
+    /// Notes a message's commit. A deposed leader may repeat a later term's commit index, which names no entry of its old log.
     pub(super) fn announce(&mut self, term: Term, index: Index) {
-        if index
-            > self
-                .announced
-                .range(..=term)
-                .next_back()
-                .map_or(0, |(_, commit)| commit.value)
-        {
-            self.announced.insert(term, self.shown(index));
-            while let Some((&later, commit)) = self.announced.range(term + 1..).next()
-                && commit.value <= index
-            {
-                self.announced.remove(&later);
-            }
+        if index <= self.justified.index_until(term) {
+            self.announced.raise(term, self.shown(index));
         }
     }
 

@@ -98,7 +98,7 @@ impl<'a> Checker<'a> {
     /// Only commits of lower terms count, because a leader may learn of its election after its successor has committed.
     fn missing_commit(&self, leader: Server, term: Term) -> Option<Violation<'a>> {
         let request = self.servers[leader].campaigns.get(&term)?.request;
-        let (earlier, commit) = self.announced.range(..term).next_back()?;
+        let (earlier, commit) = self.announced.before(term)?;
         let entry = Position {
             term: self.logs.term_at(*earlier, commit.value)?,
             index: commit.value,

@@ -18,7 +18,7 @@ use crate::{
     Body, EventKind, Index, Line, Message, Position, ReadError, Report, Server, Term, Trace,
     explain,
 };
-use bounds::{Maximum, Promises};
+use bounds::{Commits, Maximum, Promises};
 use progress::Progress;
 use std::collections::BTreeMap;
 
@@ -56,12 +56,12 @@ pub(crate) struct Checker<'a> {
     pub(crate) servers: Vec<ServerState<'a>>,
     pub(crate) leaders: BTreeMap<Term, Leader<'a>>,
     logs: Logs,
-    /// The highest index that any leader has had the right to commit.
-    justified: Index,
+    /// The indexes that the leaders have had the right to commit.
+    justified: Commits,
     /// The highest entry that a majority has confirmed to the leader of its own term, which Figure 2 tells to commit it.
     due: Shown,
-    /// The highest commit that a message has announced, for the terms that raised it.
-    announced: BTreeMap<Term, Shown>,
+    /// The commits that messages have announced.
+    announced: Commits,
     /// The highest commit in any line.
     claimed: Index,
     /// The length of the logs that the servers began with, which should be 0.
@@ -87,7 +87,7 @@ pub(crate) struct ServerState<'a> {
     /// The highest index of a snapshot that has reached it.
     snapshot: Index,
     /// The highest index that it may know as committed, and so may have compacted.
-    compactable: Index,
+    pub(crate) compactable: Index,
 }
 
 pub(crate) struct Campaign<'a> {
@@ -118,9 +118,9 @@ impl<'a> Checker<'a> {
                 .collect(),
             leaders: BTreeMap::new(),
             logs: Logs::default(),
-            justified: 0,
+            justified: Commits::default(),
             due: Shown::default(),
-            announced: BTreeMap::new(),
+            announced: Commits::default(),
             claimed: 0,
             preloaded: Shown::default(),
             values: BTreeMap::new(),

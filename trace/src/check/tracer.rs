@@ -48,34 +48,41 @@ impl Checker<'_> {
         }
     }
 
-    /// Fails if an optional key is misnamed, or if followers keep confirming logs although no append has `entries`.
+    /// Fails if an optional key is misnamed, or if followers keep accepting appends that make no sense without it.
     fn check_optional_keys(&self) -> Result<(), ReadError> {
-        for (name, key) in [
-            ("prev", self.trace.prev_key),
-            ("entries", self.trace.entries_key),
-        ] {
-            if let KeyUse::Misnamed(line) = key {
-                return Err(Problem::KeyNeverUsed(name).at(line));
+        self.check_key(
+            "prev",
+            self.trace.prev_key,
+            |body| matches!(body, Body::Append { commit, .. } if *commit > body.end().index),
+        )?;
+        self.check_key(
+            "entries",
+            self.trace.entries_key,
+            |body| matches!(body, Body::Append { prev, .. } if prev.index > 0),
+        )
+    }
+
+    fn check_key(
+        &self,
+        name: &'static str,
+        key: KeyUse,
+        needs_key: fn(&Body) -> bool,
+    ) -> Result<(), ReadError> {
+        let line = match key {
+            KeyUse::Used => None,
+            KeyUse::Misnamed(line) => Some(line),
+            KeyUse::Never => {
+                let mut accepted = self
+                    .trace
+                    .messages
+                    .iter()
+                    .filter_map(|reply| self.trace.answer(reply))
+                    .filter(|answer| answer.is_positive && needs_key(&answer.request.body));
+                let first = accepted.next().map(|answer| answer.request.sent);
+                first.filter(|_| 1 + accepted.count() >= MANY_REPLIES)
             }
-        }
-        if self.trace.entries_key == KeyUse::Used {
-            return Ok(());
-        }
-        let mut confirmed = self
-            .trace
-            .messages
-            .iter()
-            .filter_map(|reply| self.trace.answer(reply))
-            .filter(|answer| {
-                answer.is_positive
-                    && matches!(answer.request.body, Body::Append { prev, .. } if prev.index > 0)
-            });
-        match confirmed.next() {
-            Some(first) if 1 + confirmed.count() >= MANY_REPLIES => {
-                Err(Problem::KeyNeverUsed("entries").at(first.request.sent))
-            }
-            _ => Ok(()),
-        }
+        };
+        line.map_or(Ok(()), |line| Err(Problem::KeyNeverUsed(name).at(line)))
     }
 
     fn check_silence_while_down(&self, server: Server) -> Result<(), ReadError> {

@@ -67,7 +67,13 @@ impl Proof<'_> {
             self.name,
             entry(prev)
         );
-        (headline, self.loss(Owed { last: prev, ..owed }))
+        let mut advice = self.loss(Owed { last: prev, ..owed });
+        if prev.index == self.checker.servers[self.server].compactable
+            && self.checker.trace.messages.iter().any(is_snapshot)
+        {
+            advice += " Its snapshot may end at this entry. Does it accept a prevLogIndex that is the snapshot's last index (§7)?";
+        }
+        (headline, advice)
     }
 
     /// Advice on each event that may have cost the server an acknowledged entry.
@@ -148,7 +154,9 @@ impl Proof<'_> {
             message.is_from_leader() && message.term > term
         }) {
             "A later leader has reached it. Do AppendEntries and InstallSnapshot both adopt a higher term and step down? \
-                Is each request built under the lock, from a copy of the entries?"
+                Is each request built under the lock, from a copy of the entries, and only while the server still leads its term?"
+        } else if sent.term > term {
+            "The entry's term is later than the request's. When the server builds a request, does it check that it still leads that term?"
         } else {
             "Do prevLogTerm and lastLogTerm come from the entry at their index, also after a snapshot? \
                 Does a follower check prevLogTerm and replace conflicting entries? Does each entry keep the term in which it was created?"

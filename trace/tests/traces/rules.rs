@@ -254,3 +254,22 @@ fn two_long_commands_are_quoted_where_they_differ() {
         .apply(1, 2, &new)
         .breaks("state_machine_safety", &[10], "key=ö");
 }
+
+#[test]
+fn an_entry_of_a_later_term_points_to_a_leader_that_kept_its_old_term() {
+    let mut run = Run::replicated();
+    run.vote([0, 1], 2, [2, 1]).answer(true).arrive();
+    run.append([0, 2], 1, [2, 1])
+        .with("entries", [[2, 1]])
+        .breaks("log_matching", &[2], "still leads");
+}
+
+#[test]
+fn a_refusal_at_the_end_of_a_snapshot_points_to_the_snapshot() {
+    let mut run = Run::replicated();
+    run.send("snapshot", [0, 2], 1).with("last", [2, 1]);
+    run.append([0, 1], 1, [2, 1])
+        .with("commit", 2)
+        .answer(false)
+        .breaks("acknowledged_stays", &[8, 12], "snapshot's last index");
+}

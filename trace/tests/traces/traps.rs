@@ -208,3 +208,27 @@ fn logs_that_do_not_start_empty_accuse_nobody() {
         .append([0, 1], 2, [2, 2])
         .is_refused("Line 2: This log has entries before");
 }
+
+/// A deposed leader of hashicorp/raft sends its old term with the commit index that it has learned since.
+#[test]
+fn a_commit_of_a_later_term_does_not_commit_a_deposed_leaders_entry() {
+    let mut run = Run::replicated();
+    run.vote([1, 2], 2, [2, 1]).answer(true).arrive();
+    run.append([1, 0], 2, [2, 1]).with("entries", [[2, 1]]);
+    run.answer(true).arrive();
+    run.append([1, 0], 2, [3, 2]).with("commit", 3).arrive();
+    run.append([0, 2], 1, [0, 0]).with("commit", 3);
+    run.vote([1, 2], 3, [3, 2]).answer(true).arrive();
+    run.append([1, 2], 3, [3, 2]).is_clean();
+}
+
+#[test]
+fn a_tracer_that_never_writes_prev_accuses_nobody() {
+    let mut run = Run::new();
+    run.vote([0, 1], 1, [0, 0]).answer(true).arrive();
+    for commit in 0..12 {
+        run.send("append", [0, 1], 1).with("commit", commit);
+        run.with("entries", [[1, 1]]).answer(true).arrive();
+    }
+    run.is_refused("Line 14: No append has \"prev\"");
+}
