@@ -56,10 +56,16 @@ impl<'a> Checker<'a> {
     }
 
     /// Notes a message's commit. A deposed leader may repeat a later term's commit index, which names no entry of its old log.
-    pub(super) fn announce(&mut self, term: Term, index: Index) {
-        if index <= self.justified.index_until(term) {
-            self.announced.raise(term, self.shown(index));
+    pub(super) fn announce(&mut self, message: &Message, index: Index) {
+        let has_learned = index <= self.servers[message.from].compactable;
+        if !has_learned || self.is_justified(message.term, index) {
+            self.announced.raise(message.term, self.shown(index));
         }
+    }
+
+    /// Whether the leader of this term or an earlier one has had the right to commit `index`.
+    pub(super) fn is_justified(&self, term: Term, index: Index) -> bool {
+        index <= self.justified.index_until(term)
     }
 
     /// Applies are compared only with each other, because a Raft that hides its no-ops numbers them differently from its log.

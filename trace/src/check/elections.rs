@@ -108,6 +108,7 @@ impl<'a> Checker<'a> {
             request,
             entry,
             claimed: commit.line,
+            is_justified: self.is_justified(*earlier, entry.index),
         })
     }
 }

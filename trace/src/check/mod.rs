@@ -178,7 +178,7 @@ impl<'a> Checker<'a> {
                 if self.check_leader(message) {
                     self.check_entries(message);
                     self.check_claim(message.term, commit);
-                    self.announce(message.term, commit);
+                    self.announce(message, commit);
                 }
             }
         }

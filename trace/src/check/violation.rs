@@ -65,6 +65,7 @@ pub(crate) enum Violation<'a> {
         request: &'a Message,
         entry: Position,
         claimed: Line,
+        is_justified: bool,
     },
     OldTermCommitted {
         term: Term,

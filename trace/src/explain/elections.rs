@@ -174,6 +174,7 @@ impl Proof<'_> {
         request: &Message,
         missing: Position,
         claimed: Line,
+        is_justified: bool,
     ) -> Words {
         self.remark(claimed, &format!("So {} is committed.", entry(missing)));
         self.cite(claimed).label = format!("commit index {}", missing.index);
@@ -187,9 +188,15 @@ impl Proof<'_> {
                 request.term,
                 entry(missing)
             ),
-            format!(
-                "At least one server of its majority once had that entry. {COMPARE_LOGS} Does a leader store its own entries, so that they survive a restart?"
-            ),
+            if is_justified {
+                format!(
+                    "At least one server of its majority once had that entry. {COMPARE_LOGS} Does a leader store its own entries, so that they survive a restart?"
+                )
+            } else {
+                format!(
+                    "Start at line {claimed}: the replies in the trace do not justify that commit. Does a leader commit only when a majority has confirmed an entry of its own term?"
+                )
+            },
         )
     }
 

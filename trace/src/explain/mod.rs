@@ -70,7 +70,8 @@ pub(crate) fn finding(checker: &Checker, server: Server, violation: Violation) -
             request,
             entry,
             claimed,
-        } => proof.committed_missing(request, entry, claimed),
+            is_justified,
+        } => proof.committed_missing(request, entry, claimed, is_justified),
         Violation::OldTermCommitted { term, entry } => proof.old_term_committed(term, entry),
         Violation::UnconfirmedCommitted { term, index } => proof.unconfirmed_committed(term, index),
         Violation::AppliesDiffer {

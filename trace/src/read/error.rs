@@ -71,7 +71,7 @@ pub(crate) enum Problem {
     )]
     ActsWhileDown(Line),
     #[error(
-        "This log has entries before any server has led, so the logs cannot be judged. They must start empty, with \"last\" at index 0. If all logs start with the same entry, subtract 1 from every index above 0."
+        "This log has entries before any server has led, so the logs cannot be judged. They must start empty, with \"last\" at index 0. If all logs start with the same entry at index 1, subtract 1 from every index above 0."
     )]
     LogNotEmpty,
     #[error(

@@ -273,3 +273,16 @@ fn a_refusal_at_the_end_of_a_snapshot_points_to_the_snapshot() {
         .answer(false)
         .breaks("acknowledged_stays", &[8, 12], "snapshot's last index");
 }
+
+#[test]
+fn a_lost_commit_that_no_majority_confirmed_points_to_the_old_leader() {
+    let mut run = Run::replicated();
+    run.vote([1, 2], 2, [2, 1]).answer(true).arrive();
+    run.append([1, 2], 2, [0, 0])
+        .with("entries", [[1, 2], [2, 1]]);
+    run.answer(true).arrive();
+    run.append([0, 2], 1, [3, 1]).with("commit", 3);
+    run.vote([1, 2], 3, [3, 2]).answer(true).arrive();
+    run.append([1, 2], 3, [3, 2])
+        .breaks("leader_completeness", &[18, 19, 22], "Start at line 18");
+}
