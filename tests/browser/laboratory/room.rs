@@ -275,6 +275,38 @@ fn a_phone_keeps_the_ring_in_sight_and_the_acts_at_the_thumb() {
 }
 
 #[test]
+fn a_control_that_scrolls_into_view_clears_the_dock() {
+    let page = laptop("", "wait 500ms");
+    page.run("crash S1");
+    page.eval("$('[data-undo]').click()");
+    let assert_clear = |selector: &str| {
+        page.see(selector);
+        page.wait_for_transitions();
+        page.eval("$('.qs').scrollTo(0, 0)");
+        page.eval(&format!(
+            "$({selector:?}).scrollIntoView({{ block: 'nearest' }})"
+        ));
+        let [_, top, _, height] = place(&page, selector);
+        let dock = place(&page, ".dock")[1];
+        assert!(top + height <= dock, "{top} + {height} > {dock}");
+        page.eval("$('.qs').scrollTo(0, 0)");
+        page.eval("$('.transport button').focus()");
+        assert_eq!(page.eval("$('.qs').scrollTop"), json!(0));
+        page.eval("$('.transport button').blur()");
+    };
+    page.resize(844, 390);
+    assert_clear(".lower [role=tab]");
+    for height in [844, 540] {
+        page.resize(390, height);
+        assert_clear(".room-panels > .tabs");
+        page.click("[data-server=S2] .body");
+        page.see(".thumb-acts");
+        assert_clear(".room-panels > .tabs");
+        page.click(".thumb-acts .square");
+    }
+}
+
+#[test]
 fn the_data_pane_lists_more_keys_and_files_than_a_picture_holds() {
     for (protocol, write) in [("etcd", "put "), ("chubby", "write /")] {
         let page = Page::at(&format!("laboratory.html?paused&protocol={protocol}"));
