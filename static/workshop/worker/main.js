@@ -37,10 +37,15 @@ async function work({ Ensemble }, job, send) {
 function awaitAdvice({ headline, explanation, line, unawaited }, source) {
   const lines = source.split("\n");
   const code = lines[(line ?? 0) - 1] ?? "";
-  const isUnawaited = /throws|floods/.test(headline[0]) && /\b(zk\.\w+|work|sleep)\(/.test(code) && !/await|return|=>/.test(code) && !source.includes("await Promise.");
+  // A promise may be stored or put into a list, and awaited elsewhere.
+  const isAwaitedElsewhere = (/** @type {string} */ text) => {
+    const [, name = "Promise"] = /(\w+) = /.exec(text) ?? [];
+    return new RegExp(`(await|return|=>) (${name}\\b(?!\\.(?!then|catch))|Promise\\.)`).test(source);
+  };
+  const isUnawaited = /throws|floods/.test(headline[0]) && /\b(zk\.\w+|work|sleep)\(/.test(code) && !/await|return|=>/.test(code) && !isAwaitedElsewhere(code);
   const isMisused = (/** @type {string} */ text) => {
     const [, target] = /(?:const|let) (\{.*\}|\w+) = zk\.\w+\(/.exec(text) ?? [];
-    return target && (target.startsWith("{") || !new RegExp(`await (${target}\\b|Promise)`).test(source));
+    return target && (target.startsWith("{") || !isAwaitedElsewhere(text));
   };
   const misuse = /throws TypeError|returns/.test(headline[0]) ? lines.findIndex(isMisused) + 1 : 0;
   if (misuse) return ` Is an await missing on line ${misuse}? Each call returns a promise.`;

@@ -181,6 +181,14 @@ fn mistakes_name_their_line_and_stay_text() {
     );
     let verdict = workshop.run(&lock("throw 'text';"));
     verdict.assert_fails_with("Only an Error knows its line");
+    for body in [
+        "const pending = zk.getData('/none');\nawait pending;",
+        "return Promise.all([\nzk.getData('/none'),\n]);",
+    ] {
+        let verdict = workshop.run(&lock(body));
+        verdict.assert_fails_with("throws NONODE");
+        assert!(!verdict.text.contains("await missing"), "{verdict:?}");
+    }
 }
 
 #[test]

@@ -65,6 +65,16 @@ impl Facts {
             .or_else(|| changes().rev().find_map(|change| self.vanished(change)))
     }
 
+    /// Whether a program could take a later call as a sign that it need not repeat a failed write.
+    fn may_confirm(&self, later: &Call, write: &Call) -> bool {
+        // A refusal leaves no doubt, unless the write only made sure that a znode exists.
+        let is_refused = write.zxid.is_some() && write.error.as_deref() != Some("NODEEXISTS");
+        let is_related = later.path == write.path
+            || later.verb != Verb::Get
+            || self.found(later).is_none_or(|change| change.call.is_some());
+        !is_refused && is_related
+    }
+
     /// An increment has returned without all of its writes.
     fn uncounted(
         &self,
@@ -118,12 +128,11 @@ impl Facts {
             };
             let mut cause = failed
                 .filter(|write| write.id != last.id)
-                // A refusal leaves no doubt, so a later read is not to blame.
                 .map(|write| {
-                    if write.zxid.is_some() {
-                        self.given_up(write)
-                    } else {
+                    if self.may_confirm(last, write) {
                         self.outcome(write)
+                    } else {
+                        self.given_up(write)
                     }
                 })
                 .unwrap_or_default();
@@ -312,6 +321,21 @@ impl Facts {
         ))
     }
 
+    /// Whether the program goes on to create a znode after this write's line. The run may end before the write's own task does so.
+    fn precedes_create(&self, write: &Call) -> bool {
+        let calls = || self.recent(write.copy, END);
+        calls()
+            .filter(|call| call.line == write.line && call.is_like(write))
+            .any(|write| {
+                calls().any(|later| {
+                    matches!(later.verb, Verb::Create | Verb::Multi)
+                        && !later.is_like(write)
+                        && later.task == write.task
+                        && later.id > write.id
+                })
+            })
+    }
+
     fn never_created(&self, call: &Call) -> Option<Account> {
         if call.error.as_deref() != Some("NONODE")
             || matches!(call.verb, Verb::Create | Verb::Multi)
@@ -324,9 +348,11 @@ impl Facts {
             .filter(|read| read.verb == Verb::Get);
         let mut answers = reads.filter_map(|read| Some((read, self.found(read)?)));
         let pointer = answers.find(|(_, change)| {
-            let parent = call.path.rsplit_once('/').map(|(parent, _)| parent);
             change.data.len() > 1
-                && (call.path == change.data || parent == Some(change.data.as_str()))
+                && call.path.contains(&change.data)
+                && self
+                    .author(change)
+                    .is_some_and(|write| self.precedes_create(write))
         });
         let cause = pointer.and_then(|(read, change)| {
             Some(self.happening(change).then(self.outcome(read)).blame(
