@@ -48,7 +48,12 @@ impl Commits {
     }
 
     pub(super) fn index_until(&self, term: Term) -> Index {
-        let highest = self.0.range(..=term).next_back();
+        // Nearly every line is about the newest term, which needs no search.
+        let newest = self
+            .0
+            .last_key_value()
+            .filter(|(newest, _)| **newest <= term);
+        let highest = newest.or_else(|| self.0.range(..=term).next_back());
         highest.map_or(0, |(_, commit)| commit.value)
     }
 

@@ -59,7 +59,12 @@ impl Logs {
     }
 
     fn owner(&self, term: Term, index: Index) -> Option<usize> {
-        let mut place = *self.by_term.get(&term)?;
+        // Nearly every line is about the newest term, which needs no search.
+        let mut place = if self.branches.last()?.term == term {
+            self.branches.len() - 1
+        } else {
+            *self.by_term.get(&term)?
+        };
         loop {
             let branch = &self.branches[place];
             if index > branch.base {
