@@ -187,13 +187,13 @@ const JUDGE_ALL: &str = "
     for (let i = 0; i < 2; i++) await new Promise(requestAnimationFrame);
     const tags = ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa', 'best-practice'];
     const rules = { 'label-content-name-mismatch': { enabled: true } };
-    const judge = async () => (await axe.run(document, { runOnly: tags, rules, elementRef: true })).violations;
-    let violations = await judge();
-    // axe takes a control that has scrolled behind the dock for a small one, so it is judged again in view.
-    const small = violations.find(({ id }) => id === 'target-size')?.nodes[0].element;
-    if (small) {
-        small.scrollIntoView({ block: 'nearest' });
-        violations = await judge();
+    let { violations } = await axe.run(document, { runOnly: tags, rules, elementRef: true });
+    // axe takes a control that has scrolled behind the dock for a small one, so each is judged again in view.
+    const small = violations.find(({ id }) => id === 'target-size');
+    violations = violations.filter(violation => violation !== small);
+    for (const { element } of small?.nodes ?? []) {
+        element.scrollIntoView({ block: 'center' });
+        violations.push(...(await axe.run(element, { runOnly: ['target-size'] })).violations);
     }
     return violations.map(({ id, nodes }) => [id, nodes.length, ...nodes.slice(0, 4).map(node => `${node.html.slice(0, 200)} ${node.any[0]?.message ?? node.failureSummary}`)]);
 ";

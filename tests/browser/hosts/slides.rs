@@ -43,6 +43,8 @@ fn a_figure_on_a_slide_plays_while_the_slide_is_shown_and_keeps_its_keys() {
         course.execute(&format!("Reveal.{by}()"), &[]);
     };
     it_stands_still_while_hidden(&course, || turn("next"), || turn("prev"));
+    // reveal.js writes its address up to a second after a turn.
+    course.wait_until("location.hash === '#/1'");
     // Outside a figure, Space turns the slide.
     keys_stay_in_the_figure(&course);
     the_link_crashes_the_leader(&course);
