@@ -5,7 +5,7 @@ use quorumscope_core::history::{BEHAVIOUR, Player, RELEASE, Recording, Replay, r
 use quorumscope_core::script::{link, parse_duration};
 use quorumscope_core::time::Time;
 use quorumscope_core::view::digest_of;
-use quorumscope_tests::released::{assert_state, links, read};
+use quorumscope_tests::released::{assert_state, assert_view, links, read, read_json, runs};
 
 fn replayed(script: &str) -> Player {
     let mut player = Player::open(script).unwrap();
@@ -33,6 +33,23 @@ fn released_links_replay_to_their_state() {
             player.seek(Time::ZERO + parse_duration(at).unwrap());
         }
         assert_state(&name, &serde_json::to_value(player.whole_view()).unwrap());
+    }
+}
+
+#[test]
+fn saved_runs_and_their_stored_branches_replay_to_their_end() {
+    let storage = read_json("85eebbd2/browser/localStorage-runs.json");
+    for run in runs() {
+        let state = read_json(&format!("{run}.state.json"));
+        let view = replayed(&read(&format!("{run}.scope"))).whole_view();
+        assert_view(&run, &serde_json::to_value(view).unwrap(), &state["end"]);
+
+        let key = format!("quorumscope.run:{}", state["id"].as_str().unwrap());
+        let record: serde_json::Value = storage[key].as_str().unwrap().parse().unwrap();
+        for branch in record["run"]["branches"].as_array().unwrap() {
+            let replay = replayed(branch["script"].as_str().unwrap()).replay();
+            assert_eq!(replay, Some(Replay::Same), "{run}: {}", branch["name"]);
+        }
     }
 }
 

@@ -14,27 +14,47 @@ pub fn read(file: &str) -> String {
     fs::read_to_string(folder().join(file)).unwrap_or_else(|error| panic!("{file}: {error}"))
 }
 
+/// The value of a sample in JSON.
+pub fn read_json(file: &str) -> Value {
+    serde_json::from_str(&read(file)).unwrap_or_else(|error| panic!("{file}: {error}"))
+}
+
+/// The sorted paths of the samples in a folder that have an extension, without that extension.
+fn samples(subfolder: &str, extension: &str) -> Vec<String> {
+    let entries = fs::read_dir(folder().join(subfolder));
+    let mut paths: Vec<_> = entries
+        .expect("the samples lie beside the tests")
+        .flatten()
+        .map(|entry| format!("{subfolder}/{}", entry.file_name().display()))
+        .filter_map(|path| Some(path.strip_suffix(extension)?.to_owned()))
+        .collect();
+    paths.sort();
+    paths
+}
+
 /// The shared links of all releases, the oldest first. Each is its path without an extension.
 pub fn links() -> Vec<String> {
-    let mut links = Vec::new();
-    for release in ["ac2cf1b", "7384e89", "f1b7b890"] {
-        let entries = fs::read_dir(folder().join(release).join("links"));
-        let paths = entries
-            .expect("the samples lie beside the tests")
-            .flatten()
-            .map(|entry| format!("{release}/links/{}", entry.file_name().display()));
-        let first = links.len();
-        links.extend(paths.filter_map(|path| Some(path.strip_suffix(".url")?.to_owned())));
-        links[first..].sort();
-    }
-    assert_eq!(links.len(), 26);
+    let links = ["ac2cf1b", "7384e89", "f1b7b890", "85eebbd2"]
+        .map(|release| samples(&format!("{release}/links"), ".url"))
+        .concat();
+    assert_eq!(links.len(), 30);
     links
+}
+
+/// The runs that the laboratory saved as files. Each is its path without an extension.
+pub fn runs() -> Vec<String> {
+    let runs = samples("85eebbd2/runs", ".scope");
+    assert_eq!(runs.len(), 5);
+    runs
 }
 
 /// Asserts that a view shows the state in which a link was shared.
 pub fn assert_state(link: &str, view: &Value) {
-    let state: Value =
-        serde_json::from_str(&read(&format!("{link}.state.json"))).expect("the sample is JSON");
+    assert_view(link, view, &read_json(&format!("{link}.state.json")));
+}
+
+/// Asserts that a view shows a state from a sample's `*.state.json`. A failure names `link`.
+pub fn assert_view(link: &str, view: &Value, state: &Value) {
     let column = |of: &Value, list: &str, key: &dyn serde_json::value::Index| -> Vec<Value> {
         let rows = of[list].as_array().expect("a view has this list");
         rows.iter().map(|row| row[key].clone()).collect()
@@ -51,11 +71,11 @@ pub fn assert_state(link: &str, view: &Value) {
     for key in ["id", "up", "role", "term", "commit", "last"] {
         assert_eq!(
             column(view, "servers", &key),
-            column(&state, "servers", &key),
+            column(state, "servers", &key),
             "{link}: {key}"
         );
     }
-    // The samples of f1b7b890 list only the paths.
+    // From f1b7b890 on, the samples list only the paths.
     let paths = state["znodes"].as_array();
     if let Some(paths) = paths.filter(|paths| paths.iter().all(Value::is_string)) {
         assert_eq!(column(view, "znodes", &"path"), *paths, "{link}");
@@ -63,7 +83,7 @@ pub fn assert_state(link: &str, view: &Value) {
         for (place, key) in ["path", "data"].iter().enumerate() {
             assert_eq!(
                 column(view, "znodes", key),
-                column(&state, "znodes", &place),
+                column(state, "znodes", &place),
                 "{link}: {key}"
             );
         }

@@ -4,15 +4,16 @@ use anyhow::{Context, Result, ensure};
 use xtask::shell::{command, find, run};
 
 /// The last release.
-const BASELINE: &str = "f1b7b890";
+const BASELINE: &str = "85eebbd2";
 
-/// Every library of the product. The workshop's module is only a `cdylib`, which no Rust program can import.
-const LIBRARIES: [&str; 6] = [
+/// Every library of the product. The modules of the workshop and of `trace.html` are each a `cdylib`, which no Rust program can import.
+const LIBRARIES: [&str; 7] = [
     "quorumscope-core",
     "quorumscope",
     "quorumscope-gateway",
     "quorumscope-picture",
     "quorumscope-site",
+    "quorumscope-trace",
     "quorumscope-web",
 ];
 

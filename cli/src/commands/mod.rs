@@ -1,5 +1,6 @@
 //! The commands of the tool, each with its arguments. No other module imports these.
 
+mod archive_questions;
 mod bench;
 mod chapter;
 mod check;
@@ -78,6 +79,9 @@ enum Task {
     Trace(trace::Args),
     /// Replays traces recorded from ZooKeeper or etcd and says what differs.
     Conform(conform::Conform),
+    /// Archives the built-in questions of this release, so that later releases can score its hand-ins.
+    #[command(hide = true)]
+    ArchiveQuestions(archive_questions::Args),
 }
 
 /// Runs the command that the command line names. Its error goes to the standard error.
@@ -103,6 +107,7 @@ pub(crate) fn run() -> Verdict {
         Task::Bench(task) => Ok(bench::bench(&task)),
         Task::Trace(task) => Ok(trace::trace(&task)),
         Task::Conform(task) => conform::conform(&task),
+        Task::ArchiveQuestions(task) => archive_questions::run(&task),
     };
     outcome.unwrap_or_else(|error| {
         print_error(&error);

@@ -33,5 +33,5 @@ pub use player::{Archive, Restorer};
 pub use player::{Chronicler, Companion, Cue, Direction, MAX_CUES, Position, Rehearsal};
 pub use program::{Failure, Lesson, Note, Prediction, Verdict, Waiting};
 pub use recording::{BEHAVIOUR, Recording, Timed};
-pub use release::{RELEASE, Replay, release_of};
+pub use release::{RELEASE, Replay, first_release_of, release_of};
 pub use tape::{Band, Mark, MarkKind, Tape};

@@ -58,10 +58,17 @@ fn is_comparable(behaviour: u32) -> bool {
     (LAST_INTERNAL_DIGEST..=BEHAVIOUR).contains(&behaviour)
 }
 
+/// The name of the first release that has a behaviour.
+#[doc(hidden)]
+pub fn first_release_of(behaviour: u32) -> Option<&'static str> {
+    let release = RELEASES.iter().find(|(known, _)| *known == behaviour);
+    release.map(|(_, name)| *name)
+}
+
 /// The release that has a behaviour, as words for a sentence: `release ac2cf1b`.
 pub fn release_of(behaviour: u32) -> String {
-    match RELEASES.iter().find(|(known, _)| *known == behaviour) {
-        Some((_, name)) => format!("release {name}"),
+    match first_release_of(behaviour) {
+        Some(name) => format!("release {name}"),
         None if behaviour > BEHAVIOUR => format!("a later release (behaviour {behaviour})"),
         None => format!("an earlier release (behaviour {behaviour})"),
     }

@@ -6,7 +6,7 @@ use serde_json::json;
 
 /// Drops a file whose content is a JavaScript expression.
 #[track_caller]
-fn drop_file(page: &Page, content: &str) {
+pub(crate) fn drop_file(page: &Page, content: &str) {
     let statements = format!(
         "const dataTransfer = new DataTransfer();
          dataTransfer.items.add(new File([{content}], 'lecture.scope'));

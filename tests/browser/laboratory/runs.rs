@@ -41,7 +41,7 @@ fn navigate(page: &Page, statement: &str) {
 }
 
 #[track_caller]
-fn reload(page: &Page) {
+pub(crate) fn reload(page: &Page) {
     navigate(page, "location.reload()");
 }
 

@@ -4,3 +4,4 @@ mod compatibility;
 pub(crate) mod packages;
 pub(crate) mod released;
 mod upgrade;
+mod v0_1_3;

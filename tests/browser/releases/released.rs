@@ -10,7 +10,7 @@ use quorumscope_tests::released::{assert_state, links, read};
 use serde_json::{Value, json};
 
 /// The host in the samples.
-const HOST: &str = "https://course.example/quorumscope";
+pub(super) const HOST: &str = "https://course.example/quorumscope";
 
 fn assert_opens(browser: &Browser, link: &str) {
     // Not every system opens on the ring.
@@ -66,7 +66,7 @@ fn assert_snippets_open(link: &str) {
 
 #[test]
 fn a_page_written_for_the_released_api_works() {
-    for (release, count) in [("ac2cf1b", 17), ("f1b7b890", 8)] {
+    for (release, count) in [("ac2cf1b", 17), ("f1b7b890", 8), ("85eebbd2", 6)] {
         let page = read(&format!("{release}/callers/api.html"));
         let site = Site::dist_below("", &[("/api.html", &page)]);
         let browser = Browser::start(&site);
@@ -81,25 +81,29 @@ fn a_page_written_for_the_released_api_works() {
     }
 }
 
-/// The course of f1b7b890 in a browser, at the path that its samples of the storage name.
-pub(crate) struct Bakery {
+/// A release's course in a browser, at the path that its samples of the storage name.
+pub(crate) struct Course {
     pub(crate) browser: Browser,
+    release: &'static str,
+    path: &'static str,
     _site: Site,
     _folder: tempfile::TempDir,
 }
 
-impl Bakery {
-    pub(crate) fn build() -> Self {
+impl Course {
+    pub(crate) fn build(release: &'static str, path: &'static str) -> Self {
         let folder = tempfile::tempdir().unwrap();
         let mut tool = Command::new(env!("CARGO_BIN_EXE_tool"));
         tool.arg("course")
-            .arg(workspace().join("tests/released/f1b7b890/course"));
+            .arg(workspace().join(format!("tests/released/{release}/course")));
         tool.arg("--page").arg(Site::built());
         let output = tool.arg("--output").arg(folder.path()).output().unwrap();
         assert!(output.status.success(), "{output:?}");
-        let site = Site::folder(folder.path().to_owned(), "/bakery", &[]);
+        let site = Site::folder(folder.path().to_owned(), &format!("/{path}"), &[]);
         Self {
             browser: Browser::start(&site),
+            release,
+            path,
             _site: site,
             _folder: folder,
         }
@@ -107,26 +111,32 @@ impl Bakery {
 
     /// Opens an address of the samples. A new fragment alone would not load the page again.
     pub(crate) fn open(&self, address: &str) {
-        self.browser.open("bakery/index.html");
+        let path = self.path;
+        self.browser.open(&format!("{path}/index.html"));
         let page = address
             .trim()
-            .trim_start_matches("https://course.example/bakery/");
-        self.browser.open(&format!("bakery/{page}"));
+            .trim_start_matches(&format!("https://course.example/{path}/"));
+        self.browser.open(&format!("{path}/{page}"));
     }
 
     /// Replaces the browser's storage with a sample, and opens a page.
     pub(crate) fn open_with(&self, storage: &str, address: &str) {
-        self.browser.open("bakery/index.html");
-        let stored = read(&format!("f1b7b890/browser/localStorage-{storage}.json"));
-        let store = "localStorage.clear(); Object.assign(localStorage, JSON.parse(arguments[0]));";
-        self.browser.execute(store, &[json!(stored)]);
+        self.browser.open(&format!("{}/index.html", self.path));
+        restore_storage(&self.browser, self.release, storage);
         self.open(address);
     }
 }
 
+/// Replaces the storage of the open page with a sample.
+pub(super) fn restore_storage(browser: &Browser, release: &str, storage: &str) {
+    let stored = read(&format!("{release}/browser/localStorage-{storage}.json"));
+    let store = "localStorage.clear(); Object.assign(localStorage, JSON.parse(arguments[0]));";
+    browser.execute(store, &[json!(stored)]);
+}
+
 #[test]
 fn released_homework_keeps_its_scores_and_its_stored_answers() {
-    let bakery = Bakery::build();
+    let bakery = Course::build("f1b7b890", "bakery");
     let page = &bakery.browser;
     let links = read("f1b7b890/homework/class.txt") + &read("f1b7b890/homework/class-2.txt");
     let said = read("f1b7b890/homework/page-said.txt");

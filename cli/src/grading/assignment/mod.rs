@@ -17,7 +17,8 @@ use crate::document::question::Question;
 use crate::{course, source};
 pub(crate) use hand_in::{HandIn, Marks};
 use questions::Extracted;
-use released::{RELEASES, Release};
+use released::Release;
+pub(crate) use released::archive;
 use seeds::Runs;
 
 /// The most runs that one question is asked in.
@@ -63,12 +64,16 @@ impl Draft {
     }
 
     /// The same assignment as each earlier release has built it. A release that lacks one of its figures is left out.
-    fn released(&self, source: &Source, contents: &Contents) -> Vec<Self> {
-        let drafts = RELEASES.iter().filter_map(|release| {
-            let mut draft = Self::read(source, contents, Some(release)).ok()?;
-            draft.assignment.release = (draft.version() != self.version()).then_some(release.name);
-            Some(draft)
-        });
+    /// The release with a link's `behaviour` comes first.
+    fn released(&self, source: &Source, contents: &Contents, behaviour: Option<u32>) -> Vec<Self> {
+        let drafts = released::ranked(behaviour)
+            .into_iter()
+            .filter_map(|release| {
+                let mut draft = Self::read(source, contents, Some(release)).ok()?;
+                draft.assignment.release =
+                    (draft.version() != self.version()).then_some(release.name);
+                Some(draft)
+            });
         drafts.collect()
     }
 
@@ -103,7 +108,9 @@ impl Draft {
                 extracted.extend(taken);
             }
         }
-        let ([introduction, closing], own) = questions::own(source, &contents.folder)?;
+        let archived = release.and_then(|release| release.chapter(source));
+        let ([introduction, closing], own) =
+            questions::own(archived.as_ref().unwrap_or(source), &contents.folder)?;
         extracted.extend(own);
         if !(1..=MAX_QUESTIONS).contains(&extracted.len()) {
             return Err(format!(
@@ -169,7 +176,7 @@ impl Assignment {
             hand_in.edition.escape_debug(),
             current.version()
         );
-        let mut drafts = current.released(source, contents);
+        let mut drafts = current.released(source, contents, Some(hand_in.behaviour));
         // A task's new solution leaves the version alone, but may fail under the seed of an old link.
         let rank = if hand_in.behaviour == BEHAVIOUR {
             0
@@ -259,7 +266,7 @@ pub(crate) fn build_course(contents: &mut Contents, draw: Draw<'_>) -> Result<Fi
         let Some(draft) = Draft::of(source, contents)? else {
             continue;
         };
-        let mut earlier = draft.released(source, contents);
+        let mut earlier = draft.released(source, contents, None);
         earlier.retain(|other| other.version() != draft.version());
         let assignment = draft.run()?;
         for note in &assignment.notes {

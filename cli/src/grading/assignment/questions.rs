@@ -58,6 +58,29 @@ pub(super) fn borrow(
     Ok(borrowed.collect())
 }
 
+/// The pieces of a chapter that [`borrow`] reads, in their order. A chapter without questions has none.
+pub(super) fn pieces(source: &Source, folder: &Path) -> Result<Vec<String>, String> {
+    let (text, questions) = (&source.text, locate(source, folder)?);
+    if questions.is_empty() {
+        return Ok(Vec::new());
+    }
+    let varies = chapter::field(text, "varies");
+    let head = varies.map(|field| {
+        let ids: Vec<_> = field.items().collect();
+        format!("---\nvaries: {}\n---", ids.join(", "))
+    });
+    // Figures without a question are kept, too, because an id such as `fig-3` counts all figures.
+    let blocks = markdown::code_blocks(text).into_iter().map(|(block, ..)| {
+        let is_task = |located: &Located| located.is_task && located.blocks[0] == block;
+        let mut end = block.end;
+        if questions.iter().any(is_task) {
+            end += tools_length(&text[end..]);
+        }
+        text[block.start..end].trim_end().to_owned()
+    });
+    Ok(head.into_iter().chain(blocks).collect())
+}
+
 /// The text above and below the questions of an assignment, and its own questions. Each has the prose since the one before it.
 pub(super) fn own(source: &Source, folder: &Path) -> Result<([String; 2], Vec<Extracted>), String> {
     let (text, all) = (&source.text, locate(source, folder)?);

@@ -4,6 +4,7 @@ mod ac2cf1b;
 mod serve;
 mod v0_1_1;
 mod v0_1_2;
+mod v0_1_3;
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -18,6 +19,7 @@ struct Release(&'static str);
 const AC2CF1B: Release = Release("ac2cf1b");
 const V0_1_1: Release = Release("7384e89");
 const V0_1_2: Release = Release("f1b7b890");
+const V0_1_3: Release = Release("85eebbd2");
 
 fn scratch(name: &str) -> PathBuf {
     Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("released-{name}"))
@@ -66,15 +68,32 @@ impl Release {
         out
     }
 
-    /// Writes the site of the folder `course`, and returns its folder.
-    fn build_course(self) -> PathBuf {
+    fn assert_link_holds_script(self, link: &str) {
+        let script = self.tool(&format!("unlink {}", self.read(link)));
+        assert_eq!(script, self.read(&link.replace(".url", ".scope")));
+    }
+
+    /// Asserts the exit code and the output of `grade`. The first argument and `printed` are files in `homework`.
+    fn assert_grades(self, arguments: &str, code: i32, printed: &str) {
+        let (found, out, err) = self.call(&format!("grade homework/{arguments}"), None);
+        let expected = self.read(&format!("homework/{printed}"));
+        assert_eq!((found, out), (code, expected), "{arguments}: {err}");
+    }
+
+    /// Writes the site of a folder of chapters, and returns the site's folder.
+    fn build_site(self, folder: &str) -> PathBuf {
         let [page, site] = ["page", "site"].map(|name| scratch(&format!("{}-{name}", self.0)));
         let _ = fs::remove_dir_all(&site);
         fs::create_dir_all(&page).unwrap();
-        for file in ["quorum-scope.js", "present.js", "laboratory.html"] {
+        for file in [
+            "quorum-scope.js",
+            "present.js",
+            "laboratory.html",
+            "embed.html",
+        ] {
             fs::write(page.join(file), "a stand-in for the built page").unwrap();
         }
-        let mut course = self.command("course course --page");
+        let mut course = self.command(&format!("course {folder} --page"));
         course.arg(&page).arg("--output").arg(&site);
         let output = course.output().unwrap();
         assert!(output.status.success(), "{output:?}");
@@ -152,7 +171,7 @@ fn released_examinations_keep_their_scores() {
 
 #[test]
 fn released_flags_and_rules_still_exist() {
-    for release in [AC2CF1B, V0_1_1, V0_1_2] {
+    for release in [AC2CF1B, V0_1_1, V0_1_2, V0_1_3] {
         for (file, query) in [
             ("callers/flags.txt", "{} -h"),
             ("callers/rules.txt", "rules {} --names"),
@@ -173,7 +192,7 @@ fn released_flags_and_rules_still_exist() {
 
 #[test]
 fn the_json_of_a_run_holds_all_that_it_held() {
-    for release in [AC2CF1B, V0_1_1, V0_1_2] {
+    for release in [AC2CF1B, V0_1_1, V0_1_2, V0_1_3] {
         for file in release.files("callers", ".json") {
             let script = file.replace("callers", "links").replace(".json", ".scope");
             assert_extends(
@@ -183,6 +202,16 @@ fn the_json_of_a_run_holds_all_that_it_held() {
             );
         }
     }
+}
+
+#[test]
+fn the_questions_of_a_release_are_archived_only_once() {
+    let folder = scratch("archives");
+    let _ = fs::remove_dir_all(&folder);
+    let archive = || V0_1_3.call("archive-questions", Some(&folder)).0;
+    assert_eq!([archive(), archive()], [0, 2]);
+    let file = folder.join(concat!(env!("CARGO_PKG_VERSION"), ".json"));
+    assert!(json(&fs::read_to_string(file).unwrap())["elections"].is_array());
 }
 
 #[test]

@@ -55,7 +55,7 @@ fn a_sweep_prints_the_rows_that_the_page_saved() {
 
 #[test]
 fn a_course_folder_builds() {
-    let site = V0_1_1.build_course();
+    let site = V0_1_1.build_site("course");
     for (file, text) in [
         ("index.html", "Distributed Systems, week 7"),
         ("sessions.html", "Who is still alive?"),

@@ -13,8 +13,7 @@ fn links_hold_their_scripts() {
     let mut links = V0_1_2.files("links", ".url");
     links.push("workshop/run.url".to_owned());
     for link in links {
-        let script = V0_1_2.tool(&format!("unlink {}", V0_1_2.read(&link)));
-        assert_eq!(script, V0_1_2.read(&link.replace(".url", ".scope")));
+        V0_1_2.assert_link_holds_script(&link);
     }
     let (code, out, _) = V0_1_2.call("check links/02-liar-violation.scope", None);
     assert!(code == 1 && out.contains("quorum_commits"), "{out}");
@@ -48,16 +47,13 @@ fn hand_ins_keep_their_scores() {
         ("export.zip --csv", 0, "export.csv"),
         ("gradebook.csv --keep-columns", 2, "gradebook-graded.csv"),
     ] {
-        let line = format!("grade homework/{arguments} --course course");
-        let (found, out, err) = V0_1_2.call(&line, None);
-        let expected = V0_1_2.read(&format!("homework/{printed}"));
-        assert_eq!((found, out), (code, expected), "{line}: {err}");
+        V0_1_2.assert_grades(&format!("{arguments} --course course"), code, printed);
     }
 }
 
 #[test]
 fn a_course_folder_builds() {
-    let site = V0_1_2.build_course();
+    let site = V0_1_2.build_site("course");
     for (file, text) in [
         ("index.html", "route-short"),
         ("elections.html", "quorum-scope.js"),

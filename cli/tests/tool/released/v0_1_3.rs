@@ -1,0 +1,131 @@
+//! The samples of release 0.1.3 (85eebbd2), and callers of what was new in it.
+
+use std::fs;
+use std::path::Path;
+
+use serde_json::Value;
+
+use super::{V0_1_3, json, scratch};
+
+/// Asserts that a path or a verdict has every released field and value. Only its prose and its steps may change.
+fn assert_keeps(now: &Value, then: &Value, key: &str) {
+    match (key, then) {
+        ("text" | "headline" | "advice" | "source", Value::String(_)) => {
+            assert!(now.is_string(), "{key}: {now}");
+        }
+        ("steps", Value::Array(_)) => {
+            for (field, _) in then[0].as_object().into_iter().flatten() {
+                assert!(now[0].get(field).is_some(), "{field}: {now}");
+            }
+        }
+        (_, Value::Array(items)) => {
+            assert_eq!(now.as_array().map(Vec::len), Some(items.len()), "{key}");
+            for (place, item) in items.iter().enumerate() {
+                assert_keeps(&now[place], item, key);
+            }
+        }
+        (_, Value::Object(fields)) => {
+            for (key, value) in fields {
+                assert_keeps(now.get(key).expect(key), value, key);
+            }
+        }
+        _ => assert_eq!(now, then, "{key}"),
+    }
+}
+
+#[test]
+fn links_hold_their_scripts() {
+    for link in V0_1_3.files("links", ".url") {
+        V0_1_3.assert_link_holds_script(&link);
+    }
+    V0_1_3.tool(&format!("check {}", V0_1_3.files("links", ".md").join(" ")));
+}
+
+#[test]
+fn saved_figures_are_as_they_were() {
+    let [links, runs] = ["links", "runs"].map(|folder| V0_1_3.files(folder, ".scope").join(" "));
+    let line = format!("check course notes {links} {runs} --against figures.json");
+    let (code, out, err) = V0_1_3.call(&line, None);
+    assert!(code == 0 && out.contains("ok  "), "{out}{err}");
+}
+
+#[test]
+fn hand_ins_keep_their_scores() {
+    for (arguments, code, printed) in [
+        ("second-examination.txt --csv", 0, "second-examination.csv"),
+        ("sheet.txt --course course --csv", 0, "sheet.csv"),
+        ("revision.txt --course course --csv", 0, "revision.csv"),
+        (
+            "worksheet.csv --course course --assignment sheet --score-column Grade",
+            2,
+            "worksheet-graded.csv",
+        ),
+    ] {
+        V0_1_3.assert_grades(arguments, code, printed);
+    }
+}
+
+#[test]
+fn traces_keep_their_verdicts() {
+    let (code, out, err) = V0_1_3.call("trace traces --json", None);
+    assert_eq!(code, 1, "{err}");
+    let [now, then]: [Value; 2] =
+        [out, V0_1_3.read("traces/verdicts.ndjson")].map(|text| text.lines().map(json).collect());
+    assert_keeps(&now, &then, "verdicts");
+}
+
+#[test]
+fn a_trace_that_is_written_anew_breaks_the_same_rule() {
+    for (name, rule) in [
+        ("forgotten-vote", Some("one_vote_per_term")),
+        ("short-log", Some("vote_up_to_date")),
+        ("no-majority", None),
+        ("snapshot", None),
+    ] {
+        let trace = scratch(&format!("{name}.jsonl"));
+        let _ = fs::remove_file(&trace);
+        let line = format!("run traces/{name}.scope --verdict --trace");
+        assert_eq!(V0_1_3.call(&line, Some(&trace)).0, 0, "{name}");
+        let verdict = json(&V0_1_3.call("trace --json", Some(&trace)).1);
+        assert_eq!(verdict.get("rule"), Some(&rule.into()), "{name}");
+    }
+}
+
+#[test]
+fn paths_keep_their_answers_and_effects() {
+    for script in V0_1_3.files("paths", ".scope") {
+        let now = json(&V0_1_3.tool(&format!("path {script} A --json")));
+        let then = json(&V0_1_3.read(&script.replace(".scope", ".json")));
+        assert_keeps(&now, &then, &script);
+    }
+}
+
+/// The text of all files in a folder and below it.
+fn all_text(path: &Path) -> String {
+    match fs::read_dir(path) {
+        Ok(entries) => entries
+            .map(|entry| all_text(&entry.unwrap().path()))
+            .collect(),
+        Err(_) => String::from_utf8_lossy(&fs::read(path).unwrap()).into_owned(),
+    }
+}
+
+#[test]
+fn sites_keep_their_addresses_and_publish_nothing_private() {
+    for folder in ["course", "notes"] {
+        let site = V0_1_3.build_site(folder);
+        for address in V0_1_3.read(&format!("{folder}-addresses.txt")).lines() {
+            let mut parts = address.split('#');
+            let page = fs::read(site.join(parts.next().unwrap())).expect(address);
+            let page = String::from_utf8_lossy(&page);
+            assert!(
+                parts.all(|anchor| page.contains(&format!("id=\"{anchor}\""))),
+                "{address}"
+            );
+        }
+        let published = all_text(&site);
+        for private in ["unpublished words", "private remark"] {
+            assert!(!published.contains(private), "{folder}: {private}");
+        }
+    }
+}
