@@ -176,14 +176,17 @@ impl Proof<'_> {
         claimed: Line,
         is_justified: bool,
     ) -> Words {
-        self.remark(claimed, &format!("So {} is committed.", entry(missing)));
+        self.remark(
+            claimed,
+            &format!("This announces {} as committed.", entry(missing)),
+        );
         self.cite(claimed).label = format!("commit index {}", missing.index);
         self.cite_campaign(request.term);
-        self.remark(request.sent, "That log lacks the committed entry.");
+        self.remark(request.sent, "That log lacks the announced entry.");
         self.cite_leading(self.line, request.term);
         (
             format!(
-                "Server {} leads term {} without {}, which is committed.",
+                "Server {} leads term {} without {}, which was announced as committed.",
                 self.name,
                 request.term,
                 entry(missing)

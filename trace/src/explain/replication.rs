@@ -71,7 +71,7 @@ impl Proof<'_> {
         if prev.index == self.checker.servers[self.server].compactable
             && self.checker.trace.messages.iter().any(is_snapshot)
         {
-            advice += " Its snapshot may end at this entry. Does it accept a prevLogIndex that is the snapshot's last index (§7)?";
+            advice += " The server's snapshot may end at this entry. Does AppendEntries accept a prevLogIndex that is the snapshot's last index (§7)?";
         }
         (headline, advice)
     }

@@ -285,4 +285,9 @@ fn a_lost_commit_that_no_majority_confirmed_points_to_the_old_leader() {
     run.vote([1, 2], 3, [3, 2]).answer(true).arrive();
     run.append([1, 2], 3, [3, 2])
         .breaks("leader_completeness", &[18, 19, 22], "Start at line 18");
+    run.breaks(
+        "leader_completeness",
+        &[18, 19, 22],
+        "which was announced as committed",
+    );
 }
