@@ -3,8 +3,8 @@
 use anyhow::Result;
 use std::path::PathBuf;
 use std::process::Stdio;
-use xtask::shell::{build_pictures, command, root, run, target};
-use xtask::tools::{self, BOTH, FIGURE, FULL, TRACE, compile, linked};
+use xtask::shell::{build_pictures, command, root, run};
+use xtask::tools::{self, BOTH, FIGURE, FULL, SERVE, TRACE, WORKSHOP, compile, linked};
 
 /// How Cargo is asked for the program that makes the page.
 pub(crate) const PAGE: &[&str] = &["--package", "xtask-page"];
@@ -17,16 +17,25 @@ pub(crate) fn build() -> Result<()> {
     run(compile(&[FULL]).args(["--profile", "web", "--no-default-features"]))?;
     // Cargo gives both modules the same file name.
     std::fs::copy(linked("web", FULL), linked("web", FIGURE))?;
-    compile_modules("web")?;
+    compile_for_size()?;
     page("small")?;
     println!("The page is in dist/: any web host, or a folder on one, can serve it.");
     Ok(())
 }
 
-/// Compiles the modules that every build has.
-fn compile_modules(profile: &str) -> Result<()> {
-    run(compile(&BOTH).args(["--profile", profile]))?;
-    run(compile(&[TRACE]).args(["--profile", profile]))
+/// The folder of the published page. The gate leaves a quick build in `dist/`, which this replaces.
+pub(crate) fn published() -> Result<PathBuf> {
+    if !dist().join(format!("{FIGURE}_bg.wasm")).exists() {
+        build()?;
+    }
+    Ok(dist())
+}
+
+/// Compiles the modules that every published page has.
+fn compile_for_size() -> Result<()> {
+    run(compile(&BOTH).args(["--profile", "web"]))?;
+    // In one call with the others, the trace module's `flate2` would switch on a feature of one of the core's dependencies.
+    run(compile(&[TRACE]).args(["--profile", "web"]))
 }
 
 /// Installs the target, and the optional tools from npm.
@@ -35,7 +44,7 @@ pub(crate) fn prepare() -> Result<()> {
     tools::install_target()
 }
 
-/// Builds `dist/` for trying things out: soon there, large, and with every check of a debug build.
+/// Builds `dist/` quickly, with a large module, for trying things out.
 pub(crate) fn quick() -> Result<()> {
     debug("quick")
 }
@@ -45,22 +54,22 @@ pub(crate) fn for_trunk() -> Result<()> {
     tools::install_target()?;
     if std::env::var("TRUNK_PROFILE").is_ok_and(|profile| profile == "release") {
         tools::install_npm_tools();
-        compile_modules("web")?;
+        compile_for_size()?;
         return page("trunk-release");
     }
     debug("trunk")
 }
 
-/// Compiles a debug build, and gives it to the program that makes the page.
+/// Compiles the modules in the profile `serve`, and gives them to the program that makes the page.
 fn debug(what: &str) -> Result<()> {
-    // Each of the two builds leaves a core idle for minutes. Cargo runs them side by side only in separate folders.
+    // Each of the two builds leaves a core idle for minutes. Cargo runs them side by side because their profiles differ.
     let tool = |task| {
-        let mut cargo = command("cargo", &[task, "--locked", "--target-dir"]);
-        cargo.arg(target().join("quick")).args(PAGE);
+        let mut cargo = command("cargo", &[task, "--locked"]);
+        cargo.args(PAGE);
         cargo
     };
     let mut building = tool("build").arg("--quiet").stderr(Stdio::null()).spawn()?;
-    let compiled = compile_modules("dev");
+    let compiled = run(compile(&[FULL, WORKSHOP, TRACE]).args(["--profile", SERVE]));
     // If that build has failed, `cargo run` tries again and says why.
     building.wait()?;
     compiled?;

@@ -10,7 +10,11 @@ use xtask::tools;
 
 /// Compiles the program around `dist/`, tries it, and packs it. `triple` names another target than this machine.
 pub(crate) fn package(quick: bool, triple: Option<&str>) -> Result<()> {
-    let dist = build::dist();
+    let dist = if quick {
+        build::dist()
+    } else {
+        build::published()?
+    };
     ensure!(dist.exists(), "there is no page yet: cargo xtask build");
     let mut cargo = command("cargo", &["build", "--locked", "--package", "quorumscope"]);
     cargo.args(["--features", "picture"]);

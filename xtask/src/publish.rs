@@ -1,7 +1,7 @@
 //! The page and its packages on GitHub.
 
 use crate::build;
-use anyhow::{Context, Result, ensure};
+use anyhow::{Context, Result};
 use std::path::Path;
 use std::{env, fs};
 use xtask::shell::{command, read, root, run, target};
@@ -11,9 +11,7 @@ const BRANCH: &str = "gh-pages";
 
 /// Puts `dist/` on the branch of the published page.
 pub(crate) fn publish() -> Result<()> {
-    let dist = build::dist();
-    ensure!(dist.exists(), "there is no page yet: cargo xtask build");
-    push(root(), &dist)?;
+    push(root(), &build::published()?)?;
     println!("The page is on the branch {BRANCH}.");
     // A push with a workflow's token need not start a build of GitHub Pages, so the workflow requests one.
     if env::var_os("GITHUB_ACTIONS").is_some() {

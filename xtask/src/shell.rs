@@ -65,7 +65,7 @@ pub fn find(program: &str) -> Option<PathBuf> {
 
 /// Everything that is compiled for this machine, but for the package that makes the page. A step that wants one program
 /// asks for all of them and names the program: for another selection, Cargo would choose other features of what
-/// all programs are built on, and compile the core once more.
+/// all programs are built on, and compile much of it once more.
 pub const EVERYTHING: [&str; 5] = [
     "--workspace",
     "--exclude",
@@ -78,7 +78,7 @@ pub const EVERYTHING: [&str; 5] = [
 pub const FEATURES: &str = "quorumscope-tests/browser,quorumscope/picture";
 
 /// The command that compiles the program which draws still pictures. It asks for that program's test, too. Without a test,
-/// Cargo ignores the features that tests need, and compiles the core a second time.
+/// Cargo ignores the features that tests need, and compiles the page's crate a second time.
 pub fn build_pictures() -> Command {
     let mut cargo = command("cargo", &["build", "--locked", "--quiet"]);
     cargo.args(EVERYTHING);

@@ -9,14 +9,16 @@ use std::process::Command;
 /// The target the page is compiled for.
 pub const WASM_TARGET: &str = "wasm32-unknown-unknown";
 
+/// The Cargo profile of a quick build.
+pub const SERVE: &str = "serve";
+
 /// The name of the module that has everything.
 pub const FULL: &str = "quorumscope-web";
 /// The name of the module for plain figures.
 pub const FIGURE: &str = "quorumscope-figure";
 /// The name of the module that runs in the workshop's worker.
 pub const WORKSHOP: &str = "quorumscope-workshop";
-/// The name of the module of `trace.html`. It is compiled alone, because `flate2` would switch on a feature of one of the
-/// core's dependencies, and the page's tests would then compile the core again.
+/// The name of the module of `trace.html`.
 pub const TRACE: &str = "quorumscope-trace-page";
 
 /// The packages of the page and of the workshop. Compiled together, they share one build of the core.

@@ -9,15 +9,13 @@ use std::path::{Path, PathBuf};
 use std::thread;
 use wasm_bindgen_cli_support::{Bindgen, Output};
 use xtask::shell::{root, run};
-use xtask::tools::{self, ESBUILD, FIGURE, FULL, WASM_OPT, linked};
+use xtask::tools::{self, ESBUILD, FIGURE, FULL, SERVE, WASM_OPT, linked};
 
-/// Makes `dist/` out of a debug build, in which every figure uses the full module.
+/// Makes `dist/` out of a quick build, in which every figure uses the full module.
 pub(crate) fn quick() -> Result<()> {
     let folder = begin(false)?;
-    bind("debug", FULL, &folder)?;
+    write_modules(&folder, SERVE)?;
     write_scripts(&folder, FULL)?;
-    trace::write(&folder, "debug")?;
-    workshop::write(&folder, "debug")?;
     finish(&folder)
 }
 
@@ -50,10 +48,8 @@ pub(crate) fn for_trunk(profile: &str) -> Result<()> {
     let folder = std::env::var_os("TRUNK_STAGING_DIR").map(PathBuf::from);
     let folder = folder.context("Trunk calls this with TRUNK_STAGING_DIR set")?;
     pages::complete(&folder)?;
-    bind(profile, FULL, &folder)?;
-    trace::write(&folder, profile)?;
-    workshop::write(&folder, profile)?;
-    if profile == "debug" {
+    write_modules(&folder, profile)?;
+    if profile == SERVE {
         return write_scripts(&folder, FULL);
     }
     shrink(&folder, FULL)?;
@@ -61,6 +57,16 @@ pub(crate) fn for_trunk(profile: &str) -> Result<()> {
     pages::preload_gzip(&folder)?;
     write_scripts(&folder, FULL)?;
     minify(&folder, element::SCRIPT)
+}
+
+/// Writes the full module and the modules of the other pages. A reload waits for this, so it uses two cores.
+fn write_modules(folder: &Path, profile: &str) -> Result<()> {
+    thread::scope(|scope| {
+        let full = scope.spawn(|| bind(profile, FULL, folder));
+        trace::write(folder, profile)?;
+        workshop::write(folder, profile)?;
+        full.join().unwrap_or_else(|panic| resume_unwind(panic))
+    })
 }
 
 /// A folder with everything that is not compiled. The page is made beside `dist/`, where somebody may be
@@ -86,6 +92,9 @@ fn bind(profile: &str, module: &str, folder: &Path) -> Result<()> {
         .out_name(module)
         .web(true)?
         .typescript(false)
+        // The functions' names would double a quick build's module. `shrink` needs them, and strips them itself.
+        .demangle(profile != SERVE)
+        .remove_name_section(profile == SERVE)
         .generate_output()?;
     if profile == "web" {
         parts::print(module, &mut output);

@@ -10,7 +10,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use wasm_bindgen_cli_support::Bindgen;
 use xtask::shell::{root, run};
-use xtask::tools::{self, ESBUILD, WORKSHOP, linked};
+use xtask::tools::{self, ESBUILD, SERVE, WORKSHOP, linked};
 
 /// Their folder in the built page.
 const FOLDER: &str = "quorum-workshop";
@@ -49,12 +49,13 @@ pub(crate) fn packed_module(profile: &str, module: &str) -> Result<(String, Stri
     let mut output = Bindgen::new()
         .input_path(linked(profile, module))
         .no_modules(true)?
+        .demangle(false)
         .remove_name_section(true)
         .remove_producers_section(true)
         .generate_output()?;
     let wasm = output.wasm_mut().emit_wasm();
     let packed = match profile {
-        "debug" => gzip::compress(&wasm, Compression::fast())?,
+        SERVE => gzip::compress(&wasm, Compression::fast())?,
         _ => gzip::smallest(&wasm)?,
     };
     Ok((output.js().to_owned(), BASE64_STANDARD.encode(packed)))
