@@ -14,8 +14,27 @@ const STRIDE: usize = 8;
 
 #[test]
 #[ignore = "a long search: cargo xtask test --all"]
-fn two_thousand_random_runs_of_every_protocol_are_clean_and_recover() {
+fn two_thousand_random_runs_of_raft_are_clean_and_recover() {
+    assert_clean(|protocol| protocol == Protocol::Raft);
+}
+
+#[test]
+#[ignore = "a long search: cargo xtask test --all"]
+fn two_thousand_random_runs_of_zab_are_clean_and_recover() {
+    assert_clean(|protocol| protocol == Protocol::Zab);
+}
+
+#[test]
+#[ignore = "a long search: cargo xtask test --all"]
+fn two_thousand_random_runs_of_every_other_protocol_are_clean_and_recover() {
+    assert_clean(|protocol| !matches!(protocol, Protocol::Raft | Protocol::Zab));
+}
+
+fn assert_clean(is_chosen: fn(Protocol) -> bool) {
     for (name, protocol) in Protocol::NAMES {
+        if !is_chosen(protocol) {
+            continue;
+        }
         let options = Options {
             protocol,
             ..Options::default()

@@ -31,7 +31,8 @@ cargo xtask package             build the page, and pack it: an archive for any 
 cargo xtask program [--quick]   pack only the program, with the page that is in dist/; --quick: a debug build
                                 --target TRIPLE: for another system than this one
 cargo xtask test [--all]        run the checks: format scripts lint native kazoo page browser
-                                --all: also the slow ones: doc searches etcd java wasm windows hosts
+                                --all: also the slow ones: package published doc etcd java go wasm windows hosts searches
+                                --resume: leave out the steps that have passed since a file last changed
 cargo xtask test --only STEP    run only STEP (may be given more than once); the step semver runs only this way
 cargo xtask trunk               check in a browser that `trunk serve` works, with two versions of Trunk that it installs
 cargo xtask notices             write THIRD-PARTY-NOTICES.txt again, after a dependency has changed
@@ -43,17 +44,30 @@ cargo xtask release TAG         make a release on GitHub with what `package` has
 /// What can be asked for.
 enum Task {
     Help,
-    Serve { port: Option<u16> },
-    Build { quick: bool },
+    Serve {
+        port: Option<u16>,
+    },
+    Build {
+        quick: bool,
+    },
     Package,
-    Program { quick: bool, triple: Option<String> },
+    Program {
+        quick: bool,
+        triple: Option<String>,
+    },
     Trunk,
     TrunkHook,
     Notices,
-    Test { all: bool, only: Vec<String> },
+    Test {
+        all: bool,
+        only: Vec<String>,
+        resume: bool,
+    },
     Shots(Vec<OsString>),
     Publish,
-    Release { tag: String },
+    Release {
+        tag: String,
+    },
 }
 
 fn main() -> ExitCode {
@@ -87,6 +101,7 @@ impl Task {
             "test" => Self::Test {
                 all: false,
                 only: Vec::new(),
+                resume: false,
             },
             "shots" => return Ok(Self::Shots(arguments.raw_args()?.collect())),
             "publish" => Self::Publish,
@@ -105,6 +120,7 @@ impl Task {
                     *triple = Some(arguments.value()?.string()?);
                 }
                 (Self::Test { all, .. }, Long("all")) => *all = true,
+                (Self::Test { resume, .. }, Long("resume")) => *resume = true,
                 (Self::Test { only, .. }, Long("only")) => {
                     let step = arguments.value()?.string()?;
                     test::check_name(&step)?;
@@ -130,7 +146,7 @@ impl Task {
             Self::Notices => notices::write(),
             Self::Package => build::package().and_then(|()| program::package(false, None)),
             Self::Program { quick, triple } => program::package(quick, triple.as_deref()),
-            Self::Test { all, only } => test::run_steps(all, &only),
+            Self::Test { all, only, resume } => test::run_steps(all, &only, resume),
             Self::Shots(options) => browser::shots(options),
             Self::Publish => publish::publish(),
             Self::Release { tag } => publish::release(&tag),

@@ -1,22 +1,43 @@
 //! Every check, in the order in which a mistake shows soonest.
 
+mod progress;
+mod report;
+mod searches;
+
 use crate::{apt, browser, build, clients, hosts, scripts, semver};
-use anyhow::{Context, Result, bail, ensure};
+use anyhow::{Context, Result, anyhow, bail, ensure};
+use progress::Progress;
+use report::{Outcome, Tests, summarise};
+use searches::{SEARCHES, Search};
 use std::env::consts::EXE_SUFFIX;
-use std::fmt;
+use std::process::Command;
 use std::thread;
-use std::time::{Duration, Instant};
+use std::time::Instant;
 use xtask::shell::{EVERYTHING, FEATURES, command, find, root, run, run_and_read, target};
 use xtask::tools::{self, WASM_TARGET};
 
 /// One part of the checks.
+#[derive(Clone, Copy)]
 struct Step {
-    /// What `--only` takes.
+    /// What `--only` takes. It also takes the part before a slash, for all steps that share it.
     name: &'static str,
     holds: &'static str,
     tier: Tier,
-    check: fn(&mut Tests) -> Result<()>,
+    check: Check,
 }
+
+#[derive(Clone, Copy)]
+enum Check {
+    Call(fn(&mut Tests) -> Result<()>),
+    Search(Search),
+}
+
+/// The steps that drive `dist/`, each with the step that builds its page.
+const PAGES: [(&str, &str); 3] = [
+    ("browser", "page"),
+    ("published", "package"),
+    ("hosts", "package"),
+];
 
 /// When a step runs without being named.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -28,174 +49,222 @@ enum Tier {
     OnRequest,
 }
 
-const STEPS: [Step; 16] = [
+const STEPS: [Step; 18] = [
     Step {
         name: "format",
         holds: "rustfmt has nothing to change",
         tier: Tier::Always,
-        check: format,
+        check: Check::Call(format),
     },
     Step {
         name: "scripts",
         holds: "ESLint and the type checker find nothing in the JavaScript files; the oldest browsers have all the CSS",
         tier: Tier::Always,
-        check: |_| scripts::check(),
+        check: Check::Call(|_| scripts::check()),
     },
     Step {
         name: "lint",
-        holds: "clippy finds nothing, natively and for WebAssembly",
+        holds: "clippy finds nothing, natively and in the small module for WebAssembly",
         tier: Tier::Always,
-        check: lint,
+        check: Check::Call(lint),
     },
     Step {
         name: "native",
         holds: "the tests that need no set-up",
         tier: Tier::Always,
-        check: native,
+        check: Check::Call(native),
     },
     Step {
         name: "kazoo",
         holds: "kazoo's own tests pass against `quorumscope serve`, under Zab and Raft",
         tier: Tier::Always,
-        check: |tests| clients::run_scripts("kazoo_", |line| tests.read(line)),
+        check: Check::Call(|tests| clients::run_scripts("kazoo_", |line| tests.read(line))),
     },
     Step {
         name: "page",
-        holds: "the page builds and is packed; its weight against the budget",
+        holds: "the page builds as it does for `cargo xtask serve`",
         tier: Tier::Always,
-        check: |_| build::package(),
+        check: Check::Call(|_| build::prepare().and_then(|()| build::quick())),
     },
     Step {
         name: "browser",
-        holds: "the tests that drive the built page, in headless Chromium",
+        holds: "the tests that drive that page, in headless Chromium",
         tier: Tier::Always,
-        check: in_browser,
+        check: Check::Call(in_browser),
+    },
+    Step {
+        name: "package",
+        holds: "the published page builds and is packed, and its modules keep their download budgets",
+        tier: Tier::Slow,
+        check: Check::Call(|_| build::package()),
+    },
+    Step {
+        name: "published",
+        holds: "the browser tests pass on the published page, with those of its modules and packages",
+        tier: Tier::Slow,
+        check: Check::Call(on_published_page),
     },
     Step {
         name: "doc",
         holds: "the documentation builds without a warning",
         tier: Tier::Slow,
-        check: doc,
-    },
-    Step {
-        name: "searches",
-        holds: "long random runs and exhaustive searches",
-        tier: Tier::Slow,
-        check: |tests| {
-            let random = ignored_tests(
-                "--tests",
-                &["--skip", REAL_ETCD, "--skip", GO_TRACER],
-                tests,
-            );
-            random.and(ignored_tests(EXPLORERS, &[], tests))
-        },
+        check: Check::Call(doc),
     },
     Step {
         name: "etcd",
         holds: "the simulator's members answer as three real members of etcd do",
         tier: Tier::Slow,
-        check: |tests| {
+        check: Check::Call(|tests| {
             clients::install_etcd()?;
             // One cluster at a time, so that no two are given the same free port.
-            ignored_tests("--tests", &[REAL_ETCD, "--test-threads", "1"], tests)
-        },
+            let mut cargo = command("cargo", &["test", "--locked", "--test=native"]);
+            cargo
+                .args(EVERYTHING)
+                .args(["--", "--ignored", REAL_ETCD, "--test-threads=1"]);
+            run_and_read(&mut cargo, |line| tests.read(line))
+        }),
     },
     Step {
         name: "java",
         holds: "zkCli and Curator survive a crashed leader of `quorumscope serve`",
         tier: Tier::Slow,
-        check: |tests| {
+        check: Check::Call(|tests| {
             clients::install_java()?;
             clients::run_scripts("java_", |line| tests.read(line))
-        },
+        }),
     },
     Step {
         name: "go",
         holds: "the Go tracer passes gofmt, go vet and its tests, and the checker reads what it writes",
         tier: Tier::Slow,
-        check: go,
+        check: Check::Call(go),
     },
     Step {
         name: "wasm",
         holds: "the tests that are compiled to WebAssembly, in headless Chromium",
         tier: Tier::Slow,
-        check: wasm,
+        check: Check::Call(wasm),
     },
     Step {
         name: "windows",
         holds: "everything compiles for Windows",
         tier: Tier::Slow,
-        check: windows,
+        check: Check::Call(windows),
     },
     Step {
         name: "hosts",
         holds: "the recipes for course sites, other browsers, accessibility",
         tier: Tier::Slow,
-        check: in_hosts,
+        check: Check::Call(in_hosts),
+    },
+    Step {
+        name: "searches/seeds",
+        holds: "the core's tests pass with all seeds, of which the gate tries a sample",
+        tier: Tier::Slow,
+        check: Check::Call(searches::all_seeds),
     },
     Step {
         name: "semver",
         holds: "the Rust API holds all that the last release had",
         tier: Tier::OnRequest,
-        check: |_| semver::check(),
+        check: Check::Call(|_| semver::check()),
     },
 ];
 
+/// All steps in their order. The searches come last, because they take longest.
+fn steps() -> impl Iterator<Item = Step> {
+    STEPS.into_iter().chain(SEARCHES.map(|search| Step {
+        name: search.name,
+        holds: "a long search finds what it should, in a release build",
+        tier: Tier::Slow,
+        check: Check::Search(search),
+    }))
+}
+
 /// Refuses a word that names no step.
 pub(crate) fn check_name(name: &str) -> Result<()> {
-    if STEPS.iter().all(|step| step.name != name) {
-        let names = STEPS.map(|step| step.name).join(", ");
-        bail!("there is no step `{name}`; there are {names}");
+    if !steps().any(|step| step.is_called(name)) {
+        let names: Vec<_> = steps().map(|step| step.name).collect();
+        bail!("there is no step `{name}`; there are {}", names.join(", "));
     }
     Ok(())
 }
 
-fn select(all: bool, only: &[String]) -> Vec<&'static Step> {
-    let is_chosen = |step: &&Step| match step.tier {
-        _ if only.iter().any(|name| name == step.name) => true,
+fn select(all: bool, only: &[String], skipped: &[String]) -> Vec<Step> {
+    let is_chosen = |step: &Step| match step.tier {
+        _ if skipped.iter().any(|name| name == step.name) => false,
+        _ if only.iter().any(|name| step.is_called(name)) => true,
         Tier::Always => all || only.is_empty(),
         Tier::Slow => all,
         Tier::OnRequest => false,
     };
-    STEPS.iter().filter(is_chosen).collect()
+    // Any build may have replaced `dist/`, so a step never relies on the page of an earlier run.
+    let is_needed = |page: &Step| steps().any(|step| is_chosen(&step) && step.needs(page.name));
+    steps()
+        .filter(|step| is_chosen(step) || is_needed(step))
+        .collect()
 }
 
-/// Runs the usual steps, all steps, or only those named; an error if one failed.
-pub(crate) fn run_steps(all: bool, only: &[String]) -> Result<()> {
-    let steps = select(all, only);
+/// Runs the usual steps, all steps, or only those named; an error if one failed. With `resume`, it leaves out the
+/// steps that have passed on the same files.
+pub(crate) fn run_steps(all: bool, only: &[String], resume: bool) -> Result<()> {
+    let mut progress = Progress::load(target().join("passed-steps.txt"), root());
+    let skipped = if resume { &progress.passed[..] } else { &[] };
+    if !skipped.is_empty() {
+        println!(
+            "These steps have passed on the present files: {}",
+            skipped.join(", ")
+        );
+    } else if resume {
+        println!("No step has passed on the present files, so none is left out.");
+    }
+    let steps = select(all, only, skipped);
     let named = |name| steps.iter().copied().find(|step| step.name == name);
     // A question about packages comes now, while the person is still watching.
-    if let Some(Err(error)) = named("browser").map(|_| browser::install()) {
+    if let Some(Err(error)) = PAGES
+        .iter()
+        .find_map(|(name, _)| named(*name))
+        .map(|_| browser::install())
+    {
         println!("{error:#}\nThe other steps run all the same.");
     }
     // The page keeps only one core busy, so it is built beside the steps before it. The target is installed first,
     // because two steps must not install it at once.
     let page = named("page").filter(|_| tools::install_target().is_ok());
-    let mut page = page.map(|step| thread::spawn(|| step.run()));
+    let mut page = page.map(|step| thread::spawn(move || step.run(&[])));
     let mut outcomes = Vec::new();
     for step in &steps {
-        outcomes.push(match page.take_if(|_| step.name == "page") {
+        let outcome = match page.take_if(|_| step.name == "page") {
             Some(page) => page.join().expect("a step returns its errors"),
-            None => step.run(),
-        });
+            None => step.run(&outcomes),
+        };
+        progress.record(step.name, outcome.passed)?;
+        outcomes.push(outcome);
     }
     summarise(&outcomes)
 }
 
-/// How a step ended.
-struct Outcome {
-    name: &'static str,
-    passed: bool,
-    time: Duration,
-    tests: Tests,
-}
-
 impl Step {
-    fn run(&self) -> Outcome {
+    fn is_called(&self, name: &str) -> bool {
+        self.name == name || self.name.split('/').next() == Some(name)
+    }
+
+    fn needs(&self, other: &str) -> bool {
+        PAGES.contains(&(self.name, other))
+    }
+
+    fn run(&self, earlier: &[Outcome]) -> Outcome {
         println!("\n== {}: {}", self.name, self.holds);
         let mut tests = Tests::default();
         let start = Instant::now();
-        let result = (self.check)(&mut tests);
+        let lacks_page = earlier
+            .iter()
+            .any(|outcome| !outcome.passed && self.needs(outcome.name));
+        let result = match self.check {
+            _ if lacks_page => Err(anyhow!("the page for these tests was not built")),
+            Check::Call(check) => check(&mut tests),
+            Check::Search(search) => search.run(&mut tests),
+        };
         if let Err(error) = &result {
             println!("  {error:#}");
         }
@@ -210,87 +279,6 @@ impl Step {
     }
 }
 
-impl fmt::Display for Outcome {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let word = if self.passed { "passed" } else { "FAILED" };
-        let seconds = self.time.as_secs_f64();
-        write!(f, "{:<8} {word} in {seconds:>6.1} s", self.name)?;
-        if self.tests != Tests::default() {
-            write!(f, "  {}", self.tests)?;
-        }
-        Ok(())
-    }
-}
-
-fn summarise(outcomes: &[Outcome]) -> Result<()> {
-    let mut sum = Tests::default();
-    println!("\n== summary");
-    for outcome in outcomes {
-        println!("  {outcome}");
-        sum.passed += outcome.tests.passed;
-        sum.failed += outcome.tests.failed;
-        sum.ignored += outcome.tests.ignored;
-    }
-    println!("  tests in all: {sum}");
-    let failed = outcomes.iter().filter(|outcome| !outcome.passed);
-    let failed: Vec<_> = failed.map(|outcome| outcome.name).collect();
-    if failed.is_empty() {
-        println!("  everything passed");
-        Ok(())
-    } else {
-        bail!("failed: {}", failed.join(", "))
-    }
-}
-
-/// How many tests a step ran, summed over its test programs.
-#[derive(Clone, Copy, Default, PartialEq, Eq, Debug)]
-struct Tests {
-    passed: u32,
-    failed: u32,
-    ignored: u32,
-}
-
-impl Tests {
-    /// Counts what a test program reports in a line such as
-    /// `test result: ok. 3 passed; 0 failed; 1 ignored; …`.
-    fn read(&mut self, line: &str) {
-        let Some((_, report)) = line.split_once("test result: ") else {
-            return;
-        };
-        let words: Vec<_> = report
-            .split([' ', ';', '.'])
-            .filter(|word| !word.is_empty())
-            .collect();
-        for pair in words.windows(2) {
-            let Ok(number) = pair[0].parse::<u32>() else {
-                continue;
-            };
-            match pair[1] {
-                "passed" => self.passed += number,
-                "failed" => self.failed += number,
-                "ignored" => self.ignored += number,
-                _ => {}
-            }
-        }
-    }
-}
-
-impl fmt::Display for Tests {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Tests {
-            passed,
-            failed,
-            ignored,
-        } = self;
-        write!(
-            f,
-            "{passed} tests passed, {failed} failed, {ignored} ignored"
-        )
-    }
-}
-
-/// Everything but the page, which is compiled for WebAssembly only.
-const NATIVE: [&str; 3] = ["--workspace", "--exclude", "quorumscope-web"];
 const PAGE: [&str; 4] = ["--package", "quorumscope-web", "--target", WASM_TARGET];
 
 fn format(_: &mut Tests) -> Result<()> {
@@ -309,7 +297,7 @@ fn on_native_targets(task: &str, options: &[&str]) -> Result<()> {
     // `--all-targets` leaves out the test programs that run only on demand.
     for targets in [&["--all-targets"][..], &["--test=browser", EXPLORERS]] {
         let mut cargo = command("cargo", &[task, "--locked", "--features", FEATURES]);
-        run(cargo.args(NATIVE).args(targets).args(options))?;
+        run(cargo.arg("--workspace").args(targets).args(options))?;
     }
     Ok(())
 }
@@ -317,8 +305,11 @@ fn on_native_targets(task: &str, options: &[&str]) -> Result<()> {
 fn lint(_: &mut Tests) -> Result<()> {
     tools::install_target()?;
     on_native_targets("clippy", &["--features", RARE_FEATURES, "--", "-Dwarnings"])?;
-    let mut page = command("cargo", &["clippy", "--locked", "--all-targets"]);
-    run(page.args(PAGE).args(["--", "-Dwarnings"]))
+    // The full module was linted natively, and no other step of the gate sees the small one.
+    let mut page = command("cargo", &["clippy", "--locked", "--no-default-features"]);
+    run(page
+        .args(PAGE)
+        .args(["--lib", "--test=*", "--", "-Dwarnings"]))
 }
 
 fn doc(_: &mut Tests) -> Result<()> {
@@ -336,17 +327,11 @@ fn native(tests: &mut Tests) -> Result<()> {
     results.into_iter().collect()
 }
 
+/// The variable that makes the slowest tests try all their cases instead of a sample.
+const ALL_SEEDS: &str = "QUORUMSCOPE_ALL_SEEDS";
+
 /// The module of the tests that need a real etcd.
 const REAL_ETCD: &str = "etcd_real";
-
-/// Runs the native tests that are marked `#[ignore]` and pass the filter.
-fn ignored_tests(targets: &str, filter: &[&str], tests: &mut Tests) -> Result<()> {
-    let mut cargo = command("cargo", &["test", "--locked", "--no-fail-fast", targets]);
-    cargo.args(EVERYTHING);
-    cargo.args(["--features", "quorumscope-tests/cross-check"]);
-    cargo.args(["--", "--ignored"]).args(filter);
-    run_and_read(&mut cargo, |line| tests.read(line))
-}
 
 /// Part of the name of the test that needs Go.
 const GO_TRACER: &str = "go_tracer";
@@ -394,42 +379,54 @@ fn wasm(tests: &mut Tests) -> Result<()> {
     run_and_read(&mut cargo, |line| tests.read(line))
 }
 
+/// The browser tests that need the small module, the compressed copies or the packages.
+const NEED_PUBLISHED_PAGE: [&str; 4] = [
+    "hosts::",
+    "figures::loading::",
+    "the_npm_package_works",
+    "its_packages_have_the_licences",
+];
+
 fn in_browser(tests: &mut Tests) -> Result<()> {
-    drive(tests, &[], &["--skip", "hosts::"])
+    let mut cargo = browser_tests(&[])?;
+    cargo.args(NEED_PUBLISHED_PAGE.iter().flat_map(|name| ["--skip", name]));
+    run_and_read(&mut cargo, |line| tests.read(line))
+}
+
+fn on_published_page(tests: &mut Tests) -> Result<()> {
+    let mut cargo = browser_tests(&[])?;
+    cargo.args(["--skip", "hosts::"]).env(ALL_SEEDS, "1");
+    run_and_read(&mut cargo, |line| tests.read(line))
 }
 
 fn in_hosts(tests: &mut Tests) -> Result<()> {
     if let Err(error) = hosts::install() {
         println!("  {error:#}");
     }
-    drive(
-        tests,
-        &["--features", "quorumscope-tests/hosts"],
-        &["hosts::"],
-    )
+    let mut cargo = browser_tests(&["--features", "quorumscope-tests/hosts"])?;
+    run_and_read(cargo.arg("hosts::"), |line| tests.read(line))
 }
 
-/// Runs those of the browser tests that `filter` leaves, built with more `features`.
-fn drive(tests: &mut Tests, features: &[&str], filter: &[&str]) -> Result<()> {
-    if !build::dist().exists() {
-        build::package()?;
-    }
-    let driver = browser::install()?;
+/// The command for the browser tests, built with more `features`. Further arguments choose among the tests.
+fn browser_tests(features: &[&str]) -> Result<Command> {
     let mut cargo = command("cargo", &["test", "--locked"]);
+    cargo.env("CHROMEDRIVER", browser::install()?);
     cargo.args(EVERYTHING).args(features);
-    cargo.args(["--test", "browser"]);
     // Two browsers at a time: more of them starve each other where there is no graphics card.
-    cargo.args(["--", "--test-threads=2"]).args(filter);
-    run_and_read(cargo.env("CHROMEDRIVER", driver), |line| tests.read(line))
+    cargo.args(["--test", "browser", "--", "--test-threads=2"]);
+    Ok(cargo)
 }
 
 #[cfg(test)]
 mod tests {
-    use super::{STEPS, Tests, select};
+    use super::{SEARCHES, select, steps};
 
     fn names(all: bool, only: &[&str]) -> Vec<&'static str> {
         let only: Vec<_> = only.iter().map(|&name| name.to_owned()).collect();
-        select(all, &only).iter().map(|step| step.name).collect()
+        select(all, &only, &[])
+            .iter()
+            .map(|step| step.name)
+            .collect()
     }
 
     #[test]
@@ -438,25 +435,23 @@ mod tests {
             names(false, &[]).join(" "),
             "format scripts lint native kazoo page browser"
         );
-        assert_eq!(names(false, &["hosts", "lint"]), ["lint", "hosts"]);
-        assert_eq!(names(true, &["semver"]).len(), STEPS.len());
+        assert_eq!(
+            names(false, &["hosts", "lint"]),
+            ["lint", "package", "hosts"]
+        );
+        assert_eq!(names(true, &["semver"]).len(), steps().count());
+        assert_eq!(names(false, &["searches"]).len(), SEARCHES.len() + 1);
+        assert_eq!(names(false, &["searches/load"]), ["searches/load"]);
     }
 
     #[test]
-    fn reports_of_several_test_programs_add_up() {
-        let mut tests = Tests::default();
-        tests.read("running 4 tests");
-        tests.read(
-            "test result: FAILED. 3 passed; 1 failed; 0 ignored; 0 measured; finished in 0.12s",
-        );
-        tests.read("test result: ok. 40 passed; 0 failed; 2 ignored; 0 filtered out");
-        assert_eq!(
-            tests,
-            Tests {
-                passed: 43,
-                failed: 1,
-                ignored: 2
-            }
-        );
+    fn a_resumed_run_has_the_open_steps_and_builds_their_pages_again() {
+        let mut passed: Vec<_> = steps().map(|step| step.name.to_owned()).collect();
+        passed.retain(|name| name != "published" && name != "searches/load");
+        let open: Vec<_> = select(true, &[], &passed)
+            .iter()
+            .map(|step| step.name)
+            .collect();
+        assert_eq!(open, ["package", "published", "searches/load"]);
     }
 }
