@@ -14,6 +14,8 @@ pub(crate) mod notes;
 pub mod quorum;
 pub mod random;
 pub mod rules;
+#[cfg(test)]
+pub(crate) mod sample;
 pub mod scene;
 pub mod sentence;
 pub(crate) mod sorted;

@@ -8,6 +8,11 @@ use crate::page::Page;
 
 const EXERCISES: [&str; 4] = ["lock", "election", "counter", "configuration"];
 
+/// A right program takes all 200 runs. So the gate tries one for each exercise, and only one exercise under Raft.
+fn is_sample() -> bool {
+    std::env::var_os("QUORUMSCOPE_ALL_SEEDS").is_none()
+}
+
 /// Tries the chapter's draft and solution, and the exercise's programs. The first line of a wrong program is a comment
 /// that starts with words of its verdict, up to a colon. The line that the explanation must name ends with `// blamed`.
 fn judge(exercise: &str, protocol: &str) {
@@ -42,6 +47,9 @@ fn judge(exercise: &str, protocol: &str) {
                 "{name}: {verdict:?}"
             );
         }
+    }
+    if is_sample() {
+        right.clear();
     }
     right.push(("the solution".to_owned(), workshop.given("solution")));
     for (name, source) in right {
@@ -79,7 +87,8 @@ fn configurations_are_judged_rightly() {
 
 #[test]
 fn the_verdicts_are_the_same_under_raft() {
-    for exercise in EXERCISES {
+    let count = if is_sample() { 1 } else { EXERCISES.len() };
+    for exercise in &EXERCISES[..count] {
         judge(exercise, "raft");
     }
 }

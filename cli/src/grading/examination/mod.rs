@@ -220,9 +220,21 @@ mod tests {
 
     #[test]
     fn a_task_is_solved_by_its_solution_and_not_by_doing_nothing() {
+        assert_tasks_need_their_solutions(4);
+    }
+
+    #[test]
+    #[ignore = "a long search: cargo xtask test --all"]
+    fn under_every_seed_a_task_is_solved_only_by_its_solution() {
+        assert_tasks_need_their_solutions(SEEDS as usize);
+    }
+
+    fn assert_tasks_need_their_solutions(seeds: usize) {
         for edition in EDITIONS.iter() {
             let tasks = (0..edition.count()).filter(|question| is_task(edition, *question));
-            for (drawn, situation) in tasks.flat_map(|question| every(edition, question)) {
+            for (drawn, situation) in
+                tasks.flat_map(|question| every(edition, question).take(seeds))
+            {
                 let solution = situation.solution().unwrap();
                 let mut idle = situation.start().clone();
                 idle.advance(Duration::from_secs(20));

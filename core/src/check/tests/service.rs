@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use crate::base::sample;
 use crate::check::Monitor;
 use crate::client::{Input, State};
 use crate::ids::{ClientId, ServerId};
@@ -242,8 +243,9 @@ fn each_rule_of_the_service_switched_off_turns_its_invariant_red() {
 
 #[test]
 fn with_all_rules_of_the_service_on_nothing_is_ever_red() {
+    let runs = sample::seeds(1_000);
     let (mut answered, mut told, mut read_only) = (0, 0, 0);
-    for seed in 0..1_200 {
+    for seed in (0..runs).chain(1_000..1_000 + runs / 5) {
         let zab = seed >= 1_000;
         let protocol = if zab { Protocol::Zab } else { Protocol::Raft };
         let mut storm = Storm::new(protocol, seed, Rules::default());
@@ -258,8 +260,11 @@ fn with_all_rules_of_the_service_on_nothing_is_ever_red() {
             read_only += usize::from(process.is_read_only());
         }
     }
-    assert!(answered > 1_000 * 15, "too little is answered: {answered}");
-    assert!(told > 1_000, "too few events: {told}");
+    assert!(
+        answered as u64 > runs * 15,
+        "too little is answered: {answered}"
+    );
+    assert!(told as u64 > runs, "too few events: {told}");
     assert!(
         read_only > 0,
         "no client is content with a server that stands alone"

@@ -1,5 +1,6 @@
 //! Random runs of whole worlds under every fault there is, watched by a monitor.
 
+use crate::base::sample;
 use crate::check::Monitor;
 use crate::client::{Input, State};
 use crate::ids::{ClientId, ServerId};
@@ -329,20 +330,22 @@ fn what_a_missing_rule_leads_to_in_the_end_is_red_too() {
 
 #[test]
 fn with_all_rules_on_nothing_is_ever_red() {
+    let runs = sample::seeds(400);
     let mut committed = 0;
-    for seed in 0..400 {
+    for seed in 0..runs {
         let mut storm = Storm::new(seed, Rules::default());
         storm.rage_while(|_| false);
         assert_eq!(storm.monitor.violations(), [], "seed {seed}");
         committed += storm.monitor.raft.past.last().number();
     }
-    assert!(committed > 400 * 20, "too little happens: {committed}");
+    assert!(committed > runs * 20, "too little happens: {committed}");
 }
 
 #[test]
 fn with_all_rules_on_nothing_is_ever_red_while_the_membership_changes() {
+    let runs = sample::seeds(400);
     let (mut committed, mut changed) = (0, 0);
-    for seed in 0..400 {
+    for seed in 0..runs {
         let mut storm = Storm::with_changes(seed, Rules::default());
         storm.rage_while(|_| false);
         assert_eq!(storm.monitor.violations(), [], "seed {seed}");
@@ -357,8 +360,8 @@ fn with_all_rules_on_nothing_is_ever_red_while_the_membership_changes() {
             .max()
             .unwrap_or(0);
     }
-    assert!(committed > 400 * 10, "too little happens: {committed}");
-    assert!(changed > 400, "too few changes: {changed}");
+    assert!(committed > runs * 10, "too little happens: {committed}");
+    assert!(changed as u64 > runs, "too few changes: {changed}");
 }
 
 #[test]

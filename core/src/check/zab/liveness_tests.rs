@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use crate::base::sample;
 use crate::check::tests::testing::Storm;
 use crate::client::{Input, State};
 use crate::ids::{ClientId, ServerId};
@@ -97,9 +98,10 @@ fn count(syncs: &mut BTreeMap<&'static str, usize>, records: &[Record]) {
 }
 
 #[test]
-fn servers_agree_and_serve_after_the_faults_of_each_of_a_thousand_runs() {
+fn servers_agree_and_serve_after_the_faults_of_each_of_many_runs() {
+    let runs = sample::seeds(1_000);
     let (mut syncs, mut slowest) = (BTreeMap::new(), Duration::ZERO);
-    for seed in 0..1_000 {
+    for seed in 0..runs {
         let mut storm = Storm::zab(seed, Rules::default());
         storm.world.observe(true);
         storm.rage_while(|_| false);
@@ -116,6 +118,9 @@ fn servers_agree_and_serve_after_the_faults_of_each_of_a_thousand_runs() {
     println!("{syncs:?}; at most {slowest} to agree");
     for plan in ["empty DIFF", "DIFF", "TRUNC", "SNAP"] {
         let times = syncs.get(plan).copied().unwrap_or_default();
-        assert!(times >= 50, "{plan} was chosen {times} times: {syncs:?}");
+        assert!(
+            times as u64 >= runs / 20,
+            "{plan} was chosen {times} times: {syncs:?}"
+        );
     }
 }

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use super::super::Monitor;
+use crate::base::sample;
 use crate::check::tests::testing::Storm;
 use crate::server::Protocol;
 use crate::zab::Rules;
@@ -15,15 +16,19 @@ fn without(rule: &str) -> Rules {
 
 #[test]
 fn with_all_rules_on_nothing_is_ever_red_under_zab() {
+    let runs = sample::seeds(300);
     let mut delivered = 0;
-    for seed in 0..300 {
+    for seed in 0..runs {
         let mut storm = Storm::zab(seed, Rules::default());
         storm.rage_while(|_| false);
         assert_eq!(storm.monitor.violations(), [], "seed {seed}");
         delivered += storm.monitor.zab_past.deliveries().count();
     }
     println!("{delivered} transactions");
-    assert!(delivered > 300 * 10, "too little happens: {delivered}");
+    assert!(
+        delivered as u64 > runs * 10,
+        "too little happens: {delivered}"
+    );
 }
 
 /// A rule, the invariant that goes red without it, and within how many random runs.

@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 
 use super::testing::{Bench, s, voters};
 use super::wires::WireId;
+use crate::base::sample;
 use crate::random::{Random, Stream};
 use crate::time::Duration;
 use crate::zab::*;
@@ -222,19 +223,22 @@ fn assert_exercised(syncs: &BTreeMap<&str, usize>, times: usize) {
 
 #[test]
 fn no_disconnection_loss_or_crash_breaks_safety_and_calm_brings_agreement() {
+    let runs = sample::seeds(250);
     for servers in [1, 2, 5] {
-        agree_after_faults(&Run::of(servers), 250);
+        agree_after_faults(&Run::of(servers), runs);
     }
 }
 
 #[test]
-fn three_servers_agree_after_the_faults_of_each_of_a_thousand_runs() {
-    assert_exercised(&agree_after_faults(&Run::of(3), 1_000), 500);
+fn three_servers_agree_after_the_faults_of_each_of_many_runs() {
+    let runs = sample::seeds(1_000);
+    assert_exercised(&agree_after_faults(&Run::of(3), runs), runs as usize / 2);
 }
 
 #[test]
-fn voters_and_observers_agree_after_the_faults_of_each_of_a_thousand_runs() {
-    assert_exercised(&agree_after_faults(&observed(), 1_000), 500);
+fn voters_and_observers_agree_after_the_faults_of_each_of_many_runs() {
+    let runs = sample::seeds(1_000);
+    assert_exercised(&agree_after_faults(&observed(), runs), runs as usize / 2);
 }
 
 /// Five servers, three of which vote, and two observe.
