@@ -8,6 +8,7 @@ use fantoccini::error::CmdError;
 use serde_json::{Value, json};
 use std::path::PathBuf;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 /// How long a call waits for what it acts on.
@@ -22,6 +23,8 @@ const POLL: Duration = Duration::from_millis(25);
 pub struct Browser {
     chromium: Arc<Chromium>,
     address: String,
+    /// Whether a click or a key has come since the last script.
+    pub(super) has_new_input: AtomicBool,
 }
 
 /// What every script of a test may use: `$` finds the first element of a selector, `$$` all of them,
@@ -49,6 +52,7 @@ impl Browser {
         let browser = Self {
             chromium: Chromium::take(),
             address: site.address().to_owned(),
+            has_new_input: AtomicBool::new(false),
         };
         // What was asked for and logged before is nobody's concern.
         browser.requests();
@@ -135,8 +139,14 @@ impl Browser {
     /// Runs JavaScript statements, which may `await` and `return`, with `arguments` as their `arguments`.
     #[track_caller]
     pub fn execute(&self, statements: &str, arguments: &[Value]) -> Value {
+        // After a slow frame, Yew handles input in a timer. The script waits for a later timer, or it could overtake the input.
+        let wait = if self.has_new_input.swap(false, Ordering::Relaxed) {
+            "await new Promise(done => setTimeout(done));"
+        } else {
+            ""
+        };
         let script = format!(
-            "return (async function () {{ {HELPERS} {statements} }}).apply(null, arguments);"
+            "return (async function () {{ {HELPERS} {wait} {statements} }}).apply(null, arguments);"
         );
         let result = self.client().execute(&script, arguments.to_vec());
         self.ask(&format!("running `{statements}`"), result)
