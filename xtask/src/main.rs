@@ -28,7 +28,7 @@ cargo xtask build [--quick]     build the page into the static folder dist/, as 
                                 --quick: for trying things out; soon there, and large
 cargo xtask package             build the page, and pack it: an archive for any folder, a package for npm,
                                 and the program quorumscope with the page inside
-cargo xtask program [--quick]   pack only the program, with the page that is in dist/; --quick: a debug build
+cargo xtask program [--quick]   pack only the program, with the published page; --quick: a debug build around dist/
                                 --target TRIPLE: for another system than this one
 cargo xtask test [--all]        run the checks: format scripts lint native kazoo page browser
                                 --all: also the slow ones: package published doc etcd java go wasm windows hosts searches
@@ -37,7 +37,7 @@ cargo xtask test --only STEP    run only STEP (may be given more than once); the
 cargo xtask trunk               check in a browser that `trunk serve` works, with two versions of Trunk that it installs
 cargo xtask notices             write THIRD-PARTY-NOTICES.txt again, after a dependency has changed
 cargo xtask shots [PATH] [...]  take screenshots of the built page; --help tells the options
-cargo xtask publish             put dist/ on the branch gh-pages of the repository's origin
+cargo xtask publish             put the published page on the branch gh-pages of the repository's origin
 cargo xtask release TAG         make a release on GitHub with what `package` has made
 ";
 
