@@ -6,6 +6,7 @@ use serde_json::json;
 use std::fs;
 use std::path::Path;
 use std::process::{Child, Command, Stdio};
+use std::time::{Duration, SystemTime};
 
 const RUNS: &str = "$('quorum-scope')?.dataset.ready !== undefined";
 
@@ -88,7 +89,7 @@ fn trunk_serves_pages_that_run() {
     // Trunk opens its port after the first build, even if that has failed.
     while std::net::TcpStream::connect(("127.0.0.1", port)).is_err() {
         assert_eq!(trunk.0.try_wait().unwrap(), None, "Trunk has ended");
-        std::thread::sleep(std::time::Duration::from_millis(200));
+        std::thread::sleep(Duration::from_millis(200));
     }
     let site = Site::folder(workspace().join("target/trunk"), "", &[]);
     let browser = Browser::start(&site);
@@ -99,6 +100,18 @@ fn trunk_serves_pages_that_run() {
     browser.open(&format!("http://127.0.0.1:{port}/{CHAPTER}"));
     let verdict = Workshop::of(&browser, "lock").try_to_break();
     verdict.assert_fails_with("Nobody holds the lock");
+
+    // A saved source reloads the laboratory, although Trunk has made only the first page.
+    browser.open(&format!("http://127.0.0.1:{port}/laboratory.html?paused"));
+    let source = fs::File::options()
+        .append(true)
+        .open(workspace().join("static/pages/icon.svg"));
+    source.unwrap().set_modified(SystemTime::now()).unwrap();
+    let has_reloaded = (0..120).any(|_| {
+        std::thread::sleep(Duration::from_secs(1));
+        browser.eval("performance.getEntriesByType('navigation')[0].type") == "reload"
+    });
+    assert!(has_reloaded);
 }
 
 /// A program that is ended when the test is over.

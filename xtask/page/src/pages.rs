@@ -50,7 +50,7 @@ pub(crate) fn lay_out(folder: &Path, draws: bool) -> Result<()> {
     rewrite_pages(folder, with_policy)
 }
 
-fn rewrite_pages(folder: &Path, rewrite: fn(&str) -> String) -> Result<()> {
+fn rewrite_pages(folder: &Path, rewrite: impl Fn(&str) -> String) -> Result<()> {
     for entry in fs::read_dir(folder)? {
         let path = entry?.path();
         if path
@@ -66,10 +66,24 @@ fn rewrite_pages(folder: &Path, rewrite: fn(&str) -> String) -> Result<()> {
 /// Adds what Trunk does not know of to the folder in which it builds: all but the page that it has made.
 pub(crate) fn complete(folder: &Path) -> Result<()> {
     let page = folder.join("index.html");
-    let made = fs::read_to_string(&page)?;
+    let mut made = fs::read_to_string(&page)?;
+    let reload = take_reload_script(&mut made).unwrap_or_default();
     copy_all(folder)?;
     fs::write(page, with_release(&made))?;
-    add_course(folder, false)
+    add_course(folder, false)?;
+    // Trunk reloads only its own page after a build, so every page gets its script.
+    let with_reload = |html: &str| html.replacen("</body>", &format!("{reload}</body>"), 1);
+    rewrite_pages(&folder.join("manual"), with_reload)?;
+    rewrite_pages(folder, with_reload)
+}
+
+/// Removes the script that `trunk serve` has added to a page. `trunk build` adds none.
+fn take_reload_script(html: &mut String) -> Option<String> {
+    const END: &str = "</script>";
+    let socket = html.find(".well-known/trunk/ws")?;
+    let start = html[..socket].rfind("<script")?;
+    let end = socket + html[socket..].find(END)? + END.len();
+    Some(html.drain(start..end).collect())
 }
 
 /// Writes the chapters beside the first page, and their map into it. Only a build that `draws` waits for new pictures.
