@@ -8,7 +8,7 @@ use hyper::body::{Bytes, Incoming};
 use hyper::server::conn::http1;
 use hyper::service::service_fn;
 use hyper_util::rt::TokioIo;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::convert::Infallible;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError};
@@ -116,10 +116,7 @@ impl Site {
             .enable_io()
             .build()
             .expect("the system has room for a thread");
-        let listener = serving
-            .block_on(TcpListener::bind(("127.0.0.1", 0)))
-            .expect("loopback has a free port");
-        let port = listener.local_addr().expect("it is bound").port();
+        let (listener, port) = serving.block_on(listen());
         serving.spawn(serve(listener, content.clone()));
         Self {
             address: format!("http://127.0.0.1:{port}"),
@@ -233,5 +230,19 @@ fn media_type(extension: &str) -> &'static str {
         "png" => "image/png",
         "scope" | "txt" | "md" => "text/plain; charset=utf-8",
         _ => "application/octet-stream",
+    }
+}
+
+/// Listens on a port that no site has had. Browsers outlive a test, and would show a second site what the first has stored.
+async fn listen() -> (TcpListener, u16) {
+    static USED: Mutex<BTreeSet<u16>> = Mutex::new(BTreeSet::new());
+    loop {
+        let listener = TcpListener::bind(("127.0.0.1", 0))
+            .await
+            .expect("loopback has a free port");
+        let port = listener.local_addr().expect("it is bound").port();
+        if USED.lock().expect("an insert does not panic").insert(port) {
+            return (listener, port);
+        }
     }
 }
