@@ -1,5 +1,18 @@
 //! Coordination servers one can hold in one's hand.
 //!
+//! A test needs one call. [`check_script`] runs a script to its end, and fails if a line or an invariant does not hold:
+//!
+//! ```
+//! quorumscope_core::check_script("
+//!     until leader
+//!     client A create /app hello
+//!     until client A answered ok
+//!     crash leader
+//!     until znode /app on leader
+//! ")?;
+//! # Ok::<(), quorumscope_core::CheckError>(())
+//! ```
+//!
 //! This crate holds complete servers of a coordination service, the clients that talk to
 //! them, and the simulated world they live in: clock, network, disks and faults. Everything in
 //! it is a deterministic value. There is no clock, no thread, no I/O, no hash order and no
@@ -51,7 +64,7 @@ use base::{concern, defaults, dice, erased, gist, sorted};
 #[doc(hidden)]
 pub use base::sorting;
 pub use contract::{file_server, machine, spec};
-pub use history::figure;
+pub use history::{CheckError, check_script, figure};
 pub use studies::{compare, experiments, search};
 use systems::kit;
 pub use systems::{cdn, chord, chubby, etcd, mapreduce, quorum_store, rpc};

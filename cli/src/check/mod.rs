@@ -21,7 +21,7 @@ pub(crate) use trial::Trial;
 
 use crate::Verdict;
 use crate::document::{Format, place_of};
-use crate::run::{complaints, release_notice, run_to_end};
+use crate::run::{complaints, release_notice};
 use crate::source::{self, MAX_FILE_BYTES, Source};
 
 /// What was found in a file.
@@ -76,8 +76,7 @@ pub(crate) fn check_script(file: &str) -> Found {
     });
     match opened {
         Ok((mut player, source)) => {
-            run_to_end(&mut player, None, |_| {});
-            let complaints = complaints(&source, &player);
+            let complaints = complaints(&source, player.check());
             let notice = release_notice(&player).map(|notice| format!("{}: {notice}", source.name));
             let ran = Ran::of(&source.text, &player, Vec::new());
             Found {

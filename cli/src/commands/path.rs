@@ -44,7 +44,7 @@ pub(crate) fn run(task: &Path) -> Result<Verdict, String> {
         eprintln!("{name}: {notice}");
     }
     run_to_end(&mut player, task.until, |_| {});
-    let complaints = complaints(&source, &player);
+    let complaints = complaints(&source, player.judge());
     for line in &complaints {
         eprintln!("{line}");
     }

@@ -84,7 +84,7 @@ pub(crate) fn run(task: &Run) -> Result<Verdict, String> {
             player.now()
         );
     }
-    let complaints = complaints(&source, &player);
+    let complaints = complaints(&source, player.judge());
     for line in source
         .warnings(&player)
         .iter()

@@ -29,7 +29,7 @@ pub use marking::{Paper, TaskMark};
 pub use moments::MAX_KEY_MOMENTS;
 pub use player::Lens;
 pub use player::{Advanced, Follower, MAX_COMMANDS, Player, RunError, Stop, Tracer};
-pub use player::{Archive, Restorer};
+pub use player::{Archive, CheckError, Restorer, check_script};
 pub use player::{Chronicler, Companion, Cue, Direction, MAX_CUES, Position, Rehearsal};
 pub use program::{Failure, Lesson, Note, Prediction, Verdict, Waiting};
 pub use recording::{BEHAVIOUR, Recording, Timed};

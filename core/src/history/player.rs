@@ -4,6 +4,7 @@ mod act_words;
 mod annotate;
 mod archive;
 mod causes;
+mod check;
 mod chronicler;
 mod companion;
 mod direction;
@@ -39,6 +40,7 @@ use crate::time::{Duration, Time};
 use crate::view::what_is_so;
 
 pub use archive::{Archive, Restorer};
+pub use check::{CheckError, check_script};
 pub use chronicler::Chronicler;
 pub use companion::Companion;
 pub use direction::{Cue, Direction, MAX_CUES, Position, Rehearsal};
@@ -201,6 +203,8 @@ impl Player {
 
     /// Runs one line of the command language now. Returns the executed command, with every server named by its
     /// number. A command given in the past, or before a script has finished, opens a new branch.
+    ///
+    /// A violated invariant is no error here. A test should end with [`Self::check`], or use [`check_script`].
     pub fn run(&mut self, line: &str) -> Result<String, RunError> {
         let names = Self::names(self.world());
         let parsed = parse_line_with_warnings(line, 1, &names);
@@ -631,7 +635,8 @@ impl Player {
         })
     }
 
-    /// The lines of the branch's script that did not come out as they say.
+    /// The lines of the branch's script that did not come out as they say. Violated invariants are not among them:
+    /// [`Self::check`] and [`check_script`] judge both.
     pub fn failures(&self) -> &[Failure] {
         &self.branch().program.failures
     }
