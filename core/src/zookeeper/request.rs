@@ -412,6 +412,13 @@ impl fmt::Display for Request {
                 }
                 f.write_str("]")
             }
+            Self::CheckWatches { path, .. } | Self::RemoveWatches { path, .. }
+                if let Some((path, mode)) = AddWatchMode::unmark(path) =>
+            {
+                f.write_str(" ")?;
+                write_path(f, path)?;
+                write!(f, " {}", mode.word())
+            }
             Self::Reconfig(change) => change.fmt(f),
             Self::AddAuth { scheme, .. } => {
                 f.write_str(" ")?;

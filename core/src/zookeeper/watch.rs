@@ -1,11 +1,9 @@
 //! Watches: which connections are notified of which changes.
 //!
-//! A server keeps the watches of its own connections, and they die with the connection. Two
-//! halves are kept apart, as in ZooKeeper: what `get` and `exists` register on, told of the znode
-//! itself, and what `children` registers on, told of its children; a persistent watch stands in
-//! both. An entry is a connection and a path, so that asking again does not lead to being told
-//! twice. A one-shot watch of a connection stands beside one that stays on the same path; of those
-//! that stay there is one, and the later replaces the earlier (`WatcherModeManager`).
+//! A server keeps the watches of its own connections, and they die with the connection. As in
+//! ZooKeeper 3.9.5, a connection can have four independent watches on a path: a one-shot watch of the
+//! data, a one-shot watch of the children, a persistent watch and a recursive one (`DataTree.addWatch`
+//! and `removeWatch`). However many of them a change triggers, the connection gets each event once.
 
 use std::collections::BTreeSet;
 use std::fmt;
@@ -49,12 +47,38 @@ pub enum AddWatchMode {
     PersistentRecursive,
 }
 
+impl AddWatchMode {
+    pub(crate) const WORDS: [(&str, Self); 2] = [
+        ("persistent", Self::Persistent),
+        ("recursive", Self::PersistentRecursive),
+    ];
+
+    pub(crate) const fn word(self) -> &'static str {
+        Self::WORDS[self as usize].0
+    }
+
+    /// The path for a request that checks or removes only the watch of this mode, with [`WatchKind::Any`]. That public
+    /// type cannot gain variants, so the mode follows the path after a character that no znode's name may contain.
+    #[doc(hidden)]
+    pub fn mark(self, path: &str) -> String {
+        format!("{path}\0{}", self.word())
+    }
+
+    /// The reverse of [`Self::mark`].
+    #[doc(hidden)]
+    pub fn unmark(marked: &str) -> Option<(&str, Self)> {
+        let (path, word) = marked.split_once('\0')?;
+        let (_, mode) = Self::WORDS.iter().find(|(known, _)| *known == word)?;
+        Some((path, *mode))
+    }
+}
+
 /// Which watches on a path are meant.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum WatchKind {
-    /// Those on the children.
+    /// The one-shot watch of the children.
     Children,
-    /// Those on the data or the existence.
+    /// The one-shot watch of the data or the existence.
     Data,
     /// All.
     Any,
@@ -143,21 +167,37 @@ pub enum Half {
     Child,
 }
 
-/// The kinds of watches that a connection has on a path, one bit each.
+/// The kinds of watches that a connection has on a path. The digests of stored recordings include these values.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
-struct Kinds(u8);
+pub(super) struct Kinds(u8);
 
 impl Kinds {
-    const ONE_SHOT: u8 = 1;
-    const PERSISTENT: u8 = 2;
-    const RECURSIVE: u8 = 4;
-    /// How far the bits of the child half are from those of the data half.
-    const CHILD: u8 = 3;
+    pub(super) const DATA: u8 = 0o01;
+    pub(super) const CHILDREN: u8 = 0o10;
+    pub(super) const PERSISTENT: u8 = 0o22;
+    pub(super) const RECURSIVE: u8 = 0o44;
 
-    const fn of(half: Half, bits: u8) -> u8 {
+    const fn one_shot(half: Half) -> u8 {
         match half {
-            Half::Data => bits,
-            Half::Child => bits << Self::CHILD,
+            Half::Data => Self::DATA,
+            Half::Child => Self::CHILDREN,
+        }
+    }
+
+    const fn lasting(mode: AddWatchMode) -> u8 {
+        match mode {
+            AddWatchMode::Persistent => Self::PERSISTENT,
+            AddWatchMode::PersistentRecursive => Self::RECURSIVE,
+        }
+    }
+
+    /// The path and the kinds that a request to check or remove watches means.
+    pub(super) fn meant(path: &str, kind: WatchKind) -> (&str, u8) {
+        match (AddWatchMode::unmark(path), kind) {
+            (Some((path, mode)), _) => (path, Self::lasting(mode)),
+            (None, WatchKind::Data) => (path, Self::DATA),
+            (None, WatchKind::Children) => (path, Self::CHILDREN),
+            (None, WatchKind::Any) => (path, u8::MAX),
         }
     }
 
@@ -167,10 +207,10 @@ impl Kinds {
 
     fn words(self) -> Vec<&'static str> {
         let known = [
-            (Self::of(Half::Data, Self::ONE_SHOT), "data"),
-            (Self::of(Half::Child, Self::ONE_SHOT), "children"),
-            (Self::of(Half::Data, Self::PERSISTENT), "persistent"),
-            (Self::of(Half::Data, Self::RECURSIVE), "recursive"),
+            (Self::DATA, "data"),
+            (Self::CHILDREN, "children"),
+            (Self::PERSISTENT, "persistent"),
+            (Self::RECURSIVE, "recursive"),
         ];
         let kept = known.into_iter().filter(|(bits, _)| self.has(*bits));
         kept.map(|(_, word)| word).collect()
@@ -205,18 +245,12 @@ impl Hash for WatchTable {
 impl WatchTable {
     /// Registers a one-shot watch.
     pub fn watch_once(&mut self, connection: ConnectionId, path: &Arc<str>, half: Half) {
-        self.add(connection, path, Kinds::of(half, Kinds::ONE_SHOT));
+        self.add(connection, path, Kinds::one_shot(half));
     }
 
-    /// Registers a watch that stays, in place of the one of the other mode.
+    /// Registers a watch that stays.
     pub fn watch_always(&mut self, connection: ConnectionId, path: &Arc<str>, mode: AddWatchMode) {
-        let (bits, other) = match mode {
-            AddWatchMode::Persistent => (Kinds::PERSISTENT, Kinds::RECURSIVE),
-            AddWatchMode::PersistentRecursive => (Kinds::RECURSIVE, Kinds::PERSISTENT),
-        };
-        let both = |bits| Kinds::of(Half::Data, bits) | Kinds::of(Half::Child, bits);
-        let kinds = self.kinds(connection, path);
-        self.put(connection, path, Kinds(kinds.0 & !both(other) | both(bits)));
+        self.add(connection, path, Kinds::lasting(mode));
     }
 
     /// Registers a client's watches anew and answers what it has missed, to be told at once. A
@@ -264,22 +298,24 @@ impl WatchTable {
         missed
     }
 
-    /// Whether any connection, not just the requesting one, has such a watch on the path
-    /// (`WatchManager.containsWatcher`, up to 3.8).
+    /// Whether any connection has such a watch on the path.
     pub fn is_watched(&self, path: &str, kind: WatchKind) -> bool {
-        let watchers = self.exact.get(path).into_iter();
-        let mut kinds = watchers.flat_map(OrdMap::values);
-        kinds.any(|kinds| kinds.has(bits_of(kind)))
+        self.watchers(path)
+            .any(|connection| self.has(connection, path, kind))
+    }
+
+    /// Whether this connection has such a watch on the path (`DataTree.containsWatcher`).
+    pub(crate) fn has(&self, connection: ConnectionId, path: &str, kind: WatchKind) -> bool {
+        let (path, meant) = Kinds::meant(path, kind);
+        self.kinds(connection, path).has(meant)
     }
 
     /// Takes such watches away; answers whether there were any.
     pub fn unwatch(&mut self, connection: ConnectionId, path: &str, kind: WatchKind) -> bool {
+        let (path, meant) = Kinds::meant(path, kind);
         let kinds = self.kinds(connection, path);
-        let found = kinds.has(bits_of(kind));
-        if found {
-            self.put(connection, &path.into(), Kinds(kinds.0 & !bits_of(kind)));
-        }
-        found
+        self.put(connection, &path.into(), Kinds(kinds.0 & !meant));
+        kinds.has(meant)
     }
 
     /// The connection is gone, and its watches with it.
@@ -331,8 +367,8 @@ impl WatchTable {
         kind: EventKind,
         keep: bool,
     ) -> BTreeSet<ConnectionId> {
-        let one_shot = Kinds::of(half, Kinds::ONE_SHOT);
-        let here = one_shot | Kinds::of(half, Kinds::PERSISTENT);
+        let one_shot = Kinds::one_shot(half);
+        let here = one_shot | Kinds::PERSISTENT;
         let mut told = BTreeSet::new();
         if let Some(watchers) = self.exact.get(path).cloned() {
             for (connection, kinds) in watchers {
@@ -345,13 +381,8 @@ impl WatchTable {
             }
         }
         if kind != EventKind::NodeChildrenChanged && !self.above.is_empty() {
-            let recursive = Kinds::of(half, Kinds::RECURSIVE);
             for ancestor in path::ancestry(path) {
-                for connection in self.above.get(ancestor).into_iter().flatten() {
-                    if self.kinds(*connection, ancestor).has(recursive) {
-                        told.insert(*connection);
-                    }
-                }
+                told.extend(self.above.get(ancestor).into_iter().flatten());
             }
         }
         told
@@ -378,9 +409,12 @@ impl WatchTable {
             _ => Digest::of(&(connection, path, kinds)).0,
         };
         self.sum = self.sum.wrapping_sub(weigh(old)).wrapping_add(weigh(kinds));
-        let recursive =
-            Kinds::of(Half::Data, Kinds::RECURSIVE) | Kinds::of(Half::Child, Kinds::RECURSIVE);
-        enter(&mut self.above, path, connection, kinds.has(recursive));
+        enter(
+            &mut self.above,
+            path,
+            connection,
+            kinds.has(Kinds::RECURSIVE),
+        );
         enter(
             &mut self.by_connection,
             &connection,
@@ -435,15 +469,6 @@ fn enter<K: Ord + Clone, V: Ord + Clone>(
         if set.is_empty() {
             sets.remove(key);
         }
-    }
-}
-
-const fn bits_of(kind: WatchKind) -> u8 {
-    let all = Kinds::ONE_SHOT | Kinds::PERSISTENT | Kinds::RECURSIVE;
-    match kind {
-        WatchKind::Data => Kinds::of(Half::Data, all),
-        WatchKind::Children => Kinds::of(Half::Child, all),
-        WatchKind::Any => Kinds::of(Half::Data, all) | Kinds::of(Half::Child, all),
     }
 }
 

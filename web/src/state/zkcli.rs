@@ -5,7 +5,7 @@ use std::sync::Arc;
 use quorumscope_core::ids::ClientId;
 use quorumscope_core::sorting::SharedSort;
 use quorumscope_core::zookeeper::{
-    ErrorCode, Reply, Request, Response, SessionId, Stat, WatchEvent,
+    AddWatchMode, ErrorCode, Reply, Request, Response, SessionId, Stat, WatchEvent,
 };
 
 /// The shell prints nothing for a plain success. Here the answer comes later than the prompt, so it needs a word.
@@ -50,6 +50,7 @@ fn shortened(data: &[u8]) -> String {
 }
 
 pub(crate) fn error(code: ErrorCode, path: &str) -> String {
+    let path = AddWatchMode::unmark(path).map_or(path, |(path, _)| path);
     let words = match code {
         ErrorCode::NoNode => "Node does not exist:",
         ErrorCode::NodeExists => "Node already exists:",

@@ -232,18 +232,16 @@ impl History {
             last = 0;
             self.begin_life(world, &process);
         }
-        let newer = |operation: &&Operation| operation.number > last;
-        for operation in node.process().operations().filter(newer) {
+        for operation in node.process().operations_after(last) {
             // The writes of the load are in no history, so nothing here explains what a client sees of them.
             self.complete &= world.load().is_none() || !may_see_load(operation);
             let id = process.call(operation);
             let server = node.process().server();
             self.open(id, operation.request.clone(), server, world.event());
-            if !Promises::of(world).sync_is_linearizable
-                && matches!(operation.request, Some(Request::Sync { .. }))
-                && let Some(call) = self.calls.get_mut(&id)
-            {
-                call.linearizable = false;
+            if let Some(call) = self.calls.get_mut(&id) {
+                call.xid = node.xid_of(id.number);
+                call.linearizable &= Promises::of(world).sync_is_linearizable
+                    || !matches!(operation.request, Some(Request::Sync { .. }));
             }
             if let Some(request) = &operation.request
                 && !node.process().recipes().any(|it| it.waits_for(id.number))
@@ -252,11 +250,12 @@ impl History {
             }
             process.waiting.push_back(id);
         }
-        process.waiting.retain(|id| {
-            let has_ended = self.close_if_over(world, *id, node);
-            ended.extend(has_ended.then_some(*id));
-            !has_ended
-        });
+        // A client's operations end in the order in which it has asked for them.
+        while let Some(&oldest) = process.waiting.front()
+            && self.close_if_over(world, oldest, node)
+        {
+            ended.extend(process.waiting.pop_front());
+        }
         let whose = (process.client, process.number);
         if let Some(life) = self.lifetimes.get_mut(&whose) {
             life.session = node.process().session().map(|known| known.session);
@@ -336,8 +335,7 @@ impl History {
     /// Closes an operation if it has ended; whether it has.
     fn close_if_over(&mut self, world: &World, id: CallId, node: ClientNode<'_>) -> bool {
         let client = node.process();
-        let mut operations = client.operations();
-        let operation = operations.find(|operation| operation.number == id.number);
+        let operation = client.operation(id.number);
         let answer = operation.and_then(|operation| operation.answer.as_ref());
         let zxid = operation.and_then(|operation| operation.zxid);
         if let Some(call) = self.calls.get_mut(&id) {
@@ -382,18 +380,12 @@ impl History {
             client,
             invoked,
             process,
-            number: 0,
+            number,
         };
-        self.calls
-            .range(
-                of(0)..=CallId {
-                    number: u64::MAX,
-                    ..of(u32::MAX)
-                },
-            )
+        let (latest, _) = self.calls.range(of(0)..of(u32::MAX)).next_back()?;
+        (0..=latest.process)
             .rev()
-            .map(|(_, call)| call)
-            .find(|call| call.id.number == number)
+            .find_map(|process| self.calls.get(&of(process)))
     }
 
     /// All operations that are remembered, in the order in which they were asked for.

@@ -9,7 +9,7 @@ use crate::script::ast::value::{self, FILLER};
 use crate::script::limits::MAX_TIME;
 use crate::spec::Ability;
 use crate::time::Duration;
-use crate::zookeeper::{Acl, CreateMode, Reconfig, WatchKind, Zxid};
+use crate::zookeeper::{Acl, AddWatchMode, CreateMode, Reconfig, WatchKind, Zxid};
 
 /// The kinds of znodes, without those that have a life of their own.
 const KINDS: [(&str, CreateMode); 3] = [
@@ -166,24 +166,24 @@ fn watch_operation(c: &mut Cursor<'_>) -> Parsed<Option<Operation>> {
             recursive: c.word("recursive"),
         }
     } else if c.word("checkwatch") {
-        Operation::CheckWatch {
-            path: c.path()?,
-            kind: kind(c),
-        }
+        let (path, kind) = watches(c)?;
+        Operation::CheckWatch { path, kind }
     } else if c.word("removewatch") {
-        Operation::RemoveWatch {
-            path: c.path()?,
-            kind: kind(c),
-        }
+        let (path, kind) = watches(c)?;
+        Operation::RemoveWatch { path, kind }
     } else {
         return Ok(None);
     };
     Ok(Some(operation))
 }
 
-fn kind(c: &mut Cursor<'_>) -> WatchKind {
+fn watches(c: &mut Cursor<'_>) -> Parsed<(String, WatchKind)> {
+    let path = c.path()?;
+    if let Some(mode) = c.one_of(&AddWatchMode::WORDS) {
+        return Ok((mode.mark(&path), WatchKind::Any));
+    }
     let kinds = [("data", WatchKind::Data), ("children", WatchKind::Children)];
-    c.one_of(&kinds).unwrap_or(WatchKind::Any)
+    Ok((path, c.one_of(&kinds).unwrap_or(WatchKind::Any)))
 }
 
 /// `[ OPERATION | OPERATION … ]`.

@@ -7,7 +7,7 @@ use crate::script::ast::operation::Operation;
 use crate::script::ast::value::FILLER;
 use crate::script::parse::lexer::{Path, Quoted};
 use crate::time::Duration;
-use crate::zookeeper::{Acl, CreateMode, WatchKind};
+use crate::zookeeper::{Acl, AddWatchMode, CreateMode, WatchKind};
 
 impl Display for Operation {
     fn fmt(&self, f: &mut Formatter<'_>) -> Result {
@@ -78,12 +78,8 @@ impl Display for Operation {
                 write!(f, "addwatch {}", Path(path))?;
                 f.write_str(if *recursive { " recursive" } else { "" })
             }
-            Self::CheckWatch { path, kind } => {
-                write!(f, "checkwatch {}{}", Path(path), kind_word(*kind))
-            }
-            Self::RemoveWatch { path, kind } => {
-                write!(f, "removewatch {}{}", Path(path), kind_word(*kind))
-            }
+            Self::CheckWatch { path, kind } => watches(f, "checkwatch", path, *kind),
+            Self::RemoveWatch { path, kind } => watches(f, "removewatch", path, *kind),
         }
     }
 }
@@ -117,12 +113,14 @@ fn mode_words(mode: CreateMode) -> Option<String> {
     })
 }
 
-const fn kind_word(kind: WatchKind) -> &'static str {
-    match kind {
-        WatchKind::Data => " data",
-        WatchKind::Children => " children",
-        WatchKind::Any => "",
-    }
+fn watches(f: &mut Formatter<'_>, verb: &str, path: &str, kind: WatchKind) -> Result {
+    let (path, word) = match (kind, AddWatchMode::unmark(path)) {
+        (WatchKind::Data, _) => (path, "data"),
+        (WatchKind::Children, _) => (path, "children"),
+        (WatchKind::Any, Some((path, mode))) => (path, mode.word()),
+        (WatchKind::Any, None) => return write!(f, "{verb} {}", Path(path)),
+    };
+    write!(f, "{verb} {} {word}", Path(path))
 }
 
 /// The data of a write. Long filler is written by its size, which keeps a recording short.

@@ -319,8 +319,8 @@ impl Client {
         for (scheme, credential) in self.credentials.iter().cloned() {
             ask(AUTH_XID, Request::AddAuth { scheme, credential });
         }
-        if let Some(lists) = self.watches.lists(self.last_zxid) {
-            ask(SET_WATCHES_XID, Request::SetWatches(lists));
+        for lists in self.watches.batches(self.last_zxid) {
+            ask(SET_WATCHES_XID, Request::SetWatches(Arc::new(lists)));
         }
     }
 

@@ -79,11 +79,9 @@ impl Client {
             return;
         };
         while let Some(pending) = self.unsent.pop_front() {
-            let operation = self
-                .operations
-                .iter()
-                .find(|op| op.number == pending.number);
-            let Some(operation) = operation else { continue };
+            let Some(operation) = self.operation(pending.number) else {
+                continue;
+            };
             let xid = pending.xid;
             let frame = match operation.request.clone() {
                 Some(request) => ToServer::Request { xid, request },
@@ -103,11 +101,18 @@ impl Client {
         reply: Reply,
         out: &mut Vec<Output>,
     ) {
-        let operation = self.operations.iter_mut().find(|op| op.number == number);
+        let operation = self
+            .place_of(number)
+            .and_then(|place| self.operations.get_mut(place));
         let Some(operation) = operation else { return };
         if let Some(request) = &operation.request {
             self.watches.note(request, &reply);
-            if let (Request::AddAuth { scheme, credential }, Ok(_)) = (request, &reply) {
+            // The Java client keeps a credential from the call on (`ClientCnxn.addAuthInfo`).
+            if let (
+                Request::AddAuth { scheme, credential },
+                Ok(_) | Err(ErrorCode::ConnectionLoss),
+            ) = (request, &reply)
+            {
                 self.credentials.push((scheme.clone(), credential.clone()));
             }
         }
@@ -133,25 +138,48 @@ impl Client {
         reply: Reply,
         out: &mut Vec<Output>,
     ) {
+        let is_denied = reply == Err(ErrorCode::AuthFailed);
         if xid == AUTH_XID || xid == SET_WATCHES_XID {
+            if is_denied {
+                self.handle_denial(now, out);
+            }
             return;
         }
         let Some(oldest) = self.sent.pop_front() else {
             return;
         };
         debug_assert_eq!(oldest.xid, xid, "answers come in the order of the requests");
-        let mut operations = self.operations.iter();
-        let operation = operations.find(|operation| operation.number == oldest.number);
+        let operation = self.operation(oldest.number);
         let was_close = operation.is_some_and(|operation| operation.request.is_none());
         self.is_closing &= reply != Ok(Response::SessionClosed);
-        let is_denied = reply == Err(ErrorCode::AuthFailed);
         self.answer(now, oldest.number, Some(zxid), reply, out);
         if was_close {
             self.end(State::Closed, now, ErrorCode::SessionExpired, out);
         } else if is_denied {
-            out.push(Output::Fact(ClientFact::Denied));
-            self.end(State::AuthFailed, now, ErrorCode::AuthFailed, out);
+            self.handle_denial(now, out);
         }
+    }
+
+    fn handle_denial(&mut self, now: Time, out: &mut Vec<Output>) {
+        out.push(Output::Fact(ClientFact::Denied));
+        self.end(State::AuthFailed, now, ErrorCode::AuthFailed, out);
+    }
+
+    /// The numbers of the remembered operations have no gaps.
+    fn place_of(&self, number: u64) -> Option<usize> {
+        usize::try_from(number.checked_sub(self.operations.front()?.number)?).ok()
+    }
+
+    /// The operation with this number, while it is remembered.
+    pub(crate) fn operation(&self, number: u64) -> Option<&Operation> {
+        self.operations.get(self.place_of(number)?)
+    }
+
+    /// The remembered operations after the one with this number.
+    pub(crate) fn operations_after(&self, number: u64) -> impl Iterator<Item = &Operation> {
+        self.operations
+            .iter()
+            .skip(self.place_of(number + 1).unwrap_or(0))
     }
 
     /// An application waits for its first session before it asks for anything; from then on, what

@@ -99,7 +99,7 @@ impl Client {
     /// The request that the next reply answers.
     pub(crate) fn awaited(&self) -> Option<&Request> {
         let number = self.sent.front()?.number;
-        let operation = self.operations.iter().find(|it| it.number == number)?;
+        let operation = self.operation(number)?;
         operation.request.as_ref()
     }
 

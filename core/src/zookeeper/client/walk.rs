@@ -148,7 +148,7 @@ impl Client {
         out: &mut Vec<Output>,
     ) {
         let place = self.walks.0.iter().position(|walk| {
-            let operation = self.operations.iter().find(|it| it.number == number);
+            let operation = self.operation(number);
             let request = operation.and_then(|it| it.request.as_ref());
             request.is_some_and(|request| walk.is_answered_by(number, request))
         });

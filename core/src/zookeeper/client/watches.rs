@@ -4,10 +4,14 @@ use std::sync::Arc;
 
 use imbl::OrdSet;
 
+use crate::zookeeper::watch::Kinds;
 use crate::zookeeper::{
     AddWatchMode, ErrorCode, EventKind, Reply, Request, WatchEvent, WatchKind, WatchLists, Zxid,
     path,
 };
+
+/// A request takes no further path once it has so many bytes of paths (`ClientCnxn.SET_WATCHES_MAX_LENGTH`).
+const BATCH_BYTES: usize = 128 * 1024;
 
 /// The paths that a client watches, by how it came to.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
@@ -34,17 +38,10 @@ impl Watches {
                 (&mut self.exist, path)
             }
             (Request::Children { path, watch: true }, Ok(_)) => (&mut self.child, path),
-            // Its server keeps one watch that stays for each path: the last that was asked for.
-            (Request::AddWatch { path, mode }, Ok(_)) => {
-                let (set, other) = match mode {
-                    AddWatchMode::Persistent => (&mut self.persistent, &mut self.recursive),
-                    AddWatchMode::PersistentRecursive => {
-                        (&mut self.recursive, &mut self.persistent)
-                    }
-                };
-                other.remove(path);
-                (set, path)
-            }
+            (Request::AddWatch { path, mode }, Ok(_)) => match mode {
+                AddWatchMode::Persistent => (&mut self.persistent, path),
+                AddWatchMode::PersistentRecursive => (&mut self.recursive, path),
+            },
             (Request::RemoveWatches { path, kind }, Ok(_)) => return self.remove(path, *kind),
             _ => return,
         };
@@ -55,9 +52,8 @@ impl Watches {
     pub(super) fn use_up(&mut self, event: &WatchEvent) -> bool {
         let WatchEvent { kind, path } = event;
         let of_children = *kind == EventKind::NodeChildrenChanged;
-        let is_below = |above: &Arc<str>| path::ancestry(path).any(|it| *it == **above);
-        let mut expected =
-            self.persistent.contains(path) || !of_children && self.recursive.iter().any(is_below);
+        let mut expected = self.persistent.contains(path)
+            || !of_children && path::ancestry(path).any(|above| self.recursive.contains(above));
         if !of_children {
             expected |= self.data.remove(path).is_some();
             expected |= self.exist.remove(path).is_some();
@@ -68,17 +64,18 @@ impl Watches {
         expected
     }
 
-    fn remove(&mut self, path: &Arc<str>, kind: WatchKind) {
-        if kind != WatchKind::Children {
-            self.data.remove(path);
-            self.exist.remove(path);
-        }
-        if kind != WatchKind::Data {
-            self.child.remove(path);
-        }
-        if kind == WatchKind::Any {
-            self.persistent.remove(path);
-            self.recursive.remove(path);
+    fn remove(&mut self, path: &str, kind: WatchKind) {
+        let (path, meant) = Kinds::meant(path, kind);
+        for (set, kind) in [
+            (&mut self.data, Kinds::DATA),
+            (&mut self.exist, Kinds::DATA),
+            (&mut self.child, Kinds::CHILDREN),
+            (&mut self.persistent, Kinds::PERSISTENT),
+            (&mut self.recursive, Kinds::RECURSIVE),
+        ] {
+            if meant & kind != 0 {
+                set.remove(path);
+            }
         }
     }
 
@@ -96,33 +93,52 @@ impl Watches {
         }
     }
 
-    /// What to register anew with a client's next connection, if there is anything.
-    pub(super) fn lists(&self, seen: Zxid) -> Option<Arc<WatchLists>> {
-        let paths = |set: &OrdSet<Arc<str>>| set.iter().cloned().collect();
-        let lists = WatchLists {
-            seen,
-            data: paths(&self.data),
-            exist: paths(&self.exist),
-            child: paths(&self.child),
-            persistent: paths(&self.persistent),
-            recursive: paths(&self.recursive),
-        };
-        (!lists.is_empty()).then(|| Arc::new(lists))
+    const fn sets(&self) -> [&OrdSet<Arc<str>>; 5] {
+        [
+            &self.data,
+            &self.exist,
+            &self.child,
+            &self.persistent,
+            &self.recursive,
+        ]
+    }
+
+    /// What to register anew with a client's next connection, in requests that each fit into a frame.
+    pub(super) fn batches(&self, seen: Zxid) -> Vec<WatchLists> {
+        let mut sets = self.sets().map(OrdSet::iter);
+        let mut batches = Vec::new();
+        loop {
+            let mut bytes = 0;
+            let [data, exist, child, persistent, recursive] = sets.each_mut().map(|paths| {
+                let mut list = Vec::new();
+                while bytes < BATCH_BYTES
+                    && let Some(path) = paths.next()
+                {
+                    bytes += path.len();
+                    list.push(path.clone());
+                }
+                list
+            });
+            let batch = WatchLists {
+                seen,
+                data,
+                exist,
+                child,
+                persistent,
+                recursive,
+            };
+            if batch.is_empty() {
+                return batches;
+            }
+            batches.push(batch);
+        }
     }
 }
 
 impl super::Client {
     /// The paths of the watches that the client counts on.
     pub(crate) fn watched_paths(&self) -> impl Iterator<Item = &Arc<str>> {
-        let it = &self.watches;
-        let sets = [
-            &it.data,
-            &it.exist,
-            &it.child,
-            &it.persistent,
-            &it.recursive,
-        ];
-        sets.into_iter().flatten()
+        self.watches.sets().into_iter().flatten()
     }
 }
 
@@ -155,7 +171,7 @@ mod tests {
         watches.note(&exists("/there"), &Ok(Response::Done));
         watches.note(&Request::get("/unwatched"), &Ok(Response::Done));
         watches.note(&always, &Ok(Response::Done));
-        let lists = watches.lists(Zxid::new(0, 7)).unwrap();
+        let lists = &watches.batches(Zxid::new(0, 7))[0];
         assert_eq!(lists.exist, [path("/missing")]);
         assert_eq!(lists.data, [path("/there")]);
         assert_eq!(lists.seen, Zxid::new(0, 7));
@@ -166,19 +182,19 @@ mod tests {
         ] {
             watches.use_up(&event(kind, at));
         }
-        let lists = watches.lists(Zxid::ZERO).unwrap();
+        let lists = &watches.batches(Zxid::ZERO)[0];
         assert_eq!(lists.persistent, [path("/p")]);
         assert_eq!(lists.data.len() + lists.exist.len(), 0);
     }
 
     #[test]
-    fn of_two_watches_that_stay_on_one_path_the_last_is_taken_up_again() {
+    fn two_watches_that_stay_on_one_path_are_both_taken_up_again() {
         let mut watches = Watches::default();
         for mode in [AddWatchMode::Persistent, AddWatchMode::PersistentRecursive] {
             let path = path("/p");
             watches.note(&Request::AddWatch { path, mode }, &Ok(Response::Done));
         }
-        let lists = watches.lists(Zxid::ZERO).unwrap();
-        assert_eq!((lists.persistent.len(), lists.recursive.len()), (0, 1));
+        let lists = &watches.batches(Zxid::ZERO)[0];
+        assert_eq!((lists.persistent.len(), lists.recursive.len()), (1, 1));
     }
 }

@@ -7,6 +7,7 @@ use imbl::{OrdMap, OrdSet};
 
 use super::{ByProtocol, CloseReason, Fact, Output, PeerMessage, Server, ServerFact};
 use crate::concern::CallKey;
+use crate::digest::Unhashed;
 use crate::ids::ConnectionId;
 use crate::random::Bits;
 use crate::time::Time;
@@ -38,6 +39,8 @@ enum Waiting {
     Held(Xid, Update),
     /// A ping that is answered after the requests in front of it.
     Ping,
+    /// An `addauth`. It counts at once, but not for the requests in front of it.
+    Proved(Xid, Reply),
 }
 
 impl Waiting {
@@ -64,6 +67,10 @@ pub(super) struct Connection {
     waiting: VecDeque<Waiting>,
     /// Whether the client was heard from since the leader was last told.
     touched: bool,
+    /// For each [`Waiting::Proved`], the identities before it.
+    unproved: Unhashed<VecDeque<Identities>>,
+    /// Whether some request in `waiting` [holds](Waiting::holds) the writes behind it.
+    is_held: Unhashed<bool>,
 }
 
 /// Whether a connection is served by the ensemble or by a server that stands alone.
@@ -118,6 +125,8 @@ impl Connection {
             access: Access::Full,
             waiting: VecDeque::new(),
             touched: true,
+            unproved: Unhashed::default(),
+            is_held: Unhashed(false),
         }
     }
 
@@ -125,9 +134,9 @@ impl Connection {
         self.session
     }
 
-    /// Whether a write must wait here for what was asked for before it.
-    fn is_held(&self) -> bool {
-        self.waiting.iter().any(Waiting::holds)
+    /// The identities that the client had proved when it sent the request whose turn it is.
+    pub(super) fn identities_in_turn(&self) -> &Identities {
+        self.unproved.0.front().unwrap_or(&self.identities)
     }
 
     pub(super) fn identities(&self) -> &Identities {
@@ -231,13 +240,16 @@ impl Server {
             return;
         };
         let is_replicated = request.is_replicated();
-        let behind = connection.is_held();
+        let behind = connection.is_held.0;
         let holds = self.protocol.takes_several_steps(&request);
         connection.waiting.push_back(match &request {
-            // Proved at once: it counts for every request behind it.
             Request::AddAuth { scheme, credential } => {
+                connection
+                    .unproved
+                    .0
+                    .push_back(connection.identities.clone());
                 let proved = connection.identities.prove(scheme, credential, superuser);
-                Waiting::Decided(xid, proved.map(|()| Response::Done))
+                Waiting::Proved(xid, proved.map(|()| Response::Done))
             }
             _ if !is_replicated && !matches!(request, Request::Linearizable(_)) => {
                 Waiting::Read(xid, request.clone())
@@ -250,6 +262,7 @@ impl Server {
             _ => Waiting::Write { xid, holds },
         });
         if connection.waiting.back() == Some(&Waiting::Write { xid, holds }) {
+            connection.is_held.0 |= holds;
             self.submit_for(now, id, session, xid, Update::Write(request), out);
         } else {
             self.answer_ready(now, id, out);
@@ -260,6 +273,7 @@ impl Server {
     fn line_up_read(&mut self, now: Time, id: ConnectionId, xid: Xid, request: Request) {
         let read = self.ask_for_read(now, id);
         if let Some(connection) = self.connections.get_mut(&id) {
+            connection.is_held.0 = true;
             connection.waiting.push_back(Waiting::Linearizable {
                 xid,
                 request,
@@ -282,7 +296,7 @@ impl Server {
             return;
         };
         match connection.access {
-            Access::Full if connection.is_held() => {
+            Access::Full if connection.is_held.0 => {
                 connection.waiting.push_back(Waiting::Held(xid, update));
             }
             Access::Full => {
@@ -308,9 +322,14 @@ impl Server {
         update: Update,
         out: &mut Vec<Output>,
     ) {
+        let command = self.command(id, session, xid, update);
+        self.submit(now, command, Some(id), out);
+    }
+
+    fn command(&self, id: ConnectionId, session: SessionId, xid: Xid, update: Update) -> Command {
         let connection = self.connections.get(&id);
         let identities = connection.map(|it| it.identities().clone());
-        let command = Command {
+        Command {
             session,
             xid,
             time: self.clocks.wall,
@@ -319,8 +338,7 @@ impl Server {
             identities: identities.unwrap_or_default(),
             in_step: Vec::new(),
             update,
-        };
-        self.submit(now, command, Some(id), out);
+        }
     }
 
     /// The leader knows at once that a session has moved on to another server; the others learn
@@ -376,7 +394,7 @@ impl Server {
     pub(super) fn answer_ready(&mut self, now: Time, id: ConnectionId, out: &mut Vec<Output>) {
         let zxid = self.protocol.service().last_zxid();
         let is_next = |waiting: &mut Waiting| match waiting {
-            Waiting::Decided(..) | Waiting::Read(..) | Waiting::Ping => true,
+            Waiting::Decided(..) | Waiting::Proved(..) | Waiting::Read(..) | Waiting::Ping => true,
             Waiting::Linearizable { ready, .. } => *ready,
             Waiting::Write { .. } | Waiting::Held(..) => false,
         };
@@ -385,6 +403,10 @@ impl Server {
         {
             let (xid, reply) = match next {
                 Waiting::Decided(xid, reply) => (xid, reply),
+                Waiting::Proved(xid, reply) => {
+                    connection.unproved.0.pop_front();
+                    (xid, reply)
+                }
                 Waiting::Read(xid, request) | Waiting::Linearizable { xid, request, .. } => {
                     (xid, self.read(id, &request, out))
                 }
@@ -403,11 +425,13 @@ impl Server {
         let Some(connection) = self.connections.get_mut(&id) else {
             return;
         };
-        let Some(session) = connection.session else {
+        let Some(session) = connection.session.filter(|_| connection.is_held.0) else {
             return;
         };
-        let mut freed = Vec::new();
+        let (mut freed, mut proofs) = (Vec::new(), 0);
+        connection.is_held.0 = false;
         for waiting in &mut connection.waiting {
+            proofs += usize::from(matches!(waiting, Waiting::Proved(..)));
             if let Waiting::Held(xid, update) = waiting {
                 let (xid, update) = (*xid, update.clone());
                 let holds = match &update {
@@ -415,14 +439,24 @@ impl Server {
                     _ => false,
                 };
                 *waiting = Waiting::Write { xid, holds };
-                freed.push((xid, update));
+                let identities = connection
+                    .unproved
+                    .0
+                    .get(proofs)
+                    .unwrap_or(&connection.identities);
+                freed.push((xid, update, identities.clone()));
             }
             if waiting.holds() {
+                connection.is_held.0 = true;
                 break;
             }
         }
-        for (xid, update) in freed {
-            self.submit_for(now, id, session, xid, update, out);
+        for (xid, update, identities) in freed {
+            let command = Command {
+                identities,
+                ..self.command(id, session, xid, update)
+            };
+            self.submit(now, command, Some(id), out);
         }
     }
 
@@ -472,6 +506,7 @@ impl Server {
                 && *read == through
             {
                 *ready = true;
+                break;
             }
         }
     }

@@ -25,7 +25,7 @@ impl Server {
                 self.watches.watch_always(id, path, *mode);
                 Ok(Response::Done)
             }
-            Request::CheckWatches { path, kind } => found(self.watches.is_watched(path, *kind)),
+            Request::CheckWatches { path, kind } => found(self.watches.has(id, path, *kind)),
             Request::RemoveWatches { path, kind } => found(self.watches.unwatch(id, path, *kind)),
             Request::Sync { path } => Ok(Response::Synced { path: path.clone() }),
             Request::SetWatches(lists) => {
@@ -53,7 +53,7 @@ impl Server {
         let session = connection.session().ok_or(ErrorCode::UnknownSession)?;
         self.protocol
             .service()
-            .read(request, session, connection.identities())
+            .read(request, session, connection.identities_in_turn())
     }
 
     /// A read that finds its znode sets the watch that it asks for. Only `exists` sets one on a

@@ -171,19 +171,24 @@ fn a_one_shot_watch_beside_a_persistent_one_leaves_it_alone() {
 }
 
 #[test]
-fn of_two_watches_that_stay_on_one_path_the_later_replaces_the_earlier() {
-    let mut table = always("/n", Persistent);
-    table.watch_once(W, &path("/n"), Data);
-    table.watch_always(W, &path("/n"), PersistentRecursive);
-    assert_eq!(told(&mut table, &created("/n/c")), ["1 NodeCreated /n/c"]);
-    assert_eq!(told(&mut table, &changed("/n")), ["1 NodeDataChanged /n"]);
-    assert_eq!(table, always("/n", PersistentRecursive));
-    table.watch_always(W, &path("/n"), Persistent);
-    assert_eq!(
-        told(&mut table, &created("/n/d")),
-        ["1 NodeChildrenChanged /n"]
-    );
-    assert_eq!(table, always("/n", Persistent));
+fn the_four_kinds_of_watches_come_and_go_independently() {
+    let kinds = [
+        ("/n".to_owned(), WatchKind::Data),
+        ("/n".to_owned(), WatchKind::Children),
+        (Persistent.mark("/n"), WatchKind::Any),
+        (PersistentRecursive.mark("/n"), WatchKind::Any),
+    ];
+    for removed in &kinds {
+        let mut table = always("/n", Persistent);
+        table.watch_always(W, &path("/n"), PersistentRecursive);
+        table.watch_once(W, &path("/n"), Data);
+        table.watch_once(W, &path("/n"), Child);
+        assert!(table.unwatch(W, &removed.0, removed.1));
+        for kind in &kinds {
+            assert_eq!(table.has(W, &kind.0, kind.1), kind != removed);
+            assert!(!table.has(V, &kind.0, kind.1));
+        }
+    }
 }
 
 #[test]
@@ -199,18 +204,6 @@ fn a_watch_can_be_asked_for_and_taken_away_by_its_kind() {
     assert!(!table.unwatch(W, "/n", WatchKind::Any));
     assert!(!table.is_watched("/n", WatchKind::Any));
     assert_eq!(table, WatchTable::default());
-}
-
-#[test]
-fn a_watch_that_is_asked_for_may_be_anybodys_and_one_that_is_taken_away_is_ones_own() {
-    let mut table = always("/t", PersistentRecursive);
-    table.watch_once(V, &path("/t"), Child);
-    assert!(table.unwatch(W, "/t", WatchKind::Children));
-    assert!(table.is_watched("/t", WatchKind::Children));
-    assert!(!table.unwatch(W, "/t", WatchKind::Children));
-    assert!(table.unwatch(V, "/t", WatchKind::Any));
-    assert!(!table.is_watched("/t", WatchKind::Children));
-    assert!(table.is_watched("/t", WatchKind::Data));
 }
 
 #[test]
