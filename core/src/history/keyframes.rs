@@ -26,7 +26,9 @@ impl Keyframes {
     /// Keeps this place if it is far enough from the last one.
     pub(super) fn offer(&mut self, place: &Frontier) {
         let last = self.frames.last().map_or(0, |frame| frame.cursor.moves);
-        if place.cursor.moves < last + INTERVAL {
+        // A keyframe copies every message in flight, so a crowded network gets fewer.
+        let copied = place.cursor.world.network().flying_count() as u64;
+        if place.cursor.moves < last + INTERVAL.max(8 * copied) {
             return;
         }
         if self.frames.len() == MOST {

@@ -76,14 +76,7 @@ impl<'a> Ground<'a> {
     pub(crate) fn carries(self, from: impl Into<Endpoint>, to: impl Into<Endpoint>) -> bool {
         let (from, to) = (from.into(), to.into());
         let network = self.world.network();
-        // A connection resends the packets that a link loses.
-        let loses_all = match (from, to) {
-            (Endpoint::Server(_), Endpoint::Server(_)) => {
-                !self.has_connections() && network.link(from, to).loss_ppm >= ALL
-            }
-            _ => false,
-        };
-        !network.is_cut(from, to) && !loses_all
+        !network.is_cut(from, to) && network.link(from, to).loss_ppm < ALL
     }
 
     /// What keeps `to` from taking part in what `from` decides; of `from` itself, from deciding.

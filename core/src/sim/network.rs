@@ -6,18 +6,19 @@
 //! the wall stands.
 
 pub(super) mod client_wires;
+mod flying;
 pub(super) mod in_flight;
 pub(super) mod messages;
 pub(super) mod peer_wires;
 mod repair;
+mod retransmission;
 pub(super) mod steering;
 pub(super) mod traffic;
 
 use std::collections::VecDeque;
 use std::hash::{Hash, Hasher};
 
-use slab::Slab;
-
+use self::flying::Flying;
 use super::network::in_flight::{
     Body, DeadMessage, Death, Doom, Fate, InFlight, Lane, Parcel, Tag, run_into_wall,
 };
@@ -29,6 +30,7 @@ use crate::ids::{ConnectionId, Endpoint, MessageId};
 use crate::machine::PeerMessage;
 use crate::random::{Bits, Random, Stream};
 use crate::sorted::{SortedMap, SortedSet};
+use crate::sorting::SharedSort;
 use crate::time::{Duration, Time};
 
 /// How many dead messages are kept so that the view can draw them.
@@ -46,7 +48,7 @@ pub struct Network {
     servers: usize,
     client_link: ClientLink,
     cuts: SortedSet<(Endpoint, Endpoint)>,
-    flying: Slab<InFlight>,
+    flying: Flying,
     /// When the last frame of a connection arrives, each way: a later one does not overtake it.
     lanes: SortedMap<(ConnectionId, Endpoint), Time>,
     /// For links with a bandwidth: the last message on each, and when its last byte has left.
@@ -90,7 +92,7 @@ impl Hash for Network {
         steering.hash(state);
         // Messages that become due together by one act are planned in the order of their slots.
         flying.vacant_key().hash(state);
-        for entry in flying {
+        for entry in flying.iter() {
             entry.hash(state);
         }
     }
@@ -105,7 +107,7 @@ impl Network {
             servers,
             client_link: ClientLink::new(settings.client_latency),
             cuts: SortedSet::new(),
-            flying: Slab::new(),
+            flying: Flying::default(),
             lanes: SortedMap::new(),
             busy: SortedMap::new(),
             next_id: MessageId::new(1),
@@ -159,13 +161,12 @@ impl Network {
             self.launch(now, parcel.clone(), arrives, None, queue);
         }
         let mut is_lost = loss.chance(link.loss_ppm);
-        // No server repeats its report of live sessions. ZooKeeper sends it over TCP, where a loss only delays it.
-        if is_lost
-            && link.loss_ppm < 1_000_000
-            && matches!(parcel.body, Body::Peer(PeerMessage::Touch(_)))
-        {
-            flight = flight + second_latency.between(link.latency.0, link.latency.1);
-            is_lost = false;
+        // No server repeats its report of live sessions, so it travels as in ZooKeeper: over TCP.
+        if is_lost && matches!(parcel.body, Body::Peer(PeerMessage::Touch(_))) {
+            let timeout = second_latency.between(link.latency.0, link.latency.1);
+            if let Some(delay) = retransmission::delay(loss, link.loss_ppm, timeout) {
+                (flight, is_lost) = (flight + delay, false);
+            }
         }
         let doom = is_lost.then(|| Doom {
             at: now + flight.fraction(200 + where_lost.below(600), 1_000),
@@ -208,8 +209,7 @@ impl Network {
     }
 
     /// Sends a packet over a connection between servers: it arrives after all that were sent
-    /// before it. One that the link loses is sent again and comes by so much later. Three draws
-    /// each time, whatever comes of it.
+    /// before it. One that the link loses is repeated. Three draws each time, whatever comes of it.
     pub(super) fn send_in_order(
         &mut self,
         now: Time,
@@ -222,15 +222,15 @@ impl Network {
         let (first, second) = (latency(), latency());
         let loss = Bits(self.random.draw());
         let leaves = self.leaves_at(now, &parcel);
-        let flight = if loss.chance(link.loss_ppm) {
-            first + second
-        } else {
-            first
-        };
+        let delay = retransmission::delay(loss, link.loss_ppm, second);
         let lane = self.lanes.get_or_default((connection, parcel.from));
-        *lane = (*lane).max(leaves + flight);
+        *lane = (*lane).max(leaves + first + delay.unwrap_or(Duration::ZERO));
         let arrives = *lane;
-        self.launch(now, parcel, arrives, None, queue);
+        let doom = delay.is_none().then(|| Doom {
+            at: now + arrives.since(now).fraction(1, 2),
+            why: Death::Lost,
+        });
+        self.launch(now, parcel, arrives, doom, queue);
     }
 
     /// When the last byte of a message has left its sender: at once, unless the link has a bandwidth. Then
@@ -337,12 +337,31 @@ impl Network {
 
     /// Whether an earlier frame of the same connection and direction is still under way.
     fn waits_for_earlier(&self, message: &InFlight) -> bool {
-        message.connection().is_some() && self.lane_mates(message).any(|m| m.id < message.id)
+        let first = message
+            .connection()
+            .and_then(|connection| self.frames(connection, message.from).next());
+        first.is_some_and(|first| first.id < message.id)
     }
 
-    fn lane_mates<'a>(&'a self, message: &'a InFlight) -> impl Iterator<Item = &'a InFlight> {
-        self.flying.iter().map(|(_, other)| other).filter(|other| {
-            other.connection() == message.connection() && other.from == message.from
+    /// The frames that `from` has sent over a connection and that are still under way, oldest first.
+    fn frames(
+        &self,
+        connection: ConnectionId,
+        from: Endpoint,
+    ) -> impl DoubleEndedIterator<Item = &InFlight> {
+        self.flying
+            .lane(connection, from)
+            .map(|slot| &self.flying[slot])
+    }
+
+    /// Whether the news that `from` has closed a connection is under way.
+    fn is_closing(&self, connection: ConnectionId, from: Endpoint) -> bool {
+        let mut latest_first = self.frames(connection, from).rev();
+        latest_first.any(|frame| {
+            matches!(
+                frame.body,
+                Body::Closed(_) | Body::Wire(_, peer_wires::Packet::Closed)
+            )
         })
     }
 
@@ -351,12 +370,7 @@ impl Network {
         let Some(connection) = left.connection else {
             return;
         };
-        let next = self
-            .flying
-            .iter()
-            .filter(|(_, m)| m.connection() == Some(connection) && m.from == left.from)
-            .min_by_key(|(_, m)| m.id)
-            .map(|(slot, _)| slot);
+        let next = self.flying.lane(connection, left.from).next();
         if let Some(slot) = next
             && self.flying[slot].due() <= now
         {
@@ -487,12 +501,9 @@ impl Network {
         connection: ConnectionId,
         from: Endpoint,
     ) -> Vec<InFlight> {
-        let slots: Vec<usize> = self
-            .flying
-            .iter()
-            .filter(|(_, m)| m.connection() == Some(connection) && m.from == from)
-            .map(|(slot, _)| slot)
-            .collect();
+        let mut slots: Vec<usize> = self.flying.lane(connection, from).collect();
+        // The order in which slots become free decides the slots of later messages.
+        slots.shared_sort_by_key(|slot| *slot);
         slots
             .into_iter()
             .map(|slot| self.flying.remove(slot))
@@ -535,6 +546,10 @@ impl Network {
     /// Everything on its way, in no order.
     pub fn flying(&self) -> impl Iterator<Item = &InFlight> {
         self.flying.iter().map(|(_, message)| message)
+    }
+
+    pub(crate) fn flying_count(&self) -> usize {
+        self.flying.len()
     }
 
     /// A message on its way.

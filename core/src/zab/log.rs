@@ -178,9 +178,17 @@ impl<T: Clone> TxnLog<T> {
     }
 
     fn place_after(&self, zxid: Zxid) -> usize {
-        // Entries are few at the far end: most questions are about the newest.
-        let newer = self.entries.iter().rev();
-        self.entries.len() - newer.take_while(|entry| entry.zxid > zxid).count()
+        // Most questions are about the newest entries, where a scan is quicker than a search.
+        const NEAR: usize = 32;
+        let newest = self.entries.iter().rev().take(NEAR);
+        let newer = newest.take_while(|entry| entry.zxid > zxid).count();
+        if newer < NEAR {
+            return self.entries.len() - newer;
+        }
+        let found = self
+            .entries
+            .binary_search_by(|entry| entry.zxid.cmp(&zxid).then(std::cmp::Ordering::Less));
+        found.unwrap_or_else(|place| place)
     }
 }
 

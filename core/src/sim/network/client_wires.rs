@@ -209,14 +209,11 @@ impl World {
 
     /// A frame reaches an end that is closed. That end says so again: what it said when it closed may be lost.
     fn refuse_frame(&mut self, late: &InFlight) {
-        if let Some(connection) = late.connection() {
-            let says_so = |message: &InFlight| {
-                message.to == late.from && message.body == Body::Closed(connection)
-            };
-            if !self.network.flying().any(says_so) {
-                let (ends, cause) = ([late.to, late.from], self.origin());
-                self.send_over_wire(connection, ends, Body::Closed(connection), cause);
-            }
+        if let Some(connection) = late.connection()
+            && !self.network.is_closing(connection, late.to)
+        {
+            let (ends, cause) = ([late.to, late.from], self.origin());
+            self.send_over_wire(connection, ends, Body::Closed(connection), cause);
         }
         self.die(late, Death::ConnectionClosed);
     }
@@ -238,10 +235,9 @@ impl World {
         };
         let ends = [Endpoint::Client(wire.client), Endpoint::Server(wire.server)];
         // The other end's own farewell may still be under way.
-        let under_way = self
-            .network
-            .flying()
-            .any(|m| matches!(m.body, Body::Closed(c) if c == connection));
+        let under_way = ends
+            .iter()
+            .any(|end| self.network.is_closing(connection, *end));
         if !under_way {
             self.wires.remove(&connection);
             for end in ends {

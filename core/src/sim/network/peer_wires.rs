@@ -6,9 +6,9 @@
 //! everything in order; what is addressed to an end that has left is answered with a farewell, as a
 //! machine answers for a port that nobody has open.
 //!
-//! A packet that the link loses is sent again underneath and comes late; one that runs into a cut,
-//! or that the reader drops, is gone, and the next that arrives breaks the connection. A dial that
-//! is lost, or whose answer is, has failed.
+//! A packet that the link loses is repeated and comes late. It is gone if every repeat is lost, too, if
+//! it runs into a cut, or if the reader drops it. The next packet that arrives then breaks the connection.
+//! A dial that is lost, or whose answer is, has failed.
 
 use std::collections::VecDeque;
 
@@ -285,10 +285,7 @@ impl World {
 
     /// Tells the other end, if it does not know it, that this one is not on the connection.
     fn send_farewell(&mut self, end: PeerEnd, connection: ConnectionId) {
-        let under_way = self.network.flying().any(|message| {
-            let farewell = matches!(message.body, Body::Wire(_, Packet::Closed));
-            farewell && PeerEnd::reached_by(message) == Some((end.other(), connection))
-        });
+        let under_way = self.network.is_closing(connection, end.me.into());
         if self.peer_wires.is_on(end.other(), connection) && !under_way {
             self.send_packet(end, connection, Packet::Closed);
         }

@@ -41,7 +41,7 @@ impl World {
         {
             return;
         }
-        // A frame that has left arrives within two latencies, even if the link loses it once.
+        // A frame that needs more than two latencies still waits to be sent, or to be repeated.
         let latest = self.now + self.network.link(ends.0, ends.1).latency.1 * 2;
         let is_unsent = |message: &InFlight| {
             matches!(&message.body, Body::Wire(wire, Packet::Frame(_)) if wire.connection == connection)
@@ -94,11 +94,10 @@ impl Network {
         let latest = leaves + link.latency.1;
         for ((connection, sender), lane) in self.lanes.iter_mut() {
             if *sender == ends.0 && *lane > latest {
-                let frames = self.flying.iter().map(|(_, message)| message);
-                let frames = frames.filter(|frame| {
-                    frame.from == *sender && frame.connection() == Some(*connection)
-                });
-                *lane = frames.map(|frame| frame.arrives).fold(now, Time::max);
+                let slots = self.flying.lane(*connection, *sender);
+                *lane = slots
+                    .map(|slot| self.flying[slot].arrives)
+                    .fold(now, Time::max);
             }
         }
     }

@@ -243,6 +243,8 @@ fn impossible(ground: Ground<'_>) -> Option<Vec<Part>> {
         };
         let why = hindrances(&failed, speaker, ground.term_word());
         words![must, only, why, "."]
+    } else if ground.world.network().cuts().next().is_none() {
+        words!["No leader can be elected: no server can get enough votes."]
     } else {
         words![must, ", and cut links keep every server from getting them."]
     })

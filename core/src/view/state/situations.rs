@@ -182,6 +182,8 @@ fn without_a_majority_it_says_that_nobody_can_lead() {
     let parted = ["crash S3", "partition S1 S2 | S4 S5", "wait 2s"];
     let none = "No leader can be elected: it needs 3 of 5 votes, and cut links keep every server from getting them.";
     first(RAFT, &with(&parted), none);
+    let none = "No leader can be elected: no server can get enough votes.";
+    first(ZAB, &with(&["network loss 100%", "wait 3s"]), none);
 }
 
 #[test]
