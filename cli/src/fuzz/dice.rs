@@ -10,6 +10,7 @@ pub(crate) enum Beside {
     Endurance,
     Silence,
     Strangers,
+    Procedures,
 }
 
 impl Beside {

@@ -2,8 +2,8 @@
 //!
 //! A run has three phases. In the first the `adversary` does its worst and the clients work. Then
 //! all faults end, and the cluster must come back to life: `calm`. Last, it must bear what happens to
-//! a healthy cluster, such as a silent server: `endurance`. Whatever goes wrong is a [`Finding`], with the run as a script that
-//! shows it again.
+//! a healthy cluster, such as a silent server: `endurance`, and an operator's `procedures`. Whatever goes wrong is a
+//! [`Finding`], with the run as a script that shows it again.
 
 mod clients;
 mod dice;

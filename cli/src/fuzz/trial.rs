@@ -20,7 +20,7 @@ use super::dice::Dice;
 use super::faults::adversary::Adversary;
 use super::faults::incidents::Incidents;
 use super::recovery::calm;
-use super::recovery::endurance;
+use super::recovery::{endurance, procedures};
 use super::{Finding, Options, Outcome, Tally, plan, small};
 use crate::raft_trace;
 
@@ -41,7 +41,10 @@ pub(crate) struct Trial {
 /// # Panics
 /// If a name in [`Options::off`] is no rule's.
 pub fn run_seed(seed: u64, options: &Options) -> Outcome {
-    let (trial, end) = run(seed, options, false);
+    let (mut trial, mut end) = run(seed, options, false);
+    if trial.is_safe() && end.is_ok() {
+        end = procedures::operate(&mut trial);
+    }
     trial.outcome(seed, end.err())
 }
 

@@ -551,3 +551,11 @@ impl Monitor {
         all.find(|breach| breach.invariant == name)
     }
 }
+
+/// How many voters hold a committed entry that is in danger: `only 1 of 3 voters`.
+fn too_few_voters(holders: usize, voters: usize) -> String {
+    match holders {
+        0 => "none of the voters".to_owned(),
+        _ => format!("only {holders} of {voters} voters"),
+    }
+}

@@ -79,6 +79,7 @@ erase_payload! {
         fn durable_index(&self) -> Index;
         fn progress(&self, follower: ServerId) -> Option<&Progress>;
         fn configuration(&self) -> &Configuration;
+        fn configuration_in_force(&self, through: Index) -> &Configuration;
         fn configured_at(&self) -> Index;
         fn staged_change(&self) -> Option<(&Configuration, &[ServerId])>;
         fn lease_end(&self) -> Option<Time>;

@@ -8,6 +8,7 @@
 
 pub(super) mod configuration;
 pub(super) mod fact;
+pub(super) mod forced;
 pub(super) mod reconfiguration;
 pub(super) mod shares;
 
@@ -26,6 +27,7 @@ use super::replication::progress::Progress;
 use super::role::{Role, Standing};
 use super::settings::Membership;
 use super::snapshot::Snapshot;
+use crate::digest::HashedIfSet;
 use crate::ids::ServerId;
 use crate::sorting::SharedSort;
 use crate::time::Time;
@@ -46,6 +48,8 @@ pub(super) struct Staged {
     began: Time,
     /// What the leader had then.
     through: Index,
+    /// See [`Replica::set_fallback`].
+    fallback: HashedIfSet<Option<Configuration>>,
 }
 
 impl<P: Payload> Replica<P> {
@@ -78,9 +82,18 @@ impl<P: Payload> Replica<P> {
             round: 1,
             began: turn.now,
             through: self.log.last_index(),
+            fallback: HashedIfSet::default(),
         });
         if with_newcomers != *current {
             self.append_configuration(with_newcomers, Cause::Newcomers, turn.now, turn.out);
+        }
+    }
+
+    /// Makes sure that the change which waits for its newcomers ends in the log. If they are too slow, the leader goes
+    /// ahead when a quorum of the new voters keeps up with it, and otherwise appends `fallback`.
+    pub(crate) fn set_fallback(&mut self, fallback: Configuration) {
+        if let Some(staged) = &mut self.staged {
+            staged.fallback.0 = Some(fallback);
         }
     }
 
@@ -104,6 +117,11 @@ impl<P: Payload> Replica<P> {
             return;
         }
         self.keep_records_of_members(turn.out);
+        if self.forced_at(self.log.last_index()).is_some()
+            && self.may_append_configuration().is_ok()
+        {
+            self.append_configuration(self.configuration.clone(), None, turn.now, turn.out);
+        }
         self.promote_newcomers(turn);
         self.leave_joint_by_itself(turn.now, turn.out);
         self.step_down_when_removed(turn.out);
@@ -149,6 +167,7 @@ impl<P: Payload> Replica<P> {
             transition,
             newcomers,
             round,
+            fallback,
             ..
         } = staged.clone();
         if caught_up && took < election_timeout {
@@ -158,8 +177,20 @@ impl<P: Payload> Replica<P> {
             self.begin_change(target, transition, turn.now, turn.out);
         } else if given_up || round == ROUNDS {
             self.staged = None;
-            let fact = MembershipFact::NewcomersTooSlow { newcomers, round };
-            tell(turn.out, fact.into());
+            let is_in_step = |voter| self.in_step().any(|server| server == voter);
+            match fallback
+                .0
+                .filter(|_| self.may_append_configuration().is_ok())
+            {
+                Some(_) if target.is_majority(is_in_step) => {
+                    self.begin_change(target, transition, turn.now, turn.out);
+                }
+                Some(fallback) => self.append_configuration(fallback, None, turn.now, turn.out),
+                None => tell(
+                    turn.out,
+                    MembershipFact::NewcomersTooSlow { newcomers, round }.into(),
+                ),
+            }
         } else {
             let (round, through) = (round + 1, self.log.last_index());
             let fact = MembershipFact::WaitsForNewcomers {
@@ -229,18 +260,28 @@ impl<P: Payload> Replica<P> {
     fn append_configuration(
         &mut self,
         configuration: Configuration,
-        cause: Cause,
+        cause: impl Into<Option<Cause>>,
         now: Time,
         out: &mut Vec<Output<P>>,
     ) {
         let content = Content::Configuration(configuration.clone());
         let position = self.append_as_leader(content, out);
-        let fact = MembershipFact::Appended {
-            index: position.index,
-            configuration,
-            cause,
+        let (index, term) = (position.index, position.term);
+        let fact = match cause.into() {
+            Some(cause) => MembershipFact::Appended {
+                index,
+                configuration,
+                cause,
+            }
+            .into(),
+            None => RaftFact::Appended {
+                first: index,
+                last: index,
+                term,
+                from: None,
+            },
         };
-        tell(out, fact.into());
+        tell(out, fact);
         self.keep_records_of_members(out);
         self.replicate(now, out);
     }
@@ -260,6 +301,10 @@ impl<P: Payload> Replica<P> {
             None if self.configured_at == self.log.base().index => return,
             None => (self.log.base().index, self.base_configuration.clone()),
         };
+        if let Some(forced) = self.forced_at(through) {
+            (self.configuration, self.configured_at) = (forced.clone(), index);
+            return;
+        }
         let fell_back = index < self.configured_at;
         let from = self.configured_at;
         (self.configuration, self.configured_at) = (configuration.clone(), index);
@@ -287,7 +332,12 @@ impl<P: Payload> Replica<P> {
     ) {
         self.base_configuration = snapshot.configuration.clone();
         self.configured_at = snapshot.last.index;
-        if self.configuration != snapshot.configuration {
+        let forced = self.forced.0.as_ref();
+        if let Some(forced) =
+            forced.and_then(|forced| forced.over(snapshot.last.index, Some(snapshot.last.term)))
+        {
+            self.configuration = forced.clone();
+        } else if self.configuration != snapshot.configuration {
             self.configuration = snapshot.configuration.clone();
             let fact = MembershipFact::CameWithSnapshot {
                 index: snapshot.last.index,
@@ -330,7 +380,7 @@ impl<P: Payload> Replica<P> {
     /// should still start new elections, as it might still be needed until the C-new entry is
     /// committed" (dissertation §4.2.2): its log may be the only one that is up-to-date enough.
     pub(super) fn may_stand(&self) -> bool {
-        let before = || self.configuration_at(self.configured_at.prev());
+        let before = || self.configuration_in_force(self.configured_at.prev());
         self.configuration.is_voter(self.id)
             || self.commit_index < self.configured_at && before().is_voter(self.id)
     }

@@ -25,6 +25,7 @@
 use std::sync::Arc;
 
 use crate::base::notes::Notes;
+use crate::digest::HashedIfSet;
 use crate::ids::ServerId;
 use crate::random::Bits;
 use crate::time::{Duration, Time};
@@ -65,6 +66,7 @@ pub use log::position::{Index, LogPosition, Term};
 pub use log::{Content, Entry, Log, Payload};
 pub use membership::configuration::Configuration;
 pub use membership::fact::{Cause, MembershipFact};
+pub(crate) use membership::forced::Forced;
 pub use membership::reconfiguration::{Reconfiguration, ReconfigureError, Transition};
 pub use membership::shares::{Share, Shares};
 pub use message::{AppendOutcome, InstallOutcome, Message};
@@ -108,6 +110,7 @@ pub struct Replica<P: Payload> {
     base_configuration: Configuration,
     /// A change that waits; there only while it leads.
     staged: Option<Staged>,
+    forced: HashedIfSet<Option<Box<Forced>>>,
     settings: Settings,
     rules: Rules,
     hard: HardState,
@@ -173,6 +176,7 @@ impl<P: Payload> Replica<P> {
             base_configuration: configuration.clone(),
             configuration,
             staged: None,
+            forced: HashedIfSet::default(),
             settings,
             rules,
             storage: Storage::booted(hard, log.last_index()),

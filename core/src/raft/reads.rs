@@ -217,7 +217,7 @@ impl<P: Payload> Replica<P> {
     }
 
     /// The latest round that a majority has answered to. A leader answers to itself.
-    fn confirm_rounds(&mut self, now: Time) {
+    pub(super) fn confirm_rounds(&mut self, now: Time) {
         let Standing::Leader {
             progress, rounds, ..
         } = &self.standing

@@ -175,6 +175,10 @@ impl<P: Payload> Replica<P> {
                 progress.pacer.on_round(rounds.last(), now);
             }
         }
+        // A leader that is its own majority gets no reply that would confirm the round.
+        if self.settings.check_quorum {
+            self.confirm_rounds(now);
+        }
     }
 
     /// Tells every follower of a round that begins between two heartbeats.

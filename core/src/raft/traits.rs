@@ -10,6 +10,6 @@ pub(crate) const TRAITS: Traits = Traits {
     zxids: false,
     election_timers: true,
     joint_configurations: true,
-    configuration_files: false,
+    configuration_files: true,
     logs_session_moves: true,
 };

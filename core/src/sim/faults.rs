@@ -424,6 +424,8 @@ impl World {
         self.begin_act();
         let blank = self.replacement_disk(server);
         self.nodes[server.position()].disk.wipe(blank);
+        self.roster.wiped.insert(server);
+        self.roster.forced.remove(&server);
         self.forget_lost_foremost();
         self.touch(server);
         self.tell(None, WorldFact::Wiped { server });

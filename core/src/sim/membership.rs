@@ -11,14 +11,19 @@ use crate::raft::{AnyReplica, Configuration, Reconfiguration, Transition};
 use crate::server::{Durable, Input, Operator, Server};
 use crate::spec::Ability;
 use crate::zab;
+use crate::zookeeper::Zxid;
 
 impl World {
+    pub(super) fn founders(&self) -> Configuration {
+        Configuration::new((1..=self.settings.servers).map(ServerId::new), [])
+    }
+
     /// What a server knows of the cluster before its log says anything: those that the run began
-    /// with know each other, and one that was added knows nobody.
+    /// with know each other. One that was added knows nobody, and once the members have changed, neither
+    /// does one that was wiped.
     pub fn configuration_at_birth(&self, id: ServerId) -> Configuration {
-        let founders = (1..=self.settings.servers).map(ServerId::new);
-        if id.number() <= self.settings.servers {
-            Configuration::new(founders, [])
+        if id.number() <= self.settings.servers && !self.roster.joins_anew(id) {
+            self.founders()
         } else {
             Configuration::new([], [])
         }
@@ -55,10 +60,60 @@ impl World {
         }
         let image = self.raft_disk(id)?;
         let in_log = image.log.last_configuration(image.log.last_index());
+        let index = in_log.map_or(image.log.base().index, |(index, _)| index);
+        let forced = self.roster.forced_on(id);
+        if let Some(forced) = forced
+            .as_ref()
+            .and_then(|forced| forced.over(index, image.log.term_at(index)))
+        {
+            return Some(forced.clone());
+        }
         Some(match in_log {
             Some((_, configuration)) => configuration.clone(),
             None => self.configuration_before_log(id),
         })
+    }
+
+    /// Under Zab: the latest configuration that is in force anywhere. Configuration files all have one version, so among
+    /// them the latest epoch decides, and then the server `preferred`.
+    pub(crate) fn latest_ensemble(&self, preferred: ServerId) -> Option<&zab::Configuration> {
+        let ranked = self.nodes.iter().filter_map(|node| {
+            let image = node.disk().image().zab()?;
+            let replica = node.server().and_then(Server::zab);
+            let active = &*replica
+                .map_or(&image.membership, zab::Replica::membership)
+                .active;
+            Some((
+                (active.version(), image.current_epoch, node.id == preferred),
+                active,
+            ))
+        });
+        ranked
+            .max_by_key(|(rank, _)| *rank)
+            .map(|(_, active)| active)
+    }
+
+    /// An empty disk. Under Zab it holds a list of members, which the operator brings up to date where the founders' list
+    /// would not do: wiped founders could elect each other by it, and a newcomer needs a founder to ask.
+    pub(super) fn empty_disk(&self, id: ServerId) -> Durable {
+        let mut disk = self.settings.blank_disk(id);
+        if let (Durable::Zab(image), Some(latest)) = (&mut disk, self.latest_ensemble(id)) {
+            let founders = &image.membership.active;
+            let can_tell = |(founder, _): (ServerId, _)| {
+                latest.is_voter(founder) && self.nodes[founder.position()].is_up()
+            };
+            let is_told = self.node(id).is_none() && founders.voters().any(can_tell);
+            if !is_told && founders.voters().ne(latest.voters()) {
+                let members = if latest.is_voter(id) {
+                    latest.clone()
+                } else {
+                    // Without a version, this list gives way to the ensemble's own.
+                    latest.at_version(Zxid::ZERO).watched_by(id)
+                };
+                image.membership = zab::Membership::of(members);
+            }
+        }
+        disk
     }
 
     /// Starts one more server, with an empty disk. It knows of no cluster until a leader whose
@@ -75,7 +130,7 @@ impl World {
             return Err(Impossible::NotTheNext(server, next));
         }
         self.begin_act();
-        let blank = self.settings.blank_disk(server);
+        let blank = self.empty_disk(server);
         self.nodes.push(Node::new(server, blank, &self.settings));
         self.network.add_server(self.settings.link);
         self.tell(None, WorldFact::ServerAdded { server });
@@ -83,8 +138,8 @@ impl World {
         Ok(())
     }
 
-    /// Under Zab: writes a server a configuration file of its own. It goes by it from its next start on,
-    /// unless the ensemble has been changed through the log: then the log says who belongs to it.
+    /// Writes a server a configuration file of its own. It goes by it from its next start on,
+    /// until the members are changed through the log.
     pub fn write_configuration(
         &mut self,
         server: ServerId,

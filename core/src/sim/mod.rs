@@ -23,6 +23,7 @@ mod probe;
 mod process;
 mod queue;
 mod raft_cluster;
+mod roster;
 mod rules;
 mod servers;
 mod settings;

@@ -96,7 +96,7 @@ pub struct Node {
     pub(super) paused: bool,
     /// In elections; an operator gave it.
     pub(super) priority: u8,
-    /// Under Zab: the configuration that it reads when it starts, if it has one of its own.
+    /// The configuration that it reads when it starts, if it has one of its own.
     pub(super) file: Option<zab::Configuration>,
     pub(super) backlog: VecDeque<(Waiting, Option<EventId>)>,
     pub(super) lie: HashedIfSet<Lie>,

@@ -27,6 +27,9 @@ pub(crate) trait Process {
     /// Tells the server that links have a bandwidth.
     fn enable_pacing(&mut self) {}
 
+    /// Under Raft: has the server go by the members in its configuration file.
+    fn force(&mut self, _members: crate::raft::Forced) {}
+
     /// Tells the server since when another server runs; [`Time::MAX`] if that server is down.
     fn note_uptime(&mut self, _server: ServerId, _since: Time) {}
 

@@ -17,6 +17,7 @@ impl World {
         } else {
             self.boot_zookeeper(id);
         }
+        self.force_members(id);
         let priority = self.nodes[id.position()].priority;
         if priority > 0 {
             self.step_server(id, Input::Operator(Operator::SetPriority(priority)));

@@ -17,6 +17,7 @@ use super::network::peer_wires::{PeerEnd, PeerWires};
 use super::node::{Node, Waiting, place_of, timer_at};
 use super::probe::Probe;
 use super::queue::{Due, Queue};
+use super::roster::Roster;
 use super::settings::Settings;
 use super::zookeeper::sockets::Socket;
 use crate::file_server::FileServer;
@@ -52,6 +53,7 @@ pub struct World {
     pub(super) load: super::load::Slot,
     pub(super) network: Network,
     pub(super) queue: Queue,
+    pub(super) roster: Roster,
     pub(super) file_server: Option<Arc<FileServer>>,
     /// The event that is happening, or happened last.
     pub(super) event: EventId,
@@ -100,6 +102,7 @@ impl World {
             load: super::load::Slot::default(),
             network: Network::new(&settings),
             queue: Queue::default(),
+            roster: Roster::default(),
             file_server: settings.file_server.is_on().then(Arc::default),
             event: EventId::new(0),
             cause: None,
@@ -490,6 +493,7 @@ impl World {
                     self.note_stale(&fact);
                     if let Some(commit) = Commit::of(&fact, id, self.now) {
                         self.commit = Some(commit);
+                        self.note_committed_members(id);
                     }
                     self.record(
                         Some(from),

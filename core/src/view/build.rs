@@ -208,8 +208,9 @@ fn crashed(
         configuration: {
             let known = image.log.last_configuration(last);
             let at = known.map_or(image.log.base().index, |(at, _)| at);
-            let known_before = world.configuration_before_log(node.id());
-            let goes_by = known.map_or(&known_before, |(_, configuration)| configuration);
+            let goes_by = &world
+                .configuration_of(node.id())
+                .expect("a server with a log has a configuration");
             let quorum = world.settings().rules.quorum();
             configuration(node.id(), goes_by, at, Index::ZERO, &[], quorum)
         },

@@ -147,6 +147,12 @@ impl Ensemble {
         self.is_joint = true;
     }
 
+    /// Ends the wish if the log repeats the present members, by which a leader gives it up.
+    pub(super) fn take_given_up(&mut self, members: &Members) -> Option<Wish> {
+        self.wish
+            .take_if(|_| !self.is_joint && self.members == *members)
+    }
+
     /// Whether the log only makes room for what is wished: voters to be get the log as learners
     /// first (dissertation §4.2.1).
     pub(super) fn is_on_the_way(&self, members: &Members) -> bool {

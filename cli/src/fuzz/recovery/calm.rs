@@ -23,7 +23,7 @@ const MOST_SETTLING: Duration = Duration::from_secs(60);
 pub(crate) const ALIVE: &str = "leader and caught up";
 
 /// What must come about once it has asked for something.
-const SERVED: &str = "client Z idle and client Z answered ok";
+pub(crate) const SERVED: &str = "client Z idle and client Z answered ok";
 
 /// How often a client asks again after it lost its connection or its session: a late election may
 /// cost it one or two, and so may a leader that has many expired sessions to end first.
@@ -215,12 +215,8 @@ fn ask_for_voters(everyone: &[ServerId], trial: &mut Trial) {
     let now = now.map_or_else(Vec::new, |now| now.voters().to_vec());
     let first = (1..=everyone.len()).rev().map(|more| &everyone[..more]);
     let any = everyone.chunks(1);
-    let has_files = trial
-        .world
-        .settings()
-        .protocol
-        .has(Ability::ConfigurationFiles);
-    let none = has_files.then_some(&everyone[..0]);
+    let is_zab = trial.world.settings().protocol.has(Ability::Epochs);
+    let none = is_zab.then_some(&everyone[..0]);
     for more in first.chain(any).chain(none) {
         let voters = everyone
             .iter()

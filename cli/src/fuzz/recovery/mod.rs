@@ -3,4 +3,5 @@
 pub(crate) mod calm;
 pub(crate) mod demands;
 pub(crate) mod endurance;
+pub(crate) mod procedures;
 pub(crate) mod silence;

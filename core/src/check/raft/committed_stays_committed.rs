@@ -5,7 +5,7 @@ use super::past::{Committed, describe};
 use super::{Glance, Invariant};
 use crate::explain::{Clash, Property, Rule};
 use crate::ids::ServerId;
-use crate::raft::Index;
+use crate::raft::{Configuration, Index};
 use crate::sim::RaftCluster;
 
 /// How far what was committed has been looked for in the logs.
@@ -32,14 +32,15 @@ impl Invariant for CommittedStaysCommitted {
         let last = glance.past.last();
         let grew = self.through < last;
         self.through = last;
-        let went_down = !glance.now.up;
+        // A server that starts may have a new configuration file, or return from retirement.
+        let is_down_or_back = !(glance.now.up && glance.before.up);
         let rewritten = glance
             .log_from
             .is_some_and(|from| from <= last.min(glance.before.last));
         // Where two quorums need not meet, no commit is out of danger. `leader_completeness` says when
         // harm is done.
         let may_hold = glance.world.settings().rules.quorum().always_meets();
-        if !may_hold || !(grew || went_down || rewritten) {
+        if !may_hold || !(grew || is_down_or_back || rewritten) {
             return Ok(());
         }
         match glance.past.committed(last) {
@@ -57,10 +58,18 @@ fn is_held<C: RaftCluster>(
     let holds = |server: ServerId| glance.past.is_in(committed, log_of::<C>(world, server));
     let servers = || world.nodes().iter().map(crate::sim::Node::id);
     let is_threat = |server: &ServerId| !holds(*server) && can_be_elected::<C>(world, *server);
-    let Some(threat) = servers().find(is_threat) else {
+    // Wiped servers may know of no cluster, so an entry can be gone although nobody can be elected without it.
+    let is_gone = !servers().any(|server| holds(server) && !world.is_retired(server));
+    let Some(threat) = servers()
+        .find(is_threat)
+        .or(is_gone.then_some(glance.server))
+    else {
         return Ok(());
     };
-    let (have, of) = (servers().filter(|id| holds(*id)).count(), servers().count());
+    let configuration = world.configuration_of(threat);
+    let voters = || configuration.iter().flat_map(Configuration::electorate);
+    let holders =
+        crate::check::too_few_voters(voters().filter(|id| holds(*id)).count(), voters().count());
     let entry = describe(&committed.entry);
     let index = committed.entry.index;
     // Either the server that the event happened at has lost it, or it is the one that took it for
@@ -70,7 +79,7 @@ fn is_held<C: RaftCluster>(
         .max_by_key(|server| *server == glance.server)
         .unwrap_or(threat);
     Err(Clash {
-        what: format!("entry {index} was committed, and then only {have} of {of} servers had it"),
+        what: format!("entry {index} was committed, and then {holders} had it"),
         facts: [
             (committed.by, format!("committed {entry}")),
             (without, format!("is without entry {index}")),

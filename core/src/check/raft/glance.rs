@@ -130,13 +130,15 @@ pub(in crate::check) fn log_of<C: RaftCluster>(world: &World, id: ServerId) -> &
 
 /// Whether a server could win an election, as the logs are: a quorum of the configuration that it
 /// goes by has logs that are no more up-to-date than its own (Raft §5.4.1). Whatever its term is, it
-/// can reach a later one.
+/// can reach a later one. A retired server neither stands nor votes.
 pub(in crate::check) fn can_be_elected<C: RaftCluster>(world: &World, id: ServerId) -> bool {
     let own = log_of::<C>(world, id).last_position();
-    let grants = |voter| log_of::<C>(world, voter).last_position() <= own;
+    let grants =
+        |voter| log_of::<C>(world, voter).last_position() <= own && !world.is_retired(voter);
     let configuration = world.configuration_of(id);
     let quorum = world.settings().rules.quorum();
-    configuration.is_some_and(|configuration| configuration.is_quorum(quorum, grants))
+    !world.is_retired(id)
+        && configuration.is_some_and(|configuration| configuration.is_quorum(quorum, grants))
 }
 
 /// Those who lead, or believe to, each with its term.

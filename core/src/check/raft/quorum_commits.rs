@@ -5,6 +5,7 @@ use super::past::describe;
 use super::{Glance, Invariant};
 use crate::explain::{Clash, Property, Rule};
 use crate::ids::ServerId;
+use crate::raft::RaftServer;
 use crate::sim::RaftCluster;
 
 /// Nothing to remember: the count is made anew, from the logs themselves.
@@ -35,6 +36,10 @@ impl Invariant for QuorumCommits {
         let known_before = world.configuration_before_log(glance.server);
         let counted = log.last_configuration(before.last);
         let configuration = counted.map_or(&known_before, |(_, configuration)| configuration);
+        let forced = glance
+            .running()
+            .and_then(|server| server.replica().forced_at(before.last));
+        let configuration = forced.unwrap_or(configuration);
         let committed = glance.past.committed(entry.index);
         let holds = |id: ServerId| {
             let log = log_of::<C>(world, id);

@@ -61,7 +61,9 @@ fn decider<C: RaftCluster>(world: &World, id: ServerId) -> Option<(ServerId, Con
         })
     };
     let leads = world.leads(id);
-    let commits = leads && configuration.is_majority(|voter| term_of(voter) <= term_of(id));
+    let commits = leads
+        && configuration
+            .is_majority(|voter| term_of(voter) <= term_of(id) && !world.is_retired(voter));
     // Before anything was written every log is as good as any other.
     let is_elected =
         log_of::<C>(world, id).last_index().number() > 0 && can_be_elected::<C>(world, id);

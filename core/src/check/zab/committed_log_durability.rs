@@ -5,12 +5,10 @@ use std::collections::BTreeSet;
 use super::ZabGlance;
 use super::glance::{holds, log_of};
 use super::past::Seen;
-use crate::check::{Clash, Invariant, Property};
+use crate::check::{Clash, Invariant, Property, too_few_voters};
 use crate::explain::Rule;
 use crate::ids::ServerId;
-use crate::server::Server;
-use crate::sim::{Node, World};
-use crate::zab::{Configuration, Pair};
+use crate::zab::Pair;
 use crate::zookeeper::Zxid;
 
 /// How far what was delivered has been looked for in the logs.
@@ -28,7 +26,7 @@ impl Invariant for CommittedLogDurability {
         name: "committed_log_durability",
         title: "Committed log durability",
         rule: Rule {
-            text: "what is committed is in the logs of a quorum from then on, whichever servers crash",
+            text: "every quorum has a server whose log holds what is committed, whichever servers crash",
             source: "ZkV3_7_0.tla: CommittedLogDurability; Zab §4.1, Phase 3",
         },
     };
@@ -53,45 +51,30 @@ impl Invariant for CommittedLogDurability {
 
 fn is_held(glance: &ZabGlance<'_>, last: Zxid, seen: Option<&Seen>) -> Result<(), Clash> {
     let world = glance.world;
-    let Some(configuration) = latest_configuration(world) else {
+    let by = seen.map_or(glance.server, |seen| seen.by);
+    let Some(configuration) = world.latest_ensemble(by) else {
         return Ok(());
     };
     let has = |id: &ServerId| log_of(world, *id).is_some_and(|log| holds(log, last));
-    let servers = || world.nodes().iter().map(Node::id);
-    let holders: BTreeSet<_> = servers().filter(has).collect();
-    if configuration.is_quorum(&holders) {
+    let voters = || configuration.voters().map(|(voter, _)| voter);
+    let lacking: BTreeSet<_> = voters().filter(|id| !has(id)).collect();
+    if !configuration.is_quorum(&lacking) {
         return Ok(());
     }
     // Either the server that the event happened at has lost it, or a quorum never had it.
-    let without = servers()
-        .filter(|id| !has(id))
+    let without = lacking
+        .into_iter()
         .max_by_key(|id| *id == glance.server)
         .unwrap_or(glance.server);
-    let by = seen.map_or(glance.server, |seen| seen.by);
     let last = Pair(last);
     Err(Clash {
         what: format!(
-            "{last} was delivered, and only {} of {} servers have it",
-            holders.len(),
-            servers().count()
+            "{last} was delivered, and then {} had it",
+            too_few_voters(voters().filter(has).count(), voters().count())
         ),
         facts: [
             (by, format!("delivered {last}")),
             (without, format!("is without {last}")),
         ],
     })
-}
-
-/// The latest configuration that is in force anywhere: its quorum has all that was committed before
-/// it.
-fn latest_configuration(world: &World) -> Option<&Configuration> {
-    let configurations = world.nodes().iter().filter_map(|node| {
-        let replica = node.server().and_then(Server::zab);
-        let membership = match replica {
-            Some(replica) => replica.membership(),
-            None => &node.disk().image().zab()?.membership,
-        };
-        Some(&*membership.active)
-    });
-    configurations.max_by_key(|configuration| configuration.version())
 }

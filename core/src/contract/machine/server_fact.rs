@@ -70,6 +70,11 @@ pub enum ServerFact {
         /// The last of them.
         through: u64,
     },
+    /// A Raft server has read a new configuration file, which overrides its log.
+    ConfigurationForced {
+        /// The members in the file.
+        configuration: Box<crate::raft::Configuration>,
+    },
 }
 
 /// Why a server closes a client connection.
@@ -118,6 +123,9 @@ impl Explain for ServerFact {
                 format!("tells {told} clients with watches: {event}")
             }
             Self::ClosedConnection { .. } => "closes a client's connection".into(),
+            Self::ConfigurationForced { configuration } => {
+                format!("uses the configuration {configuration} from its file")
+            }
             Self::EventWithheld { event } => {
                 format!("does not send {event} to a client with a watch")
             }
@@ -150,6 +158,7 @@ impl Explain for ServerFact {
             Self::SessionExpired { .. } => "its expiry is committed".into(),
             Self::Sweeps { .. } => "it is an empty container, or its time to live is over".into(),
             Self::WatchesFired { .. } => "the change has been applied here".into(),
+            Self::ConfigurationForced { .. } => "the file overrides the members in its log".into(),
             Self::EventWithheld { .. } => "the client has no permission to read that znode".into(),
             Self::GlobalSessionRefused { .. } => {
                 "a read-only server has no leader, and only the leader can keep the session alive"
@@ -208,6 +217,10 @@ impl Explain for ServerFact {
                 text: "A client sees the event of a watch before it sees the new state",
                 source: "ZooKeeper, Programmer's Guide, Watches",
             },
+            Self::ConfigurationForced { .. } => Rule {
+                text: "An operator can force new members on a cluster that has lost its majority, and may lose committed entries",
+                source: "etcd, --force-new-cluster",
+            },
             Self::EventWithheld { .. } => Rule {
                 text: "A client receives events only for znodes that it may read",
                 source: "ZooKeeper, ZOOKEEPER-4799",
@@ -229,7 +242,8 @@ impl Explain for ServerFact {
             Self::SessionExpired { .. }
             | Self::SessionSilent { .. }
             | Self::VotedFalsely { .. }
-            | Self::ConfirmedFalsely { .. } => Weight::Turn,
+            | Self::ConfirmedFalsely { .. }
+            | Self::ConfigurationForced { .. } => Weight::Turn,
             Self::ClosedConnection { .. }
             | Self::Revalidated { .. }
             | Self::EventWithheld { .. }
@@ -260,7 +274,9 @@ impl Explain for ServerFact {
             Self::Revalidated { .. } | Self::GlobalSessionRefused { .. } => {
                 FactKind::Refusal.gist()
             }
-            Self::VotedFalsely { .. } | Self::ConfirmedFalsely { .. } => FactKind::Other.gist(),
+            Self::VotedFalsely { .. }
+            | Self::ConfirmedFalsely { .. }
+            | Self::ConfigurationForced { .. } => FactKind::Other.gist(),
         }
     }
 }

@@ -116,7 +116,7 @@ impl<P: Payload> Replica<P> {
         if to == self.id {
             return Err(TransferError::LeadsAlready(to));
         }
-        if !self.configuration.voters().contains(&to) {
+        if !self.configuration.is_voter(to) {
             return Err(TransferError::NotAVoter {
                 to,
                 configuration: self.configuration.clone(),

@@ -220,7 +220,7 @@ impl World {
     pub(in crate::sim) fn replacement_disk(&self, id: ServerId) -> Durable {
         let paxos = self.settings.protocol.paxos();
         let marked = paxos.and_then(|it| it.replacement(self.node(id)?));
-        marked.unwrap_or_else(|| self.settings.blank_disk(id))
+        marked.unwrap_or_else(|| self.empty_disk(id))
     }
 }
 

@@ -33,6 +33,9 @@ pub(crate) trait Server<S: Service>: Value {
     /// Tells the server that links have a bandwidth.
     fn enable_pacing(&mut self) {}
 
+    /// Under Raft: has the server go by the members in its configuration file.
+    fn force(&mut self, _members: crate::raft::Forced) {}
+
     /// See [`Process::note_uptime`].
     fn note_uptime(&mut self, _server: ServerId, _since: Time) {}
 
@@ -218,6 +221,10 @@ impl<S: Service> Process for HostedServer<S> {
 
     fn enable_pacing(&mut self) {
         self.0.enable_pacing();
+    }
+
+    fn force(&mut self, members: crate::raft::Forced) {
+        self.0.force(members);
     }
 
     fn note_uptime(&mut self, server: ServerId, since: Time) {

@@ -54,6 +54,7 @@ impl Hash for World {
             load,
             network,
             queue,
+            roster,
             file_server: _,
             event,
             // About the last event: the next one begins by saying it anew.
@@ -79,6 +80,9 @@ impl Hash for World {
         (nodes, clients, wires, sockets, peer_wires, network).hash(state);
         if let Some(file_server) = self.file_server() {
             file_server.hash(state);
+        }
+        if roster.is_in_use() {
+            roster.hash(state);
         }
         if let Some(load) = load.get() {
             load.hash(state);

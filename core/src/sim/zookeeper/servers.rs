@@ -88,6 +88,10 @@ impl Process for Server {
         self.enable_pacing();
     }
 
+    fn force(&mut self, members: raft::Forced) {
+        self.force(members);
+    }
+
     fn would_snapshot(&self) -> Result<(), CompactError> {
         self.would_snapshot()
     }

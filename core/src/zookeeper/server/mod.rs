@@ -100,6 +100,13 @@ pub struct Server {
 }
 
 impl Server {
+    /// Under Raft: goes by the members in its configuration file.
+    pub(crate) fn force(&mut self, members: crate::raft::Forced) {
+        if let ByProtocol::Raft(side) = &mut self.protocol {
+            side.replica.force(members);
+        }
+    }
+
     /// Tells the server that links have a bandwidth. Zab leaves flow control to its connections.
     pub(crate) fn enable_pacing(&mut self) {
         match &mut self.protocol {
@@ -186,7 +193,10 @@ impl Server {
                 ..
             } => self.touch_all(now, &sessions),
             input => match &mut self.protocol {
-                ByProtocol::Raft(side) => side.take(now, random, input),
+                ByProtocol::Raft(side) => {
+                    side.take(now, random, input);
+                    self.pass_on_burst(now, out);
+                }
                 ByProtocol::Zab(side) => match input {
                     Input::Operator(Operator::Reconfigure(change)) => {
                         gated!("zab", self.reconfigure(now, random, &change));

@@ -48,6 +48,13 @@ impl Service {
         zxid: Zxid,
         changes: &mut Vec<Change>,
     ) -> Option<(SessionId, Xid, Reply)> {
+        if let Some(wish) = self.ensemble.take_given_up(members) {
+            self.last_zxid = self.last_zxid.max(zxid);
+            let reply = Err(ErrorCode::NewConfigNoQuorum);
+            self.sessions
+                .update(&wish.session, |session| session.remember(wish.xid, &reply));
+            return Some((wish.session, wish.xid, reply));
+        }
         if self.ensemble.is_on_the_way(members) {
             self.last_zxid = self.last_zxid.max(zxid);
             return None;

@@ -170,6 +170,10 @@ impl host::Server<Etcd> for Server {
         self.replica.enable_pacing();
     }
 
+    fn force(&mut self, members: raft::Forced) {
+        self.replica.force(members);
+    }
+
     fn executions(&mut self) -> Option<&mut Executions> {
         Some(&mut self.executions)
     }

@@ -24,6 +24,8 @@ use crate::zookeeper::{Command, Request, Update};
 
 /// So many outstanding commands are repeated with each new one, however long they have waited.
 const FEW: usize = 16;
+/// Beyond so many, new commands leave together when the leader is next heard. A burst would otherwise cost the square of its size.
+const MANY: usize = 256;
 
 /// A command that is not applied yet.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -92,13 +94,13 @@ impl Outbox {
         self.commands.len() > FEW && self.is_overdue(now, patience)
     }
 
-    /// The oldest outstanding commands, at most so many, as one message.
-    fn forward(&mut self, most: usize) -> Forward {
+    /// The outstanding commands after the first `skipped`, at most so many, as one message.
+    fn forward(&mut self, skipped: usize, most: usize) -> Forward {
         self.holds_back = self.commands.len() > most;
-        let oldest = self.commands.iter().take(most);
+        let oldest = self.commands.range(skipped..).take(most);
         Forward {
             boot: self.boot,
-            first: self.first,
+            first: self.first + skipped as u64,
             commands: oldest.map(|waiting| waiting.command.clone()).collect(),
         }
     }
@@ -161,7 +163,8 @@ impl Server {
         match &mut self.protocol {
             ByProtocol::Raft(side) => {
                 let has_leader = side.leader().is_some_and(|leader| leader != side.id());
-                if has_leader && self.outbox.is_stuck(now, side.heartbeat()) {
+                let is_burst = self.outbox.commands.len() > MANY;
+                if has_leader && (is_burst || self.outbox.is_stuck(now, side.heartbeat())) {
                     self.outbox.holds_back = true;
                 } else {
                     self.pass_on_outstanding(now, out);
@@ -170,6 +173,17 @@ impl Server {
             ByProtocol::Zab(side) => {
                 side.request(Some(ticket), command);
             }
+        }
+    }
+
+    /// Under Raft: passes on the end of a burst, which was held back.
+    pub(in crate::zookeeper::server) fn pass_on_burst(&mut self, now: Time, out: &mut Vec<Output>) {
+        if self.outbox.holds_back
+            && self.outbox.commands.len() > MANY
+            && let ByProtocol::Raft(side) = &self.protocol
+            && !self.outbox.is_stuck(now, side.heartbeat())
+        {
+            self.pass_on_outstanding(now, out);
         }
     }
 
@@ -189,10 +203,24 @@ impl Server {
         let passes_on_part = leader != Some(own_id) && self.outbox.is_stuck(now, side.heartbeat());
         let most = if passes_on_part { 2 * FEW } else { usize::MAX };
         if side.leads() {
-            let forward = self.outbox.forward(most);
+            let Outbox {
+                boot,
+                first,
+                commands,
+                ..
+            } = &self.outbox;
+            let is_proposed = |place: &usize| {
+                let leading = self.leading.as_ref();
+                leading
+                    .is_some_and(|leading| !leading.is_news((own_id, *boot), first + *place as u64))
+            };
+            let proposed = (0..commands.len())
+                .rfind(is_proposed)
+                .map_or(0, |last| last + 1);
+            let forward = self.outbox.forward(proposed, most);
             self.propose_forwarded(now, own_id, forward);
         } else if let Some(leader) = leader {
-            let message = PeerMessage::Forward(self.outbox.forward(most));
+            let message = PeerMessage::Forward(self.outbox.forward(0, most));
             out.push(Output::Send {
                 to: leader,
                 message,

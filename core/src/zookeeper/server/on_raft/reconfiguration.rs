@@ -2,7 +2,7 @@
 //!
 //! The outcome depends on which servers are up to date, and only the leader knows that. So the leader stamps the
 //! command with it, as with the time, and every server decides alike. The request then stays in the replicated state
-//! until a leader has carried it out.
+//! until a leader has carried it out, or has given it up by appending the old members again.
 
 use super::side::RaftSide;
 use crate::ids::ServerId;
@@ -62,7 +62,11 @@ impl RaftSide {
         };
         let last = self.replica().log().last_index();
         let heads_for = self.replica().configuration_at(last);
-        if heads_for.left() == change.target() {
+        let members = self.service.ensemble().members();
+        let unchanged = Configuration::new(members.voters(), members.observers());
+        let is_given_up =
+            *heads_for == unchanged && self.applied() < self.replica().configured_at();
+        if is_given_up || heads_for.left() == change.target() {
             return;
         }
         let change = match self.replica().check_reconfiguration(&change) {
@@ -73,6 +77,7 @@ impl RaftSide {
             Err(_) => return,
         };
         self.step(now, random, raft::Input::Reconfigure(change));
+        self.replica.set_fallback(unchanged);
     }
 }
 
