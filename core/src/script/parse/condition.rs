@@ -174,6 +174,11 @@ fn about_server(c: &mut Cursor<'_>, server: ServerRef) -> Parsed<Fact> {
     if let Some(state) = c.one_able(&ServerState::ALL, |(_, state)| state.ability())? {
         return Ok(Fact::Server { server, state });
     }
+    // The state line says "is down".
+    if c.unlisted(|c| c.word("down")) {
+        let state = ServerState::Crashed;
+        return Ok(Fact::Server { server, state });
+    }
     if server != ServerRef::Leader
         && !c.is_compared()
         && let Some(state) = state_of_system(c)

@@ -8,9 +8,9 @@ use super::error::{Error, Found, Problem, Unexpected};
 use super::expected::{Expected, is_slip, nearest};
 use super::guess;
 use super::lexer::{self, Broken, Kind, Token};
-use super::quantity;
 use super::step::{HeaderLine, header_line, step};
 use super::typography::{Normalized, is_invisible};
+use super::{quantity, shell, shell_guess};
 use crate::script::ast::Step;
 use crate::script::ast::command::Command;
 use crate::script::ast::value::Reading;
@@ -33,6 +33,8 @@ pub(in crate::script) type Parsed<T> = Result<T, Stop>;
 /// A place in a line, and what could stand there.
 pub(in crate::script) struct Cursor<'a> {
     names: &'a Names,
+    /// The line that the tokens come from; empty during a completion.
+    text: &'a str,
     tokens: &'a [Token<'a>],
     at: usize,
     /// What was looked for at `at` and not found.
@@ -45,6 +47,7 @@ impl<'a> Cursor<'a> {
     fn new(tokens: &'a [Token<'a>], names: &'a Names) -> Self {
         Self {
             names,
+            text: "",
             tokens,
             at: 0,
             expected: Vec::new(),
@@ -52,27 +55,42 @@ impl<'a> Cursor<'a> {
         }
     }
 
-    /// Reads the whole of `text`, which stands on line `line`, with `parse`. Typography is undone only if the line
-    /// cannot be read as it is, so a valid line never changes its meaning.
+    /// Reads the whole of `text`, which stands on line `line`, with `parse`. Only if the line cannot be read as it is,
+    /// typography is undone, and then it is cut as `zkCli.sh` would. So a valid line never changes its meaning.
     pub(in crate::script) fn read_line<T>(
         text: &str,
         line: u32,
         names: &Names,
         parse: impl Fn(&mut Cursor<'_>) -> Parsed<T>,
     ) -> Result<T, Error> {
-        let mut normalized = None;
-        loop {
-            let place = Place {
-                text,
-                line,
-                normalized: normalized.as_ref(),
-            };
-            let parsed = Self::read_place(place, names, &parse);
-            if parsed.is_ok() || normalized.is_some() {
-                return parsed.map_err(|error| Self::with_guess(error, text, names));
-            }
-            normalized = Some(Normalized::new(text));
-        }
+        let typed = Place {
+            text,
+            line,
+            normalized: None,
+        };
+        Self::read_place(typed, names, &parse)
+            .or_else(|_| {
+                let normalized = Some(&Normalized::new(text));
+                Self::read_place(
+                    Place {
+                        normalized,
+                        ..typed
+                    },
+                    names,
+                    &parse,
+                )
+            })
+            .or_else(|error| {
+                let tokens = lexer::shell_tokens(text)
+                    .filter(|tokens| names.allows(Ability::Znodes) && shell::is_shell_line(tokens));
+                let parsed = tokens.map(|tokens| Self::read_tokens(typed, &tokens, names, &parse));
+                let error = match parsed {
+                    Some(Ok(value)) => return Ok(value),
+                    Some(Err(later)) if later.column > error.column => later,
+                    _ => error,
+                };
+                Err(Self::with_guess(error, text, names))
+            })
     }
 
     /// Adds the first guess at the line's meaning that can be read.
@@ -102,7 +120,8 @@ impl<'a> Cursor<'a> {
                 true
             })
         };
-        if let Some(problem) = guess::joining(text, names) {
+        let unsupported = shell_guess::unsupported(text).filter(|_| names.allows(Ability::Znodes));
+        if let Some(problem) = unsupported.or_else(|| guess::joining(text, names)) {
             error.problem = problem;
         } else if let Problem::Unexpected(unexpected) = &mut error.problem
             && let Some(found) = &unexpected.found
@@ -125,16 +144,27 @@ impl<'a> Cursor<'a> {
         names: &Names,
         parse: impl FnOnce(&mut Cursor<'_>) -> Parsed<T>,
     ) -> Result<T, Error> {
-        let text = place.normalized.map_or(place.text, |plain| &plain.text);
-        let tokens = lexer::tokens(text).map_err(|broken| place.broken(broken))?;
-        let mut cursor = Cursor::new(&tokens, names);
+        let tokens = lexer::tokens(place.read()).map_err(|broken| place.broken(broken))?;
+        Self::read_tokens(place, &tokens, names, parse)
+    }
+
+    fn read_tokens<T>(
+        place: Place<'_>,
+        tokens: &[Token<'_>],
+        names: &Names,
+        parse: impl FnOnce(&mut Cursor<'_>) -> Parsed<T>,
+    ) -> Result<T, Error> {
+        let mut cursor = Cursor {
+            text: place.read(),
+            ..Cursor::new(tokens, names)
+        };
         let parsed = parse(&mut cursor).and_then(|value| cursor.end().map(|()| value));
         parsed.map_err(|stop| match stop {
-            Stop::Refused(at, problem) => place.error(&tokens, at, problem),
+            Stop::Refused(at, problem) => place.error(tokens, at, problem),
             Stop::Unexpected => match cursor.doubtful.pop() {
                 // In `set /app verison 3`, the mistyped option is the cause, not the number after it.
-                Some((at, problem)) if at + 1 == cursor.at => place.error(&tokens, at, problem),
-                _ => place.error(&tokens, cursor.at, cursor.problem()),
+                Some((at, problem)) if at + 1 == cursor.at => place.error(tokens, at, problem),
+                _ => place.error(tokens, cursor.at, cursor.problem()),
             },
         })
     }
@@ -212,6 +242,23 @@ impl<'a> Cursor<'a> {
             Kind::Word(word) => Some(word),
             Kind::Symbol(_) | Kind::Text(_) => None,
         }
+    }
+
+    /// The comment that stands here, after the last token.
+    pub(super) fn comment(&self) -> Option<&str> {
+        let last = self
+            .tokens
+            .last()
+            .filter(|_| self.at == self.tokens.len())?;
+        self.text.get(last.end..)?.trim().strip_prefix('#')
+    }
+
+    /// Whether a quoted text stands here in which an escape other than `\"` was resolved.
+    pub(super) fn has_escape(&self) -> bool {
+        self.tokens.get(self.at).is_some_and(|token| {
+            let typed = self.text.get(token.start..token.end).unwrap_or_default();
+            matches!(&token.kind, Kind::Text(text) if typed.len() > text.len() + text.matches('"').count() + 2)
+        })
     }
 
     /// The word or quoted text after the token that stands here.
@@ -491,6 +538,11 @@ struct Place<'a> {
 }
 
 impl Place<'_> {
+    /// The text that the tokens come from.
+    fn read(&self) -> &str {
+        self.normalized.map_or(self.text, |plain| &plain.text)
+    }
+
     /// An error at the token `at`, or at the end of the line.
     fn error(self, tokens: &[Token<'_>], at: usize, problem: Problem) -> Error {
         let end = tokens.last().map_or(0, |token| token.end);

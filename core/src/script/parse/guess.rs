@@ -44,6 +44,13 @@ pub(super) fn guesses(text: &str, names: &Names) -> Vec<Vec<String>> {
     let mut guesses: Vec<_> = renamed.iter().map(|words| vec![words.join(" ")]).collect();
     guesses.extend(for_each_server(renamed.as_deref().unwrap_or(words), names));
     guesses.extend(of_members(words, names));
+    if names.allows(Ability::Znodes) {
+        guesses.extend(
+            super::shell_guess::guesses(words)
+                .into_iter()
+                .flat_map(|line| with_new_server(line, names)),
+        );
+    }
     guesses.extend(of_one_line(words).into_iter().map(|line| vec![line]));
     for line in guesses.iter_mut().flatten() {
         line.insert_str(0, &time);
@@ -55,6 +62,12 @@ pub(super) fn guesses(text: &str, names: &Names) -> Vec<Vec<String>> {
         ]);
     }
     guesses
+}
+
+/// A line alone, and after the `add` that it needs if it names the next server.
+fn with_new_server(line: String, names: &Names) -> [Vec<String>; 2] {
+    let add = format!("add S{}", names.servers.unwrap_or(0) + 1);
+    [vec![line.clone()], vec![add, line]]
 }
 
 /// Our word for the first word of a line, if that is another tool's.
@@ -125,6 +138,8 @@ fn of_one_line(words: &[&str]) -> Vec<String> {
             format!("set tick {milliseconds}"),
         ],
         ["kill" | "stop" | "crash", client] => vec![format!("client {client} kill")],
+        ["unpartition", ..] => vec!["heal all".to_owned()],
+        ["loss", _] => vec![format!("network {}", after(0))],
         ["start", client] => vec![format!("client {client} open")],
         ["sleep", seconds] => vec![format!("wait {seconds}s")],
         ["client", client, "unlock", ..] => vec![format!("client {client} release {}", after(3))],

@@ -87,6 +87,53 @@ pub(in crate::script) fn tokens(line: &str) -> Result<Vec<Token<'_>>, Broken> {
     Ok(tokens)
 }
 
+/// The tokens of a line as `zkCli.sh` cuts it: only at spaces and enclosing quotes, and without escapes
+/// (`ZooKeeperMain.ARGS_PATTERN`). `None` if a quote is open, or is one that a word processor has curled.
+pub(super) fn shell_tokens(line: &str) -> Option<Vec<Token<'_>>> {
+    let (mut tokens, mut end) = (Vec::new(), 0);
+    while let Some(word) = line[end..]
+        .split_whitespace()
+        .next()
+        .filter(|word| *word != "#")
+    {
+        let start = end + line[end..].find(word)?;
+        end = start + word.len();
+        let kinds = if word.starts_with(['‘', '“', '„', '«', '–', '—']) {
+            return None;
+        } else if word.starts_with(['"', '\'']) {
+            let (text, _) = line[start + 1..].split_once(&word[..1])?;
+            end = start + text.len() + 2;
+            vec![Kind::Text(text.to_owned())]
+        } else if let Some(options) = joined_options(word) {
+            options
+        } else if word.starts_with(['/', '-'])
+            || word
+                .chars()
+                .all(|c| c.is_alphanumeric() || "._".contains(c))
+        {
+            vec![Kind::Word(word)]
+        } else {
+            vec![Kind::Text(word.to_owned())]
+        };
+        tokens.extend(kinds.into_iter().map(|kind| Token { kind, start, end }));
+    }
+    Some(tokens)
+}
+
+/// `-es` as `-e` and `-s`.
+fn joined_options(word: &str) -> Option<Vec<Kind<'static>>> {
+    let letters = word.strip_prefix('-').filter(|letters| letters.len() > 1)?;
+    let option = |letter| {
+        ["-e", "-s", "-c", "-w", "-R"]
+            .into_iter()
+            .find(|option| option.ends_with(letter))
+    };
+    letters
+        .chars()
+        .map(|letter| option(letter).map(Kind::Word))
+        .collect()
+}
+
 /// How many bytes the word at the beginning of `rest` has; at least one character.
 fn word_length(rest: &str, in_brackets: bool) -> usize {
     let mut is_acl = false;

@@ -17,5 +17,6 @@ pub(super) mod resolve;
 pub(super) mod script;
 pub(super) mod settings;
 pub(super) mod shell;
+mod shell_guess;
 pub(super) mod step;
 pub(super) mod typography;

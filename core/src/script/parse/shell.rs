@@ -3,13 +3,14 @@
 use super::cursor::{Cursor, Parsed, needed};
 use super::error::Problem;
 use super::expected::Expected;
+use super::lexer::{Kind, Token};
 use super::operation::{mode, sized_data, warn_of_option};
 use crate::ids::ClientId;
 use crate::script::ast::command::{ClientAction, Command};
 use crate::script::ast::operation::Operation;
 use crate::script::ast::value;
 use crate::script::limits::MAX_TIME;
-use crate::zookeeper::{CreateMode, Version, WatchKind};
+use crate::zookeeper::{AddWatchMode, CreateMode, Version, WatchKind};
 
 /// The commands that help and completion offer, each with its options.
 const EVERYDAY: [(&str, &[&str]); 7] = [
@@ -22,11 +23,13 @@ const EVERYDAY: [(&str, &[&str]); 7] = [
     ("deleteall", &[]),
 ];
 
-const OTHERS: [(&str, &[&str]); 10] = [
+const OTHERS: [(&str, &[&str]); 12] = [
+    ("close", &[]),
+    ("quit", &[]),
     ("getAcl", &["-s"]),
     ("setAcl", &["-v", "-s"]),
     ("addWatch", &["-m"]),
-    ("removewatches", &["-c", "-d", "-a"]),
+    ("removewatches", &["-c", "-d", "-p", "-r", "-a", "-l"]),
     ("getEphemerals", &[]),
     ("getAllChildrenNumber", &[]),
     ("sync", &[]),
@@ -130,6 +133,39 @@ pub(super) fn is_set_of_znode(c: &Cursor<'_>) -> bool {
             .is_some_and(|it| it.starts_with(['/', '-']))
 }
 
+/// Whether the command of a line is one of the shell's.
+pub(super) fn is_shell_line(tokens: &[Token<'_>]) -> bool {
+    let is_prefix =
+        |token: &&Token<'_>| matches!(token.kind, Kind::Word("at" | "expect" | "client"));
+    let verb = tokens.iter().step_by(2).find(|token| !is_prefix(token));
+    let mut verbs = EVERYDAY.iter().chain(&OTHERS);
+    verb.is_some_and(|token| verbs.any(|(verb, _)| token.kind == Kind::Word(verb)))
+}
+
+/// Reads a line that only the console answers. A pasted tutorial runs all the same.
+pub(super) fn builtin(c: &mut Cursor<'_>) -> bool {
+    let Some(word @ ("help" | "history" | "printwatches" | "version")) = c.first_word() else {
+        return false;
+    };
+    c.warn_here(Problem::because(&format!(
+        "\"{word}\" does nothing outside the console"
+    )));
+    while c.first_word().is_some() && c.any_word("help").is_ok() {}
+    true
+}
+
+/// Reads the word after the path by which older shells set a watch. Today's still do, whatever the word says (`LsCommand`).
+fn old_watch_word(c: &mut Cursor<'_>) -> bool {
+    if c.first_word() == Some("false") {
+        c.warn_here(Problem::because("\"false\" after the path sets a watch, as in zkCli. To read without a watch, leave it out"));
+    }
+    c.unlisted(|c| {
+        ["true", "watch", "1", "false"]
+            .into_iter()
+            .any(|word| c.word(word))
+    })
+}
+
 /// A line of the shell after `client A`. A line that the language's own grammar can begin is left to that grammar.
 pub(super) fn after_client(c: &mut Cursor<'_>, client: ClientId) -> Parsed<Option<Command>> {
     let is_shared = c.first_word().is_some_and(|word| SHARED.contains(&word));
@@ -154,6 +190,10 @@ pub(super) fn shell_line(c: &mut Cursor<'_>, client: ClientId) -> Parsed<Option<
     };
     options.read(c)?;
     let operation = match verb {
+        "close" | "quit" => {
+            let action = ClientAction::Close;
+            return Ok(Some(Command::Client { client, action }));
+        }
         "whoami" => Operation::WhoAmI,
         "config" => Operation::Config {
             watch: options.has("-w"),
@@ -169,6 +209,9 @@ pub(super) fn shell_line(c: &mut Cursor<'_>, client: ClientId) -> Parsed<Option<
             let path = options.after(c, Cursor::path)?;
             if verb == "deleteall" {
                 return Ok(Some(Command::DeleteAll { client, path }));
+            }
+            if known.contains(&"-w") && old_watch_word(c) {
+                options.given.push("-w");
             }
             if options.has("-R") {
                 let watch = options.has("-w");
@@ -249,6 +292,14 @@ fn on_path(
             let kinds = [("-c", WatchKind::Children), ("-d", WatchKind::Data)];
             let kind = kinds.iter().find(|(option, _)| options.has(option));
             let kind = kind.map_or(WatchKind::Any, |(_, kind)| *kind);
+            let modes = [
+                ("-p", AddWatchMode::Persistent),
+                ("-r", AddWatchMode::PersistentRecursive),
+            ];
+            let mode = modes
+                .iter()
+                .find(|(option, _)| options.has(option) && kind == WatchKind::Any);
+            let path = mode.map_or_else(|| path.clone(), |(_, mode)| mode.mark(&path));
             Operation::RemoveWatch { path, kind }
         }
         _ => Operation::Sync { path },
@@ -267,6 +318,13 @@ fn data(c: &mut Cursor<'_>) -> Parsed<Option<String>> {
         return c.unexpected();
     }
     warn_of_option(c);
+    if c.comment()
+        .is_some_and(|comment| comment.starts_with(|first: char| !first.is_whitespace()))
+    {
+        c.warn_here(Problem::because("# begins a comment here, but zkCli takes the word for data. To store it, put it in quotes"));
+    } else if c.has_escape() {
+        c.warn_here(Problem::because("a backslash in double quotes begins an escape here, but zkCli stores it. To store it, use single quotes"));
+    }
     if let Some(data) = c.try_data()? {
         return Ok(Some(data));
     }
@@ -276,9 +334,8 @@ fn data(c: &mut Cursor<'_>) -> Parsed<Option<String>> {
             return Ok(None);
         }
         let data = match word.strip_prefix('\'') {
-            Some(rest) => (rest.strip_suffix('\'')).ok_or_else(|| {
-                Problem::because("data with spaces or symbols need double quotes here")
-            })?,
+            Some(rest) => (rest.strip_suffix('\''))
+                .ok_or_else(|| Problem::because("this text lacks its closing quote"))?,
             None => word,
         };
         value::data_size(data.len() as u64).map(|_| Some(data.to_owned()))

@@ -6,7 +6,7 @@ use super::cursor::{Cursor, Parsed};
 use super::error::Problem;
 use super::expected::nearest;
 use super::given::given;
-use super::shell::is_set_of_znode;
+use super::shell::{builtin, is_set_of_znode};
 use crate::script::ast::command::Command;
 use crate::script::ast::setting::Setting;
 use crate::script::ast::{Choice, Step};
@@ -148,6 +148,9 @@ pub(in crate::script) fn step(c: &mut Cursor<'_>, earliest: Time) -> Parsed<Step
     }
     if c.word("end") {
         return end(c, earliest);
+    }
+    if builtin(c) {
+        return Ok(Step::Wait(Duration::ZERO));
     }
     let command = command(c)?;
     Ok(Step::Command { at: None, command })

@@ -278,8 +278,8 @@ fn an_error_says_everything_that_could_stand_there() {
             "expected a path such as /app, found \"app\"",
         ),
         (
-            "client A set /app a,b",
-            "expected \"version\", data such as \"hello\" or the end of the line, found \"a,b\"",
+            "client A set /app 'a,b",
+            "expected \"version\", data such as \"hello\" or the end of the line, found \"'a,b\"",
         ),
         (
             "client A set /a x version -1",

@@ -35,6 +35,15 @@ fn a_line_is_recorded_as_the_command_that_it_stands_for() {
         ("client B create /a size ephemeral", "client B create /a \"size\" ephemeral"),
         ("client B create /a size 10 kB ephemeral", "client B create /a size 10kB ephemeral"),
         ("client B set /a size 1.5KiB version 1", "client B set /a size 1536B version 1"),
+        ("ls /a true", "client A children /a watch"),
+        ("client B stat /a watch", "client B exists /a watch"),
+        ("quit", "client A close"),
+        ("create -es /a k=v", "client A create /a \"k=v\" ephemeral sequential"),
+        ("set /a 'two words'", "client A set /a \"two words\""),
+        ("client B set /a {\"a\":1} # JSON", r#"client B set /a "{\"a\":1}""#),
+        (r"set /a 'C:\temp'", r#"client A set /a "C:\\temp""#),
+        ("addauth digest a:p@ss!", "client A addauth digest \"a:p@ss!\""),
+        ("removewatches /a -r", "client A removewatch /a recursive"),
         ("set /a size 3B", "client A set /a \"xxx\""),
     ];
     for (typed, recorded) in cases {
@@ -49,9 +58,25 @@ fn a_wrong_line_is_refused_at_its_place() {
     for (line, column, reason) in [
         ("create -c -e /a", 11, "cannot be combined"),
         ("create /a -x", 11, "\"-e\""),
+        ("rmr /a", 1, "\"deleteall /a\""),
+        ("ls2 /a", 1, "\"ls -s /a\""),
+        ("set /a x 3", 10, "\"set -v 3 /a x\""),
+        ("delete /a 3", 11, "\"delete -v 3 /a\""),
+        (
+            "create /a x ephemeral",
+            13,
+            "\"client A create /a x ephemeral\"",
+        ),
+        ("connect localhost:2182", 1, "\"client A connect S2\""),
+        (
+            "reconfig -remove 3 -add server.2=h:1:2;3",
+            1,
+            "\"client A reconfig joining S2 leaving S3\"",
+        ),
+        ("setquota -n 2 /a", 1, "\"getAllChildrenNumber /a\""),
         ("ls", 3, "a path"),
         ("set /a", 7, "data"),
-        ("set /a 'b c'", 8, "double quotes"),
+        ("set /a 'b c", 8, "closing quote"),
         ("create /a size 2MB", 16, "at most 1048576 bytes"),
         (
             "create /a size 99999999999999999999GB",
@@ -65,6 +90,24 @@ fn a_wrong_line_is_refused_at_its_place() {
         let error = parse_command(line).expect_err(line);
         assert_eq!(error.column, column, "{line}: {error}");
         assert!(error.to_string().contains(reason), "{line}: {error}");
+    }
+}
+
+#[test]
+fn a_line_that_the_real_shell_reads_differently_gets_a_warning() {
+    for (line, warnings) in [
+        ("create /c #fff", 1),
+        ("create /c # a comment", 0),
+        (r#"create /c "C:\temp\new""#, 1),
+        (r#"create /c "say \"hi\"""#, 0),
+        ("ls / false", 1),
+        ("printwatches on", 1),
+    ] {
+        assert_eq!(
+            Player::open(line).unwrap().warnings().len(),
+            warnings,
+            "{line}"
+        );
     }
 }
 

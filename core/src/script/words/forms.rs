@@ -107,7 +107,7 @@ pub static FORMS: &[Form] = &[
     form(Lesson, "ask TEXT choice TEXT if CONDITION choice TEXT if CONDITION …", "Asks the reader to predict; the choices whose condition comes true are right.", "ask \"Who will lead?\" choice \"S2\" if S2 leader choice \"nobody\" if no leader"),
 
     form(Membership, "add SERVER", "Starts one more server, the one with the next number, with an empty disk and knowing of no cluster.", "add S6"),
-    form(Membership, "configure SERVER voters SERVER … [observers SERVER …]", "Under Zab: writes a server a configuration file, which it reads when it starts; so an ensemble is changed by rolling restarts.", "configure S1 voters S1 S2 S3 S4"),
+    form(Membership, "configure SERVER voters SERVER … [observers SERVER …]", "Writes a server a configuration file, which it reads when it starts. It serves to recover from a lost majority, and under Zab for rolling restarts.", "configure S1 voters S1 S2 S3 S4"),
     form(Membership, "reconfigure SERVER … [learner SERVER …] [joint|explicit] [via SERVER]", "Asks the leader, or the server said, for a configuration with these voters and learners; joint goes through a joint configuration, needed or not, explicit stays in it until it is told to leave.", "reconfigure S1 S2 S4 learner S5"),
     form(Membership, "leave joint [via SERVER]", "Asks the leader, or the server said, to leave a joint configuration.", "leave joint"),
 
@@ -189,8 +189,8 @@ pub static FORMS: &[Form] = &[
     form(Clients, "client CLIENT config [watch]", "Reads `/zookeeper/config`, where ZooKeeper keeps the members of the ensemble; with `watch`, is told of its next change.", "client A config watch"),
     form(Clients, "client CLIENT reconfig [joining SERVER …] [observing SERVER …] [leaving SERVER …] [members SERVER …] [from VERSION]", "Asks for another ensemble: the servers that join as voters or observers and those that leave, or else all voters; if the configuration is at this version.", "client A reconfig joining S2 leaving S3"),
     form(Clients, "client CLIENT addwatch PATH [recursive]", "Is told of every change of a znode, or of all below it, too, until the watch is removed.", "client A addwatch /app recursive"),
-    form(Clients, "client CLIENT checkwatch PATH [data|children]", "Asks whether anybody at this server has such a watch.", "client A checkwatch /app data"),
-    form(Clients, "client CLIENT removewatch PATH [data|children]", "Takes such watches away.", "client A removewatch /app"),
+    form(Clients, "client CLIENT checkwatch PATH [data|children|persistent|recursive]", "Asks whether the client has such a watch.", "client A checkwatch /app data"),
+    form(Clients, "client CLIENT removewatch PATH [data|children|persistent|recursive]", "Takes such watches away.", "client A removewatch /app"),
     form(Clients, "client CLIENT recipe RECIPE", "Begins a recipe: what applications build from znodes.", "client A recipe lock /locks/printer"),
     form(Clients, "client CLIENT release PATH", "Lets go of what the client's recipes about a znode hold, or wait for.", "client A release /locks/printer"),
     form(Clients, "client CLIENT sync PATH", "Makes the client's server catch up with the leader.", "client A sync /app"),
@@ -216,7 +216,7 @@ pub static CONDITIONS: &[(&str, &str, &str)] = &[
     ("quorum", "Some server exchanges messages with a majority of its voters that are up, are not paused and have room on their disks.", "quorum"),
     ("SERVER leader|follower|precandidate|candidate", "The server is up and has this role; precandidate and candidate under Raft only.", "S2 leader"),
     ("SERVER looking|observer", "Under Zab: the server is up and looks for a leader, or observes.", "S2 looking"),
-    ("SERVER up|crashed|paused", "The server has not crashed (it may be paused); it has crashed; it is paused.", "S2 crashed"),
+    ("SERVER up|crashed|paused", "The server has not crashed (it may be paused); it has crashed, for which you can also say down; it is paused.", "S2 crashed"),
     ("SERVER serving", "The server is up, not paused, and knows a leader: clients can use it.", "S2 serving"),
     ("SERVER STATE", "In a small system: this word of the system's table of states is true of the server.", "S2 prepared"),
     ("SERVER voter|learner|joint", "The server is up, and by the configuration that it goes by it is a voter, it is a learner, or that configuration is joint.", "S4 learner"),
