@@ -1,6 +1,6 @@
 //! Whether a question has a right answer, and whether a task is one.
 
-use quorumscope_core::history::{Direction, Goal, MAX_CUES, Player, Rehearsal, RunError};
+use quorumscope_core::history::{Cue, Direction, Goal, MAX_CUES, Player, Rehearsal, RunError};
 use quorumscope_core::script::{Condition, Names, Step};
 
 use super::condition::{condition, names_of, pass, sentence};
@@ -40,6 +40,12 @@ impl Judged {
         if !is_eventful {
             notes.push("warning: this question has nothing to watch, because nothing happens before its verdict. \
                         Add a line `until CONDITION`, or let the figure start earlier.".to_owned());
+        }
+        for label in cues.iter().filter_map(Cue::doubtful_label) {
+            notes.push(format!(
+                "warning: [{label}] labels its step's button, and is left out of the sentence. If it belongs to the sentence, \
+                 put a label before it."
+            ));
         }
         if cues.len() > MAX_CUES {
             notes.push(format!(

@@ -510,3 +510,33 @@ fn a_tool_that_cannot_draw_says_how_to_get_one_that_can() {
     assert_eq!(run.code, 2);
     assert!(run.err.contains("--features picture"), "{}", run.err);
 }
+
+#[test]
+fn compare_counts_the_time_of_a_cluster_that_never_has_a_leader() {
+    for faults in ["crash S1\ncrash S2", "set loss 100%"] {
+        let script = format!("servers 3\n{faults}\nwait 2s");
+        let json: serde_json::Value =
+            serde_json::from_str(&tool(&["compare", "-", "--json"], &script).out).unwrap();
+        assert_eq!(
+            [
+                &json["raft"]["leaderless_us"],
+                &json["zab"]["longest_leaderless_us"]
+            ],
+            [2_000_000; 2]
+        );
+    }
+}
+
+#[test]
+fn the_table_of_compare_is_aligned_and_has_both_released_names() {
+    let table = tool(&["compare", "-"], "wait 1s").out;
+    let rows = || table.lines().take_while(|line| !line.is_empty());
+    assert!(rows().all(|row| row.chars().count() == 58), "{table}");
+    let [old, new] = ["Messages per commit", "Log messages per commit"].map(|name| {
+        rows()
+            .find_map(|row| row.strip_prefix(name))
+            .unwrap()
+            .trim()
+    });
+    assert_eq!(old, new);
+}

@@ -13,7 +13,7 @@ pub struct Figures {
     pub leaders: usize,
     /// Terms that somebody stood in, or rounds of elections.
     pub attempts: usize,
-    /// How long nobody led, since the first leader.
+    /// How long nobody led, apart from a start-up that elected a leader before any fault.
     pub leaderless: Duration,
     /// The longest of these times.
     pub longest_leaderless: Duration,
@@ -42,8 +42,14 @@ pub struct Row {
     pub write: fn(&Figures) -> String,
 }
 
-/// The table.
-pub const ROWS: [Row; 8] = [
+const PER_COMMIT: Row = Row {
+    name: "Log messages per commit",
+    means: "messages that carry entries, acknowledge them or say that they are committed, for each committed entry",
+    write: |it| tenths(it.traffic.replication, it.committed),
+};
+
+/// The table. The last row repeats another under the name by which programs for release 0.1.2 look for it.
+pub const ROWS: [Row; 9] = [
     Row {
         name: "Elections won",
         means: "elections that ended with a leader in office, of all that began: each term (Raft) or round (Zab) in which one was sought",
@@ -51,12 +57,12 @@ pub const ROWS: [Row; 8] = [
     },
     Row {
         name: "Time without a leader",
-        means: "simulated time in which nobody led, since the first leader; under Zab a leader leads once its epoch is established",
+        means: "simulated time in which nobody led, apart from a start-up that elected a leader before any fault; under Zab a leader leads once its epoch is established",
         write: |it| millis(it.leaderless),
     },
     Row {
         name: "Longest gap",
-        means: "the longest time at a stretch in which nobody led, since the first leader",
+        means: "the longest time at a stretch in which nobody led, apart from a start-up that elected a leader before any fault",
         write: |it| millis(it.longest_leaderless),
     },
     Row {
@@ -69,11 +75,7 @@ pub const ROWS: [Row; 8] = [
         means: "messages between servers: elections, entries, recovery, heartbeats or pings, requests passed on",
         write: |it| grouped(it.traffic.between_servers()),
     },
-    Row {
-        name: "Log messages per commit",
-        means: "messages that carry entries, acknowledge them or say that they are committed, for each committed entry",
-        write: |it| tenths(it.traffic.replication, it.committed),
-    },
+    PER_COMMIT,
     Row {
         name: "Time from request to reply",
         means: "what a client's write took on average from request to reply",
@@ -83,6 +85,10 @@ pub const ROWS: [Row; 8] = [
         name: "Uncommitted entries kept, lost",
         means: "entries that were not committed when a new leader came: how many it had, and how many not",
         write: |it| format!("{}, {}", it.kept, it.lost),
+    },
+    Row {
+        name: "Messages per commit",
+        ..PER_COMMIT
     },
 ];
 

@@ -318,11 +318,14 @@ impl Ledger {
     /// How long nobody led until `now`: in all, and at a stretch.
     pub(super) fn without_leader(&self, now: Moment) -> (Duration, Duration) {
         let (mut all, mut longest) = (Duration::ZERO, Duration::ZERO);
-        // The start-up is no answer to any fault, so it does not count.
-        let mut led_until = self
+        // An undisturbed start-up is no answer to any fault, so it counts only while it has not produced a leader.
+        let first_leader = self
             .leaderships
             .first()
-            .map_or(now.time, |first| first.from.time);
+            .filter(|first| first.from.event <= now.event);
+        let first_fault = self.faults.first().map_or(Time::MAX, |fault| fault.time);
+        let mut led_until =
+            first_leader.map_or(Time::ZERO, |first| first.from.time.min(first_fault));
         let mut gap = |from: Time, to: Time| {
             let gap = to.since(from);
             all = all + gap;

@@ -74,6 +74,7 @@ pub struct Cue {
     /// What the picture marks. The last step also marks the evidence.
     pub about: About,
     pub(super) label: Option<String>,
+    pub(super) is_written: bool,
     pub(super) sentences: Vec<Vec<Part>>,
 }
 
@@ -89,6 +90,7 @@ impl Cue {
             why: texts.next(),
             about,
             label: None,
+            is_written: false,
             sentences,
         }
     }
@@ -98,14 +100,30 @@ impl Cue {
         self.label.as_deref()
     }
 
+    /// The label, if its author may have meant it as the beginning of the sentence.
+    #[doc(hidden)]
+    pub fn doubtful_label(&self) -> Option<&str> {
+        self.label()
+            .filter(|label| self.is_written && goes_on_after(label, &self.text))
+    }
+
     /// The step of an author's `say`, whose text may begin with a label in brackets.
     fn written(at: Position, said: &str) -> Self {
         let labelled = said
             .strip_prefix('[')
             .and_then(|rest| rest.split_once("] "));
+        // In "[1, 1, 1] are the terms", the brackets hold no word, and the rest is no sentence.
+        let has_word = |label: &str| {
+            label
+                .split(|letter: char| !letter.is_alphabetic())
+                .any(|run| run.chars().count() > 1)
+        };
+        let labelled =
+            labelled.filter(|(label, text)| has_word(label) || !goes_on_after(label, text));
         let text = labelled.map_or(said, |(_, text)| text);
         Self {
             label: labelled.map(|(label, _)| label.to_owned()),
+            is_written: true,
             ..Self::new(at, vec![Part::of_text(text)], Part::named_in(text))
         }
     }
@@ -115,6 +133,13 @@ impl Cue {
         let sentence = |parts: &Vec<Part>| Sentence::of_system(Urgency::Calm, parts.clone());
         self.sentences.iter().map(sentence).collect()
     }
+}
+
+/// Whether a text reads like the rest of a sentence: it begins with a small word that the label does not repeat, as it would `etcd`.
+fn goes_on_after(label: &str, text: &str) -> bool {
+    let first = text.split(' ').next().unwrap_or_default();
+    first.starts_with(|letter: char| letter.is_lowercase() || "=<>→(".contains(letter))
+        && !label.split(' ').any(|word| word == first)
 }
 
 /// The steps from one place in a run to another.
@@ -508,5 +533,37 @@ impl Player {
             }
         }
         known.into_iter().map(|(_, change)| change).collect()
+    }
+}
+
+#[cfg(test)]
+mod label_tests {
+    use super::*;
+
+    #[test]
+    fn brackets_that_begin_a_sentence_are_no_label() {
+        let at = Position {
+            moves: 0,
+            time: Time::ZERO,
+        };
+        for (said, label, is_doubtful) in [
+            ("[1, 1, 1] are the terms.", None, false),
+            ("[S3] crashes.", None, false),
+            ("[1] S3 crashes.", Some("1"), false),
+            (
+                "[etcd refuses] etcd refuses A.",
+                Some("etcd refuses"),
+                false,
+            ),
+            ("[red, blue] are the values.", Some("red, blue"), true),
+        ] {
+            let cue = Cue::written(at, said);
+            assert_eq!(
+                (cue.label(), cue.doubtful_label().is_some()),
+                (label, is_doubtful),
+                "{said}"
+            );
+            assert_eq!(cue.text == said, label.is_none());
+        }
     }
 }
