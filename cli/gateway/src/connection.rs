@@ -12,6 +12,7 @@ use quorumscope_core::zookeeper::{ErrorCode, MAX_FRAME, Reply, Xid, Zxid};
 
 use crate::codec::{self, Encoder, Header, Site};
 use crate::ports::Port;
+use crate::traffic::{Link, Traffic};
 
 /// No more requests are read while this many replies are due or unsent. So a program that never reads falls silent,
 /// and its session expires.
@@ -40,6 +41,7 @@ pub(crate) struct Asked {
     pub(crate) is_config: bool,
     /// The server's newest zxid when the request was read.
     pub(crate) zxid: Zxid,
+    pub(crate) read_at: Option<Instant>,
 }
 
 pub(crate) struct Connection {
@@ -65,6 +67,7 @@ pub(crate) struct Connection {
     output: Vec<u8>,
     written: usize,
     seen: Zxid,
+    traffic: Traffic,
 }
 
 impl Connection {
@@ -86,6 +89,7 @@ impl Connection {
             output: Vec::new(),
             written: 0,
             seen: Zxid::ZERO,
+            traffic: Traffic::default(),
         }
     }
 
@@ -103,11 +107,21 @@ impl Connection {
         }
     }
 
+    /// The connection as `stat` lists it, if a program has it.
+    pub(crate) fn link(&self) -> Option<Link> {
+        Some(Link {
+            address: self.program.and(self.stream.peer_addr().ok())?,
+            queued: self.asked.len(),
+            traffic: self.traffic,
+        })
+    }
+
     pub(crate) fn unread(&self) -> &[u8] {
         &self.input[self.consumed..]
     }
 
     pub(crate) fn consume(&mut self, bytes: usize) {
+        self.traffic.received += 1;
         self.consumed += bytes;
         if self.consumed == self.input.len() {
             self.consumed = 0;
@@ -196,6 +210,10 @@ impl Connection {
                 ToClient::Reply { zxid, .. } => self.seen = self.seen.max(zxid),
                 ToClient::Pong => self.seen = self.seen.max(asked.zxid),
                 _ => {}
+            }
+            self.traffic.sent += 1;
+            if let Some(read_at) = asked.read_at {
+                self.traffic.note_reply(read_at.elapsed());
             }
             let mut encoder = Encoder {
                 out: &mut self.output,

@@ -318,7 +318,12 @@ impl Engine {
         {
             self.advance();
             let port = self.ports.sites[&connection.port.owner].ports[server.position()];
-            let answer = words::answer(self.run.world(), server, port, word);
+            let here = self
+                .connections
+                .values()
+                .filter(|other| other.port.server == server);
+            let links: Vec<_> = here.filter_map(Connection::link).collect();
+            let answer = words::answer(self.run.world(), server, port, word, &links);
             connection.close_with(&answer);
             return Ok(false);
         }
@@ -352,6 +357,7 @@ impl Engine {
             header,
             is_config,
             zxid,
+            read_at: Some(Instant::now()),
         };
         let mut send = |action| {
             let sent = self.run.act(id, action);

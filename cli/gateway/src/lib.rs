@@ -33,6 +33,7 @@ mod report;
 mod rerun;
 mod run;
 mod task;
+mod traffic;
 mod words;
 
 pub use gateway::{Gateway, Notice, Outcome, StartError};

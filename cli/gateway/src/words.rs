@@ -4,6 +4,8 @@ use quorumscope_core::ids::ServerId;
 use quorumscope_core::server::ServerRole;
 use quorumscope_core::sim::{Node, World};
 
+use crate::traffic::{self, Link};
+
 /// Libraries choose their requests by this version.
 const VERSION: &str = concat!("3.8.0-quorumscope-", env!("CARGO_PKG_VERSION"));
 
@@ -16,7 +18,7 @@ pub(crate) fn word(bytes: &[u8]) -> Option<&str> {
 }
 
 /// The server's answer at `port`. A crashed or paused server gives none.
-pub(crate) fn answer(world: &World, id: ServerId, port: u16, word: &str) -> String {
+pub(crate) fn answer(world: &World, id: ServerId, port: u16, word: &str, links: &[Link]) -> String {
     let node = world.node(id).filter(|node| !node.is_paused());
     let Some((node, server)) = node.and_then(|node| Some((node, node.server()?))) else {
         return String::new();
@@ -40,7 +42,13 @@ pub(crate) fn answer(world: &World, id: ServerId, port: u16, word: &str) -> Stri
             "This ZooKeeper instance is not currently serving requests\n".into()
         }
         ("srvr" | "stat", Some(mode)) => format!(
-            "Zookeeper version: {VERSION}\nConnections: {connections}\nZxid: {zxid}\nMode: {mode}\nNode count: {znodes}\n"
+            "Zookeeper version: {VERSION}\n{}{}Zxid: {zxid}\nMode: {mode}\nNode count: {znodes}\n",
+            if word == "stat" {
+                traffic::clients(links)
+            } else {
+                String::new()
+            },
+            traffic::totals(links, connections)
         ),
         ("mntr", Some(mode)) => format!(
             "zk_version\t{VERSION}\nzk_server_state\t{mode}\nzk_num_alive_connections\t{connections}\n\

@@ -153,6 +153,7 @@ fn four_letter_words_tell_the_state_of_one_server() {
     assert!(ask(1, "envi").contains("\nzookeeper.version=3.8.0"));
     assert!(ask(1, "srvr").contains("\nMode: follower\n"));
     assert!(ask(3, "srvr").contains("\nMode: leader\n"));
+    assert!(ask(1, "stat").contains("\nClients:\n\nLatency min/avg/max: 0/0/0\n"));
     assert!(ask(3, "mntr").ends_with("\nzk_synced_followers\t2\n"));
     let port = ensemble.address(2).port();
     assert!(ask(2, "conf").starts_with(&format!("clientPort={port}\ntickTime=2000\n")));
