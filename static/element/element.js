@@ -384,6 +384,7 @@ export class QuorumScope extends HTMLElement {
     this.#lay();
     const { settings, replaced, unknown } = this.#settings();
     for (const name of ["theme", "sweep", "pane"]) if (settings.has(name)) this.setAttribute(name, settings.get(name));
+    this.#runs.restoreTheme();
     this.#changed.clear();
     this.#showStill(settings.get("servers"));
     const fragment = this.#isPage ? location.hash : "";

@@ -51,6 +51,21 @@ export class Runs {
     this.#scope = scope;
   }
 
+  #mayStore() {
+    return this.#host.hasAttribute("data-stores-runs") && parent === window;
+  }
+
+  // Sets the reader's theme before the module arrives. An address that is opened anew may name another.
+  restoreTheme() {
+    if (!this.#mayStore() || (this.#host.hasAttribute("theme") && !isReturning())) return;
+    try {
+      const theme = localStorage.getItem("quorumscope.view:theme");
+      if (theme) this.#host.setAttribute("theme", theme);
+    } catch {
+      // A browser that denies storage has stored no theme.
+    }
+  }
+
   /**
    * Begins to keep the runs of a laboratory. Returns whether a stored run takes the place of the one in the address.
    * @param {Handle} handle
@@ -58,7 +73,7 @@ export class Runs {
    */
   start(handle, needsSource) {
     this.#handle = handle;
-    this.#stores = this.#host.hasAttribute("data-stores-runs") && parent === window;
+    this.#stores = this.#mayStore();
     handle.keepRuns(this.#stores);
     const { signal } = (this.#listening = new AbortController());
     /** @type {(target: EventTarget, name: string, listener: (event: any) => void) => void} */

@@ -84,3 +84,24 @@ fn opening_a_very_long_run_can_be_cancelled() {
     page.press("Escape");
     assert_eq!(document(&page), before);
 }
+
+#[test]
+fn links_and_files_open_past_a_violation_and_a_pause_and_saving_drops_no_act() {
+    const ACTS: &str = "servers 3\ntimeout S1\nat 100ms client A open S1\nat 200ms crash S3\nlie S2 acks\ncreate /x\n\
+                        wait 100ms\npause\nat 800ms restart S3\n";
+    let recording = format!("{ACTS}end 1200ms");
+    let page = Page::at(&format!(
+        "laboratory.html#run={}",
+        quorumscope_core::script::link::encode(&recording)
+    ));
+    assert_eq!(
+        page.ask("[cluster.time, cluster.view().violations.length > 0]"),
+        json!([1200, true])
+    );
+    start_over(&page);
+    drop_file(&page, &json!(recording).to_string());
+    page.wait_until("$('quorum-scope').time === 1200");
+    drop_file(&page, &json!(ACTS).to_string());
+    page.wait_until("$('quorum-scope').time < 800");
+    assert!(saved(&page).contains("restart S3"));
+}

@@ -248,3 +248,69 @@ fn a_run_in_the_first_stored_format_opens() {
     assert_eq!(document(&page)[2].as_array().unwrap().len(), 3);
     assert!(script(&page).contains("client A create /app"));
 }
+
+/// Acts in so many new runs, and stores the last of them, too.
+fn make_runs(page: &Page, count: usize) {
+    page.ask(&format!(
+        "([...Array({count}).keys()].forEach(seed => (cluster.load(`seed ${{seed}}`), cluster.run('crash S1'))), dispatchEvent(new Event('pagehide')))"
+    ));
+}
+
+#[test]
+fn looking_at_a_link_lists_no_run_until_the_reader_acts() {
+    let page = worked();
+    page.execute(
+        "location.hash = new URL(arguments[0]).hash",
+        &[page.ask("cluster.link")],
+    );
+    page.wait_until("!$('[data-branch]')");
+    reload(&page);
+    document(&page);
+    assert_eq!(page.eval(&format!("{RECENT}.length")), 1);
+    page.run("client B create /mine");
+    page.wait_until(&format!("{RECENT}.length === 2"));
+}
+
+#[test]
+fn an_old_run_goes_only_for_a_run_that_is_stored_and_the_reader_is_told() {
+    let page = Page::still();
+    make_runs(&page, 21);
+    page.reads(".notice", "Your oldest run was removed");
+    let before = page.eval(&format!("{RECENT}.sort()"));
+    page.execute(
+        "Storage.prototype.setItem = () => { throw new Error('full') }",
+        &[],
+    );
+    make_runs(&page, 3);
+    page.reads(".notice", "is full");
+    assert_eq!(page.eval(&format!("{RECENT}.sort()")), before);
+}
+
+#[test]
+fn a_run_that_another_tab_has_only_watched_or_removed_is_listed_once() {
+    let page = worked();
+    page.wait_until(&format!("{RECENT}.length === 1"));
+    let watch =
+        "localStorage[key] = JSON.stringify({ ...JSON.parse(localStorage[key]), saved: 1 })";
+    for other_tab in [watch, "delete localStorage[key]"] {
+        page.execute(
+            &format!("const [key] = {RECENT}; {other_tab}; dispatchEvent(new Event('pagehide'))"),
+            &[],
+        );
+        assert_eq!(page.eval(&format!("{RECENT}.length")), 1, "{other_tab}");
+    }
+}
+
+#[test]
+fn the_theme_the_dividers_and_the_pane_survive_a_reload() {
+    let page = Page::at("laboratory.html?paused&theme=light&pane=messages");
+    page.click(&page.named(".lower [role=tab]", "Disks"));
+    page.execute("$('[data-divider=data]').focus()", &[]);
+    page.press("End");
+    page.pick("more-menu", "Theme: light");
+    let is_set = "$('.scope').dataset.theme === 'dark' && $('.qs').style.getPropertyValue('--dragged-data') === '45cqw'
+        && $$('.lower [aria-selected=true]').some(tab => tab.textContent === 'Disks')";
+    page.wait_until(is_set);
+    reload(&page);
+    page.wait_until(is_set);
+}

@@ -13,6 +13,7 @@ use super::search;
 use super::shell::Shell;
 use crate::FULL;
 use crate::browser::clipboard;
+use crate::browser::storage::Store;
 use crate::input::face::Face;
 use crate::input::intent::{Intent, Target};
 use crate::menus::members::Members;
@@ -101,6 +102,10 @@ impl App {
                 self.desk.theme = self.desk.theme.next();
                 // The attribute has a valid name.
                 let _ = shell.host.set_attribute("theme", self.desk.theme.name());
+                if FULL && self.runs.stores() {
+                    // Without storage, the theme lasts until the page closes.
+                    let _ = Store::preferences().set("theme", self.desk.theme.name());
+                }
             }
             Action::Try(lines) => self.try_lines(model, lines),
             // What is wrong with the line is shown beneath it, from the transcript.

@@ -73,7 +73,7 @@ pub(crate) fn page(app: &App, shell: &Rc<Shell>) -> Html {
                     </>
                 },
             } }
-            <Divider split={Split::PANELS} />
+            <Divider split={Split::PANELS} stores={app.runs.stores()} />
             <ContextProvider<Programs> context={Programs::of(model.player().world())}>
                 { super::inside::around(app, panels(app, !model.follows())) }
             </ContextProvider<Programs>>
@@ -142,10 +142,10 @@ fn rooms(app: &App, playing: bool) -> Html {
                 { super::inside::around(app, stage) }
             </section>
             <ClusterActs acts={app.room.acts.clone()} on={on.clone()} />
-            <Divider split={Split::DATA} />
+            <Divider split={Split::DATA} stores={app.runs.stores()} />
             <Data shown={app.snapshot.clone()} parameters={app.parameters.clone()} tree_of={desk.tree_of} lit={desk.light.clone()}
                 followed={followed.map(AttrValue::from)} {refused} on={on.clone()}>{ pictures::board(app).unwrap_or_default() }</Data>
-            <Divider split={Split::RING} />
+            <Divider split={Split::RING} stores={app.runs.stores()} />
             { lower(app) }
         </>
     }

@@ -61,6 +61,13 @@ impl Runs {
         }
     }
 
+    /// Whether the laboratory uses the browser's storage.
+    pub(super) fn stores(&self) -> bool {
+        self.controls
+            .as_ref()
+            .is_some_and(|controls| controls.stores == Some(true))
+    }
+
     fn plan_store(&mut self, shell: &Rc<Shell>, model: &Model) {
         let player = model.player();
         let revision = (!model.playback.playing).then(|| player.revision());
@@ -179,11 +186,15 @@ impl App {
         self.following.picked_row = model.picked_row;
         let keeping = model.keeping.as_mut();
         let fresh = keeping.and_then(|keeping| {
-            std::mem::take(&mut keeping.is_fresh)
-                .then_some((keeping.scenario, keeping.is_addressed))
+            std::mem::take(&mut keeping.is_fresh).then_some((
+                keeping.scenario,
+                keeping.is_addressed,
+                keeping.pane,
+            ))
         });
-        if let Some((scenario, is_addressed)) = fresh {
+        if let Some((scenario, is_addressed, pane)) = fresh {
             self.clear_desk(model, scenario);
+            self.desk.pane = pane.or(self.desk.pane);
             if model.other_branch().is_some() {
                 self.desk.tab = Tab::Compare;
             }
@@ -199,7 +210,7 @@ impl App {
             return;
         };
         controls.is_refused = keeping.library.is_refused();
-        keeping.scenario = self.desk.scenario;
+        (keeping.scenario, keeping.pane) = (self.desk.scenario, self.desk.pane);
         if model.opening().is_some() {
             let shell = shell.clone();
             self.runs.stamped = None;

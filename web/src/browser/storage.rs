@@ -27,6 +27,11 @@ impl Store {
         Self::over(window().local_storage().ok().flatten(), prefix)
     }
 
+    /// How the reader has set up the laboratory. `static/element/runs.js` reads the theme from here, too.
+    pub(crate) fn preferences() -> Self {
+        Self::shared("quorumscope.view:")
+    }
+
     /// The storage of this tab.
     pub(crate) fn of_tab(prefix: &'static str) -> Self {
         Self::over(window().session_storage().ok().flatten(), prefix)
@@ -82,6 +87,14 @@ impl Store {
 
     /// All names with their texts.
     pub(crate) fn all(&self) -> BTreeMap<String, String> {
+        self.stored()
+            .into_iter()
+            .chain(self.memory.clone())
+            .collect()
+    }
+
+    /// The names and texts that the browser has taken.
+    pub(crate) fn stored(&self) -> BTreeMap<String, String> {
         let mut all = BTreeMap::new();
         if let Some(storage) = &self.storage {
             let count = storage.length().unwrap_or(0);
@@ -91,7 +104,6 @@ impl Store {
                 Some((name, storage.get_item(&key).ok()??))
             }));
         }
-        all.extend(self.memory.clone());
         all
     }
 }

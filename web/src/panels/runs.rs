@@ -101,7 +101,7 @@ pub(super) fn RunControls(props: &Props) -> Html {
                     } else if stores {
                         format!("This browser keeps the last {MAX_RUNS} runs in which you have acted.")
                     } else {
-                        "Your runs stay here until you leave this page.".to_owned()
+                        "Your runs stay here until you leave this page. If this page blocks downloads, use Share to keep one.".to_owned()
                     } }</p>
                 </Popover>
             }

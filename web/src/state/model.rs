@@ -4,6 +4,7 @@
 //! key and the host page's script take the same path, [`Model::run`].
 
 mod branches;
+mod builtins;
 mod causes;
 mod companions;
 mod console;
@@ -25,7 +26,7 @@ mod steps;
 mod task;
 mod time;
 
-use quorumscope_core::history::{Player, Rehearsal, RunError};
+use quorumscope_core::history::{Player, Rehearsal, Restorer, RunError};
 use quorumscope_core::ids::EventId;
 use quorumscope_core::script::{self, Problem, Step};
 use quorumscope_core::sim;
@@ -388,24 +389,11 @@ impl Model {
 
     /// Goes to the instant of a recording at which it was shared: its end, unless something else is said.
     pub fn meet(&mut self, at: Option<Time>) {
-        self.go_to_end();
+        let mut restorer = Restorer::of_script(self.player.clone());
+        while !restorer.advance(u32::MAX) {}
+        (self.player, _) = restorer.finish();
         if let Some(at) = at {
             self.seek(at);
-            self.origin = self.player.clone();
-        }
-    }
-
-    /// A script that has no end is left at its beginning.
-    fn go_to_end(&mut self) {
-        let Some(end) = self.player.script_end() else {
-            return;
-        };
-        while self.player.now() < end {
-            let before = self.player.now();
-            let stopped = self.player.advance(end.since(before)).stop.is_some();
-            if stopped || self.player.now() == before {
-                break;
-            }
         }
         self.origin = self.player.clone();
     }

@@ -82,6 +82,11 @@ impl Pane {
         all.find(|pane| pane.word() == word || pane.name().eq_ignore_ascii_case(word))
     }
 
+    /// The picture of a word in a stored run.
+    pub(crate) fn stored(word: &str) -> Option<Self> {
+        Self::named(word).or((word == Self::Sweep.word()).then_some(Self::Sweep))
+    }
+
     /// The tabs that a system has. The first is shown until the reader chooses.
     pub(crate) fn tabs(view: &View, has_load: bool, form: Option<Form>) -> Vec<Self> {
         // A system with a log opens on that. The others open on the form that fits them.

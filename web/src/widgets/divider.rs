@@ -4,6 +4,7 @@ use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
 
+use crate::browser::storage::Store;
 use crate::svg::maths;
 use crate::svg::number::num;
 
@@ -74,6 +75,21 @@ impl Split {
         100.0 * f64::from(pixels) / self.extent(page)
     }
 
+    fn store(self, share: Option<f64>) {
+        let text = share.map(|share| num(share).to_string());
+        // Without storage, the size lasts until the page closes.
+        let _ = Store::preferences().set(self.handle, &text.unwrap_or_default());
+    }
+
+    fn restore(self, page: &HtmlElement) {
+        let share = Store::preferences()
+            .get(self.handle)
+            .and_then(|text| text.parse::<f64>().ok());
+        if share.is_some_and(f64::is_finite) {
+            self.resize(page, share);
+        }
+    }
+
     /// Gives the part a share, or with `None` its usual size. A share keeps its meaning when the window changes.
     fn resize(self, page: &HtmlElement, share: Option<f64>) {
         let unit = if self.is_above { "cqh" } else { "cqw" };
@@ -90,11 +106,13 @@ impl Split {
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
     pub(crate) split: Split,
+    /// Whether the size is kept in the browser's storage.
+    pub(crate) stores: bool,
 }
 
 /// A double click or Enter gives the part its usual size again.
 #[function_component]
-pub(crate) fn Divider(&Props { split }: &Props) -> Html {
+pub(crate) fn Divider(&Props { split, stores }: &Props) -> Html {
     let node = use_node_ref();
     let shown = use_state_eq(|| split.range.0 as u32);
     // While it is dragged: the part's share less the pointer's reach.
@@ -117,15 +135,23 @@ pub(crate) fn Divider(&Props { split }: &Props) -> Html {
             }
         })
     };
-    use_effect_with((), {
-        let measure = measure.clone();
-        move |()| measure.emit(())
+    use_effect_with(stores, {
+        let (page, measure) = (page.clone(), measure.clone());
+        move |stores| {
+            if let Some(page) = page().filter(|_| *stores) {
+                split.restore(&page);
+            }
+            measure.emit(());
+        }
     });
     let resize = {
         let (page, measure) = (page.clone(), measure.clone());
         Callback::from(move |share: Option<f64>| {
             if let Some(page) = page() {
                 split.resize(&page, share);
+                if stores {
+                    split.store(share);
+                }
                 measure.emit(());
             }
         })

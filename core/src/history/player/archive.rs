@@ -52,6 +52,14 @@ impl Archive {
     pub fn source(&self) -> &str {
         &self.source
     }
+
+    /// Whether a later archive of the same run has gained no act and no branch, wherever its reader has moved.
+    #[doc(hidden)]
+    pub fn has_same_acts(&self, later: &Self) -> bool {
+        let mut pairs = self.branches.iter().zip(&later.branches);
+        self.branches.len() == later.branches.len()
+            && pairs.all(|(old, new)| old.name == new.name && old.acts == new.acts)
+    }
 }
 
 impl Player {
@@ -179,6 +187,31 @@ impl Restorer {
             is_done: false,
             differences: Vec::new(),
         })
+    }
+
+    /// Replays the script that a player has just opened up to its `end`, past pauses and violations. A script without an
+    /// `end` stays at its beginning.
+    #[doc(hidden)]
+    pub fn of_script(player: Player) -> Self {
+        let end = player.script_end();
+        let plan = Plan {
+            beginning: String::new(),
+            header: player.header().clone(),
+            commands: Vec::new(),
+            end: end.unwrap_or(Time::ZERO),
+            digest: None,
+        };
+        Self {
+            archive: Archive {
+                steps_done: player.progress().1,
+                ..player.archive()
+            },
+            plans: vec![plan],
+            player,
+            next: 0,
+            is_done: end.is_none(),
+            differences: Vec::new(),
+        }
     }
 
     /// Makes at most `moves` moves. Returns whether the whole run is there.

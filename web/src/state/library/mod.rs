@@ -1,7 +1,7 @@
 //! Where the laboratory keeps runs.
 //!
 //! Each run that a tab shows has a *slot* in that tab's own storage, and the tab's history names the slot. So a reload or Back
-//! finds the very run that it left, whatever other tabs do. A run with acts is also among the *recent runs*, which all tabs share.
+//! finds the very run that it left, whatever other tabs do. An edited run is also among the *recent runs*, which all tabs share.
 
 pub(crate) mod record;
 
@@ -18,6 +18,7 @@ pub(crate) const MAX_RUNS: usize = 20;
 /// The most bytes of one run, and of all runs of a store. Browsers give a site about five million, and the course needs some.
 pub(crate) const MAX_RUN_BYTES: usize = 1_000_000;
 const MAX_STORE_BYTES: usize = 2_000_000;
+const LIMITS: &str = "This browser keeps at most 20 runs and 2 MB. To keep a run for good";
 
 /// One of the recent runs.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -43,8 +44,8 @@ pub(crate) struct Library {
     pub(crate) stamp: Stamp,
     /// The record that was stored last, without its time.
     last: Option<Record>,
-    /// The reasons that the reader has been given for a run not being stored.
-    told: Vec<&'static str>,
+    /// The reason that the reader has been given for this run not being stored.
+    told: Option<&'static str>,
 }
 
 fn new_name() -> String {
@@ -74,7 +75,7 @@ impl Library {
             stores,
             stamp: Stamp::default(),
             last: None,
-            told: Vec::new(),
+            told: None,
         };
         library.begin_run();
         library
@@ -88,7 +89,7 @@ impl Library {
     /// From now on, another run is stored.
     pub(crate) fn begin_run(&mut self) {
         let slot = new_name();
-        (self.stamp, self.last) = (Stamp { slot, id: None }, None);
+        (self.stamp, self.last, self.told) = (Stamp { slot, id: None }, None, None);
     }
 
     /// From now on, a stored run is stored again. `text` is how it was found, and `slot` is where, unless that is to be a new one.
@@ -100,16 +101,29 @@ impl Library {
         (self.stamp, self.last) = (Stamp { slot, id }, Some(record));
     }
 
-    /// Stores the run that is shown, among the recent ones too if `is_listed`. Returns what the reader has yet to be told.
-    pub(crate) fn store(&mut self, mut record: Record, is_listed: bool) -> Option<Notice> {
+    /// Stores the run that is shown, and lists it once the reader has edited it. Returns what the reader has yet to be told.
+    pub(crate) fn store(&mut self, mut record: Record, is_edited: bool) -> Option<Notice> {
         let listed = self.stamp.id.as_ref().and_then(|id| self.shared.get(id));
-        // Another tab has gone on with this run, so this tab's version needs a name of its own.
-        let is_taken = listed.is_some() && listed != self.tab.get(&self.stamp.slot);
-        if is_taken || is_listed && self.stamp.id.is_none() {
+        let has_new_acts = |later: &Record| {
+            self.last
+                .as_ref()
+                .is_none_or(|last| !last.run.has_same_acts(&later.run))
+        };
+        // If another tab has acted in this run, this tab's next act needs a name of its own.
+        let is_taken = listed
+            .as_ref()
+            .is_some_and(|text| record::read(text).ok().as_ref().is_none_or(has_new_acts));
+        let is_new = is_edited && has_new_acts(&record) && (is_taken || self.stamp.id.is_none());
+        if is_new {
             self.stamp.id = Some(new_name());
         }
         record.head.id.clone_from(&self.stamp.id);
-        if self.last.as_ref() == Some(&record) {
+        let id = self
+            .stamp
+            .id
+            .as_ref()
+            .filter(|_| is_new || is_edited && !is_taken);
+        if self.last.as_ref() == Some(&record) && (id.is_none() || listed.is_some()) {
             return None;
         }
         self.last = Some(record.clone());
@@ -120,16 +134,23 @@ impl Library {
             self.tab.remove(&self.stamp.slot);
             self.tab.remember(&self.stamp.slot, &text);
         }
-        let id = self.stamp.id.as_ref()?;
-        let why = put(&mut self.shared, id, &text).err()?;
-        if !self.stores || self.told.contains(&why) {
-            return None;
-        }
-        self.told.push(why);
-        Some(Notice {
-            title: format!("Your run cannot be stored: {why}."),
-            errors: vec!["To keep it, choose “Save as a file” under “My runs”.".to_owned()],
-        })
+        let (title, advice) = match put(&mut self.shared, id?, &text) {
+            Ok(0) => return None,
+            Ok(1) => (
+                "Your oldest run was removed to make room for this one.".to_owned(),
+                LIMITS,
+            ),
+            Ok(removed) => (
+                format!("Your {removed} oldest runs were removed to make room for this one."),
+                LIMITS,
+            ),
+            Err(why) if !self.stores || self.told.replace(why) == Some(why) => return None,
+            Err(why) => (format!("Your run cannot be stored: {why}."), "To keep it"),
+        };
+        let errors = vec![format!(
+            "{advice}, choose “Save as a file” under “My runs”."
+        )];
+        Some(Notice { title, errors })
     }
 
     /// The text of the run that the tab's history names.
@@ -145,14 +166,14 @@ impl Library {
         self.shared.get(id)
     }
 
-    /// The text of this tab's latest run of a system, if it has acts.
+    /// The text of this tab's latest run of a system, if it has acts, be they from a link or a file.
     pub(crate) fn latest_of(&self, protocol: Protocol) -> Option<String> {
         let all = self.tab.all().into_values();
         let read = all.filter_map(|text| Some((record::read::<Head>(&text).ok()?, text)));
         let (head, text) = read
             .filter(|(head, _)| (head.protocol()).is_some_and(|own| is_same_system(own, protocol)))
             .max_by_key(|(head, _)| head.saved)?;
-        head.id.is_some().then_some(text)
+        (head.id.is_some() || head.scenario.is_none() && head.commands > 0).then_some(text)
     }
 
     /// The recent runs, the latest first.
@@ -179,31 +200,35 @@ impl Library {
     }
 }
 
-/// Stores a text, and removes the oldest runs beyond the limits. The error says why the text is only in memory.
-fn put(store: &mut Store, name: &str, text: &str) -> Result<(), &'static str> {
-    let fits = text.len() <= MAX_RUN_BYTES;
-    let mut others = Vec::new();
-    for (other, stored) in store.all().into_iter().filter(|(other, _)| other != name) {
-        match record::read::<Head>(&stored) {
-            Err(Unreadable::Later(_)) => {}
-            head => others.push((head.map_or(0, |head| head.saved), stored.len(), other)),
-        }
-    }
-    others.sort_unstable();
-    let mut bytes = if fits { text.len() } else { 0 };
-    for (place, (_, length, other)) in others.into_iter().rev().enumerate() {
-        // A longer text is only in memory.
-        bytes += if length <= MAX_RUN_BYTES { length } else { 0 };
-        if place + 1 >= MAX_RUNS || bytes > MAX_STORE_BYTES {
-            store.remove(&other);
-        }
-    }
-    if !fits {
+/// Stores a text, and then removes the oldest runs beyond the limits. Returns how many went, or why the text is only in memory.
+fn put(store: &mut Store, name: &str, text: &str) -> Result<usize, &'static str> {
+    if text.len() > MAX_RUN_BYTES {
         store.remember(name, text);
         return Err("its scripts have more than 1 MB");
     }
     store.set(name, text).map_err(|refusal| match refusal {
         Refusal::Denied => "the browser does not let this page store anything",
         Refusal::Full => "the browser's storage is full",
-    })
+    })?;
+    let mut others = Vec::new();
+    for (other, stored) in store
+        .stored()
+        .into_iter()
+        .filter(|(other, _)| other != name)
+    {
+        match record::read::<Head>(&stored) {
+            Err(Unreadable::Later(_)) => {}
+            head => others.push((head.map_or(0, |head| head.saved), stored.len(), other)),
+        }
+    }
+    others.sort_unstable();
+    let (mut bytes, mut removed) = (text.len(), 0);
+    for (place, (_, length, other)) in others.into_iter().rev().enumerate() {
+        bytes += length;
+        if place + 1 >= MAX_RUNS || bytes > MAX_STORE_BYTES {
+            store.remove(&other);
+            removed += 1;
+        }
+    }
+    Ok(removed)
 }

@@ -22,6 +22,8 @@ pub(super) struct Console {
     heard: BTreeMap<ClientId, (Time, u64)>,
     /// Whether time runs only until the answers have come.
     pub(super) pauses_after_answers: bool,
+    /// Whether the reader has typed `printwatches off`.
+    pub(super) hides_events: bool,
 }
 
 /// A line whose answer has not come yet.
@@ -89,6 +91,9 @@ impl Model {
             protocol: Some(self.player.world().settings().protocol),
             ..Names::default()
         };
+        if self.run_builtin(line, &names) {
+            return;
+        }
         let mut command = script::parse_command_with(line, &names).ok();
         let words: Vec<_> = line.split_whitespace().collect();
         let is_bare = !matches!(words.first(), Some(&("client" | "read")));
@@ -180,7 +185,9 @@ impl Model {
             {
                 if (notice.time, notice.number) > *heard {
                     *heard = (notice.time, notice.number);
-                    print(None, &zkcli::event(*client, &notice.event));
+                    if !self.console.hides_events {
+                        print(None, &zkcli::event(*client, &notice.event));
+                    }
                 }
             }
         }
@@ -226,6 +233,12 @@ mod tests {
             ("ls /a", "[n-0000000000]"),
             ("get /a/n-0000000000", "null"),
             ("get -w /a", "hi"),
+            ("redo 4", "[n-0000000000]"),
+            (
+                "help wipe",
+                "  wipe SERVER\n      Erases the disk of a crashed server.",
+            ),
+            ("printwatches", "printwatches is on"),
             ("client B", ""),
             ("set -v 4 /a x", "version No is not valid : /a"),
             (

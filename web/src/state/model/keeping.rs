@@ -1,9 +1,12 @@
 //! The run as the reader's document: it is stored when it changes, and before another takes its place.
 
+use quorumscope_core::script::Step;
+
 use super::opening::Opening;
 use super::{Model, Notice};
 use crate::state::library::record::{Head, Record, VERSION, Watching};
 use crate::state::library::{Entry, Library, MAX_RUN_BYTES};
+use crate::state::pane::Pane;
 use crate::state::scenarios::{PLAIN, SCENARIOS};
 
 /// What a laboratory needs to keep its runs.
@@ -11,6 +14,8 @@ pub(crate) struct Keeping {
     pub(crate) library: Library,
     /// The title of the scenario that runs.
     pub(crate) scenario: Option<&'static str>,
+    /// The picture that was chosen for the lower pane.
+    pub(crate) pane: Option<Pane>,
     /// Whether the page's address has led to this run.
     pub(crate) is_addressed: bool,
     /// Whether another run was opened, and the desk has yet to follow.
@@ -33,6 +38,7 @@ impl Model {
         self.keeping = Some(Box::new(Keeping {
             library: Library::new(stores),
             scenario: None,
+            pane: None,
             is_addressed: true,
             is_fresh: false,
             opening: None,
@@ -73,6 +79,10 @@ impl Model {
                 is_compared: self.is_compared,
                 other_branch: self.other_branch,
             },
+            pane: self
+                .keeping
+                .as_ref()
+                .and_then(|keeping| Some(keeping.pane?.word().to_owned())),
             run: player.archive(),
         }
     }
@@ -82,15 +92,15 @@ impl Model {
         let Some(keeping) = self.keeping.as_ref().filter(|_| self.set_aside.is_none()) else {
             return;
         };
-        let is_listed = self.has_work();
+        let is_edited = self.player.is_edited();
         // While a run is being opened, an untouched run only holds its place on the screen.
         let is_placeholder = keeping.opening.is_some() || keeping.is_replaced;
-        if !is_listed && (is_placeholder || !keeping.library.stores) {
+        if !is_edited && (is_placeholder || !keeping.library.stores) {
             return;
         }
         let record = self.record();
         let keeping = self.keeping.as_mut();
-        if let Some(notice) = keeping.and_then(|keeping| keeping.library.store(record, is_listed)) {
+        if let Some(notice) = keeping.and_then(|keeping| keeping.library.store(record, is_edited)) {
             self.notify(notice);
         }
     }
@@ -118,7 +128,18 @@ impl Model {
     pub(crate) fn file(&mut self) -> String {
         let script = self.script();
         if !self.player.is_edited() {
-            return script;
+            // A recording has only the commands that have run.
+            let is_whole = self.player.failures().is_empty()
+                && !self
+                    .player
+                    .rest_of_script()
+                    .iter()
+                    .any(|step| matches!(step, Step::Command { .. }));
+            return if is_whole {
+                script
+            } else {
+                self.player.archive().source().to_owned()
+            };
         }
         let trailer = self.record().trailer(&script);
         if trailer.len() > MAX_RUN_BYTES {
@@ -142,7 +163,7 @@ impl Model {
     pub(crate) fn mark_fresh(&mut self, scenario: Option<&'static str>, is_addressed: bool) {
         if let Some(keeping) = &mut self.keeping {
             (keeping.scenario, keeping.is_addressed) = (scenario, is_addressed);
-            keeping.is_fresh = true;
+            (keeping.is_fresh, keeping.pane) = (true, None);
         }
     }
 }

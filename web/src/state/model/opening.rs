@@ -2,22 +2,21 @@
 //!
 //! Opening is a replay, which can take long. It proceeds in slices, and the run on the screen stays until it is done.
 
-use quorumscope_core::history::{Player, Restorer};
+use quorumscope_core::history::Restorer;
 use quorumscope_core::script::Protocol;
-use quorumscope_core::time::{Duration, Time};
 
 use super::keeping::notice;
 use super::{Model, Notice};
 use crate::browser::frames::clock;
 use crate::state::library::record::{self, Record, Unreadable};
 use crate::state::library::{Library, Stamp};
+use crate::state::pane::Pane;
 use crate::state::scenarios::SCENARIOS;
 
 /// How long the first slice of a replay may take, in milliseconds. Most runs are there before the page is drawn again.
 const FIRST_SLICE_MS: f64 = 200.0;
 /// How much is replayed between two looks at the clock.
 const MOVES: u32 = 64;
-const SPAN: Duration = Duration::from_millis(50);
 /// The most errors of a file that a notice lists.
 const MAX_ERRORS: usize = 5;
 
@@ -28,10 +27,14 @@ pub(super) struct Opening {
     notice: Option<Notice>,
 }
 
-enum Replay {
-    Archive(Box<Restorer>, Box<Record>),
-    /// A script runs to its `end`.
-    Script(Box<Player>, String),
+struct Replay {
+    restorer: Restorer,
+    of: Content,
+}
+
+enum Content {
+    Record(Box<Record>),
+    Script(String),
 }
 
 /// Where a run that is being opened comes from. A stored run has its text.
@@ -49,19 +52,8 @@ enum Origin {
 impl Replay {
     fn of(record: Record) -> Result<Self, Unreadable> {
         let restorer = Restorer::new(record.run.clone()).map_err(Unreadable::Damaged)?;
-        Ok(Self::Archive(Box::new(restorer), Box::new(record)))
-    }
-
-    /// Goes on a little. Returns whether the run is there.
-    fn advance(&mut self) -> bool {
-        match self {
-            Self::Archive(restorer, _) => restorer.advance(MOVES),
-            Self::Script(player, _) => {
-                let end = player.script_end().unwrap_or(Time::ZERO);
-                let advanced = player.advance(end.since(player.now()).min(SPAN));
-                advanced.stop.is_some() || advanced.now >= end
-            }
-        }
+        let of = Content::Record(Box::new(record));
+        Ok(Self { restorer, of })
     }
 }
 
@@ -144,7 +136,10 @@ impl Model {
             None => None,
         };
         model.let_undo_recording();
-        let replay = Replay::Script(Box::new(model.player), model.source);
+        let replay = Replay {
+            restorer: Restorer::of_script(model.player),
+            of: Content::Script(model.source),
+        };
         self.begin_opening(replay, Origin::File, lack);
     }
 
@@ -170,13 +165,8 @@ impl Model {
 
     /// How far the run that is being opened has come, in per cent.
     pub(crate) fn opening(&self) -> Option<u64> {
-        Some(match &self.keeping.as_ref()?.opening.as_ref()?.replay {
-            Replay::Archive(restorer, _) => restorer.percent(),
-            Replay::Script(player, _) => {
-                let end = player.script_end().unwrap_or(Time::ZERO);
-                100 * player.now().as_micros() / end.as_micros().max(1)
-            }
-        })
+        let opening = self.keeping.as_ref()?.opening.as_ref()?;
+        Some(opening.replay.restorer.percent())
     }
 
     pub(crate) fn stop_opening(&mut self) {
@@ -192,7 +182,7 @@ impl Model {
         let Some(opening) = keeping.and_then(|keeping| keeping.opening.as_mut()) else {
             return;
         };
-        while !opening.replay.advance() {
+        while !opening.replay.restorer.advance(MOVES) {
             if clock() >= deadline {
                 return;
             }
@@ -206,13 +196,15 @@ impl Model {
     }
 
     fn finish_opening(&mut self, opening: Opening) {
-        match opening.replay {
-            Replay::Archive(restorer, record) => self.show_record(*restorer, *record, opening.from),
-            Replay::Script(player, source) => {
+        let Replay { restorer, of } = opening.replay;
+        match of {
+            Content::Record(record) => self.show_record(restorer, *record, opening.from),
+            Content::Script(source) => {
+                let (player, _) = restorer.finish();
                 let is_recording = player.script_end().is_some();
                 self.replace(Self {
                     source,
-                    ..Self::watching(*player)
+                    ..Self::watching(player)
                 });
                 self.mark_fresh(None, false);
                 if !is_recording {
@@ -224,7 +216,7 @@ impl Model {
         self.notices.extend(opening.notice);
     }
 
-    fn show_record(&mut self, restorer: Restorer, record: Record, from: Origin) {
+    fn show_record(&mut self, restorer: Restorer, mut record: Record, from: Origin) {
         let (player, differences) = restorer.finish();
         let mut model = Self::open(record.run.source(), &[]);
         // A lesson can start again from its first words.
@@ -242,13 +234,18 @@ impl Model {
         let scenario = SCENARIOS.iter().find(|known| Some(known.file) == file);
         let is_addressed = matches!(from, Origin::History { .. });
         self.mark_fresh(scenario.map(|scenario| scenario.title), is_addressed);
-        let (stored, protocol) = match from {
-            Origin::History { slot, text } => (Some((Some(slot), text)), None),
-            Origin::List(text) => (Some((None, text)), None),
-            Origin::System(protocol, text) => (Some((None, text)), Some(protocol)),
-            Origin::File => (None, None),
+        let (slot, text, protocol) = match from {
+            Origin::History { slot, text } => (Some(slot), text, None),
+            Origin::List(text) => (None, text, None),
+            Origin::System(protocol, text) => (None, text, Some(protocol)),
+            // A file's run is listed once this reader has edited it, and never under a name that the file brings.
+            Origin::File => {
+                record.head.id = None;
+                (None, record.text(), None)
+            }
         };
-        if let Some(((slot, text), keeping)) = stored.zip(self.keeping.as_mut()) {
+        if let Some(keeping) = &mut self.keeping {
+            keeping.pane = record.pane.as_deref().and_then(Pane::stored);
             keeping.library.continue_run(slot, &text, record);
         }
         if let Some(protocol) = protocol {
