@@ -95,6 +95,16 @@ fn a_cluster_that_recovers_slowly_for_a_good_reason_is_not_called_stuck() {
     }
 }
 
+#[test]
+fn two_processes_of_one_session_may_give_their_requests_the_same_number() {
+    let options = Options {
+        protocol: Protocol::Zab,
+        ..Options::default()
+    };
+    let outcome = quorumscope_cli::fuzz::run_seed(9_400_812, &options);
+    assert_eq!(outcome.finding.map(|finding| finding.what), None);
+}
+
 /// The first of so many runs without a rule that violates each of the invariants that are said to
 /// be lost with it, before it violates any other.
 fn violations_without(rule: &str, protocol: Protocol, within: u64) -> Vec<Finding> {

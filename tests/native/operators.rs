@@ -126,7 +126,7 @@ fn a_change_through_the_log_goes_before_an_earlier_file() {
 #[test]
 fn a_wiped_server_does_not_go_by_the_old_configuration_in_which_it_was_alone() {
     assert_passes(
-        "servers 3; set batch 1; timeout S1; until S1 leader; wait 100ms; reconfigure S1; wait 500ms; reconfigure S1 S2 S3; wait 1s; \
-         crash S1; wipe S1; wait 1s; restart S1; until S1 log 3; isolate S1; wait 1s; expect not S1 leader; heal all; until caught up",
+        "servers 1; set batch 1; until leader; wait 100ms; add S2; add S3; reconfigure S1 learner S2 S3; create /a; wait 500ms; reconfigure S1 S2 S3; wait 1s; \
+         crash S1; wipe S1; wait 1s; restart S1; until S1 log 2; isolate S1; wait 1s; expect not S1 leader; heal all; until caught up",
     );
 }

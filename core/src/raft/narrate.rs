@@ -409,7 +409,7 @@ mod tests {
                     votes: vec![s(1)],
                     shares: shares(1, 1),
                 },
-                "becomes leader of term 1 because S1 voted for it: the only server",
+                "becomes leader of term 1 because S1 voted for it: the only voter",
             ),
             (
                 RaftFact::Truncated {

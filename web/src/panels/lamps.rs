@@ -5,6 +5,7 @@ use std::rc::Rc;
 use quorumscope_core::view::{InvariantView, View};
 use yew::prelude::*;
 
+use super::parts::clock;
 use crate::state::action::Action;
 use crate::widgets::words::worded;
 
@@ -95,7 +96,7 @@ fn clash(view: &View, lamp: &InvariantView, on: &Callback<Action>) -> Html {
     };
     html! {
         <div class="clash" key={lamp.name}>
-            <p><b>{ lamp.title }</b>{ " " }{ &violation.what }</p>
+            <p><b>{ lamp.title }</b>{ format!(" at {}: ", clock(time)) }{ &violation.what }</p>
             <ul>{ for violation.facts.iter().map(|(server, fact)| html! { <li><b>{ server.to_string() }</b>{ " " }{ fact }</li> }) }</ul>
             <button type="button" {onclick}>{ "Go there" }</button>
         </div>

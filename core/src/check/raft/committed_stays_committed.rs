@@ -78,11 +78,18 @@ fn is_held<C: RaftCluster>(
         .filter(|server| !holds(*server))
         .max_by_key(|server| *server == glance.server)
         .unwrap_or(threat);
+    // Without this, the count of voters contradicts the members that the reader sees.
+    let other_members = world.configuration_of(without).filter(|own| {
+        !own.voters().is_empty() && Some(own) != world.configuration_of(committed.by).as_ref()
+    });
+    let other_members = other_members
+        .map(|own| format!(", and uses the configuration {own}"))
+        .unwrap_or_default();
     Err(Clash {
         what: format!("entry {index} was committed, and then {holders} had it"),
         facts: [
             (committed.by, format!("committed {entry}")),
-            (without, format!("is without entry {index}")),
+            (without, format!("is without entry {index}{other_members}")),
         ],
     })
 }

@@ -18,8 +18,9 @@ use crate::zookeeper::{Command, Request, SessionId, Txn, Update, Xid, Zxid, path
 pub(in crate::check) struct ExactlyOnce {
     first: OrdMap<(ConnectionId, Xid), Index>,
     through: Index,
-    /// Where servers run Zab: the transaction that each write first became.
-    delivered: OrdMap<(SessionId, Xid), Zxid>,
+    /// Where servers run Zab: the transaction that each write first became. Two processes that share a session
+    /// can use the same number at two servers.
+    delivered: OrdMap<(SessionId, ServerId, Xid), Zxid>,
 }
 
 impl Invariant for ExactlyOnce {
@@ -73,7 +74,7 @@ impl ExactlyOnce {
         if txn.ticket.is_none() || !is_write(&txn.txn) {
             return Ok(());
         }
-        let write = (txn.session, txn.xid);
+        let write = (txn.session, txn.origin, txn.xid);
         let first = *self.delivered.entry(write).or_insert(zxid);
         if first == zxid {
             return Ok(());

@@ -57,7 +57,7 @@ impl Shares {
                 f.write_str(" and ")?;
                 new.write_extent(" new", f)
             }
-            (None, Share { of: 1, .. }) => f.write_str("the only server"),
+            (None, Share { of: 1, .. }) => f.write_str("the only voter"),
             (None, Share { agree, of, .. }) if is_majority(agree, of) => {
                 write!(f, "a majority of the {of} voters")
             }
@@ -147,6 +147,6 @@ mod tests {
             pair("a majority of the 5 voters", "3 of the 3 it needs")
         );
         assert_eq!(said(4, 2), pair("2 of 4", "2 of the 3 it needs"));
-        assert_eq!(said(1, 1), pair("the only server", "1 of the 1 it needs"));
+        assert_eq!(said(1, 1), pair("the only voter", "1 of the 1 it needs"));
     }
 }

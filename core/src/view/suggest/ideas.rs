@@ -103,9 +103,11 @@ fn repairs(world: &World) -> Vec<Suggestion> {
     if world.network().cuts().next().is_some() {
         ideas.push(idea("heal the network", "heal all"));
     }
-    let down = ids(world, |node| !node.is_up());
+    // Retired servers that start again may form a second cluster, which is no repair.
+    let retired = ids(world, |node| world.is_retired(node.id()));
+    let down = ids(world, |node| !node.is_up() && !retired.contains(&node.id()));
     let paused = ids(world, Node::is_paused);
-    if down.len() + paused.len() > 1 {
+    if down.len() + paused.len() > 1 && retired.is_empty() {
         ideas.push(idea("bring all servers back", "restart all"));
     }
     // Often one is enough.

@@ -18,7 +18,7 @@ pub(crate) const MAX_RUNS: usize = 20;
 /// The most bytes of one run, and of all runs of a store. Browsers give a site about five million, and the course needs some.
 pub(crate) const MAX_RUN_BYTES: usize = 1_000_000;
 const MAX_STORE_BYTES: usize = 2_000_000;
-const LIMITS: &str = "This browser keeps at most 20 runs and 2 MB. To keep a run for good";
+const LIMITS: &str = "This browser keeps at most 20 runs and 2\u{a0}MB. To keep a run for good";
 
 /// One of the recent runs.
 #[derive(Clone, PartialEq, Eq, Debug)]

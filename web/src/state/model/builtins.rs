@@ -13,15 +13,15 @@ impl Model {
     pub(super) fn run_builtin(&mut self, line: &str, names: &Names) -> bool {
         let answer = match line.split_whitespace().collect::<Vec<_>>()[..] {
             ["help"] => format!(
-                "A line begins with one of these words: {}.\nType help and a word to read about it, such as: help crash",
+                "The usual commands are: {}.\nThe console also knows history, redo, printwatches and version. To read about a command, type: help crash",
                 first_words(names).join(", ")
             ),
             ["help", word] if FORMS.iter().any(|form| form.word() == word) => {
                 script::help(Some(word))
             }
-            ["help", word] => format!(
-                "There is no help for “{word}”. Type it and a space to see what can follow."
-            ),
+            ["help", word] => {
+                format!("There is no help for “{word}”. Type help to list the usual commands.")
+            }
             ["version"] => format!("QuorumScope {RELEASE}"),
             ["history"] => {
                 let lines = self.transcript.iter().enumerate();
