@@ -181,7 +181,7 @@ const MISSED_UNDER_ZAB: [(&str, u64); 13] = [
     ("cut_only_uncommitted", 50),
     ("retract_lost_acks", 50),
     ("yield_to_higher_epoch", 50),
-    ("fsync_before_newleader_ack", 50),
+    ("fsync_before_newleader_ack", 100),
     ("contiguous_committed_log", 100),
     ("accepted_epoch_first", 200),
 ];
