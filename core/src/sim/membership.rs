@@ -11,7 +11,6 @@ use crate::raft::{AnyReplica, Configuration, Reconfiguration, Transition};
 use crate::server::{Durable, Input, Operator, Server};
 use crate::spec::Ability;
 use crate::zab;
-use crate::zookeeper::Zxid;
 
 impl World {
     pub(super) fn founders(&self) -> Configuration {
@@ -107,8 +106,8 @@ impl World {
                 let members = if latest.is_voter(id) {
                     latest.clone()
                 } else {
-                    // Without a version, this list gives way to the ensemble's own.
-                    latest.at_version(Zxid::ZERO).watched_by(id)
+                    // Like the founders' list, this one gives way to the ensemble's own.
+                    latest.at_version(founders.version()).watched_by(id)
                 };
                 image.membership = zab::Membership::of(members);
             }
