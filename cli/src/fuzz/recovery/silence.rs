@@ -1,6 +1,7 @@
 //! One server of a healthy cluster falls silent. Unlike a crash, that closes no connection, so only timeouts reveal it.
 
 use quorumscope_core::ids::ServerId;
+use quorumscope_core::spec::Ability;
 use quorumscope_core::view::leader_of;
 
 use crate::fuzz::dice::Dice;
@@ -25,7 +26,14 @@ pub(crate) fn silence(trial: &mut Trial, dice: &mut Dice, candidates: &[&str]) {
         2 => each_link(&|other| format!("cut {victim} {other}")),
         _ => {
             let latency = dice.one(&SLOW_LINKS);
-            each_link(&|other| format!("link {victim} {other} latency {latency}ms"))
+            // `link` brings back the header's loss. On links that are both slow and lossy, ZooKeeper 3.9.5, too, elects
+            // the same server again and again.
+            let loss = if trial.world.settings().protocol.has(Ability::Epochs) {
+                " loss 0%"
+            } else {
+                ""
+            };
+            each_link(&|other| format!("link {victim} {other} latency {latency}ms{loss}"))
         }
     };
     for line in lines {
