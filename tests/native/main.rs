@@ -4,6 +4,7 @@ mod architecture;
 mod chord;
 mod chubby_sentences;
 mod chubby_silence;
+mod claims;
 mod conform;
 mod digests;
 mod errors;

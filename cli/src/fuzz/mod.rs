@@ -24,6 +24,8 @@ use quorumscope_core::time::{Duration, Time};
 use serde::{Deserialize, Serialize};
 
 pub use seeds::{Seeds, Share};
+#[doc(hidden)]
+pub use trial::record_seed;
 pub use trial::{run_seed, trace_seed};
 
 /// What a fuzzer varies, besides what the seed says.

@@ -41,11 +41,21 @@ pub(crate) struct Trial {
 /// # Panics
 /// If a name in [`Options::off`] is no rule's.
 pub fn run_seed(seed: u64, options: &Options) -> Outcome {
+    let (trial, end) = run_whole(seed, options);
+    trial.outcome(seed, end.err())
+}
+
+/// The commands of one seed's run, for tests that replay it.
+pub fn record_seed(seed: u64, options: &Options) -> Recording {
+    run_whole(seed, options).0.recording
+}
+
+fn run_whole(seed: u64, options: &Options) -> (Trial, Result<(), calm::Failed>) {
     let (mut trial, mut end) = run(seed, options, false);
     if trial.is_safe() && end.is_ok() {
         end = procedures::operate(&mut trial);
     }
-    trial.outcome(seed, end.err())
+    (trial, end)
 }
 
 /// Runs one seed without changes of members, and returns it as a Raft trace. The error says why the format cannot

@@ -97,6 +97,8 @@ pub(crate) struct Execution {
     pub(crate) result: Applied,
     /// The number by which watch events name this change.
     pub(crate) revision: Option<u64>,
+    /// The call that a configuration has fulfilled. Its entry does not name that call.
+    pub(crate) completes: Option<CallKey>,
 }
 
 /// The position of an entry that the service has refused, and the name of the error.
@@ -140,7 +142,15 @@ impl Executions {
                 position,
                 result,
                 revision,
+                completes: None,
             });
+        }
+    }
+
+    /// Notes that the last execution has fulfilled a call for other members.
+    pub(crate) fn complete(&mut self, call: Option<CallKey>) {
+        if let Some(last) = self.step.0.as_mut().and_then(|step| step.last_mut()) {
+            last.completes = call;
         }
     }
 

@@ -18,8 +18,8 @@ const MOST_BANDS: usize = 1_024;
 /// A run at a glance.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize)]
 pub struct Tape {
-    /// The highest term at each time, from the beginning, or under Zab the highest epoch whose
-    /// leader has begun it; each band ends where the next begins.
+    /// The highest term or epoch that has had a leader at each time;
+    /// each band ends where the next begins.
     pub bands: Vec<Band>,
     /// What mattered, in order.
     pub marks: Vec<Mark>,
@@ -69,7 +69,7 @@ impl Tape {
     /// Takes in what a record means for the tape.
     pub(super) fn note(&mut self, record: &Record) {
         match record.fact {
-            Fact::Raft(RaftFact::StoodForElection { term, .. }) => {
+            Fact::Raft(RaftFact::BecameLeader { term, .. }) => {
                 self.reach_term(record.time, term.number());
             }
             Fact::Zab(ZabFact::EpochBegun { epoch }) => {

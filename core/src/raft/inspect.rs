@@ -3,6 +3,7 @@
 //! Views and conditions use these trait objects, so their code exists once for all services.
 
 use std::any::Any;
+use std::borrow::Cow;
 use std::fmt::{self, Display};
 
 use super::{
@@ -81,6 +82,9 @@ erase_payload! {
         fn configuration(&self) -> &Configuration;
         fn configuration_in_force(&self, through: Index) -> &Configuration;
         fn configured_at(&self) -> Index;
+        fn deciders(&self) -> Cow<'_, Configuration>;
+        fn may_stand(&self) -> bool;
+        fn next_campaign(&self) -> Option<Time>;
         fn staged_change(&self) -> Option<(&Configuration, &[ServerId])>;
         fn lease_end(&self) -> Option<Time>;
         fn pending_reads(&self) -> usize;

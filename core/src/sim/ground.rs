@@ -20,7 +20,7 @@ pub(crate) struct Ground<'a> {
 
 /// Why a server cannot take part in what another one decides.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub(crate) enum Obstacle {
+pub enum Obstacle {
     /// It has crashed.
     Down,
     /// It stands still.
@@ -33,6 +33,14 @@ pub(crate) enum Obstacle {
     Deaf,
     /// The other does not hear it.
     Mute,
+    /// Its link to the other loses every message.
+    Loss,
+    /// It refuses its vote, because its log is more up-to-date.
+    NewerLog,
+    /// It refuses its vote, because its priority is higher.
+    Priority,
+    /// Under Zab: it is to become a voter, but still observes, and so acknowledges nothing.
+    Observer,
     /// It is in a later term or epoch, and follows nobody of an earlier one.
     Later,
 }
@@ -81,11 +89,27 @@ impl<'a> Ground<'a> {
 
     /// What keeps `to` from taking part in what `from` decides; of `from` itself, from deciding.
     pub(crate) fn obstacle(self, from: ServerId, to: ServerId) -> Option<Obstacle> {
+        let is_promoted = || {
+            self.zab(from).is_some_and(|leader| {
+                leader.membership().is_voter(to) && leader.membership().active.is_observer(to)
+            })
+        };
+        self.fault(from, to)
+            .or_else(|| (self.term(to) > self.term(from)).then_some(Obstacle::Later))
+            .or_else(|| is_promoted().then_some(Obstacle::Observer))
+    }
+
+    /// The obstacle that lasts until somebody repairs it.
+    pub(crate) fn fault(self, from: ServerId, to: ServerId) -> Option<Obstacle> {
         let Some(node) = self.world.node(to) else {
             return Some(Obstacle::Down);
         };
-        let link = || match (self.carries(from, to), self.carries(to, from)) {
-            (true, true) => None,
+        let is_whole =
+            |from: ServerId, to: ServerId| !self.world.network().is_cut(from.into(), to.into());
+        let link = || match (is_whole(from, to), is_whole(to, from)) {
+            (true, true) => {
+                (!self.carries(from, to) || !self.carries(to, from)).then_some(Obstacle::Loss)
+            }
             // A connection needs both ways.
             _ if self.has_connections() => Some(Obstacle::Cut),
             (false, false) => Some(Obstacle::Cut),
@@ -100,10 +124,8 @@ impl<'a> Ground<'a> {
             && let Some(obstacle) = link()
         {
             Some(obstacle)
-        } else if node.disk().is_full() {
-            Some(Obstacle::DiskFull)
         } else {
-            (self.term(to) > self.term(from)).then_some(Obstacle::Later)
+            node.disk().is_full().then_some(Obstacle::DiskFull)
         }
     }
 
@@ -124,15 +146,33 @@ impl<'a> Ground<'a> {
 
     /// Whether those who agree decide, by the configuration that this server goes by.
     pub(crate) fn decide(self, of: ServerId, agrees: impl Fn(ServerId) -> bool) -> bool {
+        self.is_quorum(of, &agrees)
+    }
+
+    // Not generic, so that a figure's module holds this code once.
+    fn is_quorum(self, of: ServerId, agrees: &dyn Fn(ServerId) -> bool) -> bool {
         match (self.raft(of), self.zab(of)) {
-            (Some(replica), _) => replica.configuration().is_quorum(self.quorum(), agrees),
+            (Some(replica), _) => replica.deciders().is_quorum(self.quorum(), agrees),
             (_, Some(replica)) => {
                 let mut agreeing = BTreeSet::new();
                 agreeing.extend(self.voters(of).into_iter().filter(|id| agrees(*id)));
-                replica.membership().has_all_quorums(&agreeing)
+                replica
+                    .needed_quorums()
+                    .iter()
+                    .all(|voters| voters.is_quorum(&agreeing))
             }
             _ => false,
         }
+    }
+
+    /// Whether those who help can make a server leader. It has to store its term or epoch itself.
+    pub(crate) fn elects(self, candidate: ServerId, helps: impl Fn(ServerId) -> bool) -> bool {
+        helps(candidate) && self.decide(candidate, helps)
+    }
+
+    /// Whether a server could be elected and commit, as far as crashes, pauses, cut links and full disks go.
+    pub(crate) fn reaches_quorum(self, id: ServerId) -> bool {
+        self.elects(id, |voter| self.fault(id, voter).is_none())
     }
 }
 
@@ -147,10 +187,8 @@ pub fn leader_of(world: &World) -> Option<ServerId> {
         .max_by_key(|id| world.outline(*id).map_or(0, |it| it.term))
 }
 
-/// Whether some server could be elected and commit, as far as crashes, pauses, cut links and full disks go.
+/// Whether [`Ground::reaches_quorum`] holds of some server.
 pub(crate) fn has_quorum(world: &World) -> bool {
     let ground = Ground { world };
-    let helps = |id, voter| matches!(ground.obstacle(id, voter), None | Some(Obstacle::Later));
-    let mut servers = ground.nodes().map(Node::id);
-    servers.any(|id| helps(id, id) && ground.decide(id, |voter| helps(id, voter)))
+    ground.nodes().any(|node| ground.reaches_quorum(node.id()))
 }

@@ -233,6 +233,14 @@ impl Network {
         self.launch(now, parcel, arrives, doom, queue);
     }
 
+    /// When a link with a bandwidth has sent all that waits for it.
+    pub(crate) fn free_at(&self, now: Time, ends: (Endpoint, Endpoint)) -> Time {
+        let before = self.busy.get(&ends);
+        let free = before
+            .filter(|(last, at)| *at > now && (*last == LOST || self.message(*last).is_some()));
+        free.map_or(now, |(_, at)| *at)
+    }
+
     /// When the last byte of a message has left its sender: at once, unless the link has a bandwidth. Then
     /// it goes after the message before it, unless that was cut off or dropped meanwhile.
     fn leaves_at(&mut self, now: Time, parcel: &Parcel) -> Time {
@@ -241,11 +249,7 @@ impl Network {
         if bandwidth.is_unlimited() {
             return now;
         }
-        let before = self.busy.get(&ends);
-        let free = before
-            .filter(|(last, at)| *at > now && (*last == LOST || self.message(*last).is_some()));
-        let free = free.map_or(now, |(_, at)| *at);
-        let leaves = free + bandwidth.time_for(parcel.body.bytes());
+        let leaves = self.free_at(now, ends) + bandwidth.time_for(parcel.body.bytes());
         self.busy.insert(ends, (self.next_id, leaves));
         leaves
     }

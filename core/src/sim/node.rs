@@ -201,7 +201,7 @@ impl Node {
     }
 
     /// Whether input has to wait behind what came earlier.
-    pub(super) fn is_busy(&self) -> bool {
+    pub(crate) fn is_busy(&self) -> bool {
         self.paused || !self.backlog.is_empty()
     }
 }

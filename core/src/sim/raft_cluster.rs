@@ -165,6 +165,13 @@ impl World {
         self.settings.protocol.raft()?.replica(self.node(id)?)
     }
 
+    /// The term of an entry in a running Raft server's log, whatever its service is.
+    #[doc(hidden)]
+    pub fn term_of_entry(&self, id: ServerId, index: u64) -> Option<u64> {
+        let log = self.replica(id)?.log();
+        Some(log.term_at(crate::raft::Index::new(index))?.number())
+    }
+
     pub(crate) fn raft_disk(&self, id: ServerId) -> Option<Persistent<'_>> {
         self.settings.protocol.raft()?.any_disk(self.node(id)?)
     }

@@ -74,6 +74,12 @@ pub struct World {
     /// The last command that set an election timer. No link is to blame for that timeout.
     pub(crate) forced_timeout: Option<EventId>,
     commit: Option<Commit>,
+    /// The term and the position of the newest commit. Servers forget it when they restart.
+    newest_commit: (u64, u64),
+    /// The clients' sessions whose expiry a server has applied. A tree does not show how a session has ended.
+    pub(super) expired: Vec<crate::ids::SessionId>,
+    /// Whether an operator has written a configuration file, which can split the cluster in two.
+    pub(crate) has_files: bool,
     /// See [`World::foremost`].
     pub(super) foremost: Option<Arc<Node>>,
     records: Vec<Record>,
@@ -115,6 +121,9 @@ impl World {
             probe: None,
             forced_timeout: None,
             commit: None,
+            newest_commit: (0, 0),
+            expired: Vec::new(),
+            has_files: false,
             foremost: None,
             records: Vec::new(),
             outputs: Vec::new(),
@@ -162,6 +171,10 @@ impl World {
     /// What was recorded since it was last taken out.
     pub fn records(&self) -> &[Record] {
         &self.records
+    }
+
+    pub(crate) const fn newest_commit(&self) -> (u64, u64) {
+        self.newest_commit
     }
 
     /// The latest commit of any leader.
@@ -491,8 +504,13 @@ impl World {
                 Output::Close(connection) => self.server_closes(connection, cause),
                 Output::Fact(fact) => {
                     self.note_stale(&fact);
+                    self.note_expiry(&fact);
                     if let Some(commit) = Commit::of(&fact, id, self.now) {
                         self.commit = Some(commit);
+                        let reached = self
+                            .outline(id)
+                            .map(|leader| (leader.term, leader.committed));
+                        self.newest_commit = self.newest_commit.max(reached.unwrap_or_default());
                         self.note_committed_members(id);
                     }
                     self.record(

@@ -143,7 +143,7 @@ fn one_fast_link_is_enough_for_an_election() {
         "servers 3",
         "network latency 200ms; link S1 S2 latency 10ms",
     );
-    assert_says(&text, "No leader yet", "too slow");
+    assert_says(&text, "will stand for election", "cannot come back");
 }
 
 #[test]

@@ -29,6 +29,9 @@ pub(crate) mod operations;
 pub(crate) mod path;
 mod paxos;
 mod pictures;
+#[doc(hidden)]
+pub mod poll;
+mod progress;
 pub(crate) mod reasons;
 mod revisions;
 mod server;
@@ -92,6 +95,9 @@ pub use server::{
     SnapshotView, TimerView, TransferView, Vote,
 };
 pub use service::{MAX_MESH, acts_of, board_of, details_of, parameters_of};
+pub(crate) use state::hitch;
+#[doc(hidden)]
+pub use state::{claim, session_status};
 pub use state::{clients_first, has_left, state_of};
 pub use storage::{CompartmentView, MachineView, RecordView, StorageView, storage_of};
 pub(crate) use story::partition_words;
@@ -103,6 +109,12 @@ pub use tree::tree_of;
 pub use trip::{sessions_of, told_since, watches_of};
 pub use zab_server::{LearnerView, ProposalView, ZabView, ZabVoteView};
 pub use znode::{Difference, SessionView, ToldView, WatchView, ZnodeView};
+#[doc(hidden)]
+pub use {
+    coordination::trail,
+    progress::{Progress, progress_of},
+    suggest::{abbreviate, complete_suggestions, tried_suggestions},
+};
 
 /// Raised when a field of the JSON changes its meaning or goes away.
 pub const VIEW_VERSION: u32 = 1;
@@ -154,6 +166,14 @@ pub struct View {
     /// The parts that the labels of entries and clients are made of.
     #[serde(skip)]
     pub labels: Labels,
+}
+
+impl View {
+    /// The server that [leads](ServerView::leads) in the highest term or epoch.
+    pub fn leader(&self) -> Option<&ServerView> {
+        let leaders = self.servers.iter().filter(|server| server.leads());
+        leaders.max_by_key(|server| server.term)
+    }
 }
 
 /// A cluster at one instant, with what there is to say of it.

@@ -6,6 +6,7 @@ use super::{SystemView, ZabView};
 use crate::ids::{ClientId, ServerId};
 use crate::machine::Protocol;
 use crate::quorum::Quorum;
+use crate::server::ServerRole;
 use crate::time::Duration;
 use crate::zookeeper::Zxid;
 
@@ -71,6 +72,26 @@ pub struct ServerView {
     /// What a server of a small system has, and no other.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub system: Option<SystemView>,
+}
+
+impl ServerView {
+    /// Whether it runs and has this role. Under Zab, an elected server has the role of leader before it [leads](Self::leads).
+    pub fn has_role(&self, role: ServerRole) -> bool {
+        self.up && self.role == role.name()
+    }
+
+    /// Whether it runs, considers itself the leader, and may propose.
+    pub fn leads(&self) -> bool {
+        self.has_role(ServerRole::Leader)
+            && !self.zab.as_ref().is_some_and(super::poll::leads_no_epoch)
+    }
+
+    /// Its entry at a place within the scope of the view, unless that place is a hole.
+    pub fn entry(&self, index: u64) -> Option<&EntryView> {
+        self.log
+            .iter()
+            .find(|entry| entry.index == index && entry.kind != "hole")
+    }
 }
 
 /// The configuration that a server goes by.

@@ -3,7 +3,7 @@
 //! Paper: Flavio Junqueira, Benjamin Reed and Marco Serafini, "Zab: High-performance broadcast for
 //! primary-backup systems", DSN 2011, cited as Zab §n. What runs is "Zab 1.0" as Apache `ZooKeeper`
 //! has it, cited by the class that holds the rule: an election by `FastLeaderElection`, so that the
-//! leader already has the longest history of a quorum; discovery of an epoch; synchronisation of
+//! leader already has the newest history of a quorum; discovery of an epoch; synchronisation of
 //! each learner by DIFF, TRUNC or SNAP; broadcast.
 //!
 //! A [`Replica`] takes one [`Input`] at a time and says what it wants done as [`Output`]s. It owns

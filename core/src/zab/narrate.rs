@@ -263,7 +263,9 @@ pub(super) fn why_looking(reason: &LookingReason) -> String {
     match reason {
         LookingReason::Started => "it has just started".into(),
         LookingReason::LeaderLost { leader } => format!("its connection to {leader} broke"),
-        LookingReason::LeaderUnreachable { leader } => format!("it cannot reach {leader}"),
+        LookingReason::LeaderUnreachable { leader } => {
+            format!("its attempts to join {leader} have failed")
+        }
         LookingReason::NoHistoryInTime { leader } => {
             format!("{leader}'s history did not arrive within init-limit")
         }

@@ -21,11 +21,17 @@ pub(super) fn are_quorums(verifiers: &[Arc<Configuration>], servers: &BTreeSet<S
 impl<T: Payload> Replica<T> {
     /// The configurations whose quorums are needed now: a reconfiguration that is under way, and
     /// everything after it, needs the old members and the new ones.
-    pub(super) fn needed_quorums(&self) -> Vec<Arc<Configuration>> {
+    pub(crate) fn needed_quorums(&self) -> Vec<Arc<Configuration>> {
         match self.membership.pending() {
             Some(pending) if !self.rules.old_and_new_quorum => vec![pending.clone()],
             _ => self.membership.verifiers().cloned().collect(),
         }
+    }
+
+    /// The server that this leader has named in its place. It commits nothing more itself.
+    pub(crate) fn successor(&self) -> Option<ServerId> {
+        self.designated
+            .filter(|_| self.leading().is_some_and(|leading| !leading.may_commit))
     }
 
     /// Whether this server could propose this configuration now.

@@ -5,19 +5,19 @@ use std::rc::Rc;
 use quorumscope_core::experiments::has_load;
 use quorumscope_core::script::Setting;
 use quorumscope_core::view::form::Form;
-use quorumscope_core::view::{Extent, coordination_with, parameters_of, revisions_with};
+use quorumscope_core::view::{
+    Extent, complete_suggestions, coordination_with, parameters_of, revisions_with,
+};
 
 use super::root::App;
 use super::shell::Shell;
 use crate::input::face::Parts;
 use crate::menus::offers;
 use crate::state::action::Tab;
-use crate::state::ideas::Ideas;
 use crate::state::model::Model;
 use crate::state::pane::Pane;
-use crate::state::programs::Programs;
 use crate::state::snapshot::Snapshot;
-use crate::state::{headline, store, tries};
+use crate::state::{headline, store};
 
 impl App {
     /// Decides which pictures are below the ring.
@@ -136,15 +136,11 @@ impl App {
         let has_cards =
             offers::is_chubby(view) || offers::has_znodes(view) && !view.clients.is_empty();
         let cards = has_cards.then(|| coordination_with(world, Extent::List));
-        if let Some(cards) = &cards {
-            Ideas {
-                cluster: view,
-                view: cards,
-            }
-            .prepend_suggestions(&mut taken.suggestions);
-        }
-        tries::fill(&mut taken.suggestions, view, model);
-        Programs::of(world).adapt(&mut taken.suggestions);
+        taken.suggestions = complete_suggestions(
+            world,
+            cards.as_ref(),
+            std::mem::take(&mut taken.suggestions),
+        );
         let (store, state) = match cards {
             Some(cell) if offers::is_chubby(view) => {
                 (store::of_files(view, &cell), Some(cell.state))
@@ -159,7 +155,7 @@ impl App {
                     .path
                     .as_ref()
                     .and_then(|path| path.about.znode.as_deref());
-                (store::of_znodes(taken, followed), None)
+                (store::of_znodes(world, taken, followed), None)
             }
             _ => (store::of_clients(view), None),
         };

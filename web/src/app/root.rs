@@ -4,7 +4,8 @@ use std::rc::Rc;
 
 use quorumscope_core::time::Duration;
 use quorumscope_core::view::{
-    About, Family, MessageView, Parameter, Scope, ServerView, Suggestion, View, suggestions_of,
+    About, Family, MessageView, Parameter, Scope, ServerView, Suggestion, View,
+    complete_suggestions, tried_suggestions,
 };
 use wasm_bindgen::JsValue;
 use yew::platform::{spawn_local, time::sleep};
@@ -241,7 +242,7 @@ fn is_eventful(view: &View) -> bool {
     let tells = |message: &MessageView| message.family != Family::Beat;
     let runs_out = |server: &ServerView| {
         let timer = server.timer.filter(|_| server.up && !server.paused);
-        timer.is_some_and(|timer| server.role != "leader" && timer.remaining < SOON)
+        timer.is_some_and(|timer| !server.leads() && timer.remaining < SOON)
     };
     view.messages.iter().any(tells) || view.servers.iter().any(runs_out)
 }
@@ -334,8 +335,9 @@ impl App {
             return Vec::new();
         }
         let make = || {
-            let mut acts = suggestions_of(model.player().world());
+            let mut acts = tried_suggestions(model.player().world());
             if let Some(beside) = self.beside.as_ref().filter(|_| model.is_compared()) {
+                acts = complete_suggestions(model.player().world(), None, acts);
                 acts.retain(|act| beside.understands(&act.line));
                 for act in &mut acts {
                     beside::for_both(act, &self.view);

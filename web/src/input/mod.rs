@@ -24,9 +24,5 @@ pub enum Favourite {
 
 /// The leader with the highest term, among the servers that are up.
 pub fn leader(view: &View) -> Option<&ServerView> {
-    let leaders = view
-        .servers
-        .iter()
-        .filter(|server| server.up && server.role == "leader");
-    leaders.max_by_key(|server| server.term)
+    view.leader()
 }

@@ -1,7 +1,7 @@
 //! What the inspector says of a server that runs Zab, and the words for its phase.
 
 use quorumscope_core::ids::ServerId;
-use quorumscope_core::view::{LearnerView, ProposalView, ServerView, ZabView, ZabVoteView};
+use quorumscope_core::view::{LearnerView, ProposalView, ServerView, ZabView, ZabVoteView, poll};
 use quorumscope_core::zab::{Decider, Pair, Phase, ServerState, SyncMode};
 
 use super::facts::{Fact, fact, listed, millis, or_none};
@@ -103,11 +103,15 @@ fn ballot(heard: &ZabVoteView, zab: &ZabView) -> String {
 /// Of a leader, whose word it has until it broadcasts, what is proposed and not committed, and who
 /// learns from it.
 fn broadcast(server: &ServerView, zab: &ZabView) -> Vec<Fact> {
-    let needed = server.configuration.voters.len() / 2 + 1;
+    let tally = |servers: &[ServerId]| {
+        let answers: Vec<_> = servers.iter().map(|id| (*id, poll::Answer::Yes)).collect();
+        let (have, need) = poll::quorums(server, &answers)[0];
+        format!("{} ({have} of {need})", listed(servers))
+    };
     let proposal = |proposal: &ProposalView| {
         let acks = match proposal.acks.len() {
             0 => "nobody yet".to_owned(),
-            count => format!("{} ({count} of {needed})", listed(&proposal.acks)),
+            _ => tally(&proposal.acks),
         };
         fact(
             format!("proposal {}", Pair(proposal.zxid)),
@@ -119,9 +123,7 @@ fn broadcast(server: &ServerView, zab: &ZabView) -> Vec<Fact> {
             Some(Phase::Discovery) => "has the word of",
             _ => "its history is acknowledged by",
         };
-        let count = zab.gathered.len();
-        let who = listed(&zab.gathered);
-        fact(name, format!("{who} ({count} of {needed})"))
+        fact(name, tally(&zab.gathered))
     });
     let proposals = zab.outstanding.iter().map(proposal);
     let mut facts: Vec<_> = gathered.into_iter().chain(proposals).collect();

@@ -56,7 +56,7 @@ pub const MEMBERS: &str = "The members";
 
 fn leadership(view: &View, server: &ServerView, offers: &mut Vec<Offer>) {
     let id = server.id;
-    if server.role == "leader" {
+    if server.leads() {
         let voters = server.configuration.voters.iter();
         offers.extend(voters.filter(|other| **other != id).map(|other| {
             let line = format!("transfer {id} -> {other}");

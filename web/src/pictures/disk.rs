@@ -223,6 +223,7 @@ pub(crate) fn last_applied(world: &World, cluster: &View, start: Option<&World>)
     let running = servers.filter(|server| server.up && server.system.is_none());
     running
         .filter_map(|server| {
+            let leads = server.leads();
             let entry = server
                 .log
                 .into_iter()
@@ -234,7 +235,7 @@ pub(crate) fn last_applied(world: &World, cluster: &View, start: Option<&World>)
             Some(Applied {
                 server: server.id,
                 entry,
-                leads: server.role == "leader",
+                leads,
                 is_replayed,
             })
         })

@@ -96,7 +96,7 @@ fn condition(cluster: &View, id: ServerId, is_behind: bool) -> (&'static str, bo
         Some(server) if server.paused => ("paused", true),
         _ if is_cut_off => ("cut off", true),
         _ if is_behind => ("behind", false),
-        Some(server) if server.role == "leader" => ("leader", false),
+        Some(server) if server.leads() => ("leader", false),
         _ => ("", false),
     }
 }

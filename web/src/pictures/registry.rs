@@ -6,7 +6,9 @@ use std::rc::Rc;
 use quorumscope_core::experiments::load_of;
 use quorumscope_core::scene::Table;
 use quorumscope_core::sim::World;
-use quorumscope_core::view::{About, Sentence, View, board_of, revisions_of, storage_of};
+use quorumscope_core::view::{
+    About, Effect, Sentence, Subject, View, board_of, revisions_of, storage_of,
+};
 use yew::prelude::*;
 
 use super::board::Board;
@@ -117,11 +119,22 @@ fn form(input: &Input, source: &mut Source) -> Option<Picture> {
 
 fn clients(input: &Input, source: &mut Source) -> Option<Picture> {
     input.parts.clients.then(|| {
+        let (model, mut endings) = (input.model, std::mem::take(&mut source.endings));
+        endings.begin((model.number(), model.current_branch(), false));
+        let mut effect_of = |request| {
+            let ending = endings.of(model.player(), Subject::Request(request));
+            // An ending reaches to the end of the branch, and the reader may be further back.
+            ending
+                .filter(|ending| ending.time <= model.player().now())
+                .map_or(Effect::Unstated, |ending| ending.effect)
+        };
         let scene = Fixed::new(Scene::of(
-            input.model.player().world(),
+            model.player().world(),
             input.view.clone(),
-            source.past(input.model),
+            source.past(model),
+            &mut effect_of,
         ));
+        source.endings = endings;
         let name = format!("Clients and {}s", scene.view.node_word);
         let (state, is_eventful) = (scene.view.state.clone(), scene.is_eventful());
         let draw = move |lit, on| html! { <Coordination scene={scene.clone()} {lit} {on} /> };

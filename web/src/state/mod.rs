@@ -10,7 +10,6 @@ pub(crate) mod endings;
 pub(crate) mod following;
 pub mod given;
 pub(crate) mod headline;
-pub(crate) mod ideas;
 pub(crate) mod inside;
 pub mod keys;
 #[cfg_attr(

@@ -2,7 +2,7 @@
 
 use quorumscope_core::ids::ClientId;
 use quorumscope_core::sim::World;
-use quorumscope_core::view::{ClientView, Suggestion, View, has_left};
+use quorumscope_core::view::{ClientView, View, has_left};
 
 use crate::menus::offers::{self, Offer, gentle, harmful};
 
@@ -19,20 +19,6 @@ impl Programs {
 
     pub(crate) fn has_left(&self, id: ClientId) -> bool {
         self.0.contains(&(id, true))
-    }
-
-    /// A real program that is killed in the simulation only connects again, so an idea to kill it expires its session.
-    pub(crate) fn adapt(&self, suggestions: &mut [Suggestion]) {
-        for (id, _) in &self.0 {
-            let kill = format!("client {id} kill");
-            for suggestion in suggestions
-                .iter_mut()
-                .filter(|suggestion| suggestion.line == kill)
-            {
-                suggestion.label = format!("expire the session of {id}");
-                suggestion.line = format!("program {id} expire");
-            }
-        }
     }
 
     /// What can be done to a client, if it is a program.

@@ -4,16 +4,11 @@ use std::fmt::Write;
 use std::rc::Rc;
 
 use quorumscope_core::ids::{Endpoint, ServerId};
+use quorumscope_core::server::ServerRole;
 use quorumscope_core::view::{ClientView, Sentence, ServerView, Suggestion, View};
 
-use super::model::Model;
 use crate::input::intent::spoken_of;
 use crate::menus::{cluster, offers};
-
-/// As many buttons as "Try" has room for.
-pub(crate) const MAX_SUGGESTIONS: usize = 3;
-/// Plain acts fill the list up to this length.
-const MIN_SUGGESTIONS: usize = 2;
 
 /// How long suggestions stay while time runs, in milliseconds.
 const STAY_MS: f64 = 1_200.0;
@@ -156,54 +151,11 @@ fn has_effect(line: &str, view: &View) -> bool {
         ("heal", _) => cluster::has_cut_link(view),
         ("resume", _) => is_paused,
         ("pause", _) => !is_paused,
-        ("timeout", Some(server)) => server.up && !matches!(server.role, "candidate" | "leader"),
+        ("timeout", Some(server)) => {
+            server.up && !server.has_role(ServerRole::Candidate) && !server.leads()
+        }
         ("crash" | "request", Some(server)) => server.up,
         ("crash", None) => offers::leader(view).is_some(),
         _ => true,
-    }
-}
-
-/// Adds the restart of a crashed server, and plain acts where the core has found too little that changes the state line.
-pub(crate) fn fill(suggestions: &mut Vec<Suggestion>, view: &View, model: &Model) {
-    let plain = |line: String| Suggestion {
-        label: line.clone(),
-        line,
-    };
-    let crashed = view.servers.iter().find(|server| !server.up);
-    if let Some(crashed) = crashed.filter(|_| {
-        suggestions
-            .iter()
-            .all(|other| verb(&other.line) != "restart")
-    }) {
-        suggestions.truncate(MAX_SUGGESTIONS - 1);
-        suggestions.push(plain(format!("restart {}", crashed.id)));
-    }
-    let heal = cluster::has_cut_link(view).then(|| Suggestion {
-        label: "heal the network".to_owned(),
-        line: "heal all".to_owned(),
-    });
-    let running = || {
-        view.servers
-            .iter()
-            .rev()
-            .filter(|server| server.up && !server.paused)
-    };
-    let request = running().find_map(|server| {
-        let (id, (name, _)) = (server.id, server.system.as_ref()?.requests.first()?);
-        Some(Suggestion {
-            label: format!("ask {id} to {}", name.replace('-', " ")),
-            line: format!("request {id} {name}"),
-        })
-    });
-    let crashes = running().map(|server| plain(format!("crash {}", server.id)));
-    for idea in heal.into_iter().chain(request).chain(crashes) {
-        if suggestions.len() >= MIN_SUGGESTIONS {
-            break;
-        }
-        if suggestions.iter().all(|other| other.line != idea.line)
-            && model.refusal(&idea.line).is_none()
-        {
-            suggestions.push(idea);
-        }
     }
 }

@@ -72,15 +72,6 @@ pub(crate) fn elide(word: &str, room: f64, size: f64) -> String {
         .unwrap_or_default()
 }
 
-/// Writes `/printer/A1x1-lock-0000000002` as `A1x1-lock-…02`.
-pub(crate) fn abbreviate(path: &str) -> String {
-    let name = path.rsplit('/').next().unwrap_or_default();
-    match name.rsplit_once("-00000000") {
-        Some((front, number)) if number.len() == 2 => format!("{front}-…{number}"),
-        _ => path.to_owned(),
-    }
-}
-
 /// Breaks a text into lines. The first line begins at `indent`, and stays empty if no word fits there.
 pub(crate) fn wrap(text: &str, indent: f64, room: f64, size: f64) -> Vec<String> {
     let (mut lines, mut line, mut left) = (Vec::new(), String::new(), room - indent);

@@ -16,7 +16,7 @@ pub(super) struct Search {
 }
 
 #[rustfmt::skip]
-pub(super) const SEARCHES: [Search; 18] = [
+pub(super) const SEARCHES: [Search; 21] = [
     Search::new("searches/fuzz-raft", "--test=native", Some("random_runs_of_raft")),
     Search::new("searches/fuzz-zab", "--test=native", Some("random_runs_of_zab")),
     Search::new("searches/fuzz-others", "--test=native", Some("random_runs_of_every_other")),
@@ -26,6 +26,9 @@ pub(super) const SEARCHES: [Search; 18] = [
     Search::new("searches/paths-zab", "--test=native", Some("many_runs_of_zab")),
     Search::new("searches/paths-etcd", "--test=native", Some("many_runs_of_etcd")),
     Search::new("searches/paths-others", "--test=native", Some("many_runs_of_the_other")),
+    Search::new("searches/claims-raft", "--test=native", Some("seeds_of_raft_are_true")),
+    Search::new("searches/claims-zab", "--test=native", Some("seeds_of_zab_are_true")),
+    Search::new("searches/claims-etcd", "--test=native", Some("seeds_of_etcd_are_true")),
     Search::new("searches/chubby", "--test=native", Some("chubby_silence::")),
     Search::new("searches/explore-paxos", "--test=native", Some("paxos_explore::")),
     Search::new("searches/explore-raft", "--test=explore", None),

@@ -75,6 +75,13 @@ pub enum ServerFact {
         /// The members in the file.
         configuration: Box<crate::raft::Configuration>,
     },
+    /// A server has gone straight from one leader to another, and has closed a client's connection.
+    ClosedForNewLeader {
+        /// The connection.
+        connection: ConnectionId,
+        /// The new leader.
+        leader: ServerId,
+    },
 }
 
 /// Why a server closes a client connection.
@@ -122,7 +129,9 @@ impl Explain for ServerFact {
             Self::WatchesFired { event, told } => {
                 format!("tells {told} clients with watches: {event}")
             }
-            Self::ClosedConnection { .. } => "closes a client's connection".into(),
+            Self::ClosedConnection { .. } | Self::ClosedForNewLeader { .. } => {
+                "closes a client's connection".into()
+            }
             Self::ConfigurationForced { configuration } => {
                 format!("uses the configuration {configuration} from its file")
             }
@@ -156,7 +165,7 @@ impl Explain for ServerFact {
             Self::VotedFalsely { .. } | Self::ConfirmedFalsely { .. } => "it lies".into(),
             Self::Revalidated { .. } => "the session no longer exists".into(),
             Self::SessionExpired { .. } => "its expiry is committed".into(),
-            Self::Sweeps { .. } => "it is an empty container, or its time to live is over".into(),
+            Self::Sweeps { .. } => "it has no children, and nothing else keeps it alive".into(),
             Self::WatchesFired { .. } => "the change has been applied here".into(),
             Self::ConfigurationForced { .. } => "the file overrides the members in its log".into(),
             Self::EventWithheld { .. } => "the client has no permission to read that znode".into(),
@@ -164,8 +173,11 @@ impl Explain for ServerFact {
                 "a read-only server has no leader, and only the leader can keep the session alive"
                     .into()
             }
+            Self::ClosedForNewLeader { leader, .. } => {
+                format!("the leader has changed to {leader}")
+            }
             Self::ClosedConnection { reason, .. } => match reason {
-                CloseReason::NoLeader => "it knows no leader, or the leader has changed".into(),
+                CloseReason::NoLeader => "it knows no leader".into(),
                 CloseReason::ClientIsAhead => {
                     "the client has seen a later state than this server holds".into()
                 }
@@ -233,7 +245,7 @@ impl Explain for ServerFact {
                 text: "Raft assumes that a server fails only by stopping",
                 source: "Raft §2",
             },
-            Self::ClosedConnection { .. } => return None,
+            Self::ClosedConnection { .. } | Self::ClosedForNewLeader { .. } => return None,
         })
     }
 
@@ -245,6 +257,7 @@ impl Explain for ServerFact {
             | Self::ConfirmedFalsely { .. }
             | Self::ConfigurationForced { .. } => Weight::Turn,
             Self::ClosedConnection { .. }
+            | Self::ClosedForNewLeader { .. }
             | Self::Revalidated { .. }
             | Self::EventWithheld { .. }
             | Self::GlobalSessionRefused { .. }
@@ -268,9 +281,9 @@ impl Explain for ServerFact {
                     .map(Into::into),
                 ..FactKind::Refusal.gist()
             },
-            Self::ClosedConnection { .. } | Self::Revalidated { is_alive: true, .. } => {
-                FactKind::Routine.gist()
-            }
+            Self::ClosedConnection { .. }
+            | Self::ClosedForNewLeader { .. }
+            | Self::Revalidated { is_alive: true, .. } => FactKind::Routine.gist(),
             Self::Revalidated { .. } | Self::GlobalSessionRefused { .. } => {
                 FactKind::Refusal.gist()
             }

@@ -179,7 +179,7 @@ impl Explain for CampaignFact {
             Some(leader) => {
                 format!("the leader {leader} was heard less than an election timeout ago")
             }
-            None => "it has restarted, and may have heard from a leader just before".into(),
+            None => "it may have heard from a leader less than an election timeout ago".into(),
         };
         Some(match self {
             Self::AsksForPreVotes { reason, .. } => why_stood(*reason),

@@ -207,6 +207,17 @@ impl Protocol {
 }
 
 impl World {
+    /// Whether the value on a server's disk is chosen: the server knows that, or a majority has it in the same ballot.
+    pub(crate) fn holds_chosen(&self, id: ServerId, slot: Slot) -> bool {
+        let ballot = |id| self.paxos_disk(id)?.log.ballot(slot);
+        let is_known = self
+            .paxos_replica(id)
+            .is_some_and(|own| own.is_chosen(slot));
+        let has_majority =
+            |members: Configuration| members.is_majority(|voter| ballot(voter) == ballot(id));
+        ballot(id).is_some() && (is_known || self.configuration_of(id).is_some_and(has_majority))
+    }
+
     /// The Multi-Paxos replica of a running server.
     pub(crate) fn paxos_replica(&self, id: ServerId) -> Option<&dyn AnyReplica> {
         self.settings.protocol.paxos()?.any_replica(self.node(id)?)

@@ -62,6 +62,13 @@ pub struct InFlight {
     pub(in crate::sim) plan: u32,
 }
 
+impl InFlight {
+    /// Whether it will die on its way, as things are.
+    pub(crate) const fn is_doomed(&self) -> bool {
+        self.doom.is_some()
+    }
+}
+
 /// A message to be sent.
 #[derive(Clone, Debug)]
 pub(in crate::sim) struct Parcel {

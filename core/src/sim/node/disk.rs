@@ -114,6 +114,11 @@ impl Disk {
         Some((pending.token, pending.cause))
     }
 
+    /// When its last write will be durable, unless it is full.
+    pub(crate) fn busy_until(&self) -> Option<Time> {
+        self.pending.back().map(|write| write.due)
+    }
+
     /// Whether a write is due by `at`.
     pub(in crate::sim) fn is_due(&self, at: Time) -> bool {
         self.pending.front().is_some_and(|oldest| oldest.due <= at)

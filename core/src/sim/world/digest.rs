@@ -69,6 +69,9 @@ impl Hash for World {
             probe: _,
             forced_timeout: _,
             commit: _,
+            newest_commit: _,
+            expired: _,
+            has_files: _,
             foremost: _,
             records: _,
             // Empty between events.

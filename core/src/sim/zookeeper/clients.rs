@@ -377,4 +377,20 @@ impl World {
         all.extend(clients.filter_map(|(id, node)| Some((node.process.session()?.session, id))));
         all
     }
+
+    pub(in crate::sim) fn note_expiry(&mut self, fact: &crate::machine::Fact) {
+        if let crate::machine::Fact::Server(crate::server::ServerFact::SessionExpired { session }) =
+            fact
+            && !self.has_expired(*session)
+        {
+            let known = self.clients_by_session();
+            self.expired.push(*session);
+            self.expired.retain(|session| known.contains_key(session));
+        }
+    }
+
+    /// Whether a server has applied the expiry of a session that a client still has.
+    pub(crate) fn has_expired(&self, session: SessionId) -> bool {
+        self.expired.contains(&session)
+    }
 }

@@ -514,6 +514,7 @@ fn calls(client: &Client) -> Vec<CallView> {
             is_write,
             value: None,
             version: None,
+            number: record.number,
             invoked: record.invoked,
             end,
         })

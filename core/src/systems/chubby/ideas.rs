@@ -87,7 +87,7 @@ fn caches(world: &World, database: &Database, file: &Path) -> Vec<Idea> {
         ],
         Some(id) if world.is_client_paused(id) => vec![write],
         Some(id) => vec![
-            Some(read(id, format!("let {id} read from its cache"))),
+            Some(read(id, format!("let {id} read {FILE} again"))),
             Some(Idea::new(
                 format!("pause {id}, which caches {FILE}"),
                 format!("pause {id}"),

@@ -57,6 +57,8 @@ use client::Client;
 pub use rules::Rules;
 use server::Server;
 use state::Command;
+#[doc(hidden)]
+pub use state_line::claim;
 pub(crate) use timing::{fast_clock, seconds};
 pub use wire::MessageKind;
 use wire::Peer;

@@ -15,6 +15,8 @@ pub(crate) struct Entry {
     /// Its index, slot or zxid.
     pub(crate) position: u64,
     pub(crate) call: Option<CallKey>,
+    /// The call that it carries or, as a configuration, has fulfilled.
+    pub(crate) serves: Option<CallKey>,
     pub(crate) leader: ServerId,
     pub(crate) created: usize,
     /// The servers that copied it before its commit.
@@ -155,9 +157,11 @@ impl Trace {
         &'a self,
         request: &'a Request,
     ) -> impl Iterator<Item = &'a Entry> {
-        self.entries
-            .iter()
-            .filter(|entry| entry.call.is_some_and(|call| request.calls.contains(&call)))
+        self.entries.iter().filter(|entry| {
+            entry
+                .serves
+                .is_some_and(|call| request.calls.contains(&call))
+        })
     }
 
     /// The entries whose changes a moment's message reports to a watcher. `None` stands for one from before the trace.
@@ -237,6 +241,7 @@ impl Trace {
             if let Some(entry) = entries.iter_mut().rfind(is_it) {
                 entry.result.get_or_insert(execution.result);
                 entry.revision = entry.revision.or(execution.revision);
+                entry.serves = entry.serves.or(execution.completes);
                 entry.executions.push(now);
             }
         }
@@ -254,6 +259,7 @@ fn add(entries: &mut Vec<Entry>, world: &World, leader: ServerId, position: u64,
             id: new.id,
             position,
             call: new.call,
+            serves: new.call,
             leader,
             created: now,
             copies: Vec::new(),

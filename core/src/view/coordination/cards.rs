@@ -2,7 +2,7 @@
 
 use super::beliefs::beliefs;
 use super::requests::{calls, failure, is_handled, trigger};
-use super::{CardView, ClientWatchView, EventView, SessionStatus, StatementView, WatchStatus};
+use super::{CardView, ClientWatchView, EventView, StatementView, WatchStatus};
 use crate::client::recipes::{Kind, Progress};
 use crate::client::{Client, State};
 use crate::ids::{ClientId, ServerId};
@@ -11,8 +11,7 @@ use crate::sim::{Body, ClientNode, Node, World};
 use crate::sorted::SortedMap;
 use crate::time::Duration;
 use crate::view::client::state_name;
-use crate::view::state::{has_session_ended, is_exclusive};
-use crate::view::{TimerView, leader_of, sessions_of};
+use crate::view::state::{is_exclusive, session_status};
 use crate::zookeeper::frame::ToClient;
 use crate::zookeeper::{EventKind, Service, path};
 
@@ -53,7 +52,7 @@ pub(super) fn card(
         state: state_name(node),
         server: None,
         cut_from: world.nodes().iter().map(Node::id).filter(is_cut).collect(),
-        session: session(world, client),
+        session: session_status(world, id),
         beliefs: Vec::new(),
         waits_for: None,
         failure: None,
@@ -100,29 +99,6 @@ fn missed(client: &Client, service: &Service) -> Option<String> {
         && notice.event.kind != EventKind::NodeChildrenChanged;
     let has_changed = service.tree().get(path)?.stat().mzxid > notice.zxid?;
     (is_used_up && has_changed && !is_handled(client, notice.time, path)).then(|| path.to_string())
-}
-
-fn session(world: &World, client: &Client) -> SessionStatus {
-    let Some(own) = client.session().map(|it| it.session) else {
-        return if client.state().is_over() {
-            SessionStatus::Ended
-        } else {
-            SessionStatus::Unopened
-        };
-    };
-    let leader = leader_of(world);
-    if has_session_ended(world, client) {
-        return SessionStatus::Ended;
-    }
-    let mut sessions = leader.into_iter().flat_map(|id| sessions_of(world, id));
-    let name = own.to_string();
-    let timer = sessions.find(|it| it.id == name).and_then(|it| {
-        Some(TimerView {
-            remaining: it.left?,
-            total: it.timeout,
-        })
-    });
-    timer.map_or(SessionStatus::Untimed, SessionStatus::Running)
 }
 
 /// One status for each path. A later step below overrides an earlier one.

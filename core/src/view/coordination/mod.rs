@@ -9,6 +9,8 @@ mod requests;
 mod state;
 #[cfg(test)]
 mod tests;
+#[doc(hidden)]
+pub mod trail;
 
 use serde::Serialize;
 
@@ -165,6 +167,8 @@ pub struct CallView {
     pub value: Option<String>,
     /// The version that it demands.
     pub version: Option<i64>,
+    /// The number of its operation within the client's process.
+    pub number: u64,
     /// When the client issued it.
     pub invoked: Time,
     /// When and how it has ended.

@@ -54,6 +54,7 @@ fn call(operation: &Operation, request: &Request) -> Option<CallView> {
             _ => None,
         },
         version: request.demanded_version().map(i64::from),
+        number: operation.number,
         invoked: operation.invoked,
         end: operation
             .answer

@@ -139,7 +139,7 @@ fn in_log(trace: &Trace, request: &Request) -> Option<Finding> {
     let is_latest = |entry: &&Entry| {
         request
             .write
-            .is_none_or(|write| entry.call.is_some_and(|call| call.number == write.number))
+            .is_none_or(|write| entry.serves.is_some_and(|call| call.number == write.number))
     };
     let entries: Vec<_> = trace.entries_of(request).filter(is_latest).collect();
     let subject = match request.write {
@@ -187,7 +187,10 @@ fn committed(trace: &Trace, subject: &str, entries: &[&Entry]) -> Option<Finding
             ),
         ));
     }
-    for entry in committed() {
+    // The entry that ends a change of members says more than the one that begins it.
+    let (decided, open): (Vec<&&Entry>, Vec<_>) =
+        committed().partition(|entry| entry.result.is_some());
+    for entry in decided.into_iter().chain(open) {
         let opening = format!("{subject} was committed {}", place(trace, entry));
         match entry.result {
             Some(Applied::Refused(error)) => {
@@ -209,7 +212,7 @@ fn committed(trace: &Trace, subject: &str, entries: &[&Entry]) -> Option<Finding
                 return found(
                     Effect::Unstated,
                     entry,
-                    format!("{opening}. The change of members takes further entries."),
+                    format!("{opening}. That entry only begins the change of members."),
                 );
             }
             // A slot can wait for an earlier one.

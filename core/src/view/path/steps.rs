@@ -349,7 +349,8 @@ impl Teller<'_> {
         });
         let is_stuck = !state.is_empty() && self.world.now().since(time) >= LONG_WAIT;
         (is_stuck || self.route.moments.is_empty()).then(|| StepView {
-            time,
+            // The notes come from the state at the end of the trace.
+            time: self.world.now(),
             at,
             text: sentence(&clause),
             notes: state.iter().take(2).map(ToString::to_string).collect(),

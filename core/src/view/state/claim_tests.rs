@@ -3,7 +3,6 @@
 //! A claim is a phrase and its check. `@` stands for a name or a list of names, and `|` separates wordings. The check
 //! calls the names `$0`, `$1` and so on, counted from the phrase to the end of the sentence.
 
-mod etcd;
 mod service;
 mod systems;
 
@@ -11,7 +10,7 @@ use std::collections::BTreeMap;
 
 use super::wander::Wander;
 use crate::script::{Condition, Names, Step, holds, parse_line_with};
-use crate::sentence::{Part, Sentence, Topic};
+use crate::sentence::{Part, Sentence};
 use crate::server::Protocol;
 use crate::sim::World;
 use crate::time::Duration;
@@ -161,7 +160,14 @@ fn check_claims(protocols: &[Protocol], seeds: u64, commands: &[&str], claims: &
         for _ in 0..if protocol.system().is_some() { 16 } else { 70 } {
             script.extend(wander.pick(commands));
             let (world, now) = (&wander.world, wander.world.now());
-            let state = coordination_of(world).state;
+            let mut state = coordination_of(world).state;
+            // `tests/native/claims` checks the typed claims.
+            let typed = super::statements_of(world);
+            state.retain(|sentence| {
+                typed
+                    .iter()
+                    .all(|statement| statement.sentence(super::Ground { world }) != *sentence)
+            });
             for sentence in state.iter().filter(|it| !previous.contains(*it)) {
                 let (text, names) = template(sentence);
                 let place = || {
@@ -170,8 +176,7 @@ fn check_claims(protocols: &[Protocol], seeds: u64, commands: &[&str], claims: &
                         script.join("; ")
                     )
                 };
-                // `tests` follows the predictions about elections and commits.
-                let mut is_covered = matches!(sentence.topic, Topic::Leadership | Topic::Commit);
+                let mut is_covered = false;
                 for (phrase, check) in claims {
                     let Some(at) = phrase.split('|').find_map(|it| text.find(it)) else {
                         continue;

@@ -1,44 +1,31 @@
-//! What clients wait for, and sessions that are about to end.
+//! What clients wait for.
 
+use super::claim::{Claim, Hitch, Statement};
+use super::commit;
 use super::ground::Ground;
-use crate::client::{Client, Operation, State};
+use super::session::{self, has_session_ended};
+use crate::client::{Client, State};
 use crate::ids::{ClientId, ServerId};
-use crate::sentence::{Part, Say, Sentence, Topic, Urgency, words};
+use crate::sentence::{Topic, Urgency};
 use crate::server::Server;
-use crate::sim::{ClientNode, Node, World};
-use crate::time::Duration;
-use crate::zookeeper::{Request, Session, Zxid};
+use crate::sim::{ClientNode, World};
+use crate::zookeeper::Request;
 
-/// Longer than a reader waits for something to happen.
-const LONG: Duration = Duration::from_millis(5_000);
-
-pub(super) fn tell(ground: Ground<'_>, out: &mut Vec<Sentence>) {
-    for (id, node) in ground.world.clients() {
-        if has_left(ground.world, id) {
-            continue;
+pub(super) fn tell(ground: Ground<'_>, out: &mut Vec<Statement>) {
+    for (id, node) in ground
+        .world
+        .clients()
+        .filter(|(id, _)| !has_left(ground.world, *id))
+    {
+        let session = session::tell(ground, id, node);
+        match (node.is_killed(), node.is_paused()) {
+            (false, false) => out.extend(waits(ground, id, node.process())),
+            (false, true) if session.is_none() => {
+                out.push(Topic::Client.state(Urgency::Notable, vec![Claim::Paused(id)]))
+            }
+            _ => {}
         }
-        let leader = ground.leader_for(node.process().server());
-        let ends = leader.and_then(|leader| session(ground, leader, id, node));
-        let waits = if node.is_killed() {
-            None
-        } else if node.is_paused() {
-            let idle = || {
-                (
-                    Urgency::Notable,
-                    words![id, " is paused and does not notice what happens."],
-                )
-            };
-            ends.is_none().then(idle)
-        } else {
-            waits(ground, leader, id, node.process())
-        };
-        for (topic, said) in [(Topic::Client, waits), (Topic::Session, ends)] {
-            out.extend(said.map(|(urgency, parts)| Sentence {
-                topic,
-                urgency,
-                parts,
-            }));
-        }
+        out.extend(session);
     }
 }
 
@@ -54,238 +41,97 @@ pub fn has_left(world: &World, id: ClientId) -> bool {
     })
 }
 
-/// What a client waits for.
-fn waits(
-    ground: Ground<'_>,
-    leader: Option<ServerId>,
-    id: ClientId,
-    client: &Client,
-) -> Option<(Urgency, Vec<Part>)> {
+fn waits(ground: Ground<'_>, id: ClientId, client: &Client) -> Option<Statement> {
     let server = client.server();
-    let hitch = hitch(ground, id, server);
-    match client.state() {
-        State::Expired | State::Closed | State::AuthFailed => None,
-        State::Disconnected | State::Connecting if is_turned_away(ground, id, client) => {
-            let parts = words![
-                id,
-                " cannot connect: it has seen a newer state than ",
-                server,
-                " has, so ",
-                server,
-                " refuses it."
-            ];
-            Some((Urgency::Notable, parts))
-        }
-        // The program's own library chooses its next server.
-        State::Disconnected if client.is_program() => {
-            Some((Urgency::Passing, words![id, " is not connected."]))
+    let mut hitch = hitch(ground, id, server);
+    let claims = match client.state() {
+        State::Expired | State::Closed | State::AuthFailed => return None,
+        State::Disconnected | State::Connecting
+            if hitch.is_none() && is_turned_away(ground, client) =>
+        {
+            hitch = Some(Hitch::Behind);
+            vec![Claim::Connecting(id, server, hitch)]
         }
         State::Disconnected => {
-            let parts = words![id, " is not connected. It will try ", server, " next."];
-            Some((Urgency::Passing, parts))
-        }
-        State::Connecting if hitch.is_some() => {
-            let next = ". It will try another server.";
-            let parts = words![id, " cannot connect: ", hitch?, next];
-            Some((Urgency::Notable, parts))
+            hitch = None;
+            // A program's own library chooses its next server.
+            vec![Claim::Disconnected(
+                id,
+                Some(server).filter(|_| !client.is_program()),
+            )]
         }
         State::Connecting => {
-            let parts = words![id, " is connecting to ", server, "."];
-            Some((Urgency::Passing, parts))
+            // A server that can still answer may have got the handshake before the fault.
+            let may_answer = ground.is_awake(server) && ground.carries(server, id)
+                || ground.is_arriving(server, id);
+            let moves_on = !may_answer && client.has_other_server() && !client.is_closing();
+            [Claim::Connecting(id, server, hitch)]
+                .into_iter()
+                .chain(moves_on.then_some(Claim::TriesAnother(id)))
+                .collect()
         }
         State::Connected => {
-            let oldest = client.operations().find(|it| it.answer.is_none())?;
-            let for_ = words![id, " waits for an answer to ", asked(oldest)];
-            let why = hitch.or_else(|| no_commit(ground, leader, server, oldest));
-            Some(match why {
-                Some(why) => (Urgency::Notable, words![for_, ", because ", why, "."]),
-                None => (Urgency::Passing, words![for_, "."]),
-            })
+            let request = client
+                .operations()
+                .find(|operation| operation.answer.is_none())?
+                .request
+                .as_ref();
+            if hitch.is_none() && request.is_none_or(Request::is_write) && !client.is_read_only() {
+                hitch = no_commit(ground, server);
+            }
+
+            let path = request.and_then(Request::path).map(ToString::to_string);
+            vec![Claim::Waiting(
+                id,
+                server,
+                request.map_or("close", Request::verb),
+                path,
+                hitch,
+            )]
         }
-    }
+    };
+    Some(Topic::Client.state(hitch.map_or(Urgency::Passing, |_| Urgency::Notable), claims))
 }
 
 /// Whether a client's next server has a leader, yet refuses the client because it is behind, and cannot catch up now.
-fn is_turned_away(ground: Ground<'_>, id: ClientId, client: &Client) -> bool {
+fn is_turned_away(ground: Ground<'_>, client: &Client) -> bool {
     let next = client.server();
-    let Some(server) = ground
-        .server(next)
-        .filter(|_| hitch(ground, id, next).is_none())
-    else {
+    let Some(server) = ground.server(next) else {
         return false;
     };
     let is_ahead = |server: &Server| server.service().last_zxid() < client.last_zxid();
     let will_catch_up = |leader| {
-        ground.obstacle(leader, next).is_none() && !ground.server(leader).is_some_and(is_ahead)
+        ground.obstacle(leader, next).is_none()
+            && !ground.server(leader).is_some_and(|leader| {
+                is_ahead(leader) && leader.outline().last < client.last_zxid().number()
+            })
     };
     server.service().rules().refuse_client_ahead
         && is_ahead(server)
         && server.leader().is_some_and(|leader| !will_catch_up(leader))
 }
 
-/// `create /app`.
-fn asked(operation: &Operation) -> Vec<Part> {
-    let Some(request) = &operation.request else {
-        return words!["close"];
-    };
-    let verb = request.verb();
-    match request.path() {
-        Some(path) => words![verb, " ", Part::Znode(path.to_string())],
-        None => words![verb],
-    }
-}
-
 /// Why a client and a server do not get an answer to each other.
-fn hitch(ground: Ground<'_>, client: ClientId, server: ServerId) -> Option<Vec<Part>> {
-    if ground.server(server).is_none() {
-        Some(words![server, " is down"])
+pub(crate) fn hitch(ground: Ground<'_>, client: ClientId, server: ServerId) -> Option<Hitch> {
+    if !ground.world.node(server)?.is_up() {
+        Some(Hitch::Down)
     } else if !ground.is_awake(server) {
-        Some(words![server, " is paused"])
-    } else if !ground.talk(client, server) {
-        Some(words![
-            client,
-            " and ",
-            server,
-            " are cut off from each other"
-        ])
+        Some(Hitch::Paused)
     } else {
-        None
+        (!ground.talk(client, server)).then_some(Hitch::Cut)
     }
 }
 
 /// Why a write that a server took in cannot be committed.
-fn no_commit(
-    ground: Ground<'_>,
-    leader: Option<ServerId>,
-    server: ServerId,
-    operation: &Operation,
-) -> Option<Vec<Part>> {
-    let is_write = operation
-        .request
-        .as_ref()
-        .is_none_or(Request::is_replicated);
-    let leader = match leader {
-        _ if !is_write => return None,
-        None => return Some(words!["no leader has ", ground.quorum_word()]),
-        Some(leader) => leader,
-    };
-    let reaches = leader == server || ground.talk(leader, server);
-    let cut = if ground.server(server)?.leads() {
-        " is cut off from the new leader "
-    } else {
-        " is cut off from the leader "
-    };
-    (!reaches).then(|| words![server, cut, leader])
-}
-
-/// A new Raft leader applies earlier openings and expiries of sessions only with the first entry of its term.
-fn is_current(ground: Ground<'_>, leader: ServerId) -> bool {
-    ground
-        .raft(leader)
-        .is_none_or(|it| it.log().term_at(it.commit_index()) == Some(it.term()))
-}
-
-/// Whether a running server has applied the end of a client's session. A server that is behind may lack the session
-/// because it has not applied the opening yet.
-pub(in crate::view) fn has_session_ended(world: &World, client: &Client) -> bool {
-    let Some(own) = client.session().filter(|_| !client.has_local_session()) else {
-        return false;
-    };
-    let ground = Ground { world };
-    // Any answer in the session has a zxid at or after the opening.
-    let knows_opening = client.last_zxid() > Zxid::ZERO
-        || client.state() == State::Expired
-        || (ground.leaders().last())
-            .is_some_and(|it| ground.can_commit(*it) && is_current(ground, *it));
-    let newest = ground.newest_service(client.server());
-    knows_opening
-        && newest.is_some_and(|it| {
-            it.last_zxid() >= client.last_zxid() && it.session(own.session).is_none()
-        })
-}
-
-/// A session that the leader will end, or has ended without its client knowing.
-fn session(
-    ground: Ground<'_>,
-    leader: ServerId,
-    id: ClientId,
-    node: ClientNode<'_>,
-) -> Option<(Urgency, Vec<Part>)> {
-    let client = node.process();
-    let own = client.session().filter(|_| !client.has_local_session())?;
-    let server = ground
-        .server(leader)
-        .filter(|_| is_current(ground, leader))?;
-    let Some(session) = server.service().session(own.session) else {
-        let believes = matches!(
-            client.state(),
-            State::Connected | State::Connecting | State::Disconnected
-        );
-        let seen = server.service().last_zxid() >= client.last_zxid();
-        let unaware = words![
-            id,
-            "'s session has expired, but ",
-            id,
-            " does not know it yet."
-        ];
-        return (believes && seen && !node.is_killed()).then_some((Urgency::Notable, unaware));
-    };
-    expiry(ground, leader, id, node, session)
-}
-
-fn expiry(
-    ground: Ground<'_>,
-    leader: ServerId,
-    id: ClientId,
-    node: ClientNode<'_>,
-    session: &Session,
-) -> Option<(Urgency, Vec<Part>)> {
-    let deadline = ground.server(leader)?.session_deadline(session.id())?;
-    let clock = ground.world.node(leader)?.clock();
-    let mut left = clock.true_time(deadline).since(ground.world.now());
-    let mut servers = ground.world.nodes().iter().filter_map(Node::server);
-    if servers.any(|server| server.will_report(session.id())) {
-        // The leader will count from when it hears that.
-        left = session.timeout();
+fn no_commit(ground: Ground<'_>, server: ServerId) -> Option<Hitch> {
+    if let Some(leader) = ground.leader_for(server) {
+        return (leader != server && !ground.talk(leader, server))
+            .then_some(Hitch::CutFromLeader(leader));
     }
-    let gone = match (node.is_killed(), node.is_paused()) {
-        (true, _) => Some(" was killed. Its session expires within "),
-        (_, true) => Some(" is paused. Its session expires within "),
-        _ => None,
+    let may_commit = |leader| {
+        ground.can_commit(leader)
+            || ground.successor(leader).is_some()
+            || commit::is_possible(ground, leader)
     };
-    let mut parts = match gone {
-        Some(gone) => words![id, gone, left, "."],
-        None if left > session.timeout().fraction(1, 2) => return None,
-        None => {
-            let expires = "'s session expires within ";
-            words![
-                "Unless the leader hears from ",
-                id,
-                ", ",
-                id,
-                expires,
-                left,
-                "."
-            ]
-        }
-    };
-    let service = ground.server(leader).map(Server::service);
-    let service = service.filter(|service| service.rules().close_deletes_ephemerals);
-    let owned = service.map(|service| service.tree().ephemerals(session.id()));
-    let owned: Vec<String> = owned
-        .into_iter()
-        .flatten()
-        .map(ToString::to_string)
-        .collect();
-    match &owned[..] {
-        // Nobody misses a session that owns nothing, and it is a long time until it ends.
-        [] if gone.is_some() && left > LONG => return Some((Urgency::Calm, parts)),
-        [] => {}
-        [one] => words![" Then ", Part::Znode(one.clone()), " is deleted."].say(&mut parts),
-        several => {
-            let count = format!(" Then its {} ephemeral znodes are deleted.", several.len());
-            count.say(&mut parts);
-        }
-    }
-    Some((Urgency::Notable, parts))
+    (!ground.leaders().into_iter().any(may_commit)).then_some(Hitch::NoQuorum)
 }

@@ -1,124 +1,140 @@
 //! What the next entry still needs to be committed, from whom, and whether that can come.
 
-use super::ground::{Count, Ground, Obstacle, hindrances, reaches_only};
+use super::claim::{Cause, Claim, Count, Position, Sequel, Statement};
+use super::ground::{Ground, Obstacle};
+use super::{campaigns, delays, election};
 use crate::ids::ServerId;
 use crate::raft::{AnyMessage, Index, Progress};
-use crate::sentence::{Part, Sentence, Topic, Urgency, words};
+use crate::sentence::{Topic, Urgency};
 use crate::server::PeerMessage;
-use crate::sim::Node;
-use crate::view::zab::place_of;
-use crate::zab::{self, Pair, ToLeader};
-use crate::zookeeper::Zxid;
-
-/// The entry that a leader commits next, and all before it with it.
-#[derive(Clone, Copy)]
-enum Target {
-    /// The first of its own term: those of earlier terms are committed by it (Raft §5.4.2).
-    Entry(Index),
-    Transaction(Zxid),
-}
+use crate::zab::{self, ToLeader};
 
 /// What a leader's next entry needs; nothing while every entry is committed.
-pub(super) fn tell(ground: Ground<'_>, leader: ServerId) -> Option<Sentence> {
-    let target = next(ground, leader)?;
-    let name = target.name(ground);
-    let held = |voter| target.is_held_by(ground, leader, voter);
-    let can = |voter| held(voter) || target.may_reach(ground, leader, voter);
-    let voters = ground.voters(leader);
-    let open: Vec<ServerId> = voters.into_iter().filter(|id| !held(*id)).collect();
-    let is_possible = ground.is_awake(leader) && ground.decide(leader, can);
-    // Its own disk takes no time worth telling, unless everything waits for it.
-    let writes = ground.obstacle(leader, leader).is_none();
-    let confirmed = |voter| voter == leader && writes || held(voter);
-    let count = ground.count(leader, confirmed);
-    let (urgency, parts) = if is_possible {
-        let waits = match count {
-            Some(count) if count.missing() > 0 => {
-                let have = ground
-                    .voters(leader)
-                    .into_iter()
-                    .filter(|id| confirmed(*id));
-                so_far(leader, name, count, &have.collect::<Vec<_>>())
-            }
-            Some(_) => {
-                let disk = " as soon as its own disk has stored it.";
-                words![leader, " can commit ", name, disk]
-            }
-            None => words![
-                leader,
-                " can commit ",
-                name,
-                " when ",
-                BOTH,
-                " confirmed it."
-            ],
+pub(super) fn tell(ground: Ground<'_>, leader: ServerId) -> Option<Statement> {
+    let entry = next(ground, leader)?;
+    if is_possible(ground, leader) {
+        // Its own disk takes no time worth telling, unless it is slow or full.
+        let has_confirmed = |voter| {
+            voter == leader && delays::is_prompt(ground, leader, leader)
+                || entry.is_held_by(ground, leader, voter)
         };
-        (Urgency::Deciding, waits)
+        let mut confirmed = ground.voters(leader);
+        confirmed.retain(|voter| has_confirmed(*voter));
+        let mut claims = vec![Claim::Awaits(
+            leader,
+            entry,
+            confirmed,
+            entry.count(ground, leader, &has_confirmed),
+        )];
+        if !ground.is_backed(leader) {
+            claims.extend(delays::worst(ground));
+        }
+        return Some(Topic::Commit.state(Urgency::Deciding, claims));
+    }
+    let can = |voter| entry.may_reach(ground, leader, voter);
+    let cause = cause(ground, leader, &|voter| {
+        !can(voter) || !ground.is_awake(leader)
+    });
+    let may_lead = |id| {
+        ground.reaches_quorum(id)
+            || campaigns::can_still_win(ground, id)
+            || id != leader && ground.world.leads(id)
+    };
+    let sequel = if election::is_certain(ground, Some(leader)) {
+        Sequel::NewLeader
+    } else if ground.awake().any(may_lead) || !ground.world.is_configuration_committed(leader) {
+        Sequel::Unknown
     } else {
-        let able = ground.count(leader, can);
-        let cannot = words![leader, " cannot commit ", name, ": "];
-        let why = stuck(ground, leader, able, &open);
-        (Urgency::Stuck, words![cannot, why])
+        Sequel::Standstill
     };
-    Some(Sentence {
-        topic: Topic::Commit,
-        urgency,
-        parts,
-    })
+    let claim = Claim::CannotCommit(
+        leader,
+        entry,
+        entry.count(ground, leader, &can),
+        cause,
+        sequel,
+    );
+    Some(Topic::Commit.state(Urgency::Stuck, vec![claim]))
 }
 
-/// What decides while two sets of voters do.
-const BOTH: &str = "a majority of the old voters and a majority of the new ones have";
-
-/// `S1 can commit entry 3 when 3 of 5 servers have confirmed it. So far, only S1 has.`
-fn so_far(leader: ServerId, name: Part, count: Count, have: &[ServerId]) -> Vec<Part> {
-    let when = format!(" when {} have confirmed it.", count.quorum());
-    let far = match have {
-        [] => words![" So far, none has."],
-        [one] => words![" So far, only ", *one, " has."],
-        several => words![" So far, ", several, " have."],
-    };
-    words![leader, " can commit ", name, when, far]
+/// The obstacles of the voters that a leader misses.
+pub(super) fn cause(
+    ground: Ground<'_>,
+    leader: ServerId,
+    is_missed: &dyn Fn(ServerId) -> bool,
+) -> Cause {
+    let mut cause = ground.cause(leader, |voter| {
+        ground.obstacle(leader, voter).filter(|_| is_missed(voter))
+    });
+    // A voter that does not hear the leader could still answer it, but for its disk.
+    for (_, voter, obstacle) in cause.obstacles.clone() {
+        if obstacle > Obstacle::DiskFull
+            && ground.carries(voter, leader)
+            && ground.fault(voter, voter).is_some()
+        {
+            cause.obstacles.push((leader, voter, Obstacle::DiskFull));
+        }
+    }
+    cause
 }
 
-/// Under Raft: an entry that a former leader has not committed, and in place of which the latest one can
-/// commit another.
-pub(super) fn doomed(ground: Ground<'_>, former: ServerId, latest: ServerId) -> Option<Part> {
-    let target @ Target::Entry(index) = next(ground, former)? else {
+/// Whether a leader has an entry that enough voters can still confirm.
+pub(super) fn is_possible(ground: Ground<'_>, leader: ServerId) -> bool {
+    let able = next(ground, leader).map(|entry| {
+        entry.count(ground, leader, &|voter| {
+            entry.may_reach(ground, leader, voter)
+        })
+    });
+    ground.is_awake(leader) && able.is_some_and(|able| able.have >= able.need)
+}
+
+/// Under Raft: a former leader's next entry, if the latest leader has committed a log without it.
+pub(super) fn doomed(ground: Ground<'_>, former: ServerId, latest: ServerId) -> Option<Position> {
+    let entry @ Position::Entry(index) = next(ground, former)? else {
         return None;
     };
-    // What a snapshot stands for was committed.
-    let is_open = ground.raft(latest)?.log().base().index < index;
-    let is_lost = is_open && ground.can_commit(latest) && !target.is_at(ground, former, latest);
-    is_lost.then(|| target.name(ground))
+    let replica = ground.raft(latest)?;
+    // A snapshot hides which entry was committed, and a server that is no member is sent nothing.
+    let is_known = replica.log().base().index < index && replica.configuration().contains(former);
+    let is_settled = replica.log().term_at(replica.commit_index()) == Some(replica.term());
+    (is_known && is_settled && !entry.is_at(ground, former, latest)).then_some(entry)
 }
 
 /// The entry that a leader commits next, if it has one that is not committed.
-fn next(ground: Ground<'_>, leader: ServerId) -> Option<Target> {
+fn next(ground: Ground<'_>, leader: ServerId) -> Option<Position> {
     if let Some(replica) = ground.zab(leader) {
         let (zxid, _) = replica.outstanding().next()?;
-        return Some(Target::Transaction(zxid));
+        return Some(Position::Transaction(zxid));
     }
     let replica = ground.raft(leader)?;
     let (log, first) = (replica.log(), replica.commit_index().next());
     if log.last_index() < first {
         return None;
     }
+    // Entries of earlier terms are committed with the first of its own (Raft §5.4.2).
     let any_term = !replica.rules().commit_only_own_term;
     let mut open = (first.number()..log.last_index().number()).map(Index::new);
     let entry = open.find(|index| any_term || log.term_at(*index) == Some(replica.term()));
-    Some(Target::Entry(entry.unwrap_or(log.last_index())))
+    Some(Position::Entry(entry.unwrap_or(log.last_index())))
 }
 
-impl Target {
-    fn name(self, ground: Ground<'_>) -> Part {
-        match self {
-            Self::Entry(index) => Part::Entry {
-                index: index.number(),
-                name: format!("entry {index}"),
-            },
-            Self::Transaction(zxid) => transaction(ground, zxid),
+impl Position {
+    fn count(
+        self,
+        ground: Ground<'_>,
+        leader: ServerId,
+        agrees: &dyn Fn(ServerId) -> bool,
+    ) -> Count {
+        let mut groups = ground.groups(leader);
+        // Under Zab, the new voters have no say about the transactions before the change.
+        let change = ground
+            .zab(leader)
+            .and_then(|replica| replica.membership().pending());
+        if matches!((self, change), (Self::Transaction(zxid), Some(change)) if zxid < change.version())
+        {
+            groups.truncate(1);
         }
+        ground.count_in(&groups, agrees)
     }
 
     /// Whether the leader knows that a voter has it on disk.
@@ -142,18 +158,27 @@ impl Target {
         }
     }
 
-    /// Whether a voter's word that it has it on disk can still come.
+    /// Whether the leader has a voter's confirmation, or can still get it.
     fn may_reach(self, ground: Ground<'_>, leader: ServerId, voter: ServerId) -> bool {
-        match ground.obstacle(leader, voter) {
+        let is_storing = || {
+            self.is_at(ground, leader, voter)
+                && ground.is_writing(voter)
+                && ground.fault(voter, voter).is_none()
+        };
+        let answers = match ground.obstacle(leader, voter) {
             None => true,
             // What is on the disk already needs no write.
-            Some(Obstacle::DiskFull)
-                if voter != leader && self.is_on_disk(ground, leader, voter) =>
-            {
-                true
+            Some(Obstacle::DiskFull) => voter != leader && self.is_on_disk(ground, leader, voter),
+            Some(Obstacle::Down | Obstacle::Paused | Obstacle::Observer) => false,
+            // A voter that has the entry needs only the way back.
+            Some(_) => {
+                ground.carries(voter, leader) && (is_storing() || ground.is_arriving(leader, voter))
             }
-            _ => self.is_confirmed(ground, voter, leader),
-        }
+        };
+        answers
+            || ground.has_backlog(leader)
+            || self.is_held_by(ground, leader, voter)
+            || self.is_confirmed(ground, voter, leader)
     }
 
     /// Whether a voter's disk holds it.
@@ -197,60 +222,5 @@ impl Target {
             }
             _ => false,
         })
-    }
-}
-
-/// Why it cannot come, and what happens instead. `able` are those that can still confirm it.
-fn stuck(
-    ground: Ground<'_>,
-    leader: ServerId,
-    able: Option<Count>,
-    open: &[ServerId],
-) -> Vec<Part> {
-    let must = match able {
-        Some(able) => {
-            let must = able.quorum();
-            match able.have {
-                0 => format!("{must} must confirm it, and none can. "),
-                have => format!("{must} must confirm it, and only {have} can. "),
-            }
-        }
-        None => format!("{BOTH} to confirm it. "),
-    };
-    let why = if let Some(reached) = ground.reach(leader) {
-        words![leader, reaches_only(&reached)]
-    } else {
-        let mut missing = ground.hindered(leader);
-        missing.retain(|(id, _)| open.contains(id));
-        hindrances(&missing, leader, ground.term_word())
-    };
-    let instead = if may_be_replaced(ground, leader) {
-        ". The other servers can elect a new leader."
-    } else {
-        ", so it has to wait."
-    };
-    words![must, why, instead]
-}
-
-/// Whether a majority that does not follow this leader could choose another.
-fn may_be_replaced(ground: Ground<'_>, leader: ServerId) -> bool {
-    let gives_up = super::leadership::steps_down(ground, leader);
-    let others = ground.nodes().map(Node::id).filter(|id| *id != leader);
-    let mut others = others.filter(|id| ground.is_awake(*id));
-    others.any(|other| {
-        let leaves = gives_up || !ground.is_awake(leader) || !ground.carries(leader, other);
-        let asks = |voter| {
-            let obstacle = ground.obstacle(other, voter);
-            obstacle.is_none_or(|obstacle| obstacle == Obstacle::Later)
-        };
-        leaves && ground.decide(other, asks)
-    })
-}
-
-/// `transaction ⟨1, 4⟩`.
-pub(super) fn transaction(ground: Ground<'_>, zxid: Zxid) -> Part {
-    Part::Entry {
-        index: place_of(ground.world, zxid),
-        name: format!("transaction {}", Pair(zxid)),
     }
 }

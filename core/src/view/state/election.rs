@@ -1,377 +1,237 @@
-//! A cluster without a leader: which servers are candidates, which will stand next, and whether any can win.
+//! A cluster without a leader: whether any server can win, and what keeps each from winning.
 
-use super::ground::{Count, Ground, Obstacle, hindrances};
-use super::leadership::stands;
-use super::zab_election;
+use super::claim::{Cause, Chance, Claim, Statement};
+use super::ground::{Ground, Obstacle};
+use super::{campaigns, delays, zab_election};
 use crate::contract::gated;
 use crate::ids::ServerId;
-use crate::raft::{AnyMessage, AnyReplica, Ballot, MessageKind, Role};
-use crate::sentence::{Part, Sentence, Topic, Urgency, join, verb, words};
+use crate::sentence::{Topic, Urgency};
+use crate::server::ServerRole;
 use crate::sim::Node;
-use crate::sorting::SharedSort;
-use crate::spec::Replication;
-use crate::time::{Duration, Time};
+use crate::zab::Phase;
 
-pub(super) fn tell(ground: Ground<'_>, out: &mut Vec<Sentence>) {
-    let under_way = match ground.protocol().spec().replication {
-        Replication::Raft => voting(ground),
-        Replication::Zab => gated!("zab", zab_election::under_way(ground)),
-        Replication::Own => return,
-    };
-    let (urgency, parts) = if let Some(why) = votes_too_late(ground) {
-        (Urgency::Stuck, why)
-    } else if let Some(parts) = super::delays::epoch_too_late(ground).or(under_way) {
-        (Urgency::Deciding, parts)
-    } else if let Some(why) = impossible(ground) {
-        (Urgency::Stuck, why)
-    } else {
-        let next = match candidates(ground) {
-            candidates if candidates.is_empty() => next(ground),
-            candidates => in_vain(ground, &candidates),
-        };
-        (Urgency::Deciding, next)
-    };
-    out.push(Sentence {
-        topic: Topic::Leadership,
-        urgency,
-        parts,
-    });
-}
-
-/// Candidates of the latest term that anybody stands in.
-fn candidates(ground: Ground<'_>) -> Vec<ServerId> {
-    let campaigning = ground.nodes().map(Node::id);
-    let campaigning = campaigning.filter(|id| ground.is_awake(*id) && ground.campaigns(*id));
-    let campaigning: Vec<ServerId> = campaigning.collect();
-    let term = |id: &ServerId| ground.raft(*id).map(AnyReplica::term);
-    let latest = campaigning.iter().map(term).max();
-    let of_latest = |id: &ServerId| Some(term(id)) == latest;
-    campaigning.into_iter().filter(of_latest).collect()
-}
-
-/// An election that somebody can still win.
-fn voting(ground: Ground<'_>) -> Option<Vec<Part>> {
-    let candidates = candidates(ground);
-    if !candidates.iter().any(|id| can_still_win(ground, *id)) {
-        return None;
-    }
-    if let [candidate] = candidates[..] {
-        let (who, votes) = (stands(ground, candidate), votes(ground, candidate));
-        return Some(words![
-            "No leader yet. ",
-            candidate,
-            who,
-            " and has ",
-            votes,
-            "."
-        ]);
-    }
-    let each = candidates.iter().map(|id| {
-        let count = granted(ground, *id);
-        words![*id, " has ", count.map_or(0, |count| count.have)]
-    });
-    let need = granted(ground, candidates[0]);
-    let need = need.map_or_else(
-        || ". ".into(),
-        |count| format!(", and each needs {} votes. ", count.need),
-    );
-    let stand = " stand for election";
-    let tallies = join(each.collect());
-    Some(words![
-        "No leader yet. ",
-        &candidates[..],
-        stand,
-        need,
-        tallies,
-        "."
-    ])
-}
-
-/// How many votes a candidate has. Its own counts when it is on its disk, which takes no time worth
-/// telling.
-fn granted(ground: Ground<'_>, candidate: ServerId) -> Option<Count> {
-    ground.count(candidate, |voter| {
-        voter == candidate || ballot(ground, candidate, voter) == Some(Ballot::Granted)
-    })
-}
-
-/// `2 of the 3 votes it needs`.
-fn votes(ground: Ground<'_>, candidate: ServerId) -> Vec<Part> {
-    match granted(ground, candidate) {
-        Some(count) => {
-            let votes = format!("{} of the {} votes it needs", count.have, count.need);
-            words![votes]
-        }
-        None => words!["no majority of both the old and the new voters yet"],
-    }
-}
-
-fn ballot(ground: Ground<'_>, candidate: ServerId, voter: ServerId) -> Option<Ballot> {
-    let mut ballots = ground.raft(candidate)?.ballots().iter().copied();
-    ballots.find_map(|(id, ballot)| (id == voter).then_some(ballot))
-}
-
-/// Whether a candidate may yet get the votes of a majority, as far as an onlooker can tell who sees
-/// every server and every message.
-fn can_still_win(ground: Ground<'_>, candidate: ServerId) -> bool {
-    ground.decide(candidate, |voter| match ballot(ground, candidate, voter) {
-        Some(Ballot::Granted) => true,
-        Some(Ballot::Refused) | None => false,
-        Some(Ballot::Unanswered) => may_vote(ground, candidate, voter),
-    })
-}
-
-fn may_vote(ground: Ground<'_>, candidate: ServerId, voter: ServerId) -> bool {
-    let granted = |message: &dyn AnyMessage| {
-        message.granted() == Some(true)
-            && matches!(
-                message.kind(),
-                MessageKind::RequestVoteReply | MessageKind::PreVoteReply
-            )
-    };
-    if ground.raft_between(voter, candidate).any(granted) {
-        return true;
-    }
-    let (Some(standing), Some(there)) = (ground.raft(candidate), ground.raft(voter)) else {
-        return false;
-    };
-    let choice = there
-        .voted_for()
-        .filter(|_| there.term() == standing.term());
-    let is_free = match choice {
-        Some(for_) if standing.role() == Role::Candidate => for_ == candidate,
-        _ => is_up_to_date(ground, candidate, voter),
-    };
-    let obstacle = ground.obstacle(candidate, voter);
-    // To say again what is on its disk takes no write.
-    let is_on_disk = choice == Some(candidate) && obstacle == Some(Obstacle::DiskFull);
-    is_free && (obstacle.is_none() || is_on_disk && voter != candidate)
-}
-
-/// Whether a voter would find nothing wrong with a candidate's log (Raft §5.4.1).
-fn is_up_to_date(ground: Ground<'_>, candidate: ServerId, voter: ServerId) -> bool {
-    let (Some(standing), Some(there)) = (ground.raft(candidate), ground.raft(voter)) else {
-        return false;
-    };
-    let (theirs, mine) = (standing.log().last_position(), there.log().last_position());
-    let outranked = theirs == mine && standing.priority() < there.priority();
-    candidate == voter || !outranked && (theirs >= mine || !there.rules().up_to_date_vote)
-}
-
-/// Whether a server could ask another for its vote, now or later, and be answered.
-fn could_ask(ground: Ground<'_>, candidate: ServerId, voter: ServerId) -> bool {
-    let obstacle = ground.obstacle(candidate, voter);
-    obstacle.is_none_or(|obstacle| obstacle == Obstacle::Later)
-}
-
-/// Under Raft: servers reach a majority, but links and disks are too slow for any of them to collect its votes in time.
-fn votes_too_late(ground: Ground<'_>) -> Option<Vec<Part>> {
-    let world = ground.world;
-    let timeout = world.settings().raft.election_timeout.1;
-    // Candidate and voter each write to their disk before they send.
-    let one_way = |from: ServerId, to: ServerId| {
-        world
-            .node(from)
-            .map_or(Duration::ZERO, |it| it.disk().latency())
-            + super::delays::latency(ground, from, to)
-    };
-    let is_in_time = |candidate: &Node, voter| {
-        let (id, clock) = (candidate.id(), candidate.clock());
-        let deadline = clock.true_time(clock.local(world.now()) + timeout);
-        id == voter || world.now() + one_way(id, voter) + one_way(voter, id) <= deadline
-    };
-    let mut able = ground
-        .nodes()
-        .filter(|node| {
-            let id = node.id();
-            ground.raft(id).is_some()
-                && ground.is_awake(id)
-                && ground.decide(id, |voter| could_ask(ground, id, voter))
-        })
-        .peekable();
-    let first = able.peek()?.id();
-    let can_win = |node: &Node| {
-        ground.decide(node.id(), |voter| {
-            could_ask(ground, node.id(), voter) && is_in_time(node, voter)
-        })
-    };
-    let why = "No leader: links or disks are too slow. The votes of a majority cannot come back within the longest election timeout, ";
-    (!able.any(can_win)).then(|| {
-        words![
-            why,
-            format!("{} ms. ", timeout.as_millis()),
-            super::delays::slowest(ground, first, &ground.voters(first))
-        ]
-    })
-}
-
-/// Whether no server can find a majority, and why.
-fn impossible(ground: Ground<'_>) -> Option<Vec<Part>> {
-    let awake = ground.nodes().map(Node::id);
-    let awake: Vec<ServerId> = awake.filter(|id| ground.is_awake(*id)).collect();
-    if awake.is_empty() {
-        let nothing = "No server is running. Nothing happens until you bring one back.";
-        return Some(words![nothing]);
-    }
-    let finds_majority = |id: &ServerId| ground.decide(*id, |peer| could_ask(ground, *id, peer));
-    if awake.iter().any(finds_majority) {
-        return None;
-    }
-    // The one that reaches most speaks for all.
-    let reach = |id: &&ServerId| {
-        let voters = ground.voters(**id).into_iter();
-        voters.filter(|peer| could_ask(ground, **id, *peer)).count()
-    };
-    let speaker = awake.iter().max_by_key(reach).copied()?;
-    let voters = ground.voters(speaker);
-    let failed = ground
-        .hindered(speaker)
-        .into_iter()
-        .filter(|(_, why)| matches!(why, Obstacle::Down | Obstacle::Paused | Obstacle::DiskFull));
-    let failed: Vec<_> = failed.collect();
-    let need = ground.quorum().least(voters.len());
-    let able = voters.len() - failed.len();
-    let must = format!(
-        "No leader can be elected: it needs {need} of {} votes",
-        voters.len()
-    );
-    Some(if able < need {
-        let only = match able {
-            0 => ", and no server can vote. ".to_owned(),
-            1 => ", and only 1 server can vote. ".to_owned(),
-            _ => format!(", and only {able} servers can vote. "),
-        };
-        let why = hindrances(&failed, speaker, ground.term_word());
-        words![must, only, why, "."]
-    } else if ground.world.network().cuts().next().is_none() {
-        words!["No leader can be elected: no server can get enough votes."]
-    } else {
-        words![must, ", and cut links keep every server from getting them."]
-    })
-}
-
-/// The server whose election timer rings first, of those that hear no leader.
-pub(super) fn next_try(ground: Ground<'_>) -> Option<(ServerId, Duration)> {
-    let (servers, wait) = next_tries(ground)?;
-    Some((*servers.first()?, wait))
-}
-
-/// The same, followed by the servers whose timers ring before the first one can have asked them for their
-/// votes: all of them will stand. Nobody can say while a message is on its way that will set a timer anew.
-fn next_tries(ground: Ground<'_>) -> Option<(Vec<ServerId>, Duration)> {
-    let waiting = ground.nodes().filter_map(|node| {
-        let replica = ground.raft(node.id())?;
-        let stands = replica.configuration().is_voter(node.id()) && !node.is_paused();
-        let deadline = replica.election_deadline().filter(|_| stands)?;
-        let rings = node.clock().true_time(deadline);
-        (!ground.hears_leader(node.id())).then_some((rings, node.id()))
-    });
-    let mut waiting: Vec<_> = waiting.collect();
-    waiting.shared_sort_by_key(|it| *it);
-    let (rings, _) = *waiting.first()?;
-    let is_certain = waiting.iter().all(|(_, id)| !is_about_to_hear(ground, *id));
-    let stands = |(rings, id): &&(Time, ServerId)| {
-        let mut earlier = waiting.iter().take_while(|(_, other)| other != id);
-        earlier.all(|(asks, other)| {
-            let link = ground.world.network().link((*other).into(), (*id).into());
-            *rings < *asks + link.latency.0
-        })
-    };
-    let standing = waiting.iter().filter(stands).map(|(_, id)| *id);
-    is_certain.then(|| (standing.collect(), rings.since(ground.world.now())))
-}
-
-/// Whether a message is on its way to a server that may set its election timer anew.
-fn is_about_to_hear(ground: Ground<'_>, id: ServerId) -> bool {
-    ground.nodes().any(|node| {
-        ground.raft_between(node.id(), id).any(|message| {
-            matches!(
-                message.kind(),
-                MessageKind::AppendEntries
-                    | MessageKind::Heartbeat
-                    | MessageKind::InstallSnapshot
-                    | MessageKind::RequestVote
-                    | MessageKind::TimeoutNow
-            )
-        })
-    })
-}
-
-/// Nobody stands for election yet.
-fn next(ground: Ground<'_>) -> Vec<Part> {
-    let mut followed = ground
-        .nodes()
-        .filter_map(|node| ground.world.outline(node.id())?.leader);
-    let down = followed.find(|leader| ground.world.outline(*leader).is_none());
-    let news = match down {
-        Some(leader) => words!["No leader: ", leader, " is down."],
-        None => words!["No leader yet."],
-    };
-    let Some((mut standing, wait)) = next_tries(ground) else {
-        let unaware = if down.is_some() {
-            " The other servers have not noticed yet."
+pub(super) fn tell(ground: Ground<'_>) -> Statement {
+    let runs_raft = ground.protocol().runs_raft();
+    let standstill = impossible(ground).or_else(|| {
+        if runs_raft {
+            delays::votes_too_late(ground)
         } else {
-            ""
-        };
-        return words![news, unaware];
-    };
-    let next = standing[0];
-    let outlook = outlook(ground, next);
-    if standing.len() > 1 && outlook.is_empty() {
-        standing.shared_sort_by_key(|it| *it);
-        let at_once = " will stand for election at almost the same time, within ";
-        let split = ". They may split the votes.";
-        return words![news, " ", &standing[..], at_once, wait, split];
-    }
-    let stands = " will stand for election within ";
-    words![news, " ", next, stands, wait, outlook, "."]
-}
-
-/// What a server that will stand for election has to expect, if that is nothing.
-pub(super) fn outlook(ground: Ground<'_>, next: ServerId) -> Vec<Part> {
-    let reaches = |voter| could_ask(ground, next, voter);
-    if !ground.decide(next, reaches) {
-        let why = ground.why_no_majority(next, "it");
-        return words![", but it cannot win: ", why];
-    }
-    let grants = |voter| reaches(voter) && is_up_to_date(ground, next, voter);
-    if ground.decide(next, grants) {
-        return Vec::new();
-    }
-    let voters = ground.voters(next).into_iter();
-    let ahead: Vec<ServerId> = voters.filter(|it| reaches(*it) && !grants(*it)).collect();
-    let last = |id: ServerId| ground.raft(id).map(|it| it.log().last_position());
-    let cannot = ", but it cannot win: ";
-    if ahead.iter().all(|it| last(*it) > last(next)) {
-        let behind = verb(
-            ahead.len(),
-            "its log is behind that of ",
-            "its log is behind those of ",
-        );
-        words![cannot, behind, &ahead[..]]
-    } else {
-        words![cannot, &ahead[..], " will not vote for it"]
-    }
-}
-
-/// Some stand for election, and none of them can win.
-fn in_vain(ground: Ground<'_>, candidates: &[ServerId]) -> Vec<Part> {
-    let again = match next_try(ground) {
-        Some((next, wait)) if candidates.contains(&next) => {
-            words![" ", next, " will stand again within ", wait, "."]
+            gated!("zab", zab_election::standstill(ground))
         }
-        Some((next, wait)) => words![" ", next, " will stand for election within ", wait, "."],
-        None => Vec::new(),
+    });
+    if let Some(claims) = standstill {
+        return Topic::Leadership.state(Urgency::Stuck, claims);
+    }
+    let mut claims = if runs_raft {
+        campaigns::without_leader(ground)
+    } else {
+        gated!("zab", Vec::from_iter(zab_election::under_way(ground)))
     };
-    let [candidate] = candidates else {
-        let split = "No leader yet. The votes are split between ";
-        let none = format!(", so none has {}.", ground.quorum_word());
-        return words![split, candidates, none, again];
+    let has_begun = !matches!(claims.first(), None | Some(Claim::WillStand(..)));
+    let followed = || ground.awake().map(|id| ground.world.outline(id)?.leader);
+    let crashed = followed()
+        .flatten()
+        .find(|leader| ground.world.outline(*leader).is_none());
+    if let Some(leader) = crashed.filter(|_| !has_begun) {
+        if claims.is_empty() && followed().all(|followed| followed == crashed) {
+            claims.push(Claim::Unnoticed(leader));
+        }
+        claims.insert(0, Claim::LeaderDown(leader));
+    } else if is_certain(ground, None) {
+        claims.insert(0, Claim::NoLeaderYet);
+    } else {
+        claims.insert(0, Claim::NoLeader);
+        claims.extend(delays::worst(ground));
+    }
+    Topic::Leadership.state(Urgency::Deciding, claims)
+}
+
+/// What keeps a voter from ever electing a candidate. A later term does not, because the candidate can raise its own.
+pub(super) fn lasting_obstacle(
+    ground: Ground<'_>,
+    candidate: ServerId,
+    voter: ServerId,
+) -> Option<Obstacle> {
+    ground
+        .fault(candidate, voter)
+        .or_else(|| objection(ground, candidate, voter))
+}
+
+/// What a Raft voter finds wrong with a candidate's log (Raft §5.4.1) or priority.
+pub(super) fn objection(
+    ground: Ground<'_>,
+    candidate: ServerId,
+    voter: ServerId,
+) -> Option<Obstacle> {
+    let (candidate, voter) = ground.raft(candidate).zip(ground.raft(voter))?;
+    let (theirs, mine) = (candidate.log().last_position(), voter.log().last_position());
+    if theirs < mine && voter.rules().up_to_date_vote {
+        return Some(Obstacle::NewerLog);
+    }
+    (theirs == mine && candidate.priority() < voter.priority()).then_some(Obstacle::Priority)
+}
+
+/// Whether a server could win an election that begins now.
+pub(super) fn could_win(ground: Ground<'_>, candidate: ServerId) -> bool {
+    ground.may_stand(candidate)
+        && ground.elects(candidate, |voter| {
+            lasting_obstacle(ground, candidate, voter).is_none()
+        })
+}
+
+/// Why a server wins neither its present election nor a later one. Faults alone are named if they are enough.
+pub(super) fn chance(ground: Ground<'_>, candidate: ServerId) -> Chance {
+    if could_win(ground, candidate) || is_undecided(ground, candidate) {
+        Chance::Unknown
+    } else if ground.reaches_quorum(candidate) {
+        Chance::Blocked(ground.cause(candidate, |voter| {
+            lasting_obstacle(ground, candidate, voter)
+        }))
+    } else {
+        Chance::Blocked(ground.cause(candidate, |voter| ground.fault(candidate, voter)))
+    }
+}
+
+/// Whether what a server has gathered, or what is on its way, may make it leader in spite of the obstacles.
+fn is_undecided(ground: Ground<'_>, candidate: ServerId) -> bool {
+    if ground.has_backlog(candidate) {
+        true
+    } else if ground.protocol().runs_raft() {
+        campaigns::can_still_win(ground, candidate) || campaigns::may_change_logs(ground, candidate)
+    } else {
+        gated!("zab", zab_election::is_undecided(ground, candidate))
+    }
+}
+
+/// Whether an election is only a matter of time: a possible winner belongs to a group of sound servers with sound links,
+/// which no other server can disturb. The group must not contain `without`.
+pub(super) fn is_certain(ground: Ground<'_>, without: Option<ServerId>) -> bool {
+    let Some(winner) = ground
+        .awake()
+        .find(|id| Some(*id) != without && could_win(ground, *id))
+    else {
+        return false;
     };
-    let why = match outlook(ground, *candidate) {
-        why if why.is_empty() => words![", but it cannot win"],
-        why => why,
+    let (group, others): (Vec<_>, Vec<_>) = ground
+        .awake()
+        .partition(|id| *id == winner || ground.talk(winner, *id));
+    let (least, most) = ground.world.settings().raft.election_timeout;
+    let voters = ground.groups(winner);
+    let is_sound = |member: &ServerId| {
+        Some(*member) != without
+            && (!ground.may_stand(*member) && ground.protocol().runs_raft()
+                || ground.groups(*member) == voters)
+            && group
+                .iter()
+                .all(|peer| delays::is_prompt(ground, *member, *peer))
+            && others.iter().all(|other| !ground.carries(*other, *member))
     };
-    let who = stands(ground, *candidate);
-    words!["No leader yet. ", *candidate, who, why, ".", again]
+    // Equal timeouts can split the votes for ever.
+    least < most
+        && !ground.world.network().flying().any(|message| message.held)
+        && !(ground.protocol().runs_raft() && campaigns::may_change_logs(ground, winner))
+        && group.iter().all(is_sound)
+}
+
+/// The claims about a cluster in which no server can win.
+fn impossible(ground: Ground<'_>) -> Option<Vec<Claim>> {
+    if ground.awake().any(|id| could_win(ground, id))
+        || ground.awake().any(|id| is_undecided(ground, id))
+    {
+        return None;
+    }
+    let all = || ground.nodes().map(Node::id);
+    // A stopped server that lacks a committed entry may not know that it was removed.
+    let (term, committed) = ground.world.newest_commit();
+    let is_informed = |id: &ServerId| {
+        let raft = ground
+            .world
+            .raft_disk(*id)
+            .map(|disk| disk.log.last_position());
+        let zab = ground.world.nodes()[id.position()].disk().image().zab();
+        ground.is_awake(*id)
+            || ground.may_be_split()
+            || raft
+                .is_some_and(|last| (last.term.number(), last.index.number()) >= (term, committed))
+            || zab.is_some_and(|disk| disk.last_zxid().number() >= committed)
+    };
+    let mut configurations: Vec<_> = all()
+        .filter(is_informed)
+        .map(|id| ground.groups(id))
+        .filter(|groups| !groups[0].is_empty())
+        .collect();
+    configurations.dedup();
+    let is_voter = |id: &ServerId| {
+        configurations
+            .iter()
+            .flatten()
+            .any(|voters| voters.contains(id))
+    };
+    let failed = all()
+        .filter(is_voter)
+        .filter_map(|id| Some((id, id, ground.fault(id, id)?)));
+    let mut cause = Cause {
+        obstacles: failed.collect(),
+        reached: None,
+    };
+    if ground.awake().next().is_none() {
+        return Some(vec![Claim::NoneRunning(cause)]);
+    }
+    let works = |voter| ground.fault(voter, voter).is_none();
+    let eligible = || ground.awake().filter(|id| ground.may_stand(*id));
+    let has_helped = |id, voter| match ground.world.raft_disk(voter) {
+        Some(disk) => {
+            disk.hard.voted_for == Some(id)
+                && disk.hard.term.number() == ground.term(id)
+                && ground
+                    .world
+                    .outline(id)
+                    .is_some_and(|own| own.role == ServerRole::Candidate)
+        }
+        None => ground
+            .zab(id)
+            .is_some_and(|replica| replica.phase() == Phase::Synchronisation),
+    };
+    // Links are blamed only if some server could win over sound ones.
+    // Under Zab, they also keep a newer configuration from spreading.
+    if ground.has_connections() && configurations.len() > 1
+        || eligible().any(|id| ground.elects(id, |voter| works(voter) || has_helped(id, voter)))
+    {
+        let links = eligible().flat_map(|id| {
+            ground
+                .voters(id)
+                .into_iter()
+                .filter_map(move |voter| Some((id, voter, ground.fault(id, voter)?)))
+        });
+        cause
+            .obstacles
+            .extend(links.filter(|(.., obstacle)| *obstacle >= Obstacle::Cut));
+    }
+    // Servers that go by different voters need different votes, so no one count is true of them all.
+    let mut counts: Vec<_> = eligible().map(|id| ground.count(id, works)).collect();
+    if counts.is_empty() {
+        counts.extend(
+            configurations
+                .iter()
+                .map(|groups| ground.count_in(groups, &works)),
+        );
+    }
+    counts.dedup();
+    let mut claims = vec![Claim::NoElection(
+        counts.pop().filter(|_| counts.is_empty()),
+        cause,
+    )];
+    let unconfigured: Vec<_> = ground
+        .awake()
+        .filter(|id| ground.voters(*id).is_empty())
+        .collect();
+    if eligible().next().is_none() && !unconfigured.is_empty() {
+        claims.push(Claim::Unconfigured(unconfigured));
+    }
+    if let Some(id) = eligible().find(|id| ground.reaches_quorum(*id))
+        && let Chance::Blocked(cause) = chance(ground, id)
+    {
+        claims.push(Claim::Outdated(id, cause));
+    }
+    Some(claims)
 }

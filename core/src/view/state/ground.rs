@@ -1,49 +1,35 @@
 //! The facts behind every sentence about one instant, beyond those that `sim` knows. The interface is the same for Raft
 //! and Zab.
 
+use super::claim::{Cause, Count, Group};
+use super::delays::is_prompt;
 use crate::ids::{Endpoint, ServerId};
-use crate::quorum::Quorum;
 use crate::raft::AnyMessage;
-use crate::sentence::{Part, Say, join, verb, words};
 use crate::server::{PeerMessage, ServerRole};
 use crate::sim::{Body, InFlight, Node, Packet};
-use crate::sorted::SortedSet;
 use crate::sorting::SharedSort;
 use crate::zookeeper::Service;
 
 pub(super) use crate::sim::ground::{Ground, Obstacle};
 
-/// How many servers agree, how many must, and how many voters there are.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) struct Count {
-    pub(super) have: usize,
-    pub(super) need: usize,
-    pub(super) of: usize,
-}
-
-impl Count {
-    pub(super) const fn missing(self) -> usize {
-        self.need.saturating_sub(self.have)
-    }
-
-    /// `3 of 5 servers`: the quorum of so many voters.
-    pub(super) fn quorum(self) -> String {
-        format!("{} of {} servers", self.need, self.of)
-    }
-}
-
 impl<'a> Ground<'a> {
-    /// What a leader needs, in two words.
-    pub(super) fn quorum_word(self) -> &'static str {
-        match self.quorum() {
-            Quorum::Majority => "a majority",
-            Quorum::Half => "a quorum",
-        }
+    /// The servers that run and are not paused.
+    pub(super) fn awake(self) -> impl Iterator<Item = ServerId> {
+        self.nodes()
+            .map(Node::id)
+            .filter(move |id| self.is_awake(*id))
     }
 
-    /// What the time of one leader is called.
-    pub(super) fn term_word(self) -> &'static str {
-        self.protocol().traits().term
+    /// Whether a server has just been resumed, and has yet to read what has arrived meanwhile.
+    pub(super) fn has_backlog(self, id: ServerId) -> bool {
+        self.is_awake(id) && self.world.node(id).is_some_and(Node::is_busy)
+    }
+
+    /// Whether a server's disk has writes to confirm.
+    pub(super) fn is_writing(self, id: ServerId) -> bool {
+        self.world
+            .node(id)
+            .is_some_and(|node| node.disk().pending() > 0)
     }
 
     /// Whether it runs and does not stand still.
@@ -69,49 +55,178 @@ impl<'a> Ground<'a> {
         self.carries(one, other) && self.carries(other, one)
     }
 
-    /// How many agree, of how many that must; none while two sets of voters decide, the old and the
-    /// new.
-    pub(super) fn count(self, of: ServerId, agrees: impl Fn(ServerId) -> bool) -> Option<Count> {
-        let is_joint = match (self.raft(of), self.zab(of)) {
-            (Some(replica), _) => replica.configuration().is_joint(),
-            (_, Some(replica)) => replica.membership().pending().is_some(),
-            _ => true,
+    /// The groups of voters of which a server needs a majority each, the old one first. A crashed server goes by its disk.
+    pub(super) fn groups(self, of: ServerId) -> Vec<Vec<ServerId>> {
+        if let Some(replica) = self.zab(of) {
+            let needed = replica.needed_quorums().into_iter();
+            return needed
+                .map(|group| group.voters().map(|(voter, _)| voter).collect())
+                .collect();
+        }
+        let Some(members) = self.world.configuration_of(of) else {
+            return vec![Vec::new()];
         };
-        let voters = self.voters(of);
-        (!is_joint).then(|| Count {
+        let old = members
+            .outgoing()
+            .filter(|_| self.world.settings().rules.joint_majorities);
+        old.into_iter()
+            .chain([members.voters()])
+            .map(<[_]>::to_vec)
+            .collect()
+    }
+
+    /// How many voters agree, in the group that lacks most.
+    pub(super) fn count(self, of: ServerId, agrees: impl Fn(ServerId) -> bool) -> Count {
+        self.count_in(&self.groups(of), &agrees)
+    }
+
+    pub(super) fn count_in(
+        self,
+        groups: &[Vec<ServerId>],
+        agrees: &dyn Fn(ServerId) -> bool,
+    ) -> Count {
+        let count = |voters: &[ServerId], group| Count {
             have: voters.iter().filter(|voter| agrees(**voter)).count(),
             need: self.quorum().least(voters.len()),
             of: voters.len(),
+            group,
+        };
+        match groups {
+            [old, new] if old != new => {
+                let (old, new) = (count(old, Group::Old), count(new, Group::New));
+                if old.have + new.need < new.have + old.need {
+                    old
+                } else {
+                    new
+                }
+            }
+            _ => count(&groups[0], Group::All),
+        }
+    }
+
+    /// Whether a running server may be a candidate.
+    pub(super) fn may_stand(self, id: ServerId) -> bool {
+        self.raft(id).is_some_and(|replica| {
+            replica.may_stand() && (replica.election_deadline().is_some() || self.world.leads(id))
+        }) || self
+            .zab(id)
+            .is_some_and(|replica| replica.membership().is_voter(id))
+    }
+
+    /// Under Zab: the server that a leader has named when it ceased to be a voter.
+    pub(super) fn successor(self, leader: ServerId) -> Option<ServerId> {
+        self.zab(leader)?.successor()
+    }
+
+    /// Whether no obstacle rules out that this leader commits a new entry.
+    pub(super) fn can_commit(self, leader: ServerId) -> bool {
+        self.is_awake(leader)
+            && self.successor(leader).is_none()
+            && self.decide(leader, |voter| self.obstacle(leader, voter).is_none())
+    }
+
+    /// Whether a server takes `leader` for its leader, and can help it.
+    pub(super) fn follows(self, id: ServerId, leader: ServerId) -> bool {
+        self.obstacle(leader, id).is_none()
+            && self
+                .world
+                .outline(id)
+                .is_some_and(|server| server.leader == Some(leader))
+    }
+
+    /// Whether this leader takes writes, and a majority confirms them promptly.
+    pub(crate) fn is_backed(self, leader: ServerId) -> bool {
+        // A Raft server follows as soon as it hears the leader. Under Zab it has to join first.
+        let helps = |voter| {
+            self.obstacle(leader, voter).is_none()
+                && is_prompt(self, leader, voter)
+                && (!self.has_connections() || self.follows(voter, leader))
+        };
+        self.can_commit(leader)
+            && self.raft(leader).is_none_or(|replica| {
+                replica.transfer_target().is_none() && replica.configuration().is_voter(leader)
+            })
+            && self.decide(leader, helps)
+    }
+
+    /// The obstacles of a server and its voters.
+    pub(super) fn cause(
+        self,
+        of: ServerId,
+        obstacle: impl Fn(ServerId) -> Option<Obstacle>,
+    ) -> Cause {
+        let mut voters = self.voters(of);
+        voters.extend((!voters.contains(&of)).then_some(of));
+        // A paused server does nothing, whatever its voters could do.
+        voters.retain(|voter| *voter == of || self.is_awake(of));
+        let obstacles: Vec<_> = voters
+            .iter()
+            .filter_map(|voter| Some((of, *voter, obstacle(*voter)?)))
+            .collect();
+        let kinds = || obstacles.iter().map(|(.., obstacle)| *obstacle);
+        let is_partition = kinds().any(|kind| kind == Obstacle::Cut)
+            && kinds().all(|kind| matches!(kind, Obstacle::Cut | Obstacle::Down));
+        let reached = is_partition.then(|| {
+            Vec::from_iter(
+                self.awake()
+                    .filter(|peer| *peer != of && self.talk(of, *peer)),
+            )
+        });
+        Cause {
+            reached: reached.filter(|reached| reached.iter().all(|peer| voters.contains(peer))),
+            obstacles,
+        }
+    }
+
+    /// Whether a message may still get from one end to the other.
+    pub(super) fn is_arriving(self, from: impl Into<Endpoint>, to: impl Into<Endpoint>) -> bool {
+        let ends = (from.into(), to.into());
+        self.moving()
+            .any(|message| (message.from, message.to) == ends)
+    }
+
+    /// The messages that may arrive. One that is past the middle of its link survives a cut. Nothing here looks ahead: a
+    /// message that will be lost by chance counts until it is.
+    pub(super) fn moving(self) -> impl Iterator<Item = &'a InFlight> {
+        // A sentence names only the first fault of a failed server, so its last messages count even on a cut link.
+        let has_failed = move |sender| matches!(sender, Endpoint::Server(id) if !self.is_awake(id));
+        let is_stopped = move |message: &InFlight| {
+            message.held
+                || message.is_doomed()
+                    && !self.carries(message.from, message.to)
+                    && !has_failed(message.from)
+                    && message.arrives > self.world.now()
+        };
+        self.world
+            .network()
+            .flying()
+            .filter(move |message| !is_stopped(message))
+    }
+
+    /// What is on its way to a server, with its sender.
+    pub(super) fn arriving(
+        self,
+        to: ServerId,
+    ) -> impl Iterator<Item = (Endpoint, &'a PeerMessage)> {
+        let moving = self.moving().filter(move |message| message.to == to.into());
+        moving.filter_map(|message| match &message.body {
+            Body::Peer(body) | Body::Wire(_, Packet::Frame(body)) => Some((message.from, body)),
+            _ => None,
         })
     }
 
-    /// Whether this server, leading, could commit something now.
-    pub(super) fn can_commit(self, leader: ServerId) -> bool {
-        self.is_awake(leader) && self.decide(leader, |voter| self.obstacle(leader, voter).is_none())
-    }
-
-    /// The voters that cannot take part in what this server decides, and why.
-    pub(super) fn hindered(self, of: ServerId) -> Vec<(ServerId, Obstacle)> {
-        let voters = self.voters(of).into_iter();
-        let hindered = voters.filter_map(|voter| Some((voter, self.obstacle(of, voter)?)));
-        hindered.collect()
-    }
-
-    /// What is on its way from one server to another and may arrive. Nothing here looks ahead: a
-    /// message that will be lost counts until it is.
     pub(super) fn between(
         self,
         from: ServerId,
         to: ServerId,
     ) -> impl Iterator<Item = &'a PeerMessage> {
-        let flying = self.world.network().flying();
-        let ends = (Endpoint::from(from), Endpoint::from(to));
-        let concerned = move |message: &&InFlight| (message.from, message.to) == ends;
-        let moving = flying.filter(concerned).filter(|message| !message.held);
-        moving.filter_map(|message| match &message.body {
-            Body::Peer(message) | Body::Wire(_, Packet::Frame(message)) => Some(message),
-            _ => None,
-        })
+        self.arriving(to)
+            .filter_map(move |(sender, message)| (sender == from.into()).then_some(message))
+    }
+
+    pub(super) fn raft_to(self, to: ServerId) -> impl Iterator<Item = &'a dyn AnyMessage> {
+        self.arriving(to)
+            .filter_map(|(_, message)| self.world.raft_message(message))
     }
 
     /// The Raft messages among those of [`Self::between`].
@@ -152,41 +267,30 @@ impl<'a> Ground<'a> {
         self.role(id) == Some(ServerRole::PreCandidate)
     }
 
-    /// The servers that a server still reaches, if cut links keep it from the others, or some of them, and
-    /// the rest is down.
-    pub(super) fn reach(self, of: ServerId) -> Option<Vec<ServerId>> {
-        let hindered = self.hindered(of);
-        let is_out_of_reach =
-            |(_, obstacle): &(_, Obstacle)| matches!(obstacle, Obstacle::Cut | Obstacle::Down);
-        let is_cut = |(_, obstacle): &(_, Obstacle)| *obstacle == Obstacle::Cut;
-        if !hindered.iter().any(is_cut) || !hindered.iter().all(is_out_of_reach) {
-            return None;
-        }
-        let mut reached = self.voters(of);
-        reached.retain(|peer| *peer != of && hindered.iter().all(|(cut, _)| cut != peer));
-        Some(reached)
-    }
-
-    /// Why a server finds no majority, as a clause; `called` stands for the server in it.
-    pub(super) fn why_no_majority(self, of: ServerId, called: impl Say) -> Vec<Part> {
-        match self.reach(of) {
-            Some(reached) => words![called, reaches_only(&reached)],
-            None => hindrances(&self.hindered(of), of, self.term_word()),
-        }
-    }
-
-    /// Whether two servers belong to separate ensembles. Under Zab, different configuration files can make two of one.
-    pub(super) fn are_apart(self, one: ServerId, other: ServerId) -> bool {
-        let ensemble = |id| {
-            let leader = self
-                .zab(id)?
-                .leader()
-                .filter(|leader| self.world.leads(*leader) && self.can_commit(*leader))?;
-            Some(self.voters(leader))
+    /// Whether configuration files have given two servers majorities that need not overlap.
+    pub(super) fn may_be_split(self) -> bool {
+        let all = || {
+            self.nodes()
+                .filter(|node| !self.world.is_retired(node.id()))
+                .filter_map(|node| self.world.configuration_of(node.id()))
+                .filter(|members| !members.voters().is_empty())
         };
-        ensemble(one)
-            .zip(ensemble(other))
-            .is_some_and(|(own, theirs)| !own.iter().any(|voter| theirs.contains(voter)))
+        self.world.has_files && all().any(|one| all().any(|other| !one.overlaps(&other)))
+    }
+
+    /// Whether two servers belong to separate ensembles. Different configuration files can make two of one.
+    pub(super) fn are_apart(self, one: ServerId, other: ServerId) -> bool {
+        let leader = |id| {
+            self.zab(id)?
+                .leader()
+                .filter(|leader| self.world.leads(*leader))
+        };
+        let has_quorum = |leader| {
+            self.can_commit(leader) && self.decide(leader, |voter| self.follows(voter, leader))
+        };
+        leader(one)
+            .zip(leader(other))
+            .is_some_and(|(one, other)| one != other && has_quorum(one) && has_quorum(other))
     }
 
     /// The latest leader of a server's ensemble, if that leader can commit.
@@ -198,50 +302,15 @@ impl<'a> Ground<'a> {
         leader.filter(|leader| self.can_commit(*leader))
     }
 
-    /// The newest tree within a server's ensemble.
+    /// The newest committed tree within a server's ensemble. A Zab server without a leader has replayed its whole log,
+    /// so its tree may hold what is never committed.
     pub(super) fn newest_service(self, server: ServerId) -> Option<&'a Service> {
+        let is_committed = |id| self.zab(id).is_none_or(crate::zab::Replica::is_serving);
         let members = self
             .nodes()
-            .filter(|node| !self.are_apart(server, node.id()));
+            .filter(|node| is_committed(node.id()) && !self.are_apart(server, node.id()));
         members
             .filter_map(|node| Some(node.server()?.service()))
             .max_by_key(|service| service.last_zxid())
     }
-}
-
-/// ` reaches only S4`, ` reaches no other server`.
-pub(super) fn reaches_only(reached: &[ServerId]) -> Vec<Part> {
-    match reached {
-        [] => words![" reaches no other server"],
-        _ => words![" reaches only ", reached],
-    }
-}
-
-/// `S2 and S3 are down, S4 is paused and S5 is cut off from S1`.
-pub(super) fn hindrances(
-    hindered: &[(ServerId, Obstacle)],
-    from: ServerId,
-    term: &str,
-) -> Vec<Part> {
-    let mut kinds = SortedSet::new();
-    kinds.extend(hindered.iter().map(|(_, obstacle)| *obstacle));
-    let clause = |kind: Obstacle| {
-        let of_kind = hindered.iter().filter(|(_, obstacle)| *obstacle == kind);
-        let servers: Vec<ServerId> = of_kind.map(|(server, _)| *server).collect();
-        let (who, count) = (&servers[..], servers.len());
-        let are = verb(count, " is ", " are ");
-        match kind {
-            Obstacle::Down => words![who, are, "down"],
-            Obstacle::Paused => words![who, are, "paused"],
-            Obstacle::DiskFull => {
-                let disks = verb(count, "its disk", "their disks");
-                words![who, " cannot write to ", disks]
-            }
-            Obstacle::Cut => words![who, are, "cut off from ", from],
-            Obstacle::Deaf => words![who, verb(count, " does", " do"), " not hear ", from],
-            Obstacle::Mute => words![who, " cannot answer ", from],
-            Obstacle::Later => words![who, are, "in a later ", term],
-        }
-    };
-    join(kinds.into_iter().map(clause).collect())
 }

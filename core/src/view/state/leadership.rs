@@ -1,240 +1,157 @@
 //! The leaders, whether each of them can commit anything, and the servers that are cut off from them.
 
-use super::challenge;
-use super::commit;
-use super::election;
-use super::ground::{Count, Ground, Obstacle, hindrances, reaches_only};
+use super::claim::{Cause, Claim, Power, Statement};
+use super::ground::{Ground, Obstacle};
+use super::{campaigns, commit, delays, election};
 use crate::ids::ServerId;
-use crate::sentence::{Say, Sentence, Topic, Urgency, verb, words};
-use crate::sim::Node;
+use crate::sentence::{Topic, Urgency};
 
-/// Numbers as words, where a sentence begins with one.
-const NUMBERS: [&str; 6] = ["No", "One", "Two", "Three", "Four", "Five"];
-
-pub(super) fn tell(ground: Ground<'_>, out: &mut Vec<Sentence>) {
+pub(super) fn tell(ground: Ground<'_>, out: &mut Vec<Statement>) {
     let leaders = ground.leaders();
-    let Some(latest) = leaders.last().copied() else {
-        return election::tell(ground, out);
+    let Some((&latest, former)) = leaders.split_last() else {
+        return out.push(election::tell(ground));
     };
-    if leaders.len() > 1 {
-        out.push(several(ground, &leaders));
-        let former = leaders.iter().filter(|leader| **leader != latest);
-        out.extend(former.map(|leader| superseded(ground, *leader, latest)));
+    let mut state = |urgency, claims| out.push(Topic::Leadership.state(urgency, claims));
+    if !former.is_empty() {
+        let all = leaders
+            .iter()
+            .map(|leader| (*leader, ground.term(*leader), power(ground, *leader)));
+        state(Urgency::Stuck, vec![Claim::Leaders(all.collect())]);
     }
-    let waits = commit::tell(ground, latest);
-    let has_entry = waits.is_some();
-    out.extend(waits);
-    if ground.can_commit(latest) {
-        if !has_entry {
-            out.push(calm(ground, latest));
+    for claim in former
+        .iter()
+        .filter_map(|leader| superseded(ground, *leader, latest))
+    {
+        state(Urgency::Stuck, vec![claim]);
+    }
+    if let Some(successor) = ground.successor(latest) {
+        return state(Urgency::Deciding, vec![Claim::Replaced(latest, successor)]);
+    }
+    match (commit::tell(ground, latest), power(ground, latest)) {
+        (Some(entry), _) => out.push(entry),
+        (None, _) if former.iter().any(|leader| ground.can_commit(*leader)) => {}
+        (None, Power::Commits) => state(Urgency::Calm, vec![Claim::Ready(latest)]),
+        (None, _) if !former.is_empty() => {}
+        (None, Power::Unknown) => state(
+            Urgency::Calm,
+            [Claim::Leads(latest)]
+                .into_iter()
+                .chain(delays::worst(ground))
+                .collect(),
+        ),
+        (None, Power::Blocked(cause)) => {
+            let count = ground.count(latest, |voter| ground.obstacle(latest, voter).is_none());
+            let mut claims = vec![Claim::Powerless(latest, count, cause)];
+            claims.extend(steps_down(ground, latest).then_some(Claim::StepsDown(latest)));
+            state(Urgency::Stuck, claims);
         }
+    }
+    if ground.can_commit(latest) {
         out.extend(reserve(ground, latest));
-        out.extend(left_out(ground, latest));
-        out.extend(super::delays::not_serving(ground, latest));
-    } else if leaders.len() == 1 && !has_entry {
-        out.push(powerless(ground, latest));
+        out.extend(cut_off(ground, latest));
+        out.extend(delays::not_serving(ground, latest));
     }
-    out.extend(challenge::tell(ground, latest));
+    out.extend(campaigns::against(ground, latest));
 }
 
-fn calm(ground: Ground<'_>, leader: ServerId) -> Sentence {
-    let what = ground.protocol().traits().entry;
-    // A reader meets a cluster without clients before the log has been explained.
-    let parts = match ground.world.clients().next() {
-        None => words![leader, " leads, and the cluster is ready for writes."],
-        Some(_) => words![leader, " leads, and every ", what, " is committed."],
-    };
-    Sentence {
-        topic: Topic::Leadership,
-        urgency: Urgency::Calm,
-        parts,
-    }
-}
-
-/// A leader that finds no majority.
-fn powerless(ground: Ground<'_>, leader: ServerId) -> Sentence {
-    let mut parts = if ground.is_awake(leader) {
-        let why = ground.why_no_majority(leader, "it");
-        let need = ground.count(leader, |_| true).map(Count::quorum);
-        let need = need.unwrap_or_else(|| ground.quorum_word().into());
-        let idle = format!(". It needs {need} to commit anything.");
-        words![leader, " leads, but ", why, idle]
+fn power(ground: Ground<'_>, leader: ServerId) -> Power {
+    if ground.is_backed(leader) {
+        Power::Commits
+    } else if ground.can_commit(leader)
+        || ground.successor(leader).is_some()
+        || commit::is_possible(ground, leader)
+    {
+        Power::Unknown
     } else {
-        words![leader, " leads, but it is paused and does nothing."]
-    };
-    if steps_down(ground, leader) {
-        " It will step down soon.".say(&mut parts);
-    }
-    Sentence {
-        topic: Topic::Leadership,
-        urgency: Urgency::Stuck,
-        parts,
+        Power::Blocked(commit::cause(ground, leader, &|_| true))
     }
 }
 
 /// Whether a leader will notice by itself that no majority answers it, and give up.
-pub(super) fn steps_down(ground: Ground<'_>, leader: ServerId) -> bool {
-    let checks = match ground.raft(leader) {
-        Some(replica) => replica.settings().check_quorum,
-        None => true,
-    };
+fn steps_down(ground: Ground<'_>, leader: ServerId) -> bool {
+    let checks = ground
+        .raft(leader)
+        .is_none_or(|replica| replica.settings().check_quorum);
     // To say that one is there takes no disk.
     let answers = |voter| {
-        let obstacle = ground.obstacle(leader, voter);
-        obstacle.is_none_or(|obstacle| obstacle == Obstacle::DiskFull)
+        matches!(
+            ground.obstacle(leader, voter),
+            None | Some(Obstacle::DiskFull | Obstacle::Observer)
+        )
     };
     checks && ground.is_awake(leader) && !ground.decide(leader, answers)
 }
 
-/// Several servers lead: at most one of them can commit, unless quorums need not meet.
-fn several(ground: Ground<'_>, leaders: &[ServerId]) -> Sentence {
-    let number = NUMBERS.get(leaders.len()).copied().unwrap_or("Many");
-    let mut parts = words![number, " leaders:"];
-    for &leader in leaders {
-        let term = ground.world.outline(leader).map_or(0, |server| server.term);
-        let named = words![" ", leader, format!(" ({} {term})", ground.term_word())];
-        if ground.can_commit(leader) {
-            let can = format!(" has {} and can commit.", ground.quorum_word());
-            words![named, can].say(&mut parts);
-        } else if !ground.is_awake(leader) {
-            words![named, " is paused."].say(&mut parts);
-        } else if let Some(reached) = ground.reach(leader) {
-            let nothing = ", so it cannot commit anything.";
-            words![named, reaches_only(&reached), nothing].say(&mut parts);
-        } else {
-            let why = ground.why_no_majority(leader, leader);
-            words![named, " cannot commit anything, because ", why, "."].say(&mut parts);
-        }
-    }
-    Sentence {
-        topic: Topic::Leadership,
-        urgency: Urgency::Stuck,
-        parts,
-    }
-}
-
-/// A leader of an earlier term that has not heard of the latest one, and what becomes of its entries.
-fn superseded(ground: Ground<'_>, leader: ServerId, latest: ServerId) -> Sentence {
-    let steps_down = words![
-        leader,
-        " has not heard of ",
-        latest,
-        " yet. When it does, it steps down"
-    ];
-    let parts = match commit::doomed(ground, leader, latest) {
-        _ if ground.are_apart(leader, latest) => words![
-            &[leader, latest][..],
-            " have different configurations. Each leads its own ensemble, so neither steps down."
-        ],
-        // This happens only while a rule is off.
-        _ if ground.term(leader) == ground.term(latest) => {
-            let same = words![" lead in the same ", ground.term_word()];
-            words![
-                &[leader, latest][..],
-                same,
-                ", so neither makes the other step down."
-            ]
-        }
-        Some(entry) => words![steps_down, " and deletes its uncommitted ", entry, "."],
-        None => words![steps_down, "."],
-    };
-    Sentence {
-        topic: Topic::Leadership,
-        urgency: Urgency::Stuck,
-        parts,
+/// How a leader of an earlier term stands to the latest one.
+fn superseded(ground: Ground<'_>, leader: ServerId, latest: ServerId) -> Option<Claim> {
+    if let Some(successor) = ground.successor(leader) {
+        Some(Claim::Replaced(leader, successor))
+    } else if ground.are_apart(leader, latest) || ground.may_be_split() {
+        let both_last = ground.are_apart(leader, latest)
+            && ground.is_backed(leader)
+            && ground.is_backed(latest);
+        both_last.then_some(Claim::Apart(leader, latest))
+    } else if ground.term(leader) == ground.term(latest) {
+        Some(Claim::SameTerm(leader, latest))
+    } else {
+        // A leader that keeps its own majority may never hear of the other.
+        (!ground.can_commit(leader))
+            .then(|| Claim::Superseded(leader, latest, commit::doomed(ground, leader, latest)))
     }
 }
 
 /// How many servers more may fail, once some have.
-fn reserve(ground: Ground<'_>, leader: ServerId) -> Option<Sentence> {
-    let mut failed = ground.hindered(leader);
-    failed.retain(|(_, obstacle)| {
-        matches!(
-            obstacle,
-            Obstacle::Down | Obstacle::Paused | Obstacle::DiskFull
-        )
-    });
-    if failed.is_empty() {
-        return None;
-    }
-    let able = ground.count(leader, |voter| ground.obstacle(leader, voter).is_none())?;
-    let what = hindrances(&failed, leader, ground.term_word());
-    let (urgency, parts) = if able.have > able.need {
-        let enough = format!(
-            ". The cluster still works, because {} are enough.",
-            able.quorum()
-        );
-        (Urgency::Calm, words![what, enough])
+fn reserve(ground: Ground<'_>, leader: ServerId) -> Option<Statement> {
+    let failed = ground.cause(leader, |voter| ground.fault(voter, voter));
+    failed.obstacles.first()?;
+    let able = ground.count(leader, |voter| ground.fault(voter, voter).is_none());
+    let urgency = if able.have > able.need {
+        Urgency::Calm
     } else {
-        let next = ". If one more server fails, nothing can be committed.";
-        (Urgency::Notable, words![what, next])
+        Urgency::Notable
     };
-    Some(Sentence {
-        topic: Topic::Servers,
-        urgency,
-        parts,
-    })
-}
-
-/// Voters that run, but neither hear the leader nor reach anybody who does.
-fn left_out(ground: Ground<'_>, leader: ServerId) -> Option<Sentence> {
-    let (lost, others): (Vec<ServerId>, Vec<ServerId>) = ground
-        .nodes()
-        .map(Node::id)
-        .filter(|id| ground.is_awake(*id))
-        .partition(|id| is_lost(ground, leader, *id));
-    let voters = ground.voters(leader);
-    let walled_off = |id: &ServerId| {
-        let gets_out = others.iter().any(|other| ground.talk(*id, *other));
-        let elects = ground.decide(*id, |peer| lost.contains(&peer));
-        voters.contains(id) && !elects && (ground.has_connections() || !gets_out)
-    };
-    let cut_off: Vec<ServerId> = lost.iter().copied().filter(walled_off).collect();
-    if cut_off.is_empty() {
-        return None;
-    }
-    let (are, they) = match cut_off.len() {
-        1 => (" is cut off from ", "it"),
-        _ => (" are cut off from ", "they"),
-    };
-    let few = format!(
-        ". {} of {} servers {} no majority, so {they} cannot elect a leader or commit writes.",
-        cut_off.len(),
-        voters.len(),
-        verb(cut_off.len(), "is", "are"),
+    let mut claims = vec![Claim::Faults(failed)];
+    claims.extend(
+        ground
+            .is_backed(leader)
+            .then_some(Claim::Reserve(leader, able)),
     );
-    Some(Sentence {
-        topic: Topic::Servers,
-        urgency: Urgency::Notable,
-        parts: words![&cut_off[..], are, leader, few],
-    })
+    Some(Topic::Servers.state(urgency, claims))
 }
 
-/// Whether the leader is out of reach for a server that follows nobody else, either.
-fn is_lost(ground: Ground<'_>, leader: ServerId, id: ServerId) -> bool {
-    if id == leader || ground.world.leads(id) {
-        return false;
-    }
-    if ground.has_connections() {
-        !ground.talk(leader, id)
-    } else {
-        !ground.carries(leader, id) && !ground.hears_leader(id)
-    }
-}
-
-/// ` stands for election in term 3`.
-pub(super) fn stands(ground: Ground<'_>, candidate: ServerId) -> String {
-    let Some(replica) = ground.raft(candidate) else {
-        return String::new();
+/// The running voters that hear no leader.
+fn cut_off(ground: Ground<'_>, leader: ServerId) -> Option<Statement> {
+    let is_lost = |id| {
+        ground.is_awake(id)
+            && !ground.world.leads(id)
+            && if ground.has_connections() {
+                !ground.talk(leader, id)
+            } else {
+                !ground.carries(leader, id) && !ground.hears_leader(id)
+            }
     };
-    let term = replica.term();
-    if ground.is_pre_candidate(candidate) {
-        format!(
-            " asks whether {} would vote for it in term {}",
-            ground.quorum_word(),
-            term.next()
-        )
-    } else {
-        format!(" stands for election in term {term}")
+    let cause = ground.cause(leader, |id| {
+        ground.fault(leader, id).filter(|_| is_lost(id))
+    });
+    let lost: Vec<_> = cause.obstacles.iter().map(|(_, id, _)| *id).collect();
+    lost.first()?;
+    let groups = ground.groups(leader);
+    let is_walled_off = |id: &ServerId| {
+        ground.groups(*id) == groups
+            && !ground.reaches_quorum(*id)
+            && !campaigns::can_still_win(ground, *id)
+            && ground
+                .awake()
+                .all(|peer| lost.contains(&peer) || !ground.talk(*id, peer))
+    };
+    let mut claims = vec![Claim::Faults(Cause {
+        reached: None,
+        ..cause
+    })];
+    if groups.len() == 1 && lost.iter().all(is_walled_off) {
+        claims.push(Claim::Minority(lost, groups[0].len()));
+    } else if ground.decide(leader, |voter| ground.follows(voter, leader)) {
+        claims.push(Claim::Followed(leader));
     }
+    Some(Topic::Servers.state(Urgency::Notable, claims))
 }

@@ -1,93 +1,73 @@
 //! Membership changes and leadership transfers.
 
-use super::commit::transaction;
+use super::claim::{Cause, Claim, Position, Statement};
 use super::ground::Ground;
 use crate::ids::ServerId;
-use crate::sentence::{Part, Sentence, Topic, Urgency, verb, words};
-use crate::spec::Replication;
+use crate::sentence::{Topic, Urgency};
 
-pub(super) fn tell(ground: Ground<'_>, out: &mut Vec<Sentence>) {
-    let Some(leader) = ground.leaders().last().copied() else {
+pub(super) fn tell(ground: Ground<'_>, out: &mut Vec<Statement>) {
+    let Some(leader) = ground.leaders().pop() else {
         return;
     };
-    let change = match ground.protocol().spec().replication {
-        Replication::Raft => configuration(ground, leader),
-        Replication::Zab => ensemble(ground, leader),
-        Replication::Own => return,
-    };
-    let change = change.into_iter().chain(transfer(ground, leader));
-    out.extend(change.map(|parts| Sentence {
-        topic: Topic::Members,
-        urgency: Urgency::Deciding,
-        parts,
-    }));
-}
-
-/// Under Raft: a configuration that is not final, or one that waits for new servers.
-fn configuration(ground: Ground<'_>, leader: ServerId) -> Option<Vec<Part>> {
-    let replica = ground.raft(leader)?;
-    if let Some((_, newcomers)) = replica.staged_change() {
-        let become_ = verb(
-            newcomers.len(),
-            " becomes a voter when it has caught up with ",
-            " become voters when they have caught up with ",
+    let transfer = ground
+        .raft(leader)
+        .and_then(|replica| Some(Claim::Transfer(leader, replica.transfer_target()?)));
+    let claims = change(ground, leader).into_iter().chain(transfer);
+    for claim in claims {
+        let wait = obstacle(ground, &claim);
+        out.push(
+            Topic::Members.state(Urgency::Deciding, [claim].into_iter().chain(wait).collect()),
         );
-        return Some(words![newcomers, become_, leader, "."]);
     }
-    let configuration = replica.configuration();
-    let (voters, at) = (configuration.voters(), replica.configured_at());
-    if let Some(outgoing) = configuration.outgoing() {
-        let until = ". Meanwhile, every decision needs a majority of both groups.";
-        let from = "The voters are changing from ";
-        return Some(words![from, outgoing, " to ", voters, until]);
-    }
-    let entry = Part::Entry {
-        index: at.number(),
-        name: format!("entry {at}"),
+}
+
+/// What keeps a change from ending by itself.
+fn obstacle(ground: Ground<'_>, change: &Claim) -> Option<Claim> {
+    let (servers, leader) = match change {
+        Claim::Joint(leader, ..) => {
+            let waits = !ground.raft(*leader)?.configuration().leaves_by_itself()
+                && ground.world.is_configuration_committed(*leader);
+            return waits.then_some(Claim::StaysJoint(*leader));
+        }
+        Claim::Joining(newcomers, leader) => (&newcomers[..], *leader),
+        Claim::Transfer(leader, to) => (std::slice::from_ref(to), *leader),
+        _ => return None,
     };
-    let last = verb(
-        voters.len(),
-        "The only voter is now ",
-        "The voters are now ",
-    );
-    let is_open = at > replica.commit_index();
-    is_open.then(|| {
-        words![
-            last,
+    let obstacles: Vec<_> = servers
+        .iter()
+        .filter_map(|id| Some((leader, *id, ground.fault(leader, *id)?)))
+        .collect();
+    (!obstacles.is_empty()).then_some(Claim::Faults(Cause {
+        obstacles,
+        reached: None,
+    }))
+}
+
+/// A configuration that is not final, or one that waits for new servers.
+fn change(ground: Ground<'_>, leader: ServerId) -> Option<Claim> {
+    if let Some(replica) = ground.zab(leader) {
+        let pending = replica.membership().pending()?;
+        let voters = pending.voters().map(|(voter, _)| voter).collect();
+        return Some(Claim::NewVoters(
+            leader,
             voters,
-            ". This is final once ",
-            entry,
-            " is committed."
-        ]
-    })
-}
-
-/// Under Zab: a configuration that was proposed.
-fn ensemble(ground: Ground<'_>, leader: ServerId) -> Option<Vec<Part>> {
-    let pending = ground.zab(leader)?.membership().pending()?;
-    let voters: Vec<ServerId> = pending.voters().map(|(voter, _)| voter).collect();
-    let change = transaction(ground, pending.version());
-    let will = verb(
-        voters.len(),
-        "The only voter will be ",
-        "The voters will be ",
+            Position::Transaction(pending.version()),
+        ));
+    }
+    let replica = ground.raft(leader)?;
+    if let Some((_, newcomers @ [_, ..])) = replica.staged_change() {
+        return Some(Claim::Joining(newcomers.to_vec(), leader));
+    }
+    let (voters, index) = (
+        replica.configuration().voters().to_vec(),
+        replica.configured_at(),
     );
-    Some(words![
-        will,
-        &voters[..],
-        " once ",
-        change,
-        " is committed."
-    ])
-}
-
-fn transfer(ground: Ground<'_>, leader: ServerId) -> Option<Vec<Part>> {
-    let to = ground.raft(leader)?.transfer_target()?;
-    let meanwhile = ". Meanwhile, it accepts no writes.";
-    Some(words![
-        leader,
-        " is transferring leadership to ",
-        to,
-        meanwhile
-    ])
+    match replica.configuration().outgoing() {
+        Some(outgoing) => Some(Claim::Joint(leader, outgoing.to_vec(), voters)),
+        None => (index > replica.commit_index()).then_some(Claim::NewVoters(
+            leader,
+            voters,
+            Position::Entry(index),
+        )),
+    }
 }

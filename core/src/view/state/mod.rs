@@ -3,10 +3,12 @@
 //! Everything here follows from the world as it stands and nothing from what happened before, so it
 //! is the same after going back, in a shared link and in a figure. A sentence says that something
 //! *cannot* happen only if crashes, pauses, disks and links rule it out until somebody changes
-//! them.
+//! them. Under Raft and Zab, the modules here decide on [`claim`]s, and `words` alone words them.
 
+mod campaigns;
 mod catch_up;
-mod challenge;
+#[doc(hidden)]
+pub mod claim;
 #[cfg(test)]
 mod claim_tests;
 mod client;
@@ -20,23 +22,29 @@ mod locks;
 mod members;
 mod paxos;
 mod reads;
+mod session;
 #[cfg(test)]
 mod situations;
 #[cfg(test)]
 mod tests;
 #[cfg(test)]
 pub(super) mod wander;
+mod words;
 mod zab_election;
 
 use crate::contract::{Listed, Visitor};
 use crate::sentence::{Part, Sentence, Topic, Urgency, join, words};
 use crate::sim::World;
 use crate::sorting::SharedSort;
+use crate::spec::Replication;
 
+use claim::Statement;
 pub use client::has_left;
-pub(super) use client::has_session_ended;
+pub(crate) use client::hitch;
 use ground::Ground;
 pub(super) use locks::{is_deleted, is_exclusive};
+pub(super) use session::has_session_ended;
+pub use session::session_status;
 
 /// How many sentences a screen shows at once; the others are there for those who ask.
 pub(super) const SHOWN: usize = 2;
@@ -88,22 +96,37 @@ fn of_processes(world: &World) -> Vec<Sentence> {
     }
     let ground = Ground { world };
     let mut sentences = Vec::from_iter(super::form::fuzzy::sentence(world));
-    for tell in [
-        leadership::tell,
-        members::tell,
-        client::tell,
-        locks::tell,
-        reads::tell,
-        catch_up::tell,
-    ] {
-        tell(ground, &mut sentences);
-    }
+    sentences.extend(
+        statements_of(world)
+            .iter()
+            .map(|statement| statement.sentence(ground)),
+    );
     sentences.extend(own);
     if world.load().is_some() {
         sentences.extend(super::load::state_line(world));
     }
     sentences.shared_sort_by_key(|sentence| sentence.urgency);
     sentences
+}
+
+/// What the state line claims of servers that run Raft or Zab, and of ZooKeeper's clients.
+pub fn statements_of(world: &World) -> Vec<Statement> {
+    let mut statements = Vec::new();
+    if world.settings().protocol.spec().replication != Replication::Own
+        && world.liars().next().is_none()
+    {
+        for tell in [
+            leadership::tell,
+            members::tell,
+            client::tell,
+            locks::tell,
+            reads::tell,
+            catch_up::tell,
+        ] {
+            tell(Ground { world }, &mut statements);
+        }
+    }
+    statements
 }
 
 /// Puts the sentences about clients first, for a picture that is about them. Only a cluster that is stuck or

@@ -1,14 +1,14 @@
 //! Clients that read an old state, because their server lacks something.
 
-use super::commit::transaction;
+use super::claim::{Claim, Position, Statement};
 use super::ground::Ground;
 use crate::client::State;
 use crate::ids::ServerId;
 use crate::raft::{Content, Index};
-use crate::sentence::{Part, Sentence, Topic, Urgency, words};
+use crate::sentence::{Topic, Urgency};
 use crate::zookeeper::{Command, Request, Update};
 
-pub(super) fn tell(ground: Ground<'_>, out: &mut Vec<Sentence>) {
+pub(super) fn tell(ground: Ground<'_>, out: &mut Vec<Statement>) {
     let leader = ground.leaders().last().copied();
     let Some(leader) = leader.filter(|leader| ground.can_commit(*leader)) else {
         return;
@@ -32,32 +32,21 @@ pub(super) fn tell(ground: Ground<'_>, out: &mut Vec<Sentence>) {
         } else {
             Urgency::Notable
         };
-        out.push(Sentence {
-            topic: Topic::Read,
-            urgency,
-            parts: words![
-                id,
-                " is connected to ",
-                server,
-                ", which has not applied ",
-                lacks,
-                " yet. If ",
-                id,
-                " reads now, it may see old data."
-            ],
-        });
+        out.push(Topic::Read.state(urgency, vec![Claim::StaleRead(id, server, lacks)]));
     }
 }
 
 /// The last committed change of the tree that a server has not applied.
-fn missing(ground: Ground<'_>, leader: ServerId, server: ServerId) -> Option<Part> {
+fn missing(ground: Ground<'_>, leader: ServerId, server: ServerId) -> Option<Position> {
     if ground.are_apart(leader, server) {
         return None;
     }
     let (there, applied) = (ground.server(leader)?, ground.server(server)?.applied());
     if let Some(replica) = there.zab() {
-        let last = replica.last_zxid();
-        return (applied < there.applied()).then(|| transaction(ground, last));
+        // The zxid with which an epoch begins is no transaction.
+        let last = replica.log().last_where(|zxid| zxid <= replica.last_zxid());
+        return (applied < last.number() && last.counter() > 0)
+            .then_some(Position::Transaction(last));
     }
     let replica = there.raft()?;
     let (first, last) = (Index::new(applied).next(), replica.commit_index());
@@ -78,9 +67,5 @@ fn missing(ground: Ground<'_>, leader: ServerId, server: ServerId) -> Option<Par
         .log()
         .range(first, last)
         .filter(|it| changes(&it.content));
-    let index = changes.last()?.index;
-    Some(Part::Entry {
-        index: index.number(),
-        name: format!("entry {index}"),
-    })
+    Some(Position::Entry(changes.last()?.index))
 }

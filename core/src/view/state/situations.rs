@@ -59,7 +59,7 @@ fn a_client_that_is_ahead_of_its_server_is_said_to_be_refused() {
         "client A servers S3",
         "wait 20ms",
     ];
-    let expected = "A cannot connect: it has seen a newer state than S3 has, so S3 refuses it.";
+    let expected = "A tries to connect, but it has seen a newer state than S3 has, and S3 refuses such a client.";
     among("servers 3", &lines, expected);
 }
 
@@ -80,7 +80,7 @@ fn a_cluster_without_a_leader_says_who_tries_next_and_when() {
         &["align timers", "until S3 candidate", "wait 2ms"],
         both,
     );
-    let split = "No leader yet. The votes are split between S1 and S3, so none has a majority. S1 will stand again within 200 ms.";
+    let split = "No leader yet. The votes are split between S1 and S3, so neither has a majority. S1 will stand again within 200 ms.";
     first("servers 4\nseed 14", &["align timers", "wait 100ms"], split);
     first(
         ZAB,
@@ -111,7 +111,7 @@ fn a_long_log_of_an_old_term_is_behind_and_not_shorter() {
         "wait 30ms",
         "timeout S1",
     ];
-    let behind = "No leader: S2 is down. S1 will stand for election within 10 ms, but it cannot win: its log is behind that of S3.";
+    let behind = "No leader: S2 is down. S1 will stand for election within 10 ms, but it cannot win: S2 is down and its log is behind that of S3.";
     first("servers 3\nseed 5", &lines, behind);
 }
 
@@ -132,7 +132,7 @@ fn an_entry_says_what_it_needs_and_whether_that_can_come() {
         "until S3 log 3",
         "wait 40ms",
     ];
-    let waits = "S3 cannot commit entry 3: 3 of 5 servers must confirm it, and only 2 can. S1, S2 and S5 are down, so it has to wait.";
+    let waits = "S3 cannot commit entry 3: 3 of 5 servers must confirm it, and only 2 can. S1, S2 and S5 are down, so S3 has to wait.";
     first(RAFT, &with(&crashes), waits);
     let alone = with(&["partition S3 A | S1 S2 S4 S5", write, "until S3 log 3"]);
     let other = "S3 cannot commit entry 3: 3 of 5 servers must confirm it, and only 1 can. S3 reaches no other server. The other servers can elect a new leader.";
@@ -144,7 +144,7 @@ fn an_entry_says_what_it_needs_and_whether_that_can_come() {
         write,
         "wait 40ms",
     ];
-    let waits = "S5 cannot commit transaction ⟨1, 2⟩: 3 of 5 servers must confirm it, and only 2 can. S1, S2 and S3 cannot write to their disks, so it has to wait.";
+    let waits = "S5 cannot commit transaction ⟨1, 2⟩: 3 of 5 servers must confirm it, and only 2 can. S1, S2 and S3 cannot write to their disks, so S5 has to wait.";
     first(ZAB, &with(&crashes), waits);
 }
 
@@ -180,9 +180,9 @@ fn without_a_majority_it_says_that_nobody_can_lead() {
     first(RAFT, &with(&crashes), none);
     first(ZAB, &with(&crashes), none);
     let parted = ["crash S3", "partition S1 S2 | S4 S5", "wait 2s"];
-    let none = "No leader can be elected: it needs 3 of 5 votes, and cut links keep every server from getting them.";
+    let none = "No leader can be elected: it needs 3 of 5 votes, and cut links keep every server from getting them. S3 is down.";
     first(RAFT, &with(&parted), none);
-    let none = "No leader can be elected: no server can get enough votes.";
+    let none = "No leader can be elected: it needs 3 of 5 votes, and links that lose every message keep every server from getting them.";
     first(ZAB, &with(&["network loss 100%", "wait 3s"]), none);
 }
 
@@ -200,7 +200,7 @@ fn a_calm_cluster_says_so_and_how_many_servers_it_can_lose() {
     let last = "S1 is down and S2 is paused. If one more server fails, nothing can be committed.";
     first(RAFT, &with(&two), last);
     let parted = ["partition S1 S2 | S3 S4 S5", "wait 100ms"];
-    let cut = "S1 and S2 are cut off from S3. 2 of 5 servers are no majority, so they cannot elect a leader or commit writes.";
+    let cut = "S1 and S2 are cut off from S3. 2 of 5 servers are not a majority, so they cannot elect a leader or commit writes.";
     first(RAFT, &with(&parted), cut);
     let parted = ["partition S1 S2 | S3 S4 S5", "until S1 candidate"];
     let vain = "S1 stands for election in term 2, but it cannot win: it reaches only S2.";
@@ -217,7 +217,7 @@ fn clients_say_what_they_wait_for_and_when_their_session_ends() {
     among(
         RAFT,
         &alone,
-        "A waits for an answer to create /app, because no leader has a majority.",
+        "A waits for an answer to create /app, but no leader has a majority.",
     );
     let replaced = with(&[
         "partition S1 S3 A | S2 S4 S5",
@@ -227,22 +227,22 @@ fn clients_say_what_they_wait_for_and_when_their_session_ends() {
     among(
         RAFT,
         &replaced,
-        "A waits for an answer to create /app, because S3 is cut off from the new leader S4.",
+        "A waits for an answer to create /app, but S3 is cut off from the new leader S4.",
     );
     let killed = [
         "client A create /app ephemeral",
         "until client A idle",
         "client A kill",
     ];
-    let ends = "A was killed. Its session expires within 650 ms. Then /app is deleted.";
+    let ends = "A was killed. Its session expires within 700 ms. Then /app is deleted.";
     first(RAFT, &with(&killed), ends);
-    let kept = "A was killed. Its session expires within 650 ms.";
+    let kept = "A was killed. Its session expires within 700 ms.";
     let off = "seed 3\noff close_deletes_ephemerals";
     first(off, &with(&killed), kept);
-    let paused = "A is paused. Its session expires within 700 ms.";
+    let paused = "A is paused. Its session expires within 750 ms.";
     first(RAFT, &with(&["pause A"]), paused);
     let cut = ["isolate A", "wait 400ms"];
-    let ends = "Unless the leader hears from A, A's session expires within 300 ms.";
+    let ends = "Unless the leader hears from A, A's session expires within 350 ms.";
     among(ZAB, &with(&cut), ends);
 }
 

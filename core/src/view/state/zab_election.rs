@@ -1,64 +1,104 @@
 //! Under Zab: votes, and what a leader that is elected still needs before it may lead.
 
+use super::claim::{Chance, Claim};
+use super::delays;
+use super::election::{chance, could_win};
 use super::ground::{Ground, Obstacle};
 use crate::ids::ServerId;
-use crate::sentence::{Part, verb, words};
-use crate::sim::Node;
 use crate::zab::{Phase, Replica, ServerState, Vote};
 
 /// An election that goes on and can end.
-pub(super) fn under_way(ground: Ground<'_>) -> Option<Vec<Part>> {
-    let awake = ground.nodes().map(Node::id);
-    let awake: Vec<ServerId> = awake.filter(|id| ground.is_awake(*id)).collect();
-    let in_state = |state| {
-        let is_so = move |id: &&ServerId| ground.zab(**id).is_some_and(|it| it.state() == state);
-        awake.iter().filter(is_so).copied()
+pub(super) fn under_way(ground: Ground<'_>) -> Option<Claim> {
+    let vote = |id| ground.zab(id)?.vote();
+    let best = |state| {
+        let voters = ground
+            .awake()
+            .filter(|id| ground.zab(*id).map(Replica::state) == Some(state));
+        let mut votes = crate::sorted::SortedSet::new();
+        votes.extend(voters.filter_map(vote));
+        votes
+            .into_iter()
+            .rfind(|vote| could_win(ground, vote.leader))
     };
-    let elected = in_state(ServerState::Leading).max_by_key(|id| vote_of(ground, *id));
-    if let Some(leader) = elected.filter(|leader| may_be_followed(ground, *leader)) {
-        return Some(establishing(ground, leader));
+    if let Some(Vote { leader, .. }) = best(ServerState::Leading) {
+        return Some(Claim::Elected(
+            leader,
+            ground.zab(leader)?.phase() == Phase::Synchronisation,
+        ));
     }
-    let lookers: Vec<ServerId> = in_state(ServerState::Looking).collect();
-    let votes = lookers.iter().filter_map(|id| vote_of(ground, *id));
-    let best = votes
-        .max()
-        .filter(|vote| may_be_followed(ground, vote.leader))?;
-    let supports = |voter| awake.contains(&voter) && vote_of(ground, voter) == Some(best);
-    let count = ground.count(best.leader, supports)?;
-    // The candidate itself may know of fewer votes yet.
-    let (have, of) = (count.have, count.of);
-    let yet = format!(
-        "No leader yet. {have} of {of} servers {} for ",
-        verb(have, "votes", "vote")
-    );
-    let outlook = if count.missing() > 0 {
-        format!(", which needs {}.", count.need)
-    } else {
-        ". It wins unless a better candidate appears.".to_owned()
+    let best = best(ServerState::Looking)?;
+    let count = ground.count(best.leader, |voter| {
+        ground.is_awake(voter) && vote(voter).is_some_and(|vote| vote.leader == best.leader)
+    });
+    Some(Claim::Votes(best.leader, count))
+}
+
+/// Every voter adopts the best vote that it hears, so one server that cannot lead keeps the others from leading, too.
+pub(super) fn standstill(ground: Ground<'_>) -> Option<Vec<Claim>> {
+    let favourite = favourite(ground, ground.awake().find(|id| could_win(ground, *id))?)?;
+    // A voter that has found its leader no longer adopts a better vote.
+    if matches!(under_way(ground), Some(Claim::Elected(leader, _)) if leader != favourite && ground.decide(leader, |voter| ground.follows(voter, leader)))
+    {
+        return None;
+    }
+    match chance(ground, favourite) {
+        Chance::Blocked(cause) => Some(vec![Claim::NoLeader, Claim::Favourite(favourite, cause)]),
+        _ => delays::epoch_too_late(ground, favourite),
+    }
+}
+
+/// The best candidate among the voters whose votes can spread to `server`.
+fn favourite(ground: Ground<'_>, server: ServerId) -> Option<ServerId> {
+    let (mut reached, mut others, mut next) = (vec![server], ground.voters(server), 0);
+    while let Some(&from) = reached.get(next) {
+        reached.extend(others.extract_if(.., |id| ground.is_awake(*id) && ground.talk(from, *id)));
+        next += 1;
+    }
+    // A server that leaves its leader replays its log before it votes.
+    let rank = |id: &ServerId| {
+        ground.zab(*id).map(|replica| {
+            (
+                replica.current_epoch(),
+                replica.last_zxid().max(replica.log().last()),
+                *id,
+            )
+        })
     };
-    Some(words![yet, best.leader, outlook])
+    reached
+        .into_iter()
+        .filter(|id| ground.may_stand(*id))
+        .max_by_key(rank)
 }
 
-fn vote_of(ground: Ground<'_>, id: ServerId) -> Option<Vote> {
-    ground.zab(id)?.vote()
-}
-
-/// Whether a majority is there for a leader, or what it has said is still on its way.
-fn may_be_followed(ground: Ground<'_>, leader: ServerId) -> bool {
-    ground.decide(leader, |voter| {
-        let obstacle = ground.obstacle(leader, voter);
-        obstacle.is_none_or(|obstacle| obstacle == Obstacle::Later)
-            || ground.between(voter, leader).next().is_some()
-    })
-}
-
-/// A server is elected, and does not lead before a majority has its epoch and its history.
-fn establishing(ground: Ground<'_>, leader: ServerId) -> Vec<Part> {
-    let phase = ground.zab(leader).map(Replica::phase);
-    let first = if phase == Some(Phase::Synchronisation) {
-        " is elected. Before it leads, a majority must have the same history."
-    } else {
-        " is elected. Before it leads, a majority must accept its epoch and have the same history."
+/// Whether a server is about to get its last acknowledgements, or to learn of other voters.
+pub(super) fn is_undecided(ground: Ground<'_>, id: ServerId) -> bool {
+    let Some(replica) = ground.zab(id) else {
+        return false;
     };
-    words!["No leader yet. ", leader, first]
+    let may_confirm = |voter| {
+        let fault = ground.fault(id, voter);
+        fault.is_none()
+            || fault == Some(Obstacle::DiskFull) && !ground.is_writing(voter)
+            || replica.gathered().any(|other| other == voter)
+            || ground.between(voter, id).next().is_some()
+    };
+    let is_synchronising =
+        replica.state() == ServerState::Leading && replica.phase() == Phase::Synchronisation;
+    let has_news = |peer| {
+        ground.zab(peer).is_some_and(|peer| {
+            peer.membership().active.version() > replica.membership().active.version()
+        })
+    };
+    // A commit on its way can put a pending configuration in force.
+    let is_changing = replica.membership().pending().is_some()
+        && replica
+            .leader()
+            .is_some_and(|leader| ground.between(leader, id).next().is_some());
+    is_synchronising && ground.decide(id, may_confirm)
+        || is_changing
+        || ground.awake().any(|peer| {
+            has_news(peer)
+                && ground.talk(id, peer)
+                && (ground.voters(id).contains(&peer) || ground.voters(peer).contains(&id))
+        })
 }

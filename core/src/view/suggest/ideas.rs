@@ -5,20 +5,21 @@ use crate::client::State;
 use crate::client::recipes::{Progress, Running};
 use crate::contract::{Idea, Listed, Visitor};
 use crate::ids::{ClientId, ServerId};
+use crate::raft::AnyReplica;
+use crate::sentence::Urgency;
 use crate::server::{Server, ServerRole};
 use crate::sim::{Node, World};
-use crate::spec::Replication;
+use crate::view::claim::{Claim, statements_of};
 use crate::view::state::is_deleted;
 use crate::view::tree::shown;
 use crate::view::{Pictures, leader_of};
-use crate::zab;
 
 /// The znode that is written where there is none,
 const FIRST: &str = "/app";
 /// and one below it that shows that its client is alive.
 const ALIVE: &str = "/app/alive";
 
-fn idea(label: impl Into<String>, line: impl Into<String>) -> Suggestion {
+pub(super) fn idea(label: impl Into<String>, line: impl Into<String>) -> Suggestion {
     let (label, line) = (label.into(), line.into());
     Suggestion { label, line }
 }
@@ -28,7 +29,7 @@ fn idea(label: impl Into<String>, line: impl Into<String>) -> Suggestion {
 /// dies and its ephemeral znode with it.
 pub(super) fn of(world: &World) -> Vec<Suggestion> {
     let mut ideas = Vec::new();
-    let mut repairs = repairs(world).into_iter();
+    let mut repairs = super::repairs::all(world).into_iter();
     ideas.extend(repairs.next());
     let protocol = world.settings().protocol;
     let own = match protocol.service() {
@@ -92,41 +93,27 @@ impl Visitor for OfSystem<'_> {
     }
 }
 
-fn ids(world: &World, is_so: impl Fn(&Node) -> bool) -> Vec<ServerId> {
+pub(super) fn ids(world: &World, is_so: impl Fn(&Node) -> bool) -> Vec<ServerId> {
     let nodes = world.nodes().iter();
     nodes.filter(|node| is_so(node)).map(Node::id).collect()
 }
 
-/// What is broken, and what mends it.
-fn repairs(world: &World) -> Vec<Suggestion> {
-    let mut ideas = Vec::new();
-    if world.network().cuts().next().is_some() {
-        ideas.push(idea("heal the network", "heal all"));
+/// A real program that is killed in the simulation only connects again, so the idea to kill it expires its session.
+pub(super) fn kill(world: &World, id: ClientId, label: String) -> Suggestion {
+    if world
+        .client(id)
+        .is_some_and(|node| node.process().is_program())
+    {
+        return idea(
+            format!("expire the session of {id}"),
+            format!("program {id} expire"),
+        );
     }
-    // Retired servers that start again may form a second cluster, which is no repair.
-    let retired = ids(world, |node| world.is_retired(node.id()));
-    let down = ids(world, |node| !node.is_up() && !retired.contains(&node.id()));
-    let paused = ids(world, Node::is_paused);
-    if down.len() + paused.len() > 1 && retired.is_empty() {
-        ideas.push(idea("bring all servers back", "restart all"));
-    }
-    // Often one is enough.
-    let restart = |id: &ServerId| idea(format!("restart {id}"), format!("restart {id}"));
-    ideas.extend(down.first().map(restart));
-    let resume = |id: &ServerId| idea(format!("resume {id}"), format!("resume {id}"));
-    ideas.extend(paused.iter().map(resume));
-    let clients = world.clients().map(|(id, _)| id);
-    let clients = clients.chain(world.service_clients().map(|(id, _)| id));
-    let clients = clients.filter(|id| world.is_client_paused(*id));
-    ideas.extend(clients.map(|id| idea(format!("resume {id}"), format!("resume {id}"))));
-    let full = ids(world, |node| node.disk().is_full());
-    let mend = |id: &ServerId| idea(format!("make room on {id}'s disk"), format!("disk {id} ok"));
-    ideas.extend(full.iter().map(mend));
-    ideas
+    idea(label, format!("client {id} kill"))
 }
 
 /// Clients that can be asked for something now.
-fn connected(world: &World) -> impl Iterator<Item = (ClientId, ServerId)> + '_ {
+pub(super) fn connected(world: &World) -> impl Iterator<Item = (ClientId, ServerId)> + '_ {
     let clients = world.clients();
     let clients = clients.filter(|(_, node)| !node.is_killed() && !node.is_paused());
     let served = clients.filter(|(_, node)| node.process().state() == State::Connected);
@@ -134,7 +121,7 @@ fn connected(world: &World) -> impl Iterator<Item = (ClientId, ServerId)> + '_ {
 }
 
 /// A client for what needs another one.
-fn another(world: &World) -> Option<ClientId> {
+pub(super) fn another(world: &World) -> Option<ClientId> {
     let mut letters = (0..ClientId::LIMIT).filter_map(ClientId::from_position);
     letters.find(|id| world.client(*id).is_none())
 }
@@ -164,10 +151,7 @@ fn alive(world: &World, leader: ServerId) -> Option<Suggestion> {
     tree.get(FIRST)?;
     let (client, _) = connected(world).next()?;
     Some(if tree.get(ALIVE).is_some() {
-        idea(
-            format!("kill client {client}"),
-            format!("client {client} kill"),
-        )
+        kill(world, client, format!("kill client {client}"))
     } else {
         let line = format!("client {client} create {ALIVE} ephemeral");
         idea("create an ephemeral znode", line)
@@ -213,7 +197,7 @@ fn locks(world: &World) -> Vec<Suggestion> {
         let which = format!("{holder}, which holds the lock");
         return vec![
             idea(format!("pause {which}"), format!("pause {holder}")),
-            idea(format!("kill {which}"), format!("client {holder} kill")),
+            kill(world, holder, format!("kill {which}")),
         ];
     }
     let others = connected(world).map(|(id, _)| id).find(|id| *id != holder);
@@ -270,24 +254,18 @@ fn cut_off(world: &World, leader: ServerId) -> String {
 
 /// What may come between a cluster and its leader.
 fn elections(world: &World) -> Vec<Suggestion> {
-    match world.settings().protocol.spec().replication {
-        Replication::Raft => raft_elections(world),
-        Replication::Zab => zab_elections(world),
-        Replication::Own => Vec::new(),
+    let election = statements_of(world).into_iter().next();
+    match election.filter(|election| election.urgency != Urgency::Stuck) {
+        Some(_) if world.settings().protocol.runs_raft() => raft_elections(world),
+        Some(election) => election.claims.iter().flat_map(zab_elections).collect(),
+        None => Vec::new(),
     }
 }
 
-fn zab_elections(world: &World) -> Vec<Suggestion> {
-    let replicas = world.nodes().iter().filter_map(|node| node.server()?.zab());
-    // A vote can outlast the server that it names.
-    let votes = replicas.filter_map(zab::Replica::vote);
-    let Some(best) = votes
-        .filter(|vote| world.server(vote.leader).is_some())
-        .max()
-    else {
+fn zab_elections(claim: &Claim) -> Vec<Suggestion> {
+    let (Claim::Votes(leader, _) | Claim::Elected(leader, _)) = claim else {
         return Vec::new();
     };
-    let leader = best.leader;
     vec![
         idea(
             format!("crash {leader} before it leads"),
@@ -301,7 +279,9 @@ fn zab_elections(world: &World) -> Vec<Suggestion> {
 }
 
 fn raft_elections(world: &World) -> Vec<Suggestion> {
-    let running = ids(world, |node| node.is_up() && !node.is_paused());
+    let running = ids(world, |node| {
+        !node.is_paused() && world.replica(node.id()).is_some_and(AnyReplica::may_stand)
+    });
     let stands = |node: &Node| {
         let server = world.outline(node.id());
         server.is_some_and(|it| it.role == ServerRole::Candidate)
@@ -332,7 +312,7 @@ fn raft_elections(world: &World) -> Vec<Suggestion> {
         .collect()
 }
 
-fn crashes(world: &World) -> Vec<Suggestion> {
+pub(super) fn crashes(world: &World) -> Vec<Suggestion> {
     let running = ids(world, Node::is_up);
     let crash = |id: &ServerId| idea(format!("crash {id}"), format!("crash {id}"));
     running.iter().rev().map(crash).collect()

@@ -4,13 +4,17 @@
 //! copy of the world: only those are suggested that are possible now and that soon make the state
 //! line say what it would not say without them.
 
+mod clients;
 mod ideas;
+mod repairs;
 #[cfg(test)]
 mod tests;
 
 use serde::Serialize;
 
+pub use self::clients::abbreviate;
 use super::state::{SHOWN, state_of};
+use super::{CoordinationView, Extent, Scope, View, coordination_with};
 use crate::script::{Names, Step, execute, parse_line_with};
 use crate::sentence::Urgency;
 use crate::sim::World;
@@ -25,6 +29,8 @@ const STRIDE: Duration = Duration::from_millis(4);
 
 /// How many acts are suggested at once, at most.
 const MOST: usize = 3;
+/// Plain acts fill the list up to this length.
+const FEWEST: usize = 2;
 
 /// An act that makes sense now.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize)]
@@ -38,6 +44,84 @@ pub struct Suggestion {
 /// Two or three acts that make sense now, the most instructive first. This simulates a few seconds:
 /// ask when something has changed, not for every picture.
 pub fn suggestions_of(world: &World) -> Vec<Suggestion> {
+    let cards = coordination_with(world, Extent::List);
+    complete_suggestions(world, Some(&cards), tried_suggestions(world))
+}
+
+/// Adds the ideas that need no trial, so a screen can ask at every glance. The repair of an obstacle comes first.
+pub fn complete_suggestions(
+    world: &World,
+    cards: Option<&CoordinationView>,
+    tried: Vec<Suggestion>,
+) -> Vec<Suggestion> {
+    let mut all = Vec::from_iter(repairs::of_obstacle(world));
+    // One place stays for an idea about the servers.
+    all.extend(
+        cards
+            .into_iter()
+            .flat_map(|cards| clients::ideas(world, cards))
+            .take(MOST - 1),
+    );
+    all.extend(tried);
+    let mut lines = SortedSet::new();
+    all.retain(|idea| lines.insert(idea.line.clone()));
+    all.truncate(MOST);
+    let restarts = [repairs::restart_one(world), repairs::restart_all(world)];
+    if let Some(restart) = restarts[0].clone()
+        && !restarts
+            .iter()
+            .flatten()
+            .any(|restart| all.iter().any(|idea| idea.line == restart.line))
+    {
+        all.truncate(MOST - 1);
+        all.push(restart);
+    }
+    for idea in (all.len() < FEWEST)
+        .then(|| plain_acts(world))
+        .into_iter()
+        .flatten()
+    {
+        if all.len() < FEWEST
+            && all.iter().all(|other| other.line != idea.line)
+            && carry_out(&mut world.clone(), &idea.line)
+        {
+            all.push(idea);
+        }
+    }
+    all
+}
+
+/// The acts that fill a list where too little changes the state line.
+fn plain_acts(world: &World) -> Vec<Suggestion> {
+    let servers = View::of(
+        world,
+        &Scope {
+            log: (1, 0),
+            details: false,
+        },
+    )
+    .servers;
+    let request = servers
+        .iter()
+        .rev()
+        .filter(|server| server.up && !server.paused)
+        .find_map(|server| {
+            let (id, (name, _)) = (server.id, server.system.as_ref()?.requests.first()?);
+            Some(ideas::idea(
+                format!("ask {id} to {}", name.replace('-', " ")),
+                format!("request {id} {name}"),
+            ))
+        });
+    [
+        repairs::all(world),
+        Vec::from_iter(request),
+        ideas::crashes(world),
+    ]
+    .concat()
+}
+
+/// The ideas that make news on a copy of the world.
+pub fn tried_suggestions(world: &World) -> Vec<Suggestion> {
     if let Some(load) = world.load() {
         return super::load::suggestions(world, load);
     }
@@ -59,14 +143,9 @@ pub fn suggestions_of(world: &World) -> Vec<Suggestion> {
         }
         is_new
     };
-    let stop_dropping = (!world.network().dropped_kinds().is_empty()).then(|| Suggestion {
-        label: "stop dropping messages".into(),
-        line: "drop none".into(),
-    });
-    let ideas = stop_dropping
+    let ideas = super::file_server::ideas(&world)
         .into_iter()
-        .chain(super::file_server::ideas(&world));
-    let ideas = ideas.chain(ideas::of(&world));
+        .chain(ideas::of(&world));
     // Several sources may propose the same act under different labels.
     let mut lines = SortedSet::new();
     let ideas = ideas.filter(|idea| lines.insert(idea.line.clone()));

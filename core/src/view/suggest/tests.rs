@@ -30,8 +30,8 @@ fn every_suggestion_is_possible_and_soon_makes_news() {
             for step in 0..4 {
                 (0..6).for_each(|_| wander.go_on());
                 let world = &wander.world;
-                let suggestions = suggestions_of(world);
-                counts[suggestions.len()] += 1;
+                let suggestions = tried_suggestions(world);
+                counts[suggestions_of(world).len()] += 1;
                 let untouched = said(world);
                 for suggestion in &suggestions {
                     let place = format!("{protocol} {seed}.{step}: {suggestion:?}");
@@ -73,15 +73,18 @@ fn suggestions_fit_the_state() {
     let alive = "client A create /app/alive ephemeral";
     assert_eq!(lines(&written), ["crash S3", alive, "isolate S3"]);
     let alive = [&written[..], &[alive, "until client A idle and caught up"]].concat();
-    assert_eq!(lines(&alive)[1], "client A kill");
+    assert_eq!(lines(&alive)[0], "client A kill");
     let parted = ["partition S3 S4 | S1 S2 S5", "wait 1s"];
     assert_eq!(lines(&parted)[0], "heal all");
     let crashed = ["crash S1", "crash S2", "crash S4", "wait 1s"];
     assert_eq!(lines(&crashed)[0], "restart all");
     let locked = ["client A recipe lock /lock", "until client A holds /lock"];
-    assert_eq!(lines(&locked)[0], "client B recipe lock /lock");
+    assert_eq!(
+        lines(&locked)[..2],
+        ["client A release /lock", "client B recipe lock /lock"]
+    );
     let wanted = [&locked[..], &["client B recipe lock /lock", "wait 300ms"]].concat();
-    assert_eq!(lines(&wanted)[..2], ["pause A", "client A kill"]);
+    assert_eq!(lines(&wanted)[1..], ["pause A", "client A kill"]);
 }
 
 #[test]

@@ -524,6 +524,16 @@ impl Client {
         self.state
     }
 
+    /// Whether it has been asked to close its session.
+    pub(crate) const fn is_closing(&self) -> bool {
+        self.is_closing
+    }
+
+    /// Whether it will try another server if this one fails. A program's own library decides that.
+    pub(crate) fn has_other_server(&self) -> bool {
+        !self.is_program() && self.servers.iter().any(|server| *server != self.server)
+    }
+
     /// The server it is connected with, or tries next.
     pub fn server(&self) -> ServerId {
         self.server

@@ -350,6 +350,11 @@ impl Server {
         owner.is_some_and(|owner| service.rules().bars(owner, self.protocol.id()))
     }
 
+    /// Whether a command of the session has begun here, and is not applied yet.
+    pub(crate) fn has_unapplied(&self, session: SessionId) -> bool {
+        self.outbox.has_session(session)
+    }
+
     /// Whether the server keeps a request that it may still pass on to a leader.
     pub(crate) fn holds(&self, call: CallKey) -> bool {
         let is_held = |connection: &Connection| {

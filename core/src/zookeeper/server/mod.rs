@@ -318,11 +318,17 @@ impl Server {
         if leader != self.leader || looks != self.looking_since.is_some() {
             // Without a leader, this server's answers may be stale. Once it finds a leader, its
             // read-only clients must reconnect to be served by the ensemble.
-            let reason = match self.leader {
-                Some(_) => CloseReason::NoLeader,
-                None => CloseReason::LeaderFound,
-            };
-            self.refuse_all(reason, out, |_, _| true);
+            match (self.leader, leader) {
+                (None, _) => self.refuse_all(CloseReason::LeaderFound, out, |_, _| true),
+                (Some(_), None) => self.refuse_all(CloseReason::NoLeader, out, |_, _| true),
+                (Some(_), Some(leader)) => {
+                    for (connection, _) in Vec::from_iter(self.connections()) {
+                        self.forget_connection(connection);
+                        let fact = ServerFact::ClosedForNewLeader { connection, leader };
+                        out.extend([Output::Close(connection), Output::Fact(Fact::Server(fact))]);
+                    }
+                }
+            }
             self.leader = leader;
             self.looking_since = looks.then_some(now);
             match &mut self.protocol {
@@ -348,7 +354,12 @@ impl Server {
                     .push(side.applied().number(), concern::Applied::Duplicate, None);
             }
             if let Some(applied) = side.apply(&content, &mut self.outbox) {
+                let call = Command::key(applied.session, self.protocol.id(), applied.xid)
+                    .filter(|_| applied.is_own);
                 self.publish(now, applied, out);
+                if matches!(content, crate::raft::Content::Configuration(_)) {
+                    self.executions.complete(call);
+                }
             }
         }
         if self.outbox.lets_go(taken_out) {

@@ -3,13 +3,13 @@
 use std::rc::Rc;
 
 use quorumscope_core::scene::Table;
+use quorumscope_core::view::abbreviate;
 use yew::prelude::*;
 
 use super::nodes::tag;
 use crate::panels::parts::badge;
 use crate::pictures::board::Board;
 use crate::state::store::Node;
-use crate::svg::lettering::abbreviate;
 
 /// As many nodes as one run lists. Those that differ come first.
 const MAX_NODES: usize = 40;

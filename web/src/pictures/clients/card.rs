@@ -1,12 +1,12 @@
 //! The card of a client: its connection and session on top, then what it believes, waits for and has received.
 
 use quorumscope_core::scene::Tone;
+use quorumscope_core::view::trail::Trail;
 use quorumscope_core::view::{CallEnd, CardView, SessionStatus, StatementView, TimerView};
 use yew::prelude::*;
 
 use super::layout::{Card, LINE_HEIGHT, PADDING};
 use super::service::{short, strike};
-use super::trail::Trail;
 use super::{Props, button};
 use crate::input::intent::Target;
 use crate::pictures::ring::{client_class, term_class};

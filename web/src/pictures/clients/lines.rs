@@ -1,12 +1,12 @@
 //! The lines from nodes to cards: solid to an owner, dashed to a watcher, and an arrow for a request or an event.
 
 use quorumscope_core::sorting::SharedSort;
+use quorumscope_core::view::trail::{Arrow, Way};
 use quorumscope_core::view::{CardView, WatchStatus};
 use yew::prelude::*;
 
 use super::Scene;
 use super::layout::Layout;
-use super::trail::{Arrow, Way};
 use crate::pictures::ring::client_class;
 use crate::svg::lettering;
 use crate::svg::number::num;

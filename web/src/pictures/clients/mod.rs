@@ -4,19 +4,20 @@ mod card;
 mod layout;
 mod lines;
 mod service;
-mod trail;
 
 use std::rc::Rc;
 
 use quorumscope_core::sim::World;
 use quorumscope_core::spec::Ability;
 use quorumscope_core::view::form::Entry;
-use quorumscope_core::view::{About, CoordinationView, View, WatchStatus, coordination_of};
+use quorumscope_core::view::trail::Trail;
+use quorumscope_core::view::{
+    About, CoordinationView, Effect, RequestId, View, WatchStatus, coordination_of,
+};
 use yew::prelude::*;
 
 use self::layout::Layout;
 pub(super) use self::service::strike;
-use self::trail::Trail;
 use super::MIN_SCALE;
 use crate::fixed::Fixed;
 use crate::input::intent::{Intent, Target};
@@ -32,12 +33,17 @@ pub(crate) struct Scene {
 
 impl Scene {
     /// The cards of a world. A file's four generation numbers matter to no figure, so they stay in the laboratory.
-    pub(crate) fn of(world: &World, cluster: Rc<View>, past: Option<(&World, &[Entry])>) -> Self {
+    pub(crate) fn of(
+        world: &World,
+        cluster: Rc<View>,
+        past: Option<(&World, &[Entry])>,
+        effect_of: &mut dyn FnMut(RequestId) -> Effect,
+    ) -> Self {
         let mut view = coordination_of(world);
         for node in &mut view.nodes {
             node.statements.retain(|statement| !statement.is_minor);
         }
-        let trail = Trail::of(&mut view, &cluster, past);
+        let trail = Trail::of(&mut view, &cluster, past, effect_of);
         Self {
             cluster,
             view,
@@ -56,7 +62,7 @@ impl Scene {
 pub(super) fn is_behind(cluster: &View) -> bool {
     let running = || cluster.servers.iter().filter(|server| server.up);
     cluster.protocol.has(Ability::Znodes)
-        && running().all(|server| server.role != "leader")
+        && cluster.leader().is_none()
         && running().map(|server| server.applied).max() < running().map(|server| server.last).max()
 }
 

@@ -2,18 +2,18 @@
 
 use quorumscope_core::ids::Endpoint;
 use quorumscope_core::scene::Tone;
-use quorumscope_core::view::{NodeView, ServerView};
+use quorumscope_core::view::trail::Changes;
+use quorumscope_core::view::{NodeView, ServerView, abbreviate};
 use yew::prelude::*;
 
 use super::card::tone_class;
 use super::layout::{
     Frame, LINE_HEIGHT, Layout, NODE_HEIGHT, PADDING, SERVER_PITCH, STRUCK_HEIGHT, node_text,
 };
-use super::trail::Changes;
 use super::{Props, button};
 use crate::input::intent::Target;
 use crate::pictures::ring::{CROWN, client_class, term_class};
-use crate::svg::lettering::{abbreviate, elide, width};
+use crate::svg::lettering::{elide, width};
 use crate::svg::number::num;
 use crate::svg::pen::{label, path, rect, title, translate};
 
@@ -68,7 +68,7 @@ fn server(props: &Props, server: &ServerView, place: usize, per_row: usize) -> H
             <g transform={translate(x, y)}>
                 <circle class="co-frame" r="14" />
                 { label("co-id", 0.0, 0.0, &server.id.to_string()) }
-                if server.up && server.role == "leader" {
+                if server.leads() {
                     <path class="co-crown" d={CROWN} transform="translate(0 3.5)scale(0.5)" />
                 }
                 { for sign.map(|d| html! { <path class="co-fault" {d} /> }) }

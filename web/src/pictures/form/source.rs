@@ -15,6 +15,7 @@ use quorumscope_core::view::form::{
 use crate::pictures::sequence::Sequence;
 use crate::pictures::slots::Logs;
 use crate::pictures::spans::Axis;
+use crate::state::endings::Endings;
 use crate::state::model::Model;
 
 /// A large log tells what has happened from so long before the start on.
@@ -57,14 +58,10 @@ pub(crate) fn states(view: &View) -> Vec<(Endpoint, &'static str)> {
         let others = view.servers.len() - usize::from(matches!(end, Endpoint::Server(_)));
         others > 0 && to_servers.count() == others
     };
-    let servers = view.servers.iter().map(|server| {
-        (
-            server.id.into(),
-            !server.up,
-            server.paused,
-            server.role == "leader",
-        )
-    });
+    let servers = view
+        .servers
+        .iter()
+        .map(|server| (server.id.into(), !server.up, server.paused, server.leads()));
     let clients = view.clients.iter().map(|client| {
         (
             client.id.into(),
@@ -96,6 +93,7 @@ pub(crate) struct Source {
     others: Vec<(Companion, Chronicler)>,
     /// The first run where the reader has met it. Pictures mark what has changed since.
     start: Option<(Position, World)>,
+    pub(crate) endings: Endings,
 }
 
 impl Source {
@@ -108,9 +106,8 @@ impl Source {
                 .map(|other| (other.clone(), Chronicler::default()));
             *self = Self {
                 run,
-                first: Chronicler::default(),
                 others: others.collect(),
-                start: None,
+                ..Self::default()
             };
         }
         let start = model.start_position();

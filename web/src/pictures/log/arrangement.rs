@@ -2,7 +2,7 @@
 
 use super::folding::{self, Headroom};
 use super::sheet::Sheet;
-use super::{LogGridProps, heads, leader, rows};
+use super::{LogGridProps, heads, rows};
 use crate::input::intent::Target;
 
 /// The measures of the picture, and the servers of each of its rows.
@@ -30,8 +30,9 @@ pub(super) fn arrange(
         return (sheet.squeezed(servers.len(), height), single.collect());
     }
     // The leader's pointers part the rows only while it is selected. If hovering did, a row would move under the pointer.
-    let parts =
-        leader(view).is_some_and(|leader| props.selected == Some(Target::Server(leader.id)));
+    let parts = view
+        .leader()
+        .is_some_and(|leader| props.selected == Some(Target::Server(leader.id)));
     let groups = folding::groups(&servers, |one, other| {
         let (one, other) = (&view.servers[one], &view.servers[other]);
         folding::look_alike(one, other)

@@ -1,13 +1,13 @@
 //! The operation at the head of a column of the log.
 
-use quorumscope_core::view::{EntryView, ServerView, View};
+use quorumscope_core::view::{EntryView, ServerView, View, abbreviate};
 use yew::prelude::*;
 
 use super::folding::with_ranges;
 use super::sheet::Sheet;
 use crate::inspector::slots::ballot_and_value;
 use crate::state::log_window::end_of;
-use crate::svg::lettering::{abbreviate, elide, fitted, width};
+use crate::svg::lettering::{elide, fitted, width};
 use crate::svg::number::num;
 
 /// How much wider bold letters are.

@@ -107,7 +107,7 @@ impl LogGridProps {
     /// What the leader knows of a server's log, while its reader looks at that server, or has
     /// selected the leader.
     fn known(&self, server: ServerId) -> Option<(ServerId, PeerView)> {
-        let leader = leader(&self.view)?;
+        let leader = self.view.leader()?;
         let is_selected = |one: ServerId| match &self.selected {
             Some(Target::Server(on) | Target::Entry { server: on, .. }) => *on == one,
             _ => false,
@@ -125,15 +125,6 @@ impl LogGridProps {
         let (_, known) = self.known(server)?;
         Some((known.match_index, known.next_index, known.state))
     }
-}
-
-/// The leader whose view of its peers is shown: the one of the highest term.
-fn leader(view: &View) -> Option<&ServerView> {
-    let leads = |server: &&ServerView| server.up && server.role == "leader";
-    view.servers
-        .iter()
-        .filter(leads)
-        .max_by_key(|server| server.term)
 }
 
 /// The entries of `server` that something pointed at speaks of.
@@ -556,7 +547,7 @@ mod tests {
         let mut player = Player::open("").unwrap();
         player.run("wait 2s").unwrap();
         let mut props = props(player.view(&Scope::default()));
-        let leader = leader(&props.view).unwrap().id;
+        let leader = props.view.leader().unwrap().id;
         let servers: Vec<_> = props.view.servers.iter().map(|server| server.id).collect();
         let follower = *servers.iter().find(|one| **one != leader).unwrap();
         let known = |props: &LogGridProps| -> Vec<_> {

@@ -1,6 +1,7 @@
 //! The votes of an election in a figure. They stay until the winner is at work, so a still picture shows why it leads.
 
 use quorumscope_core::ids::ServerId;
+use quorumscope_core::server::ServerRole;
 use quorumscope_core::spec::Ability;
 use quorumscope_core::view::{ServerView, View};
 use quorumscope_core::zab::Phase;
@@ -37,7 +38,7 @@ pub(super) fn votes(view: &View) -> Vec<(ServerId, ServerId)> {
 
 /// Whether a Raft server leads, and no follower has confirmed an entry to it yet.
 fn has_just_won(server: &ServerView) -> bool {
-    server.role == "leader" && server.peers.iter().all(|peer| peer.match_index == 0)
+    server.has_role(ServerRole::Leader) && server.peers.iter().all(|peer| peer.match_index == 0)
 }
 
 /// An arrow for each vote. A Zab server has voted for itself first, so its own name stays on the arrow, struck out.

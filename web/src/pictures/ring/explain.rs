@@ -3,13 +3,13 @@
 use quorumscope_core::ids::{Endpoint, ServerId};
 use quorumscope_core::spec::Replication;
 use quorumscope_core::time::Duration;
+use quorumscope_core::view::poll::{Answer, answers, quorums};
 use quorumscope_core::view::{
     ClientView, DeathView, LinkView, MessageView, ServerView, SystemView, TimerView, View,
 };
 use quorumscope_core::zab::Phase;
 
 use super::apart::{Groups, named};
-use super::poll::{Answer, answers, quorums};
 use super::subject::Subject;
 use super::{link, phrase};
 use crate::input::intent::Target;

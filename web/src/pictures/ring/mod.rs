@@ -22,7 +22,6 @@ mod message;
 mod path;
 mod phrase;
 pub(super) mod pointed;
-mod poll;
 mod scene;
 mod server;
 mod signs;
@@ -263,12 +262,7 @@ fn Ring(RingProps { stage: props, size }: &RingProps) -> Html {
 /// The cluster in one phrase.
 fn summary(view: &View) -> String {
     let count = view.servers.len();
-    let leader = view
-        .servers
-        .iter()
-        .filter(|server| server.up && server.role == "leader")
-        .max_by_key(|server| server.term);
-    match leader {
+    match view.leader() {
         Some(leader) => {
             let era = leader.protocol.traits().term;
             format!("{count} servers; {} leads {era} {}", leader.id, leader.term)

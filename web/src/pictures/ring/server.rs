@@ -6,13 +6,13 @@ use std::borrow::Cow;
 use quorumscope_core::ids::ServerId;
 use quorumscope_core::script::Protocol;
 use quorumscope_core::spec::Ability;
+use quorumscope_core::view::poll::{Answer, answers, quorums};
 use quorumscope_core::view::{ServerView, View};
 use quorumscope_core::zab::Phase;
 use yew::prelude::*;
 
 use super::geometry::{FACE, HALO, LINE, Layout, Point, Spot, TIMER, Words};
 use super::marks::Mark;
-use super::poll::{Answer, answers, quorums};
 use super::term_class;
 use super::zab_progress::Course;
 use crate::inspector::zab_facts;

@@ -3,7 +3,8 @@
 //! Messages are not among them: the legend names these by what they say. A test draws the ring and fails when it
 //! finds a mark that is missing here.
 
-use quorumscope_core::view::{ClientView, ServerView, View};
+use quorumscope_core::server::ServerRole;
+use quorumscope_core::view::{ClientView, ServerView, View, poll};
 use yew::prelude::*;
 
 use super::apart::Groups;
@@ -11,7 +12,7 @@ use super::client::HELD;
 use super::geometry::{Point, Segment};
 use super::message::MOURNED;
 use super::server::CROWN;
-use super::{commit, election, link, message, poll, zab};
+use super::{commit, election, link, message, zab};
 use crate::inspector::facts;
 use crate::menus::members;
 use crate::menus::offers::{has_znodes, is_system};
@@ -97,7 +98,7 @@ pub(crate) static SIGNS: [Sign; 24] = [
         class: "crown",
         name: "leader",
         meaning: "This server leads: it decides the order of all writes.",
-        is_on: |view| up(view).any(|it| it.role == "leader"),
+        is_on: |view| up(view).any(|server| server.has_role(ServerRole::Leader)),
         drawn: || crown("server"),
     },
     Sign {
@@ -114,7 +115,11 @@ pub(crate) static SIGNS: [Sign; 24] = [
         class: "precandidate",
         name: "pre-candidate",
         meaning: "This server asks the others whether they would vote for it. It begins a new term only if a majority would.",
-        is_on: |view| view.servers.iter().any(|it| it.role == "precandidate"),
+        is_on: |view| {
+            view.servers
+                .iter()
+                .any(|server| server.has_role(ServerRole::PreCandidate))
+        },
         drawn: || html! { <g class="server precandidate t1"><circle class="body" r="8" /></g> },
     },
     Sign {

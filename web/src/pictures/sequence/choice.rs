@@ -21,7 +21,7 @@ impl Sequence {
                     .get(id.position())
                     .map_or("", |server| match &server.system {
                         Some(system) if server.role == "idle" => system.part,
-                        _ if server.role == "leader" && has_slots(server) => "master",
+                        _ if server.leads() && has_slots(server) => "master",
                         _ => server.role,
                     })
             }

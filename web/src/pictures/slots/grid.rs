@@ -1,5 +1,7 @@
 //! Draws the logs of each run as a grid.
 
+use quorumscope_core::view::Progress;
+
 use super::{Cell, Column, Logs, Mark, Row};
 use crate::pictures::form::shapes::{HEAD, LETTERS, LINE, Pen, target, way, width};
 use crate::pictures::ring::{term_class, tone_class};
@@ -187,10 +189,12 @@ fn headings(
             .unwrap_or_default(),
             pitch,
         );
-        let colour = if *progress == "open" {
-            "tone-quiet"
-        } else {
-            "tone-good"
+        let (progress, colour) = match progress {
+            None => ("", "tone-good"),
+            Some(Progress::Open) => ("open", "tone-quiet"),
+            Some(Progress::Committed) => ("committed", "tone-good"),
+            Some(Progress::Chosen) => ("chosen", "tone-good"),
+            Some(Progress::Executed) => ("executed", "tone-good"),
         };
         pen.text(
             "fo-middle fo-toned",

@@ -6,7 +6,7 @@ use quorumscope_core::ids::{Endpoint, ServerId};
 use quorumscope_core::scene::Tone;
 use quorumscope_core::sim::World;
 use quorumscope_core::view::form::{Entry, Happening, Phrase};
-use quorumscope_core::view::{EntryView, Family, Scope, ServerView, View};
+use quorumscope_core::view::{EntryView, Family, Progress, Scope, ServerView, View, progress_of};
 
 pub(super) use self::grid::draw;
 use super::form::source::states;
@@ -59,7 +59,7 @@ struct Row {
 }
 
 /// A place, its operation, and how far it has come.
-type Column = (u64, String, &'static str);
+type Column = (u64, String, Option<Progress>);
 
 /// The logs of one run.
 #[derive(PartialEq)]
@@ -75,7 +75,8 @@ pub(crate) struct Logs {
 fn is_disputed(view: &View, index: u64) -> bool {
     let head = heads::of_column(view, index);
     view.servers.iter().any(|server| {
-        entry_at(server, index)
+        server
+            .entry(index)
             .is_some_and(|entry| Some(heads::operation(view, server, entry)) != head)
     })
 }
@@ -95,7 +96,7 @@ fn cell(view: &View, before: &View, server: &ServerView, entry: &EntryView) -> C
         && before.servers.iter().any(|earlier| {
             earlier.id == server.id
                 && !earlier.up
-                && entry_at(earlier, entry.index).is_some_and(|old| !old.committed)
+                && earlier.entry(entry.index).is_some_and(|old| !old.committed)
         });
     Cell {
         stamp,
@@ -106,47 +107,6 @@ fn cell(view: &View, before: &View, server: &ServerView, entry: &EntryView) -> C
         },
         term: entry.term,
         is_committed: entry.committed && !is_unaware,
-    }
-}
-
-/// How far a place has come in the whole cluster.
-fn progress(view: &View, before: &View, index: u64) -> &'static str {
-    // The records of a small system are each server's own, and servers that are all down know of no commit.
-    if view.protocol.system().is_some() || view.servers.iter().all(|server| !server.up) {
-        return "";
-    }
-    let entries = || {
-        view.servers
-            .iter()
-            .flat_map(|server| &server.log)
-            .filter(|entry| entry.index == index && entry.kind != "hole")
-    };
-    // Under Paxos a value is chosen once a majority has it in one ballot, whether or not anybody knows.
-    let is_on_majority = entries().any(|entry| {
-        2 * entries().filter(|other| other.label == entry.label).count() > view.servers.len()
-    });
-    // A server forgets a commit when it restarts, but the entry stays committed.
-    let mut earlier = before
-        .servers
-        .iter()
-        .filter_map(|server| entry_at(server, index));
-    let was_committed =
-        earlier.any(|old| old.committed && entries().any(|entry| entry.term == old.term));
-    let is_compacted = view
-        .servers
-        .iter()
-        .any(|server| index <= server.snapshot.base);
-    match (
-        has_slots(&view.servers[0]),
-        entries().any(|entry| entry.applied),
-        was_committed || entries().any(|entry| entry.committed),
-    ) {
-        (true, true, _) => "executed",
-        (true, _, is_known) if is_known || is_on_majority => "chosen",
-        (false, _, true) => "committed",
-        // A snapshot settles the place, but does not tell with which entry.
-        _ if is_compacted || entries().next().is_none() => "",
-        _ => "open",
     }
 }
 
@@ -162,14 +122,6 @@ fn remark(entries: &[Entry], server: ServerId) -> Option<Phrase> {
     })
 }
 
-/// A server's entry at a place, unless there is a hole.
-fn entry_at(server: &ServerView, index: u64) -> Option<&EntryView> {
-    server
-        .log
-        .iter()
-        .find(|entry| entry.index == index && entry.kind != "hole")
-}
-
 /// What makes two entries at one place the same. Paxos proposes the same value again with a new ballot.
 #[derive(PartialEq)]
 enum Identity<'a> {
@@ -178,7 +130,7 @@ enum Identity<'a> {
 }
 
 fn identity<'a>(view: &'a View, server: &ServerView, index: u64) -> Option<Identity<'a>> {
-    let entry = entry_at(server, index)?;
+    let entry = server.entry(index)?;
     Some(
         ballot_and_value(view, server, index).map_or(Identity::Term(entry.term), |(_, value)| {
             Identity::Value(value)
@@ -196,16 +148,17 @@ fn mark(view: &View, before: &View, server: &ServerView, index: u64) -> Option<M
         .servers
         .iter()
         .find(|earlier| earlier.id == server.id)?;
-    if let Some(old) = entry_at(earlier, index).filter(|_| identity(before, earlier, index) != now)
+    if let Some(old) = earlier
+        .entry(index)
+        .filter(|_| identity(before, earlier, index) != now)
     {
         return Some(Mark::Lost(
             heads::operation(before, earlier, old).to_owned(),
             old.term,
         ));
     }
-    let leaders = view.servers.iter().filter(|other| other.role == "leader");
-    let leader = leaders.max_by_key(|leader| leader.term);
-    let Some(entry) = entry_at(server, index) else {
+    let leader = view.leader();
+    let Some(entry) = server.entry(index) else {
         let is_confirmed = leader?
             .peers
             .iter()
@@ -233,7 +186,7 @@ fn mark(view: &View, before: &View, server: &ServerView, index: u64) -> Option<M
         .servers
         .iter()
         .any(|other| identity(before, other, index) == now);
-    (was_elsewhere && entry_at(earlier, index).is_none()).then_some(Mark::Gained("copied"))
+    (was_elsewhere && earlier.entry(index).is_none()).then_some(Mark::Gained("copied"))
 }
 
 /// What a server had at a place before it was sent a snapshot, if that place existed then.
@@ -244,7 +197,7 @@ fn covered(before: &View, server: &ServerView, index: u64) -> Option<Mark> {
         .find(|earlier| earlier.id == server.id)?;
     let is_covered = (earlier.snapshot.base + 1..=server.snapshot.base).contains(&index)
         && before.servers.iter().any(|other| other.last >= index);
-    is_covered.then(|| Mark::Covered(entry_at(earlier, index).map(|entry| entry.term)))
+    is_covered.then(|| Mark::Covered(earlier.entry(index).map(|entry| entry.term)))
 }
 
 /// The server that has last brought `server` up to date, and under Zab the way in which it did.
@@ -299,7 +252,7 @@ impl Logs {
             (
                 index,
                 head.unwrap_or_default().to_owned(),
-                progress(view, before, index),
+                progress_of(world, view, index),
             )
         };
         let row = |server: &ServerView| Row {
@@ -379,12 +332,12 @@ mod tests {
     fn a_committed_entry_is_not_open_after_a_restart() {
         assert_eq!(
             logs("crash S1; crash S2; crash S3; restart all").columns[0].2,
-            "committed"
+            Some(Progress::Committed)
         );
         let compacted = logs(
             "client A create /a; wait 200ms; crash S3; snapshot S1; snapshot S2; wait 50ms; restart S3",
         );
-        assert_eq!(compacted.columns[2].2, "");
+        assert_eq!(compacted.columns[2].2, Some(Progress::Committed));
     }
 
     #[test]

@@ -59,10 +59,7 @@ mod tests {
         for start in ["until leader", "until leader for 20ms", "500ms"] {
             let model = met(ASK, start);
             let view = model.whole_view().view;
-            assert!(
-                view.servers.iter().any(|server| server.role == "leader"),
-                "{start}"
-            );
+            assert!(view.servers.iter().any(|server| server.leads()), "{start}");
             assert!(
                 matches!(model.player().waiting(), Some(Waiting::Answer { .. })),
                 "{start}"

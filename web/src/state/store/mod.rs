@@ -6,7 +6,7 @@ mod znodes;
 use quorumscope_core::ids::{ClientId, ServerId};
 use quorumscope_core::scene::Tone;
 use quorumscope_core::time::Duration;
-use quorumscope_core::view::{ClientView, Difference, TimerView};
+use quorumscope_core::view::{ClientView, Difference, TimerView, abbreviate};
 
 pub(crate) use services::{of_clients, of_files, of_keys};
 pub(crate) use znodes::of_znodes;
@@ -113,7 +113,7 @@ fn indent(nodes: &mut [Node]) {
             .strip_prefix('/')
             .filter(|rest| !rest.is_empty())
             .unwrap_or(rest);
-        (node.name, node.depth) = (crate::svg::lettering::abbreviate(rest), ancestors.len());
+        (node.name, node.depth) = (abbreviate(rest), ancestors.len());
         ancestors.push(format!("{}/", node.path));
     }
 }

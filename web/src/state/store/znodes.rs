@@ -1,11 +1,15 @@
 //! ZooKeeper's tree on one server, and the sessions as the leader counts them.
 
 use quorumscope_core::scene::Tone;
+use quorumscope_core::sim::World;
 use quorumscope_core::time::Duration;
-use quorumscope_core::view::{ClientView, RecipeGoal, TimerView, View, ZnodeView};
+use quorumscope_core::view::{
+    ClientView, RecipeGoal, SessionStatus, View, ZnodeView, session_status,
+};
 
 use super::{Node, Session, Store, Tag, Watcher, indent};
 use crate::inspector::watches::server_of;
+use crate::menus::offers;
 use crate::state::snapshot::Snapshot;
 
 const MAX_NODES: usize = 2_000;
@@ -15,7 +19,7 @@ const FIRED_FOR: Duration = Duration::from_millis(500);
 const DIGITS: usize = 10;
 
 /// `followed` is the znode of the path that is shown. Its fired watches stay.
-pub(crate) fn of_znodes(shown: &Snapshot, followed: Option<&str>) -> Store {
+pub(crate) fn of_znodes(world: &World, shown: &Snapshot, followed: Option<&str>) -> Store {
     let view = &*shown.view;
     let listed = shown.tree.iter().take(MAX_NODES);
     let mut nodes: Vec<Node> = listed.map(|znode| node(view, &shown.tree, znode)).collect();
@@ -79,20 +83,30 @@ pub(crate) fn of_znodes(shown: &Snapshot, followed: Option<&str>) -> Store {
         names.collect::<Vec<_>>()
     });
     indent(&mut nodes);
-    let is_down = view
-        .servers
-        .iter()
-        .any(|server| server.id == shown.tree_of && !server.up);
+    let owner = offers::server(view, shown.tree_of);
+    let remark = owner.and_then(|owner| match owner.id {
+        id if !owner.up => Some(format!("{id} is down, so it has no tree.")),
+        _ if !nodes.is_empty() => None,
+        // One server's empty tree does not show that the cluster has no znode.
+        id if owner.applied < owner.last => {
+            Some(format!("{id} has not applied all of its log yet."))
+        }
+        id => view
+            .servers
+            .iter()
+            .any(|other| other.last > owner.applied)
+            .then(|| format!("{id} has no znode.")),
+    });
     Store {
         word: Some("znode"),
-        remark: is_down.then(|| format!("{} is down, so it has no tree.", shown.tree_of)),
+        remark,
         nodes,
         omitted: shown.tree.len().saturating_sub(MAX_NODES),
         heading: "Sessions",
         sessions: view
             .clients
             .iter()
-            .map(|client| session(shown, client))
+            .map(|client| session(world, client))
             .collect(),
         ..Store::default()
     }
@@ -151,22 +165,17 @@ fn place_in_queue(view: &View, tree: &[ZnodeView], znode: &ZnodeView) -> Option<
     })
 }
 
-fn session(shown: &Snapshot, client: &ClientView) -> Session {
+fn session(world: &World, client: &ClientView) -> Session {
     let row = Session {
         rounding: Some(
             "The leader rounds a session's end up to its next tick, so more than the timeout can be left.",
         ),
         ..Session::of(client)
     };
-    let kept = shown
-        .sessions
-        .iter()
-        .find(|session| Some(&session.id) == client.session.as_ref());
-    let has_leader = crate::input::leader(&shown.view).is_some();
-    let left = match kept.map(|session| (session.left, session.timeout)) {
-        Some((Some(remaining), total)) => return row.timed(TimerView { remaining, total }),
-        _ if client.session.is_none() => "no session",
-        None if has_leader => "session has ended",
+    let left = match session_status(world, client.id) {
+        SessionStatus::Running(timer) => return row.timed(timer),
+        SessionStatus::Unopened => "no session",
+        SessionStatus::Ended => "session has ended",
         _ => "no leader counts",
     };
     Session {

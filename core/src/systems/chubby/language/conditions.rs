@@ -13,7 +13,6 @@ use crate::ids::{ClientId, ServerId};
 use crate::kit::the_list;
 use crate::kit::{NUMBER, compares};
 use crate::paxos::Slot;
-use crate::quorum::Quorum;
 use crate::sim::World;
 use crate::spec::{Call, Mistake, Param, Signature, Type};
 
@@ -199,27 +198,18 @@ fn actual_of_client(id: ClientId, client: &Client, call: &Call) -> Option<String
 
 fn has_slot(world: &World, call: &Call) -> bool {
     let slot = Slot::new(call.integer("NUMBER").unwrap_or(0) as u64);
-    // The ballot in which a server has the value. Its disk counts, so that a crash changes nothing.
-    let ballot_at = |id: ServerId| {
-        let log = world.paxos_disk(id)?.log;
-        let (_, label) = log.describe(slot)?;
-        log.ballot(slot)
-            .filter(|_| call.text("VALUE") == Some(&label.to_string()))
+    // A server's disk counts, so that a crash changes nothing.
+    let has_value = |id: ServerId| {
+        let value = world
+            .paxos_disk(id)
+            .and_then(|disk| disk.log.describe(slot));
+        value.is_some_and(|(_, label)| call.text("VALUE") == Some(&label.to_string()))
     };
-    if let Some(id) = call.server("on") {
-        return ballot_at(id).is_some();
-    }
-    let servers = || world.nodes().iter().map(crate::sim::Node::id);
-    servers().any(|id| {
-        let (ballot, Some(members)) = (ballot_at(id), world.configuration_of(id)) else {
-            return false;
-        };
-        let is_known = world
-            .paxos_replica(id)
-            .is_some_and(|own| own.is_chosen(slot));
-        ballot.is_some()
-            && (is_known || members.is_quorum(Quorum::Majority, |voter| ballot_at(voter) == ballot))
-    })
+    let mut servers = world.nodes().iter().map(crate::sim::Node::id);
+    call.server("on").map_or_else(
+        || servers.any(|id| has_value(id) && world.holds_chosen(id, slot)),
+        has_value,
+    )
 }
 
 fn of_client(client: &Client, call: &Call, path: &Path) -> bool {

@@ -5,7 +5,7 @@ mod server;
 
 use std::fmt::Display;
 
-use super::api::{Bytes, Event};
+use super::api::Event;
 use crate::explain::{Explain, Rule, explain_by};
 pub(crate) use crate::kit::list;
 
@@ -85,7 +85,7 @@ impl Fact {
 explain_by!(Fact, told);
 
 /// `the lock printer`, `the leadership of primary`.
-pub(super) fn prize(name: &Bytes, is_election: bool) -> String {
+pub(super) fn prize(name: &dyn std::fmt::Display, is_election: bool) -> String {
     format!(
         "the {} {name}",
         if is_election { "leadership of" } else { "lock" }

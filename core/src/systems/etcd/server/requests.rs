@@ -115,6 +115,10 @@ impl Server {
         while let Some((&call, pending)) = self.pending.iter().find(|(_, pending)| {
             matches!(*pending.request, Request::Member(change) if change.is_done(self.members()))
         }) {
+            if let Some((index, _)) = self.replica.log().last_configuration(self.applied) {
+                self.executions.push(index.number(), crate::concern::Applied::Done, None);
+                self.executions.complete(Some(call.key()));
+            }
             self.answer(call, self.read_alone(&pending.request), cx);
         }
     }

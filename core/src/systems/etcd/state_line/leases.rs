@@ -1,12 +1,13 @@
 //! The leases that are about to end.
 
+use super::claim::Claim;
 use super::{Said, server};
-use crate::etcd::fact::list;
 use crate::etcd::store::Store;
 use crate::etcd::{fast_clock, live_clients};
 use crate::ids::{ClientId, ServerId};
-use crate::sentence::{Urgency, words};
+use crate::sentence::Urgency;
 use crate::sim::World;
+use crate::sim::ground::Ground;
 use crate::view::leader_of;
 
 pub(super) fn tell(world: &World, store: &Store) -> Vec<Said> {
@@ -14,19 +15,10 @@ pub(super) fn tell(world: &World, store: &Store) -> Vec<Said> {
         return Vec::new();
     }
     let Some(leader) = leader_of(world) else {
-        return vec![(
-            Urgency::Notable,
-            words!["No lease expires while there is no leader."],
-        )];
+        return vec![(Urgency::Notable, vec![Claim::LeasesWait])];
     };
-    let clock = fast_clock(world, leader).map(|excess| {
-        let parts = words![
-            "The clock of ",
-            leader,
-            format!(" {excess}. So leases may expire early.")
-        ];
-        (Urgency::Notable, parts)
-    });
+    let clock = fast_clock(world, leader)
+        .map(|excess| (Urgency::Notable, vec![Claim::FastClock(leader, excess)]));
     next_expiry(world, leader, store)
         .into_iter()
         .chain(clock)
@@ -42,10 +34,10 @@ pub(super) fn slow_clients(world: &World) -> Vec<Said> {
         let ttl = client
             .shortest_ttl()
             .filter(|ttl| round_trip >= ttl.fraction(2, 3))?;
-        let limit = format!(
-            "'s link is too slow for a lease of {ttl}: a renewal takes {round_trip} or more."
-        );
-        Some((Urgency::Notable, words![id, limit]))
+        Some((
+            Urgency::Notable,
+            vec![Claim::SlowClient(id, ttl, round_trip)],
+        ))
     });
     slow.collect()
 }
@@ -81,31 +73,23 @@ fn next_expiry(world: &World, leader: ServerId, store: &Store) -> Option<Said> {
         ))
     });
     let (deadline, id, lease) = with_keys.min_by_key(|(at, ..)| *at)?;
-    let keys: Vec<_> = lease.keys.iter().collect();
-    let keys = list(keys.into_iter());
+    let keys = lease.keys.iter().map(ToString::to_string).collect();
     if server.is_ending(id) {
-        let parts = words![
-            leader,
-            format!(" has proposed to revoke lease {id}. The commit will delete {keys}.")
-        ];
-        return Some((Urgency::Deciding, parts));
-    }
-    let (urgency, neglect) = match keepers(id).next() {
-        Some(client) => (
+        return Some((
             Urgency::Deciding,
-            words![client, format!(" is cut off and cannot renew lease {id}.")],
-        ),
-        None => (
-            Urgency::Notable,
-            words![format!("No client keeps lease {id} alive.")],
-        ),
-    };
-    let left = node.clock().true_time(deadline).since(world.now());
-    let parts = words![
-        neglect,
-        " Unless it is renewed, it expires within ",
-        left,
-        format!(" and takes {keys} with it.")
-    ];
-    Some((urgency, parts))
+            vec![Claim::Revoking(leader, id.to_string(), keys)],
+        ));
+    }
+    let (left, keeper) = (
+        node.clock().true_time(deadline).since(world.now()),
+        keepers(id).next(),
+    );
+    let urgency = keeper.map_or(Urgency::Notable, |_| Urgency::Deciding);
+    // An expiry is an entry, which a leader without a majority cannot commit.
+    Ground { world }.is_backed(leader).then(|| {
+        (
+            urgency,
+            vec![Claim::Expires(id.to_string(), keys, left, keeper)],
+        )
+    })
 }

@@ -1,5 +1,7 @@
 //! What the state line says about the store, leases, locks and clients. Raft's sentences are added to these.
 
+#[doc(hidden)]
+pub mod claim;
 mod leases;
 mod locks;
 
@@ -12,18 +14,36 @@ use super::store::Store;
 use super::{Etcd, committed, live_clients};
 use crate::ids::{ClientId, ServerId};
 use crate::raft::RaftServer;
-use crate::sentence::{Part, Sentence, Urgency, verb, words};
+use crate::sentence::{Say, Sentence, Urgency, words};
+use crate::sim::ground::Ground;
 use crate::sim::host::ClientState;
 use crate::sim::{Node, World};
 use crate::time::Duration;
-use crate::view::leader_of;
+use crate::view::{hitch, leader_of};
+use claim::{Claim, Obstacle};
 
 /// How long the state line mentions an answer.
 const RECENT: Duration = Duration::from_millis(300);
 
-type Said = (Urgency, Vec<Part>);
+type Said = (Urgency, Vec<Claim>);
 
 pub(super) fn tell(world: &World) -> Vec<Sentence> {
+    let sentence = |(urgency, claims): Said| {
+        let mut parts = Vec::new();
+        for claim in claims {
+            words![
+                if parts.is_empty() { "" } else { " " },
+                claim.words(Ground { world })
+            ]
+            .say(&mut parts);
+        }
+        Sentence::of_system(urgency, parts)
+    };
+    claims_of(world).into_iter().map(sentence).collect()
+}
+
+/// The claims about etcd, in groups that are shown together.
+pub fn claims_of(world: &World) -> Vec<Said> {
     let mut said = Vec::new();
     if let Some(newest) = committed(world) {
         let store = newest.store();
@@ -38,44 +58,20 @@ pub(super) fn tell(world: &World) -> Vec<Sentence> {
         said.extend(last_answer(world, store));
         let mut running = world.nodes().iter().filter_map(Node::server_of::<Etcd>);
         let is_applied = running.any(|server| server.store().revision() >= store.revision());
-        let unapplied = if is_applied || store.revision() == 1 {
-            ""
-        } else {
-            " No running server has applied that yet."
-        };
-        said.push((
-            Urgency::Calm,
-            words![summary(store), unapplied, watches(world)],
-        ));
+        let mut summary = vec![Claim::Store(
+            store.revision(),
+            store.len(),
+            store.leases().count(),
+        )];
+        summary.extend((store.compacted() > 1).then(|| Claim::Compacted(store.compacted())));
+        summary.extend(
+            (!is_applied && store.revision() > 1).then(|| Claim::Unapplied(store.revision())),
+        );
+        summary.extend(watches(world));
+        said.push((Urgency::Calm, summary));
         said.extend(outsiders(world, newest));
     }
-    said.into_iter()
-        .map(|(urgency, parts)| Sentence::of_system(urgency, parts))
-        .collect()
-}
-
-fn summary(store: &Store) -> Vec<Part> {
-    let keys = match store.len() {
-        0 => "no keys".into(),
-        1 => "1 key".into(),
-        keys => format!("{keys} keys"),
-    };
-    let leases = match store.leases().count() {
-        0 => String::new(),
-        1 => " and 1 lease".into(),
-        leases => format!(" and {leases} leases"),
-    };
-    let history = match store.compacted() {
-        ..=1 => String::new(),
-        revision => format!(" Its history before revision {revision} is compacted."),
-    };
-    words![
-        format!(
-            "The store is at revision {} and has {keys}{leases}.",
-            store.revision()
-        ),
-        history
-    ]
+    said
 }
 
 /// The running servers that turn clients away.
@@ -91,53 +87,31 @@ fn outsiders(world: &World, newest: &Server) -> Option<Said> {
             .is_some_and(|known| !known.members().is_empty())
     };
     let removed: Vec<_> = ids.filter(was_member).collect();
-    let serve = verb(
-        removed.len(),
-        " was removed from the cluster and serves",
-        " were removed from the cluster and serve",
-    );
-    (!removed.is_empty()).then(|| (Urgency::Calm, words![&removed[..], serve, " no clients."]))
+    (!removed.is_empty()).then(|| (Urgency::Calm, vec![Claim::Removed(removed)]))
 }
 
 fn lost_watch(id: ClientId, client: &Client) -> Option<Said> {
     let (keys, why) = client.lost_watch()?;
     Some((
         Urgency::Notable,
-        words![id, format!(" has lost its watch on {keys}: {why}.")],
+        vec![Claim::LostWatch(id, keys.to_string(), why.to_string())],
     ))
 }
 
 /// The only watch, or the clients that have watches.
-fn watches(world: &World) -> Vec<Part> {
+fn watches(world: &World) -> Option<Claim> {
     let all =
         live_clients(world).flat_map(|(id, client)| client.watchers().map(move |it| (id, it)));
     let all: Vec<_> = all.collect();
     let mut clients: Vec<_> = all.iter().map(|(id, _)| *id).collect();
     clients.dedup();
     match all[..] {
-        [] => Vec::new(),
+        [] => None,
         [(id, watcher)] => {
-            let last = watcher
-                .events
-                .last()
-                .map(|it| format!(" and has received revision {}", it.revision()));
-            words![
-                " ",
-                id,
-                format!(
-                    " watches {}{}.",
-                    watcher.watch.range(),
-                    last.unwrap_or_default()
-                )
-            ]
+            let last = watcher.events.last().map(super::api::Event::revision);
+            Some(Claim::Watch(id, watcher.watch.range().to_string(), last))
         }
-        _ => words![
-            " ",
-            &clients[..],
-            verb(clients.len(), " has ", " have "),
-            all.len(),
-            " watches."
-        ],
+        _ => Some(Claim::Watches(clients, all.len())),
     }
 }
 
@@ -157,19 +131,12 @@ fn last_answer(world: &World, store: &Store) -> Option<Said> {
             Err(Failure::Etcd(
                 error @ (Error::TooManyOps | Error::RequestTooLarge | Error::LeaseTtlTooLarge),
             )),
-        ) => {
-            format!(
-                " got {} for `{}`: {}.",
-                error.name(),
-                brief(operation),
-                error.explain()
-            )
-        }
-        (operation, Err(failure)) => format!(" got {} for `{}`.", failure.name(), brief(operation)),
+        ) => Claim::Failed(id, brief(operation), error.name(), Some(error.explain())),
+        (operation, Err(failure)) => Claim::Failed(id, brief(operation), failure.name(), None),
         (Operation::Request(read @ Request::Range(range)), Ok(answer))
             if range.revision > 0 || range.serializable =>
         {
-            format!(" read with `{}` and got {}.", brief(read), brief(answer))
+            Claim::Read(id, brief(read), brief(answer))
         }
         (Operation::Request(Request::Txn(txn)), Ok(Answer::Reply(reply)))
             if matches!(
@@ -180,14 +147,11 @@ fn last_answer(world: &World, store: &Store) -> Option<Said> {
                 }
             ) =>
         {
-            format!(
-                "'s comparison has failed, and the key {} does not exist.",
-                store.missing_key(txn)?
-            )
+            Claim::MissingKey(id, store.missing_key(txn)?.to_string())
         }
         _ => return None,
     };
-    Some((Urgency::Notable, words![id, told]))
+    Some((Urgency::Notable, vec![told]))
 }
 
 fn server(world: &World, id: ServerId) -> Option<&Server> {
@@ -197,54 +161,35 @@ fn server(world: &World, id: ServerId) -> Option<&Server> {
 /// What keeps a client from its next answer.
 fn waits(world: &World, id: ClientId, client: &Client) -> Option<Said> {
     if world.is_client_paused(id) {
-        let renews = client
-            .leases()
-            .next()
-            .map_or("", |_| " It renews no lease.");
         return Some((
             Urgency::Notable,
-            words![id, " is paused and does not notice what happens.", renews],
+            vec![Claim::Paused(id, client.leases().next().is_some())],
         ));
     }
     let outline = world.client_outline(id)?;
-    let at = outline.server?;
-    let node = world.node(at)?;
-    let is_cut = world.network().is_cut(id.into(), at.into())
-        || world.network().is_cut(at.into(), id.into());
-    let hitch = match () {
-        () if is_cut => Some(words!["the link to ", at, " is cut"]),
-        () if !node.is_up() => Some(words![at, " is down"]),
-        () if node.is_paused() => Some(words![at, " is paused"]),
-        () if server(world, at).is_some_and(Server::is_outside) => {
-            Some(words![at, " is no member"])
-        }
-        () => None,
-    };
-    if outline.state != ClientState::Connected {
-        return Some(match hitch {
-            Some(hitch) => (
-                Urgency::Notable,
-                words![id, " tries to connect, but ", hitch, "."],
-            ),
-            None => (Urgency::Passing, words![id, " is connecting to ", at, "."]),
-        });
-    }
-    let operation = &client.running()?.operation;
-    let waits = words![
-        id,
-        " waits for ",
-        at,
-        format!(" to answer `{}`", brief(operation))
-    ];
+    let (at, is_connected) = (outline.server?, outline.state == ClientState::Connected);
     let unready = server(world, at).and_then(|server| match () {
-        () if server.is_starting() => Some(words![at, " has not caught up since it started"]),
-        () if server.replica().leader().is_none() => Some(words![at, " knows no leader"]),
-        () => None,
+        () if server.is_outside() => Some(Obstacle::NoMember),
+        () if !is_connected => None,
+        () if server.is_starting() => Some(Obstacle::Starting),
+        () => server
+            .replica()
+            .leader()
+            .is_none()
+            .then_some(Obstacle::NoLeader),
     });
-    Some(match hitch.or(unready) {
-        Some(hitch) => (Urgency::Deciding, words![waits, ", but ", hitch, "."]),
-        None => (Urgency::Passing, words![waits, "."]),
-    })
+    let obstacle = hitch(Ground { world }, id, at)
+        .map(Obstacle::Unreachable)
+        .or(unready);
+    let (urgency, claim) = if is_connected {
+        (
+            Urgency::Deciding,
+            Claim::Waiting(id, at, brief(&client.running()?.operation), obstacle),
+        )
+    } else {
+        (Urgency::Notable, Claim::Connecting(id, at, obstacle))
+    };
+    Some((obstacle.map_or(Urgency::Passing, |_| urgency), vec![claim]))
 }
 
 /// A client whose server is behind.
@@ -266,26 +211,13 @@ fn lags(world: &World, id: ClientId, client: &Client, newest: &Server) -> Option
     let leader = leader_of(world).unwrap_or(ahead);
     let is_cut_off =
         world.network().is_cut(leader.into(), at.into()) || world.node(at)?.is_paused();
-    let watches = client
-        .watchers()
-        .next()
-        .map_or("", |_| ", and its watches lag behind");
-    let parts = words![
-        id,
-        " is connected to ",
-        at,
-        format!(", which is at revision {own} of {latest}. A serializable read by "),
-        id,
-        " may return old data",
-        watches,
-        "."
-    ];
+    let claim = Claim::Lags(id, at, own, latest, client.watchers().next().is_some());
     Some((
         if is_cut_off {
             Urgency::Notable
         } else {
             Urgency::Passing
         },
-        parts,
+        vec![claim],
     ))
 }

@@ -1,8 +1,6 @@
-//! The lines about clients, sessions, watches, locks and servers, under Raft and Zab.
+//! The lines that the picture of the clients adds, under Raft and Zab.
 
 use super::{Case, Claim, check_claims};
-use crate::client::recipes::Progress;
-use crate::sentence::Part;
 use crate::server::{Protocol, Server};
 use crate::sim::{ClientNode, Node};
 use crate::time::Duration;
@@ -48,14 +46,6 @@ impl Case {
             .1
     }
 
-    fn server(&self, index: usize) -> &Server {
-        let mut nodes = self.world.nodes().iter();
-        nodes
-            .find(|it| it.id().to_string() == self.names[index][0])
-            .and_then(Node::server)
-            .unwrap()
-    }
-
     fn newest(&self) -> &Server {
         let servers = self.world.nodes().iter().filter_map(Node::server);
         servers.max_by_key(|it| it.service().last_zxid()).unwrap()
@@ -69,23 +59,7 @@ impl Case {
     /// The session is gone, and does not turn up when every server has recovered.
     fn has_expired(&self) -> bool {
         let repaired = self.after("restart all; heal all");
-        !self.has_session() && !repaired.later(Duration::from_millis(500)).has_session()
-    }
-
-    /// A silent client's session ends on time, unless the cluster has other trouble.
-    fn expires_on_time(&self) -> bool {
-        let left = self.sentence.parts.iter().find_map(|part| match part {
-            Part::Span(span) => Some(*span),
-            _ => None,
-        });
-        let (left, margin) = (left.unwrap(), Duration::from_millis(300));
-        let in_flight = self.world.network().flying().next().is_some();
-        let is_healthy = self.world.network().cuts().next().is_none()
-            && self.count("S# serving") == self.world.nodes().len();
-        self.later(left.saturating_sub(margin)).has_session()
-            && (in_flight
-                || !is_healthy
-                || !self.after("isolate $0").later(left + margin).has_session())
+        !repaired.later(Duration::from_secs(1)).has_session()
     }
 
     fn holds_watch(&self, client: usize, path: usize) -> bool {
@@ -97,13 +71,6 @@ impl Case {
                 .watched_by(id)
                 .any(|it| **it == self.names[path][0])
         })
-    }
-
-    fn has_recipe(&self, progress: &[Progress]) -> bool {
-        self.client(0)
-            .process()
-            .recipes()
-            .any(|it| progress.contains(&it.progress()))
     }
 
     /// The owner of the first znode below /lock is `$1`, and that of the second is `$0`.
@@ -133,78 +100,11 @@ const CLAIMS: &[Claim] = &[
     ("@ is connected.|@ are connected.", |c| {
         c.now("client $0 connected")
     }),
-    ("@ is not connected|@ is connecting|@ cannot connect", |c| {
-        c.now("client $0 disconnected")
-    }),
-    ("@ is paused and does not notice|@ is paused. Its", |c| {
-        c.client(0).is_paused()
-    }),
-    ("@ serves no clients|@ serve no clients", |c| {
-        c.now("$0 up and not $0 serving")
-    }),
-    ("@ was killed", |c| c.now("client $0 closed")),
-    ("@ waits for an answer", |c| {
-        c.now("client $0 connected and not client $0 idle")
-    }),
-    ("@ are cut off from each other", |c| {
-        c.is_cut(&c.names[0].join(" "))
-    }),
-    ("@ is down|@ are down", |c| c.now("$0 crashed")),
-    ("@ is cut off from @. 1|@ are cut off from @. 2", |c| {
-        c.is_cut("$0 $1") && c.stays("not $0 leader")
-    }),
-    ("The cluster still works|If one more server fails", |c| {
-        c.count("S# up and not S# paused") * 2 > c.world.nodes().len()
-    }),
-    ("@ leads", |c| c.now("$0 leader")),
-    ("@ has not heard of @ yet", |c| {
-        c.after("restart all; heal all").soon("not $0 leader")
-    }),
-    (
-        "@ catches up with @|@ catch up with @|@ has entries that were never|@ have entries that were never",
-        |c| c.now("$1 leader") && c.after("restart all; heal all").soon("caught up"),
-    ),
-    (
-        "@ was killed. Its session expires|@ is paused. Its session expires|Unless the leader hears from @",
-        Case::expires_on_time,
-    ),
-    (
-        "@'s session has expired|@'s session has ended|@ still believes that it holds",
-        Case::has_expired,
-    ),
-    ("@ does not know it yet", |c| c.now("not client $0 expired")),
+    ("@'s session has ended", Case::has_expired),
     ("@'s session owns @", |c| {
         let znode = c.newest().service().tree().get(&c.names[1][0]);
         znode.unwrap().owner().session() == c.client(0).process().session().map(|it| it.session)
     }),
-    ("@ is connected to @, which has not applied", |c| {
-        // A read waits for its client's own writes, so it cannot miss them.
-        let pending = c
-            .client(0)
-            .process()
-            .operations()
-            .filter(|it| it.answer.is_none());
-        let writes = pending
-            .filter_map(|it| it.request.as_ref())
-            .filter(|it| it.is_write());
-        let mut servers = c.world.nodes().iter().filter_map(Node::server);
-        c.now("client $0 at $1")
-            && writes.count() == 0
-            && servers.any(|it| it.applied() > c.server(1).applied())
-    }),
-    ("@ holds the lock|@ hold the lock|@ holds it now", |c| {
-        let is_known = c.count("S# up") > 0
-            && c.newest().service().last_zxid() >= c.client(0).process().last_zxid();
-        c.names[0].len() == 1 && c.now("client $0 holds /lock") && (!is_known || c.has_session())
-    }),
-    (
-        "@ waits for it|@ wait for it|@ waits for the lock|@ wait for the lock",
-        |c| c.has_recipe(&[Progress::Running, Progress::Unsure]),
-    ),
-    (
-        "@ does not know whether it still holds|@ do not know whether",
-        |c| c.now("not client $0 holds /lock") && c.has_recipe(&[Progress::Unsure]),
-    ),
     ("@ is next", Case::is_next),
     ("@ holds @'s watch on @", |c| {
         c.now("client $1 at $0") && c.holds_watch(1, 2)

@@ -2,7 +2,8 @@
 
 mod lease;
 
-use super::ground::{Ground, Obstacle, hindrances};
+use super::ground::{Ground, Obstacle};
+use super::words::hindrances;
 use crate::ids::ServerId;
 use crate::paxos::{AnyReplica, Role, Slot, slots};
 use crate::quorum::majority;
@@ -97,8 +98,8 @@ fn local(ground: Ground<'_>, id: ServerId) -> Time {
 /// What keeps voters from answering a proposer. A higher ballot does not: the proposer can raise its own.
 fn hindered(ground: Ground<'_>, proposer: &dyn AnyReplica) -> Vec<(ServerId, Obstacle)> {
     let voters = proposer.members().voters().iter();
-    let all = voters.filter_map(|it| Some((*it, ground.obstacle(proposer.id(), *it)?)));
-    all.filter(|(_, obstacle)| *obstacle != Obstacle::Later)
+    voters
+        .filter_map(|voter| Some((*voter, ground.fault(proposer.id(), *voter)?)))
         .collect()
 }
 

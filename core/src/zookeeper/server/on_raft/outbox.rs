@@ -59,6 +59,12 @@ impl Outbox {
         self.commands.is_empty()
     }
 
+    pub(in crate::zookeeper::server) fn has_session(&self, session: crate::ids::SessionId) -> bool {
+        self.commands
+            .iter()
+            .any(|outstanding| outstanding.command.session == session)
+    }
+
     pub(in crate::zookeeper::server) fn holds(&self, call: CallKey) -> bool {
         self.commands
             .iter()

@@ -3,14 +3,15 @@
 //! Only what it knows itself. That a vote is already given, and on its way, is for the reader to see
 //! in the messages.
 
-use quorumscope_core::ids::ServerId;
-use quorumscope_core::sorting::SharedSort;
-use quorumscope_core::view::{ServerView, Vote, ZabView};
-use quorumscope_core::zab::{Phase, ServerState};
+use crate::ids::ServerId;
+use crate::server::ServerRole;
+use crate::sorting::SharedSort;
+use crate::view::{ServerView, Vote, ZabView};
+use crate::zab::{Phase, ServerState};
 
 /// What one of those who decide has answered.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Answer {
+pub enum Answer {
     /// It agrees.
     Yes,
     /// It does not.
@@ -20,32 +21,31 @@ pub(crate) enum Answer {
 }
 
 /// Whether `server` counts answers now.
-pub(crate) fn counts(server: &ServerView) -> bool {
+pub fn counts(server: &ServerView) -> bool {
     let zab = server.zab.as_ref();
-    let counts = match server.role {
-        _ if zab.is_some_and(leads_no_epoch) => true,
-        "leader" => server.commit < server.last,
+    if server.has_role(ServerRole::Leader) {
+        !server.leads() || server.commit < server.last
+    } else if server.has_role(ServerRole::Looking) {
         // A server that votes for another one counts only to know when the election is over.
-        "looking" => zab
-            .and_then(|zab| zab.vote)
-            .is_some_and(|vote| vote.leader == server.id),
-        _ => !server.ballots.is_empty(),
-    };
-    server.up && counts
+        zab.and_then(|zab| zab.vote)
+            .is_some_and(|vote| vote.leader == server.id)
+    } else {
+        server.up && !server.ballots.is_empty()
+    }
 }
 
 /// The answers that `server` is counting now, including its own; empty if there is nothing to count. A candidate
 /// counts votes. A leader counts the voters that have its last entry, until that entry is committed. A prospective
 /// Zab leader counts accepted epochs, then promises, then acknowledgements of its history.
-pub(crate) fn answers(server: &ServerView) -> Vec<(ServerId, Answer)> {
+pub fn answers(server: &ServerView) -> Vec<(ServerId, Answer)> {
     if !counts(server) {
         return Vec::new();
     }
     let prospective = server.zab.as_ref().filter(|zab| leads_no_epoch(zab));
-    let answer = |voter: &ServerId| match (prospective, server.role) {
+    let answer = |voter: &ServerId| match (prospective, server.leads()) {
         (Some(zab), _) => Some(said(zab.gathered.contains(voter))),
-        (_, "leader") if *voter == server.id => Some(said(server.durable >= server.last)),
-        (_, "leader") => {
+        (_, true) if *voter == server.id => Some(said(server.durable >= server.last)),
+        (_, true) => {
             let mut peers = server.peers.iter();
             let peer = peers.find(|peer| peer.peer == *voter)?;
             Some(said(peer.match_index >= server.last))
@@ -68,7 +68,7 @@ pub(crate) fn answers(server: &ServerView) -> Vec<(ServerId, Answer)> {
 }
 
 /// How many of these it has and how many it needs, in each half of a joint configuration.
-pub(crate) fn quorums(server: &ServerView, answers: &[(ServerId, Answer)]) -> Vec<(usize, usize)> {
+pub fn quorums(server: &ServerView, answers: &[(ServerId, Answer)]) -> Vec<(usize, usize)> {
     if answers.is_empty() {
         return Vec::new();
     }
@@ -99,6 +99,6 @@ fn voters(server: &ServerView) -> Vec<ServerId> {
 }
 
 /// Whether a server leads, and its epoch has not begun.
-pub(super) fn leads_no_epoch(zab: &ZabView) -> bool {
+pub fn leads_no_epoch(zab: &ZabView) -> bool {
     zab.state == Some(ServerState::Leading) && zab.phase != Some(Phase::Broadcast)
 }

@@ -1,15 +1,16 @@
 //! What has changed since the reader met the run: deleted nodes, replaced values, requests, events and waits.
 
-use quorumscope_core::ids::ClientId;
-use quorumscope_core::scene::Tone;
-use quorumscope_core::sim::World;
-use quorumscope_core::sorting::SharedSort;
-use quorumscope_core::time::{Duration, Time};
-use quorumscope_core::view::form::{Entry, Happening, silence_of};
-use quorumscope_core::view::{
-    CallEnd, CallView, CardView, CoordinationView, NodeView, Scope, View, coordination_of,
+use crate::ids::ClientId;
+use crate::scene::Tone;
+use crate::sim::World;
+use crate::sorting::SharedSort;
+use crate::time::{Duration, Time};
+use crate::view::form::{Entry, Happening, silence_of};
+use crate::view::{
+    CallEnd, CallView, CardView, CoordinationView, Effect, NodeView, RequestId, Scope, View,
+    coordination_of,
 };
-use quorumscope_core::zookeeper::ErrorCode;
+use crate::zookeeper::ErrorCode;
 
 /// The most deleted nodes that stay in the tree.
 const MAX_DELETED: usize = 3;
@@ -20,16 +21,16 @@ const ORDINALS: [&str; 6] = ["1.", "2.", "3.", "4.", "5.", "6."];
 /// The digits that a sequential znode adds to its name.
 const DIGITS: usize = 10;
 
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Way {
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Way {
     Write,
     Read,
     /// The client's own cache has answered a read.
     Cached,
     Refused,
-    /// The answer to a write that has taken effect has not come.
+    /// The answer has not come.
     Missing,
-    /// A request has no answer, and no effect that the tree shows.
+    /// A request has no answer, and has never entered a log.
     Stopped,
     /// A change has caused no event.
     Unsent,
@@ -39,60 +40,62 @@ pub(super) enum Way {
 }
 
 /// Something that has passed between a client and a node.
-pub(super) struct Arrow {
-    pub(super) client: ClientId,
+pub struct Arrow {
+    pub client: ClientId,
     /// The node's place in the view; none if the arrow touches no node.
-    pub(super) node: Option<usize>,
-    pub(super) way: Way,
-    pub(super) words: String,
+    pub node: Option<usize>,
+    pub way: Way,
+    pub words: String,
     /// Its place in time among the arrows, or nothing.
-    pub(super) ordinal: &'static str,
+    pub ordinal: &'static str,
     time: Option<Time>,
 }
 
 /// The changes of one node.
 #[derive(Default)]
-pub(super) struct Changes {
-    pub(super) is_deleted: bool,
+pub struct Changes {
+    pub is_deleted: bool,
     /// A word beside its name: `new`, or the version that a request was compared with.
-    pub(super) tag: String,
+    pub tag: String,
     /// Values that it does not have, each with its hue and the reason.
-    pub(super) struck: Vec<(String, u8, &'static str)>,
+    pub struck: Vec<(String, u8, &'static str)>,
 }
 
 /// A stretch of time on a card.
-pub(super) struct Wait {
-    pub(super) client: ClientId,
-    pub(super) heading: &'static str,
-    pub(super) length: Duration,
+pub struct Wait {
+    pub client: ClientId,
+    pub heading: &'static str,
+    pub length: Duration,
     /// The words behind the length.
-    pub(super) words: String,
+    pub words: String,
 }
 
 #[derive(Default)]
-pub(super) struct Trail {
+pub struct Trail {
     /// One for each node of the view.
-    pub(super) nodes: Vec<Changes>,
-    pub(super) arrows: Vec<Arrow>,
-    pub(super) waits: Vec<Wait>,
+    pub nodes: Vec<Changes>,
+    pub arrows: Vec<Arrow>,
+    pub waits: Vec<Wait>,
     /// What a client wrongly believed until it learned that its session had expired.
-    pub(super) errors: Vec<(ClientId, String)>,
+    pub errors: Vec<(ClientId, String)>,
     /// The version that a refused request has demanded, beside the present one.
-    pub(super) demands: Vec<(ClientId, String)>,
+    pub demands: Vec<(ClientId, String)>,
 }
 
 impl Trail {
-    pub(super) fn has_event(&self, client: ClientId) -> bool {
+    pub fn has_event(&self, client: ClientId) -> bool {
         self.arrows
             .iter()
             .any(|arrow| arrow.client == client && arrow.way == Way::Event)
     }
 
-    /// Compares `view` with the start, and puts the deleted nodes back into it.
-    pub(super) fn of(
+    /// Compares `view` with the start, and puts the deleted nodes back into it. `effect_of` tells what a request
+    /// without an answer has done by now.
+    pub fn of(
         view: &mut CoordinationView,
         cluster: &View,
         past: Option<(&World, &[Entry])>,
+        effect_of: &mut dyn FnMut(RequestId) -> Effect,
     ) -> Self {
         let mut trail = Self::default();
         trail.nodes.resize_with(view.nodes.len(), Changes::default);
@@ -134,7 +137,7 @@ impl Trail {
                 .iter()
                 .filter(|call| is_shown(view, call, start.now()))
             {
-                trail.add_call(view, &before.nodes, card.id, call);
+                trail.add_call(view, &before.nodes, card.id, call, effect_of);
             }
             trail.add_expiry(card, entries);
             let absence = absence(card, entries, cluster.time, start.now());
@@ -308,6 +311,7 @@ impl Trail {
         before: &[NodeView],
         client: ClientId,
         call: &CallView,
+        effect_of: &mut dyn FnMut(RequestId) -> Effect,
     ) {
         let is_own =
             |node: &NodeView| node.owner == Some(client) && existing(before, &node.path).is_none();
@@ -328,6 +332,13 @@ impl Trail {
             words = format!("{words} v{version}");
             self.nodes[place].tag = format!("v{}", node.version);
         }
+        let mut effect = || {
+            effect_of(RequestId {
+                client,
+                number: call.number,
+                invoked: call.invoked,
+            })
+        };
         match call.end {
             Some((_, CallEnd::Refused)) => {
                 self.add(client, Some(place), Way::Refused, &words, sent);
@@ -346,28 +357,29 @@ impl Trail {
                     struck.extend(call.value.clone().map(|value| (value, 2, "refused")));
                 }
             }
-            Some((time, CallEnd::Unanswered(error))) => {
-                // The request reaches the node only if the tree shows its effect.
-                if call.is_write
-                    && (is_own(node) || call.value.is_some() && call.value == node.value)
-                {
+            Some((time, CallEnd::Unanswered(error))) => match effect() {
+                Effect::Applied => {
                     self.add(client, Some(place), Way::Write, &words, sent);
                     self.add(client, Some(place), Way::Missing, "no reply", Some(time));
-                } else if call.value.is_some()
-                    && existing(before, &node.path)
-                        .is_some_and(|old| node.exists && old.version == node.version)
-                {
+                }
+                Effect::Dropped => {
                     if error == ErrorCode::ConnectionLoss.name() {
                         words.push_str(": no connection");
                     }
                     self.add(client, None, Way::Stopped, &words, sent);
-                } else {
-                    self.add(client, None, Way::Stopped, "no reply", Some(time));
                 }
-            }
+                _ => self.add(client, None, Way::Missing, "no reply", Some(time)),
+            },
             // A write begins a change, and a read matters when its answer arrives.
             Some((_, CallEnd::Done)) | None if call.is_write => {
-                self.add(client, Some(place), Way::Write, &words, sent);
+                let has_arrived = call.end.is_some() || effect() == Effect::Applied;
+                self.add(
+                    client,
+                    has_arrived.then_some(place),
+                    Way::Write,
+                    &words,
+                    sent,
+                );
             }
             Some((time, CallEnd::Done)) => {
                 self.add(client, Some(place), Way::Read, &words, Some(time));

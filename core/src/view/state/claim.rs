@@ -1,0 +1,307 @@
+//! What the state line of Raft, Zab and ZooKeeper claims, before it is put into words.
+//!
+//! A claim about the future holds while nobody intervenes, and for the present members. A claim about a leader's work
+//! holds for as long as that server leads. `tests/native/claims` tries each kind on a copy of the world.
+
+use crate::bandwidth::Bandwidth;
+use crate::ids::{ClientId, ServerId, Zxid};
+use crate::sentence::{Topic, Urgency};
+use crate::time::Duration;
+use crate::zab::SyncMode;
+
+pub use super::statements_of;
+pub use crate::sim::ground::Obstacle;
+
+/// The claims that are shown together as one [`crate::view::Sentence`].
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Statement {
+    pub topic: Topic,
+    pub urgency: Urgency,
+    pub claims: Vec<Claim>,
+}
+
+impl Topic {
+    pub(super) const fn state(self, urgency: Urgency, claims: Vec<Claim>) -> Statement {
+        Statement {
+            topic: self,
+            urgency,
+            claims,
+        }
+    }
+}
+
+/// One sentence. Its subject is the first field.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum Claim {
+    /// No server leads, and the future is unknown.
+    NoLeader,
+    /// No server leads, but one will be elected.
+    NoLeaderYet,
+    /// No server leads, and the last leader has crashed.
+    LeaderDown(ServerId),
+    /// All running servers still take this server for the leader.
+    Unnoticed(ServerId),
+    /// Every server has crashed or is paused.
+    NoneRunning(Cause),
+    /// No leader can be elected. The count is of the voters that have not failed.
+    NoElection(Option<Count>, Cause),
+    /// The running servers have no configuration, so they cannot be candidates.
+    Unconfigured(Vec<ServerId>),
+    /// In a new election, the votes take longer than this election timeout.
+    VotesTooLate(Duration),
+    /// Under Zab: a step of joining the best candidate takes longer than this `init-limit`.
+    EpochTooLate(Duration),
+    /// The link or disk that holds things up most.
+    Slow(Bottleneck),
+    /// A server campaigns for this term.
+    Stands(ServerId, u64, Chance),
+    /// Candidates of one term with their votes, and the votes that each needs.
+    Rivals(Vec<(ServerId, usize)>, usize),
+    /// Nothing but their rivals keeps these candidates from winning their term.
+    SplitVote(Vec<ServerId>),
+    /// The servers begin to campaign within this time.
+    WillStand(Vec<ServerId>, Duration, Chance),
+    /// Under Raft: the server reaches a majority, but their logs keep it from winning.
+    Outdated(ServerId, Cause),
+    /// Under Zab: the server beats all that it reaches, but cannot become leader.
+    Favourite(ServerId, Cause),
+    /// Under Zab: so many servers vote for this server.
+    Votes(ServerId, Count),
+    /// Under Zab: the server is elected. The flag says whether a majority has accepted its epoch.
+    Elected(ServerId, bool),
+
+    /// The only thing to say of a leader.
+    Leads(ServerId),
+    /// A leader has committed its whole log, and would commit a write.
+    Ready(ServerId),
+    /// Under Zab: a leader that is no longer a voter, and its successor.
+    Replaced(ServerId, ServerId),
+    /// A leader can commit nothing.
+    Powerless(ServerId, Count, Cause),
+    /// A leader gives up by itself.
+    StepsDown(ServerId),
+    /// All leaders, each with its term and its power to commit.
+    Leaders(Vec<(ServerId, u64, Power)>),
+    /// A leader steps down when it hears of the later leader, and then loses this entry.
+    Superseded(ServerId, ServerId, Option<Position>),
+    /// Two leaders have different configurations, and both go on leading.
+    Apart(ServerId, ServerId),
+    /// Two leaders share a term, which takes a rule that is off.
+    SameTerm(ServerId, ServerId),
+    /// These faults exist. Nothing is said of their effect.
+    Faults(Cause),
+    /// A leader commits with so many working voters.
+    Reserve(ServerId, Count),
+    /// The servers reach only each other, and are a minority of so many voters.
+    Minority(Vec<ServerId>, usize),
+    /// A majority follows this leader.
+    Followed(ServerId),
+    /// The servers turn clients away, because they have not joined this leader.
+    NotServing(Vec<ServerId>, ServerId),
+
+    /// A leader's next entry, the voters that have confirmed it, and their count in the group that lacks most.
+    Awaits(ServerId, Position, Vec<ServerId>, Count),
+    /// A leader cannot commit its next entry. The count is of the voters that can still confirm it.
+    CannotCommit(ServerId, Position, Count, Cause, Sequel),
+    /// The servers become voters once they have caught up with this leader.
+    Joining(Vec<ServerId>, ServerId),
+    /// A leader goes by the old and the new voters.
+    Joint(ServerId, Vec<ServerId>, Vec<ServerId>),
+    /// A leader keeps its joint configuration until an operator ends it.
+    StaysJoint(ServerId),
+    /// A leader has proposed these voters in an entry that is not committed.
+    NewVoters(ServerId, Vec<ServerId>, Position),
+    /// A leader hands over to the second server.
+    Transfer(ServerId, ServerId),
+    /// The servers get what they lack from this leader.
+    CatchesUp(Vec<ServerId>, ServerId, CatchUp),
+
+    /// The client's process stands still.
+    Paused(ClientId),
+    /// The client has no connection, and tries this server next.
+    Disconnected(ClientId, Option<ServerId>),
+    /// The client tries to connect to this server.
+    Connecting(ClientId, ServerId, Option<Hitch>),
+    /// The client turns to another server of its list.
+    TriesAnother(ClientId),
+    /// The client waits at this server for the answer to a verb with a path.
+    Waiting(
+        ClientId,
+        ServerId,
+        &'static str,
+        Option<String>,
+        Option<Hitch>,
+    ),
+    /// The client's session has ended, but the client has not been told.
+    SessionEnded(ClientId, SessionEnd),
+    /// The leader expires the session of a silent client, within this time if that is known.
+    Expires(ClientId, Silence, Option<Duration>),
+    /// The end of the client's session deletes these znodes.
+    Ephemerals(ClientId, Vec<String>),
+    /// The client's server has not applied this committed entry.
+    StaleRead(ClientId, ServerId, Position),
+    /// The clients of the lock or election at this path.
+    Lock(String, Box<Contenders>),
+}
+
+impl Claim {
+    /// What blocks the whole cluster or its leader, if the claim names that.
+    pub fn cause(&self) -> Option<&Cause> {
+        match self {
+            Self::NoneRunning(cause)
+            | Self::NoElection(_, cause)
+            | Self::Favourite(_, cause)
+            | Self::Powerless(.., cause)
+            | Self::CannotCommit(.., cause, _)
+            | Self::Faults(cause) => Some(cause),
+            Self::Leaders(leaders) => leaders.iter().rev().find_map(|(.., power)| match power {
+                Power::Blocked(cause) => Some(cause),
+                Power::Commits | Power::Unknown => None,
+            }),
+            _ => None,
+        }
+    }
+}
+
+/// Obstacles that together are enough to block something.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub struct Cause {
+    /// Each has the server that needs help, the voter that cannot give it, and the reason.
+    pub obstacles: Vec<(ServerId, ServerId, Obstacle)>,
+    /// All servers that the subject still reaches, if that describes the obstacles.
+    pub reached: Option<Vec<ServerId>>,
+}
+
+/// How many voters of a group agree, how many must, and how many the group has.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Count {
+    pub have: usize,
+    pub need: usize,
+    pub of: usize,
+    pub group: Group,
+}
+
+/// While the members change, the old voters and the new voters each need a majority.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Group {
+    All,
+    Old,
+    New,
+}
+
+/// What is said of a campaign.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum Chance {
+    Unknown,
+    Votes(Count),
+    Blocked(Cause),
+    /// The candidate does not hear this leader.
+    Deaf(ServerId),
+    /// This server leads meanwhile.
+    Despite(ServerId),
+}
+
+/// Whether one of several leaders can commit.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum Power {
+    Unknown,
+    Commits,
+    Blocked(Cause),
+}
+
+/// What follows when a leader cannot commit an entry.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Sequel {
+    Unknown,
+    Standstill,
+    NewLeader,
+}
+
+/// A link, from its first server to its second, or a disk.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Bottleneck {
+    Link(ServerId, ServerId, Duration),
+    Disk(ServerId, Duration),
+    /// A snapshot takes longer than `init-limit` at this bandwidth.
+    Bandwidth(ServerId, ServerId, Bandwidth),
+    /// At this bandwidth, what is waiting takes longer than a timeout.
+    LinkBacklog(ServerId, ServerId, Bandwidth),
+    DiskBacklog(ServerId, Bandwidth),
+    /// The link loses so many messages of a million.
+    Loss(ServerId, ServerId, u32),
+}
+
+/// An entry of Raft, or a transaction of Zab.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Position {
+    Entry(crate::raft::Index),
+    Transaction(Zxid),
+}
+
+/// How a server gets what it lacks.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum CatchUp {
+    /// It holds entries that were never committed.
+    Overwritten,
+    /// It has confirmed so many tenths of a snapshot.
+    Snapshot(u64),
+    /// It lacks so many committed entries.
+    Entries(u64),
+    Synchronised(SyncMode),
+}
+
+/// Why a client gets no answer from its server.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Hitch {
+    Down,
+    Paused,
+    Cut,
+    /// The server lacks a state that the client has seen.
+    Behind,
+    NoQuorum,
+    /// The server is cut off from this leader.
+    CutFromLeader(ServerId),
+}
+
+/// What is known about the end of a session.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum SessionEnd {
+    /// A server has applied its expiry.
+    Expired,
+    /// The client itself has asked to close it.
+    Closing,
+    Unknown,
+}
+
+/// Why the leader may not hear from a client.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Silence {
+    Killed,
+    Paused,
+    Unknown,
+}
+
+/// The clients that hold a lock or wait for it.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub struct Contenders {
+    pub holds: Vec<ClientId>,
+    /// Whether no running server has a tree that is new enough to confirm the holders.
+    pub is_belief: bool,
+    pub waits: Vec<ClientId>,
+    /// They believe that they hold it, and their sessions have ended.
+    pub lost: Vec<ClientId>,
+    /// Whether one of those sessions may have been closed, and has not expired.
+    pub may_be_closed: bool,
+    /// They believe that they hold it, and another client has deleted their znodes.
+    pub deleted: Vec<ClientId>,
+    /// They held it, and have lost their connection.
+    pub unsure: Vec<ClientId>,
+    /// Whether any of them asks for a lock, and not for the leadership.
+    pub has_lock: bool,
+    /// The holders that have taken the simple lock, which does not look at the line.
+    pub simple: Vec<ClientId>,
+    /// The holders that share it for reading.
+    pub readers: Vec<ClientId>,
+    /// The waiting clients that ask to read.
+    pub waiting_readers: Vec<ClientId>,
+}

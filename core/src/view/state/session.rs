@@ -1,0 +1,226 @@
+//! What has become of a client's session. The state line, the cards and the panels all ask here.
+
+use super::claim::{Claim, SessionEnd, Silence, Statement};
+use super::ground::Ground;
+use crate::client::{Client, State};
+use crate::ids::{ClientId, ServerId, SessionId};
+
+use crate::sentence::{Topic, Urgency};
+use crate::server::{PeerMessage, Server};
+use crate::sim::{Body, ClientNode, Node, World};
+use crate::time::Duration;
+use crate::view::{SessionStatus, TimerView};
+use crate::zab::{self, ToLeader};
+use crate::zookeeper::Zxid;
+
+/// Longer than a reader waits for something to happen.
+const LONG: Duration = Duration::from_millis(5_000);
+
+/// The client's session, unless only a read-only server knows it.
+fn session_of(client: &Client) -> Option<SessionId> {
+    Some(
+        client
+            .session()
+            .filter(|_| !client.has_local_session())?
+            .session,
+    )
+}
+
+/// The processes that have the same session as `client`. A takeover makes several.
+fn owners<'a>(
+    world: &'a World,
+    client: &'a Client,
+) -> impl Iterator<Item = (ClientId, ClientNode<'a>)> {
+    world
+        .clients()
+        .filter(|(_, node)| session_of(node.process()) == session_of(client))
+}
+
+/// Whether the end of a client's session is known to be committed.
+pub(in crate::view) fn has_session_ended(world: &World, client: &Client) -> bool {
+    let (ground, Some(session)) = (Ground { world }, session_of(client)) else {
+        return false;
+    };
+    // One ensemble may have ended a session that lives on in another.
+    if ground.may_be_split() {
+        return false;
+    }
+    // A server that is behind may lack the session because it has not applied the opening yet. Any answer in the session
+    // has a zxid at or after the opening, and a leader that has committed in its own term has applied it.
+    let knows_opening = || {
+        client.last_zxid() > Zxid::ZERO
+            || ground
+                .leader_for(client.server())
+                .and_then(|leader| ground.server(leader))
+                .is_some_and(Server::knows_all_sessions)
+    };
+    let serving = ground
+        .nodes()
+        .filter_map(Node::server)
+        .filter(|server| server.zab().is_none_or(zab::Replica::is_serving));
+    let newest = serving.max_by_key(|server| server.applied());
+    let lacks_it = |server: &Server| {
+        server.applied() >= world.newest_commit().1
+            && server.service().last_zxid() >= client.last_zxid()
+            && server.service().session(session).is_none()
+    };
+    world.has_expired(session) || newest.is_some_and(lacks_it) && knows_opening()
+}
+
+/// How a client's session has ended, if it has.
+pub(super) fn end_of(world: &World, client: &Client) -> Option<SessionEnd> {
+    has_session_ended(world, client).then(|| {
+        if session_of(client).is_some_and(|session| world.has_expired(session)) {
+            SessionEnd::Expired
+        } else if client.is_closing() {
+            SessionEnd::Closing
+        } else {
+            SessionEnd::Unknown
+        }
+    })
+}
+
+/// The session of a ZooKeeper client, as its ensemble sees it.
+#[doc(hidden)]
+pub fn session_status(world: &World, id: ClientId) -> SessionStatus {
+    let Some(client) = world
+        .client(id)
+        .map(ClientNode::process)
+        .filter(|client| client.session().is_some())
+    else {
+        return SessionStatus::Unopened;
+    };
+    if has_session_ended(world, client) {
+        return SessionStatus::Ended;
+    }
+    let ground = Ground { world };
+    let leader = ground
+        .leaders()
+        .into_iter()
+        .rfind(|leader| !ground.are_apart(client.server(), *leader));
+    leader
+        .and_then(|leader| timer(ground, leader, session_of(client)?))
+        .map_or(SessionStatus::Untimed, SessionStatus::Running)
+}
+
+fn timer(ground: Ground<'_>, leader: ServerId, session: SessionId) -> Option<TimerView> {
+    let (server, clock) = (ground.server(leader)?, ground.world.node(leader)?.clock());
+    Some(TimerView {
+        remaining: clock
+            .true_time(server.session_deadline(session)?)
+            .since(ground.world.now()),
+        total: server.service().session(session)?.timeout(),
+    })
+}
+
+/// A session that the leader will end, or that has ended without its client knowing.
+pub(super) fn tell(ground: Ground<'_>, id: ClientId, node: ClientNode<'_>) -> Option<Statement> {
+    let (client, session) = (node.process(), session_of(node.process())?);
+    if let Some(end) = end_of(ground.world, client) {
+        let urgency = if end == SessionEnd::Closing {
+            Urgency::Passing
+        } else {
+            Urgency::Notable
+        };
+        return (!client.state().is_over() && !node.is_killed())
+            .then(|| Topic::Session.state(urgency, vec![Claim::SessionEnded(id, end)]));
+    }
+    let leader = ground.leader_for(client.server())?;
+    let service = ground
+        .server(leader)
+        .filter(|server| server.knows_all_sessions())?
+        .service();
+    let TimerView { remaining, total } = timer(ground, leader, session)?;
+    let silence = match (node.is_killed(), node.is_paused()) {
+        (true, _) => Silence::Killed,
+        (_, true) => Silence::Paused,
+        _ if remaining > total.fraction(1, 2) => return None,
+        _ => Silence::Unknown,
+    };
+    let is_active = |owner: ClientNode<'_>| {
+        !owner.is_killed() && !owner.is_paused() && !owner.process().state().is_over()
+    };
+    let is_taken_over =
+        owners(ground.world, client).any(|(other, owner)| other != id && is_active(owner));
+    // The leader looks for silent sessions twice a tick.
+    let clock = ground.world.node(leader)?.clock();
+    let end = clock.true_time(
+        ground.server(leader)?.session_deadline(session)?
+            + ground.world.settings().tick.fraction(1, 2),
+    );
+    let is_timed = ground.is_backed(leader) && !is_news_under_way(ground, leader, client);
+    let left = is_timed.then(|| end.since(ground.world.now()));
+    if is_taken_over
+        || silence == Silence::Unknown && (left.is_none() || client.state() == State::Expired)
+    {
+        return None;
+    }
+    let deleted = service
+        .tree()
+        .ephemerals(session)
+        .filter(|_| service.rules().close_deletes_ephemerals);
+    let deleted: Vec<_> = deleted.map(ToString::to_string).collect();
+    // Nobody misses a session that owns nothing, and it is a long time until it ends.
+    let is_minor = deleted.is_empty() && silence != Silence::Unknown && remaining > LONG;
+    let mut claims = vec![Claim::Expires(id, silence, left)];
+    claims.extend((!deleted.is_empty()).then_some(Claim::Ephemerals(id, deleted)));
+    Some(Topic::Session.state(
+        if is_minor {
+            Urgency::Calm
+        } else {
+            Urgency::Notable
+        },
+        claims,
+    ))
+}
+
+/// Whether the leader may yet hear of something that the client has sent, which restarts the session's timer.
+fn is_news_under_way(ground: Ground<'_>, leader: ServerId, client: &Client) -> bool {
+    let (world, Some(session)) = (ground.world, session_of(client)) else {
+        return false;
+    };
+    // A request or a move counts as news, too, when it gets to the leader and when it is applied.
+    let is_asking = owners(world, client).any(|(_, owner)| {
+        owner.process().waiting() > 0 || owner.process().state() != State::Connected
+    });
+    let is_report = |message: &PeerMessage| match message {
+        PeerMessage::Touch(sessions) => sessions.contains(&session),
+        PeerMessage::Zab(message) => match &**message {
+            zab::Message::ToLeader(ToLeader::Ping { touched }) => {
+                touched.iter().any(|(other, _)| *other == session)
+            }
+            message => {
+                is_asking
+                    && matches!(
+                        message,
+                        zab::Message::ToLeader(
+                            ToLeader::Request { .. } | ToLeader::Revalidate { .. }
+                        )
+                    )
+            }
+        },
+        message => matches!(message, PeerMessage::Forward(_)) && is_asking,
+    };
+    let is_sending = |id: ClientId| {
+        ground
+            .moving()
+            .any(|message| message.from == id.into() && matches!(message.body, Body::ToServer(..)))
+    };
+    let may_report = |id| {
+        ground.has_backlog(id)
+            || ground
+                .server(id)
+                .is_some_and(|server| server.will_report(session) || server.has_unapplied(session))
+    };
+    ground
+        .awake()
+        .any(|id| ground.carries(id, leader) && may_report(id))
+        || is_asking
+            && world
+                .outline(leader)
+                .is_some_and(|leader| leader.applied < leader.last)
+        || ground
+            .arriving(leader)
+            .any(|(_, message)| is_report(message))
+        || owners(world, client).any(|(id, _)| is_sending(id))
+}

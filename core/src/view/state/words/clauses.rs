@@ -1,0 +1,145 @@
+//! The clauses that several claims share: causes, counts and names.
+
+use crate::ids::ServerId;
+use crate::quorum::Quorum;
+use crate::script::Percent;
+use crate::sentence::{Part, Say, join, verb, words};
+use crate::sorted::SortedMap;
+use crate::view::claim::{Bottleneck, Cause, Chance, Count, Group, Obstacle, Position};
+use crate::view::state::ground::Ground;
+use crate::view::zab::place_of;
+use crate::zab::Pair;
+
+impl Ground<'_> {
+    pub(super) fn quorum_word(self) -> &'static str {
+        match self.quorum() {
+            Quorum::Majority => "a majority",
+            Quorum::Half => "a quorum",
+        }
+    }
+
+    /// `entry 3`, `transaction ⟨1, 4⟩`.
+    pub(super) fn name(self, position: Position) -> Part {
+        let (index, name) = match position {
+            Position::Entry(index) => (index.number(), format!("entry {index}")),
+            Position::Transaction(zxid) => (
+                place_of(self.world, zxid),
+                format!("transaction {}", Pair(zxid)),
+            ),
+        };
+        Part::Entry { index, name }
+    }
+
+    /// A cause as a clause. `subject` stands for the server that reaches too few.
+    pub(super) fn because(self, cause: &Cause, subject: impl Say) -> Vec<Part> {
+        match (cause.reached.as_deref(), cause.obstacles.first()) {
+            (Some([]), _) => words![subject, " reaches no other server"],
+            (Some(reached), _) => words![subject, " reaches only ", reached],
+            (None, None) => Vec::new(),
+            (None, Some((from, ..))) => {
+                let voters: Vec<_> = cause
+                    .obstacles
+                    .iter()
+                    .map(|(_, voter, kind)| (*voter, *kind))
+                    .collect();
+                hindrances(&voters, *from, self.protocol().traits().term)
+            }
+        }
+    }
+
+    /// What follows `S1 stands for election in term 2`.
+    pub(super) fn chance(self, chance: &Chance) -> Vec<Part> {
+        match *chance {
+            Chance::Unknown => Vec::new(),
+            Chance::Votes(Count {
+                have, need, group, ..
+            }) => {
+                let from = match group {
+                    Group::All => "",
+                    Group::Old => " from the old voters",
+                    Group::New => " from the new voters",
+                };
+                words![" and has ", have, " of the ", need, " votes it needs", from]
+            }
+            Chance::Blocked(ref cause) => {
+                words![", but it cannot win: ", self.because(cause, "it")]
+            }
+            Chance::Deaf(leader) => words![", because it does not hear ", leader],
+            Chance::Despite(leader) => words![", although ", leader, " leads"],
+        }
+    }
+}
+
+impl Cause {
+    pub(super) fn is_own_pause(&self) -> bool {
+        matches!(self.obstacles[..], [(from, voter, Obstacle::Paused)] if from == voter)
+    }
+}
+
+impl Count {
+    /// `3 of 5 servers`, `2 of the 3 new voters`.
+    pub(super) fn share(self, number: usize) -> String {
+        match self.group {
+            Group::All => format!("{number} of {} servers", self.of),
+            Group::Old => format!("{number} of the {} old voters", self.of),
+            Group::New => format!("{number} of the {} new voters", self.of),
+        }
+    }
+
+    pub(super) fn quorum(self) -> String {
+        self.share(self.need)
+    }
+}
+
+impl Say for Bottleneck {
+    fn say(self, parts: &mut Vec<Part>) {
+        let link = |from: ServerId, to: ServerId| Part::Link(from.into(), to.into());
+        let backlog = |rate| format!(" manages only {rate}, and has a backlog.");
+        let takes = |delay: crate::time::Duration| format!(" takes {} ms.", delay.as_millis());
+        match self {
+            Self::Link(from, to, delay) => words!["The link ", link(from, to), takes(delay)],
+            Self::Disk(id, delay) => words!["The disk of ", id, takes(delay)],
+            Self::LinkBacklog(from, to, rate) => words!["The link ", link(from, to), backlog(rate)],
+            Self::DiskBacklog(id, rate) => words!["The disk of ", id, backlog(rate)],
+            Self::Loss(from, to, ppm) => {
+                let loss = format!(" loses {} of its messages.", Percent::from_ppm(ppm));
+                words!["The link ", link(from, to), loss]
+            }
+            Self::Bandwidth(from, to, rate) => {
+                let slow = format!("At {rate}, a snapshot takes longer than init-limit");
+                words![slow, " on the link ", link(from, to), "."]
+            }
+        }
+        .say(parts);
+    }
+}
+
+/// `S2 and S3 are down, S4 is paused and S5 is cut off from S1`.
+pub(in crate::view::state) fn hindrances(
+    hindered: &[(ServerId, Obstacle)],
+    from: ServerId,
+    term: &str,
+) -> Vec<Part> {
+    let mut kinds: SortedMap<Obstacle, Vec<ServerId>> = SortedMap::new();
+    for (server, obstacle) in hindered {
+        kinds.get_or_default(*obstacle).push(*server);
+    }
+    let clause = |(kind, servers): (Obstacle, Vec<ServerId>)| {
+        let (who, verb) = (&servers[..], |one, many| verb(servers.len(), one, many));
+        let are = verb(" is ", " are ");
+        match kind {
+            Obstacle::Down => words![who, are, "down"],
+            Obstacle::Paused => words![who, are, "paused"],
+            Obstacle::DiskFull => words![who, " cannot write to ", verb("its disk", "their disks")],
+            Obstacle::Cut => words![who, are, "cut off from ", from],
+            Obstacle::Deaf => words![who, verb(" does", " do"), " not hear ", from],
+            Obstacle::Mute => words![who, " cannot answer ", from],
+            Obstacle::Loss => words![who, are, "cut off from ", from, " by 100% loss"],
+            Obstacle::NewerLog => words!["its log is behind ", verb("that of ", "those of "), who],
+            Obstacle::Priority => words![who, verb(" has", " have"), " a higher priority"],
+            Obstacle::Observer => words![who, are, verb("still an observer", "still observers")],
+            Obstacle::Later => words![who, are, "in a later ", term],
+        }
+    };
+    join(kinds.into_iter().map(clause).collect())
+}

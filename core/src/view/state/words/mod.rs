@@ -1,0 +1,427 @@
+//! The one place where claims become sentences. The world supplies only names here: term or epoch, vote or pre-vote.
+
+mod catch_up;
+mod clauses;
+mod locks;
+
+use super::claim::{
+    Cause, Chance, Claim, Count, Group, Hitch, Obstacle, Position, Power, Sequel, SessionEnd,
+    Silence, Statement,
+};
+use super::ground::Ground;
+use crate::ids::{ClientId, ServerId};
+use crate::raft::PreVote;
+use crate::sentence::{Part, Say, Sentence, join, verb, words};
+use crate::time::Duration;
+pub(super) use clauses::hindrances;
+
+/// Numbers as words, where a sentence begins with one.
+const NUMBERS: [&str; 6] = ["No", "One", "Two", "Three", "Four", "Five"];
+
+impl Statement {
+    pub(super) fn sentence(&self, ground: Ground<'_>) -> Sentence {
+        let mut parts = Vec::new();
+        for claim in &self.claims {
+            words![if parts.is_empty() { "" } else { " " }, ground.words(claim)].say(&mut parts);
+        }
+        Sentence {
+            topic: self.topic,
+            urgency: self.urgency,
+            parts,
+        }
+    }
+}
+
+impl Ground<'_> {
+    #[allow(
+        clippy::too_many_lines,
+        reason = "the table has one row for each kind of claim"
+    )]
+    fn words(self, claim: &Claim) -> Vec<Part> {
+        let (majority, term) = (self.quorum_word(), self.protocol().traits().term);
+        match *claim {
+            Claim::NoLeader => words!["There is no leader."],
+            Claim::NoLeaderYet => words!["No leader yet."],
+            Claim::LeaderDown(leader) => words!["No leader: ", leader, " is down."],
+            Claim::Unnoticed(_) => words!["The other servers have not noticed yet."],
+            Claim::NoneRunning(_) => {
+                words!["No server is running. Nothing happens until you bring one back."]
+            }
+            Claim::NoElection(count, ref cause) => self.no_election(count, cause),
+            Claim::Unconfigured(ref servers) => {
+                let know = verb(
+                    servers.len(),
+                    " knows no members, so it",
+                    " know no members, so they",
+                );
+                words![&servers[..], know, " cannot stand for election."]
+            }
+            Claim::VotesTooLate(limit) => words![format!(
+                "No leader: the votes of {majority} cannot come back within the longest election timeout, {} ms.",
+                limit.as_millis()
+            )],
+            Claim::EpochTooLate(limit) => words![format!(
+                "That is likely too slow to agree on an epoch within init-limit, {} ms.",
+                limit.as_millis()
+            )],
+            Claim::Slow(bottleneck) => words![bottleneck],
+            Claim::Stands(id, term, ref chance) => {
+                let stands = if self.is_pre_candidate(id) {
+                    format!(" asks whether {majority} would vote for it in term {term}")
+                } else {
+                    format!(" stands for election in term {term}")
+                };
+                words![id, stands, self.chance(chance), "."]
+            }
+            Claim::Rivals(ref votes, need) => {
+                let rivals = join(votes.iter().map(|(id, _)| words![*id]).collect());
+                let votes = join(
+                    votes
+                        .iter()
+                        .map(|&(id, have)| words![id, " has ", have])
+                        .collect(),
+                );
+                let stand = format!(" stand for election, and each needs {need} votes. ");
+                words![rivals, stand, votes, "."]
+            }
+            Claim::SplitVote(ref rivals) => {
+                let none = verb(rivals.len() - 1, "neither", "none");
+                let none = format!(", so {none} has {majority}.");
+                words!["The votes are split between ", &rivals[..], none]
+            }
+            Claim::WillStand(ref servers, wait, ref chance) => {
+                self.will_stand(servers, wait, chance)
+            }
+            Claim::Outdated(id, ref cause) => {
+                let reaches = format!(" reaches {majority}, but it cannot win: ");
+                words![id, reaches, self.because(cause, "it"), "."]
+            }
+            Claim::Favourite(id, ref cause) => {
+                let best = " is the best candidate, but it cannot become leader: ";
+                words![id, best, self.because(cause, "it"), "."]
+            }
+            Claim::Votes(id, count) => {
+                let vote = verb(count.have, " votes for ", " vote for ");
+                let need = format!(", which needs {}.", count.need);
+                words![count.share(count.have), vote, id, need]
+            }
+            Claim::Elected(id, has_epoch) => {
+                let epoch = if has_epoch {
+                    ""
+                } else {
+                    "accept its epoch and "
+                };
+                let must = " is elected. Before it leads, a majority must ";
+                words![id, must, epoch, "have the same history."]
+            }
+            Claim::Leads(leader) => words![leader, " leads."],
+            // A reader meets a cluster without clients before the log has been explained.
+            Claim::Ready(leader) if self.world.clients().next().is_none() => {
+                words![leader, " leads, and the cluster is ready for writes."]
+            }
+            Claim::Ready(leader) => {
+                let entry = self.protocol().traits().entry;
+                words![leader, " leads, and every ", entry, " is committed."]
+            }
+            Claim::Replaced(leader, successor) => {
+                let named = " is no longer a voter and commits nothing more. It has named ";
+                words![leader, named, successor, " as its successor."]
+            }
+            Claim::Powerless(leader, _, ref cause) if cause.is_own_pause() => {
+                words![leader, " leads, but it is paused and does nothing."]
+            }
+            Claim::Powerless(leader, count, ref cause) => {
+                let need = format!(". It needs {} to commit anything.", count.quorum());
+                words![leader, " leads, but ", self.because(cause, "it"), need]
+            }
+            Claim::StepsDown(_) => words!["It will step down soon."],
+            Claim::Leaders(ref leaders) => self.several_leaders(leaders),
+            Claim::Superseded(leader, latest, entry) => {
+                let then = if self.has_connections() {
+                    " yet. It steps down when it notices that it has lost its majority"
+                } else {
+                    " yet. When it does, it steps down"
+                };
+                let loss =
+                    entry.map(|entry| words![" and deletes its uncommitted ", self.name(entry)]);
+                let then = words![then, loss.unwrap_or_default(), "."];
+                words![leader, " has not heard of ", latest, then]
+            }
+            Claim::Apart(one, other) => words![
+                &[one, other][..],
+                " have different configurations. Each leads its own ensemble, so neither steps down."
+            ],
+            Claim::SameTerm(one, other) => words![
+                &[one, other][..],
+                format!(" lead in the same {term}, so neither makes the other step down.")
+            ],
+            Claim::Faults(ref cause) => words![self.because(cause, ""), "."],
+            Claim::Reserve(_, count) if count.group != Group::All => {
+                words!["The cluster still works."]
+            }
+            Claim::Reserve(_, count) if count.have > count.need => words![format!(
+                "The cluster still works, because {} are enough.",
+                count.quorum()
+            )],
+            Claim::Reserve(leader, count) => {
+                let has_others = self.awake().count() > count.have
+                    && self.nodes().count() > self.voters(leader).len();
+                let server = if has_others { "voter" } else { "server" };
+                words!["If one more ", server, " fails, nothing can be committed."]
+            }
+            Claim::Minority(ref servers, voters) => {
+                let (few, cannot) = (servers.len(), "cannot elect a leader or commit writes.");
+                let (are, they) = (verb(few, "is", "are"), verb(few, "it", "they"));
+                words![format!(
+                    "{few} of {voters} servers {are} not {majority}, so {they} {cannot}"
+                )]
+            }
+            Claim::Followed(leader) => words!["But ", majority, " still follows ", leader, "."],
+            Claim::NotServing(ref servers, leader) => {
+                let serve = verb(
+                    servers.len(),
+                    " serves no clients, because it has",
+                    " serve no clients, because they have",
+                );
+                words![&servers[..], serve, " not joined ", leader, "."]
+            }
+            Claim::Awaits(leader, entry, ref confirmed, count) => words![
+                leader,
+                " can commit ",
+                self.name(entry),
+                awaited(confirmed, count)
+            ],
+            Claim::CannotCommit(leader, entry, count, ref cause, sequel) => {
+                let must = match (count.have, count.quorum()) {
+                    _ if cause.is_own_pause() => String::new(),
+                    (0, quorum) => format!("{quorum} must confirm it, and none can. "),
+                    (have, quorum) => format!("{quorum} must confirm it, and only {have} can. "),
+                };
+                let sequel = match sequel {
+                    Sequel::Unknown => words!["."],
+                    Sequel::Standstill => words![", so ", leader, " has to wait."],
+                    Sequel::NewLeader => words![". The other servers can elect a new leader."],
+                };
+                let why = words![must, self.because(cause, leader), sequel];
+                words![leader, " cannot commit ", self.name(entry), ": ", why]
+            }
+            Claim::Joining(ref servers, leader) => {
+                let join = verb(
+                    servers.len(),
+                    " becomes a voter when it has",
+                    " become voters when they have",
+                );
+                words![&servers[..], join, " caught up with ", leader, "."]
+            }
+            Claim::Joint(_, ref old, ref new) => {
+                let both = if self.world.settings().rules.joint_majorities {
+                    ". Meanwhile, every decision needs a majority of both groups."
+                } else {
+                    "."
+                };
+                let change = words![&old[..], " to ", &new[..]];
+                words!["The voters are changing from ", change, both]
+            }
+            Claim::StaysJoint(_) => words!["The change waits for the command `leave joint`."],
+            Claim::NewVoters(_, ref voters, entry) => {
+                let (are, once) = match entry {
+                    Position::Entry(_) => (
+                        verb(voters.len(), " is now ", " are now "),
+                        ". This is final once ",
+                    ),
+                    Position::Transaction(_) => (" will be ", " once "),
+                };
+                let subject = verb(voters.len(), "The only voter", "The voters");
+                let once = words![once, self.name(entry), " is committed."];
+                words![subject, are, &voters[..], once]
+            }
+            Claim::Transfer(leader, to) => {
+                let writes = ". Meanwhile, it accepts no writes.";
+                words![leader, " is transferring leadership to ", to, writes]
+            }
+            Claim::CatchesUp(ref servers, leader, way) => way.words(servers, leader),
+            Claim::Paused(id) => words![id, " is paused and does not notice what happens."],
+            Claim::Disconnected(id, None) => words![id, " is not connected."],
+            Claim::Disconnected(id, Some(next)) => {
+                words![id, " is not connected. It will try ", next, " next."]
+            }
+            Claim::Connecting(id, server, None) => words![id, " is connecting to ", server, "."],
+            Claim::Connecting(id, server, Some(hitch)) => {
+                words![
+                    id,
+                    " tries to connect, but ",
+                    self.hitch(id, server, hitch),
+                    "."
+                ]
+            }
+            Claim::TriesAnother(_) => words!["It will try another server."],
+            Claim::Waiting(id, server, verb, ref path, hitch) => {
+                let path = path.clone().map(|path| words![" ", Part::Znode(path)]);
+                let hitch = hitch.map(|hitch| words![", but ", self.hitch(id, server, hitch)]);
+                let rest = words![path.unwrap_or_default(), hitch.unwrap_or_default(), "."];
+                words![id, " waits for an answer to ", verb, rest]
+            }
+            Claim::SessionEnded(id, end) => {
+                let (fate, unaware) = match end {
+                    SessionEnd::Expired => ("'s session has expired", " does not know it yet."),
+                    SessionEnd::Unknown => ("'s session has ended", " does not know it yet."),
+                    SessionEnd::Closing => (
+                        " has asked to close its session. The session has ended",
+                        " has no answer yet.",
+                    ),
+                };
+                words![id, fate, ", but ", id, unaware]
+            }
+            Claim::Expires(id, silence, left) => {
+                let session = match silence {
+                    Silence::Killed => words![id, " was killed. Its"],
+                    Silence::Paused => words![id, " is paused. Its"],
+                    Silence::Unknown => words!["Unless the leader hears from ", id, ", ", id, "'s"],
+                };
+                match left {
+                    Some(left) => words![session, " session expires within ", left, "."],
+                    None => words![session, " session will expire."],
+                }
+            }
+            Claim::Ephemerals(_, ref paths) => match &paths[..] {
+                [path] => words!["Then ", Part::Znode(path.clone()), " is deleted."],
+                _ => words!["Then its ", paths.len(), " ephemeral znodes are deleted."],
+            },
+            Claim::StaleRead(id, server, entry) => {
+                let lacks = words![", which has not applied ", self.name(entry), " yet."];
+                let read = words![" If ", id, " reads now, it may see old data."];
+                words![id, " is connected to ", server, lacks, read]
+            }
+            Claim::Lock(ref path, ref contenders) => contenders.words(path),
+        }
+    }
+
+    fn no_election(self, count: Option<Count>, cause: &Cause) -> Vec<Part> {
+        let (obstacles, links): (Vec<_>, Vec<_>) = cause
+            .obstacles
+            .iter()
+            .copied()
+            .partition(|(from, voter, _)| from == voter);
+        let lossy = links
+            .iter()
+            .filter(|(.., kind)| *kind == Obstacle::Loss)
+            .count();
+        let links = match (lossy, links.len() - lossy) {
+            (0, 0) => None,
+            (0, _) => Some("cut links"),
+            (_, 0) => Some("links that lose every message"),
+            _ => Some("cut and lossy links"),
+        };
+        let need = |count: Count| match count.group {
+            Group::All => format!(": it needs {} of {} votes, and", count.need, count.of),
+            _ => format!(": it needs the votes of {}, and", count.quorum()),
+        };
+        let why = match (count, links) {
+            (Some(count), Some(links)) => format!(
+                "{} {links} keep every server from getting them.",
+                need(count)
+            ),
+            (None, Some(links)) => {
+                format!(": {links} keep every server from getting enough votes.")
+            }
+            (Some(count), None) if count.have < count.need => match (count.have, count.group) {
+                (0, _) => format!("{} none of the voters can vote.", need(count)),
+                (1, Group::All) => format!("{} only 1 server can vote.", need(count)),
+                (have, Group::All) => format!("{} only {have} servers can vote.", need(count)),
+                (have, _) => format!("{} only {have} of them can vote.", need(count)),
+            },
+            (_, None) => ".".to_owned(),
+        };
+        let mut parts = words!["No leader can be elected", why];
+        if !obstacles.is_empty() {
+            words![
+                " ",
+                self.because(
+                    &Cause {
+                        obstacles,
+                        reached: None
+                    },
+                    ""
+                ),
+                "."
+            ]
+            .say(&mut parts);
+        }
+        parts
+    }
+
+    fn will_stand(self, servers: &[ServerId], wait: Duration, chance: &Chance) -> Vec<Part> {
+        let asks_first = self.world.settings().raft.pre_vote != PreVote::Off;
+        let stand = match (asks_first, self.campaigns(servers[0])) {
+            (false, false) => " will stand for election",
+            (false, true) => " will stand again",
+            (true, false) => " will ask for pre-votes",
+            (true, true) => " will try again",
+        };
+        match (servers, chance) {
+            (_, Chance::Deaf(leader)) => {
+                let deaf = words![servers, " does not hear ", *leader, " and"];
+                words![deaf, stand, " within ", wait, "."]
+            }
+            ([_], _) => words![servers, stand, " within ", wait, self.chance(chance), "."],
+            _ => {
+                let together = words![" at almost the same time, within ", wait];
+                words![servers, stand, together, ". They may split the votes."]
+            }
+        }
+    }
+
+    fn several_leaders(self, leaders: &[(ServerId, u64, Power)]) -> Vec<Part> {
+        let number = NUMBERS.get(leaders.len()).copied().unwrap_or("Many");
+        let mut parts = words![number, " leaders:"];
+        for (leader, term, power) in leaders {
+            let power = match power {
+                Power::Unknown => words![" acts as leader"],
+                Power::Commits => words![" has ", self.quorum_word(), " and can commit"],
+                Power::Blocked(cause) if cause.is_own_pause() => words![" is paused"],
+                Power::Blocked(cause) if cause.reached.is_some() => {
+                    words![self.because(cause, ""), ", so it cannot commit anything"]
+                }
+                Power::Blocked(cause) => {
+                    words![" cannot commit anything, because ", self.because(cause, "")]
+                }
+            };
+            let term = format!(" ({} {term})", self.protocol().traits().term);
+            words![" ", *leader, term, power, "."].say(&mut parts);
+        }
+        parts
+    }
+
+    /// Why a client gets no answer, as a clause.
+    pub(crate) fn hitch(self, client: ClientId, server: ServerId, hitch: Hitch) -> Vec<Part> {
+        match hitch {
+            Hitch::Down => words![server, " is down"],
+            Hitch::Paused => words![server, " is paused"],
+            Hitch::Cut => words!["the link between ", client, " and ", server, " is cut"],
+            Hitch::Behind => {
+                let refusal = words![" has, and ", server, " refuses such a client"];
+                words!["it has seen a newer state than ", server, refusal]
+            }
+            Hitch::NoQuorum => words!["no leader has ", self.quorum_word()],
+            Hitch::CutFromLeader(leader) => {
+                let new = if self.world.leads(server) { "new " } else { "" };
+                words![server, " is cut off from the ", new, "leader ", leader]
+            }
+        }
+    }
+}
+
+/// ` when 3 of 5 servers have confirmed it. So far, only S1 has.`
+fn awaited(confirmed: &[ServerId], count: Count) -> Vec<Part> {
+    let quorum = match count.group {
+        _ if count.have >= count.need => return words![" as soon as its own disk has stored it."],
+        Group::All => count.quorum(),
+        _ => "a majority of the old voters and a majority of the new ones".to_owned(),
+    };
+    let so_far = match confirmed {
+        [] => words!["none has."],
+        [_] => words!["only ", confirmed, " has."],
+        _ => words![confirmed, " have."],
+    };
+    words![" when ", quorum, " have confirmed it. So far, ", so_far]
+}

@@ -1,0 +1,125 @@
+//! The acts that undo faults.
+
+use super::Suggestion;
+use super::ideas::{idea, ids};
+use crate::ids::{Endpoint, ServerId};
+use crate::sentence::Topic;
+use crate::sim::{Node, World};
+use crate::view::claim::{Bottleneck, Claim, Obstacle, statements_of};
+
+/// The repair of the obstacle that the state line names, if the cluster or its leader is blocked.
+pub(super) fn of_obstacle(world: &World) -> Option<Suggestion> {
+    let is_dropping = !world.network().dropped_kinds().is_empty();
+    of_claims(world).or_else(|| is_dropping.then(|| idea("stop dropping messages", "drop none")))
+}
+
+fn of_claims(world: &World) -> Option<Suggestion> {
+    let statements = statements_of(world).into_iter();
+    let blocked = statements.filter(|statement| statement.topic != Topic::Servers);
+    blocked
+        .flat_map(|statement| statement.claims)
+        .find_map(|claim| {
+            if let Claim::StaysJoint(_) = claim {
+                return Some(idea("complete the change", "leave joint"));
+            }
+            if let Claim::Slow(bottleneck) = claim {
+                // A repair returns to the settings, so it does not help if they are the cause.
+                return match bottleneck {
+                    Bottleneck::Disk(id, _) | Bottleneck::DiskBacklog(id, _) => {
+                        let (disk, settings) = (world.node(id)?.disk(), world.settings());
+                        (disk.latency() > settings.storage
+                            || disk.bandwidth() != settings.disk_bandwidth)
+                            .then(|| idea(format!("repair {id}'s disk"), format!("disk {id} ok")))
+                    }
+                    Bottleneck::LinkBacklog(from, to, _)
+                    | Bottleneck::Link(from, to, _)
+                    | Bottleneck::Bandwidth(from, to, _)
+                    | Bottleneck::Loss(from, to, _) => {
+                        (*world.network().link(from.into(), to.into()) != world.settings().link)
+                            .then(|| idea("repair the links", "network normal"))
+                    }
+                };
+            }
+            // Cut links come first, because one act heals them all.
+            let obstacles = claim
+                .cause()?
+                .obstacles
+                .iter()
+                .filter(|(.., obstacle)| *obstacle <= Obstacle::Loss);
+            let (_, id, obstacle) = *obstacles.clone().min_by_key(|(_, id, obstacle)| {
+                (*obstacle < Obstacle::Cut, world.is_retired(*id), *obstacle)
+            })?;
+            let stopped = obstacles
+                .filter(|(.., obstacle)| *obstacle <= Obstacle::Paused)
+                .count();
+            Some(match obstacle {
+                Obstacle::Down | Obstacle::Paused
+                    if stopped > 1
+                        && let Some(all) = restart_all(world) =>
+                {
+                    all
+                }
+                Obstacle::Down => restart(id),
+                Obstacle::Paused => resume(id.into()),
+                Obstacle::DiskFull => make_room(id),
+                Obstacle::Loss => idea("stop losing messages", "network loss 0%"),
+                _ => heal(),
+            })
+        })
+}
+
+/// A repair for each kind of fault that exists.
+pub(super) fn all(world: &World) -> Vec<Suggestion> {
+    let mut ideas = Vec::from_iter(world.network().cuts().next().map(|_| heal()));
+    ideas.extend(restart_all(world));
+    // Often one is enough.
+    ideas.extend(restart_one(world));
+    let clients = world
+        .clients()
+        .map(|(id, _)| id)
+        .chain(world.service_clients().map(|(id, _)| id));
+    ideas.extend(
+        ids(world, Node::is_paused)
+            .into_iter()
+            .map(|id| resume(id.into())),
+    );
+    ideas.extend(
+        clients
+            .filter(|id| world.is_client_paused(*id))
+            .map(|id| resume(id.into())),
+    );
+    ideas.extend(
+        ids(world, |node| node.disk().is_full())
+            .into_iter()
+            .map(make_room),
+    );
+    ideas
+}
+
+/// Retired servers that start again may form a second cluster, which is no repair.
+pub(super) fn restart_all(world: &World) -> Option<Suggestion> {
+    let stopped = ids(world, |node| !node.is_up() || node.is_paused());
+    (stopped.len() > 1 && !stopped.iter().any(|id| world.is_retired(*id)))
+        .then(|| idea("bring all servers back", "restart all"))
+}
+
+pub(super) fn restart_one(world: &World) -> Option<Suggestion> {
+    let down = ids(world, |node| !node.is_up() && !world.is_retired(node.id()));
+    down.first().copied().map(restart)
+}
+
+fn restart(id: ServerId) -> Suggestion {
+    idea(format!("restart {id}"), format!("restart {id}"))
+}
+
+fn resume(id: Endpoint) -> Suggestion {
+    idea(format!("resume {id}"), format!("resume {id}"))
+}
+
+fn make_room(id: ServerId) -> Suggestion {
+    idea(format!("make room on {id}'s disk"), format!("disk {id} ok"))
+}
+
+fn heal() -> Suggestion {
+    idea("heal the network", "heal all")
+}

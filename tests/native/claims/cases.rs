@@ -1,0 +1,294 @@
+//! Runs in which the screen has misled a reader, and runs for the claims that random runs seldom make.
+
+use quorumscope_core::history::{Follower, Player, Recording};
+use quorumscope_core::ids::ClientId;
+use quorumscope_core::script::parse;
+use quorumscope_core::view::{
+    Effect, PathView, Scope, SessionStatus, Subject, session_status, state_of, suggestions_of,
+};
+
+use super::survey::Survey;
+
+/// A script, and what the state line says at its end.
+const CASES: &[(&str, &str)] = &[
+    (
+        "servers 3; wait 1s; reconfigure S1 S2 explicit; wait 1s",
+        "The change waits for the command `leave joint`.",
+    ),
+    (
+        "servers 3; wait 1s; add S4; crash S4; reconfigure S1 S2 S3 S4; wait 150ms",
+        "caught up with S1. S4 is down.",
+    ),
+    (
+        "servers 3; wait 1s; crash S3; reconfigure S1 S2; wait 1s; crash S1; wait 1s",
+        "only 1 server can vote. S1 is down.",
+    ),
+    (
+        "servers 3; wait 1s; client A; wait 200ms; disk S2 bandwidth 1kB/s; disk S3 bandwidth 1kB/s; client A create /a size 100kB; wait 1s; crash S1; wait 3s",
+        "manages only 1kB/s, and has a backlog.",
+    ),
+    (
+        "servers 3; wait 1s; client A; wait 200ms; network bandwidth 10kB/s; client A create /a size 100kB; wait 100ms",
+        "manages only 10kB/s, and has a backlog.",
+    ),
+    (
+        "servers 3; wait 1s; drop all RequestVote; crash S1; wait 2s",
+        "There is no leader.",
+    ),
+    (
+        "protocol etcd; wait 1s; client A lock l; wait 500ms; client B lock l --ttl 2; wait 500ms; pause B; wait 4s",
+        "A holds the lock l.",
+    ),
+    (
+        "timeout S1; until S1 committed 1; wait 100ms; partition S1 S2 S3 | S4 S5; wait 1s; crash S1; restart S1; timeout S4; timeout S5; wait 40ms",
+        "but it cannot win: it reaches only S5.",
+    ),
+    (
+        "servers 3; until leader; add S4; crash S1; crash S2; crash S3; wait 1s",
+        "it needs 2 of 3 votes, and none of the voters can vote. S1, S2 and S3 are down.",
+    ),
+    (
+        "protocol zab; servers 3; until leader; client A open S1; client A create /e ephemeral; until client A idle; client A close; until not znode /e",
+        "A has asked to close its session.",
+    ),
+    (
+        "protocol zab; servers 4; until S4 leader; wait 200ms; crash S2; cut S1 S4; wait 20s",
+        "S4 is the best candidate, but it cannot become leader: it reaches only S3.",
+    ),
+    (
+        "protocol zab; servers 3; disk S3 full; wait 500ms",
+        "it cannot become leader: S3 cannot write to its disk.",
+    ),
+    (
+        "protocol zab; servers 3; until S3 leader; wait 300ms; add S4; add S5; wait 500ms; reconfigure S3 S4 S5; crash S4; crash S5; wait 2s",
+        "2 of the 3 new voters, and only 1 of them can vote. S4 and S5 are down.",
+    ),
+    (
+        "protocol zab; servers 3; until S3 leader; wait 200ms; reconfigure S1 S2; until not S3 voter; wait 30ms",
+        "S3 is no longer a voter and commits nothing more.",
+    ),
+    (
+        "protocol zab; servers 3; until leader; wait 100ms; client A open S2; client A create /e ephemeral; until client A idle and caught up; crash S1; configure S1 voters S1; restart S1; until violated committed_log_durability or S1 leader for 5s; wait 3s",
+        "Each leads its own ensemble",
+    ),
+    (
+        "protocol zab; seed 5; wait 400ms; cut S3 S5; wait 50ms",
+        "S3 is cut off from S5. But a majority still follows S5.",
+    ),
+    (
+        "until leader; client A create /e ephemeral; until client A idle; client A kill; client B takeover A; wait 300ms",
+        "every entry is committed.",
+    ),
+    (
+        "timeout S1; until leader; client A open S2; client A servers S2; until client A idle; isolate A; wait 550ms",
+        "A tries to connect, but the link between A and S2 is cut.",
+    ),
+    (
+        "protocol zab; until leader; network loss 100%; wait 3s",
+        "links that lose every message keep every server from getting them.",
+    ),
+    (
+        "servers 4; seed 14; align timers; wait 100ms",
+        "The votes are split between S1 and S3",
+    ),
+    (
+        "servers 3; given S1 S2 log 1; cut S1 S2; cut S1 S3; disk S1 full; crash S2; wait 1s",
+        "No leader can be elected",
+    ),
+    (
+        "given S1 S2 S3 S4 log 1; partition S1 | S2 | S3 | S4; wait 1s",
+        "S5 reaches a majority, but it cannot win: its log is behind those of S1, S2, S3 and S4.",
+    ),
+    (
+        "servers 3; crash S3; disk S2 2s; wait 5s",
+        "The disk of S2 takes 2000 ms.",
+    ),
+    (
+        "protocol zab; servers 3; until leader; network latency 400ms; wait 9s",
+        "likely too slow",
+    ),
+    (
+        "servers 3; seed 5; off persist_vote; cut S1 S3; until S1 leader; cut S1 S2; crash S2; wait 20ms; restart S2; until S3 leader",
+        "lead in the same term",
+    ),
+    (
+        "protocol etcd; until leader; client A put l/0 x; client A lock l; wait 1s",
+        "the oldest is l/0, which has no lease.",
+    ),
+    (
+        "protocol etcd; until leader; client A lock l; until client A holds l; link A latency 5s; clock leader drift 400000ppm; wait 10ms",
+        "link is too slow for a lease",
+    ),
+];
+
+/// Stops exactly where the last line does.
+pub(super) fn play(script: &str) -> Player {
+    let is_header = |line: &&str| {
+        ["protocol", "servers", "seed", "set", "off", "given"]
+            .iter()
+            .any(|word| line.starts_with(word))
+    };
+    let (header, steps): (Vec<_>, Vec<_>) = script.split("; ").partition(is_header);
+    let mut player = Player::open(&header.join("\n")).unwrap();
+    for line in steps {
+        player
+            .run(line)
+            .unwrap_or_else(|error| panic!("{script}\n{line}: {error}"));
+    }
+    assert!(player.failures().is_empty(), "{script}");
+    player
+}
+
+pub(super) fn survey() -> Survey {
+    let mut survey = Survey::default();
+    for (script, _) in CASES {
+        let (player, header) = (
+            play(script),
+            parse(&script.replace("; ", "\n")).unwrap().header,
+        );
+        survey.replay(
+            &Recording {
+                header,
+                commands: player.commands().to_vec(),
+            },
+            Some(player.now()),
+        );
+    }
+    survey
+}
+
+#[test]
+fn each_case_names_its_own_obstacle() {
+    let wrong = CASES.iter().filter_map(|(script, expected)| {
+        let state: Vec<_> = state_of(play(script).world())
+            .iter()
+            .map(ToString::to_string)
+            .collect();
+        (!state.join(" ").contains(expected)).then_some((expected, state))
+    });
+    let wrong: Vec<_> = wrong.collect();
+    assert!(wrong.is_empty(), "{wrong:#?}");
+}
+
+pub(super) fn client_a() -> ClientId {
+    ClientId::from_letter('A').unwrap()
+}
+
+#[test]
+fn a_change_of_leader_ends_no_session_and_crowns_no_server_early() {
+    for (protocol, fault) in [
+        ("zab", "crash leader"),
+        ("raft", "crash S1; crash S2; crash S3; restart all"),
+    ] {
+        let mut player = play(&format!(
+            "protocol {protocol}; servers 3; until leader; client A create /app ephemeral; wait 250ms; {fault}"
+        ));
+        for _ in 0..300 {
+            player.run("wait 2ms").unwrap();
+            let (world, view) = (player.world(), player.view(&Scope::default()));
+            assert_ne!(session_status(world, client_a()), SessionStatus::Ended);
+            assert!(
+                view.servers
+                    .iter()
+                    .all(|server| server.leads() == world.leads(server.id))
+            );
+        }
+        assert!(matches!(
+            session_status(player.world(), client_a()),
+            SessionStatus::Running(_)
+        ));
+    }
+}
+
+#[test]
+fn try_leads_with_the_repair_and_foresees_no_leader_that_cannot_come() {
+    for (faults, repair) in [
+        ("crash S3; crash S4; cut A S1", "restart all"),
+        ("network loss 100%", "network loss 0%"),
+        ("disk S4 full; crash S4; restart S4", "disk S4 ok"),
+    ] {
+        let player = play(&format!(
+            "protocol zab; servers 4; until leader; client A; wait 200ms; {faults}; wait 2s"
+        ));
+        let suggestions = suggestions_of(player.world());
+        assert_eq!(suggestions[0].line, repair);
+        assert!(
+            suggestions
+                .iter()
+                .all(|idea| !idea.label.contains("before it leads")),
+            "{suggestions:?}"
+        );
+    }
+}
+
+#[test]
+fn the_time_bar_shows_no_term_of_a_server_that_is_cut_off() {
+    let player = play("timeout S1; until leader; isolate S2; until S2 term 4");
+    assert_eq!(
+        player
+            .tape()
+            .bands
+            .iter()
+            .map(|band| band.term)
+            .collect::<Vec<_>>(),
+        [1]
+    );
+}
+
+fn last_path(player: &Player) -> PathView {
+    let (request, _) = player.requests(client_a()).pop().unwrap();
+    Follower::new(player, Subject::Request(request))
+        .path(player)
+        .unwrap()
+}
+
+#[test]
+fn the_path_of_a_change_of_members_ends_with_its_entry() {
+    for (header, change) in [
+        ("protocol etcd", "member remove S3"),
+        (
+            "set reconfig on",
+            "addauth digest super:secret; client A reconfig leaving S3",
+        ),
+    ] {
+        let player = play(&format!(
+            "{header}; servers 3; timeout S1; until S1 committed 1 and caught up; client A open S2; until client A idle; client A {change}; wait 2s"
+        ));
+        let ending = last_path(&player).ending.unwrap();
+        let configured = player.view(&Scope::default()).servers[0]
+            .configuration
+            .index;
+        assert_eq!(
+            (ending.effect, ending.entry.map(|entry| entry.index)),
+            (Effect::Applied, Some(configured)),
+            "{}",
+            ending.text
+        );
+    }
+}
+
+#[test]
+fn a_step_that_tells_of_an_election_has_the_time_of_that_election() {
+    let player = play(
+        "timeout S1; until leader; client A open S1 timeout 2s; until client A idle; partition S1 A | S2 S3 S4 S5; client A create /app; until leader term 2",
+    );
+    let last = last_path(&player).steps.pop().unwrap();
+    assert!(last.notes[0].starts_with("Two leaders"), "{last:?}");
+    assert_eq!(last.time, player.now());
+}
+
+#[test]
+fn a_server_that_changes_its_leader_gives_that_as_its_reason_to_close() {
+    let player = play(
+        "timeout S1; until S1 leader; wait 200ms; client A open S3; wait 500ms; cut S2 -> S3; timeout S2; until S2 leader; heal all; wait 500ms",
+    );
+    let reasons: Vec<_> = player
+        .lines(10_000)
+        .into_iter()
+        .filter_map(|line| line.why)
+        .collect();
+    assert!(
+        reasons.contains(&"S3 closed the connection: the leader has changed to S2".to_owned()),
+        "{reasons:#?}"
+    );
+}

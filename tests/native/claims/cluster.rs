@@ -1,0 +1,488 @@
+//! The check of each claim about elections, leaders and logs.
+
+use quorumscope_core::ids::ServerId;
+use quorumscope_core::raft;
+use quorumscope_core::server::{ServerRole, Timer, ZabTxn};
+use quorumscope_core::sim::World;
+use quorumscope_core::time::Duration;
+use quorumscope_core::view::claim::{
+    Bottleneck, CatchUp, Cause, Chance, Claim, Position, Power, Sequel,
+};
+use quorumscope_core::zab::{Phase, Replica};
+
+use super::experiment::{Experiment, groups, has_leader, has_open_entry, leaders, servers, write};
+use super::{Verdict, clients};
+
+#[allow(
+    clippy::too_many_lines,
+    reason = "the table has one row for each kind of claim"
+)]
+pub(super) fn check(now: &Experiment<'_>, claim: &Claim) -> Verdict {
+    let world = now.world;
+    let awake = || servers(world).filter(|id| now.is_awake(*id));
+    let last_term = || {
+        servers(world)
+            .filter_map(|id| Some(world.outline(id)?.term))
+            .max()
+    };
+    match *claim {
+        Claim::NoLeader => ensure!(!has_leader(world)),
+        Claim::NoLeaderYet => ensure!(!has_leader(world), now.eventually(has_leader)),
+        Claim::LeaderDown(id) => ensure!(!has_leader(world), !now.node(id).is_up()),
+        Claim::Unnoticed(leader) => {
+            ensure!(awake().all(|id| now.outline(id).leader == Some(leader)))
+        }
+        Claim::NoneRunning(ref cause) => {
+            ensure!(awake().count() == 0);
+            now.exists(cause)?;
+        }
+        Claim::NoElection(count, ref cause) => {
+            if let Some(count) = count {
+                let fits = |id| {
+                    now.counted(id, count).is_ok_and(|voters| {
+                        voters.iter().filter(|voter| now.works(**voter)).count() == count.have
+                    })
+                };
+                ensure!(servers(world).any(fits));
+            }
+            if cause.obstacles.is_empty() {
+                ensure!(now.never(has_leader));
+            } else {
+                now.blocks(cause, &has_leader, &|_| false)?;
+            }
+        }
+        Claim::Unconfigured(ref all) => {
+            ensure!(all.iter().all(|id| groups(world, *id).concat().is_empty()))
+        }
+        Claim::VotesTooLate(limit) => {
+            let term = last_term();
+            ensure!(
+                limit == world.settings().raft.election_timeout.1,
+                !has_leader(world)
+            );
+            ensure!(now.never(|later| {
+                leaders(later).any(|id| later.outline(id).map(|leader| leader.term) > term)
+            }));
+        }
+        Claim::EpochTooLate(limit) => {
+            let delay = |id: ServerId| {
+                awake()
+                    .map(|peer| world.network().link(id.into(), peer.into()).latency.1)
+                    .max()
+                    .unwrap()
+                    .max(now.node(id).disk().latency())
+            };
+            ensure!(awake().any(|id| delay(id) * 3 > limit));
+        }
+        Claim::Slow(bottleneck) => is_slow(now, bottleneck)?,
+        Claim::Stands(id, term, ref chance) => {
+            let own = now.outline(id);
+            ensure!(
+                [
+                    (ServerRole::Candidate, term),
+                    (ServerRole::PreCandidate, term - 1)
+                ]
+                .contains(&(own.role, own.term))
+            );
+            has_chance(now, id, term, chance)?;
+        }
+        Claim::Rivals(ref rivals, need) => {
+            for &(id, have) in rivals {
+                ensure!(
+                    now.outline(id).role == ServerRole::Candidate,
+                    now.outline(id).term == now.outline(rivals[0].0).term
+                );
+                ensure!(
+                    have <= possible_votes(now, id),
+                    need == groups(world, id)[0].len() / 2 + 1
+                );
+            }
+        }
+        Claim::SplitVote(ref rivals) => {
+            let term = now.outline(rivals[0]).term;
+            for &id in rivals {
+                ensure!(
+                    now.outline(id).role == ServerRole::Candidate,
+                    now.outline(id).term == term
+                );
+                ensure!(now.never_before(&|later| later.leads(id), &|later| {
+                    later.outline(id).unwrap().term > term
+                }));
+            }
+            ensure!(now.eventually(has_leader));
+            // Together they have a majority, so a single candidate would have won.
+            let votes: usize = rivals.iter().map(|id| possible_votes(now, *id)).sum();
+            ensure!(votes * 2 > groups(world, rivals[0])[0].len());
+            ensure!(
+                rivals
+                    .iter()
+                    .all(|id| has_majority(world, *id, |voter| now.reaches(*id, voter)))
+            );
+        }
+        Claim::WillStand(ref candidates, wait, ref chance) => {
+            for &id in candidates {
+                let own = now.outline(id);
+                let timer =
+                    |world: &World| world.node(id)?.rings_at(Timer::Raft(raft::Timer::Election));
+                let stands = |later: &World| {
+                    later.outline(id).is_some_and(|then| {
+                        then.role == ServerRole::PreCandidate
+                            && (timer(world).is_none() || timer(later) != timer(world))
+                            || then.term > own.term && then.role != ServerRole::Follower
+                    })
+                };
+                ensure!(now.within(wait, stands));
+                has_chance(now, id, own.term + 1, chance)?;
+            }
+        }
+        Claim::Outdated(id, ref cause) => {
+            ensure!(has_majority(world, id, |voter| now.reaches(id, voter)));
+            cannot_win(now, id, u64::MAX, cause)?;
+        }
+        Claim::Favourite(id, ref cause) => {
+            let rank = |id| {
+                (
+                    now.outline(id).term,
+                    now.outline(id).last.max(now.outline(id).applied),
+                    id,
+                )
+            };
+            let mut peers = groups(world, id)
+                .concat()
+                .into_iter()
+                .filter(|peer| now.reaches(id, *peer) && groups(world, *peer) == groups(world, id));
+            ensure!(peers.all(|peer| rank(peer) <= rank(id)));
+            cannot_win(now, id, u64::MAX, cause)?;
+        }
+        Claim::Votes(id, count) => {
+            let votes = |voter: &&ServerId| {
+                now.is_awake(**voter)
+                    && zab(world, **voter)
+                        .vote()
+                        .is_some_and(|vote| vote.leader == id)
+            };
+            ensure!(now.counted(id, count)?.iter().filter(votes).count() == count.have);
+        }
+        Claim::Elected(id, has_epoch) => ensure!(
+            now.outline(id).leader == Some(id),
+            !world.leads(id),
+            has_epoch != (zab(world, id).phase() == Phase::Discovery)
+        ),
+        Claim::Leads(id) => ensure!(world.leads(id)),
+        Claim::Ready(id) => {
+            ensure!(!has_open_entry(world, id));
+            commits_write(now, id)?;
+        }
+        Claim::Replaced(id, successor) => {
+            let voters = &groups(world, id)[0];
+            ensure!(!voters.contains(&id), voters.contains(&successor));
+            ensure!(now.after(
+                |copy| write(copy, id),
+                |copy| copy.never_before(&commits_more(world, id), &|later| !later.leads(id))
+            ));
+        }
+        Claim::Powerless(id, count, ref cause) => {
+            now.counted(id, count)?;
+            commits_nothing(now, id, cause)?;
+        }
+        Claim::StepsDown(id) => {
+            ensure!(now.within(Duration::from_secs(3), |later| now.is_over(id, later)))
+        }
+        Claim::Leaders(ref all) => {
+            ensure!(all.len() == leaders(world).count());
+            for (id, term, power) in all {
+                ensure!(world.leads(*id), now.outline(*id).term == *term);
+                match power {
+                    Power::Unknown => {}
+                    Power::Commits => commits_write(now, *id)?,
+                    Power::Blocked(cause) => commits_nothing(now, *id, cause)?,
+                }
+            }
+        }
+        Claim::Superseded(id, latest, entry) => {
+            ensure!(now.outline(id).term < now.outline(latest).term);
+            ensure!(now.repaired(&Cause::default(), |copy| {
+                copy.eventually(|later| !later.leads(id))
+            }));
+            if let Some(index) = entry.map(number) {
+                let is_gone = |later: &World| {
+                    later.term_of_entry(id, index) != world.term_of_entry(id, index)
+                        || now.is_over(latest, later)
+                };
+                ensure!(now.repaired(&Cause::default(), |copy| copy.eventually(is_gone)));
+            }
+        }
+        Claim::Apart(one, other) => ensure!(
+            groups(world, one) != groups(world, other),
+            now.never(|later| !later.leads(one) || !later.leads(other))
+        ),
+        Claim::SameTerm(one, other) => ensure!(
+            world.leads(one),
+            world.leads(other),
+            now.outline(one).term == now.outline(other).term
+        ),
+        Claim::Faults(ref cause) => now.exists(cause)?,
+        Claim::Reserve(id, count) => {
+            ensure!(
+                now.counted(id, count)?
+                    .iter()
+                    .filter(|voter| now.works(**voter))
+                    .count()
+                    == count.have,
+                count.have >= count.need
+            );
+            commits_write(now, id)?;
+        }
+        Claim::Minority(ref few, voters) => {
+            ensure!(
+                few.len() * 2 <= voters,
+                groups(world, few[0])[0].len() == voters
+            );
+            ensure!(
+                few.iter()
+                    .all(|id| awake().all(|peer| few.contains(&peer) || !now.reaches(*id, peer)))
+            );
+            ensure!(now.never(|later| few.iter().any(|id| later.leads(*id))));
+        }
+        Claim::Followed(id) => ensure!(has_majority(world, id, |voter| now.reaches(id, voter)
+            && now.outline(voter).leader == Some(id))),
+        Claim::NotServing(ref all, leader) => ensure!(
+            world.leads(leader),
+            all.iter()
+                .all(|id| now.is(&format!("{id} up and not {id} serving")))
+        ),
+        Claim::Awaits(id, entry, ref confirmed, count) => {
+            ensure!(world.leads(id), now.outline(id).committed < number(entry));
+            ensure!(
+                now.counted(id, count)?
+                    .iter()
+                    .filter(|voter| confirmed.contains(voter))
+                    .count()
+                    == count.have
+            );
+            // A voter of a later term, or with a wiped disk, may have lost what it has confirmed.
+            let has_it = |voter: &ServerId| {
+                *voter == id
+                    || world.outline(*voter).is_none_or(|voter| {
+                        voter.last >= number(entry) || voter.leader != Some(id) || voter.last == 0
+                    })
+            };
+            ensure!(confirmed.iter().all(has_it));
+        }
+        Claim::CannotCommit(id, entry, count, ref cause, sequel) => {
+            now.counted(id, count)?;
+            ensure!(count.have < count.need || !now.is_awake(id));
+            let is_committed =
+                |later: &World| later.outline(id).unwrap().committed >= number(entry);
+            now.blocks(cause, &is_committed, &|later| now.is_over(id, later))?;
+            let has_successor = |later: &World| {
+                leaders(later).any(|other| {
+                    other != id && later.outline(other).unwrap().term >= now.outline(id).term
+                })
+            };
+            match sequel {
+                Sequel::Unknown => {}
+                Sequel::Standstill => ensure!(now.never(has_successor)),
+                Sequel::NewLeader => ensure!(now.eventually(has_successor)),
+            }
+        }
+        Claim::Joining(ref newcomers, id) => {
+            let members = world.configuration_of(id).unwrap();
+            ensure!(
+                world.leads(id),
+                newcomers
+                    .iter()
+                    .all(|newcomer| !members.is_voter(*newcomer))
+            );
+        }
+        Claim::Joint(id, ref old, ref new) => ensure!(
+            world.leads(id),
+            groups(world, id) == [old.clone(), new.clone()]
+        ),
+        Claim::StaysJoint(id) => ensure!(
+            now.never_before(&|later| groups(later, id).len() == 1, &|later| !later
+                .leads(id))
+        ),
+        Claim::NewVoters(id, ref voters, entry) => ensure!(
+            groups(world, id).last() == Some(voters),
+            now.outline(id).committed < number(entry)
+        ),
+        Claim::Transfer(id, to) => {
+            ensure!(now.fields().servers[id.position()].transfer == Some(to))
+        }
+        Claim::CatchesUp(ref all, leader, way) => all
+            .iter()
+            .try_for_each(|id| catches_up(now, *id, leader, way))?,
+        Claim::Paused(id) => ensure!(world.client(id).unwrap().is_paused()),
+        Claim::Disconnected(id, next) => clients::is_disconnected(now, id, next)?,
+        Claim::Connecting(id, server, hitch) => clients::connects(now, id, server, hitch)?,
+        Claim::TriesAnother(id) => clients::tries_another(now, id)?,
+        Claim::Waiting(id, server, verb, ref path, hitch) => {
+            clients::waits(now, id, server, (verb, path.as_deref()), hitch)?
+        }
+        Claim::SessionEnded(id, end) => clients::has_ended_by(now, id, end)?,
+        Claim::Expires(id, silence, left) => clients::expires(now, id, silence, left)?,
+        Claim::Ephemerals(id, ref paths) => clients::owns(now, id, paths)?,
+        Claim::StaleRead(id, server, entry) => {
+            ensure!(
+                now.is(&format!("client {id} at {server}")),
+                now.outline(server).applied < number(entry)
+            );
+            ensure!(leaders(world).any(|leader| now.outline(leader).committed >= number(entry)));
+        }
+        Claim::Lock(ref path, ref contenders) => clients::contend(now, path, contenders)?,
+    }
+    Ok(())
+}
+
+fn zab(world: &World, id: ServerId) -> &Replica<ZabTxn> {
+    world.server(id).unwrap().zab().unwrap()
+}
+
+fn number(position: Position) -> u64 {
+    match position {
+        Position::Entry(index) => index.number(),
+        Position::Transaction(zxid) => zxid.number(),
+    }
+}
+
+fn has_majority(world: &World, id: ServerId, agrees: impl Fn(ServerId) -> bool) -> bool {
+    groups(world, id)
+        .iter()
+        .all(|voters| voters.iter().filter(|voter| agrees(**voter)).count() * 2 > voters.len())
+}
+
+/// The servers that have voted for a candidate, or that no longer show their vote of its term.
+fn possible_votes(now: &Experiment<'_>, id: ServerId) -> usize {
+    let has_voted = |voter: &ServerId| match now.world.outline(*voter) {
+        Some(own) if own.term == now.outline(id).term => now.is(&format!("{voter} voted {id}")),
+        own => own.is_none_or(|own| own.term > now.outline(id).term || own.term == 0),
+    };
+    servers(now.world).filter(has_voted).count()
+}
+
+fn has_chance(now: &Experiment<'_>, id: ServerId, term: u64, chance: &Chance) -> Verdict {
+    match *chance {
+        Chance::Unknown => {}
+        Chance::Votes(count) => {
+            now.counted(id, count)?;
+            ensure!(
+                now.outline(id).role == ServerRole::PreCandidate
+                    || count.have <= possible_votes(now, id)
+            );
+        }
+        Chance::Blocked(ref cause) => cannot_win(now, id, term, cause)?,
+        Chance::Deaf(leader) => ensure!(
+            now.world.leads(leader),
+            !now.is_awake(leader) || now.is_cut(leader, id) || now.loses_all(leader, id)
+        ),
+        Chance::Despite(leader) => ensure!(now.world.leads(leader)),
+    }
+    Ok(())
+}
+
+/// The election is over when the candidate has gone past `term`, or another server has won.
+fn cannot_win(now: &Experiment<'_>, id: ServerId, term: u64, cause: &Cause) -> Verdict {
+    let is_over = |later: &World| {
+        later.outline(id).unwrap().term > term
+            || leaders(later).any(|other| other != id && !now.world.leads(other))
+            || groups(later, id) != groups(now.world, id)
+    };
+    now.blocks(cause, &|later| later.leads(id), &is_over)
+}
+
+/// Under Zab, a leader applies what it has committed a moment later.
+fn commits_more(world: &World, id: ServerId) -> impl Fn(&World) -> bool {
+    let own = world.outline(id).unwrap();
+    let replica = world.server(id).and_then(|server| server.zab());
+    let open = replica.map(|replica| {
+        replica.proposals().next().map_or_else(
+            || {
+                replica
+                    .queued()
+                    .last()
+                    .map_or(own.last, |entry| entry.zxid.number())
+            },
+            |entry| entry.zxid.number() - 1,
+        )
+    });
+    let committed = own.committed.max(open.unwrap_or(0));
+    move |later| later.outline(id).unwrap().committed > committed
+}
+
+fn commits_write(now: &Experiment<'_>, id: ServerId) -> Verdict {
+    ensure!(now.world.leads(id), now.is_awake(id));
+    // Only a Raft leader goes on committing after its removal.
+    ensure!(now.world.settings().protocol.runs_raft() || groups(now.world, id)[0].contains(&id));
+    let commits = commits_more(now.world, id);
+    // It must take the write at once, or else a leader that only waits for its end would pass.
+    let proposes = |later: &World| has_open_entry(later, id);
+    ensure!(now.after(
+        |copy| write(copy, id),
+        |copy| copy.within(Duration::from_millis(100), |later| proposes(later)
+            || commits(later)
+            || now.is_over(id, later))
+    ));
+    ensure!(now.after(
+        |copy| write(copy, id),
+        |copy| copy.eventually(|later| commits(later) || now.is_over(id, later))
+    ));
+    Ok(())
+}
+
+fn commits_nothing(now: &Experiment<'_>, id: ServerId, cause: &Cause) -> Verdict {
+    ensure!(now.world.leads(id));
+    let mut copy = now.world.clone();
+    write(&mut copy, id);
+    Experiment {
+        world: &copy,
+        ..*now
+    }
+    .blocks(cause, &commits_more(now.world, id), &|later| {
+        now.is_over(id, later)
+    })
+}
+
+fn is_slow(now: &Experiment<'_>, bottleneck: Bottleneck) -> Verdict {
+    let link = |from: ServerId, to: ServerId| now.world.network().link(from.into(), to.into());
+    match bottleneck {
+        Bottleneck::Link(from, to, delay) => ensure!(
+            now.reaches(from, to),
+            link(from, to).latency.0 == delay || !link(from, to).bandwidth.is_unlimited()
+        ),
+        Bottleneck::Disk(id, delay) => ensure!(now.node(id).disk().latency() == delay),
+        Bottleneck::DiskBacklog(id, bandwidth) => ensure!(
+            now.node(id).disk().bandwidth() == bandwidth,
+            now.node(id).disk().pending() > 0
+        ),
+        Bottleneck::LinkBacklog(from, to, bandwidth)
+        | Bottleneck::Bandwidth(from, to, bandwidth) => {
+            ensure!(link(from, to).bandwidth == bandwidth)
+        }
+        Bottleneck::Loss(from, to, loss) => ensure!(link(from, to).loss_ppm == loss),
+    }
+    Ok(())
+}
+
+fn catches_up(now: &Experiment<'_>, id: ServerId, leader: ServerId, way: CatchUp) -> Verdict {
+    let (world, own, theirs) = (now.world, now.outline(id), now.outline(leader));
+    match way {
+        CatchUp::Overwritten => ensure!(
+            own.committed < own.last,
+            world.term_of_entry(id, own.last) != world.term_of_entry(leader, own.last)
+        ),
+        CatchUp::Snapshot(_) => ensure!(own.snapshot < theirs.snapshot),
+        CatchUp::Entries(entries) => ensure!(own.last + entries == theirs.committed),
+        CatchUp::Synchronised(_) => {
+            ensure!(own.leader == Some(leader), !zab(world, id).is_serving())
+        }
+    }
+    let has_caught_up = |later: &World| later.outline(id).unwrap().applied >= theirs.committed;
+    let has_left = |later: &World| !later.configuration_of(leader).unwrap().contains(id);
+    ensure!(
+        now.eventually(|later| has_caught_up(later)
+            || now.is_over(leader, later)
+            || has_left(later))
+    );
+    Ok(())
+}

@@ -1,0 +1,147 @@
+//! The check of each claim about etcd, with the conditions of the language as the judge.
+
+use quorumscope_core::etcd::claim::{Claim, Obstacle};
+use quorumscope_core::ids::{ClientId, ServerId};
+use quorumscope_core::script::holds;
+use quorumscope_core::sim::World;
+use quorumscope_core::time::Duration;
+use quorumscope_core::view::ClientView;
+
+use super::experiment::{Experiment, has_leader, leaders, order, servers};
+use super::{Verdict, clients};
+
+/// The time that a leader has to commit the revocation of a lease.
+const COMMIT: Duration = Duration::from_secs(2);
+
+pub(super) fn check(now: &Experiment<'_>, claim: &Claim) -> Verdict {
+    macro_rules! is {
+        ($($text:tt)*) => { now.is(&format!($($text)*)) };
+    }
+    let world = now.world;
+    match claim {
+        Claim::Store(revision, keys, _) => {
+            ensure!(is!("revision = {revision} and keys \"\" = {keys}"))
+        }
+        Claim::Compacted(revision) => ensure!(is!("compacted = {revision}")),
+        Claim::Unapplied(revision) => {
+            ensure!(servers(world).all(|id| !is!("revision = {revision} on {id}")))
+        }
+        Claim::Watch(id, _, last) => ensure!(
+            is!("client {id} watching = 1"),
+            last.is_none() || is!("client {id} events > 0")
+        ),
+        Claim::Watches(ids, watches) => {
+            let count = |id| (1..=*watches).find(|count| is!("client {id} watching = {count}"));
+            ensure!(ids.iter().map(count).sum::<Option<usize>>() == Some(*watches));
+        }
+        Claim::LostWatch(id, ..) => ensure!(!client(now, *id).operations.is_empty()),
+        Claim::Removed(ids) => ensure!(ids.iter().all(|id| {
+            servers(world).any(|other| !world.configuration_of(other).unwrap().contains(*id))
+        })),
+        Claim::Failed(id, _, error, _) => ensure!(is!("client {id} answered {error}")),
+        Claim::Read(id, ..) => ensure!(is!("client {id} answered ok")),
+        Claim::MissingKey(id, key) => {
+            ensure!(is!("client {id} answered FAILURE and not key {key}"))
+        }
+        Claim::Paused(id, _) => ensure!(client(now, *id).paused),
+        Claim::Connecting(id, at, obstacle) => {
+            ensure!(is!("client {id} disconnected"));
+            has_obstacle(now, *id, *at, *obstacle)?;
+        }
+        Claim::Waiting(id, at, _, obstacle) => {
+            ensure!(is!("client {id} at {at} and not client {id} idle"));
+            has_obstacle(now, *id, *at, *obstacle)?;
+        }
+        Claim::Lags(id, at, own, latest, has_watches) => {
+            ensure!(
+                own < latest,
+                is!("client {id} at {at} and revision = {own} on {at} and revision = {latest}")
+            );
+            ensure!(*has_watches == is!("client {id} watching > 0"));
+        }
+        Claim::LeasesWait => ensure!(!has_leader(world)),
+        Claim::FastClock(id, _) => ensure!(world.leads(*id), now.node(*id).clock().drift_ppm() > 0),
+        Claim::SlowClient(id, ttl, round_trip) => {
+            let server = client(now, *id).server.unwrap();
+            ensure!(
+                world.network().link((*id).into(), server.into()).latency.0 * 2 == *round_trip,
+                *round_trip * 2 > *ttl
+            );
+        }
+        Claim::Revoking(id, lease, keys) => {
+            ensure!(
+                world.leads(*id),
+                now.outline(*id).last > now.outline(*id).applied,
+                is!("lease {lease} on {id}")
+            );
+            ensure!(keys.iter().all(|key| is!("key {key}")));
+        }
+        Claim::Expires(lease, _, left, _) if now.runs_on => {
+            let leader = leaders(world)
+                .max_by_key(|id| now.outline(*id).term)
+                .unwrap();
+            let lives = now.condition(&format!("lease {lease}"));
+            ensure!(holds(&lives, world));
+            // A renewal on its way restarts the timer, as the sentence allows, so no client may be waiting for one.
+            let clients = now.fields().clients;
+            let silence = |copy: &mut World| {
+                clients
+                    .iter()
+                    .for_each(|client| order(copy, &format!("isolate {}", client.id)))
+            };
+            ensure!(now.after(silence, |copy| {
+                copy.within(*left + COMMIT, |later| {
+                    !holds(&lives, later) || now.is_over(leader, later)
+                })
+            }));
+        }
+        Claim::Expires(lease, ..) => ensure!(is!("lease {lease}")),
+        Claim::Lock(name, line) => {
+            ensure!(
+                line.holds.len() <= 1,
+                line.holds
+                    .iter()
+                    .chain(&line.mistaken)
+                    .all(|id| is!("client {id} holds {name}"))
+            );
+            ensure!(
+                line.waits
+                    .iter()
+                    .all(|id| is!("not client {id} holds {name}"))
+            );
+            ensure!(line.holds.is_empty() || is!("keys {name}/ > 0"));
+        }
+        Claim::ForeignKey(name, key, _) => ensure!(key.starts_with(name), is!("key {key}")),
+    }
+    Ok(())
+}
+
+fn client(now: &Experiment<'_>, id: ClientId) -> ClientView {
+    now.fields()
+        .clients
+        .into_iter()
+        .find(|client| client.id == id)
+        .unwrap()
+}
+
+fn has_obstacle(
+    now: &Experiment<'_>,
+    id: ClientId,
+    at: ServerId,
+    obstacle: Option<Obstacle>,
+) -> Verdict {
+    match obstacle {
+        None => {}
+        Some(Obstacle::Unreachable(hitch)) => clients::has_hitch(now, id, at, hitch)?,
+        Some(Obstacle::NoMember) => ensure!(
+            servers(now.world).any(|other| !now
+                .world
+                .configuration_of(other)
+                .unwrap()
+                .contains(at))
+        ),
+        Some(Obstacle::Starting) => ensure!(now.node(at).is_up()),
+        Some(Obstacle::NoLeader) => ensure!(now.outline(at).leader.is_none()),
+    }
+    Ok(())
+}

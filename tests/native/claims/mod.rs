@@ -1,0 +1,123 @@
+//! Tries every claim of the state line on a copy of the world, in random runs and in the cases that readers have met.
+//!
+//! The checks match the claims exhaustively, so a new kind does not compile without one. They read disks, logs, links and
+//! clients, and use none of the code that decides on a claim.
+
+/// Ends a check with the text of the condition that does not hold.
+macro_rules! ensure {
+    ($($condition:expr),+ $(,)?) => {{
+        $(let holds = $condition;
+        if !holds {
+            return Err(stringify!($condition));
+        })+
+    }};
+}
+
+mod cases;
+mod clients;
+mod cluster;
+mod etcd;
+mod experiment;
+mod pictures;
+mod survey;
+mod workload;
+
+use std::ops::Range;
+
+use quorumscope_core::server::Protocol;
+use quorumscope_core::systems::System;
+use survey::Survey;
+
+type Verdict = Result<(), &'static str>;
+
+const ETCD: Protocol = Protocol::Of(System::Etcd);
+
+/// Each seed gives one run of `fuzz`, and several runs of a few acts.
+fn survey(protocol: Protocol, seeds: Range<u64>) -> Survey {
+    let threads = std::thread::available_parallelism().map_or(1, usize::from);
+    let share = |first| {
+        let mut survey = Survey::default();
+        for seed in seeds.clone().skip(first).step_by(threads) {
+            survey.replay(&workload::fuzzed(protocol, seed), None);
+            for variant in 0..3 {
+                survey.replay(&workload::few_acts(protocol, seed * 3 + variant), None);
+            }
+        }
+        survey
+    };
+    std::thread::scope(|scope| {
+        let shares: Vec<_> = (0..threads)
+            .map(|first| scope.spawn(move || share(first)))
+            .collect();
+        shares
+            .into_iter()
+            .map(|share| share.join().unwrap())
+            .reduce(Survey::merge)
+            .unwrap()
+    })
+}
+
+#[test]
+fn every_kind_of_claim_occurs_and_is_true() {
+    let surveys = [Protocol::Raft, Protocol::Zab, ETCD].map(|protocol| survey(protocol, 0..6));
+    let survey = surveys.into_iter().fold(cases::survey(), Survey::merge);
+    survey.assert_true();
+    let mut unseen = Vec::new();
+    for (family, source) in [
+        (
+            "Cluster",
+            include_str!("../../../core/src/view/state/claim.rs"),
+        ),
+        (
+            "Etcd",
+            include_str!("../../../core/src/systems/etcd/state_line/claim.rs"),
+        ),
+    ] {
+        let body = source
+            .lines()
+            .skip_while(|line| *line != "pub enum Claim {")
+            .take_while(|line| *line != "}");
+        let variants = body.filter_map(|line| {
+            line.strip_prefix("    ")
+                .filter(|rest| rest.starts_with(char::is_uppercase))?
+                .split(['(', ','])
+                .next()
+        });
+        let variants: Vec<_> = variants.collect();
+        assert!(variants.len() > 20);
+        unseen.extend(variants.into_iter().filter(|name| {
+            !survey
+                .shapes
+                .iter()
+                .any(|shape| shape.split(' ').take(2).eq([family, name]))
+        }));
+    }
+    assert_eq!(unseen, [""; 0]);
+}
+
+/// `CLAIM_SEEDS=40..50` repeats a part of a long search.
+fn search(protocol: Protocol) {
+    let seeds = std::env::var("CLAIM_SEEDS").unwrap_or_else(|_| "0..2000".into());
+    let (first, end) = seeds.split_once("..").unwrap();
+    let survey = survey(protocol, first.parse().unwrap()..end.parse().unwrap());
+    survey.assert_true();
+    survey.assert_standstills_are_named();
+}
+
+#[test]
+#[ignore = "a long search: cargo xtask test --all"]
+fn the_claims_of_two_thousand_seeds_of_raft_are_true() {
+    search(Protocol::Raft);
+}
+
+#[test]
+#[ignore = "a long search: cargo xtask test --all"]
+fn the_claims_of_two_thousand_seeds_of_zab_are_true() {
+    search(Protocol::Zab);
+}
+
+#[test]
+#[ignore = "a long search: cargo xtask test --all"]
+fn the_claims_of_two_thousand_seeds_of_etcd_are_true() {
+    search(ETCD);
+}

@@ -1,0 +1,151 @@
+//! The marks of the pictures `slots` and `clients`, against what the servers have applied.
+
+use std::collections::BTreeSet;
+
+use quorumscope_core::history::Follower;
+use quorumscope_core::script::{Command, execute};
+use quorumscope_core::server::Protocol;
+use quorumscope_core::sim::World;
+use quorumscope_core::systems::System;
+use quorumscope_core::time::Duration;
+use quorumscope_core::view::trail::{Trail, Way};
+use quorumscope_core::view::{Progress, Scope, Subject, View, coordination_of, progress_of};
+
+use super::cases::{client_a, play};
+use super::workload::few_acts;
+
+#[test]
+fn a_place_that_was_decided_is_never_drawn_as_open() {
+    for protocol in [Protocol::Raft, Protocol::Zab, Protocol::Of(System::Chubby)] {
+        let mut open = 0;
+        for seed in 0..40 {
+            let recording = few_acts(protocol, seed);
+            let (mut world, mut decided) = (
+                World::new(recording.header.world().unwrap()),
+                BTreeSet::new(),
+            );
+            // Wiped disks can really lose a decision.
+            for timed in recording
+                .commands
+                .iter()
+                .take_while(|timed| !matches!(timed.command, Command::Wipe { .. }))
+            {
+                while world.now() < timed.at {
+                    world.run_until(timed.at.min(world.now() + Duration::from_millis(7)));
+                    let view = View::of(
+                        &world,
+                        &Scope {
+                            log: (1, 20),
+                            details: false,
+                        },
+                    );
+                    for (server, entry) in view
+                        .servers
+                        .iter()
+                        .flat_map(|server| server.log.iter().map(move |entry| (server, entry)))
+                    {
+                        // Under Zab, a place moves when an earlier transaction is truncated.
+                        let name = entry
+                            .zxid
+                            .map_or(entry.index, quorumscope_core::ids::Zxid::number);
+                        let is_applied = world
+                            .outline(server.id)
+                            .is_some_and(|own| own.leads && own.applied >= name);
+                        match progress_of(&world, &view, entry.index) {
+                            Some(Progress::Open) => {
+                                open += 1;
+                                assert!(
+                                    !is_applied && !decided.contains(&name),
+                                    "{protocol} {seed} {}: {entry:?}",
+                                    world.now()
+                                );
+                            }
+                            Some(_) if is_applied || entry.zxid.is_none() => decided.extend([name]),
+                            _ => assert!(!is_applied || entry.committed),
+                        }
+                    }
+                }
+                world.run_until(timed.at);
+                execute(&mut world, &timed.command).unwrap();
+            }
+        }
+        assert!(open > 100, "{protocol}: {open}");
+    }
+}
+
+#[test]
+fn a_spare_server_does_not_make_a_chosen_slot_open() {
+    let player = play(
+        "protocol chubby; servers 3; given S1 S2 slot 1 1.S1 add; wait 2ms; add S4; wait 2ms; expect slot 1 = add",
+    );
+    assert_eq!(
+        progress_of(player.world(), &player.view(&Scope::default()), 1),
+        Some(Progress::Chosen)
+    );
+}
+
+/// B has stored the value that A writes, so only the version shows whether A's write has taken effect.
+#[test]
+fn the_arrow_of_a_write_reaches_its_znode_only_if_the_write_took_effect() {
+    let mut outcomes = BTreeSet::new();
+    for (protocol, write) in [
+        ("raft", "set /x same"),
+        ("zab", "set /x same"),
+        ("raft", "delete /x"),
+    ] {
+        for fault in ["isolate A", "crash S2", "crash leader"] {
+            for delay in [0, 10, 25, 40] {
+                let mut player = play(&format!(
+                    "protocol {protocol}; servers 3; seed 3; until leader; client A open S2; client B create /x same; wait 400ms"
+                ));
+                let start = player.world().clone();
+                for line in [
+                    &format!("client A {write}"),
+                    &format!("wait {delay}ms"),
+                    fault,
+                ] {
+                    player.run(line).unwrap();
+                }
+                for (wait, is_settled) in [("wait 5ms", false), ("wait 1500ms", true)] {
+                    player.run(wait).unwrap();
+                    let world = player.world();
+                    let mut trees = world
+                        .nodes()
+                        .iter()
+                        .filter_map(|node| Some(node.server()?.service().tree()));
+                    let took_effect =
+                        trees.any(|tree| tree.get("/x").is_none_or(|znode| znode.version() > 0));
+                    let mut effect_of = |request| {
+                        Follower::new(&player, Subject::Request(request))
+                            .ending(&player)
+                            .unwrap()
+                            .effect
+                    };
+                    let trail = Trail::of(
+                        &mut coordination_of(world),
+                        &player.view(&Scope::default()),
+                        Some((&start, &[])),
+                        &mut effect_of,
+                    );
+                    let arrows: Vec<_> = trail
+                        .arrows
+                        .iter()
+                        .filter(|arrow| arrow.client == client_a())
+                        .map(|arrow| (arrow.way, arrow.node.is_some()))
+                        .collect();
+                    let arrives = arrows.contains(&(Way::Write, true));
+                    assert!(
+                        arrives == took_effect || !is_settled && delay > 10,
+                        "{protocol} {write} {fault} {delay} {wait}: {arrows:?}"
+                    );
+                    assert!(
+                        !arrows.is_empty()
+                            && !(took_effect && arrows.contains(&(Way::Stopped, false)))
+                    );
+                    outcomes.insert((is_settled, arrives));
+                }
+            }
+        }
+    }
+    assert!(outcomes.contains(&(true, true)) && outcomes.contains(&(true, false)));
+}
