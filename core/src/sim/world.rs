@@ -42,6 +42,7 @@ pub struct Touched {
 
 /// A cluster, its clients, and everything around them, at one instant.
 #[derive(Clone, Debug)]
+#[allow(clippy::struct_excessive_bools, reason = "the flags are independent")]
 pub struct World {
     pub(super) settings: Settings,
     pub(super) now: Time,

@@ -30,7 +30,7 @@ pub(super) fn check(now: &Experiment<'_>, claim: &Claim) -> Verdict {
         Claim::NoLeaderYet => ensure!(!has_leader(world), now.eventually(has_leader)),
         Claim::LeaderDown(id) => ensure!(!has_leader(world), !now.node(id).is_up()),
         Claim::Unnoticed(leader) => {
-            ensure!(awake().all(|id| now.outline(id).leader == Some(leader)))
+            ensure!(awake().all(|id| now.outline(id).leader == Some(leader)));
         }
         Claim::NoneRunning(ref cause) => {
             ensure!(awake().count() == 0);
@@ -52,7 +52,7 @@ pub(super) fn check(now: &Experiment<'_>, claim: &Claim) -> Verdict {
             }
         }
         Claim::Unconfigured(ref all) => {
-            ensure!(all.iter().all(|id| groups(world, *id).concat().is_empty()))
+            ensure!(all.iter().all(|id| groups(world, *id).concat().is_empty()));
         }
         Claim::VotesTooLate(limit) => {
             let term = last_term();
@@ -186,7 +186,7 @@ pub(super) fn check(now: &Experiment<'_>, claim: &Claim) -> Verdict {
             commits_nothing(now, id, cause)?;
         }
         Claim::StepsDown(id) => {
-            ensure!(now.within(Duration::from_secs(3), |later| now.is_over(id, later)))
+            ensure!(now.within(Duration::from_secs(3), |later| now.is_over(id, later)));
         }
         Claim::Leaders(ref all) => {
             ensure!(all.len() == leaders(world).count());
@@ -308,7 +308,7 @@ pub(super) fn check(now: &Experiment<'_>, claim: &Claim) -> Verdict {
             now.outline(id).committed < number(entry)
         ),
         Claim::Transfer(id, to) => {
-            ensure!(now.fields().servers[id.position()].transfer == Some(to))
+            ensure!(now.fields().servers[id.position()].transfer == Some(to));
         }
         Claim::CatchesUp(ref all, leader, way) => all
             .iter()
@@ -318,7 +318,7 @@ pub(super) fn check(now: &Experiment<'_>, claim: &Claim) -> Verdict {
         Claim::Connecting(id, server, hitch) => clients::connects(now, id, server, hitch)?,
         Claim::TriesAnother(id) => clients::tries_another(now, id)?,
         Claim::Waiting(id, server, verb, ref path, hitch) => {
-            clients::waits(now, id, server, (verb, path.as_deref()), hitch)?
+            clients::waits(now, id, server, (verb, path.as_deref()), hitch)?;
         }
         Claim::SessionEnded(id, end) => clients::has_ended_by(now, id, end)?,
         Claim::Expires(id, silence, left) => clients::expires(now, id, silence, left)?,
@@ -457,7 +457,7 @@ fn is_slow(now: &Experiment<'_>, bottleneck: Bottleneck) -> Verdict {
         ),
         Bottleneck::LinkBacklog(from, to, bandwidth)
         | Bottleneck::Bandwidth(from, to, bandwidth) => {
-            ensure!(link(from, to).bandwidth == bandwidth)
+            ensure!(link(from, to).bandwidth == bandwidth);
         }
         Bottleneck::Loss(from, to, loss) => ensure!(link(from, to).loss_ppm == loss),
     }
@@ -474,7 +474,7 @@ fn catches_up(now: &Experiment<'_>, id: ServerId, leader: ServerId, way: CatchUp
         CatchUp::Snapshot(_) => ensure!(own.snapshot < theirs.snapshot),
         CatchUp::Entries(entries) => ensure!(own.last + entries == theirs.committed),
         CatchUp::Synchronised(_) => {
-            ensure!(own.leader == Some(leader), !zab(world, id).is_serving())
+            ensure!(own.leader == Some(leader), !zab(world, id).is_serving());
         }
     }
     let has_caught_up = |later: &World| later.outline(id).unwrap().applied >= theirs.committed;

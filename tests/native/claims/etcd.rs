@@ -20,11 +20,11 @@ pub(super) fn check(now: &Experiment<'_>, claim: &Claim) -> Verdict {
     let world = now.world;
     match claim {
         Claim::Store(revision, keys, _) => {
-            ensure!(is!("revision = {revision} and keys \"\" = {keys}"))
+            ensure!(is!("revision = {revision} and keys \"\" = {keys}"));
         }
         Claim::Compacted(revision) => ensure!(is!("compacted = {revision}")),
         Claim::Unapplied(revision) => {
-            ensure!(servers(world).all(|id| !is!("revision = {revision} on {id}")))
+            ensure!(servers(world).all(|id| !is!("revision = {revision} on {id}")));
         }
         Claim::Watch(id, _, last) => ensure!(
             is!("client {id} watching = 1"),
@@ -41,7 +41,7 @@ pub(super) fn check(now: &Experiment<'_>, claim: &Claim) -> Verdict {
         Claim::Failed(id, _, error, _) => ensure!(is!("client {id} answered {error}")),
         Claim::Read(id, ..) => ensure!(is!("client {id} answered ok")),
         Claim::MissingKey(id, key) => {
-            ensure!(is!("client {id} answered FAILURE and not key {key}"))
+            ensure!(is!("client {id} answered FAILURE and not key {key}"));
         }
         Claim::Paused(id, _) => ensure!(client(now, *id).paused),
         Claim::Connecting(id, at, obstacle) => {
@@ -85,9 +85,9 @@ pub(super) fn check(now: &Experiment<'_>, claim: &Claim) -> Verdict {
             // A renewal on its way restarts the timer, as the sentence allows, so no client may be waiting for one.
             let clients = now.fields().clients;
             let silence = |copy: &mut World| {
-                clients
-                    .iter()
-                    .for_each(|client| order(copy, &format!("isolate {}", client.id)))
+                for client in &clients {
+                    order(copy, &format!("isolate {}", client.id));
+                }
             };
             ensure!(now.after(silence, |copy| {
                 copy.within(*left + COMMIT, |later| {

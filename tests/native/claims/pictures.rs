@@ -138,10 +138,8 @@ fn the_arrow_of_a_write_reaches_its_znode_only_if_the_write_took_effect() {
                         arrives == took_effect || !is_settled && delay > 10,
                         "{protocol} {write} {fault} {delay} {wait}: {arrows:?}"
                     );
-                    assert!(
-                        !arrows.is_empty()
-                            && !(took_effect && arrows.contains(&(Way::Stopped, false)))
-                    );
+                    assert!(!arrows.is_empty());
+                    assert!(!(took_effect && arrows.contains(&(Way::Stopped, false))));
                     outcomes.insert((is_settled, arrives));
                 }
             }

@@ -21,7 +21,7 @@ pub(super) fn tell(ground: Ground<'_>, out: &mut Vec<Statement>) {
         match (node.is_killed(), node.is_paused()) {
             (false, false) => out.extend(waits(ground, id, node.process())),
             (false, true) if session.is_none() => {
-                out.push(Topic::Client.state(Urgency::Notable, vec![Claim::Paused(id)]))
+                out.push(Topic::Client.state(Urgency::Notable, vec![Claim::Paused(id)]));
             }
             _ => {}
         }

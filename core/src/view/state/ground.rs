@@ -167,10 +167,9 @@ impl<'a> Ground<'a> {
         let is_partition = kinds().any(|kind| kind == Obstacle::Cut)
             && kinds().all(|kind| matches!(kind, Obstacle::Cut | Obstacle::Down));
         let reached = is_partition.then(|| {
-            Vec::from_iter(
-                self.awake()
-                    .filter(|peer| *peer != of && self.talk(of, *peer)),
-            )
+            self.awake()
+                .filter(|peer| *peer != of && self.talk(of, *peer))
+                .collect::<Vec<_>>()
         });
         Cause {
             reached: reached.filter(|reached| reached.iter().all(|peer| voters.contains(peer))),

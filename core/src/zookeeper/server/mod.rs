@@ -322,7 +322,7 @@ impl Server {
                 (None, _) => self.refuse_all(CloseReason::LeaderFound, out, |_, _| true),
                 (Some(_), None) => self.refuse_all(CloseReason::NoLeader, out, |_, _| true),
                 (Some(_), Some(leader)) => {
-                    for (connection, _) in Vec::from_iter(self.connections()) {
+                    for (connection, _) in self.connections().collect::<Vec<_>>() {
                         self.forget_connection(connection);
                         let fact = ServerFact::ClosedForNewLeader { connection, leader };
                         out.extend([Output::Close(connection), Output::Fact(Fact::Server(fact))]);

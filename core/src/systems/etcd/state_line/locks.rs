@@ -24,7 +24,7 @@ pub(super) fn tell(world: &World, store: &Store) -> Vec<Said> {
                 (true, true) => line.mistaken.push(id),
                 // A waiter whose key is gone has left the queue, even if it does not know that.
                 (_, is_gone) if lock.is_awaited() && !(is_gone && lock.fence.revision > 0) => {
-                    line.waits.push(id)
+                    line.waits.push(id);
                 }
                 _ => {}
             }
