@@ -196,7 +196,7 @@ fn scripts_of_709ade7_pass_and_do_what_they_say() {
             "--state",
             "The disk of S5 takes 2000 ms.",
         ),
-        ("slow-votes", "--state", "links or disks are too slow"),
+        ("slow-votes", "--state", "The link S2 → S1 takes 200 ms."),
     ] {
         let file = format!("../../released/709ade7/{name}.scope");
         assert_output(&["check", &file], 0, "ok");

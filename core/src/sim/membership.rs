@@ -155,7 +155,7 @@ impl World {
         }
         self.begin_act();
         self.nodes[server.position()].file = Some(file);
-        self.has_files = true;
+        self.past.has_files = true;
         let to = Configuration::new(voters, observers);
         self.tell(None, WorldFact::ConfigurationWritten { server, to });
         Ok(())

@@ -40,9 +40,19 @@ pub struct Touched {
     pub log_from: Option<Index>,
 }
 
+/// What an onlooker remembers of a run, and no server's state shows. Only views read it.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Past {
+    /// The term and the position of the newest commit. Servers forget it when they restart.
+    pub(crate) commit: (u64, u64),
+    /// The clients' sessions whose expiry a server has applied. A tree does not show how a session has ended.
+    pub(super) expired: Vec<crate::ids::SessionId>,
+    /// Whether an operator has written a configuration file, which can split the cluster in two.
+    pub(crate) has_files: bool,
+}
+
 /// A cluster, its clients, and everything around them, at one instant.
 #[derive(Clone, Debug)]
-#[allow(clippy::struct_excessive_bools, reason = "the flags are independent")]
 pub struct World {
     pub(super) settings: Settings,
     pub(super) now: Time,
@@ -75,12 +85,7 @@ pub struct World {
     /// The last command that set an election timer. No link is to blame for that timeout.
     pub(crate) forced_timeout: Option<EventId>,
     commit: Option<Commit>,
-    /// The term and the position of the newest commit. Servers forget it when they restart.
-    newest_commit: (u64, u64),
-    /// The clients' sessions whose expiry a server has applied. A tree does not show how a session has ended.
-    pub(super) expired: Vec<crate::ids::SessionId>,
-    /// Whether an operator has written a configuration file, which can split the cluster in two.
-    pub(crate) has_files: bool,
+    pub(crate) past: Past,
     /// See [`World::foremost`].
     pub(super) foremost: Option<Arc<Node>>,
     records: Vec<Record>,
@@ -122,9 +127,7 @@ impl World {
             probe: None,
             forced_timeout: None,
             commit: None,
-            newest_commit: (0, 0),
-            expired: Vec::new(),
-            has_files: false,
+            past: Past::default(),
             foremost: None,
             records: Vec::new(),
             outputs: Vec::new(),
@@ -172,10 +175,6 @@ impl World {
     /// What was recorded since it was last taken out.
     pub fn records(&self) -> &[Record] {
         &self.records
-    }
-
-    pub(crate) const fn newest_commit(&self) -> (u64, u64) {
-        self.newest_commit
     }
 
     /// The latest commit of any leader.
@@ -511,7 +510,7 @@ impl World {
                         let reached = self
                             .outline(id)
                             .map(|leader| (leader.term, leader.committed));
-                        self.newest_commit = self.newest_commit.max(reached.unwrap_or_default());
+                        self.past.commit = self.past.commit.max(reached.unwrap_or_default());
                         self.note_committed_members(id);
                     }
                     self.record(

@@ -7,6 +7,7 @@ use crate::client::recipes::Running;
 use crate::ids::{ClientId, Endpoint};
 use crate::sim::{Fact, World};
 use crate::time::Time;
+use crate::view::ClientStatus;
 use crate::zookeeper::{ErrorCode, Request};
 
 /// A request, an act or an incident.
@@ -61,12 +62,14 @@ impl Outcome {
         bar: Option<&BarView>,
         fact: Option<&Fact>,
     ) -> Self {
-        let verdict = operation.verdict.as_ref().map(|verdict| verdict.word);
+        let verdict = operation.judgement();
         match (verdict, bar.map(|bar| bar.judgement), operation.ok) {
-            (Some("stale"), ..) | (_, Some(Judgement::Stale), _) => Self::Stale,
-            (Some("violation"), ..) | (_, Some(Judgement::Violation), _) => Self::Violation,
-            (Some("unknown"), ..) | (_, Some(Judgement::Unknown), _) => Self::Unknown,
-            (.., None) if client.state == "killed" => Self::Unknown,
+            (Some(Judgement::Stale), ..) | (_, Some(Judgement::Stale), _) => Self::Stale,
+            (Some(Judgement::Violation), ..) | (_, Some(Judgement::Violation), _) => {
+                Self::Violation
+            }
+            (Some(Judgement::Unknown), ..) | (_, Some(Judgement::Unknown), _) => Self::Unknown,
+            (.., None) if client.status() == ClientStatus::Killed => Self::Unknown,
             (.., None) => Self::Pending,
             (.., Some(true)) => Self::Answered,
             (.., Some(false)) => match operation.outcome.as_deref() {

@@ -6,6 +6,7 @@ use crate::client::{Client, Operation};
 use crate::ids::{ClientId, ServerId};
 use crate::paxos::{AnyReplica, Slot};
 use crate::raft::{self, AnyLog, Index};
+use crate::sim::ground::Ground;
 use crate::sim::{Node, World};
 use crate::time::Time;
 use crate::zookeeper::{Command, Request, Response};
@@ -14,6 +15,8 @@ use crate::zookeeper::{Command, Request, Response};
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Labels {
     joints: Vec<(ServerId, u64, Joint)>,
+    /// Under Zab: the servers that know of a change of members, with the voters of each quorum that they need.
+    pub(super) changes: Vec<(ServerId, Vec<Vec<ServerId>>)>,
     slots: Vec<(ServerId, u64, SlotLabel)>,
     refusals: Vec<(ServerId, u64, &'static str)>,
     requests: Vec<(ClientId, RequestLabel)>,
@@ -73,6 +76,13 @@ impl Labels {
         let mut labels = Self::default();
         for server in servers {
             labels.add_entries(world, server);
+            let ground = Ground { world };
+            if ground
+                .zab(server.id)
+                .is_some_and(|replica| replica.membership().pending().is_some())
+            {
+                labels.changes.push((server.id, ground.groups(server.id)));
+            }
         }
         for (id, node) in world.clients() {
             let client = node.process();

@@ -21,9 +21,12 @@ mod file_server;
 pub mod form;
 mod glossary;
 pub mod inside;
+mod kinds;
 mod labels;
 mod lines;
 pub(crate) mod load;
+#[doc(hidden)]
+pub mod marks;
 mod message;
 pub(crate) mod operations;
 pub(crate) mod path;
@@ -111,7 +114,8 @@ pub use zab_server::{LearnerView, ProposalView, ZabView, ZabVoteView};
 pub use znode::{Difference, SessionView, ToldView, WatchView, ZnodeView};
 #[doc(hidden)]
 pub use {
-    coordination::trail,
+    coordination::{remarks, trail},
+    kinds::{ClientStatus, EntryKind, RecipeStatus},
     progress::{Progress, progress_of},
     suggest::{abbreviate, complete_suggestions, tried_suggestions},
 };

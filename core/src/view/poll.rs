@@ -6,7 +6,7 @@
 use crate::ids::ServerId;
 use crate::server::ServerRole;
 use crate::sorting::SharedSort;
-use crate::view::{ServerView, Vote, ZabView};
+use crate::view::{Labels, ServerView, Vote, ZabView};
 use crate::zab::{Phase, ServerState};
 
 /// What one of those who decide has answered.
@@ -37,7 +37,7 @@ pub fn counts(server: &ServerView) -> bool {
 /// The answers that `server` is counting now, including its own; empty if there is nothing to count. A candidate
 /// counts votes. A leader counts the voters that have its last entry, until that entry is committed. A prospective
 /// Zab leader counts accepted epochs, then promises, then acknowledgements of its history.
-pub fn answers(server: &ServerView) -> Vec<(ServerId, Answer)> {
+pub fn answers(labels: &Labels, server: &ServerView) -> Vec<(ServerId, Answer)> {
     if !counts(server) {
         return Vec::new();
     }
@@ -61,21 +61,28 @@ pub fn answers(server: &ServerView) -> Vec<(ServerId, Answer)> {
             })
         }
     };
-    let voters = voters(server).into_iter();
+    let mut voters = groups(labels, server).concat();
+    voters.shared_sort();
+    voters.dedup();
     voters
+        .into_iter()
         .filter_map(|voter| Some((voter, answer(&voter)?)))
         .collect()
 }
 
 /// How many of these it has and how many it needs, in each half of a joint configuration.
-pub fn quorums(server: &ServerView, answers: &[(ServerId, Answer)]) -> Vec<(usize, usize)> {
+pub fn quorums(
+    labels: &Labels,
+    server: &ServerView,
+    answers: &[(ServerId, Answer)],
+) -> Vec<(usize, usize)> {
     if answers.is_empty() {
         return Vec::new();
     }
     let agrees = |voter: &&ServerId| answers.contains(&(**voter, Answer::Yes));
     let known = &server.configuration;
-    let halves = known.outgoing.iter().chain([&known.voters]);
-    halves
+    groups(labels, server)
+        .iter()
         .map(|half| {
             (
                 half.iter().filter(agrees).count(),
@@ -85,17 +92,29 @@ pub fn quorums(server: &ServerView, answers: &[(ServerId, Answer)]) -> Vec<(usiz
         .collect()
 }
 
+/// Under Zab: the candidate of a voter that looks for a leader. Other servers pass votes on, but have none.
+pub fn vote(labels: &Labels, server: &ServerView) -> Option<ServerId> {
+    let vote = server.zab.as_ref()?.vote?;
+    (server.has_role(ServerRole::Looking) && groups(labels, server).concat().contains(&server.id))
+        .then_some(vote.leader)
+}
+
 fn said(yes: bool) -> Answer {
     if yes { Answer::Yes } else { Answer::Open }
 }
 
-fn voters(server: &ServerView) -> Vec<ServerId> {
+/// The voters of each quorum that a server needs, the old ones first.
+fn groups(labels: &Labels, server: &ServerView) -> Vec<Vec<ServerId>> {
     let known = &server.configuration;
-    let olds = known.outgoing.iter().flatten();
-    let mut voters: Vec<_> = known.voters.iter().chain(olds).copied().collect();
-    voters.shared_sort();
-    voters.dedup();
-    voters
+    match labels.changes.iter().find(|(id, _)| *id == server.id) {
+        Some((_, groups)) => groups.clone(),
+        None => known
+            .outgoing
+            .iter()
+            .chain([&known.voters])
+            .cloned()
+            .collect(),
+    }
 }
 
 /// Whether a server leads, and its epoch has not begun.

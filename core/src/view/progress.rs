@@ -32,7 +32,7 @@ pub fn progress_of(world: &World, view: &View, index: u64) -> Option<Progress> {
     if view.protocol.system().is_some() || held.is_empty() {
         return None;
     }
-    let (term, last) = world.newest_commit();
+    let (term, last) = world.past.commit;
     if view.protocol.has(Ability::Slots) {
         if any(&|_, entry| entry.applied) {
             return Some(Progress::Executed);

@@ -8,6 +8,7 @@ use crate::machine::Protocol;
 use crate::quorum::Quorum;
 use crate::server::ServerRole;
 use crate::time::Duration;
+use crate::view::EntryKind;
 use crate::zookeeper::Zxid;
 
 /// A server at one instant.
@@ -80,6 +81,15 @@ impl ServerView {
         self.up && self.role == role.name()
     }
 
+    /// Its role, if it runs a replication protocol now.
+    #[doc(hidden)]
+    pub fn running_role(&self) -> Option<ServerRole> {
+        use ServerRole::{Candidate, Follower, Leader, Looking, Observer, PreCandidate};
+        [Follower, Leader, Candidate, PreCandidate, Looking, Observer]
+            .into_iter()
+            .find(|role| self.has_role(*role))
+    }
+
     /// Whether it runs, considers itself the leader, and may propose.
     pub fn leads(&self) -> bool {
         self.has_role(ServerRole::Leader)
@@ -90,7 +100,7 @@ impl ServerView {
     pub fn entry(&self, index: u64) -> Option<&EntryView> {
         self.log
             .iter()
-            .find(|entry| entry.index == index && entry.kind != "hole")
+            .find(|entry| entry.index == index && entry.content() != EntryKind::Hole)
     }
 }
 

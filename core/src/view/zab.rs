@@ -34,6 +34,8 @@ impl Places {
             let length = lengths.get_or_default(end.epoch());
             *length = (*length).max(end.counter());
         }
+        // An epoch without a transaction begins where the next one does, so the last needs a successor.
+        lengths.insert(u32::MAX, 0);
         let mut before = 0;
         let place = |(epoch, length): (u32, u32)| {
             let begins = before;

@@ -191,9 +191,10 @@ impl<T: Payload> Replica<T> {
             verifiers,
         } = proposal;
         let zxid = entry.zxid;
+        let votes = |id: &ServerId| verifiers.iter().any(|members| members.is_voter(*id));
         turn.tell(ZabFact::Committed {
             zxid,
-            acks: acks.iter().copied().collect(),
+            acks: acks.iter().copied().filter(votes).collect(),
             joint: verifiers.len() > 1,
         });
         if let Some(leading) = self.leading_mut() {

@@ -194,9 +194,11 @@ impl<T: Payload> Replica<T> {
         let ready = leading.learners.iter();
         let ready = ready.filter(|(_, learner)| learner.stage == HandlerStage::Synced);
         let ready: Vec<_> = ready.map(|(id, _)| *id).collect();
+        // Servers without a vote acknowledge the history, too.
+        let voters = synced.iter().filter(|id| self.membership.is_voter(**id));
         turn.tell(ZabFact::Established {
             epoch,
-            quorum: synced.iter().copied().collect(),
+            quorum: voters.copied().collect(),
             through,
         });
         self.database.set_last(epoch.start());

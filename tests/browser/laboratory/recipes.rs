@@ -65,6 +65,38 @@ fn a_sessions_time_runs_down_at_the_leader_after_its_client_is_killed() {
 }
 
 #[test]
+fn a_live_session_and_its_znode_are_not_said_to_be_gone_during_an_election() {
+    for (protocol, fault) in [
+        ("zab", "crash leader"),
+        (
+            "raft",
+            "crash S1; crash S2; crash S3; crash S4; crash S5; restart all",
+        ),
+    ] {
+        let page = Page::at(&format!(
+            "laboratory.html?paused&seed=5&protocol={protocol}"
+        ));
+        page.advance(440);
+        page.run("client A create /app v1 ephemeral");
+        page.advance(250);
+        fault.split("; ").for_each(|line| page.run(line));
+        page.reads(".sessions .left", "not timed now");
+        for _ in 0..25 {
+            page.advance(20);
+            page.next_frame();
+            let panel = page
+                .eval("$('.sessions').parentNode.textContent")
+                .to_string();
+            assert!(
+                !panel.contains("has ended") && !panel.contains("no znode"),
+                "{panel}"
+            );
+        }
+        page.reads(".sessions .left", "s left");
+    }
+}
+
+#[test]
 fn a_recipe_is_begun_from_the_form_with_its_numbers() {
     let page = with_clients(&["A"]);
     page.show("Clients");

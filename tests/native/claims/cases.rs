@@ -4,13 +4,17 @@ use quorumscope_core::history::{Follower, Player, Recording};
 use quorumscope_core::ids::ClientId;
 use quorumscope_core::script::parse;
 use quorumscope_core::view::{
-    Effect, PathView, Scope, SessionStatus, Subject, session_status, state_of, suggestions_of,
+    Effect, PathView, Scope, SessionStatus, Subject, poll, session_status, state_of, suggestions_of,
 };
 
 use super::survey::Survey;
 
 /// A script, and what the state line says at its end.
 const CASES: &[(&str, &str)] = &[
+    (
+        "until leader; client A create /x old; client A get /x watch; client A exists /y watch; client A create /x; wait 400ms; client B set /x new; wait 400ms; client A get /x; wait 50ms; client B delete /x; wait 200ms; isolate A; wait 600ms",
+        "every entry is committed.",
+    ),
     (
         "servers 3; wait 1s; reconfigure S1 S2 explicit; wait 1s",
         "The change waits for the command `leave joint`.",
@@ -288,7 +292,47 @@ fn a_server_that_changes_its_leader_gives_that_as_its_reason_to_close() {
         .filter_map(|line| line.why)
         .collect();
     assert!(
-        reasons.contains(&"S3 closed the connection: the leader has changed to S2".to_owned()),
+        reasons.contains(&"S3 closed the connection: it has just found a leader, and the client has to connect again".to_owned()),
         "{reasons:#?}"
     );
+}
+
+#[test]
+fn a_new_zab_leader_has_applied_its_log_before_its_first_transaction() {
+    let view =
+        play("protocol zab; until leader; client A open S1; wait 200ms; crash leader; wait 1s")
+            .view(&Scope::default());
+    let leader = view.leader().unwrap();
+    assert_eq!([leader.applied, leader.commit, leader.last], [1; 3]);
+}
+
+#[test]
+fn a_removed_zab_server_is_in_no_quorum_and_has_no_vote() {
+    let mut player = play(
+        "protocol zab; seed 5; until leader; wait 300ms; reconfigure S1 S2 S3; wait 1s; link S1 S2 latency 25ms; link S1 S3 latency 25ms; link S2 S3 latency 25ms; crash S1; restart S1; wait 2s; client A create /a; wait 500ms",
+    );
+    let lines = player
+        .lines(10_000)
+        .into_iter()
+        .filter(|line| line.time.as_micros() > 1_300_000);
+    let quorums: Vec<_> = lines
+        .filter_map(|line| line.why)
+        .filter(|why| why.contains("has its history") || why.contains("on disk: a quorum"))
+        .collect();
+    assert!(
+        quorums.len() > 1
+            && quorums
+                .iter()
+                .all(|why| !why.contains("S4") && !why.contains("S5")),
+        "{quorums:#?}"
+    );
+    for line in ["crash S1", "crash S2", "wait 1s"] {
+        player.run(line).unwrap();
+    }
+    let view = player.view(&Scope::default());
+    let votes = view
+        .servers
+        .iter()
+        .filter_map(|server| poll::vote(&view.labels, server));
+    assert_eq!(votes.count(), 1);
 }

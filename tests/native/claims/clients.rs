@@ -12,11 +12,11 @@ use quorumscope_core::zookeeper::Request;
 use super::Verdict;
 use super::experiment::{Experiment, leaders, order, servers};
 
-fn client(world: &World, id: ClientId) -> &Client {
+pub(super) fn client(world: &World, id: ClientId) -> &Client {
     world.client(id).unwrap().process()
 }
 
-fn session(world: &World, id: ClientId) -> SessionId {
+pub(super) fn session(world: &World, id: ClientId) -> SessionId {
     client(world, id).session().unwrap().session
 }
 
@@ -163,7 +163,7 @@ pub(super) fn has_ended_by(now: &Experiment<'_>, id: ClientId, end: SessionEnd) 
             // The expiry may have overtaken a request to close the session. Then that request does not succeed.
             let session = session(now.world, id);
             ensure!(
-                !now.closed.contains(&session),
+                !now.past.closed.contains(&session),
                 now.never(|later| closed(later).any(|other| other == session))
             );
         }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use quorumscope_core::ids::{Endpoint, ServerId, SessionId};
+use quorumscope_core::ids::{Endpoint, ServerId, SessionId, Zxid};
 use quorumscope_core::script::{
     Condition, Names, Step, execute, holds, parse_command_with, parse_line_with,
 };
@@ -11,6 +11,7 @@ use quorumscope_core::sim::{Node, World};
 use quorumscope_core::time::Duration;
 use quorumscope_core::view::claim::{Cause, Count, Group, Obstacle};
 use quorumscope_core::view::{Scope, View};
+use quorumscope_core::zab::Replica;
 
 use super::{ETCD, Verdict};
 
@@ -19,11 +20,30 @@ const HORIZON: (Duration, u32) = (Duration::from_secs(3), 400);
 /// What is only a matter of time happens within this.
 const EVENTUALLY: Duration = Duration::from_secs(20);
 
+/// What the survey has seen on its way to a moment.
+#[derive(Clone, Default)]
+pub(super) struct Past {
+    /// The sessions that some client has closed.
+    pub(super) closed: BTreeSet<SessionId>,
+    /// The last change that a server has applied while it served.
+    pub(super) applied: Zxid,
+}
+
+impl Past {
+    pub(super) fn note(&mut self, world: &World) {
+        let server = world
+            .touched()
+            .and_then(|touched| world.server(touched.server));
+        if let Some(server) = server.filter(|server| server.zab().is_none_or(Replica::is_serving)) {
+            self.applied = self.applied.max(server.service().last_zxid());
+        }
+    }
+}
+
 #[derive(Clone, Copy)]
 pub(super) struct Experiment<'a> {
     pub(super) world: &'a World,
-    /// The sessions that some client has closed.
-    pub(super) closed: &'a BTreeSet<SessionId>,
+    pub(super) past: &'a Past,
     /// Without this, only the present is checked, and every question about the future passes.
     pub(super) runs_on: bool,
 }

@@ -19,6 +19,7 @@ mod cluster;
 mod etcd;
 mod experiment;
 mod pictures;
+mod remarks;
 mod survey;
 mod workload;
 
@@ -69,6 +70,10 @@ fn every_kind_of_claim_occurs_and_is_true() {
             include_str!("../../../core/src/view/state/claim.rs"),
         ),
         (
+            "Remark",
+            include_str!("../../../core/src/view/coordination/remarks.rs"),
+        ),
+        (
             "Etcd",
             include_str!("../../../core/src/systems/etcd/state_line/claim.rs"),
         ),
@@ -84,7 +89,7 @@ fn every_kind_of_claim_occurs_and_is_true() {
                 .next()
         });
         let variants: Vec<_> = variants.collect();
-        assert!(variants.len() > 20);
+        assert!(variants.len() >= 10);
         unseen.extend(variants.into_iter().filter(|name| {
             !survey
                 .shapes

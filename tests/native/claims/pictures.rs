@@ -1,13 +1,16 @@
 //! The marks of the pictures `slots` and `clients`, against what the servers have applied.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use quorumscope_core::history::Follower;
+use quorumscope_core::ids::Zxid;
 use quorumscope_core::script::{Command, execute};
 use quorumscope_core::server::Protocol;
 use quorumscope_core::sim::World;
 use quorumscope_core::systems::System;
 use quorumscope_core::time::Duration;
+use quorumscope_core::view::marks::{Logs, Mark};
+use quorumscope_core::view::poll::{answers, quorums};
 use quorumscope_core::view::trail::{Trail, Way};
 use quorumscope_core::view::{Progress, Scope, Subject, View, coordination_of, progress_of};
 
@@ -45,9 +48,7 @@ fn a_place_that_was_decided_is_never_drawn_as_open() {
                         .flat_map(|server| server.log.iter().map(move |entry| (server, entry)))
                     {
                         // Under Zab, a place moves when an earlier transaction is truncated.
-                        let name = entry
-                            .zxid
-                            .map_or(entry.index, quorumscope_core::ids::Zxid::number);
+                        let name = entry.zxid.map_or(entry.index, Zxid::number);
                         let is_applied = world
                             .outline(server.id)
                             .is_some_and(|own| own.leads && own.applied >= name);
@@ -71,6 +72,73 @@ fn a_place_that_was_decided_is_never_drawn_as_open() {
         }
         assert!(open > 100, "{protocol}: {open}");
     }
+}
+
+/// An entry's zxid, or else its place, with its term.
+fn names(logs: &Logs<'_>, server: usize) -> BTreeMap<u64, (u64, u64)> {
+    let log = logs
+        .view
+        .servers
+        .get(server)
+        .into_iter()
+        .flat_map(|server| &server.log);
+    log.map(|entry| {
+        (
+            entry.index,
+            (entry.zxid.map_or(entry.index, Zxid::number), entry.term),
+        )
+    })
+    .collect()
+}
+
+/// An old leader keeps an entry that the others have replaced. Under Zab, its truncation moves all later places.
+#[test]
+fn entries_are_marked_as_lost_or_copied_only_if_they_are() {
+    let replaced = ["S1 Copied", "S1 Lost(\"create /lost\", 1)"];
+    // Zab sends a snapshot here.
+    for (protocol, old, expected) in [("raft", 1, &replaced[..]), ("zab", 3, &[])] {
+        let mut player = play(&format!(
+            "protocol {protocol}; servers 3; until S{old} leader; client A open S{old}; wait 300ms; cut S{old} S2; cut S1 S3; client A create /lost; wait 50ms; crash S{old}; heal all; until leader; client B open S2; client B create /a; client B create /b; wait 300ms"
+        ));
+        let start = player.world().clone();
+        let before = Logs::of(&start, (1, 30));
+        player.run("restart all").unwrap();
+        let mut seen = BTreeSet::new();
+        for _ in 0..100 {
+            player.run("wait 5ms").unwrap();
+            let now = Logs::of(player.world(), (1, 30));
+            for (number, server) in now.view.servers.iter().enumerate() {
+                let (had, has) = (names(&before, number), names(&now, number));
+                for index in server.snapshot.base + 1..30 {
+                    let mark = now.mark(&before, &[], server.id, index);
+                    let is_lost = had
+                        .get(&index)
+                        .is_some_and(|old| has.values().all(|name| name != old));
+                    assert_eq!(
+                        matches!(mark, Some(Mark::Lost(..))),
+                        is_lost,
+                        "{protocol} {} {index}",
+                        server.id
+                    );
+                    if mark == Some(Mark::Copied) {
+                        assert!(had.values().all(|name| *name != has[&index]));
+                    }
+                    seen.extend(mark.map(|mark| format!("{} {mark:?}", server.id)));
+                }
+            }
+        }
+        assert_eq!(Vec::from_iter(seen), expected);
+    }
+}
+
+#[test]
+fn a_zab_leader_counts_the_old_and_the_new_voters_during_a_change() {
+    let view = play("protocol zab; servers 3; until S3 leader; wait 300ms; add S4; add S5; wait 500ms; reconfigure S3 S4 S5; crash S4; crash S5; wait 35ms").view(&Scope::default());
+    let leader = view.leader().unwrap();
+    assert_eq!(
+        quorums(&view.labels, leader, &answers(&view.labels, leader)),
+        [(3, 2), (1, 2)]
+    );
 }
 
 #[test]

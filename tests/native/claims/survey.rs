@@ -4,17 +4,17 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use quorumscope_core::check::Monitor;
 use quorumscope_core::history::Recording;
-use quorumscope_core::ids::SessionId;
 use quorumscope_core::random::{Bits, Random, Stream};
 use quorumscope_core::script::{Command, execute};
 use quorumscope_core::sim::World;
 use quorumscope_core::time::{Duration, Time};
 use quorumscope_core::view::claim::{Claim, statements_of};
 use quorumscope_core::view::{
-    SessionStatus, complete_suggestions, digest_of, session_status, state_of,
+    SessionStatus, complete_suggestions, coordination_of, digest_of, remarks, session_status,
+    state_of,
 };
 
-use super::experiment::{Experiment, commits, leaders, order};
+use super::experiment::{Experiment, Past, commits, leaders, order};
 use super::{ETCD, Verdict, clients, cluster, etcd};
 
 /// So many events after a command or a change of role are all looked at, because most false moments are short.
@@ -29,11 +29,13 @@ const AFTERMATH: Duration = Duration::from_millis(1_200);
 enum Shown {
     Cluster(Claim),
     Etcd(quorumscope_core::etcd::claim::Claim),
+    Remark(remarks::Claim),
     EndedSession(quorumscope_core::ids::ClientId),
 }
 
 impl Shown {
-    fn all(world: &World) -> Vec<Self> {
+    /// The picture of the clients is made only in short runs, because its cards are costly.
+    fn all(world: &World, is_short: bool) -> Vec<Self> {
         let mut all: Vec<_> = statements_of(world)
             .into_iter()
             .flat_map(|statement| statement.claims)
@@ -42,6 +44,9 @@ impl Shown {
         if world.settings().protocol == ETCD {
             let claims = quorumscope_core::etcd::claim::claims_of(world).into_iter();
             all.extend(claims.flat_map(|(_, claims)| claims).map(Self::Etcd));
+        } else if is_short && world.clients().next().is_some() {
+            let claims = remarks::claims_of(world, &coordination_of(world));
+            all.extend(claims.into_iter().map(Self::Remark));
         }
         let ended = world
             .clients()
@@ -54,6 +59,7 @@ impl Shown {
         match self {
             Self::Cluster(claim) => cluster::check(experiment, claim),
             Self::Etcd(claim) => etcd::check(experiment, claim),
+            Self::Remark(claim) => super::remarks::check(experiment, claim),
             Self::EndedSession(id) => clients::has_ended(experiment, *id),
         }
     }
@@ -99,12 +105,12 @@ pub(super) struct Survey {
     unnamed: Vec<String>,
 }
 
-/// One moment of a run, with the number of its commands so far, and the sessions that clients have closed.
+/// One moment of a run, with the number of its commands so far.
 #[derive(Clone)]
 struct Moment {
     world: World,
     commands: usize,
-    closed: BTreeSet<SessionId>,
+    past: Past,
 }
 
 impl Survey {
@@ -125,8 +131,9 @@ impl Survey {
         let mut moment = Moment {
             world,
             commands: 0,
-            closed: BTreeSet::new(),
+            past: Past::default(),
         };
+        let is_short = recording.commands.len() <= 50;
         let mut samples = BTreeMap::<String, (u64, Option<(Moment, Shown)>)>::new();
         let (mut previous, mut roles, mut quiet) = (Vec::new(), BTreeMap::new(), 0);
         loop {
@@ -136,6 +143,7 @@ impl Survey {
                 .is_some()
             {
                 monitor.after_event(world);
+                moment.past.note(world);
                 let role = world.touched().map(|touched| {
                     (
                         touched.server,
@@ -153,10 +161,9 @@ impl Survey {
                 execute(world, &timed.command).unwrap();
                 monitor.after_command(world);
                 moment.commands += 1;
-                moment.closed.extend(clients::closed(world));
+                moment.past.closed.extend(clients::closed(world));
                 // Requests are too many to look at each closely.
-                if matches!(timed.command, Command::Client { .. }) && recording.commands.len() > 50
-                {
+                if matches!(timed.command, Command::Client { .. }) && !is_short {
                     continue;
                 }
                 quiet = 0;
@@ -171,7 +178,7 @@ impl Survey {
             if quiet > CLOSE_LOOK && quiet % STRIDE != 0 {
                 continue;
             }
-            let all = Shown::all(world);
+            let all = Shown::all(world, is_short);
             for shown in all.iter().filter(|shown| !previous.contains(*shown)) {
                 self.check(recording, &moment, shown, false);
                 let (seen, sample) = samples.entry(shown.shape()).or_default();
@@ -186,7 +193,10 @@ impl Survey {
         for (moment, shown) in samples.into_values().filter_map(|(_, sample)| sample) {
             self.check(recording, &moment, &shown, true);
         }
-        for shown in Shown::all(&moment.world).iter().filter(|_| end.is_some()) {
+        for shown in Shown::all(&moment.world, is_short)
+            .iter()
+            .filter(|_| end.is_some())
+        {
             self.check(recording, &moment, shown, true);
         }
         self.note_standstill(recording, moment);
@@ -197,7 +207,7 @@ impl Survey {
         self.experiments += u64::from(runs_on);
         if let Err(condition) = shown.check(&Experiment {
             world: &moment.world,
-            closed: &moment.closed,
+            past: &moment.past,
             runs_on,
         }) {
             let report = format!("# {shown:?}\n{}", moment.script(recording));
@@ -304,7 +314,7 @@ fn is_repaired_by_try(mut world: World) -> bool {
         order(&mut world, &first.line);
         let copy = Experiment {
             world: &world,
-            closed: &BTreeSet::new(),
+            past: &Past::default(),
             runs_on: true,
         };
         let goes_on = copy.within(Duration::from_secs(5), commits);

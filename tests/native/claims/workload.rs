@@ -51,6 +51,9 @@ const ACTS: &[&str] = &[
     "client C? servers S!; crash S!",
     "client C? create /e- ephemeral sequential",
     "client C? put x y",
+    "client C? exists /e watch; client C? get /x watch",
+    "client A create /x old; client B set /x new",
+    "isolate leader; client C? delete /e",
 ];
 
 const OPENING: &str = "client A create /e ephemeral; client A recipe lock /l; client B recipe lock /l; client A lock l; client B lock l; client B watch x";

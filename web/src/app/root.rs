@@ -342,6 +342,7 @@ impl App {
                 for act in &mut acts {
                     beside::for_both(act, &self.view);
                 }
+                acts.dedup_by(|one, other| one.line == other.line);
             }
             acts
         };

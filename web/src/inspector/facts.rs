@@ -6,8 +6,8 @@ use quorumscope_core::spec::Ability;
 use quorumscope_core::spec::Replication;
 use quorumscope_core::time::Duration;
 use quorumscope_core::view::{
-    ClientView, LinkView, MessageView, OperationView, RecipeView, ServerView, SessionView,
-    SystemView, TimerView, TransferView, View, ZnodeView,
+    ClientView, LinkView, MessageView, OperationView, RecipeStatus, RecipeView, ServerView,
+    SessionView, SystemView, TimerView, TransferView, View, ZnodeView,
 };
 use quorumscope_core::zab::Pair;
 
@@ -284,17 +284,17 @@ pub(crate) fn listed<T: ToString>(items: &[T]) -> String {
 
 /// Whether a recipe still has something, or waits for it.
 pub fn is_alive(recipe: &RecipeView) -> bool {
-    matches!(recipe.state, "running" | "holds" | "unsure")
+    !matches!(recipe.status(), RecipeStatus::Done | RecipeStatus::Failed)
 }
 
 /// How a recipe stands, in its own words.
 pub fn standing(recipe: &RecipeView) -> String {
-    match recipe.state {
-        "holds" => recipe.held.to_owned(),
-        "running" => "waits".to_owned(),
-        "unsure" => format!("{}, unless its session has expired", recipe.held),
-        "failed" => format!("failed: {}", recipe.error.unwrap_or("its session ended")),
-        state => state.to_owned(),
+    match recipe.status() {
+        RecipeStatus::Holds => recipe.held.to_owned(),
+        RecipeStatus::Running => "waits".to_owned(),
+        RecipeStatus::Unsure => format!("{}, unless its session has expired", recipe.held),
+        RecipeStatus::Failed => format!("failed: {}", recipe.error.unwrap_or("its session ended")),
+        RecipeStatus::Done => recipe.state.to_owned(),
     }
 }
 

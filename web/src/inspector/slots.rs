@@ -34,9 +34,10 @@ pub(crate) const fn progress(entry: &EntryView) -> &'static str {
 
 pub(crate) fn of_server(server: &ServerView) -> Vec<Fact> {
     let none = || "none".to_owned();
-    let role = match server.role {
-        "leader" => "master",
-        role => role,
+    let role = if server.leads() {
+        "master"
+    } else {
+        server.role
     };
     let members = &server.configuration;
     let has_lost_disk = members.part == "learner" && members.voters.contains(&server.id);

@@ -1,7 +1,9 @@
 //! What the inspector says of a server that runs Zab, and the words for its phase.
 
 use quorumscope_core::ids::ServerId;
-use quorumscope_core::view::{LearnerView, ProposalView, ServerView, ZabView, ZabVoteView, poll};
+use quorumscope_core::view::{
+    Labels, LearnerView, ProposalView, ServerView, ZabView, ZabVoteView, poll,
+};
 use quorumscope_core::zab::{Decider, Pair, Phase, ServerState, SyncMode};
 
 use super::facts::{Fact, fact, listed, millis, or_none};
@@ -105,8 +107,11 @@ fn ballot(heard: &ZabVoteView, zab: &ZabView) -> String {
 fn broadcast(server: &ServerView, zab: &ZabView) -> Vec<Fact> {
     let tally = |servers: &[ServerId]| {
         let answers: Vec<_> = servers.iter().map(|id| (*id, poll::Answer::Yes)).collect();
-        let (have, need) = poll::quorums(server, &answers)[0];
-        format!("{} ({have} of {need})", listed(servers))
+        match poll::quorums(&Labels::default(), server, &answers)[0] {
+            (have, need) if have < need => format!("{} ({have} of {need})", listed(servers)),
+            // The leader waits for something else, such as a majority of new voters.
+            _ => listed(servers),
+        }
     };
     let proposal = |proposal: &ProposalView| {
         let acks = match proposal.acks.len() {

@@ -6,6 +6,9 @@ use quorumscope_core::view::View;
 use super::offers::{self, Offer, gentle, harmful, path_argument, quoted};
 use crate::inspector::facts;
 
+const CHANGE: &str = "Change";
+const WRITE: &str = "Write";
+
 /// The running clients and a new one, each with its name on a button.
 pub(crate) fn askers(view: &View) -> Vec<(ClientId, String)> {
     let running = view.clients.iter().filter(|client| offers::runs(client));
@@ -28,7 +31,7 @@ pub(crate) fn acts(view: &View, path: &str, client: ClientId, value: Option<&str
             ("Read", format!("get {name}")),
             ("Watch", format!("watch {name}")),
             (
-                "Change",
+                CHANGE,
                 format!("put {name} {}", value.unwrap_or_else(fresh)),
             ),
             ("Delete", format!("del {name}")),
@@ -39,7 +42,7 @@ pub(crate) fn acts(view: &View, path: &str, client: ClientId, value: Option<&str
         vec![
             ("Read", format!("read {name}")),
             (
-                "Write",
+                WRITE,
                 format!("write {name} {}", value.unwrap_or_else(fresh)),
             ),
             ("Lock", format!("acquire {name}")),
@@ -55,6 +58,12 @@ pub(crate) fn acts(view: &View, path: &str, client: ClientId, value: Option<&str
         offer(verb, format!("client {client} {request}"))
     };
     requests.into_iter().map(offer).collect()
+}
+
+/// The act among [`acts`] that stores a value.
+pub(crate) fn change(acts: &[Offer]) -> Option<&Offer> {
+    acts.iter()
+        .find(|act| [CHANGE, WRITE].contains(&&*act.label))
 }
 
 fn of_znode(
@@ -87,7 +96,7 @@ fn of_znode(
     let mut requests = vec![
         ("Read", format!("get {name}")),
         ("Watch", format!("get {name} watch")),
-        ("Change", format!("set {name} {value}")),
+        (CHANGE, format!("set {name} {value}")),
     ];
     if path == "/" {
         return requests;

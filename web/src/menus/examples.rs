@@ -1,7 +1,7 @@
 //! Acts that give the laboratory something to show. An example has no lines while it cannot work.
 
 use quorumscope_core::ids::{ClientId, ServerId};
-use quorumscope_core::view::View;
+use quorumscope_core::view::{ClientStatus, View};
 
 use quorumscope_core::spec::Ability;
 
@@ -113,7 +113,10 @@ fn clients<const N: usize>(
     for server in servers {
         let present = view.clients.iter().find(|it| {
             let is_idle = it.operations.iter().all(|it| it.answered.is_some());
-            it.state == "connected" && it.server == Some(server) && !it.paused && is_idle
+            it.status() == ClientStatus::Connected
+                && it.server == Some(server)
+                && !it.paused
+                && is_idle
         });
         let id = present.map(|it| it.id).or_else(|| free.next())?;
         if present.is_none() {

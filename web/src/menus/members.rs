@@ -169,6 +169,14 @@ pub struct Standing {
     pub halves: Option<(bool, bool)>,
 }
 
+impl Standing {
+    pub(crate) fn votes(self) -> bool {
+        self.word == VOTER
+    }
+}
+
+const VOTER: &str = "voter";
+
 /// A server's part in the protocol's own words: Zab calls a member without a vote an observer.
 pub fn word(word: &'static str, protocol: Protocol) -> &'static str {
     match word {
@@ -185,7 +193,7 @@ pub fn standing(view: &View, server: &ServerView) -> Standing {
     let is_old = known.outgoing.iter().flatten().any(|id| *id == server.id);
     let learns = known.learners.contains(&server.id) || known.newcomers.contains(&server.id);
     let word = if is_new || is_old {
-        "voter"
+        VOTER
     } else if learns {
         "learner"
     } else if own.voters.is_empty() {
@@ -195,7 +203,7 @@ pub fn standing(view: &View, server: &ServerView) -> Standing {
     };
     Standing {
         word,
-        halves: (known.outgoing.is_some() && word == "voter").then_some((is_old, is_new)),
+        halves: (known.outgoing.is_some() && (is_old || is_new)).then_some((is_old, is_new)),
     }
 }
 

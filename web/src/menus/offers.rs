@@ -5,7 +5,9 @@
 
 use quorumscope_core::ids::{ClientId, Endpoint, MessageId, ServerId};
 use quorumscope_core::spec::{Ability, Replication};
-use quorumscope_core::view::{ClientView, LinkView, MessageView, ServerView, SystemView, View};
+use quorumscope_core::view::{
+    ClientStatus, ClientView, LinkView, MessageView, ServerView, SystemView, View,
+};
 
 use super::asks::RECIPES;
 use super::chubby;
@@ -143,7 +145,7 @@ pub fn working_client(view: &View) -> Option<&ClientView> {
 
 /// Whether a client's process runs and may still have a session.
 pub fn runs(client: &ClientView) -> bool {
-    !matches!(client.state, "closed" | "killed" | "expired" | "denied")
+    !client.status().has_ended()
 }
 
 /// The first name that no client has yet.
@@ -205,7 +207,7 @@ fn for_client(view: &View, client: &ClientView) -> Vec<Offer> {
             "Start it again"
         };
         let mut offers = vec![gentle(label, format!("client {id}"))];
-        if client.state == "killed" && client.session.is_some() {
+        if client.status() == ClientStatus::Killed && client.session.is_some() {
             let line = format!("client {id} takeover {id}");
             offers.push(gentle("Go on with its session", line));
         }

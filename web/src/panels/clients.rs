@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use quorumscope_core::view::{About, ClientView, OperationView, RecipeView};
+use quorumscope_core::view::{About, ClientView, Judgement, OperationView, RecipeView};
 use yew::prelude::*;
 
 use super::call_form::CallForm;
@@ -154,15 +154,18 @@ fn operation(operation: &OperationView) -> Html {
         .verdict
         .as_ref()
         .map_or("pending", |verdict| verdict.word);
-    let sign = match verdict {
-        "linearizable" => "✓",
-        "stale" => "≈",
-        "violation" => "✗",
-        "unknown" => "?",
+    let sign = match operation.judgement() {
+        Some(Judgement::Linearizable) => "✓",
+        Some(Judgement::Stale) => "≈",
+        Some(Judgement::Violation) => "✗",
+        Some(Judgement::Unknown) => "?",
         _ => "…",
     };
     // What is as it should be needs no more than its sign.
-    let remarkable = matches!(verdict, "stale" | "violation");
+    let remarkable = matches!(
+        operation.judgement(),
+        Some(Judgement::Stale | Judgement::Violation)
+    );
     let why = operation.verdict.as_ref().filter(|_| remarkable);
     html! {
         <li key={operation.number} {class} data-verdict={verdict}>

@@ -2,10 +2,9 @@
 
 use std::rc::Rc;
 
-use quorumscope_core::ids::ServerId;
-use quorumscope_core::sim::World;
+use quorumscope_core::view::marks::Applied;
 use quorumscope_core::view::{
-    About, CompartmentView, EntryView, MachineView, RecordView, Scope, StorageView, View,
+    About, CompartmentView, EntryView, MachineView, RecordView, StorageView,
 };
 use yew::prelude::*;
 
@@ -24,16 +23,6 @@ const HEADER: f64 = 24.0;
 const PADDING: f64 = 7.0;
 const CHIP: f64 = 21.0;
 const MAX_WIDTH: f64 = 860.0;
-
-/// The last command that a running server has applied.
-#[derive(PartialEq)]
-pub(crate) struct Applied {
-    server: ServerId,
-    entry: EntryView,
-    leads: bool,
-    /// Whether the server was down when the reader met the run, with this entry on its disk.
-    is_replayed: bool,
-}
 
 /// Properties of [`Disks`].
 #[derive(Properties, PartialEq)]
@@ -203,46 +192,7 @@ fn replay(entry: &EntryView, row: &Row) -> Html {
     }
 }
 
-/// The last command that each running server has applied, if it is near the end of the logs.
-pub(crate) fn last_applied(world: &World, cluster: &View, start: Option<&World>) -> Rc<[Applied]> {
-    const NEAR: u64 = 6;
-    let last = cluster
-        .servers
-        .iter()
-        .map(|server| server.last)
-        .max()
-        .unwrap_or(0);
-    let scope = Scope {
-        log: (last.saturating_sub(NEAR) + 1, NEAR),
-        details: false,
-    };
-    let servers = View::of(world, &scope).servers.into_iter();
-    let before = start
-        .map(|start| View::of(start, &scope).servers)
-        .unwrap_or_default();
-    let running = servers.filter(|server| server.up && server.system.is_none());
-    running
-        .filter_map(|server| {
-            let leads = server.leads();
-            let entry = server
-                .log
-                .into_iter()
-                .rfind(|entry| entry.applied && entry.kind == "command")?;
-            let crashed = before.iter().filter(|old| old.id == server.id && !old.up);
-            let is_replayed = crashed
-                .flat_map(|old| &old.log)
-                .any(|old| (old.index, old.term) == (entry.index, entry.term));
-            Some(Applied {
-                server: server.id,
-                entry,
-                leads,
-                is_replayed,
-            })
-        })
-        .collect()
-}
-
-/// That command in the server's memory, in the colour that it has on the disk, if the line of the records is free.
+/// The last applied command in the server's memory, in the colour that it has on the disk, if the line of the records is free.
 fn applied(last: &Applied, server: &MachineView, row: &Row) -> Option<Html> {
     const WORD: f64 = 74.0;
     let entry = &last.entry;

@@ -6,6 +6,7 @@ use std::rc::Rc;
 use quorumscope_core::experiments::load_of;
 use quorumscope_core::scene::Table;
 use quorumscope_core::sim::World;
+use quorumscope_core::view::marks::{former_copies, last_applied};
 use quorumscope_core::view::{
     About, Effect, Sentence, Subject, View, board_of, revisions_of, storage_of,
 };
@@ -13,9 +14,9 @@ use yew::prelude::*;
 
 use super::board::Board;
 use super::clients::{Coordination, Scene};
-use super::disk::{Disks, last_applied};
+use super::disk::Disks;
 use super::form::{FormPicture, Source};
-use super::history::{History, HistoryScene, former_copies};
+use super::history::{History, HistoryScene};
 use super::load::Load;
 use super::revisions::{Revisions, RevisionsScene};
 use crate::fixed::Fixed;
@@ -188,7 +189,7 @@ fn disk(input: &Input, source: &mut Source) -> Option<Picture> {
     input.parts.disk.then(|| {
         let view = Fixed::new(storage_of(input.model.player().world()));
         let state = view.state.clone();
-        let applied = last_applied(input.model.player().world(), input.view, start(input, source));
+        let applied = Rc::<[_]>::from(last_applied(input.model.player().world(), input.view, start(input, source)));
         let draw = move |lit, on| html! { <Disks view={view.clone()} applied={applied.clone()} {lit} {on} /> };
         Picture::new(Room::Rows, draw).described("Disks", state)
     })

@@ -289,7 +289,7 @@ impl<'a> Sheet<'a> {
     }
 
     fn lease(&mut self, lease: &LeaseView) {
-        let (left, share) = lease.timer.map_or(("no leader counts".into(), 0.0), |it| {
+        let (left, share) = lease.timer.map_or(("not timed now".into(), 0.0), |it| {
             let tenths = it.remaining.as_millis().div_ceil(100);
             let share = it.remaining.as_millis() as f64 / it.total.as_millis().max(1) as f64;
             let text = format!("{}.{} s left", tenths / 10, tenths % 10);

@@ -437,6 +437,10 @@ pub fn in_the_other(about: &About) -> Rc<About> {
 
 /// Has a suggestion that is about the leader of one run be about the leader of each.
 pub fn for_both(act: &mut Suggestion, view: &View) {
+    // After `crash leader`, different servers are down in the two runs.
+    if act.line.starts_with("restart ") {
+        (act.label, act.line) = ("bring all servers back".into(), "restart all".into());
+    }
     let Some(leader) = offers::leader(view) else {
         return;
     };

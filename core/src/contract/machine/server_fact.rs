@@ -75,13 +75,6 @@ pub enum ServerFact {
         /// The members in the file.
         configuration: Box<crate::raft::Configuration>,
     },
-    /// A server has gone straight from one leader to another, and has closed a client's connection.
-    ClosedForNewLeader {
-        /// The connection.
-        connection: ConnectionId,
-        /// The new leader.
-        leader: ServerId,
-    },
 }
 
 /// Why a server closes a client connection.
@@ -103,7 +96,7 @@ pub enum CloseReason {
     FrameTooLarge,
     /// The client could not prove who it is.
     AuthFailed,
-    /// The server could only be read from, and has found a leader now.
+    /// The server has found a leader. Before that, it had another leader or served only reads.
     LeaderFound,
 }
 
@@ -129,9 +122,7 @@ impl Explain for ServerFact {
             Self::WatchesFired { event, told } => {
                 format!("tells {told} clients with watches: {event}")
             }
-            Self::ClosedConnection { .. } | Self::ClosedForNewLeader { .. } => {
-                "closes a client's connection".into()
-            }
+            Self::ClosedConnection { .. } => "closes a client's connection".into(),
             Self::ConfigurationForced { configuration } => {
                 format!("uses the configuration {configuration} from its file")
             }
@@ -173,9 +164,7 @@ impl Explain for ServerFact {
                 "a read-only server has no leader, and only the leader can keep the session alive"
                     .into()
             }
-            Self::ClosedForNewLeader { leader, .. } => {
-                format!("the leader has changed to {leader}")
-            }
+
             Self::ClosedConnection { reason, .. } => match reason {
                 CloseReason::NoLeader => "it knows no leader".into(),
                 CloseReason::ClientIsAhead => {
@@ -194,7 +183,7 @@ impl Explain for ServerFact {
                 CloseReason::FrameTooLarge => "a message was larger than 1 MiB".into(),
                 CloseReason::AuthFailed => "the client could not prove who it is".into(),
                 CloseReason::LeaderFound => {
-                    "it knows a leader again, so the client can reconnect and write, too".into()
+                    "it has just found a leader, and the client has to connect again".into()
                 }
             },
         })
@@ -245,7 +234,7 @@ impl Explain for ServerFact {
                 text: "Raft assumes that a server fails only by stopping",
                 source: "Raft §2",
             },
-            Self::ClosedConnection { .. } | Self::ClosedForNewLeader { .. } => return None,
+            Self::ClosedConnection { .. } => return None,
         })
     }
 
@@ -257,7 +246,6 @@ impl Explain for ServerFact {
             | Self::ConfirmedFalsely { .. }
             | Self::ConfigurationForced { .. } => Weight::Turn,
             Self::ClosedConnection { .. }
-            | Self::ClosedForNewLeader { .. }
             | Self::Revalidated { .. }
             | Self::EventWithheld { .. }
             | Self::GlobalSessionRefused { .. }
@@ -281,9 +269,9 @@ impl Explain for ServerFact {
                     .map(Into::into),
                 ..FactKind::Refusal.gist()
             },
-            Self::ClosedConnection { .. }
-            | Self::ClosedForNewLeader { .. }
-            | Self::Revalidated { is_alive: true, .. } => FactKind::Routine.gist(),
+            Self::ClosedConnection { .. } | Self::Revalidated { is_alive: true, .. } => {
+                FactKind::Routine.gist()
+            }
             Self::Revalidated { .. } | Self::GlobalSessionRefused { .. } => {
                 FactKind::Refusal.gist()
             }

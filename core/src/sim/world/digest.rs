@@ -69,9 +69,7 @@ impl Hash for World {
             probe: _,
             forced_timeout: _,
             commit: _,
-            newest_commit: _,
-            expired: _,
-            has_files: _,
+            past: _,
             foremost: _,
             records: _,
             // Empty between events.

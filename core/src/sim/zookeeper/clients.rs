@@ -384,13 +384,15 @@ impl World {
             && !self.has_expired(*session)
         {
             let known = self.clients_by_session();
-            self.expired.push(*session);
-            self.expired.retain(|session| known.contains_key(session));
+            self.past.expired.push(*session);
+            self.past
+                .expired
+                .retain(|session| known.contains_key(session));
         }
     }
 
     /// Whether a server has applied the expiry of a session that a client still has.
     pub(crate) fn has_expired(&self, session: SessionId) -> bool {
-        self.expired.contains(&session)
+        self.past.expired.contains(&session)
     }
 }

@@ -36,7 +36,7 @@ message_kinds! {
             "F sends T a request." as "request";
         /// The answer to a request.
         Return = answers("Return", Family::Client, Purpose::Client),
-            "F answers the request of T." as "answer", or "F tells T that its request has failed." as "error";
+            "F answers a call from T." as "answer", or "F tells T that its request has failed." as "error";
         /// A client creates or cancels a watch, or asks for a progress notice.
         WatchRequest = asks("WatchRequest", "W", Family::Client, Purpose::Client),
             "F sends T a request about its watches." as "watch request";

@@ -133,6 +133,19 @@ fn nobody_serves(cluster: &Servers<'_>, claiming: &[ServerId]) -> Sentence {
     {
         return Sentence::of_system(Urgency::Passing, words!["The two copies start."]);
     }
+    // Such a copy never had the state, and starts afresh.
+    if let Some(id) = COPIES.into_iter().find(|id| {
+        cluster
+            .seat(*id)
+            .is_some_and(|seat| seat.records.is_empty())
+    }) {
+        let parts = words![
+            "No copy serves the clients. ",
+            id,
+            " is down, and its disk is empty."
+        ];
+        return Sentence::of_system(Urgency::Stuck, parts);
+    }
     let parts = match COPIES.into_iter().position(|id| !has_crashed(cluster, id)) {
         Some(halted) => words![
             "No copy has the state any more: ",

@@ -5,8 +5,9 @@
 mod beliefs;
 mod cards;
 mod nodes;
+#[doc(hidden)]
+pub mod remarks;
 mod requests;
-mod state;
 #[cfg(test)]
 mod tests;
 #[doc(hidden)]
@@ -283,21 +284,32 @@ pub fn coordination_with(world: &World, extent: Extent) -> CoordinationView {
     if !world.settings().protocol.has(Ability::Znodes) {
         return view;
     }
-    let servers = world.nodes().iter().filter_map(Node::server);
-    let newest = servers.max_by_key(|server| server.service().last_zxid());
-    let service = newest.map(Server::service);
+    let newest = newest(world);
+    let service = newest.map(|(server, _)| server.service());
+    let committed = service.filter(|_| matches!(newest, Some((_, true))));
 
     let mut clients: Vec<_> = world.clients().collect();
     view.omitted_clients = clients.len().saturating_sub(MAX_CLIENTS);
     clients.shared_sort_by_key(|(_, node)| cards::has_ended(*node));
     clients.truncate(MAX_CLIENTS);
     clients.shared_sort_by_key(|(id, _)| *id);
-    let card = |(id, node)| cards::card(world, service, id, node);
+    let card = |(id, node)| cards::card(world, committed, id, node);
     view.clients = clients.into_iter().map(card).collect();
     if let Some(service) = service {
         (view.nodes, view.omitted_nodes) = nodes::nodes(world, service.tree(), &view.clients);
     }
-    view.state.extend(state::refusals(world));
-    view.state = state::state_line(&view);
+    view.state = remarks::state_line(world, &view);
     view
+}
+
+/// The server whose tree is shown, and whether all of that tree is committed. A Zab server without a leader has replayed
+/// its whole log.
+fn newest(world: &World) -> Option<(&Server, bool)> {
+    let is_committed = |server: &Server| {
+        server.zab().is_none_or(crate::zab::Replica::is_serving)
+            || server.applied() == world.past.commit.1
+    };
+    let servers = world.nodes().iter().filter_map(Node::server);
+    let server = servers.max_by_key(|server| (is_committed(server), server.applied()))?;
+    Some((server, is_committed(server)))
 }

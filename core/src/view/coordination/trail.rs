@@ -7,8 +7,8 @@ use crate::sorting::SharedSort;
 use crate::time::{Duration, Time};
 use crate::view::form::{Entry, Happening, silence_of};
 use crate::view::{
-    CallEnd, CallView, CardView, CoordinationView, Effect, NodeView, RequestId, Scope, View,
-    coordination_of,
+    CallEnd, CallView, CardView, ClientStatus, CoordinationView, Effect, NodeView, RequestId,
+    Scope, View, coordination_of,
 };
 use crate::zookeeper::ErrorCode;
 
@@ -125,7 +125,7 @@ impl Trail {
             let earlier = before
                 .clients
                 .iter()
-                .filter(|old| old.id == card.id && card.state == "expired");
+                .filter(|old| old.id == card.id && card.status() == ClientStatus::Expired);
             let beliefs = earlier.filter_map(|old| old.beliefs.iter().find(|belief| belief.stale));
             trail
                 .errors
@@ -372,14 +372,12 @@ impl Trail {
             },
             // A write begins a change, and a read matters when its answer arrives.
             Some((_, CallEnd::Done)) | None if call.is_write => {
-                let has_arrived = call.end.is_some() || effect() == Effect::Applied;
-                self.add(
-                    client,
-                    has_arrived.then_some(place),
-                    Way::Write,
-                    &words,
-                    sent,
-                );
+                let (node, way) = match call.end.map_or_else(effect, |_| Effect::Applied) {
+                    Effect::Applied => (Some(place), Way::Write),
+                    Effect::Dropped => (None, Way::Stopped),
+                    _ => (None, Way::Write),
+                };
+                self.add(client, node, way, &words, sent);
             }
             Some((time, CallEnd::Done)) => {
                 self.add(client, Some(place), Way::Read, &words, Some(time));
@@ -420,7 +418,10 @@ fn is_shown(view: &CoordinationView, call: &CallView, start: Time) -> bool {
 
 /// The client's latest request, if it has been slow.
 fn slow_call(card: &CardView, now: Time, start: Time) -> Option<Wait> {
-    let call = card.calls.last().filter(|_| card.state != "killed")?;
+    let call = card
+        .calls
+        .last()
+        .filter(|_| card.status() != ClientStatus::Killed)?;
     let end = call.end.map_or(now, |(time, _)| time);
     let length = end.since(call.invoked);
     (end > start && length >= NOTABLE).then(|| Wait {
@@ -433,11 +434,11 @@ fn slow_call(card: &CardView, now: Time, start: Time) -> Option<Wait> {
 
 /// How long the session of a dead client has outlived it, or how long a client was paused.
 fn absence(card: &CardView, entries: &[Entry], now: Time, start: Time) -> Option<Wait> {
-    let is_dead = card.state == "killed";
+    let is_dead = card.status() == ClientStatus::Killed;
     let (from, until) = silence_of(card.id, entries)?;
     let is_over = until.is_some();
     let until = until
-        .or((is_dead || card.state == "paused").then_some(now))
+        .or((is_dead || card.status() == ClientStatus::Paused).then_some(now))
         .filter(|until| *until >= start && until.since(from) >= NOTABLE)?;
     let words = match (is_dead, is_over) {
         (true, true) => "before its session ended",

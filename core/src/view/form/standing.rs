@@ -8,7 +8,7 @@ use crate::scene::Tone;
 use crate::sim::World;
 use crate::view::coordination::quoted;
 use crate::view::state::has_session_ended;
-use crate::view::{ClientView, client, service};
+use crate::view::{ClientStatus, ClientView, client, service};
 use crate::zookeeper::Data;
 
 /// The clients of any system. The file server is none.
@@ -44,10 +44,12 @@ fn standing(world: &World, client: &ClientView) -> Phrase {
         .iter()
         .max_by_key(|operation| operation.number);
     match ((Feeds::of(world).standing)(world, client.id), open) {
-        _ if client.state == "killed" && (Feeds::of(world).has_session)(world, client.id) => {
+        _ if client.status() == ClientStatus::Killed
+            && (Feeds::of(world).has_session)(world, client.id) =>
+        {
             ("is dead, but has a session".to_owned(), Tone::Warning)
         }
-        _ if client.state == "killed" => ("is dead".to_owned(), Tone::Bad),
+        _ if client.status() == ClientStatus::Killed => ("is dead".to_owned(), Tone::Bad),
         // A holder's own request is the news while it lasts.
         (Some((_, Tone::Good)), Some(open)) => (open.text.clone(), Tone::Good),
         (None, Some(open)) => (format!("waits: {}", open.text), Tone::Busy),

@@ -1,9 +1,8 @@
-//! Checks state lines against the world in random runs, with conditions of the language as the oracle.
+//! Checks the small systems' state lines against the world in random runs, with conditions of the language as the oracle.
 //!
 //! A claim is a phrase and its check. `@` stands for a name or a list of names, and `|` separates wordings. The check
 //! calls the names `$0`, `$1` and so on, counted from the phrase to the end of the sentence.
 
-mod service;
 mod systems;
 
 use std::collections::BTreeMap;
@@ -14,7 +13,6 @@ use crate::sentence::{Part, Sentence};
 use crate::server::Protocol;
 use crate::sim::World;
 use crate::time::Duration;
-use crate::view::coordination_of;
 use crate::view::suggest::carry_out;
 
 type Claim = (&'static str, fn(&Case) -> bool);
@@ -148,26 +146,16 @@ fn template(sentence: &Sentence) -> (String, Vec<Vec<String>>) {
 }
 
 /// Fails for a false claim, for a claim that no run made, and for a sentence without a claim.
-fn check_claims(protocols: &[Protocol], seeds: u64, commands: &[&str], claims: &[Claim]) {
+fn check_claims(protocol: Protocol, commands: &[&str], claims: &[Claim]) {
     let mut failures = BTreeMap::new();
     let mut unseen: Vec<_> = claims.iter().map(|claim| claim.0).collect();
-    for (protocol, seed) in protocols
-        .iter()
-        .flat_map(|it| (0..seeds).map(move |seed| (*it, seed)))
-    {
+    for seed in 0..200 {
         let mut wander = Wander::new(protocol, seed);
         let (mut script, mut previous) = (Vec::new(), Vec::new());
-        for _ in 0..if protocol.system().is_some() { 16 } else { 70 } {
+        for _ in 0..16 {
             script.extend(wander.pick(commands));
             let (world, now) = (&wander.world, wander.world.now());
-            let mut state = coordination_of(world).state;
-            // `tests/native/claims` checks the typed claims.
-            let typed = super::statements_of(world);
-            state.retain(|sentence| {
-                typed
-                    .iter()
-                    .all(|statement| statement.sentence(super::Ground { world }) != *sentence)
-            });
+            let state = super::state_of(world);
             for sentence in state.iter().filter(|it| !previous.contains(*it)) {
                 let (text, names) = template(sentence);
                 let place = || {

@@ -141,22 +141,8 @@ fn impossible(ground: Ground<'_>) -> Option<Vec<Claim>> {
         return None;
     }
     let all = || ground.nodes().map(Node::id);
-    // A stopped server that lacks a committed entry may not know that it was removed.
-    let (term, committed) = ground.world.newest_commit();
-    let is_informed = |id: &ServerId| {
-        let raft = ground
-            .world
-            .raft_disk(*id)
-            .map(|disk| disk.log.last_position());
-        let zab = ground.world.nodes()[id.position()].disk().image().zab();
-        ground.is_awake(*id)
-            || ground.may_be_split()
-            || raft
-                .is_some_and(|last| (last.term.number(), last.index.number()) >= (term, committed))
-            || zab.is_some_and(|disk| disk.last_zxid().number() >= committed)
-    };
     let mut configurations: Vec<_> = all()
-        .filter(is_informed)
+        .filter(|id| is_informed(ground, *id))
         .map(|id| ground.groups(id))
         .filter(|groups| !groups[0].is_empty())
         .collect();
@@ -167,11 +153,9 @@ fn impossible(ground: Ground<'_>) -> Option<Vec<Claim>> {
             .flatten()
             .any(|voters| voters.contains(id))
     };
-    let failed = all()
-        .filter(is_voter)
-        .filter_map(|id| Some((id, id, ground.fault(id, id)?)));
+    let failure = |id| Some((id, id, ground.fault(id, id)?));
     let mut cause = Cause {
-        obstacles: failed.collect(),
+        obstacles: all().filter(is_voter).filter_map(failure).collect(),
         reached: None,
     };
     if ground.awake().next().is_none() {
@@ -197,15 +181,29 @@ fn impossible(ground: Ground<'_>) -> Option<Vec<Claim>> {
     if ground.has_connections() && configurations.len() > 1
         || eligible().any(|id| ground.elects(id, |voter| works(voter) || has_helped(id, voter)))
     {
-        let links = eligible().flat_map(|id| {
+        let link = |(from, to)| {
+            Some((
+                from,
+                to,
+                ground
+                    .fault(from, to)
+                    .filter(|fault| *fault >= Obstacle::Cut)?,
+            ))
+        };
+        if eligible().any(|id| {
             ground
                 .voters(id)
                 .into_iter()
-                .filter_map(move |voter| Some((id, voter, ground.fault(id, voter)?)))
-        });
-        cause
-            .obstacles
-            .extend(links.filter(|(.., obstacle)| *obstacle >= Obstacle::Cut));
+                .any(|voter| link((id, voter)).is_some())
+        }) {
+            // Even a server without a vote could bridge the links, as a candidate or with a newer configuration.
+            let outsiders = all().filter(|id| !is_voter(id) && !ground.world.is_retired(*id));
+            cause.obstacles.extend(outsiders.filter_map(failure));
+            let pairs = ground
+                .awake()
+                .flat_map(|from| ground.awake().map(move |to| (from, to)));
+            cause.obstacles.extend(pairs.filter_map(link));
+        }
     }
     // Servers that go by different voters need different votes, so no one count is true of them all.
     let mut counts: Vec<_> = eligible().map(|id| ground.count(id, works)).collect();
@@ -234,4 +232,18 @@ fn impossible(ground: Ground<'_>) -> Option<Vec<Claim>> {
         claims.push(Claim::Outdated(id, cause));
     }
     Some(claims)
+}
+
+/// A stopped server that lacks a committed entry may not know that it was removed.
+fn is_informed(ground: Ground<'_>, id: ServerId) -> bool {
+    let (term, committed) = ground.world.past.commit;
+    let raft = ground
+        .world
+        .raft_disk(id)
+        .map(|disk| disk.log.last_position());
+    let zab = ground.world.nodes()[id.position()].disk().image().zab();
+    ground.is_awake(id)
+        || ground.may_be_split()
+        || raft.is_some_and(|last| (last.term.number(), last.index.number()) >= (term, committed))
+        || zab.is_some_and(|disk| disk.last_zxid().number() >= committed)
 }

@@ -56,7 +56,7 @@ impl<'a> Ground<'a> {
     }
 
     /// The groups of voters of which a server needs a majority each, the old one first. A crashed server goes by its disk.
-    pub(super) fn groups(self, of: ServerId) -> Vec<Vec<ServerId>> {
+    pub(crate) fn groups(self, of: ServerId) -> Vec<Vec<ServerId>> {
         if let Some(replica) = self.zab(of) {
             let needed = replica.needed_quorums().into_iter();
             return needed
@@ -267,14 +267,14 @@ impl<'a> Ground<'a> {
     }
 
     /// Whether configuration files have given two servers majorities that need not overlap.
-    pub(super) fn may_be_split(self) -> bool {
+    pub(crate) fn may_be_split(self) -> bool {
         let all = || {
             self.nodes()
                 .filter(|node| !self.world.is_retired(node.id()))
                 .filter_map(|node| self.world.configuration_of(node.id()))
                 .filter(|members| !members.voters().is_empty())
         };
-        self.world.has_files && all().any(|one| all().any(|other| !one.overlaps(&other)))
+        self.world.past.has_files && all().any(|one| all().any(|other| !one.overlaps(&other)))
     }
 
     /// Whether two servers belong to separate ensembles. Different configuration files can make two of one.

@@ -60,7 +60,7 @@ pub(in crate::view) fn has_session_ended(world: &World, client: &Client) -> bool
         .filter(|server| server.zab().is_none_or(zab::Replica::is_serving));
     let newest = serving.max_by_key(|server| server.applied());
     let lacks_it = |server: &Server| {
-        server.applied() >= world.newest_commit().1
+        server.applied() >= world.past.commit.1
             && server.service().last_zxid() >= client.last_zxid()
             && server.service().session(session).is_none()
     };

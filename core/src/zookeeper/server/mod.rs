@@ -318,17 +318,11 @@ impl Server {
         if leader != self.leader || looks != self.looking_since.is_some() {
             // Without a leader, this server's answers may be stale. Once it finds a leader, its
             // read-only clients must reconnect to be served by the ensemble.
-            match (self.leader, leader) {
-                (None, _) => self.refuse_all(CloseReason::LeaderFound, out, |_, _| true),
-                (Some(_), None) => self.refuse_all(CloseReason::NoLeader, out, |_, _| true),
-                (Some(_), Some(leader)) => {
-                    for (connection, _) in self.connections().collect::<Vec<_>>() {
-                        self.forget_connection(connection);
-                        let fact = ServerFact::ClosedForNewLeader { connection, leader };
-                        out.extend([Output::Close(connection), Output::Fact(Fact::Server(fact))]);
-                    }
-                }
-            }
+            let reason = match leader {
+                Some(_) => CloseReason::LeaderFound,
+                None => CloseReason::NoLeader,
+            };
+            self.refuse_all(reason, out, |_, _| true);
             self.leader = leader;
             self.looking_since = looks.then_some(now);
             match &mut self.protocol {

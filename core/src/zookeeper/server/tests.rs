@@ -124,14 +124,7 @@ fn a_new_leader_is_passed_what_the_old_one_was_and_clients_must_come_again() {
     bench.hear(3, heartbeat);
     let (to, forward) = bench.forwarded().unwrap();
     assert_eq!((to, forward.commands.len()), (s(3), 1));
-    assert!(
-        bench
-            .facts
-            .contains(&crate::server::ServerFact::ClosedForNewLeader {
-                connection: a(1),
-                leader: s(3)
-            })
-    );
+    assert_eq!(bench.closed, [(a(1), CloseReason::LeaderFound)]);
 }
 
 // Sessions.

@@ -69,10 +69,8 @@ pub(super) fn NodeActs(props: &NodeActsProps) -> Html {
         path: path.clone(),
         server: props.server,
     };
-    let change = acts
-        .iter()
-        .find(|act| matches!(act.label.as_str(), "Change" | "Write"));
-    let lines = Vec::from_iter(change.map(|act| act.line.clone()));
+
+    let lines = Vec::from_iter(data::change(&acts).map(|act| act.line.clone()));
     let onsubmit = on.reform(move |event: SubmitEvent| {
         event.prevent_default();
         Action::Try(lines.clone())

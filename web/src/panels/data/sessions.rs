@@ -11,7 +11,8 @@ use crate::state::action::Action;
 use crate::state::store::{Session, Store};
 
 pub(super) fn sessions(props: &Props, store: &Store) -> Html {
-    let count = match store.sessions.len() {
+    let live = store.sessions.iter().filter(|session| !session.is_absent);
+    let count = match live.count() {
         0 => "none".to_owned(),
         count => count.to_string(),
     };

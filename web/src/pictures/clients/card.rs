@@ -2,7 +2,9 @@
 
 use quorumscope_core::scene::Tone;
 use quorumscope_core::view::trail::Trail;
-use quorumscope_core::view::{CallEnd, CardView, SessionStatus, StatementView, TimerView};
+use quorumscope_core::view::{
+    CallEnd, CardView, ClientStatus, SessionStatus, StatementView, TimerView,
+};
 use yew::prelude::*;
 
 use super::layout::{Card, LINE_HEIGHT, PADDING};
@@ -125,10 +127,10 @@ fn statements(
     let own = client.statements.iter();
     let own = own.map(|it| (it.topic, Style::of_statement(it), it.text.clone()));
     let (mut all, own): (Vec<_>, Vec<_>) = own.partition(|(topic, ..)| *topic == "lease");
-    let state = match client.state {
-        "paused" => Some("paused, and notices nothing"),
-        "killed" => Some("dead"),
-        "denied" => Some("denied access"),
+    let state = match client.status() {
+        ClientStatus::Paused => Some("paused, and notices nothing"),
+        ClientStatus::Killed => Some("dead"),
+        ClientStatus::Denied => Some("denied access"),
         _ => None,
     };
     all.extend(state.map(|state| ("is", Style::Wrong, state.to_owned())));
@@ -196,7 +198,7 @@ fn statements(
             format!("{} {}", short(&it.path), it.change),
         )
     }));
-    if all.is_empty() && client.state == "connected" {
+    if all.is_empty() && client.status() == ClientStatus::Connected {
         all.push(("waits for", Style::Quiet, "nothing".to_owned()));
     }
     all
@@ -264,7 +266,7 @@ pub(super) fn rows(
 }
 
 pub(super) fn card(props: &Props, client: &CardView, Card { frame, rows }: &Card) -> Html {
-    let has_ended = matches!(client.state, "killed" | "expired" | "closed" | "denied");
+    let has_ended = client.status().has_ended();
     let is_narrow = frame.width < NARROW;
     let content = html! {
         <>
@@ -347,9 +349,9 @@ fn ruler(millis: u64, [left, _, width, height]: [f64; 4]) -> Html {
 fn connection(props: &Props, client: &CardView, length: f64) -> Option<Html> {
     let server = client.server.or(client.cut_from.first().copied())?;
     let is_cut = client.cut_from.contains(&server);
-    let (is_open, state) = match client.state {
+    let (is_open, state) = match client.status() {
         _ if is_cut => (false, "cut off from"),
-        "connecting" => (false, "connecting to"),
+        ClientStatus::Connecting => (false, "connecting to"),
         _ => (true, "connected to"),
     };
     let start = PADDING + 22.0;

@@ -128,6 +128,10 @@ pub(super) fn lines(scene: &Scene, layout: &Layout) -> Html {
             Kind::Arrow(arrow) if arrow.way == Way::Stopped => {
                 ("the cluster", (edge + (to.0 - edge) * 0.05, to.1))
             }
+            // A write without a known effect may not have arrived.
+            Kind::Arrow(arrow) if arrow.way == Way::Write && arrow.node.is_none() => {
+                ("the cluster", (edge + (to.0 - edge) * 0.15, to.1))
+            }
             Kind::Arrow(arrow) if arrow.way == Way::Cached => ("its cache", (edge, to.1)),
             Kind::Arrow(Arrow { node: None, .. }) => ("the cluster", (edge, to.1)),
             _ => (path, (frame.x + frame.width, y)),

@@ -7,10 +7,10 @@ use quorumscope_core::ids::Endpoint;
 use quorumscope_core::sim::World;
 use quorumscope_core::spec::Ability;
 use quorumscope_core::time::Duration;
-use quorumscope_core::view::View;
 use quorumscope_core::view::form::{
     Arcs, Entry, Flow, Form, Overlap, arcs_of, flow_of, overlap_of,
 };
+use quorumscope_core::view::{ClientStatus, View};
 
 use crate::pictures::sequence::Sequence;
 use crate::pictures::slots::Logs;
@@ -65,7 +65,7 @@ pub(crate) fn states(view: &View) -> Vec<(Endpoint, &'static str)> {
     let clients = view.clients.iter().map(|client| {
         (
             client.id.into(),
-            client.state == "killed",
+            client.status() == ClientStatus::Killed,
             client.paused,
             false,
         )

@@ -8,11 +8,12 @@ use std::rc::Rc;
 use quorumscope_core::ids::{ClientId, ServerId};
 use quorumscope_core::sorting::SharedSort;
 use quorumscope_core::time::Time;
-use quorumscope_core::view::{About, BarView, CopyView, HistoryView, Judgement, View};
+use quorumscope_core::view::{
+    About, BarView, ClientStatus, CopyView, HistoryView, Judgement, View,
+};
 use yew::prelude::*;
 
 use self::timeline::{BOLD, Placed, Timeline};
-pub(super) use self::values::former_copies;
 use self::values::tint;
 use super::clients::strike;
 use super::ring::client_class;
@@ -287,7 +288,7 @@ impl Layout {
 
     fn lane(&self, props: &Props, client: ClientId, top: f64) -> Html {
         let server = offers::client(&props.scene.cluster, client).and_then(|it| {
-            let word = if it.state == "connecting" {
+            let word = if it.status() == ClientStatus::Connecting {
                 "→"
             } else {
                 "at"

@@ -1,7 +1,5 @@
-//! The values of a history: equal values have equal hues, and a server's copy keeps a trace of the one that it replaced.
+//! The values of a history: equal values have equal hues.
 
-use quorumscope_core::ids::ServerId;
-use quorumscope_core::sim::World;
 use quorumscope_core::view::HistoryView;
 use quorumscope_core::view::form::Hues;
 use yew::prelude::*;
@@ -31,22 +29,4 @@ pub(super) fn tint(
     Some(
         html! { <>{ rect("pi-ground", area, 4.0) }{ rect(classes!("co-tint", term_class(hue.into())), area, 4.0) }</> },
     )
-}
-
-/// The value that each server had at `start`, if it has another now and the history shows the write of the old one.
-pub(crate) fn former_copies(view: &HistoryView, start: &World) -> Vec<(ServerId, String)> {
-    let former = view.copies.iter().filter_map(|copy| {
-        let znode = start
-            .server(copy.server)?
-            .service()
-            .tree()
-            .get(view.key.as_deref()?)?;
-        let old = format!("{:?}", String::from_utf8_lossy(znode.data()?.bytes()));
-        let is_shown = view
-            .operations
-            .iter()
-            .any(|bar| bar.argument.as_ref() == Some(&old));
-        (is_shown && *copy.value.as_ref()? != old).then_some((copy.server, old))
-    });
-    former.collect()
 }

@@ -1,6 +1,6 @@
 //! The operation at the head of a column of the log.
 
-use quorumscope_core::view::{EntryView, ServerView, View, abbreviate};
+use quorumscope_core::view::{EntryKind, EntryView, ServerView, View, abbreviate};
 use yew::prelude::*;
 
 use super::folding::with_ranges;
@@ -23,13 +23,10 @@ pub(crate) fn operation<'a>(view: &'a View, server: &ServerView, entry: &'a Entr
 
 /// The operation of a column: that of a committed entry, or else of the highest term.
 pub(crate) fn of_column(view: &View, index: u64) -> Option<&str> {
-    let entries = view.servers.iter().filter_map(|server| {
-        let entry = server
-            .log
-            .iter()
-            .find(|entry| entry.index == index && entry.kind != "hole")?;
-        Some((server, entry))
-    });
+    let entries = view
+        .servers
+        .iter()
+        .filter_map(|server| Some((server, server.entry(index)?)));
     let (server, entry) = entries.max_by_key(|(_, entry)| (entry.committed, entry.term))?;
     Some(operation(view, server, entry))
 }
@@ -45,7 +42,8 @@ fn is_configuration(view: &View, index: u64) -> bool {
     view.servers.iter().any(|server| {
         let mut entries = server.log.iter().filter(|entry| entry.index == index);
         entries.any(|entry| {
-            entry.kind == "configuration" && Some(operation(view, server, entry)) == head
+            entry.content() == EntryKind::Configuration
+                && Some(operation(view, server, entry)) == head
         })
     })
 }

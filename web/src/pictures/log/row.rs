@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use quorumscope_core::ids::ServerId;
-use quorumscope_core::view::{EntryView, PeerView, ServerView, View};
+use quorumscope_core::view::{EntryKind, EntryView, PeerView, ServerView, View};
 use yew::prelude::*;
 
 use super::folding::Slice;
@@ -189,9 +189,9 @@ fn words(
     let y = middle(sheet);
     // A record of a small system has a colour and no number.
     let ballot = ballot_and_value(view, server, entry.index).filter(|_| sheet.words);
-    let (term, label) = match (entry.kind, ballot) {
-        ("record", _) => (String::new(), &*entry.label),
-        ("hole", _) => (String::new(), "hole"),
+    let (term, label) = match (entry.content(), ballot) {
+        (EntryKind::Record, _) => (String::new(), &*entry.label),
+        (EntryKind::Hole, _) => (String::new(), "hole"),
         (_, Some((ballot, value))) => (ballot.to_owned(), value),
         (_, None) => (entry.term.to_string(), &*entry.label),
     };
@@ -203,7 +203,7 @@ fn words(
     // Bold letters are wider than `width` says, which shows in a whole ballot.
     let bold = if ballot.is_some() { 1.12 } else { 1.0 };
     let begins = edge + bold * width(&term, sheet.letters) + gap;
-    let is_configuration = entry.kind == "configuration";
+    let is_configuration = entry.content() == EntryKind::Configuration;
     let ring = if is_configuration {
         1.4 * sheet.letters
     } else {
@@ -296,7 +296,7 @@ fn joint_phases(view: &View, server: &ServerView, sheet: &Sheet) -> Html {
     let window = sheet.window;
     let shown = server.log.iter().filter(|entry| window.shows(entry.index));
     let mut changes: Vec<_> = shown
-        .filter(|entry| entry.kind == "configuration")
+        .filter(|entry| entry.content() == EntryKind::Configuration)
         .map(|entry| {
             (
                 entry.index,

@@ -1,6 +1,6 @@
 //! What the log says of itself under Multi-Paxos, where it has slots, ballots and holes.
 
-use quorumscope_core::view::{EntryView, ServerView, View};
+use quorumscope_core::view::{EntryKind, EntryView, ServerView, View};
 
 use super::words::Hint;
 use crate::inspector::slots::{ballot_and_value, progress};
@@ -42,13 +42,13 @@ pub(super) fn of_slot(view: &View, server: &ServerView, entry: &EntryView) -> Hi
             text: format!("{id} has no value for this slot, so it cannot execute the later ones."),
         };
     };
-    let meaning = match entry.kind {
-        "no-op" => "A no-op fills a slot and changes nothing. ",
-        "epoch" => {
+    let meaning = match entry.content() {
+        EntryKind::NoOp => "A no-op fills a slot and changes nothing. ",
+        EntryKind::Epoch => {
             "A new master's first value of its own. Once it is executed, no command of an earlier master is. "
         }
-        "configuration" => "These servers become the members α slots later. ",
-        "rejoin" => "Once this is chosen, the server that lost its disk may vote again. ",
+        EntryKind::Configuration => "These servers become the members α slots later. ",
+        EntryKind::Rejoin => "Once this is chosen, the server that lost its disk may vote again. ",
         _ => "",
     };
     Hint {
@@ -60,8 +60,8 @@ pub(super) fn of_slot(view: &View, server: &ServerView, entry: &EntryView) -> Hi
 /// A slot for those who cannot see it. The words that are drawn on it are among them.
 pub(super) fn name(server: &ServerView, entry: &EntryView) -> String {
     let (id, slot) = (server.id, entry.index);
-    match entry.kind {
-        "hole" => format!("{id} slot {slot}, hole"),
+    match entry.content() {
+        EntryKind::Hole => format!("{id} slot {slot}, hole"),
         _ => format!(
             "{id} slot {slot}, ballot {}, {}",
             entry.label,

@@ -1,7 +1,7 @@
 //! What the log says of itself in words: to those who cannot see it, and beside a pointer.
 
 use quorumscope_core::ids::ServerId;
-use quorumscope_core::view::{EntryView, PeerView, ServerView, View, meaning_of};
+use quorumscope_core::view::{EntryKind, EntryView, PeerView, ServerView, View, meaning_of};
 use quorumscope_core::zab::Pair;
 
 use super::slots;
@@ -47,7 +47,9 @@ pub(crate) fn hint(
             Some(Hint {
                 title: match entry.zxid {
                     Some(zxid) => format!("Transaction {}: {}", Pair(zxid), entry.label),
-                    None if entry.kind == "record" => format!("Record {index}: {}", entry.label),
+                    None if entry.content() == EntryKind::Record => {
+                        format!("Record {index}: {}", entry.label)
+                    }
                     None => format!("Entry {index}, term {}: {}", entry.term, entry.label),
                 },
                 text: [
@@ -69,7 +71,7 @@ pub(crate) fn hint(
 
 /// What an entry is for that does nothing.
 fn idle(entry: &EntryView) -> Option<String> {
-    let meaning = (entry.kind == "no-op").then(|| meaning_of("no-op"));
+    let meaning = (entry.content() == EntryKind::NoOp).then(|| meaning_of("no-op"));
     meaning.flatten().map(str::to_owned)
 }
 
@@ -140,7 +142,7 @@ fn of_snapshot(server: &ServerView) -> Hint {
 
 /// What a configuration means; nothing of another entry.
 fn members(view: &View, server: &ServerView, entry: &EntryView) -> Option<String> {
-    if entry.kind != "configuration" {
+    if entry.content() != EntryKind::Configuration {
         return None;
     }
     Some(match view.labels.joint(server.id, entry.index) {
@@ -160,7 +162,7 @@ fn progress(server: &ServerView, entry: &EntryView) -> String {
     let id = server.id;
     match (entry.committed, entry.applied, entry.durable) {
         _ if !server.up => format!("It is on the disk of {id}, which is down."),
-        (.., true) if entry.kind == "record" => format!("It is on the disk of {id}."),
+        (.., true) if entry.content() == EntryKind::Record => format!("It is on the disk of {id}."),
         (true, true, _) => format!("{id} knows that it is committed, and has applied it."),
         (true, false, _) => format!("{id} knows that it is committed, and applies it next."),
         (false, _, true) => format!("{id} has stored it, but does not know it to be committed."),
@@ -172,7 +174,7 @@ fn progress(server: &ServerView, entry: &EntryView) -> String {
 
 /// An entry for those who cannot see it. The words that are drawn on it are among them.
 pub(crate) fn name(server: ServerId, entry: &EntryView) -> String {
-    if entry.kind == "record" {
+    if entry.content() == EntryKind::Record {
         let place = if entry.durable {
             "on disk"
         } else {
@@ -190,8 +192,8 @@ pub(crate) fn name(server: ServerId, entry: &EntryView) -> String {
         Some(zxid) => format!("transaction {}, epoch", Pair(zxid)),
         None => format!("entry {}, term", entry.index),
     };
-    let kind = match entry.kind {
-        "configuration" => ", a configuration",
+    let kind = match entry.content() {
+        EntryKind::Configuration => ", a configuration",
         _ => "",
     };
     format!(

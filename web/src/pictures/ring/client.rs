@@ -1,7 +1,11 @@
 //! A client: its letter, what it asks, and how its session stands.
 
 use quorumscope_core::ids::ClientId;
-use quorumscope_core::view::{ClientView, Labels, OperationView, RecipeGoal, RecipeView};
+use quorumscope_core::systems::Named;
+use quorumscope_core::view::{
+    ClientStatus, ClientView, Judgement, Labels, OperationView, RecipeGoal, RecipeStatus,
+    RecipeView,
+};
 use yew::prelude::*;
 
 use super::client_class;
@@ -25,10 +29,11 @@ const AWAITED: &str = "M-3.2 0h0.01M0 0h0.01M3.2 0h0.01";
 pub(crate) struct Guest {
     id: ClientId,
     state: &'static str,
+    status: ClientStatus,
     paused: bool,
     below: String,
     /// How its latest recipe stands, while there is one.
-    recipe: Option<&'static str>,
+    recipe: Option<RecipeStatus>,
     /// How many events of watches it was told of: it flashes at each.
     told: u64,
     /// Whether what stands below is bad news.
@@ -42,15 +47,15 @@ impl Guest {
         let last = client.operations.last();
         let mut recipes = client.recipes.iter().enumerate().rev();
         // A dead program pursues nothing, though its session may go on for a while.
-        let recipe =
-            recipes.find(|(_, recipe)| client.state != "killed" && facts::is_alive(recipe));
-        let (below, trouble) = match (client.state, recipe) {
+        let recipe = recipes
+            .find(|(_, recipe)| client.status() != ClientStatus::Killed && facts::is_alive(recipe));
+        let (below, trouble) = match (client.status(), recipe) {
             _ if client.paused => ("paused".to_owned(), false),
-            ("connected", Some((place, recipe))) => {
+            (ClientStatus::Connected, Some((place, recipe))) => {
                 (pursues(recipe, labels.goal(client.id, place)), false)
             }
-            (state, None) if state == "connected" || client.system.is_some() => {
-                last.map_or((String::new(), false), |last| {
+            (status, None) if status == ClientStatus::Connected || client.system.is_some() => last
+                .map_or((String::new(), false), |last| {
                     let label = labels.request(client.id);
                     let action = label.map_or(&last.text, |label| &label.action);
                     let data = label.and_then(|label| label.data.as_deref());
@@ -58,11 +63,13 @@ impl Guest {
                         under(last, action, data, FITS + spare),
                         last.ok == Some(false),
                     )
-                })
-            }
-            (state, _) => (
-                state.to_owned(),
-                matches!(state, "expired" | "disconnected" | "denied"),
+                }),
+            (status, _) => (
+                client.state.to_owned(),
+                matches!(
+                    status,
+                    ClientStatus::Expired | ClientStatus::Disconnected | ClientStatus::Denied
+                ),
             ),
         };
         let mut name = format!("Client {}, {}", client.id, facts::client_state(client));
@@ -80,9 +87,10 @@ impl Guest {
         Self {
             id: client.id,
             state: client.state,
+            status: client.status(),
             paused: client.paused,
             below,
-            recipe: recipe.map(|(_, recipe)| recipe.state),
+            recipe: recipe.map(|(_, recipe)| recipe.status()),
             told: client.told,
             trouble,
             name,
@@ -93,7 +101,7 @@ impl Guest {
 /// How a recipe stands, in a few characters: `holds the lock`, `wants the lock`.
 fn pursues(recipe: &RecipeView, goal: RecipeGoal) -> String {
     let text = match goal {
-        _ if recipe.state == "holds" => facts::standing(recipe),
+        _ if recipe.status() == RecipeStatus::Holds => facts::standing(recipe),
         RecipeGoal::Unlock => "releases the lock".to_owned(),
         RecipeGoal::Lock => "wants the lock".to_owned(),
         RecipeGoal::Leadership => "wants to lead".to_owned(),
@@ -105,8 +113,8 @@ fn pursues(recipe: &RecipeView, goal: RecipeGoal) -> String {
 /// An operation in a few characters: what it found, or else what it does to which path, and how it
 /// stands.
 fn under(operation: &OperationView, action: &str, data: Option<&str>, fits: usize) -> String {
-    let verdict = operation.verdict.as_ref().map(|verdict| verdict.word);
-    let is_stale = verdict == Some("stale");
+    let verdict = operation.judgement();
+    let is_stale = verdict == Some(Judgement::Stale);
     if let Some(data) = data {
         return shortened(
             &if is_stale {
@@ -120,9 +128,9 @@ fn under(operation: &OperationView, action: &str, data: Option<&str>, fits: usiz
     // A tick says that all is well, so an answer that nothing has judged gets none.
     let mark = match (operation.ok, verdict) {
         (None, _) => "…",
-        (_, Some("unknown")) => "?",
-        (Some(true), Some("linearizable")) => "✓",
-        (Some(true), None | Some("stale")) => "",
+        (_, Some(Judgement::Unknown)) => "?",
+        (Some(true), Some(Judgement::Linearizable)) => "✓",
+        (Some(true), None | Some(Judgement::Stale)) => "",
         _ => "✗",
     };
     let text = shortened(action, fits - 2);
@@ -176,7 +184,7 @@ pub(crate) fn ClientNode(props: &ClientNodeProps) -> Html {
             // What it asks stays outside, so that the name of the button is what one sees in it.
             <g {class} role="button" tabindex={props.mark.tab_index()}
                 aria-label={guest.name.clone()} transform={format!("scale({})", fine(scale))}
-                data-client={guest.id.to_string()} data-state={guest.state} data-paused={guest.paused.to_string()} data-recipe={guest.recipe}>
+                data-client={guest.id.to_string()} data-state={guest.state} data-paused={guest.paused.to_string()} data-recipe={guest.recipe.map(Named::name)}>
                 <circle class="halo" r="26" />
                 { for (guest.told > 0).then(|| html! { <rect key={guest.told} class="tripped" x="-20" y="-16" width="40" height="32" rx="9" /> }) }
                 <rect class="body" x="-16" y="-12" width="32" height="24" rx="6" />
@@ -184,7 +192,7 @@ pub(crate) fn ClientNode(props: &ClientNodeProps) -> Html {
                 if let Some(recipe) = guest.recipe {
                     <g class="pursuit" transform="translate(16 -11)">
                         <circle r="7" />
-                        <path d={if recipe == "holds" { HELD } else { AWAITED }} />
+                        <path d={if recipe == RecipeStatus::Holds { HELD } else { AWAITED }} />
                     </g>
                 }
                 if guest.paused {
@@ -193,7 +201,7 @@ pub(crate) fn ClientNode(props: &ClientNodeProps) -> Html {
                         <path d="M-2 -3v6M2 -3v6" />
                     </g>
                 }
-                if matches!(guest.state, "killed" | "expired" | "denied") {
+                if guest.status.has_failed() {
                     <g class="end" transform="translate(16 11)">
                         <circle r="7" />
                         <path d="M-2.6 -2.6L2.6 2.6M2.6 -2.6L-2.6 2.6" />

@@ -1,11 +1,13 @@
 //! One sentence about each thing, arc and mark on the stage: what it is at this very instant.
 
 use quorumscope_core::ids::{Endpoint, ServerId};
+use quorumscope_core::server::ServerRole;
 use quorumscope_core::spec::Replication;
 use quorumscope_core::time::Duration;
-use quorumscope_core::view::poll::{Answer, answers, quorums};
+use quorumscope_core::view::poll::{self, Answer, answers, quorums};
 use quorumscope_core::view::{
-    ClientView, DeathView, LinkView, MessageView, ServerView, SystemView, TimerView, View,
+    ClientStatus, ClientView, DeathView, LinkView, MessageView, ServerView, SystemView, TimerView,
+    View,
 };
 use quorumscope_core::zab::Phase;
 
@@ -24,7 +26,7 @@ pub(crate) fn explained(view: &View, subject: &Subject) -> Option<String> {
         Subject::Thing(target) => return thing(view, target),
         Subject::Timer(Endpoint::Server(id)) => timer(server(id)?)?,
         Subject::Timer(Endpoint::Client(id)) => client_timer(offers::client(view, *id)?)?,
-        Subject::Answer { to, by } => answer(server(to)?, *by)?,
+        Subject::Answer { to, by } => answer(view, server(to)?, *by)?,
         Subject::Crown(id) => crown(server(id)?),
         Subject::Priority(id) => format!(
             "{id} has priority {} in elections. Servers with a lower one wait longer before they stand.",
@@ -37,7 +39,7 @@ pub(crate) fn explained(view: &View, subject: &Subject) -> Option<String> {
         Subject::Handover(id) => {
             format!("{id} hands leadership over to {}.", server(id)?.transfer?)
         }
-        Subject::Proposal(id) => vote(server(id)?)?,
+        Subject::Proposal(id) => vote(view, server(id)?)?,
         Subject::Sync(id) => {
             format!("{id} lacks transactions. Its leader sends them before {id} may serve clients.")
         }
@@ -69,7 +71,7 @@ pub(crate) fn thing(view: &View, target: &Target) -> Option<String> {
         return Some(text);
     }
     match target {
-        Target::Server(id) => offers::server(view, *id).map(of_server),
+        Target::Server(id) => offers::server(view, *id).map(|server| of_server(view, server)),
         _ if let Some(server) = file_server::at(view, target) => Some(file_server::explain(server)),
         Target::Client(id) => offers::client(view, *id).map(of_client),
         Target::Link(a, b) => link::find(view, *a, *b).map(of_link),
@@ -79,7 +81,7 @@ pub(crate) fn thing(view: &View, target: &Target) -> Option<String> {
 }
 
 /// A server as a whole. A reader who uses the keyboard cannot point at the timer, so this explains the timer, too.
-fn of_server(server: &ServerView) -> String {
+fn of_server(view: &View, server: &ServerView) -> String {
     let (id, term) = (server.id, server.term);
     let era = server.protocol.traits().term;
     if let (true, Some(system)) = (server.up && !server.paused, &server.system) {
@@ -91,21 +93,21 @@ fn of_server(server: &ServerView) -> String {
     if server.paused {
         return format!("{id} is paused: it neither reads nor sends messages.");
     }
-    let state = match (server.role, server.leader) {
-        ("leader", _) => return crown(server),
-        ("candidate", _) => {
-            let counted = quorums(server, &answers(server));
+    let state = match (server.running_role(), server.leader) {
+        (Some(ServerRole::Leader), _) => return crown(server),
+        (Some(ServerRole::Candidate), _) => {
+            let counted = quorums(&view.labels, server, &answers(&view.labels, server));
             let votes = counted
                 .iter()
                 .map(|(have, need)| format!("{have} of the {need}"));
             let votes = votes.collect::<Vec<_>>().join(" and ");
             format!("{id} asks for votes in term {term}. It has {votes} that it needs.")
         }
-        ("precandidate", _) => {
+        (Some(ServerRole::PreCandidate), _) => {
             format!("{id} asks whether the others would vote for it before it begins a new term.")
         }
-        ("looking", _) => {
-            return vote(server).unwrap_or_else(|| format!("{id} looks for a leader."));
+        (Some(ServerRole::Looking), _) => {
+            return vote(view, server).unwrap_or_else(|| format!("{id} looks for a leader."));
         }
         (_, Some(leader)) => format!("{id} follows {leader} in {era} {term}."),
         (_, None) => match server.voted_for {
@@ -139,8 +141,8 @@ fn crown(server: &ServerView) -> String {
 }
 
 /// Under Zab: the vote of a server that looks for a leader.
-fn vote(server: &ServerView) -> Option<String> {
-    let leader = server.zab.as_ref()?.vote?.leader;
+fn vote(view: &View, server: &ServerView) -> Option<String> {
+    let leader = poll::vote(&view.labels, server)?;
     let id = server.id;
     Some(if leader == id {
         format!("{id} looks for a leader and votes for itself.")
@@ -201,26 +203,26 @@ fn left(timer: TimerView) -> String {
 }
 
 /// What `by` has answered, as far as `server` knows.
-fn answer(server: &ServerView, by: ServerId) -> Option<String> {
+fn answer(view: &View, server: &ServerView, by: ServerId) -> Option<String> {
     let (id, last) = (server.id, server.last);
-    let (_, answer) = answers(server)
+    let (_, answer) = answers(&view.labels, server)
         .into_iter()
         .find(|(voter, _)| *voter == by)?;
     let phase = server.zab.as_ref().and_then(|zab| zab.phase);
-    let what = match (server.role, phase) {
-        ("leader", Some(Phase::Discovery)) => [
+    let what = match (server.running_role(), phase) {
+        (Some(ServerRole::Leader), Some(Phase::Discovery)) => [
             format!("{by} has promised to follow {id}."),
             format!("{id} waits for {by}'s promise to follow it."),
         ],
-        ("leader", Some(Phase::Synchronisation)) => [
+        (Some(ServerRole::Leader), Some(Phase::Synchronisation)) => [
             format!("{by} has the same history as {id}."),
             format!("{id} does not know yet whether {by} has the same history."),
         ],
-        ("leader", _) => [
+        (Some(ServerRole::Leader), _) => [
             format!("{by} has entry {last} on disk."),
             format!("{id} does not know yet whether {by} has entry {last}."),
         ],
-        ("precandidate", _) => [
+        (Some(ServerRole::PreCandidate), _) => [
             format!("{by} would vote for {id}."),
             format!("{id} has no answer from {by} yet."),
         ],
@@ -247,28 +249,30 @@ fn of_client(client: &ClientView) -> String {
             Some(format!(" Its last request failed ({why}): {}.", last.text))
         }
     });
-    let state = match (*state, client.server) {
+    let state = match (client.status(), client.server) {
         _ if client.paused => {
             format!("Client {id} is paused: it neither reads nor sends messages.")
         }
-        (state, _) if let Some(system) = &client.system => {
+        _ if let Some(system) = &client.system => {
             format!("Client {id} is {state}: {}.", system.meaning)
         }
-        ("connected", Some(server)) => format!("Client {id} is connected to {server}."),
-        ("connecting", Some(server)) => format!("Client {id} tries to reach {server}."),
-        ("disconnected", _) => format!("Client {id} has lost its server and looks for another."),
-        ("expired", _) => {
+        (ClientStatus::Connected, Some(server)) => format!("Client {id} is connected to {server}."),
+        (ClientStatus::Connecting, Some(server)) => format!("Client {id} tries to reach {server}."),
+        (ClientStatus::Disconnected, _) => {
+            format!("Client {id} has lost its server and looks for another.")
+        }
+        (ClientStatus::Expired, _) => {
             format!("Client {id}'s session has expired: its ephemeral znodes are gone.")
         }
-        ("killed", _) => {
+        (ClientStatus::Killed, _) => {
             format!(
                 "Client {id} has crashed and sends no more pings. Without pings, a session expires."
             )
         }
-        ("denied", _) => {
+        (ClientStatus::Denied, _) => {
             format!("Client {id} has given up, because it could not prove who it is.")
         }
-        (state, _) => format!("Client {id} is {state}."),
+        _ => format!("Client {id} is {state}."),
     };
     let mut recipes = client.recipes.iter().rev();
     let pursues = recipes.find(|one| facts::is_alive(one));
@@ -406,7 +410,7 @@ mod tests {
             }
             player.step();
         };
-        for (voter, given) in answers(&candidate) {
+        for (voter, given) in answers(&player.view(&Scope::default()).labels, &candidate) {
             let expected = if voter == candidate.id {
                 Answer::Yes
             } else {

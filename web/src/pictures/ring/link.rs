@@ -4,7 +4,7 @@
 use std::rc::Rc;
 
 use quorumscope_core::ids::Endpoint;
-use quorumscope_core::view::{LinkView, MAX_MESH, View};
+use quorumscope_core::view::{ClientStatus, LinkView, MAX_MESH, View};
 use yew::prelude::*;
 
 use super::apart::{self, Groups};
@@ -155,7 +155,7 @@ fn lines(view: &View) -> Vec<Line> {
         let Some(server) = client.server else {
             continue;
         };
-        let up = client.state == "connected";
+        let up = client.status() == ClientStatus::Connected;
         let (a, b) = (Endpoint::Client(client.id), Endpoint::Server(server));
         let known = lines.iter_mut().find(|line| {
             (line.link.a, line.link.b) == (a, b) || (line.link.a, line.link.b) == (b, a)

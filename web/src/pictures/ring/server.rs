@@ -5,6 +5,7 @@ use std::borrow::Cow;
 
 use quorumscope_core::ids::ServerId;
 use quorumscope_core::script::Protocol;
+use quorumscope_core::server::ServerRole;
 use quorumscope_core::spec::Ability;
 use quorumscope_core::view::poll::{Answer, answers, quorums};
 use quorumscope_core::view::{ServerView, View};
@@ -39,6 +40,8 @@ pub(crate) struct Face {
     paused: bool,
     lies: bool,
     role: &'static str,
+    running_role: Option<ServerRole>,
+    leads: bool,
     term: u64,
     leader: Option<ServerId>,
     /// Of a server without a leader: the candidate it voted for.
@@ -63,7 +66,7 @@ impl Face {
     /// What is drawn of `server`.
     pub(crate) fn of(view: &View, server: &ServerView, layout: &Layout) -> Self {
         // Its own answer is the server itself: it stands on no rim.
-        let answers = answers(server);
+        let answers = answers(&view.labels, server);
         let others = answers.iter().filter(|(voter, _)| *voter != server.id);
         let placed = others.filter_map(|(voter, answer)| {
             Some((*voter, layout.bearing(server.id, *voter)?, *answer))
@@ -76,11 +79,13 @@ impl Face {
             paused: server.paused,
             lies: view.liars.contains(&server.id),
             role: server.role,
+            running_role: server.running_role(),
+            leads: server.leads(),
             term: server.term,
             leader,
-            voted_for: server
-                .voted_for
-                .filter(|candidate| leader.is_none() && *candidate != server.id),
+            voted_for: server.voted_for.filter(|candidate| {
+                server.zab.is_none() && leader.is_none() && *candidate != server.id
+            }),
             disk_full: server.disk.full,
             priority: server.priority,
             transfer: server.transfer,
@@ -90,7 +95,7 @@ impl Face {
             zab: Course::of(view, server),
             system: server.system.as_ref().map(|it| (it.part, it.badge.clone())),
             answers: placed.collect(),
-            quorums: quorums(server, &answers),
+            quorums: quorums(&view.labels, server, &answers),
         }
     }
 
@@ -109,7 +114,7 @@ impl Face {
     /// How the count of a candidate stands, in the fewest words; under Zab also that of promises and
     /// of acknowledgements of its history. A leader's is told by the marks alone: it counts all day.
     fn count(&self, is_brief: bool) -> Option<String> {
-        if self.quorums.is_empty() || self.role == "leader" && !self.is_prospective() {
+        if self.quorums.is_empty() || self.leads {
             return None;
         }
         // "1 of 3" would be read as a share of all servers.
@@ -154,20 +159,26 @@ impl Face {
             (Some(course), _) => return course.says_briefly(self.role),
             (None, _) => {}
         }
-        match (self.role, self.standing.word, self.voted_for, is_brief) {
-            ("precandidate", _, _, false) => "pre-candidate".into(),
-            ("precandidate", ..) => "pre-vote".into(),
-            ("follower", word, ..) if word != "voter" => word.into(),
-            ("follower", _, Some(candidate), false) => format!("voted for {candidate}").into(),
-            ("leader", ..) if self.protocol.has(Ability::Slots) => "master".into(),
-            (role, ..) => role.into(),
+        match (
+            self.running_role,
+            self.standing.word,
+            self.voted_for,
+            is_brief,
+        ) {
+            (Some(ServerRole::PreCandidate), _, _, false) => "pre-candidate".into(),
+            (Some(ServerRole::PreCandidate), ..) => "pre-vote".into(),
+            (Some(ServerRole::Follower), word, ..) if !self.standing.votes() => word.into(),
+            (Some(ServerRole::Follower), _, Some(candidate), false) => {
+                format!("voted for {candidate}").into()
+            }
+            (Some(ServerRole::Leader), ..) if self.protocol.has(Ability::Slots) => "master".into(),
+            _ => self.role.into(),
         }
     }
 
     /// Whether it leads an epoch that has not begun.
     fn is_prospective(&self) -> bool {
-        let begun = |course: Course| course.phase == Some(Phase::Broadcast);
-        self.role == "leader" && !self.zab.is_none_or(begun)
+        self.running_role == Some(ServerRole::Leader) && !self.leads
     }
 
     /// Its description for a screen reader.
@@ -183,7 +194,7 @@ impl Face {
             Some((true, true)) => parts.push("votes in the old and the new half".to_owned()),
             Some((true, false)) => parts.push("votes in the old half".to_owned()),
             Some((false, _)) => parts.push("votes in the new half".to_owned()),
-            None if self.standing.word == "voter" => {}
+            None if self.standing.votes() => {}
             None => parts.push(members::word(self.standing.word, self.protocol).to_owned()),
         }
         if self.paused {
@@ -215,7 +226,7 @@ impl Face {
         }
         let what = match self.zab.and_then(|course| course.phase) {
             Some(Phase::Discovery) => "promises",
-            _ if self.role == "leader" => "acknowledgements",
+            _ if self.running_role == Some(ServerRole::Leader) => "acknowledgements",
             _ => "votes",
         };
         let quorums = self.quorums.iter();
@@ -263,7 +274,7 @@ pub(crate) fn ServerNode(props: &ServerNodeProps) -> Html {
                 data-phase={face.zab.and_then(|zab| zab.phase).map(zab_facts::phase)}
                 transform={format!("scale({})", fine(props.scale))}>
                 <circle class="halo" r={num(HALO).to_string()} />
-                <circle class="body" r={num(if face.standing.word == "voter" { FACE } else { MUTE }).to_string()} />
+                <circle class="body" r={num(if face.standing.votes() { FACE } else { MUTE }).to_string()} />
                 { marks(face, props.scale) }
             </g>
             { label(face, spot) }
@@ -285,7 +296,7 @@ fn marks(face: &Face, scale: f64) -> Html {
     let size = (LEGIBLE / scale).max(21.0).min(78.0 / letters);
     html! {
         <>
-            if face.role == "leader" {
+            if face.running_role == Some(ServerRole::Leader) {
                 <path class="crown" d={CROWN} data-explains={format!("crown {id}")} />
             }
             <text class="term" font-size={num(size).to_string()}>{ term }</text>

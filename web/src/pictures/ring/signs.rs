@@ -201,7 +201,7 @@ pub(crate) static SIGNS: [Sign; 24] = [
         class: "end",
         name: "client gone",
         meaning: "The client has crashed or given up, or its session has expired.",
-        is_on: |view| clients(view).any(|it| matches!(it.state, "killed" | "expired" | "denied")),
+        is_on: |view| clients(view).any(|client| client.status().has_failed()),
         drawn: || {
             html! { <g class="client"><g class="end"><circle r="7" /><path d="M-2.6 -2.6L2.6 2.6M2.6 -2.6L-2.6 2.6" /></g></g> }
         },
@@ -212,7 +212,7 @@ pub(crate) static SIGNS: [Sign; 24] = [
         meaning: "A small disc is a server without a vote. It may learn the log from the leader. If it is hollow, it is not a member of the cluster.",
         is_on: |view| {
             let mut servers = view.servers.iter();
-            servers.any(|it| members::standing(view, it).word != "voter")
+            servers.any(|server| !members::standing(view, server).votes())
         },
         drawn: || html! { <g class="server spare"><circle class="body" r="6" /></g> },
     },

@@ -2,8 +2,8 @@
 //! leader brings each learner up to date.
 
 use quorumscope_core::ids::ServerId;
-use quorumscope_core::view::{ServerView, View, ZabView};
-use quorumscope_core::zab::{Phase, ServerState, SyncMode};
+use quorumscope_core::view::{ServerView, View, ZabView, poll};
+use quorumscope_core::zab::{ServerState, SyncMode};
 use yew::prelude::*;
 
 use super::geometry::{FACE, Layout, Segment, TIMER, rotation};
@@ -28,15 +28,14 @@ fn running(view: &View) -> impl Iterator<Item = (&ServerView, &ZabView)> {
 
 /// The votes for others; a vote for oneself needs no arrow.
 pub(super) fn proposals(view: &View) -> Vec<Proposal> {
-    let looking = running(view).filter(|(_, zab)| zab.phase == Some(Phase::Election));
     let proposal = |(server, zab): (&ServerView, &ZabView)| {
         Some(Proposal {
             from: server.id,
-            to: zab.vote?.leader,
+            to: poll::vote(&view.labels, server)?,
             settled: zab.finalizing,
         })
     };
-    let votes = looking.filter_map(proposal);
+    let votes = running(view).filter_map(proposal);
     votes.filter(|vote| vote.from != vote.to).collect()
 }
 

@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 
 use quorumscope_core::ids::ServerId;
-use quorumscope_core::view::{ServerView, View};
+use quorumscope_core::view::{ServerView, View, poll};
 use quorumscope_core::zab::{Phase, SyncMode};
 
 use crate::inspector::zab_facts;
@@ -22,11 +22,11 @@ impl Course {
     /// How far `server` has come; nothing under Raft.
     pub(super) fn of(view: &View, server: &ServerView) -> Option<Self> {
         let zab = server.zab.as_ref()?;
-        let looks = zab.phase == Some(Phase::Election);
+
         let synchronises = zab.phase == Some(Phase::Synchronisation);
         Some(Self {
             phase: zab.phase,
-            vote: zab.vote.map(|vote| vote.leader).filter(|_| looks),
+            vote: poll::vote(&view.labels, server),
             transfer: zab_facts::transfer(view.servers.iter(), server.id).filter(|_| synchronises),
         })
     }

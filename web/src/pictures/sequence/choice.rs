@@ -3,8 +3,8 @@
 use quorumscope_core::ids::Endpoint;
 use quorumscope_core::scene::Tone;
 use quorumscope_core::sim::World;
-use quorumscope_core::view::View;
 use quorumscope_core::view::form::{Entry, Happening, endings_of, lanes_of};
+use quorumscope_core::view::{ClientStatus, View};
 
 use super::Sequence;
 use crate::inspector::slots::has_slots;
@@ -46,7 +46,7 @@ impl Sequence {
         let is_dead = |id| {
             view.clients
                 .iter()
-                .any(|client| client.id == id && client.state == "killed")
+                .any(|client| client.id == id && client.status() == ClientStatus::Killed)
         };
         let is_shown = |entry: &&Entry| match &entry.what {
             Happening::Note(who, _) | Happening::Act(Some(who), _) => has_lane(*who),

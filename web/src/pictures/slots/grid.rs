@@ -2,7 +2,7 @@
 
 use quorumscope_core::view::Progress;
 
-use super::{Cell, Column, Logs, Mark, Row};
+use super::{Cell, Column, Logs, Mark, Row, SyncMode, mode};
 use crate::pictures::form::shapes::{HEAD, LETTERS, LINE, Pen, target, way, width};
 use crate::pictures::ring::{term_class, tone_class};
 use crate::svg::geometry::Point;
@@ -70,7 +70,12 @@ fn draw_place(pen: &mut Pen<'_>, cell: Option<&Cell>, mark: Option<&Mark>, area:
                 2,
             );
         }
-        (Some(cell), Some(Mark::Gained(how))) => {
+        (Some(cell), Some(mark @ (Mark::Copied | Mark::Filled))) => {
+            let how = if *mark == Mark::Copied {
+                "copied"
+            } else {
+                "was a hole"
+            };
             let has_room = cell.operation.is_empty() || one_line(cell, wide).is_some();
             draw_cell(pen, cell, has_room.then_some(how), area);
             pen.rect("fo-line fo-thick", "tone-plain", area, 6.0);
@@ -227,7 +232,7 @@ fn name(pen: &mut Pen<'_>, own: &Row, at: Point, is_first: bool) {
         (state, _) if is_faulty => (state, "tone-bad"),
         _ if own.lies => ("lies", "tone-bad"),
         (state @ ("leader" | "master"), _) => (state, "tone-good"),
-        (_, Some(way)) => (way, "fo-accent fo-bold"),
+        (_, Some(way)) => (mode(way), "fo-accent fo-bold"),
         (state, None) => (state, "tone-quiet"),
     };
     pen.text(
@@ -329,7 +334,7 @@ fn draw_row(
             .iter()
             .any(|(_, mark)| matches!(mark, Mark::Covered(_)));
         let y = if has_past { top + high / 4.0 } else { y };
-        let is_copy = own.helper.is_some() && own.sync.is_none_or(|way| way == "SNAP");
+        let is_copy = own.helper.is_some() && own.sync.is_none_or(|way| way == SyncMode::Snap);
         pen.rect(
             "fo-box",
             if is_copy { "tone-busy" } else { "tone-quiet" },

@@ -2,19 +2,21 @@
 
 mod grid;
 
-use quorumscope_core::ids::{Endpoint, ServerId};
+use quorumscope_core::ids::ServerId;
 use quorumscope_core::scene::Tone;
 use quorumscope_core::sim::World;
 use quorumscope_core::view::form::{Entry, Happening, Phrase};
-use quorumscope_core::view::{EntryView, Family, Progress, Scope, ServerView, View, progress_of};
+use quorumscope_core::view::marks::{self, Mark, catch_up};
+use quorumscope_core::view::{
+    EntryKind, EntryView, Family, Progress, ServerView, View, progress_of,
+};
+use quorumscope_core::zab::SyncMode;
 
 pub(super) use self::grid::draw;
 use super::form::source::states;
 use super::log::heads;
 use crate::inspector::slots::{ballot_and_value, has_slots};
-
-/// The messages with which a Zab leader says how it brings a follower up to date.
-const SYNCS: [&str; 3] = ["DIFF", "TRUNC", "SNAP"];
+use crate::inspector::zab_facts::mode;
 
 #[derive(PartialEq)]
 struct Cell {
@@ -26,28 +28,13 @@ struct Cell {
     is_committed: bool,
 }
 
-/// What has become of a place in one server's log since the reader met the run.
-#[derive(PartialEq)]
-enum Mark {
-    /// It had this operation of this term, and has another or none now.
-    Lost(String, u64),
-    /// It has an entry that only other servers had, or has filled a hole.
-    Gained(&'static str),
-    /// The server has confirmed an entry that it does not have.
-    Feigned,
-    /// Its entry is committed, but the newest leader lacks it.
-    Doomed,
-    /// Another server's snapshot covers the place, at which it had an entry of this term, or none.
-    Covered(Option<u64>),
-}
-
 #[derive(PartialEq)]
 struct Row {
     server: ServerId,
     state: &'static str,
     lies: bool,
     /// How the leader has brought the server up to date.
-    sync: Option<&'static str>,
+    sync: Option<SyncMode>,
     /// The server's latest verdict on another server's log.
     remark: Option<Phrase>,
     /// The last place that only its snapshot holds.
@@ -81,23 +68,16 @@ fn is_disputed(view: &View, index: u64) -> bool {
     })
 }
 
-fn cell(view: &View, before: &View, server: &ServerView, entry: &EntryView) -> Cell {
+fn cell(view: &View, before: &marks::Logs<'_>, server: &ServerView, entry: &EntryView) -> Cell {
     let stamp = match ballot_and_value(view, server, entry.index) {
         Some((ballot, _)) => ballot.to_owned(),
-        None if entry.kind == "hole" => String::new(),
+        None if entry.content() == EntryKind::Hole => String::new(),
         None => entry.zxid.map_or_else(
             || entry.term.to_string(),
             |zxid| format!("⟨{}, {}⟩", zxid.epoch(), zxid.counter()),
         ),
     };
     let own = heads::operation(view, server, entry);
-    // A server that is still down has not learned of a commit since the start.
-    let is_unaware = !server.up
-        && before.servers.iter().any(|earlier| {
-            earlier.id == server.id
-                && !earlier.up
-                && earlier.entry(entry.index).is_some_and(|old| !old.committed)
-        });
     Cell {
         stamp,
         operation: if is_disputed(view, entry.index) {
@@ -106,7 +86,7 @@ fn cell(view: &View, before: &View, server: &ServerView, entry: &EntryView) -> C
             String::new()
         },
         term: entry.term,
-        is_committed: entry.committed && !is_unaware,
+        is_committed: marks::Logs::knows_commit(server, entry, before),
     }
 }
 
@@ -117,115 +97,9 @@ fn remark(entries: &[Entry], server: ServerId) -> Option<Phrase> {
         _ => None,
     });
     own.next().cloned().or_else(|| {
-        let (helper, way) = help(entries, server)?;
-        Some((format!("{} from {helper}", way?), Tone::Busy))
+        let (helper, way) = catch_up(entries, server)?;
+        Some((format!("{} from {helper}", mode(way?)), Tone::Busy))
     })
-}
-
-/// What makes two entries at one place the same. Paxos proposes the same value again with a new ballot.
-#[derive(PartialEq)]
-enum Identity<'a> {
-    Term(u64),
-    Value(&'a str),
-}
-
-fn identity<'a>(view: &'a View, server: &ServerView, index: u64) -> Option<Identity<'a>> {
-    let entry = server.entry(index)?;
-    Some(
-        ballot_and_value(view, server, index).map_or(Identity::Term(entry.term), |(_, value)| {
-            Identity::Value(value)
-        }),
-    )
-}
-
-fn mark(view: &View, before: &View, server: &ServerView, index: u64) -> Option<Mark> {
-    // The records of a small system are each server's own, and a snapshot loses nothing.
-    if view.protocol.system().is_some() || index <= server.snapshot.base {
-        return None;
-    }
-    let now = identity(view, server, index);
-    let earlier = before
-        .servers
-        .iter()
-        .find(|earlier| earlier.id == server.id)?;
-    if let Some(old) = earlier
-        .entry(index)
-        .filter(|_| identity(before, earlier, index) != now)
-    {
-        return Some(Mark::Lost(
-            heads::operation(before, earlier, old).to_owned(),
-            old.term,
-        ));
-    }
-    let leader = view.leader();
-    let Some(entry) = server.entry(index) else {
-        let is_confirmed = leader?
-            .peers
-            .iter()
-            .any(|peer| peer.peer == server.id && peer.match_index >= index);
-        return (is_confirmed && view.liars.contains(&server.id)).then_some(Mark::Feigned);
-    };
-    let lacks_it = |leader: &ServerView| {
-        leader.term >= server.term
-            && index > leader.snapshot.base
-            && identity(view, leader, index) != now
-    };
-    // Only Raft promises that a leader has every committed entry as soon as it is elected.
-    if entry.committed && !has_slots(server) && server.zab.is_none() && leader.is_some_and(lacks_it)
-    {
-        return Some(Mark::Doomed);
-    }
-    if earlier
-        .log
-        .iter()
-        .any(|old| old.index == index && old.kind == "hole")
-    {
-        return Some(Mark::Gained("was a hole"));
-    }
-    let was_elsewhere = before
-        .servers
-        .iter()
-        .any(|other| identity(before, other, index) == now);
-    (was_elsewhere && earlier.entry(index).is_none()).then_some(Mark::Gained("copied"))
-}
-
-/// What a server had at a place before it was sent a snapshot, if that place existed then.
-fn covered(before: &View, server: &ServerView, index: u64) -> Option<Mark> {
-    let earlier = before
-        .servers
-        .iter()
-        .find(|earlier| earlier.id == server.id)?;
-    let is_covered = (earlier.snapshot.base + 1..=server.snapshot.base).contains(&index)
-        && before.servers.iter().any(|other| other.last >= index);
-    is_covered.then(|| Mark::Covered(earlier.entry(index).map(|entry| entry.term)))
-}
-
-/// The server that has last brought `server` up to date, and under Zab the way in which it did.
-fn help(entries: &[Entry], server: ServerId) -> Option<(ServerId, Option<&'static str>)> {
-    entries.iter().rev().find_map(|entry| match entry.what {
-        Happening::Repair(from, to) if to == server => Some((from, None)),
-        Happening::Sent {
-            ends: (Endpoint::Server(from), to),
-            kind,
-            ..
-        } if to == server.into() => {
-            let way = SYNCS
-                .into_iter()
-                .find(|way| kind.eq_ignore_ascii_case(way))?;
-            Some((from, Some(way)))
-        }
-        _ => None,
-    })
-}
-
-fn view_of(world: &World, log: (u64, u64)) -> View {
-    View::of(
-        world,
-        &Scope {
-            log,
-            details: false,
-        },
-    )
 }
 
 impl Logs {
@@ -234,18 +108,13 @@ impl Logs {
 
     /// `start` is the run where the reader has met it, and `entries` tell what has happened since.
     pub(super) fn of(name: &str, world: &World, start: &World, entries: &[Entry]) -> Self {
-        let [end, old_end] = [world, start].map(|world| {
-            view_of(world, (1, 0))
-                .servers
-                .iter()
-                .map(|server| server.last)
-                .max()
-                .unwrap_or(0)
-        });
+        let [end, old_end] = [world, start].map(|world| marks::Logs::of(world, (1, 0)).end());
         // Lost entries keep their columns, but do not push the logs out of the picture.
         let last = old_end.clamp(end, end + Self::COLUMNS / 2);
         let first = last.saturating_sub(Self::COLUMNS) + 1;
-        let [view, before] = &[world, start].map(|world| view_of(world, (first, Self::COLUMNS)));
+        let [now, before] =
+            &[world, start].map(|world| marks::Logs::of(world, (first, Self::COLUMNS)));
+        let view = &now.view;
         let states = states(view);
         let column = |index| {
             let head = heads::of_column(view, index).filter(|_| !is_disputed(view, index));
@@ -268,19 +137,11 @@ impl Logs {
                         state
                     }
                 }),
-            sync: help(entries, server.id).and_then(|(_, way)| way),
-            helper: help(entries, server.id).map(|(helper, _)| helper),
+            sync: catch_up(entries, server.id).and_then(|(_, way)| way),
+            helper: catch_up(entries, server.id).map(|(helper, _)| helper),
             remark: remark(entries, server.id),
             marks: (first..=last)
-                .filter_map(|index| {
-                    let covered = covered(before, server, index).filter(|_| {
-                        matches!(help(entries, server.id), Some((_, None | Some("SNAP"))))
-                    });
-                    Some((
-                        index,
-                        covered.or_else(|| mark(view, before, server, index))?,
-                    ))
-                })
+                .filter_map(|index| Some((index, now.mark(before, entries, server.id, index)?)))
                 .collect(),
             base: server.snapshot.base,
             cells: server

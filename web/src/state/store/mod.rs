@@ -6,7 +6,7 @@ mod znodes;
 use quorumscope_core::ids::{ClientId, ServerId};
 use quorumscope_core::scene::Tone;
 use quorumscope_core::time::Duration;
-use quorumscope_core::view::{ClientView, Difference, TimerView, abbreviate};
+use quorumscope_core::view::{ClientStatus, ClientView, Difference, TimerView, abbreviate};
 
 pub(crate) use services::{of_clients, of_files, of_keys};
 pub(crate) use znodes::of_znodes;
@@ -63,6 +63,8 @@ pub(crate) struct Session {
     /// Where the client is, or the name of the lease.
     pub(crate) place: Tag,
     pub(crate) timer: Option<TimerView>,
+    /// Whether the client has no session, or no longer has one.
+    pub(crate) is_absent: bool,
     /// What the timer says, or why there is none.
     pub(crate) left: String,
     /// Why the timer can exceed the timeout, in a service where it can.
@@ -72,11 +74,11 @@ pub(crate) struct Session {
 
 impl Session {
     fn of(client: &ClientView) -> Self {
-        let place = match (client.state, client.server) {
+        let place = match (client.status(), client.server) {
             _ if client.paused => (Tone::Warning, "paused".to_owned()),
-            ("connected", Some(server)) => (Tone::Plain, format!("at {server}")),
-            (state @ ("killed" | "expired" | "denied"), _) => (Tone::Bad, state.to_owned()),
-            (state, _) => (Tone::Quiet, state.to_owned()),
+            (ClientStatus::Connected, Some(server)) => (Tone::Plain, format!("at {server}")),
+            (status, _) if status.has_failed() => (Tone::Bad, client.state.to_owned()),
+            _ => (Tone::Quiet, client.state.to_owned()),
         };
         Self {
             client: Some(client.id),

@@ -2,7 +2,7 @@
 
 use quorumscope_core::scene::Tone;
 use quorumscope_core::view::{
-    CardView, CoordinationView, KeyView, LeaseView, NodeView, RevisionsView, View,
+    CardView, CoordinationView, KeyView, LeaseView, NodeView, RevisionsView, SessionStatus, View,
 };
 
 use super::{Node, Session, Store, Watcher, indent};
@@ -11,7 +11,13 @@ pub(crate) fn of_keys(view: &View, store: &RevisionsView) -> Store {
     let clients =
         view.clients.iter().map(|client| {
             let mut row = Session::of(client);
-            for reader in store.clients.iter().filter(|reader| reader.id == client.id) {
+            // The row says already that a client was killed.
+            let runs = !client.status().has_failed();
+            for reader in store
+                .clients
+                .iter()
+                .filter(|reader| runs && reader.id == client.id)
+            {
                 let notes = reader
                     .notes
                     .iter()
@@ -93,7 +99,7 @@ fn lease(lease: &LeaseView) -> Session {
         .map(|client| (Tone::Quiet, format!("{client} renews it")));
     let row = Session {
         place: (Tone::Plain, format!("lease {}", lease.id)),
-        left: "no leader counts".to_owned(),
+        left: "not timed now".to_owned(),
         notes: vec![renewal.unwrap_or((Tone::Warning, "no client renews it".to_owned()))],
         ..Session::default()
     };
@@ -156,6 +162,7 @@ pub(crate) fn of_files(view: &View, cell: &CoordinationView) -> Store {
 
 /// The bar is the client's own lease or its grace period. The master's lease and the cache stand below it.
 fn session(mut row: Session, card: &CardView) -> Session {
+    row.is_absent = card.session == SessionStatus::Ended;
     let mut leases = card
         .statements
         .iter()

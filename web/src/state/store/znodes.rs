@@ -4,7 +4,7 @@ use quorumscope_core::scene::Tone;
 use quorumscope_core::sim::World;
 use quorumscope_core::time::Duration;
 use quorumscope_core::view::{
-    ClientView, RecipeGoal, SessionStatus, View, ZnodeView, session_status,
+    ClientView, RecipeGoal, RecipeStatus, SessionStatus, View, ZnodeView, session_status,
 };
 
 use super::{Node, Session, Store, Tag, Watcher, indent};
@@ -154,11 +154,11 @@ fn place_in_queue(view: &View, tree: &[ZnodeView], znode: &ZnodeView) -> Option<
         .filter_map(sequence_number)
         .filter(|number| *number < own)
         .count();
-    Some(match (recipe.state, ahead) {
-        ("holds", _) if view.labels.goal(owner.id, place) == RecipeGoal::Lock => {
+    Some(match (recipe.status(), ahead) {
+        (RecipeStatus::Holds, _) if view.labels.goal(owner.id, place) == RecipeGoal::Lock => {
             (Tone::Good, "holds".to_owned())
         }
-        ("holds", _) => (Tone::Good, recipe.held.to_owned()),
+        (RecipeStatus::Holds, _) => (Tone::Good, recipe.held.to_owned()),
         (_, 0) => (Tone::Plain, "first".to_owned()),
         (_, 1) => (Tone::Plain, "next".to_owned()),
         _ => (Tone::Plain, format!("no. {}", ahead + 1)),
@@ -172,14 +172,16 @@ fn session(world: &World, client: &ClientView) -> Session {
         ),
         ..Session::of(client)
     };
-    let left = match session_status(world, client.id) {
+    let status = session_status(world, client.id);
+    let left = match status {
         SessionStatus::Running(timer) => return row.timed(timer),
         SessionStatus::Unopened => "no session",
         SessionStatus::Ended => "session has ended",
-        _ => "no leader counts",
+        _ => "not timed now",
     };
     Session {
         left: left.to_owned(),
+        is_absent: status != SessionStatus::Untimed,
         ..row
     }
 }

@@ -17,12 +17,7 @@ const FAULTS: [&str; 8] = [
 ];
 
 fn check(system: System, requests: &[&str], claims: &[Claim]) {
-    check_claims(
-        &[Protocol::Of(system)],
-        150,
-        &[&FAULTS, requests].concat(),
-        claims,
-    );
+    check_claims(Protocol::Of(system), &[&FAULTS, requests].concat(), claims);
 }
 
 impl Case {
@@ -129,6 +124,9 @@ fn lines_about_primary_and_backup_are_true() {
             ("@ cannot go on", |c| c.settled(|c| c.stays("not $0 alone"))),
             ("The primary is gone|The two copies start", |c| {
                 c.now(NONE_SERVES)
+            }),
+            ("No copy serves the clients. @", |c| {
+                c.now(NONE_SERVES) && c.now("$0 crashed")
             }),
             ("No copy has the state", |c| {
                 c.settled(|c| c.after("restart all; heal all").stays(NONE_SERVES))

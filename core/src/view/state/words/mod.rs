@@ -142,8 +142,16 @@ impl Ground<'_> {
                 } else {
                     " yet. When it does, it steps down"
                 };
-                let loss =
-                    entry.map(|entry| words![" and deletes its uncommitted ", self.name(entry)]);
+                let last = self
+                    .raft(leader)
+                    .map(|replica| Position::Entry(replica.log().last_index()));
+                let rest = if entry == last {
+                    ""
+                } else {
+                    " and all after it"
+                };
+                let loss = entry
+                    .map(|entry| words![" and deletes its uncommitted ", self.name(entry), rest]);
                 let then = words![then, loss.unwrap_or_default(), "."];
                 words![leader, " has not heard of ", latest, then]
             }

@@ -1,0 +1,179 @@
+//! What the picture of the clients adds to the state line. `tests/native/claims` checks each kind of remark.
+
+use super::{CardView, CoordinationView, NodeView, SessionStatus, WatchStatus};
+use crate::ids::{ClientId, ServerId};
+use crate::sentence::{Part, Sentence, Topic, Urgency, verb, words};
+use crate::sim::World;
+use crate::sim::ground::Ground;
+use crate::sorting::SharedSort;
+use crate::view::ClientStatus;
+use crate::zookeeper::ErrorCode;
+use crate::zookeeper::path::parent;
+
+/// One sentence about ZooKeeper's clients.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum Claim {
+    /// The client's last request had this verb, and the tree refused it.
+    Refused(ClientId, String, ErrorCode),
+    /// The client's znode follows the holder's in the queue below this path.
+    Next(ClientId, ClientId, String),
+    /// The event about this path is on its way to the client.
+    Firing(ClientId, String),
+    /// No server holds the client's watch on this path for its connection.
+    LostWatch(ClientId, String),
+    /// The committed tree contradicts this belief.
+    Mistaken(ClientId, String),
+    /// This server holds the client's watch on a path.
+    HeldWatch(ClientId, String, ServerId),
+    /// The clients have received an event about a path and its change.
+    Notified(Vec<ClientId>, String, &'static str),
+    Ended(ClientId),
+    Owns(ClientId, String),
+    Connected(Vec<ClientId>),
+}
+
+impl Claim {
+    fn sentence(self) -> Sentence {
+        let urgency = match self {
+            Self::Refused(..) => Urgency::Notable,
+            _ => Urgency::Calm,
+        };
+        let watch = |id: ClientId, path| words![id, "'s watch on ", Part::Znode(path)];
+        let parts = match self {
+            Self::Refused(id, verb, code) => words![
+                id,
+                format!("'s last request, a {verb}, failed with {}.", code.name())
+            ],
+            Self::Next(id, holder, _) => {
+                let next = " is next, because its znode has the lowest number after ";
+                words![id, next, holder, "'s."]
+            }
+            Self::Firing(id, path) => {
+                let unseen = words![id, " has not seen the event yet."];
+                words![watch(id, path), " has fired. ", unseen]
+            }
+            Self::LostWatch(id, path) => {
+                let again = " sets it again on a new connection.";
+                words![watch(id, path), " is lost until ", id, again]
+            }
+            Self::Mistaken(id, text) => {
+                words![id, " believes that ", text, ", but that is no longer true."]
+            }
+            Self::HeldWatch(id, path, server) => {
+                let holds = words![server, " holds ", watch(id, path)];
+                let again = words![id, " sets the watch again when it reconnects."];
+                words![holds, ". If ", server, " crashes, ", again]
+            }
+            Self::Notified(ids, path, change) => {
+                let have = words![&ids[..], verb(ids.len(), " has", " have")];
+                let news = words![Part::Znode(path), " ", change];
+                words![have, " received the event that ", news, "."]
+            }
+            Self::Ended(id) => words![id, "'s session has ended."],
+            Self::Owns(id, path) => words![id, "'s session owns ", Part::Znode(path), "."],
+            Self::Connected(ids) => words![&ids[..], verb(ids.len(), " is", " are"), " connected."],
+        };
+        Sentence {
+            topic: Topic::Client,
+            urgency,
+            parts,
+        }
+    }
+}
+
+/// The cluster's sentences in `view.state`, reordered, with sentences about what the picture shows.
+pub(super) fn state_line(world: &World, view: &CoordinationView) -> Vec<Sentence> {
+    let (mut line, cluster): (Vec<_>, Vec<_>) = view.state.iter().cloned().partition(|it| {
+        matches!(
+            it.topic,
+            Topic::Client | Topic::Session | Topic::Read | Topic::Lock
+        ) && it.urgency != Urgency::Passing
+    });
+    // A lock or a session that ends matters more than the attempts to connect.
+    line.shared_sort_by_key(|it| it.topic == Topic::Client);
+    line.extend(claims_of(world, view).into_iter().map(Claim::sentence));
+    // A cluster that is stuck or elects a leader explains why clients wait, so it stays in sight.
+    let (urgent, calm): (Vec<_>, Vec<_>) = cluster.into_iter().partition(|it| {
+        it.urgency == Urgency::Stuck
+            || it.urgency == Urgency::Deciding && it.topic == Topic::Leadership
+    });
+    let rest = line.split_off(line.len().min(1));
+    [line, urgent, rest, calm].concat()
+}
+
+/// The remarks on a view of `world`, the most important first.
+pub fn claims_of(world: &World, view: &CoordinationView) -> Vec<Claim> {
+    let running = world
+        .clients()
+        .filter(|(_, node)| !super::cards::has_ended(*node));
+    let refusals = running.filter_map(|(id, node)| {
+        let (verb, code) = super::beliefs::refusal(node.process())?;
+        Some(Claim::Refused(id, verb.to_owned(), code))
+    });
+    // After a crash, the tree of the running servers may be older than what is committed.
+    let is_current = super::newest(world).is_some_and(|(server, is_committed)| {
+        is_committed && server.applied() >= world.past.commit.1
+    }) && !Ground { world }.may_be_split();
+    let nodes = if is_current { &view.nodes[..] } else { &[] };
+    let cards = || view.clients.iter();
+    let watches = || cards().flat_map(|card| card.watches.iter().map(move |watch| (card, watch)));
+    let news = [
+        nodes
+            .windows(2)
+            .find_map(|pair| next_in_queue(&pair[0], &pair[1])),
+        watches().find_map(|(card, watch)| match watch.status {
+            WatchStatus::Firing(_) => Some(Claim::Firing(card.id, watch.path.clone())),
+            WatchStatus::Lost => Some(Claim::LostWatch(card.id, watch.path.clone())),
+            WatchStatus::Held(_) | WatchStatus::Fired => None,
+        }),
+        cards().filter(|_| is_current).find_map(mistake),
+        watches().find_map(|(card, watch)| match watch.status {
+            WatchStatus::Held(server) => {
+                Some(Claim::HeldWatch(card.id, watch.path.clone(), server))
+            }
+            _ => None,
+        }),
+        last_event(view),
+        cards().find_map(|card| {
+            (card.session == SessionStatus::Ended).then_some(Claim::Ended(card.id))
+        }),
+        nodes
+            .iter()
+            .find_map(|node| Some(Claim::Owns(node.owner?, node.path.clone())))
+            .or_else(|| connections(view)),
+    ];
+    refusals.chain(news.into_iter().flatten()).collect()
+}
+
+fn next_in_queue(ahead: &NodeView, node: &NodeView) -> Option<Claim> {
+    let queue = parent(&node.path)?;
+    let follows = parent(&ahead.path) == Some(queue) && node.position? == ahead.position? + 1;
+    let (next, holder) = (node.owner?, ahead.owner?);
+    (follows && ahead.grant.is_some() && node.grant.is_none())
+        .then(|| Claim::Next(next, holder, queue.to_owned()))
+}
+
+fn mistake(card: &CardView) -> Option<Claim> {
+    let belief = card.beliefs.iter().find(|belief| belief.stale)?;
+    Some(Claim::Mistaken(card.id, belief.text.clone()))
+}
+
+fn last_event(view: &CoordinationView) -> Option<Claim> {
+    let events = view
+        .clients
+        .iter()
+        .filter_map(|card| Some((card.id, card.inbox.last()?)));
+    let (_, event) = events.clone().max_by_key(|(_, event)| event.time)?;
+    let alike = events.filter(|(_, it)| it.path == event.path && it.change == event.change);
+    let ids: Vec<_> = alike.map(|(id, _)| id).collect();
+    Some(Claim::Notified(ids, event.path.clone(), event.change))
+}
+
+fn connections(view: &CoordinationView) -> Option<Claim> {
+    let connected = view
+        .clients
+        .iter()
+        .filter(|card| card.status() == ClientStatus::Connected);
+    let ids: Vec<_> = connected.map(|card| card.id).collect();
+    (!ids.is_empty()).then_some(Claim::Connected(ids))
+}
