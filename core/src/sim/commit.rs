@@ -19,6 +19,14 @@ pub struct Commit {
 }
 
 impl Commit {
+    /// The epoch and the last transaction of a history that a new Zab leader has committed as a whole.
+    pub(super) fn inherited(fact: &Fact) -> Option<(u64, u64)> {
+        let Fact::Zab(ZabFact::Established { epoch, through, .. }) = fact else {
+            return None;
+        };
+        Some((epoch.number().into(), through.number()))
+    }
+
     /// The commit that `fact` tells of, if it does.
     pub(super) fn of(fact: &Fact, leader: ServerId, at: Time) -> Option<Self> {
         let holders = match fact {

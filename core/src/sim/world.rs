@@ -505,6 +505,10 @@ impl World {
                 Output::Fact(fact) => {
                     self.note_stale(&fact);
                     self.note_expiry(&fact);
+                    self.past.commit = self
+                        .past
+                        .commit
+                        .max(Commit::inherited(&fact).unwrap_or_default());
                     if let Some(commit) = Commit::of(&fact, id, self.now) {
                         self.commit = Some(commit);
                         let reached = self

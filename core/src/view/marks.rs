@@ -66,7 +66,12 @@ impl<'a> Logs<'a> {
     fn has(&self, id: ServerId, entry: &EntryView, value: Option<&str>) -> bool {
         // Under Zab, places move when the end of an earlier epoch is truncated.
         if let Some(zxid) = entry.zxid {
-            return self.world.zab_log(id).is_some_and(|log| log.contains(zxid));
+            let is_covered = entry.committed
+                || self
+                    .server(id)
+                    .is_some_and(|server| entry.index <= server.snapshot.base);
+            let log = self.world.zab_log(id);
+            return log.is_some_and(|log| log.contains(zxid) && (zxid > log.begin() || is_covered));
         }
         self.server(id).is_some_and(|server| {
             entry.index <= server.snapshot.base

@@ -20,38 +20,51 @@ use crate::zab::{
 };
 use crate::zookeeper::Zxid;
 
-/// Where each epoch's transactions begin in the count: how many come before them.
-struct Places(SortedMap<u32, u64>);
+struct Places {
+    /// For each epoch: how many transactions come before its own.
+    starts: SortedMap<u32, u64>,
+    /// The transactions that end an epoch in some log, each with the latest epoch of a server that has such a log.
+    ends: SortedMap<Zxid, u32>,
+}
 
 impl Places {
     fn of(world: &World) -> Self {
-        let mut lengths: SortedMap<u32, u32> = SortedMap::new();
-        let logs = world
-            .nodes()
-            .iter()
-            .filter_map(|node| world.zab_log(node.id()));
-        for end in logs.flat_map(TxnLog::ends_of_epochs) {
-            let length = lengths.get_or_default(end.epoch());
-            *length = (*length).max(end.counter());
+        let mut ends: SortedMap<Zxid, u32> = SortedMap::new();
+        let disks = world.nodes().iter().filter_map(|node| {
+            let running = node.server().and_then(Server::zab).map(Replica::disk);
+            running.or_else(|| node.disk().image().zab())
+        });
+        for disk in disks {
+            for end in disk.log.ends_of_epochs() {
+                let epoch = ends.get_or_default(end);
+                *epoch = (*epoch).max(disk.current_epoch.number());
+            }
         }
-        // An epoch without a transaction begins where the next one does, so the last needs a successor.
-        lengths.insert(u32::MAX, 0);
-        let mut before = 0;
-        let place = |(epoch, length): (u32, u32)| {
-            let begins = before;
-            before += u64::from(length);
-            (epoch, begins)
-        };
-        Self(lengths.into_iter().map(place).collect())
+        let (mut starts, mut places) = (SortedMap::new(), 0);
+        for (end, _) in &ends {
+            let start = starts.get(&end.epoch()).copied().unwrap_or(places);
+            starts.insert(end.epoch(), start);
+            places = start + u64::from(end.counter());
+        }
+        Self { starts, ends }
     }
 
     /// The place of a transaction, or of the last before the start of an epoch.
     fn at(&self, zxid: Zxid) -> u64 {
-        if let Some(before) = self.0.get(&zxid.epoch()) {
-            return before + u64::from(zxid.counter());
-        }
-        let later = self.0.iter().find(|(epoch, _)| **epoch > zxid.epoch());
-        later.map_or(0, |(_, before)| *before)
+        let own = |zxid: Zxid| Some(self.starts.get(&zxid.epoch())? + u64::from(zxid.counter()));
+        // An old leader may have more transactions than the epoch has inherited.
+        let inherited = || {
+            let last = self.ends.iter().rfind(|(end, epoch)| {
+                **end < zxid && **epoch >= zxid.epoch() && (end.counter() > 0 || end.epoch() == 0)
+            });
+            own(*last?.0)
+        };
+        let place = if zxid.counter() == 0 {
+            inherited().or_else(|| own(zxid))
+        } else {
+            own(zxid).or_else(inherited)
+        };
+        place.unwrap_or(0)
     }
 }
 

@@ -153,11 +153,13 @@ impl<T: Payload> Replica<T> {
         }
         looking.finalizing = true;
         let wait = self.settings.finalize_wait;
-        turn.tell(ZabFact::QuorumForVote {
-            vote,
-            supporters: supporters.into_iter().collect(),
-            wait,
-        });
+        if self.membership.is_voter(self.id()) {
+            turn.tell(ZabFact::QuorumForVote {
+                vote,
+                supporters: supporters.into_iter().collect(),
+                wait,
+            });
+        }
         turn.cancel_timers(&[Timer::Resend]);
         turn.set_timer(Timer::Finalize, wait);
     }

@@ -140,7 +140,8 @@ impl<T: Payload> Replica<T> {
                 heard: synced.clone(),
             };
             if !self.notes.check(is_quorum, check) {
-                let synced = synced.into_iter().collect();
+                let counts = |server: &ServerId| *server == id || self.membership.is_voter(*server);
+                let synced = synced.into_iter().filter(counts).collect();
                 return self.look_for_leader(LookingReason::QuorumLost { synced }, turn);
             }
         }

@@ -300,7 +300,7 @@ fn a_server_that_changes_its_leader_gives_that_as_its_reason_to_close() {
 #[test]
 fn a_new_zab_leader_has_applied_its_log_before_its_first_transaction() {
     let view =
-        play("protocol zab; until leader; client A open S1; wait 200ms; crash leader; wait 1s")
+        play("protocol zab; until S5 leader; client A open S5; wait 200ms; partition S5 | S1 S2 S3 S4; client A create /lost; wait 30ms; crash S5; wait 1s")
             .view(&Scope::default());
     let leader = view.leader().unwrap();
     assert_eq!([leader.applied, leader.commit, leader.last], [1; 3]);

@@ -43,7 +43,14 @@ pub fn of_server(server: &ServerView, zab: &ZabView) -> Vec<Fact> {
         fact("acceptedEpoch", zab.accepted_epoch),
         fact("currentEpoch", zab.current_epoch),
         fact("leader, as it believes", or_none(server.leader)),
-        fact("votes for", or_none(zab.vote)),
+        fact(
+            if server.configuration.voters.contains(&server.id) {
+                "votes for"
+            } else {
+                "best candidate"
+            },
+            or_none(zab.vote),
+        ),
         fact("round of elections", zab.round),
     ];
     facts.extend(election(zab));

@@ -181,6 +181,8 @@ const VOTER: &str = "voter";
 pub fn word(word: &'static str, protocol: Protocol) -> &'static str {
     match word {
         "learner" => protocol.traits().non_voter,
+        // A new Zab server learns the configuration, too, so it looks like a removed one.
+        "removed" if protocol.traits().zxids => "not a member",
         _ => word,
     }
 }

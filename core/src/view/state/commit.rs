@@ -172,7 +172,10 @@ impl Position {
             Some(Obstacle::Down | Obstacle::Paused | Obstacle::Observer) => false,
             // A voter that has the entry needs only the way back.
             Some(_) => {
-                ground.carries(voter, leader) && (is_storing() || ground.is_arriving(leader, voter))
+                ground.carries(voter, leader)
+                    && (is_storing()
+                        || ground.is_arriving(leader, voter)
+                        || ground.has_backlog(voter))
             }
         };
         answers

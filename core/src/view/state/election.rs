@@ -163,23 +163,11 @@ fn impossible(ground: Ground<'_>) -> Option<Vec<Claim>> {
     }
     let works = |voter| ground.fault(voter, voter).is_none();
     let eligible = || ground.awake().filter(|id| ground.may_stand(*id));
-    let has_helped = |id, voter| match ground.world.raft_disk(voter) {
-        Some(disk) => {
-            disk.hard.voted_for == Some(id)
-                && disk.hard.term.number() == ground.term(id)
-                && ground
-                    .world
-                    .outline(id)
-                    .is_some_and(|own| own.role == ServerRole::Candidate)
-        }
-        None => ground
-            .zab(id)
-            .is_some_and(|replica| replica.phase() == Phase::Synchronisation),
-    };
     // Links are blamed only if some server could win over sound ones.
     // Under Zab, they also keep a newer configuration from spreading.
     if ground.has_connections() && configurations.len() > 1
-        || eligible().any(|id| ground.elects(id, |voter| works(voter) || has_helped(id, voter)))
+        || eligible()
+            .any(|id| ground.elects(id, |voter| works(voter) || has_helped(ground, id, voter)))
     {
         let link = |(from, to)| {
             Some((
@@ -197,7 +185,18 @@ fn impossible(ground: Ground<'_>) -> Option<Vec<Claim>> {
                 .any(|voter| link((id, voter)).is_some())
         }) {
             // Even a server without a vote could bridge the links, as a candidate or with a newer configuration.
-            let outsiders = all().filter(|id| !is_voter(id) && !ground.world.is_retired(*id));
+            let outsiders = all().filter(|id| {
+                let own = ground.world.configuration_of(*id);
+                let was_removed =
+                    own.is_some_and(|own| !own.voters().is_empty() && !own.contains(*id));
+                !is_voter(id)
+                    && !ground.world.is_retired(*id)
+                    && if ground.has_connections() {
+                        configurations.len() > 1
+                    } else {
+                        was_removed
+                    }
+            });
             cause.obstacles.extend(outsiders.filter_map(failure));
             let pairs = ground
                 .awake()
@@ -246,4 +245,21 @@ fn is_informed(ground: Ground<'_>, id: ServerId) -> bool {
         || ground.may_be_split()
         || raft.is_some_and(|last| (last.term.number(), last.index.number()) >= (term, committed))
         || zab.is_some_and(|disk| disk.last_zxid().number() >= committed)
+}
+
+/// Whether a voter may have done its part in a server's present election before it failed.
+fn has_helped(ground: Ground<'_>, id: ServerId, voter: ServerId) -> bool {
+    match ground.world.raft_disk(voter) {
+        Some(disk) => {
+            disk.hard.voted_for == Some(id)
+                && disk.hard.term.number() == ground.term(id)
+                && ground
+                    .world
+                    .outline(id)
+                    .is_some_and(|own| own.role == ServerRole::Candidate)
+        }
+        None => ground
+            .zab(id)
+            .is_some_and(|replica| replica.phase() == Phase::Synchronisation),
+    }
 }

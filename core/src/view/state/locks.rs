@@ -61,7 +61,9 @@ pub(super) fn tell(ground: Ground<'_>, out: &mut Vec<Statement>) {
             }
         }
     }
-    for (path, line) in lines {
+    for (path, mut line) in lines {
+        // A client can ask for the same lock twice.
+        line.waits.dedup();
         let is_calm = [&line.lost, &line.deleted, &line.waits]
             .iter()
             .all(|clients| clients.is_empty())

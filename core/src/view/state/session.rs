@@ -148,7 +148,12 @@ pub(super) fn tell(ground: Ground<'_>, id: ClientId, node: ClientNode<'_>) -> Op
         ground.server(leader)?.session_deadline(session)?
             + ground.world.settings().tick.fraction(1, 2),
     );
-    let is_timed = ground.is_backed(leader) && !is_news_under_way(ground, leader, client);
+    // A leader with too many uncommitted bytes cannot propose the expiry, and starts the timer again.
+    let may_refuse = ground
+        .raft(leader)
+        .is_some_and(|replica| replica.settings().max_uncommitted_bytes > 0);
+    let is_timed =
+        !may_refuse && ground.is_backed(leader) && !is_news_under_way(ground, leader, client);
     let left = is_timed.then(|| end.since(ground.world.now()));
     if is_taken_over
         || silence == Silence::Unknown && (left.is_none() || client.state() == State::Expired)

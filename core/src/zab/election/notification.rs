@@ -207,12 +207,15 @@ impl<T: Payload> Replica<T> {
             decider,
         }) {
             self.election.vote = Some(theirs);
-            turn.tell(ZabFact::VoteAdopted {
-                from,
-                vote: theirs,
-                previous: mine,
-                decider,
-            });
+            // A server without a vote only remembers the best candidate.
+            if self.membership.is_voter(self.id()) {
+                turn.tell(ZabFact::VoteAdopted {
+                    from,
+                    vote: theirs,
+                    previous: mine,
+                    decider,
+                });
+            }
         } else {
             turn.tell(ZabFact::VoteKept {
                 from,

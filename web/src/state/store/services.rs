@@ -2,7 +2,7 @@
 
 use quorumscope_core::scene::Tone;
 use quorumscope_core::view::{
-    CardView, CoordinationView, KeyView, LeaseView, NodeView, RevisionsView, SessionStatus, View,
+    CardView, ClientStatus, CoordinationView, KeyView, LeaseView, NodeView, RevisionsView, View,
 };
 
 use super::{Node, Session, Store, Watcher, indent};
@@ -162,7 +162,7 @@ pub(crate) fn of_files(view: &View, cell: &CoordinationView) -> Store {
 
 /// The bar is the client's own lease or its grace period. The master's lease and the cache stand below it.
 fn session(mut row: Session, card: &CardView) -> Session {
-    row.is_absent = card.session == SessionStatus::Ended;
+    row.is_absent = matches!(card.status(), ClientStatus::Closed | ClientStatus::Expired);
     let mut leases = card
         .statements
         .iter()
