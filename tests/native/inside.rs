@@ -467,3 +467,23 @@ fn steps_skip_heartbeats_and_a_search_in_vain_leaves_the_run_alone() {
         assert_eq!(lens.look(&player, false).event.unwrap(), latest);
     }
 }
+
+#[test]
+fn a_step_down_is_credited_to_the_newer_term_and_not_to_the_disk() {
+    let mut player = open("seed 5");
+    for line in [
+        "wait 438ms",
+        "isolate S1",
+        "wait 508ms",
+        "heal all",
+        "until S1 follower",
+    ] {
+        player.run(line).unwrap();
+    }
+    let rules = Lens::new(ServerId::new(1), false)
+        .look(&player, false)
+        .event
+        .unwrap()
+        .rules;
+    assert_eq!(rules[0].bearing, Bearing::Decides, "{rules:#?}");
+}

@@ -19,12 +19,14 @@ pub struct Commit {
 }
 
 impl Commit {
-    /// The epoch and the last transaction of a history that a new Zab leader has committed as a whole.
-    pub(super) fn inherited(fact: &Fact) -> Option<(u64, u64)> {
-        let Fact::Zab(ZabFact::Established { epoch, through, .. }) = fact else {
-            return None;
+    /// The epoch and the last transaction that a Zab leader commits with this fact. It applies them a moment later.
+    pub(super) fn of_zab(fact: &Fact) -> Option<(u64, u64)> {
+        let (epoch, last) = match fact {
+            Fact::Zab(ZabFact::Established { epoch, through, .. }) => (epoch.number(), through),
+            Fact::Zab(ZabFact::Committed { zxid, .. }) => (zxid.epoch(), zxid),
+            _ => return None,
         };
-        Some((epoch.number().into(), through.number()))
+        Some((epoch.into(), last.number()))
     }
 
     /// The commit that `fact` tells of, if it does.

@@ -508,7 +508,7 @@ impl World {
                     self.past.commit = self
                         .past
                         .commit
-                        .max(Commit::inherited(&fact).unwrap_or_default());
+                        .max(Commit::of_zab(&fact).unwrap_or_default());
                     if let Some(commit) = Commit::of(&fact, id, self.now) {
                         self.commit = Some(commit);
                         let reached = self

@@ -4,6 +4,8 @@ use super::{BarView, ClientView, Judgement, LineView, OperationView, RequestId, 
 use super::{Effect, Ending};
 use crate::client::ClientFact;
 use crate::client::recipes::Running;
+use crate::explain::Explain;
+use crate::gist::FactKind;
 use crate::ids::{ClientId, Endpoint};
 use crate::sim::{Fact, World};
 use crate::time::Time;
@@ -118,6 +120,14 @@ impl Episode {
             effect: None,
             fact: None,
         }
+    }
+
+    /// Whether it tells that a server becomes leader.
+    #[doc(hidden)]
+    pub fn is_victory(&self) -> bool {
+        self.fact
+            .as_ref()
+            .is_some_and(|fact| fact.gist().kind == FactKind::Victory)
     }
 
     /// The request that it stands for.

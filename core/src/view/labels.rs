@@ -17,6 +17,8 @@ pub struct Labels {
     joints: Vec<(ServerId, u64, Joint)>,
     /// Under Zab: the servers that know of a change of members, with the voters of each quorum that they need.
     pub(super) changes: Vec<(ServerId, Vec<Vec<ServerId>>)>,
+    /// See [`super::logs::pinned`].
+    pub(super) pinned: Option<u64>,
     slots: Vec<(ServerId, u64, SlotLabel)>,
     refusals: Vec<(ServerId, u64, &'static str)>,
     requests: Vec<(ClientId, RequestLabel)>,
@@ -195,7 +197,7 @@ fn find<T>(labels: &[(ServerId, u64, T)], server: ServerId, index: u64) -> Optio
 }
 
 /// The log of a running server, or else the one on its disk.
-fn raft_log(world: &World, id: ServerId) -> Option<&dyn AnyLog> {
+pub(super) fn raft_log(world: &World, id: ServerId) -> Option<&dyn AnyLog> {
     let running = world.replica(id).map(raft::AnyReplica::log);
     running.or_else(|| Some(world.raft_disk(id)?.log))
 }

@@ -26,6 +26,8 @@ mod labels;
 mod lines;
 pub(crate) mod load;
 #[doc(hidden)]
+pub mod logs;
+#[doc(hidden)]
 pub mod marks;
 mod message;
 pub(crate) mod operations;

@@ -36,15 +36,15 @@ fn the_acts_keep_their_places_and_say_why_they_cannot_be_done() {
     let (page, leader) = Page::led();
     page.next_frame();
     let places = page.eval(PLACES);
-    page.push("Heal all");
+    page.push("Heal");
     page.reads(".cluster-acts [role=status]", "No link is cut");
     page.push("Crash leader");
     assert_eq!(server(&page.view(), &leader)["up"], false);
     page.run("cut S1 S2");
     page.see("[data-act=crash][aria-disabled]");
     assert_eq!(page.eval(PLACES), places);
-    page.push("Restart all");
-    page.push("Heal all");
+    page.push("Restart");
+    page.push("Heal");
     page.wait_until("!$('[data-up=false]') && !$('[data-cut=both]')");
 
     page.choose("[data-picker=system]", "token-ring");
@@ -126,4 +126,43 @@ fn heal_all_ends_the_dropping_of_messages_and_its_suggestion() {
     page.see("[data-try='drop none']");
     page.click("[data-act=heal]:not([aria-disabled])");
     page.wait_until(&format!("!{OFFERED}.includes('drop none')"));
+}
+
+#[test]
+fn split_offers_the_usual_partitions_and_sides_of_ones_own() {
+    let page = Page::at("laboratory.html?paused&seed=5");
+    let has_line =
+        |line: &str| page.wait_until(&format!("$('quorum-scope').script.includes('{line}')"));
+    page.advance(500);
+    page.click(".split-menu summary");
+    page.reads(
+        "[data-split='partition S1 S2 | S3 S4 S5']",
+        "The leader in the minority",
+    );
+    page.reads(
+        "[data-split='partition S4 S5 | S1 S2 S3']",
+        "The leader in the majority",
+    );
+    page.click("[data-split='partition S1 S2 A | S3 S4 S5 B']");
+    page.see("[data-parting='S1 S2']");
+    page.ask("cluster.pause()");
+    page.see("[data-client=A][data-state=connected]");
+    page.push("Heal");
+
+    page.click(".split-menu summary");
+    for server in ["S3", "S5"] {
+        page.click(&page.named(".split-menu fieldset button", server));
+    }
+    page.click(".split-menu fieldset + button");
+    has_line("partition S3 S5 B | S1 S2 S4 A");
+}
+
+#[test]
+fn three_keys_crash_a_chosen_server() {
+    let (page, _) = Page::led();
+    page.press("4");
+    page.press("Shift+F10");
+    page.see("[role=menu] [data-command='crash S4']:focus");
+    page.press("Enter");
+    page.see("[data-server=S4][data-up=false]");
 }

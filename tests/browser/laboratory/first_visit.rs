@@ -361,15 +361,15 @@ fn the_longest_news_can_be_read_whole_on_a_phone() {
 }
 
 #[test]
-fn a_lecture_hall_sees_the_servers_large_and_nothing_below_them() {
+fn a_lecture_hall_sees_only_the_ring_and_the_logs() {
     let page = Page::still();
-    let height = "$('.room-stage').offsetHeight";
-    let before = page.eval(height).as_f64().unwrap();
     page.pick("more-menu", "Large picture");
-    page.wait_until("!$('.room-logs').checkVisibility()");
-    assert!(page.eval(height).as_f64().unwrap() > 1.3 * before);
+    page.wait_until("!$('.room-data').checkVisibility() && !$('.room-panels').checkVisibility()");
+    page.wait_until(
+        "$('.room-stage').offsetWidth + $('.room-logs').offsetWidth > 0.95 * innerWidth",
+    );
     page.pick("more-menu", "Large picture");
-    page.wait_until("$('.room-logs').checkVisibility()");
+    page.wait_until("$('.room-data').checkVisibility()");
 }
 
 #[test]

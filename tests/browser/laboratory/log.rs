@@ -1,6 +1,6 @@
 //! The replicated log as a reader meets it.
 
-use crate::page::Page;
+use crate::page::{Page, server};
 use serde_json::json;
 
 /// How high the log is, in CSS pixels.
@@ -56,6 +56,7 @@ fn what_the_leader_knows_appears_for_the_server_that_is_pointed_at() {
     page.hover(&format!("[data-log={follower}] .head"));
     let hint = page.text(".log-room .pointer-note");
     assert!(hint.contains("matchIndex"), "{hint}");
+    page.reads(".log-caption", "▲ nextIndex");
 }
 
 #[test]
@@ -70,9 +71,79 @@ fn a_committed_write_that_failed_is_struck_out() {
         page.run(line);
     }
     page.advance(400);
-    page.reads(
-        ".log .indices g:has([data-refused=NODEEXISTS])",
-        "4 create failed",
-    );
+    page.reads(".log .indices g:has([data-refused=NODEEXISTS])", "4");
     assert_eq!(page.eval("$$('[data-refused]').length"), 1);
+}
+
+fn after(address: &str, script: &str) -> Page {
+    let page = Page::at(&format!("laboratory.html?paused&seed=5&{address}"));
+    page.resize(1366, 650);
+    script.split("; ").for_each(|line| page.run(line));
+    page
+}
+
+#[test]
+fn rows_stay_still_while_an_entry_arrives_reaches_a_majority_and_commits() {
+    const ROWS: &str = "$$('[data-log] .head').map(head => head.getBoundingClientRect().top)";
+    let page = after("", "wait 500ms; client A open S1; wait 200ms");
+    page.see("[data-entry='S5:2']");
+    page.next_frame();
+    let rows = page.eval(ROWS);
+    page.run("client A create /app");
+    let mut looks = Vec::new();
+    for _ in 0..20 {
+        page.advance(2);
+        page.next_frame();
+        assert_eq!(page.eval(ROWS), rows);
+        looks.push(page.eval("(entry => entry && (['committed', 'majority'].find(name => entry.classList.contains(name)) ?? 'open'))($('[data-entry=\"S1:3\"]'))"));
+    }
+    looks.dedup();
+    assert_eq!(json!(looks), json!([null, "open", "majority", "committed"]));
+}
+
+#[test]
+fn the_first_difference_and_the_end_stay_in_sight() {
+    let writes = "client B set /app new; ".repeat(40);
+    for (protocol, old, others, place) in [
+        ("raft", "S1", "S2 S3 S4 S5", 4),
+        ("zab", "S5", "S1 S2 S3 S4", 3),
+    ] {
+        let page = after(
+            &format!("protocol={protocol}"),
+            &format!(
+                "wait 500ms; client A open {old}; client A create /app old; wait 200ms; partition {old} A | {others}; client A create /lost; wait 1s; client B open S3; {writes}wait 1s"
+            ),
+        );
+        page.see(&format!(
+            "[data-entry='{old}:{place}'][data-term='1'][data-committed=false]"
+        ));
+        page.see(&format!(
+            "[data-entry='S3:{}']",
+            server(&page.view(), "S3")["last"]
+        ));
+        page.reads(&format!("[data-log={old}] .behind"), "this log ends at");
+        page.reads("[data-znode='/app']", &format!("{old} has \"old\""));
+        page.click(&format!("[data-entry='{old}:{place}']"));
+        page.reads(".log-caption", &format!("{old}: create /lost"));
+        page.run("heal all");
+        page.advance(2_000);
+        page.wait_until(&format!(
+            "!$('.behind') && !$('[data-entry=\"S3:{place}\"]')"
+        ));
+    }
+}
+
+#[test]
+fn the_headline_tells_a_win_and_a_commit_when_they_happen() {
+    let page = after("", "until leader");
+    page.reads(".news p", "S1 becomes leader");
+    for line in [
+        "wait 200ms",
+        "client A open S3",
+        "client A create /app",
+        "until S1 committed 3",
+    ] {
+        page.run(line);
+    }
+    page.reads(".news p", "S1 commits entry 3");
 }

@@ -1,4 +1,4 @@
-//! How the laboratory shares its window: the ring first, logs that fold, dividers, large trees, panes and a phone.
+//! How the laboratory shares its window: the ring, the logs, dividers, large trees, panes and a phone.
 
 use quorumscope_tests::browser::{Scheme, Screen};
 use serde_json::json;
@@ -54,7 +54,7 @@ fn a_larger_window_never_gives_the_ring_less_room() {
             page.resize(width, height);
             let ring = place(&page, ".stage");
             assert!(
-                ring[2] >= before[2] - 0.5 && ring[3] >= before[3] - 0.5,
+                ring[2].min(ring[3]) >= f64::min(before[2], before[3]) - 0.5,
                 "{before:?}, but {ring:?} at {width}×{height}"
             );
             before = ring;
@@ -64,40 +64,27 @@ fn a_larger_window_never_gives_the_ring_less_room() {
 }
 
 #[test]
-fn equal_logs_share_a_row_and_keep_their_handles() {
-    const ROWS: &str = "$$('[data-log]:not(.folded) .head').map(head => head.textContent)";
-    let page = laptop(
-        "servers=9",
-        "wait 1s; isolate S9; client A open leader; client A create /app; wait 250ms",
-    );
-    page.wait_until(&format!("{ROWS}.join() === 'S1–S8,S9'"));
-    assert_eq!(page.eval("$$('[data-log]').length"), 9);
-    page.click("[data-entry='S6:3'][data-committed=true]");
-    page.reads(".told-line.open", "A creates /app");
-    page.press("Escape");
-
-    // While an entry spreads, the servers of a row agree on what is committed and on disk.
-    page.run("client A set /app new");
-    let shared_rows = "Object.values(Object.groupBy($$('[data-log]'), row => row.getAttribute('transform'))).map(rows =>
-        new Set(rows.map(row => [...row.querySelectorAll('.entry')].map(entry => entry.ariaLabel.replace(/^S\\d+/, '')).join())).size)";
-    let mut most = 0;
-    for _ in 0..30 {
-        page.advance(2);
-        page.next_frame();
-        let kinds: Vec<usize> = serde_json::from_value(page.eval(shared_rows)).unwrap();
-        assert!(kinds.iter().all(|kinds| *kinds == 1), "{kinds:?}");
-        most = most.max(kinds.len());
+fn every_screen_has_its_rows_and_entries_in_sight() {
+    for (servers, width, height, entries) in
+        [(5, 1366, 650, 14), (9, 1920, 1080, 20), (5, 390, 844, 10)]
+    {
+        let writes = "client A set /app x; ".repeat(27);
+        let page = laptop(
+            &format!("servers={servers}"),
+            &format!("wait 500ms; client A create /app; {writes}wait 1s"),
+        );
+        page.resize(width, height);
+        for (server, index) in [(1, 31 - entries), (servers, 31 - entries), (servers, 30)] {
+            see_whole(&page, &format!("[data-entry='S{server}:{index}']"));
+        }
     }
-    assert!(most > 3, "the logs never differed");
-    page.resize(1366, 1500);
-    page.wait_until(&format!("{ROWS}.length === 9"));
 }
 
 #[test]
 fn dividers_move_by_pointer_and_keys_and_a_double_click_resets_them() {
     let page = laptop("", "wait 500ms");
     for (name, part, side, way, key) in [
-        ("ring", ".room-stage", 3, (0.0, -60.0), "ArrowUp"),
+        ("ring", ".lower", 3, (0.0, -60.0), "ArrowUp"),
         ("data", ".room-data", 2, (60.0, 0.0), "ArrowRight"),
         ("panels", ".room-panels", 2, (60.0, 0.0), "ArrowRight"),
     ] {
@@ -219,24 +206,6 @@ fn an_unknown_protocol_in_the_address_gets_a_notice() {
 }
 
 #[test]
-fn heads_of_the_log_use_free_columns_and_name_a_configuration() {
-    let page = laptop(
-        "servers=3",
-        "wait 500ms; client A create /kept/for/a/long/time; client A create /b; wait 300ms",
-    );
-    page.reads(
-        "[role=columnheader]:nth-child(4) .object",
-        "/kept/for/a/long/time",
-    );
-    page.run("add S4");
-    page.run("reconfigure S1 S2 S3 S4");
-    page.advance(500);
-    page.wait_until(
-        "$$('.log .object').some(head => /^S1( S2 |–)S3 learner S4$/.test(head.textContent))",
-    );
-}
-
-#[test]
 fn a_headline_of_two_lines_leaves_the_status_line_in_sight() {
     let page = laptop("", "wait 500ms");
     let path = "/a-name-that-is-so-long".repeat(4);
@@ -252,7 +221,7 @@ fn a_phone_keeps_the_ring_in_sight_and_the_acts_at_the_thumb() {
     let page = laptop("", "wait 500ms");
     page.show_on(Screen::PHONE, Scheme::Light);
     page.wait_for_transitions();
-    see_whole(&page, ".tries");
+    see_whole(&page, ".log");
     page.tap(".more-menu summary");
     see_whole(&page, ".more-menu > div");
     page.press("Escape");

@@ -34,15 +34,13 @@ fn ring_data_and_logs_are_in_sight_together_with_at_most_30_controls_besides_the
         page.resize(width, height);
         page.next_frame();
         let controls = page.eval(CONTROLS);
-        assert!(controls.as_u64() <= Some(30), "{controls}");
+        assert!(controls.as_u64().unwrap() <= 30, "{controls}");
     }
     for protocol in ["raft", "zab", "etcd", "chubby"] {
         page.choose("[data-picker=system]", protocol);
         page.advance(500);
         page.wait_until(IN_SIGHT);
     }
-    page.resize(1920, 1080);
-    page.wait_until("$('.lower .log') && $('.lower .time')");
 }
 
 #[test]
@@ -56,10 +54,7 @@ fn a_click_on_an_entry_lights_its_path_column_znode_and_row_and_keys_step_along_
     ] {
         page.run(line);
     }
-    page.reads(
-        "[role=columnheader]:has(.object):nth-last-child(2)",
-        "set /app",
-    );
+    page.reads("[role=columnheader]:nth-child(6)", "set /app");
     assert_eq!(page.text("[data-entry='S3:5']"), "1");
     page.click("[data-entry='S3:5']");
     page.reads(".told-line.open .told", "A changes /app");

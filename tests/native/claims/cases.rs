@@ -336,3 +336,18 @@ fn a_removed_zab_server_is_in_no_quorum_and_has_no_vote() {
         .filter_map(|server| poll::vote(&view.labels, server));
     assert_eq!(votes.count(), 1);
 }
+
+#[test]
+fn a_stale_leader_is_no_reason_why_a_committed_write_has_no_answer_yet() {
+    let mut player = play(
+        "seed 5; wait 500ms; client B open S4; wait 400ms; partition S1 S2 | S3 S4 S5 B; wait 1s",
+    );
+    for line in ["client B create /b", "until znode /b"] {
+        player.run(line).unwrap();
+    }
+    for _ in 0..12 {
+        player.run("wait 2ms").unwrap();
+        let steps = format!("{:?}", last_path(&player).steps);
+        assert!(!steps.contains("Two leaders"), "{steps}");
+    }
+}

@@ -10,7 +10,9 @@ use quorumscope_core::view::claim::{
 };
 use quorumscope_core::zab::{Phase, Replica};
 
-use super::experiment::{Experiment, groups, has_leader, has_open_entry, leaders, servers, write};
+use super::experiment::{
+    Experiment, groups, has_leader, has_open_entry, leaders, order, servers, write,
+};
 use super::{Verdict, clients};
 
 #[allow(
@@ -143,7 +145,9 @@ pub(super) fn check(now: &Experiment<'_>, claim: &Claim) -> Verdict {
             let rank = |id| {
                 (
                     now.outline(id).term,
-                    now.outline(id).last.max(now.outline(id).applied),
+                    now.outline(id)
+                        .last
+                        .max(zab(world, id).last_zxid().number()),
                     id,
                 )
             };
@@ -212,10 +216,20 @@ pub(super) fn check(now: &Experiment<'_>, claim: &Claim) -> Verdict {
                 ensure!(now.repaired(&Cause::default(), |copy| copy.eventually(is_gone)));
             }
         }
-        Claim::Apart(one, other) => ensure!(
-            groups(world, one) != groups(world, other),
-            now.never(|later| !later.leads(one) || !later.leads(other))
-        ),
+        Claim::Apart(one, other) => {
+            ensure!(groups(world, one) != groups(world, other));
+            // A leader that steps down must do so without its rival, too.
+            for (leader, rival) in [(one, other), (other, one)] {
+                let has_left = |later: &World| !later.leads(leader);
+                ensure!(
+                    now.never(has_left)
+                        || now.after(
+                            |copy| order(copy, &format!("crash {rival}")),
+                            |copy| copy.eventually(has_left)
+                        )
+                );
+            }
+        }
         Claim::SameTerm(one, other) => ensure!(
             world.leads(one),
             world.leads(other),

@@ -297,7 +297,7 @@ fn the_state_line_names_the_cause() {
              lock /l; until client A holds /l and caught up; partition S1 S2 S3 | S4 S5; crash S4; crash S5; configure \
              S4 voters S4 S5; configure S5 voters S4 S5; restart all; wait 3s; heal all; wait 20s; client A get /l; \
              until client A idle; expect S3 leader and client A holds /l and znode /l/A1x1-lock-0000000000 on S3",
-            "so neither steps down",
+            "so neither makes the other step down",
             "has expired",
         ),
         (

@@ -54,7 +54,7 @@ impl App {
                 title: "A live run cannot branch or start over.".to_owned(),
                 errors: vec!["Open Share, and try that on the copy behind its link.".to_owned()],
             }),
-            Action::Complete | Action::ShowClients(_) => {}
+            Action::Complete | Action::ShowClients(_) | Action::Tall(_) => {}
             Action::Follow(..)
             | Action::FollowNode(_)
             | Action::Undo(_)
@@ -131,7 +131,6 @@ impl App {
             | Action::Settings(_)
             | Action::Refuse(_)
             | Action::Pane(_)
-            | Action::Tall(_)
             | Action::Legend
             | Action::EveryEvent
             | Action::LogWindow(_) => self.lay(model, action),
@@ -241,7 +240,7 @@ impl App {
                 desk.pane = pane;
                 model.compare(false);
             }
-            Action::Tall(is_tall) => desk.is_tall = is_tall,
+
             Action::Legend => desk.legend = !desk.legend,
             Action::EveryEvent => {
                 desk.every_event = !desk.every_event;
@@ -324,7 +323,8 @@ impl App {
         } else {
             Tab::Inspect
         };
-        self.desk.drawer = true;
+        // The drawer would cover the entry, which the line below the logs tells.
+        self.desk.drawer |= !is_followed;
     }
 
     fn explain(&mut self, model: &mut Model, event: Option<EventId>) {

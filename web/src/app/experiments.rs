@@ -40,7 +40,7 @@ impl Experiments {
     ) {
         let parts = desk.face.parts();
         self.bench.follow(words, model.source(), parts.is_some());
-        self.shows_sweep = parts.map_or(desk.panes == [Pane::Sweep], |_| words.is_some());
+        self.shows_sweep = parts.map_or(desk.shown_pane == Some(Pane::Sweep), |_| words.is_some());
         if self.shows_sweep && parts.is_none() {
             // The run behind the plot is out of sight, so the state line explains the plot.
             snapshot.state = vec![Sentence::of_system(

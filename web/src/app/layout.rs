@@ -2,9 +2,11 @@
 
 use std::rc::Rc;
 
+use quorumscope_core::script::Protocol;
+use quorumscope_core::spec::Ability;
 use yew::prelude::*;
 
-use super::lower_pane::{Ruler, hidden_diagram, lower};
+use super::lower_pane::{hidden_diagram, lower};
 use super::pictures;
 use super::root::App;
 use super::shell::Shell;
@@ -41,7 +43,7 @@ pub(crate) fn page(app: &App, shell: &Rc<Shell>) -> Html {
     let on = &app.on;
     let drawer = desk.drawer.then_some("open");
     html! {
-        <section class="qs" tabindex="-1" ref={app.root.clone()} aria-label={app.summary()} data-drawer={drawer} data-pane={desk.panes.last().map(|pane| pane.word())} data-beside={app.beside.is_some().then_some("")}>
+        <section class="qs" tabindex="-1" ref={app.root.clone()} aria-label={app.summary()} data-drawer={drawer} data-pane={desk.shown_pane.map(Pane::word)} data-beside={app.beside.is_some().then_some("")}>
                 <Header
                     folder={shell.folder()}
                     protocol={app.view.protocol}
@@ -92,7 +94,6 @@ pub(crate) fn page(app: &App, shell: &Rc<Shell>) -> Html {
             <ContextMenu menu={desk.menu.clone()} offers={app.snapshot.menu.clone()} says={app.snapshot.explained.clone()} refused={refused_here(desk)} on={on.clone()} />
             { dialog(app, shell) }
             { hidden_diagram(app) }
-            <Ruler on={on.clone()} />
             <p class="unseen" aria-live="polite">{ app.narrator.text() }</p>
         </section>
     }
@@ -115,10 +116,10 @@ fn refused_in_form(desk: &Desk) -> Option<Refusal> {
     refused_here(desk).filter(|_| desk.menu.is_none())
 }
 
-/// The ring, the service's data beside it, and the lower pane. A sweep takes the room of all three.
+/// The ring, and beside it the logs above the service's data. A sweep takes the room of all three.
 fn rooms(app: &App, playing: bool) -> Html {
     let (desk, on, following) = (&app.desk, &app.on, &app.following);
-    if desk.panes == [Pane::Sweep] {
+    if desk.shown_pane == Some(Pane::Sweep) {
         let back = on.reform(|_: MouseEvent| Action::Pane(Some(Pane::Log)));
         return html! { <><button type="button" class="sweep-close" onclick={back}>{ "Back to the run" }</button>{ pictures::room(app) }</> };
     }
@@ -138,16 +139,32 @@ fn rooms(app: &App, playing: bool) -> Html {
     };
     html! {
         <>
-            <section class="room-stage" aria-label="Cluster">
+            <section class={classes!("room-stage", following.has_faded().then_some("faded"))} aria-label="Cluster">
                 { super::inside::around(app, stage) }
             </section>
-            <ClusterActs acts={app.room.acts.clone()} on={on.clone()} />
+            if let Some(key) = key(app.view.protocol) {
+                <p class="ring-key">{ key }</p>
+            }
+            <ClusterActs acts={app.room.acts.clone()} sides={app.room.sides.clone()} on={on.clone()} />
             <Divider split={Split::DATA} stores={app.runs.stores()} />
+            { lower(app) }
+            <Divider split={Split::RING} stores={app.runs.stores()} />
             <Data shown={app.snapshot.clone()} parameters={app.parameters.clone()} tree_of={desk.tree_of} lit={desk.light.clone()}
                 followed={followed.map(AttrValue::from)} {refused} on={on.clone()}>{ pictures::board(app).unwrap_or_default() }</Data>
-            <Divider split={Split::RING} stores={app.runs.stores()} />
-            { lower(app) }
         </>
+    }
+}
+
+/// What number, colour and arc mean on the ring.
+fn key(protocol: Protocol) -> Option<&'static str> {
+    if protocol.runs_raft() {
+        Some("Number and colour: term. Arc: election timer.")
+    } else if protocol.has(Ability::Epochs) {
+        Some("Number and colour: epoch. Arc: wait for the leader.")
+    } else {
+        protocol
+            .has(Ability::Slots)
+            .then_some("Number and colour: ballot. Arc: election timer.")
     }
 }
 

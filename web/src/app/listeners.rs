@@ -3,12 +3,14 @@
 use std::cell::Cell;
 use std::rc::Rc;
 
+use quorumscope_core::ids::ServerId;
 use wasm_bindgen::JsCast;
 use wasm_bindgen::prelude::Closure;
 use web_sys::{Document, Element, EventTarget, KeyboardEvent};
 use yew::Callback;
 
 use super::shell::Shell;
+use crate::browser::focus::go_to_server;
 use crate::browser::frames::window;
 use crate::state::action::Action;
 use crate::state::keys::{self, Focus, Press};
@@ -38,6 +40,7 @@ impl Hands {
             .is_some_and(|show| show == "laboratory");
         // Whether the focus was put where it is by a pointer, and not by a key.
         let by_pointer = Rc::new(Cell::new(false));
+        let ring_root = shell.root.clone();
         let pressed = by_pointer.clone();
         let on_press = Closure::new(move || pressed.set(true));
         let on_key = Closure::new(move |event: KeyboardEvent| {
@@ -75,6 +78,15 @@ impl Hands {
             }
             if keys::is_for_control(press) {
                 event.stop_propagation();
+            }
+            // A digit goes to that server, because the tab key passes the whole header first.
+            if crate::FULL
+                && can_undo
+                && press.focus != Focus::Text
+                && let Ok(number @ 1..) = press.key.parse()
+            {
+                by_pointer.set(false);
+                return go_to_server(&ring_root, ServerId::new(number));
             }
             let action =
                 keys::action(press).filter(|action| is_page || keys::is_for_figures(action));

@@ -1,4 +1,4 @@
-//! The laboratory's lower pane: the logs, the messages, the history or the disks, behind tabs.
+//! The pane beside the ring: the logs, the messages, the history or the disks, behind tabs.
 
 use std::rc::Rc;
 
@@ -13,22 +13,10 @@ use crate::browser::focus::{focused_within, rove};
 use crate::fixed::Fixed;
 use crate::panels::given::EditableLogs;
 use crate::pictures::diagram::TimeDiagram;
+use crate::pictures::log::Fitted;
 use crate::pictures::log::LogGrid;
-use crate::pictures::log::folding::Headroom;
 use crate::state::action::Action;
 use crate::state::pane::Pane;
-use crate::svg::geometry::Size;
-use crate::svg::size::use_size;
-
-/// From this height of the element on, the pane shows two pictures.
-const TALL: f64 = 1_000.0;
-/// The size of a section that is not laid out yet. No log folds in it.
-const UNSEEN: Size = Size {
-    width: 900.0,
-    height: 900.0,
-};
-/// The space above the logs, as the style sheet has it.
-const LOG_MARGIN: f64 = 6.0;
 
 pub(super) fn lower(app: &App) -> Html {
     let (desk, on) = (&app.desk, &app.on);
@@ -41,8 +29,8 @@ pub(super) fn lower(app: &App) -> Html {
         .scribe
         .diagram
         .clone()
-        .filter(|_| desk.panes.contains(&Pane::Messages));
-    let selected = desk.panes.last().copied();
+        .filter(|_| desk.shown_pane == Some(Pane::Messages));
+    let selected = desk.shown_pane;
     let followed = app
         .following
         .path
@@ -52,7 +40,7 @@ pub(super) fn lower(app: &App) -> Html {
         <div class="lower">
             <Tabs tabs={app.tabs.clone()} {selected} on={on.clone()} />
             <div role="tabpanel" aria-label={selected.map(Pane::name)} tabindex="-1">
-                if desk.panes.contains(&Pane::Log) {
+                if desk.shown_pane == Some(Pane::Log) {
                     <LogRoom label="Logs">
                         <EditableLogs editing={desk.editing.clone()} protocol={app.view.protocol} on={on.clone()}>
                             <LogGrid view={app.view.clone()} selected={desk.selected.clone()} lit={desk.light.clone()} {followed} on={app.on_intent.clone()}
@@ -97,14 +85,12 @@ pub(super) struct LogRoomProps {
     pub(super) children: Html,
 }
 
-/// The section of the logs. It tells them its height, so that they fold to fit.
+/// The section of the logs. They fit themselves into it.
 #[function_component]
 pub(super) fn LogRoom(props: &LogRoomProps) -> Html {
-    let node = use_node_ref();
-    let headroom = use_size(&node, UNSEEN).unwrap_or(UNSEEN).height;
     html! {
-        <section class="room-logs" aria-label={props.label.clone()} ref={node}>
-            <ContextProvider<Headroom> context={Headroom(headroom - LOG_MARGIN)}>{ props.children.clone() }</ContextProvider<Headroom>>
+        <section class="room-logs" aria-label={props.label.clone()} >
+            <ContextProvider<Fitted> context={Fitted}>{ props.children.clone() }</ContextProvider<Fitted>>
         </section>
     }
 }
@@ -144,33 +130,4 @@ fn Tabs(props: &TabsProps) -> Html {
         }
     };
     html! { <div class="tabs" role="tablist" aria-label="Pictures" ref={list} {onkeydown}>{ for props.tabs.iter().copied().map(tab) }</div> }
-}
-
-#[derive(Properties, PartialEq)]
-pub(super) struct RulerProps {
-    pub(super) on: Callback<Action>,
-}
-
-/// Tells the page whether it is tall. A style sheet could hide the second picture, but not save the work of drawing it.
-#[function_component]
-pub(super) fn Ruler(props: &RulerProps) -> Html {
-    let node = use_node_ref();
-    let size = use_size(
-        &node,
-        Size {
-            width: 1.0,
-            height: 1.0,
-        },
-    );
-    let on = props.on.clone();
-    let was_tall = use_mut_ref(|| false);
-    use_effect_with(
-        size.is_some_and(|size| size.height >= TALL),
-        move |is_tall| {
-            if was_tall.replace(*is_tall) != *is_tall {
-                on.emit(Action::Tall(*is_tall));
-            }
-        },
-    );
-    html! { <div class="ruler" ref={node}></div> }
 }

@@ -20,7 +20,7 @@ use crate::state::snapshot::Snapshot;
 use crate::state::{headline, store};
 
 impl App {
-    /// Decides which pictures are below the ring.
+    /// Decides which picture is beside the ring.
     pub(super) fn arrange(&mut self, model: &mut Model, shell: &Shell) {
         self.tabs = Pane::tabs(
             &self.view,
@@ -36,33 +36,25 @@ impl App {
             .or(self.room.pane)
             .filter(|pane| *pane == Pane::Sweep || self.tabs.contains(pane))
             .or(self.tabs.first().copied());
-        let second = match chosen {
-            Some(Pane::Log) => Pane::Messages,
-            _ => Pane::Log,
-        };
-        desk.panes = match chosen {
-            _ if self.beside.is_some() => Vec::from_iter(
-                self.tabs
-                    .contains(&Pane::Messages)
-                    .then_some(Pane::Messages),
-            ),
-            Some(pane) if desk.is_tall && pane != Pane::Sweep && self.tabs.contains(&second) => {
-                vec![second, pane]
-            }
-            _ => Vec::from_iter(chosen),
+        desk.shown_pane = match self.beside {
+            Some(_) => self
+                .tabs
+                .contains(&Pane::Messages)
+                .then_some(Pane::Messages),
+            None => chosen,
         };
     }
 
     /// The pictures that are shown besides the ring and the log.
     pub(super) fn parts(&self) -> Parts {
-        let shows = |pane| self.desk.panes.contains(&pane);
+        let shows = |pane| self.desk.shown_pane == Some(pane);
         self.desk.face.parts().unwrap_or(Parts {
             load: shows(Pane::Load),
             history: shows(Pane::History),
             disk: shows(Pane::Disks),
             revisions: shows(Pane::Revisions),
-            form: self.desk.panes.iter().find_map(|pane| match pane {
-                Pane::Form(form) => Some(*form),
+            form: self.desk.shown_pane.and_then(|pane| match pane {
+                Pane::Form(form) => Some(form),
                 _ => None,
             }),
             board: self.view.scene.is_some() && self.beside.is_none(),
@@ -83,6 +75,9 @@ impl App {
             .map_or(model.player(), |beside| beside.player());
         let run = (model.number(), model.current_branch());
         self.following.refresh(player, run, &taken.episodes);
+        if model.playback.playing {
+            self.following.fade(player.now());
+        }
         if let Some(episodes) = Rc::get_mut(&mut taken.episodes) {
             self.following
                 .endings
@@ -95,7 +90,7 @@ impl App {
         self.take_hidden_diagram(model);
         // A picture that the reader has chosen has a state line of its own.
         let is_spoken_for =
-            self.pictures.state().is_some() || self.desk.panes.contains(&Pane::Sweep);
+            self.pictures.state().is_some() || self.desk.shown_pane == Some(Pane::Sweep);
         self.take_store(model, taken, is_spoken_for);
         if !is_spoken_for || self.following.is_picked {
             let selected = self

@@ -11,6 +11,7 @@ use crate::dialogs::share::FigureSettings;
 use crate::input::intent::Target;
 use crate::menus::cluster::{self, ClusterAct};
 use crate::menus::offers;
+use crate::menus::split::Sides;
 use crate::panels::data::brief::Kept;
 use crate::state::model::{Model, Notice};
 use crate::state::pane::Pane;
@@ -29,6 +30,7 @@ pub(crate) struct Room {
     /// The run and its number of lanes when the hidden diagram was drawn.
     lanes: Option<(u32, usize)>,
     pub(super) acts: Rc<[ClusterAct]>,
+    pub(super) sides: Rc<Sides>,
     /// Side by side: the data of the run, and of its twin.
     pub(super) kept: [Rc<Kept>; 2],
 }
@@ -79,6 +81,7 @@ impl App {
             Some(Target::Server(server)) => Some(server),
             _ => None,
         };
+        self.room.sides = Rc::new(Sides::of(&self.view));
         self.room.acts = cluster::acts(
             model.player().world(),
             &self.view,
@@ -88,21 +91,21 @@ impl App {
         .into();
     }
 
-    /// The settings of a figure that looks like this stage. A form takes the place of the ring, as it does in a low window,
+    /// The settings of a figure that looks like this stage. A form takes the place of the ring,
     /// and the inside of a server takes that of the log and the tree.
     pub(super) fn figure_settings(&self) -> FigureSettings {
-        let (view, panes) = (&self.view, &self.desk.panes);
+        let (view, pane) = (&self.view, self.desk.shown_pane);
         let inside = self.inside.shown.view.as_ref();
-        let has_ring = !panes.iter().any(|pane| matches!(pane, Pane::Form(_)));
+        let has_ring = !matches!(pane, Some(Pane::Form(_)));
         let has_tree =
             has_ring && inside.is_none() && offers::has_znodes(view) && !view.clients.is_empty();
         let upper = [
             Some(("state", 110)),
             has_ring.then_some(("ring", 320)),
-            inside.map(|_| ("inside", if *panes == [Pane::Log] { 230 } else { 480 })),
+            inside.map(|_| ("inside", if pane == Some(Pane::Log) { 230 } else { 480 })),
             has_tree.then_some(("tree", 130)),
         ];
-        let lower = panes.iter().map(|pane| match pane {
+        let lower = pane.map(|pane| match pane {
             Pane::Log => inside
                 .is_none()
                 .then_some(("log", 30 + 26 * view.servers.len())),

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use quorumscope_core::time::Duration;
 use quorumscope_core::view::{
     About, Family, MessageView, Parameter, Scope, ServerView, Suggestion, View,
-    complete_suggestions, tried_suggestions,
+    complete_suggestions, logs, tried_suggestions,
 };
 use wasm_bindgen::JsValue;
 use yew::platform::{spawn_local, time::sleep};
@@ -310,7 +310,11 @@ impl App {
         loop {
             let first = self.log_first();
             let log = (first, self.desk.log.count);
-            self.view = Rc::new(model.player().view(&Scope { log, details }));
+            let mut view = model.player().view(&Scope { log, details });
+            if FULL && self.desk.face == Face::Laboratory && self.desk.log.follow {
+                logs::pin_difference(&mut view, model.player().world(), first);
+            }
+            self.view = Rc::new(view);
             if self.log_first() == first {
                 break;
             }

@@ -109,7 +109,7 @@ pub(crate) fn rooms(app: &App, beside: &Beside, playing: bool) -> Html {
             { diagrams(app, beside) }
             // Raft beside Zab has its acts in the panel, because they go to both runs.
             if beside.branch().is_some() {
-                <ClusterActs acts={app.room.acts.clone()} on={app.on.clone()} />
+                <ClusterActs acts={app.room.acts.clone()} sides={app.room.sides.clone()} on={app.on.clone()} />
             }
         </>
     }

@@ -13,9 +13,17 @@ pub fn focused_within(part: &Element) -> Option<Element> {
 
 /// Moves the keyboard's focus from a server's panel, which is about to close, to that server on the ring.
 pub(crate) fn return_to_server(root: &Element, server: ServerId) {
-    let find = |selector: &str| root.query_selector(selector).ok().flatten();
-    if find(".inside-server :focus-visible").is_some()
-        && let Some(shape) = find(&format!(".ring [data-server={server}]"))
+    if matches!(
+        root.query_selector(".inside-server :focus-visible"),
+        Ok(Some(_))
+    ) {
+        go_to_server(root, server);
+    }
+}
+
+/// Moves the focus to a server on the ring.
+pub(crate) fn go_to_server(root: &Element, server: ServerId) {
+    if let Ok(Some(shape)) = root.query_selector(&format!(".ring [data-server={server}]"))
         && let Some(shape) = shape.dyn_ref::<SvgElement>()
     {
         let _ = shape.focus();

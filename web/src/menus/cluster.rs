@@ -58,15 +58,15 @@ pub(crate) fn acts(
         .is_ok()
         .then(|| "heal all".to_owned());
     [
-        act("add-server", "+ Server", joining),
-        act("add-client", "+ Client", add_client(view)),
         crash,
         act(
             "restart",
-            "Restart all",
+            "Restart",
             one(restart, "All servers are running."),
         ),
-        act("heal", "Heal all", one(heal, "No link is cut.")),
+        act("heal", "Heal", one(heal, "No link is cut.")),
+        act("add-server", "+ Server", joining),
+        act("add-client", "+ Client", add_client(view)),
     ]
 }
 

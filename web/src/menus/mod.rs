@@ -12,3 +12,4 @@ pub mod offers;
 pub mod operators;
 pub(crate) mod scene;
 mod server;
+pub(crate) mod split;

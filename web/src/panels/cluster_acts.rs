@@ -6,15 +6,18 @@ use web_sys::Element;
 use yew::prelude::*;
 
 use super::offer;
+use super::split::SplitMenu;
 use crate::input::intent::{Intent, Target};
 use crate::menus::cluster::ClusterAct;
 use crate::menus::offers::Offer;
+use crate::menus::split::Sides;
 use crate::state::action::Action;
 use crate::state::desk::Refusal;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct ClusterActsProps {
     pub(crate) acts: Rc<[ClusterAct]>,
+    pub(crate) sides: Rc<Sides>,
     pub(crate) on: Callback<Action>,
 }
 
@@ -55,7 +58,9 @@ pub(crate) fn ClusterActs(props: &ClusterActsProps) -> Html {
     };
     html! {
         <div class="cluster-acts" role="group" aria-label="Act on the cluster" onfocusout={forget.reform(|_| ())} onpointerleave={forget.reform(|_| ())}>
-            { for props.acts.iter().map(button) }
+            { for props.acts.iter().take(1).map(button) }
+            <SplitMenu sides={props.sides.clone()} on={props.on.clone()} />
+            { for props.acts.iter().skip(1).map(button) }
             <p role="status">{ reason }</p>
         </div>
     }

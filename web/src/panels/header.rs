@@ -50,6 +50,7 @@ pub fn Header(props: &HeaderProps) -> Html {
     html! {
         <header class="top">
             <h1><a class="course" href={format!("{}index.html", props.folder)}><span>{ "Quorum" }<b>{ "Scope " }</b></span>{ "Course" }</a></h1>
+            <a class="manual" href={format!("{}manual/laboratory.html", props.folder)}>{ "Manual" }</a>
             { pickers::system(props.protocol, props.beside, on) }
             { pickers::servers(props.protocol, props.servers, on) }
             { scenario(props.scenario, on) }
@@ -65,7 +66,7 @@ pub fn Header(props: &HeaderProps) -> Html {
             <Popover class="more-menu" label="More">
                 <button type="button" onclick={button(Action::Help)}>{ "Help" }</button>
                 <button type="button" onclick={button(Action::Legend)}>{ if props.legend { "Hide the legend" } else { "Show the legend" } }</button>
-                <button type="button" class="fill" title="Full screen for a projector, without the lower pane" onclick={button(Action::FullScreen)}>{ "Large picture" }</button>
+                <button type="button" class="fill" title="Full screen for a projector, with only the ring and the logs" onclick={button(Action::FullScreen)}>{ "Large picture" }</button>
                 <button type="button" data-stays="" onclick={button(Action::Theme)}>{ theme }</button>
                 if has_log && !props.beside {
                     <button type="button" class="edit-state" title="Edit the logs, and start a run from them" onclick={button(Action::EditState(true))}>{ "Edit the logs" }</button>

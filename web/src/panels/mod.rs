@@ -21,6 +21,7 @@ mod operation;
 pub(crate) mod parts;
 pub(crate) mod pickers;
 pub(crate) mod runs;
+mod split;
 pub mod state_line;
 mod steps;
 pub mod story;

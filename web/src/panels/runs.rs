@@ -86,6 +86,7 @@ pub(super) fn RunControls(props: &Props) -> Html {
                 onclick={props.on.reform(|_: MouseEvent| Action::Undo(None))}>{ icon(UNDO) }</button>
             <button type="button" class="redo" aria-label="Redo" title="Redo (Ctrl Shift Z)" aria-disabled={(!controls.can_redo).to_string()} onclick={ask(Request::Redo)}>{ icon(REDO) }</button>
             if let Some(stores) = controls.stores {
+                <button type="button" class="start-again" title="Start a new run. This one stays under My runs if you have acted in it" onclick={ask(Request::New)}>{ "Start again" }</button>
                 <Popover class="runs-menu" label="My runs">
                     // A narrow header has no room for the two buttons.
                     <button type="button" class="narrow" disabled={!controls.can_undo} onclick={props.on.reform(|_: MouseEvent| Action::Undo(None))}>{ "Undo the last act" }</button>

@@ -130,9 +130,9 @@ pub enum Action {
     ShowClients(bool),
     /// Begin to edit the state that the run starts from, or give that up.
     EditState(bool),
-    /// Show this picture below the ring, or the usual one.
+    /// Show this picture beside the ring, or the usual one.
     Pane(Option<Pane>),
-    /// Whether the window is tall enough for two pictures below the ring.
+    /// Has no effect. Programs for earlier releases may send it.
     Tall(bool),
     /// Show or hide the legend.
     Legend,

@@ -13,7 +13,7 @@ use quorumscope_core::history::{BranchView, Player};
 use quorumscope_core::script::{self, Header, Names, Protocol};
 use quorumscope_core::sorting::SharedSort;
 use quorumscope_core::time::{Duration, Time};
-use quorumscope_core::view::{About, Episode, Scope, Sentence, Suggestion, View, state_of};
+use quorumscope_core::view::{About, Episode, Scope, Sentence, Suggestion, View, logs, state_of};
 use yew::Callback;
 
 use super::action::Action;
@@ -219,7 +219,11 @@ impl Beside {
             let count = self.log.count.max(1);
             self.log = self.log.fitted(count, end_of(&self.view));
             let log = (self.log.first, count);
-            self.view = Rc::new(twin.view(&Scope { log, details }));
+            let mut view = twin.view(&Scope { log, details });
+            if self.log.follow {
+                logs::pin_difference(&mut view, twin.world(), self.log.first);
+            }
+            self.view = Rc::new(view);
             if self.log == self.log.fitted(count, end_of(&self.view)) {
                 break;
             }

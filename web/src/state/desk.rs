@@ -60,9 +60,8 @@ pub struct Desk {
     pub editing: Option<StartingState>,
     /// The picture that the reader or the scenario has chosen for the lower pane.
     pub(crate) pane: Option<Pane>,
-    /// The pictures that are below the ring now. The last is that of the selected tab.
-    pub(crate) panes: Vec<Pane>,
-    pub(crate) is_tall: bool,
+    /// The picture that is beside the ring now.
+    pub(crate) shown_pane: Option<Pane>,
     pub(crate) legend: bool,
     /// Whether the story tells the steps of the protocol, too.
     pub(crate) every_event: bool,
@@ -204,8 +203,7 @@ impl Desk {
             console_asked: 0,
             editing: None,
             pane: None,
-            panes: Vec::new(),
-            is_tall: false,
+            shown_pane: None,
             legend: false,
             every_event: false,
         }
@@ -217,7 +215,7 @@ impl Desk {
             && self
                 .face
                 .parts()
-                .map_or(self.panes.contains(&Pane::Messages), |parts| parts.time)
+                .map_or(self.shown_pane == Some(Pane::Messages), |parts| parts.time)
     }
 
     /// Whether the znodes are on the screen.

@@ -19,6 +19,8 @@ pub(crate) struct Following {
     pub(crate) path: Option<Rc<PathView>>,
     /// The subject of the row that was clicked last, and its place among the rows with that subject.
     pub(crate) picked_row: Option<(Subject, usize)>,
+    /// The subject whose finished path the run has left behind.
+    faded: Option<Subject>,
     /// The run, the branch and the reader's last act at the last refresh.
     seen: (u32, u32, Option<usize>),
 }
@@ -31,6 +33,16 @@ impl Following {
     pub(crate) fn pick(&mut self, player: &Player, subject: Option<Subject>) {
         self.follower = subject.map(|subject| Follower::new(player, subject));
         (self.is_picked, self.step, self.path) = (subject.is_some(), None, None);
+    }
+
+    /// Notes whether the path is over. Only a run that plays calls this, so a reader who steps keeps the path.
+    pub(crate) fn fade(&mut self, now: Time) {
+        let is_over = self.path.as_ref().is_some_and(|path| is_over(path, now));
+        self.faded = self.subject().filter(|_| is_over);
+    }
+
+    pub(crate) fn has_faded(&self) -> bool {
+        !self.is_picked && self.faded.is_some() && self.faded == self.subject()
     }
 
     pub(crate) fn clear(&mut self) {
@@ -110,17 +122,20 @@ pub(crate) fn latest_about(episodes: &[Episode], path: &str) -> Option<Subject> 
 
 /// `Earlier` or `Later`, if a path does not belong to the moment that the picture shows.
 pub(crate) fn tense(path: &PathView, now: Time) -> Option<&'static str> {
+    if now < path.steps.first()?.time {
+        Some("Later")
+    } else {
+        is_over(path, now).then_some("Earlier")
+    }
+}
+
+fn is_over(path: &PathView, now: Time) -> bool {
     /// The last message of a path is in flight for about so long.
     const FLIGHT: Duration = Duration::from_millis(30);
-    let last = path.steps.iter().map(|step| step.time).max()?;
     let is_waiting = !path.is_cut
         && path
             .ending
             .as_ref()
             .is_some_and(|ending| ending.answer == Answer::Waiting);
-    if now < path.steps[0].time {
-        Some("Later")
-    } else {
-        (now > last + FLIGHT && !is_waiting).then_some("Earlier")
-    }
+    !is_waiting && path.steps.iter().all(|step| now > step.time + FLIGHT)
 }

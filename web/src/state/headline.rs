@@ -1,6 +1,6 @@
 //! Puts what the reader last did or selected at the head of the state line.
 
-use quorumscope_core::time::Time;
+use quorumscope_core::time::{Duration, Time};
 use quorumscope_core::view::{
     About, Episode, Outcome, Part, PathView, Sentence, StepKind, Topic, Urgency, sentence,
 };
@@ -40,6 +40,8 @@ pub(crate) fn lead(
         state.splice(..0, first.into_iter().chain(step));
     } else if let Some(target) = selected {
         promote(state, &target.about(), Urgency::Passing);
+    } else if let Some(win) = fresh_win(state, episodes, now) {
+        state.insert(0, told(win, None));
     } else if let Some(act) = episodes.iter().rfind(|episode| episode.undo.is_some()) {
         let about = &act.row.line.about;
         let is_urgent = state
@@ -60,9 +62,27 @@ pub(crate) fn lead(
         {
             state.insert(0, told(answer, path));
         } else if !promote(state, about, Urgency::Notable) {
-            state.insert(0, told(latest, None));
+            // A request has its row at the time of its call, so its commit is newer than every row.
+            let steps = path
+                .iter()
+                .flat_map(|path| &path.steps)
+                .filter(|_| answer.is_some());
+            let newer = steps.filter(|step| latest.row.line.time < step.time && step.time <= now);
+            let step = newer.max_by_key(|step| step.time);
+            state.insert(
+                0,
+                step.map_or_else(|| told(latest, None), |step| plain(step.text.clone())),
+            );
         }
     }
+}
+
+/// The election that has just been won, while the state line speaks only of the new leader's first entry.
+fn fresh_win<'a>(state: &[Sentence], episodes: &'a [Episode], now: Time) -> Option<&'a Episode> {
+    const FRESH: Duration = Duration::from_millis(60);
+    let (first, latest) = (state.first()?, episodes.last()?);
+    let is_routine = (first.topic, first.urgency) == (Topic::Commit, Urgency::Deciding);
+    (is_routine && latest.is_victory() && now <= latest.row.line.time + FRESH).then_some(latest)
 }
 
 /// Moves the first sentence about the same things to the head, if it is urgent enough. Returns whether there is one.

@@ -57,7 +57,10 @@ pub const HELP: [(&str, &str); 16] = [
         "Enter",
         "look closely at what has the focus; cut or heal a link",
     ),
-    ("Shift F10", "open the menu of what has the focus"),
+    (
+        "Shift F10",
+        "open the menu of what has the focus; 1 to 9 put the focus on a server",
+    ),
     ("Esc", "close what is open"),
 ];
 

@@ -1,11 +1,11 @@
-//! The pictures that share the laboratory's lower pane.
+//! The pictures that share the pane beside the laboratory's ring.
 
 use quorumscope_core::figure::MAX_SERVERS;
 use quorumscope_core::spec::Ability;
 use quorumscope_core::view::View;
 use quorumscope_core::view::form::Form;
 
-/// A picture below the ring.
+/// A picture beside the ring.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Pane {
     /// The rates and queues of a load.

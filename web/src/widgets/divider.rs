@@ -28,17 +28,17 @@ pub(crate) struct Split {
 impl Split {
     pub(crate) const RING: Self = Self {
         handle: "ring",
-        label: "Height of the ring",
-        part: ".room-stage",
+        label: "Height of the logs",
+        part: ".lower",
         is_above: true,
         range: (20.0, 75.0),
     };
     pub(crate) const DATA: Self = Self {
         handle: "data",
-        label: "Width of the data",
+        label: "Width of the logs and the data",
         part: ".room-data",
         is_above: false,
-        range: (14.0, 45.0),
+        range: (20.0, 60.0),
     };
     pub(crate) const PANELS: Self = Self {
         handle: "panels",

@@ -194,11 +194,12 @@ fn rules(world: &World, step: &Handled) -> (Vec<RuleView>, usize) {
             .position(|answer| answer.bearing() == bearing)
     };
     let deciding = match step.lie {
-        // A leader that a reply has deposed then ignores that reply, which matters less.
+        // A leader that a reply has deposed then ignores that reply, which matters less. So does the wait for the disk.
         Lie::None => first(Bearing::Decides)
             .or_else(|| {
                 answers.iter().rposition(|answer| {
-                    answer.bearing() == Bearing::Acts && answer.name() != raft::NOT_LEADER.name
+                    answer.bearing() == Bearing::Acts
+                        && ![raft::NOT_LEADER.name, raft::UNCONFIRMED.name].contains(&answer.name())
                 })
             })
             .or_else(|| first(Bearing::Acts)),

@@ -342,6 +342,13 @@ impl Teller<'_> {
             ),
         };
         let mut state = state_of(self.world);
+        // The cluster's trouble is no reason why the answer to a committed write has not come.
+        let is_committed = self
+            .route
+            .entries
+            .last()
+            .is_some_and(|entry| entry.commit().is_some());
+        state.retain(|said| !is_committed || said.names(client.into()));
         state.retain(|said| {
             let is_near =
                 said.names(at) || said.names(client.into()) || said.topic == Topic::Leadership;

@@ -43,9 +43,11 @@ pub(super) fn tell(ground: Ground<'_>, out: &mut Vec<Statement>) {
 fn way(ground: Ground<'_>, leader: ServerId, learner: ServerId) -> Option<CatchUp> {
     if let Some(replica) = ground.zab(leader) {
         let (_, mode, _) = replica.learners().find(|(id, ..)| *id == learner)?;
+        // A narrow disk may never store the history within `init-limit`.
+        let disk = ground.world.node(learner)?.disk();
         // The leader may not have noticed yet that the learner has left.
         return mode
-            .filter(|_| ground.follows(learner, leader))
+            .filter(|_| ground.follows(learner, leader) && disk.bandwidth().is_unlimited())
             .map(CatchUp::Synchronised);
     }
     let (replica, there) = (ground.raft(leader)?, ground.raft(learner)?);

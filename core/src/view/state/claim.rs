@@ -84,7 +84,7 @@ pub enum Claim {
     Leaders(Vec<(ServerId, u64, Power)>),
     /// A leader steps down when it hears of the later leader, and then loses this entry.
     Superseded(ServerId, ServerId, Option<Position>),
-    /// Two leaders have different configurations, and both go on leading.
+    /// Two leaders have different configurations, and neither deposes the other.
     Apart(ServerId, ServerId),
     /// Two leaders share a term, which takes a rule that is off.
     SameTerm(ServerId, ServerId),

@@ -147,11 +147,13 @@ fn impossible(ground: Ground<'_>) -> Option<Vec<Claim>> {
         .filter(|groups| !groups[0].is_empty())
         .collect();
     configurations.dedup();
+    // A file can make any server a voter when it restarts.
     let is_voter = |id: &ServerId| {
-        configurations
-            .iter()
-            .flatten()
-            .any(|voters| voters.contains(id))
+        ground.world.past.has_files && !ground.world.is_retired(*id)
+            || configurations
+                .iter()
+                .flatten()
+                .any(|voters| voters.contains(id))
     };
     let failure = |id| Some((id, id, ground.fault(id, id)?));
     let mut cause = Cause {

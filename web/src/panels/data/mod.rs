@@ -1,4 +1,4 @@
-//! The pane beside the ring: the main parameters, what the service keeps, and its sessions.
+//! The card below the logs: the main parameters, what the service keeps, and its sessions.
 
 mod acts;
 pub(crate) mod brief;
@@ -90,14 +90,6 @@ pub(crate) fn Data(props: &Props) -> Html {
     };
     html! {
         <section class="room-data" aria-label="Data">
-            <div class="parameters" role="group" aria-label="Parameters">
-                { for props.parameters.iter().map(|parameter| pickers::parameter(parameter, on)) }
-                <Examples examples={examples::all(view, store.revision)} on={on.clone()} />
-            </div>
-            if let Some(rule) = overlap(&props.parameters) {
-                <p class="hint">{ rule }</p>
-            }
-            { offer::refusal(props.refused.as_ref()) }
             <div class="kept">
                 if has_requests {
                     <header>
@@ -118,6 +110,14 @@ pub(crate) fn Data(props: &Props) -> Html {
             if has_requests {
                 { sessions::sessions(props, store) }
             }
+            <div class="parameters" role="group" aria-label="Parameters">
+                { for props.parameters.iter().map(|parameter| pickers::parameter(parameter, on)) }
+                <Examples examples={examples::all(view, store.revision)} on={on.clone()} />
+            </div>
+            if let Some(rule) = overlap(&props.parameters) {
+                <p class="hint">{ rule }</p>
+            }
+            { offer::refusal(props.refused.as_ref()) }
         </section>
     }
 }

@@ -131,7 +131,12 @@ impl GridHands {
         let index = index.clamp(1, row.last);
         self.grip.borrow_mut().wanted = Some((server, index));
         self.cursor.set(Some((server, index)));
-        self.scroll(self.props.window().showing(index, self.props.end()));
+        if !self.sheet.shows(index) {
+            let window = self.props.window().showing(index, self.props.end());
+            // The gap closes only while the window does not follow the end.
+            let follow = window.follow && self.sheet.pinned.is_none();
+            self.scroll(LogWindow { follow, ..window });
+        }
     }
 
     /// Moves the cursor to the next server in that direction that has entries.

@@ -1,19 +1,13 @@
 //! The operation at the head of a column of the log.
 
+use quorumscope_core::view::logs::{Version, versions};
 use quorumscope_core::view::{EntryKind, EntryView, ServerView, View, abbreviate};
 use yew::prelude::*;
 
-use super::folding::with_ranges;
 use super::sheet::Sheet;
 use crate::inspector::slots::ballot_and_value;
-use crate::state::log_window::end_of;
 use crate::svg::lettering::{elide, fitted, width};
 use crate::svg::number::num;
-
-/// How much wider bold letters are.
-const BOLD: f64 = 1.08;
-/// How much wider than its column a configuration may be before it is shortened.
-const CONDENSED: f64 = 1.3;
 
 /// What an entry does, without the ballot of Multi-Paxos.
 pub(crate) fn operation<'a>(view: &'a View, server: &ServerView, entry: &'a EntryView) -> &'a str {
@@ -32,93 +26,55 @@ pub(crate) fn of_column(view: &View, index: u64) -> Option<&str> {
 }
 
 /// The error with which the committed entry of a column was applied. After a violation, servers may have applied different entries.
-fn refusal(view: &View, index: u64) -> Option<&'static str> {
+pub(super) fn refusal(view: &View, index: u64) -> Option<&'static str> {
     let mut servers = view.servers.iter().filter(|_| view.violations.is_empty());
     servers.find_map(|server| view.labels.refusal(server.id, index))
 }
 
-fn is_configuration(view: &View, index: u64) -> bool {
-    let head = of_column(view, index);
-    view.servers.iter().any(|server| {
-        let mut entries = server.log.iter().filter(|entry| entry.index == index);
-        entries.any(|entry| {
-            entry.content() == EntryKind::Configuration
-                && Some(operation(view, server, entry)) == head
-        })
-    })
-}
-
-/// The verb of a column's operation, and what it acts on.
-fn lines(view: &View, index: u64) -> Option<(&str, &str)> {
+/// The slanted operation of a column. Only its title stays where the rows need the room.
+pub(super) fn slanted(view: &View, index: u64, sheet: &Sheet) -> Option<Html> {
+    let (versions, refusal) = (versions(view, index), refusal(view, index));
+    let first = versions.first()?.entry;
+    // A value that Multi-Paxos has proposed again is still the same operation.
+    let value = |version: &Version<'_>| {
+        view.labels
+            .slot(version.servers[0], index)
+            .map(|slot| &slot.value)
+    };
+    let differs = versions[1..]
+        .iter()
+        .any(|other| value(other).is_none() || value(other) != value(&versions[0]));
     let operation = of_column(view, index)?;
-    if is_configuration(view, index) {
-        return Some(("config", operation));
-    }
-    let parted = operation.split_once(' ');
-    Some(
-        parted
-            .filter(|(verb, _)| verb.starts_with(char::is_alphabetic))
-            .unwrap_or((operation, "")),
-    )
-}
-
-/// How wide a column must be for no head before the last to be shortened.
-pub(super) fn wanted_width(view: &View, sheet: &Sheet) -> f64 {
-    let heads = (sheet.window.first..end_of(view).min(sheet.window.last()))
-        .filter_map(|index| lines(view, index));
-    heads
-        .map(|(_, object)| width(object, BOLD * sheet.letters) + 6.0)
-        .fold(0.0, f64::max)
-}
-
-/// The verb behind `place`, and below it what the operation acts on. A path keeps its end.
-pub(super) fn words(view: &View, index: u64, place: &str, sheet: &Sheet) -> Option<Html> {
-    let operation = of_column(view, index)?;
-    let (verb, object) = lines(view, index)?;
-    let (x, size) = (sheet.left(index) + 2.0, sheet.letters);
-    // The last head may reach into the empty columns beside it.
-    let room = if index == end_of(view) {
-        sheet.width - x
-    } else {
-        sheet.entry() - 2.0
-    };
-    let refusal = refusal(view, index);
-    let failed = refusal.map(|_| [format!("{place} {verb} failed"), format!("{place} failed")]);
-    let plain = [
-        format!("{place} {verb}"),
-        format!("{} {verb}", place.replace(' ', "")),
-        verb.to_owned(),
-    ];
-    let first = failed
-        .into_iter()
-        .flatten()
-        .chain(plain)
-        .find(|line| width(line, size) <= room)
-        .unwrap_or_else(|| elide(verb, room, size));
-    let bold = BOLD * size;
-    let short = match object.rsplit_once('/') {
-        Some((parent, name)) if !parent.is_empty() && elide(object, room, bold) != object => {
-            format!("…/{}", abbreviate(name))
+    let (size, y) = (0.92 * sheet.letters, sheet.top - 1.8 * sheet.letters);
+    let x = sheet.left(index) + 0.4 * sheet.entry();
+    let room = std::f64::consts::SQRT_2 * (y - 0.3 * size).min(sheet.width + 0.5 * size - x);
+    let text = match operation.split_once(' ') {
+        _ if differs => format!("{} entries", versions.len()),
+        // Half a list of members would mislead.
+        _ if first.content() == EntryKind::Configuration => "members".to_owned(),
+        Some((verb, object)) if width(operation, size) > room && object.starts_with('/') => {
+            let name = object.rsplit('/').next().unwrap_or_default();
+            format!(
+                "{verb} {}",
+                elide(
+                    &abbreviate(name),
+                    room - width(verb, size) - 0.4 * size,
+                    size
+                )
+            )
         }
-        _ if is_configuration(view, index) && width(object, bold) > room => {
-            fitted(&with_ranges(object), CONDENSED * room, bold).unwrap_or_default()
-        }
-        _ => object.to_owned(),
+        _ => operation.to_owned(),
     };
-    // Half a list of members would mislead, so its letters get narrower before a name is left out.
-    let is_condensed = is_configuration(view, index) && width(&short, bold) > room;
-    let short = if is_condensed {
-        short
-    } else {
-        elide(&short, room, bold)
+    let title = match refusal {
+        _ if differs => "The logs differ here".to_owned(),
+        Some(error) => format!("{operation} is committed, but failed with {error}"),
+        None => operation.to_owned(),
     };
-    let length = is_condensed.then(|| num(room - 2.0).to_string());
-    let x = num(x).to_string();
     Some(html! {
         <>
-            <title>{ refusal.map_or_else(|| operation.to_owned(), |error| format!("{operation} is committed, but failed with {error}")) }</title>
-            <text x={x.clone()} y={num(0.24 * sheet.top).to_string()}>{ first }{ " " }</text>
-            <text class="object" data-refused={refusal} {x} y={num(0.68 * sheet.top).to_string()} textLength={length} lengthAdjust="spacingAndGlyphs">{ short }</text>
+            <title>{ title }</title>
+            <text class={classes!("object", differs.then_some("differs"))} data-refused={refusal.filter(|_| !differs)} font-size={num(size).to_string()}
+                transform={format!("translate({} {})rotate(-45)", num(x), num(y))}>{ " " }{ fitted(&text, room, size) }</text>
         </>
     })
 }

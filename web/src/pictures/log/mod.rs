@@ -4,8 +4,7 @@
 //! owner of the view supplies a view with those entries. The grid is redrawn only when its content changes, so a
 //! frame in which only messages move costs one comparison.
 
-mod arrangement;
-pub(crate) mod folding;
+mod caption;
 mod gestures;
 pub(crate) mod heads;
 mod row;
@@ -18,14 +17,13 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use quorumscope_core::ids::{Endpoint, ServerId};
+use quorumscope_core::view::logs::{is_on_majority, pinned};
 use quorumscope_core::view::{About, PeerView, ServerView, View};
 use quorumscope_core::zab::Pair;
 use quorumscope_core::zookeeper::Zxid;
 use web_sys::Element;
 use yew::prelude::*;
 
-use self::arrangement::{arrange, columns};
-use self::folding::{Headroom, Slice};
 use self::gestures::{GridHands, Grip, Pointing};
 use self::row::{LogRow, same_log};
 use self::sheet::Sheet;
@@ -35,6 +33,8 @@ use super::ring::pointed::focus;
 use crate::input::intent::{Intent, Target};
 use crate::inspector::slots::has_slots;
 use crate::state::log_window::{LogWindow, end_of};
+use crate::svg::geometry::Size;
+use crate::svg::lettering::width;
 use crate::svg::number::num;
 use crate::svg::size::use_size;
 
@@ -83,7 +83,7 @@ impl LogGridProps {
         let (one, other) = (&self.view, &other.view);
         let points = self.selected.is_some() || !self.lit.endpoints.is_empty();
         Rc::ptr_eq(one, other)
-            || one.protocol == other.protocol
+            || (one.protocol, pinned(one)) == (other.protocol, pinned(other))
                 && one.servers.len() == other.servers.len()
                 && one.servers.iter().zip(&other.servers).all(|(one, other)| {
                     same_log(one, other) && (!points || one.peers == other.peers)
@@ -118,12 +118,6 @@ impl LogGridProps {
         }
         let known = leader.peers.iter().find(|peer| peer.peer == server)?;
         Some((leader.id, *known))
-    }
-
-    /// What is drawn of [`Self::known`].
-    fn pointers(&self, server: ServerId) -> Option<(u64, u64, &'static str)> {
-        let (_, known) = self.known(server)?;
-        Some((known.match_index, known.next_index, known.state))
     }
 }
 
@@ -175,13 +169,30 @@ fn settled(view: &View, server: &ServerView) -> u64 {
     last.map_or(0, |entry| entry.index)
 }
 
-/// The indices at which a server's entry is not the one at the head of the column.
-fn odd_entries(view: &View, server: &ServerView, sheet: &Sheet) -> Vec<u64> {
-    let entries = server.log.iter().filter(|_| crate::FULL && sheet.has_heads);
-    let odd = entries.filter(|entry| {
-        heads::of_column(view, entry.index) != Some(heads::operation(view, server, entry))
-    });
-    odd.map(|entry| entry.index).collect()
+/// Tells the logs that they stand in the laboratory, where the style sheet fixes their height.
+#[derive(Clone, Copy, PartialEq)]
+pub(crate) struct Fitted;
+
+/// The measures of the picture, the servers that have a row, and the number of columns that fit.
+fn arrange(props: &LogGridProps, room: Size, is_fitted: bool) -> (Sheet, Vec<usize>, u64) {
+    let (view, window) = (&props.view, props.window());
+    let rows = if is_fitted {
+        (0..view.servers.len()).collect()
+    } else {
+        rows(view)
+    };
+    let sheet = Sheet::new(room.width, rows.len(), window);
+    // The records of a small system differ from server to server, so they need their words.
+    let (sheet, count) = match (view.protocol.system(), is_fitted) {
+        (None, true) => Sheet::grid(room, rows.len(), window, pinned(view)),
+        (None, false) => (sheet, Sheet::columns(room.width, props.end())),
+        (Some(_), true) => (
+            sheet.squeezed(rows.len(), room.height),
+            Sheet::worded_columns(room.width, props.end()),
+        ),
+        (Some(_), false) => (sheet, Sheet::worded_columns(room.width, props.end())),
+    };
+    (sheet, rows, count)
 }
 
 /// Under Zab: the zxids of the places that any log shown holds.
@@ -200,10 +211,10 @@ pub fn LogGrid(props: &LogGridProps) -> Html {
     let grip = use_mut_ref(Grip::default);
     let pointing = use_hover(props.on.reform(|()| Intent::Hover(None)));
     let (window, end) = (props.window(), props.end());
-    let headroom = use_context::<Headroom>().filter(|_| crate::FULL);
-    let width = size.map_or(super::ring::UNSEEN.width, |size| size.width);
-    let (sheet, rows) = arrange(props, width, headroom);
-    let count = size.map_or(window.count, |_| columns(props, &sheet));
+    let is_fitted = use_context::<Fitted>().is_some() && crate::FULL;
+    let room = size.unwrap_or(super::ring::UNSEEN);
+    let (sheet, rows, count) = arrange(props, room, is_fitted);
+    let count = size.map_or(window.count, |_| count);
     use_asking(window, window.fitted(count, end), &props.on_scroll);
     use_focus_at_last(&host, &grip);
     let hands = GridHands {
@@ -213,20 +224,22 @@ pub fn LogGrid(props: &LogGridProps) -> Html {
         pointing: pointing.clone(),
         grip,
     };
-    let stop = tab_stop(&props.view, *cursor, window);
+    let stop = tab_stop(&props.view, *cursor, &sheet);
     let explained = pointing
         .shown()
         .and_then(|pointing| explain(pointing, props, &sheet, &rows))
         // Without a node in this place, what stands before it is drawn anew and loses the focus.
         .unwrap_or_default();
-    let overflows =
-        headroom.is_some_and(|Headroom(height)| sheet.height(rows.len()) > height + 1.0);
+    let overflows = is_fitted && sheet.height(rows.len()) > room.height + 1.0;
     html! {
         <div class={classes!("logs", overflows.then_some("overflows"))}>
             <div class="log-room" ref={host}>
                 { picture(props, &rows, &sheet, stop, &hands) }
                 { explained }
             </div>
+            if crate::FULL && sheet.is_grid {
+                { caption::caption(props, &sheet) }
+            }
             { scrollbar(&hands, window, end) }
         </div>
     }
@@ -235,7 +248,7 @@ pub fn LogGrid(props: &LogGridProps) -> Html {
 /// The picture, without anything that needs hands.
 fn picture(
     props: &LogGridProps,
-    rows: &[Vec<usize>],
+    rows: &[usize],
     sheet: &Sheet,
     stop: Option<(ServerId, u64)>,
     hands: &GridHands,
@@ -249,13 +262,14 @@ fn picture(
     } else {
         "Log entries by server and index"
     };
+    let numbers = sheet.top - 1.5 * sheet.letters;
     let has_snapshot = props
         .view
         .servers
         .iter()
         .any(|server| server.snapshot.base > 0);
     html! {
-        <svg class="log" role="grid" aria-label={label} aria-rowcount={(rows.iter().flatten().count() + 1).to_string()}
+        <svg class={classes!("log", sheet.is_grid.then_some("squares"))} role="grid" aria-label={label} aria-rowcount={(rows.len() + 1).to_string()}
             viewBox={format!("0 0 {width} {height}")} height={height.to_string()} font-size={num(sheet.letters).to_string()}
             onclick={hands.when(GridHands::clicked)}
             oncontextmenu={hands.when(GridHands::menu)}
@@ -276,57 +290,53 @@ fn picture(
                     </pattern>
                 </defs>
             }
-            if let Some((left, wide)) = props.followed.and_then(|index| sheet.span(index, index)) {
-                <rect class="followed" x={num(left - 2.0).to_string()} y="-3" width={num(wide + 4.0).to_string()} height={num(sheet.height(rows.len()) + 3.0).to_string()} rx="6" />
+            if let Some((left, wide)) = props.followed.filter(|index| sheet.shows(*index)).and_then(|index| sheet.span(index, index)) {
+                <rect class="followed" x={num(left - 2.0).to_string()} y={num(numbers).to_string()} width={num(wide + 4.0).to_string()} height={num(sheet.height(rows.len()) - numbers).to_string()} rx="6" />
             }
             { heads(&props.view, sheet, rows.is_empty(), places.as_ref()) }
-            { for (0..props.view.servers.len()).filter_map(|server| row(props, rows, server, sheet, stop)) }
+            { for rows.iter().enumerate().map(|(line, server)| row(props, line, *server, sheet, stop)) }
         </svg>
     }
 }
 
-/// The row of the server at `position`, if it has one. The server that draws a shared row also shows what is lit or selected there.
+/// The row of the server at `position`.
 fn row(
     props: &LogGridProps,
-    rows: &[Vec<usize>],
+    line: usize,
     position: usize,
     sheet: &Sheet,
     stop: Option<(ServerId, u64)>,
-) -> Option<Html> {
-    let (view, server) = (&props.view, props.view.servers.get(position)?);
-    let line = rows.iter().position(|group| group.contains(&position))?;
-    let group = &rows[line];
-    let place = group.iter().position(|other| *other == position)?;
-    let slice = (place > 0).then(|| Slice::of(place, group.len()));
-    let drawn = || {
-        group
-            .iter()
-            .filter(|_| place == 0)
-            .map(|other| ServerId::from_position(*other))
-    };
+) -> Html {
+    let (view, server) = (&props.view, &props.view.servers[position]);
     let selected = match props.selected {
-        Some(Target::Entry { server: on, index }) if drawn().any(|id| id == on) => Some(index),
+        Some(Target::Entry { server: on, index }) if on == server.id => Some(index),
         _ => None,
     };
-    let known = props.known(server.id).filter(|_| {
-        place == 0 && drawn().all(|id| props.pointers(id) == props.pointers(server.id))
-    });
-    let names = if crate::FULL && place == 0 {
-        folding::names(group, sheet.head - 0.4 * sheet.letters, sheet.letters)
-    } else {
-        server.id.to_string()
-    };
-    Some(html! {
+    let open = server
+        .log
+        .iter()
+        .filter(|entry| crate::FULL && sheet.is_grid && !entry.committed);
+    let majority: Vec<_> = open
+        .filter(|entry| is_on_majority(view, server, entry))
+        .map(|entry| entry.index)
+        .collect();
+    html! {
         <LogRow key={server.id.number()} view={Rc::clone(view)} row={position} top={sheet.top + line as f64 * sheet.pitch} sheet={*sheet}
-            lit={drawn().find_map(|id| lit_entries(&props.lit, id))} {selected} stop={stop.filter(|(at, _)| *at == server.id).map(|(_, index)| index)}
-            settled={settled(view, server)} {known} odd={odd_entries(view, server, sheet)} {names} {slice} />
-    })
+            lit={lit_entries(&props.lit, server.id)} {selected} stop={stop.filter(|(at, _)| *at == server.id).map(|(_, index)| index)}
+            settled={settled(view, server)} known={props.known(server.id)} {majority} />
+    }
 }
 
 /// The heads of the columns: indices, or under Zab zxids, of which only the counter is written where
 /// there is little room: the entries say the epoch.
 fn heads(view: &View, sheet: &Sheet, is_empty: bool, places: Option<&BTreeMap<u64, Zxid>>) -> Html {
-    let y = num(sheet.top / 2.0 - 1.0).to_string();
+    let is_grid = crate::FULL && sheet.is_grid;
+    let y = num(if is_grid {
+        sheet.top - 0.75 * sheet.letters
+    } else {
+        sheet.top / 2.0 - 1.0
+    })
+    .to_string();
     let (inset, anchor) = if sheet.words {
         (0.5 * sheet.letters, "start")
     } else {
@@ -337,30 +347,33 @@ fn heads(view: &View, sheet: &Sheet, is_empty: bool, places: Option<&BTreeMap<u6
         let text = match (places, whole) {
             (None, _) => Some(index.to_string()),
             (_, Some(zxid)) if sheet.words => Some(Pair(*zxid).to_string()),
+            (_, Some(zxid)) if is_grid => Some(format!("{}·{}", zxid.epoch(), zxid.counter())),
             (_, zxid) => zxid.map(|zxid| zxid.counter().to_string()),
         };
         // A column that no log has reached has no head.
         let text = text?;
         let whole = whole.map(|zxid| Pair(*zxid).to_string());
         let x = num(sheet.left(index) + inset).to_string();
-        let words = if crate::FULL && sheet.has_heads && sheet.words {
-            heads::words(view, index, &text, sheet)?
-        } else {
-            html! { <text {x} y={y.clone()} text-anchor={anchor}>{ text }</text> }
-        };
+        // Long numbers get narrower letters, and from five digits on only every second column has one.
+        let (size, room) = (0.88 * sheet.letters, 0.86 * sheet.column());
+        let is_long = is_grid && text.chars().count() > 4;
+        let length =
+            (is_grid && !is_long && width(&text, size) > room).then(|| num(room).to_string());
         Some(html! {
-            <g key={index} role="columnheader" data-zxid={whole.clone()} aria-label={whole.filter(|_| !sheet.has_heads)}>
-                { words }
+            <g key={index} role="columnheader" data-zxid={whole.clone()} aria-label={whole.filter(|_| !is_grid)}>
+                <text {x} y={y.clone()} text-anchor={anchor} font-size={is_grid.then(|| num(size).to_string())} opacity={(is_long && index % 2 == 1).then_some("0")}
+                    lengthAdjust={length.as_ref().map(|_| "spacingAndGlyphs")} textLength={length}>{ text }</text>
+                { for is_grid.then(|| heads::slanted(view, index, sheet)).flatten() }
             </g>
         })
     };
     html! {
         <g class="indices" role="row">
-            <g class="title" role="columnheader"><text y={y.clone()}>{ "Log" }</text></g>
+            <g class="title" role="columnheader"><text y={y.clone()}>{ if !is_grid { "Log" } else if places.is_some() { "zxid" } else if view.servers.iter().any(has_slots) { "slot" } else { "index" } }</text></g>
             if is_empty {
                 <g role="columnheader"><text x={num(sheet.head + inset).to_string()} y={y.clone()}>{ "no entries yet" }</text></g>
             } else {
-                { for (sheet.window.first..=sheet.window.last()).filter_map(head) }
+                { for sheet.indices().filter_map(head) }
             }
         </g>
     }
@@ -371,7 +384,7 @@ fn explain(
     pointing: &Pointing,
     props: &LogGridProps,
     sheet: &Sheet,
-    rows: &[Vec<usize>],
+    rows: &[usize],
 ) -> Option<Html> {
     /// The widest that an explanation is, as the style sheet has it.
     const WIDEST: f64 = 320.0;
@@ -380,14 +393,8 @@ fn explain(
         Target::Entry { server, index } => (server, sheet.left(index).max(0.0)),
         _ => return None,
     };
-    let Hint { title, mut text } = hint(&props.view, &pointing.target, props.known(server))?;
-    let place = rows
-        .iter()
-        .position(|group| group.contains(&server.position()))?;
-    if crate::FULL && rows[place].len() > 1 {
-        let names = folding::names(&rows[place], f64::INFINITY, sheet.letters).replace(' ', ", ");
-        text.extend([" This row is the same on ", &names, "."]);
-    }
+    let Hint { title, text } = hint(&props.view, &pointing.target, props.known(server))?;
+    let place = rows.iter().position(|row| *row == server.position())?;
     let top = sheet.top + place as f64 * sheet.pitch;
     let left = num(left.min(sheet.width - WIDEST).max(0.0));
     let upright = if pointing.below {
@@ -434,7 +441,7 @@ fn use_focus_at_last(host: &NodeRef, grip: &Rc<RefCell<Grip>>) {
 fn tab_stop(
     view: &View,
     cursor: Option<(ServerId, u64)>,
-    window: LogWindow,
+    sheet: &Sheet,
 ) -> Option<(ServerId, u64)> {
     let has = |server: ServerId, index: u64| {
         let server = view.servers.get(server.position());
@@ -443,10 +450,10 @@ fn tab_stop(
         })
     };
     cursor
-        .filter(|(server, index)| window.shows(*index) && has(*server, *index))
+        .filter(|(server, index)| sheet.shows(*index) && has(*server, *index))
         .or_else(|| {
             view.servers.iter().find_map(|server| {
-                let shown = |index: &u64| window.shows(*index);
+                let shown = |index: &u64| sheet.shows(*index);
                 let base = Some(server.snapshot.base).filter(|base| *base > 0);
                 let indices = base
                     .into_iter()

@@ -4,14 +4,14 @@ use std::rc::Rc;
 
 use quorumscope_core::ids::ServerId;
 use quorumscope_core::view::{EntryKind, EntryView, PeerView, ServerView, View};
+use quorumscope_core::zab::Pair;
 use yew::prelude::*;
 
-use super::folding::Slice;
 use super::sheet::Sheet;
 use super::slots;
 use super::words::{name, on_snapshot};
 use crate::inspector::slots::{ballot_and_value, has_slots};
-use crate::pictures::ring::{tab_index, term_class};
+use crate::pictures::ring::{CROWN, tab_index, term_class};
 use crate::svg::lettering::{fitted, width};
 use crate::svg::number::num;
 
@@ -37,12 +37,8 @@ pub(crate) struct LogRowProps {
     pub(crate) settled: u64,
     /// What a leader knows of this log, while that is of interest.
     pub(crate) known: Option<(ServerId, PeerView)>,
-    /// The entries whose operation differs from the one at the head of their column.
-    pub(crate) odd: Vec<u64>,
-    /// What stands at the head of the row: the server, or all that share the row.
-    pub(crate) names: String,
-    /// Its part of each cell, if another server draws the row that it shares.
-    pub(crate) slice: Option<Slice>,
+    /// The entries that a majority has stored, and that this server does not know to be committed.
+    pub(crate) majority: Vec<u64>,
 }
 
 impl PartialEq for LogRowProps {
@@ -50,7 +46,7 @@ impl PartialEq for LogRowProps {
         (self.row, self.top, self.sheet) == (other.row, other.top, other.sheet)
             && (self.lit, self.selected, self.stop) == (other.lit, other.selected, other.stop)
             && (self.settled, self.known) == (other.settled, other.known)
-            && (&self.odd, &self.names, self.slice) == (&other.odd, &other.names, other.slice)
+            && self.majority == other.majority
             && match (self.server(), other.server()) {
                 (Some(one), Some(other)) => same_log(one, other),
                 (one, other) => one.is_none() && other.is_none(),
@@ -67,7 +63,8 @@ impl LogRowProps {
 /// Whether two servers have the same to show in the log.
 pub(crate) fn same_log(one: &ServerView, other: &ServerView) -> bool {
     std::ptr::eq(one, other)
-        || (one.id, one.up, one.last) == (other.id, other.up, other.last)
+        || (one.id, one.up, one.last, one.leads())
+            == (other.id, other.up, other.last, other.leads())
             && one.snapshot == other.snapshot
             && one.configuration.index == other.configuration.index
             && one.configuration.part == other.configuration.part
@@ -82,7 +79,7 @@ pub(crate) fn LogRow(props: &LogRowProps) -> Html {
     };
     let sheet = &props.sheet;
     let shown = server.log.iter();
-    let shown = shown.filter(|entry| sheet.window.shows(entry.index));
+    let shown = shown.filter(|entry| sheet.shows(entry.index));
     let cells = shown.map(|entry| {
         if entry.committed || entry.index > props.settled {
             return cell(server, entry, props);
@@ -94,26 +91,63 @@ pub(crate) fn LogRow(props: &LogRowProps) -> Html {
         };
         cell(server, &entry, props)
     });
-    let (left, wide) = props
-        .slice
-        .map_or((0.0, sheet.head), |slice| slice.within(sheet.head));
+
     let entries = if server.last == 1 { "entry" } else { "entries" };
     html! {
-        <g class={classes!("row", (!server.up).then_some("down"), props.slice.map(|_| "folded"))} role="row" data-log={server.id.to_string()}
+        <g class={classes!("row", (!server.up).then_some("down"))} role="row" data-log={server.id.to_string()}
             transform={format!("translate(0 {})", num(props.top))}>
             // Catches the pointer where there is no entry.
             <rect class="ground" width={num(sheet.width).to_string()} height={num(sheet.cell).to_string()} />
             <g class="head" role="rowheader" aria-label={format!("{}, {} {entries}", server.id, server.last)}>
-                <rect class="ground" x={num(left).to_string()} width={num(wide).to_string()} height={num(sheet.cell).to_string()} />
-                <text x={num(sheet.head - 0.8 * sheet.letters).to_string()} y={middle(sheet)} text-anchor="end">{ &props.names }</text>
+                <rect class="ground" x="0" width={num(sheet.head).to_string()} height={num(sheet.cell).to_string()} />
+                <text x={num(sheet.head - 0.8 * sheet.letters).to_string()} y={middle(sheet)} text-anchor="end">{ server.id.to_string() }</text>
             </g>
+            if crate::FULL && sheet.is_grid {
+                { background(server, sheet) }
+            }
             { snapshot(server, sheet, props.stop) }
-            { for cells }
+            <>{ for cells }</>
             <g class="marks" aria-hidden="true">
                 { joint_phases(&props.view, server, sheet) }
                 { on_its_way(server, sheet) }
                 { for props.known.map(|(_, known)| pointers(known, server, sheet)) }
             </g>
+        </g>
+    }
+}
+
+/// Whether the grid's last columns all lie beyond a log that is not empty.
+fn is_behind(server: &ServerView, sheet: &Sheet) -> bool {
+    sheet.is_grid && (1..sheet.tail()).contains(&server.last)
+}
+
+/// What the grid draws besides the entries: empty squares, the gap, a crown, and the end of a log that is far behind.
+fn background(server: &ServerView, sheet: &Sheet) -> Html {
+    let [wide, high] = [sheet.entry(), sheet.cell].map(num);
+    let is_behind = is_behind(server, sheet);
+    let empty = sheet
+        .indices()
+        .filter(|index| server.entry(*index).is_none() && (!is_behind || *index < sheet.tail()));
+    let squares: Vec<_> = empty
+        .map(|index| format!("M{} 0h{wide}v{high}h-{wide}z", num(sheet.left(index))))
+        .collect();
+    let end = server
+        .zab
+        .as_ref()
+        .map_or(server.last.to_string(), |zab| Pair(zab.logged).to_string());
+    let (tail, scale) = (sheet.left(sheet.tail()), sheet.letters / 26.0);
+    html! {
+        <g class="marks" aria-hidden="true">
+            <path class="empty" d={squares.concat()} />
+            if server.leads() {
+                <path class="leads" d={CROWN} transform={format!("translate({} {})scale({scale:.2})", num(0.45 * sheet.letters), num(sheet.cell / 2.0 + 46.0 * scale))} />
+            }
+            if sheet.pinned.is_some() {
+                <text class="says" x={num(tail - 0.55 * sheet.column()).to_string()} y={middle(sheet)} text-anchor="middle">{ "⋯" }</text>
+            }
+            if is_behind {
+                <text class="behind" x={num(tail).to_string()} y={middle(sheet)}>{ "this log ends at " }{ end }</text>
+            }
         </g>
     }
 }
@@ -134,6 +168,7 @@ fn cell(server: &ServerView, entry: &EntryView, props: &LogRowProps) -> Html {
         term_class(entry.term),
         entry.committed.then_some("committed"),
         (!entry.durable).then_some("volatile"),
+        props.majority.contains(&entry.index).then_some("majority"),
         (props.selected == Some(entry.index)).then_some("selected"),
         is_in(props.lit).then_some("lit"),
     );
@@ -142,14 +177,7 @@ fn cell(server: &ServerView, entry: &EntryView, props: &LogRowProps) -> Html {
     } else {
         name(server.id, entry)
     };
-    let shape = match props
-        .slice
-        .filter(|_| crate::FULL)
-        .map(|slice| slice.within(sheet.entry()))
-    {
-        Some((left, wide)) => format!("M{0} 0h{1}v{2}H{0}z", num(left), num(wide), num(sheet.cell)),
-        None => outline(sheet.entry(), sheet.cell, !entry.durable),
-    };
+    let shape = outline(sheet.entry(), sheet.cell, !entry.durable);
     html! {
         <g key={entry.index} {class} role="gridcell"
             transform={format!("translate({} 0)", num(sheet.left(entry.index)))}
@@ -158,7 +186,7 @@ fn cell(server: &ServerView, entry: &EntryView, props: &LogRowProps) -> Html {
             data-entry={format!("{}:{}", server.id, entry.index)}
             data-term={entry.term.to_string()} data-committed={entry.committed.to_string()}>
             <path class="cell" d={shape} />
-            { words(&props.view, server, entry, sheet, sheet.has_heads && !props.odd.contains(&entry.index)) }
+            { words(&props.view, server, entry, sheet) }
         </g>
     }
 }
@@ -179,13 +207,7 @@ fn outline(width: f64, height: f64, notched: bool) -> String {
 }
 
 /// The number of the term, or the ballot, and behind it as much of the operation as there is room for.
-fn words(
-    view: &View,
-    server: &ServerView,
-    entry: &EntryView,
-    sheet: &Sheet,
-    is_at_head: bool,
-) -> Html {
+fn words(view: &View, server: &ServerView, entry: &EntryView, sheet: &Sheet) -> Html {
     let y = middle(sheet);
     // A record of a small system has a colour and no number.
     let ballot = ballot_and_value(view, server, entry.index).filter(|_| sheet.words);
@@ -195,7 +217,7 @@ fn words(
         (_, Some((ballot, value))) => (ballot.to_owned(), value),
         (_, None) => (entry.term.to_string(), &*entry.label),
     };
-    if !sheet.words || is_at_head {
+    if !sheet.words {
         let x = num(sheet.entry() / 2.0).to_string();
         return html! { <text class="term" {x} {y} text-anchor="middle">{ term }</text> };
     }
@@ -327,11 +349,10 @@ fn joint_phases(view: &View, server: &ServerView, sheet: &Sheet) -> Html {
 /// next one to be sent, and their names where there is room.
 fn pointers(known: PeerView, server: &ServerView, sheet: &Sheet) -> Html {
     let (matched, next) = (known.match_index, known.next_index);
-    let window = sheet.window;
     let under = sheet.cell + 1.5;
-    let dot = (matched + 1 >= window.first && matched <= window.last())
-        .then(|| sheet.left(matched + 1) - 1.5);
-    let arrow = window
+    let dot =
+        (sheet.shows(matched) || sheet.shows(matched + 1)).then(|| sheet.left(matched + 1) - 1.5);
+    let arrow = sheet
         .shows(next)
         .then(|| sheet.left(next) + sheet.entry() / 2.0);
     let after = server.last.max(next) + 1;
@@ -339,8 +360,8 @@ fn pointers(known: PeerView, server: &ServerView, sheet: &Sheet) -> Html {
         Some(_) => format!("acknowledged {matched}, next {next}"),
         None => format!("matchIndex {matched}, nextIndex {next}"),
     };
-    let left = sheet.left(after.max(window.first));
-    let fits = left + width(&says, sheet.letters) <= sheet.width;
+    let left = sheet.left(after.max(sheet.tail()));
+    let fits = !is_behind(server, sheet) && left + width(&says, sheet.letters) <= sheet.width;
     html! {
         <>
             { for dot.map(|x| html! { <circle class="match" cx={num(x).to_string()} cy={num(under).to_string()} r="3.2" /> }) }

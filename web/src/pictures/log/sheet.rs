@@ -1,6 +1,9 @@
 //! Where the log's columns and rows lie.
 
+use quorumscope_core::view::logs::PINNED;
+
 use crate::state::log_window::LogWindow;
+use crate::svg::geometry::Size;
 use crate::svg::maths;
 
 /// Columns that have room for an operation in words: the widest that holds the whole log is taken.
@@ -13,11 +16,9 @@ const BARE: f64 = 27.0;
 const NARROW: f64 = 560.0;
 /// Up to this width letters keep their size; beyond it they grow.
 const PLAIN: f64 = 1_000.0;
-/// Rows move together to this share of their distance before equal logs fold.
-const CLOSER: f64 = 0.8;
-/// From this height of its room on, the laboratory's log is so much larger.
-const ROOMY: f64 = 230.0;
-const HALL: f64 = 1.2;
+/// The laboratory's squares have this size with their gap, unless fewer or more columns than these would fit.
+const SQUARE: f64 = 28.0;
+const COLUMNS: (f64, f64) = (13.0, 23.0);
 /// From so many rows on, rows are lower.
 const MANY: usize = 8;
 
@@ -40,10 +41,12 @@ pub(crate) struct Sheet {
     pub(crate) letters: f64,
     /// Whether there is room for operations in words.
     pub(crate) words: bool,
-    /// Whether an operation is written once, at the head of its column.
-    pub(crate) has_heads: bool,
-    /// How much it is [enlarged](Self::enlarged).
-    zoom: f64,
+    /// Whether entries are squares, and an operation is written once, at the head of its column.
+    pub(crate) is_grid: bool,
+    /// The first of some earlier indices that take the place of the window's first columns. A gap follows them.
+    pub(crate) pinned: Option<u64>,
+    /// From the left of a column to that of the next.
+    column: f64,
 }
 
 /// How much larger everything is in a picture of this width.
@@ -78,59 +81,48 @@ impl Sheet {
             pitch: 25.0 * scale * low,
             letters: (12.0 * scale * low.sqrt()).round(),
             words: column >= 0.8 * WORDED_NARROW,
-            has_heads: false,
-            zoom: 1.0,
+            is_grid: false,
+            pinned: None,
+            column,
         }
     }
 
-    /// The same with two lines for the heads of the columns, and lower rows.
-    pub(crate) fn with_heads(self) -> Self {
-        Self {
-            top: 1.8 * self.top,
-            cell: 0.86 * self.cell,
-            pitch: 0.84 * self.pitch,
-            has_heads: true,
-            ..self
-        }
-    }
-
-    /// The same with everything as large as a lecture hall needs, if the picture is wide enough and has `height` to spare.
-    pub(crate) fn enlarged(self, height: f64) -> Self {
-        let is_roomy = height >= ROOMY && self.width >= HALL * NARROW;
-        let zoom = if is_roomy {
-            (HALL / scale(self.width)).max(1.0)
-        } else {
-            1.0
-        };
-        Self {
-            head: zoom * self.head,
-            top: zoom * self.top,
-            cell: zoom * self.cell,
-            pitch: zoom * self.pitch,
-            letters: (zoom * self.letters).round(),
-            zoom,
-            ..self
-        }
-    }
-
-    /// The width of a usual picture that has as much room for its columns as this one.
-    pub(crate) fn usual_width(&self) -> f64 {
-        (self.width - self.head) / self.zoom + head(self.width)
-    }
-
-    /// Whether so many rows fit into `height` if they move a little closer together.
-    pub(crate) fn holds(&self, rows: usize, height: f64) -> bool {
-        self.top + CLOSER * rows as f64 * self.pitch <= height
-    }
-
-    /// The same with a wider head, for the names of the servers that share a row.
-    pub(crate) fn folded(self) -> Self {
-        let head = if self.width >= NARROW { 100.0 } else { 72.0 } * scale(self.width) * self.zoom;
-        Self {
+    /// The laboratory's grid in its room, and the number of columns that fit. No measure depends on the entries.
+    pub(crate) fn grid(
+        room: Size,
+        rows: usize,
+        window: LogWindow,
+        pinned: Option<u64>,
+    ) -> (Self, u64) {
+        // The names take about two columns, and the last slanted head reaches over one more.
+        let column = maths::clamp(
+            SQUARE,
+            room.width / (COLUMNS.1 + 3.0),
+            room.width / (COLUMNS.0 + 3.0),
+        );
+        let letters = (0.44 * column).max(11.0).round();
+        let (head, rows) = (3.9 * letters, rows.max(1) as f64);
+        // The slanted heads give way before the rows get too thin for their numbers.
+        let slant = (room.height - 1.5 * letters - rows * 1.35 * letters).min(5.2 * letters);
+        let top = 1.5 * letters + if slant < 2.5 * letters { 0.0 } else { slant };
+        let pitch = ((room.height - top) / rows).min(column).max(letters);
+        let sheet = Self {
+            window,
+            width: room.width,
             head,
-            words: (self.width - head) / self.window.count as f64 >= 0.8 * WORDED_NARROW,
-            ..self
-        }
+            top,
+            cell: 0.9 * pitch,
+            pitch,
+            letters,
+            words: false,
+            is_grid: true,
+            pinned,
+            column,
+        };
+        (
+            sheet,
+            (((room.width - head) / column - 1.0) as u64).max(PINNED + 3),
+        )
     }
 
     /// The same with rows that move together until they fit into `height`, as long as their letters fit.
@@ -144,11 +136,19 @@ impl Sheet {
         }
     }
 
-    /// How many columns of at least `wanted` pixels fit, but no fewer than show the whole log.
-    pub(crate) fn widened(&self, wanted: f64, end: u64) -> u64 {
-        (((self.width - self.head) / wanted.max(BARE)) as u64)
-            .max(end + 1)
-            .max(2)
+    /// The first index of the columns that reach to the end of the window.
+    pub(crate) fn tail(&self) -> u64 {
+        self.window.first + self.pinned.map_or(0, |_| PINNED + 1)
+    }
+
+    /// The indices that have a column.
+    pub(crate) fn indices(&self) -> impl Iterator<Item = u64> {
+        let pinned = self.pinned.map_or(0..0, |first| first..first + PINNED);
+        pinned.chain(self.tail()..=self.window.last())
+    }
+
+    pub(crate) fn shows(&self, index: u64) -> bool {
+        self.indices().any(|shown| shown == index)
     }
 
     /// How many columns fit into a picture of this width. A short log gets wide columns, so that there
@@ -176,23 +176,33 @@ impl Sheet {
     }
 
     /// From the left of a column to that of the next.
-    pub(crate) fn column(&self) -> f64 {
-        (self.width - self.head) / self.window.count as f64
+    pub(crate) const fn column(&self) -> f64 {
+        self.column
     }
 
-    /// The left of the column of an index, which may lie outside the window.
+    /// The left of the column of an index, which may lie outside the window or in the gap.
     pub(crate) fn left(&self, index: u64) -> f64 {
-        self.head + (index as f64 - self.window.first as f64) * self.column()
+        let place = match self.pinned {
+            Some(first) if index < self.tail() => index.min(first + PINNED) as f64 - first as f64,
+            _ => index as f64 - self.window.first as f64,
+        };
+        self.head + place * self.column
     }
 
     /// The width of an entry.
     pub(crate) fn entry(&self) -> f64 {
+        if self.is_grid {
+            return 0.9 * self.column;
+        }
         self.column() - if self.words { 3.0 } else { 2.0 }
     }
 
     /// Left and width of the entries from `first` to `last`, as far as they are in the window.
     pub(crate) fn span(&self, first: u64, last: u64) -> Option<(f64, f64)> {
-        let (first, last) = (first.max(self.window.first), last.min(self.window.last()));
+        let (first, last) = (
+            first.max(self.pinned.unwrap_or(self.window.first)),
+            last.min(self.window.last()),
+        );
         (first <= last).then(|| {
             let left = self.left(first);
             (left, self.left(last) + self.entry() - left)

@@ -133,6 +133,25 @@ pub(crate) fn named(servers: &[ServerId]) -> String {
     }
 }
 
+/// A shade behind each group that is cut off. It joins neighbours on the ring, so it covers no server of another group.
+pub(crate) fn shades(groups: &Groups, layout: &Layout) -> Html {
+    let mut d = String::new();
+    for group in groups.cut_off() {
+        for id in group {
+            let next = ServerId::from_position((id.position() + 1) % layout.servers.len());
+            let to = if group.contains(&next) && !layout.is_arranged() {
+                next
+            } else {
+                *id
+            };
+            if let Some((from, to)) = layout.spot_of(*id).zip(layout.spot_of(to)) {
+                let _ = write!(d, "M{}L{}", pair(from.at), pair(to.at));
+            }
+        }
+    }
+    html! { <path class="shade" {d} stroke-width={num(2.9 * layout.node).to_string()} /> }
+}
+
 /// A line round each group that is cut off.
 pub(crate) fn lines(groups: &Groups, layout: &Layout) -> Html {
     let line = |group: &Vec<ServerId>| {

@@ -8,7 +8,7 @@ mod geometry;
 mod gestures;
 mod zab_progress;
 
-mod apart;
+pub(crate) mod apart;
 mod client;
 mod commit;
 mod election;
@@ -224,6 +224,9 @@ fn Ring(RingProps { stage: props, size }: &RingProps) -> Html {
             onpointermove={hands.when(Hands::moved)}
             onpointerup={hands.when(Hands::released)}
             onpointercancel={hands.when(Hands::cancelled)}>
+            if crate::FULL && !props.menus && crate::menus::cluster::has_cut_link(view) {
+                { apart::shades(&Groups::of(view), &layout) }
+            }
             <Links view={Rc::clone(view)} layout={Rc::clone(&layout)} marks={Rc::clone(&marks)} />
             if crate::FULL && scene.is_some() {
                 <scene::Backdrop view={Rc::clone(view)} layout={Rc::clone(&layout)} marks={Rc::clone(&marks)} />

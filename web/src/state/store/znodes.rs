@@ -1,8 +1,10 @@
 //! ZooKeeper's tree on one server, and the sessions as the leader counts them.
 
+use quorumscope_core::ids::ServerId;
 use quorumscope_core::scene::Tone;
 use quorumscope_core::sim::World;
 use quorumscope_core::time::Duration;
+use quorumscope_core::view::logs::other_copies;
 use quorumscope_core::view::{
     ClientView, RecipeGoal, RecipeStatus, SessionStatus, View, ZnodeView, session_status,
 };
@@ -10,6 +12,7 @@ use quorumscope_core::view::{
 use super::{Node, Session, Store, Tag, Watcher, indent};
 use crate::inspector::watches::server_of;
 use crate::menus::offers;
+use crate::pictures::ring::apart::named;
 use crate::state::snapshot::Snapshot;
 
 const MAX_NODES: usize = 2_000;
@@ -23,6 +26,13 @@ pub(crate) fn of_znodes(world: &World, shown: &Snapshot, followed: Option<&str>)
     let view = &*shown.view;
     let listed = shown.tree.iter().take(MAX_NODES);
     let mut nodes: Vec<Node> = listed.map(|znode| node(view, &shown.tree, znode)).collect();
+    for node in nodes.iter_mut().filter(|node| node.difference.is_none()) {
+        node.tags.extend(
+            other_copies(world, shown.tree_of, &node.path)
+                .iter()
+                .map(|(value, servers)| disagreement(value.as_deref(), servers)),
+        );
+    }
     let watching = shown.watches.iter().filter_map(|watch| {
         let place = server_of(view, watch).map(|server| format!(" at {server}"));
         let text = format!(
@@ -110,6 +120,27 @@ pub(crate) fn of_znodes(world: &World, shown: &Snapshot, followed: Option<&str>)
             .collect(),
         ..Store::default()
     }
+}
+
+/// `S1 and S2 have "v4"`.
+fn disagreement(value: Option<&str>, servers: &[ServerId]) -> Tag {
+    let [have, lack] = if servers.len() == 1 {
+        ["has", "lacks"]
+    } else {
+        ["have", "lack"]
+    };
+    // A long list would wrap, and move the znodes below it during every write.
+    let names = if servers.len() > 2 {
+        format!("{} servers", servers.len())
+    } else {
+        named(servers)
+    };
+    (
+        Tone::Warning,
+        value.map_or(format!("{names} {lack} it"), |value| {
+            format!("{names} {have} {value}")
+        }),
+    )
 }
 
 fn sequence_number(name: &str) -> Option<u64> {

@@ -157,7 +157,7 @@ impl Ground<'_> {
             }
             Claim::Apart(one, other) => words![
                 &[one, other][..],
-                " have different configurations. Each leads its own ensemble, so neither steps down."
+                " have different configurations. Each leads its own ensemble, so neither makes the other step down."
             ],
             Claim::SameTerm(one, other) => words![
                 &[one, other][..],

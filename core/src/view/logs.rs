@@ -1,0 +1,157 @@
+//! Where the servers' logs and trees differ, and how far an entry has spread. The laboratory's grid draws it.
+
+use super::coordination::quoted;
+use super::labels::{Labels, raft_log};
+use super::poll::{Answer, quorums};
+use super::{EntryView, Scope, ServerView, View};
+use crate::ids::ServerId;
+use crate::raft::Index;
+use crate::sim::World;
+
+/// How many places stay in sight around the first difference.
+pub const PINNED: u64 = 3;
+
+/// Adds the places around the first difference to a view whose logs begin after them, at `first`.
+pub fn pin_difference(view: &mut View, world: &World, first: u64) {
+    if first == 1 || view.protocol.system().is_some() {
+        return;
+    }
+    let start = last_agreed(view, world).unwrap_or(first).max(1);
+    if start >= first {
+        return;
+    }
+    let scope = Scope {
+        log: (start, PINNED.min(first - start)),
+        details: false,
+    };
+    for (server, node) in view.servers.iter_mut().zip(world.nodes()) {
+        server
+            .log
+            .splice(..0, super::build::server(world, node, &scope).log);
+    }
+    view.labels = Labels::of(world, &view.servers);
+    view.labels.pinned = Some(start);
+}
+
+/// The first of the places that [`pin_difference`] has added.
+pub const fn pinned(view: &View) -> Option<u64> {
+    view.labels.pinned
+}
+
+/// The last place up to which all members have the same log.
+fn last_agreed(view: &View, world: &World) -> Option<u64> {
+    let longest = view.servers.iter().max_by_key(|server| server.last)?;
+    let members = world.configuration_of(longest.id)?;
+    let agreed = |server: &ServerView| {
+        if let Some((own, other)) = world.zab_log(server.id).zip(world.zab_log(longest.id)) {
+            return super::zab::place_of(world, own.last_where(|zxid| other.contains(zxid)));
+        }
+        let term = |id, index| raft_log(world, id)?.term_at(Index::new(index));
+        // Logs that agree at an index agree before it (Raft §5.3), so the search can halve them.
+        let (mut agreed, mut last) = (0, server.last);
+        while agreed < last {
+            let middle = (agreed + last).div_ceil(2);
+            match term(server.id, middle).zip(term(longest.id, middle)) {
+                Some((own, other)) if own != other => last = middle - 1,
+                _ => agreed = middle,
+            }
+        }
+        agreed
+    };
+    view.servers
+        .iter()
+        .filter(|server| members.contains(server.id))
+        .map(agreed)
+        .min()
+}
+
+/// One of the different entries at a place, with the servers that have it.
+pub struct Version<'a> {
+    /// The copy of the first server.
+    pub entry: &'a EntryView,
+    pub servers: Vec<ServerId>,
+    /// The running servers among them that know it to be committed.
+    pub committed: Vec<ServerId>,
+}
+
+/// The different entries at a place. Under Multi-Paxos, each ballot counts as one.
+pub fn versions(view: &View, index: u64) -> Vec<Version<'_>> {
+    let mut versions: Vec<Version<'_>> = Vec::new();
+    for server in &view.servers {
+        let Some(entry) = server.entry(index) else {
+            continue;
+        };
+        // A rule that is switched off can give one term two entries.
+        let same = versions
+            .iter()
+            .position(|known| (known.entry.term, &known.entry.label) == (entry.term, &entry.label));
+        let place = same.unwrap_or_else(|| {
+            versions.push(Version {
+                entry,
+                servers: Vec::new(),
+                committed: Vec::new(),
+            });
+            versions.len() - 1
+        });
+        versions[place].servers.push(server.id);
+        // Without a leader, a Zab server's view tells what an onlooker knows.
+        let knows =
+            entry.committed && server.up && (server.zab.is_none() || server.leader.is_some());
+        versions[place].committed.extend(knows.then_some(server.id));
+    }
+    versions
+}
+
+/// Whether the disks of a majority of `holder`'s voters have its entry. That alone does not commit it (Raft §5.4.2).
+pub fn is_on_majority(view: &View, holder: &ServerView, entry: &EntryView) -> bool {
+    let stores = |server: &&ServerView| {
+        server
+            .entry(entry.index)
+            .is_some_and(|own| own.durable && (own.term, &own.label) == (entry.term, &entry.label))
+    };
+    let answers: Vec<_> = view
+        .servers
+        .iter()
+        .filter(stores)
+        .map(|server| (server.id, Answer::Yes))
+        .collect();
+    let counts = quorums(&view.labels, holder, &answers);
+    view.protocol.system().is_none()
+        && !counts.is_empty()
+        && counts.iter().all(|(have, need)| have >= need)
+}
+
+/// The running members whose znode has other data than `server`'s, grouped by that data. `None` is a missing znode.
+pub fn other_copies(
+    world: &World,
+    server: ServerId,
+    path: &str,
+) -> Vec<(Option<String>, Vec<ServerId>)> {
+    let copy = |id| {
+        Some(
+            world
+                .server(id)?
+                .service()
+                .tree()
+                .get(path)
+                .map(|znode| znode.data()),
+        )
+    };
+    let (own, mut groups) = (copy(server), Vec::<(Option<String>, Vec<ServerId>)>::new());
+    for id in world.nodes().iter().map(crate::sim::Node::id) {
+        let is_member = || {
+            world
+                .configuration_of(server)
+                .is_some_and(|members| members.contains(id))
+        };
+        let Some(other) = copy(id).filter(|other| Some(*other) != own && is_member()) else {
+            continue;
+        };
+        let value = other.map(|data| data.map_or("no data".to_owned(), quoted));
+        match groups.iter_mut().find(|(known, _)| *known == value) {
+            Some((_, servers)) => servers.push(id),
+            None => groups.push((value, vec![id])),
+        }
+    }
+    groups
+}

@@ -1,0 +1,59 @@
+//! The menu "Split": the usual partitions by name, and the reader's own choice of sides.
+
+use std::rc::Rc;
+
+use quorumscope_core::ids::Endpoint;
+use yew::prelude::*;
+
+use crate::input::intent::Intent;
+use crate::menus::split::Sides;
+use crate::state::action::Action;
+use crate::widgets::popover::Popover;
+
+#[derive(Properties, PartialEq)]
+pub(super) struct Props {
+    pub(super) sides: Rc<Sides>,
+    pub(super) on: Callback<Action>,
+}
+
+#[function_component]
+pub(super) fn SplitMenu(Props { sides, on }: &Props) -> Html {
+    let chosen = use_state_eq(Vec::<Endpoint>::new);
+    let button = |(name, lines): (&'static str, Vec<String>)| {
+        let line = lines.last().cloned();
+        let action = match &lines[..] {
+            [line] => Action::Intent(Intent::Run(line.clone())),
+            _ => Action::Try(lines),
+        };
+        html! {
+            <button key={name} type="button" disabled={line.is_none()} data-split={line.clone()} onclick={on.reform(move |_: MouseEvent| action.clone())}>
+                { name }{ " " }<small>{ line.unwrap_or_else(|| "Each side needs a server.".to_owned()) }</small>
+            </button>
+        }
+    };
+    let toggle = |end: Endpoint| {
+        // A server takes its clients along, and the reader can move them afterwards.
+        let moved = match end {
+            Endpoint::Server(id) => sides.with_clients(&[id]),
+            Endpoint::Client(_) => vec![end],
+        };
+        let (is_chosen, chosen) = (chosen.contains(&end), chosen.clone());
+        let onclick = move |_: MouseEvent| {
+            let others = chosen.iter().filter(|other| !moved.contains(other));
+            chosen.set(
+                others
+                    .chain(moved.iter().filter(|_| !is_chosen))
+                    .copied()
+                    .collect(),
+            );
+        };
+        html! { <button key={end.to_string()} type="button" data-stays="" aria-pressed={is_chosen.to_string()} {onclick}>{ end.to_string() }</button> }
+    };
+    html! {
+        <Popover class="split-menu" label="Split">
+            <>{ for sides.usual().into_iter().map(button) }</>
+            <fieldset><legend>{ "Or choose one side" }</legend>{ for sides.endpoints().map(toggle) }</fieldset>
+            { button(("Split these off", Vec::from_iter(sides.line(&chosen)))) }
+        </Popover>
+    }
+}

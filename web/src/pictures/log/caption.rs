@@ -1,0 +1,104 @@
+//! The line below the laboratory's grid. It tells one place of the logs in full, or explains the marks.
+
+use quorumscope_core::view::View;
+use quorumscope_core::view::logs::{Version, versions};
+use quorumscope_core::zab::Pair;
+use yew::prelude::*;
+
+use super::sheet::Sheet;
+use super::{LogGridProps, heads};
+use crate::input::intent::Target;
+use crate::inspector::slots::has_slots;
+use crate::pictures::ring::apart::named;
+
+pub(super) fn caption(props: &LogGridProps, sheet: &Sheet) -> Html {
+    let view = &*props.view;
+    let selected = match props.selected {
+        Some(Target::Entry { index, .. }) => place(view, index),
+        _ => None,
+    };
+    let text = selected
+        .or_else(|| pointers(props))
+        .or_else(|| {
+            place(
+                view,
+                sheet
+                    .indices()
+                    .find(|index| versions(view, *index).len() > 1)?,
+            )
+        })
+        .unwrap_or_else(|| legend(view));
+    html! { <p class="log-caption" tabindex="0">{ text }</p> }
+}
+
+fn committed_word(view: &View) -> &'static str {
+    if view.servers.iter().any(has_slots) {
+        "chosen"
+    } else {
+        "committed"
+    }
+}
+
+fn legend(view: &View) -> Html {
+    html! {
+        <>
+            <span><i></i>{ "in this log " }</span>
+            <span><i class="majority"></i>{ "stored on a majority " }</span>
+            <span><i class="committed"></i>{ "known to be " }{ committed_word(view) }</span>
+        </>
+    }
+}
+
+/// Names the leader's marks, if any row has them.
+fn pointers(props: &LogGridProps) -> Option<Html> {
+    let mut known = props
+        .view
+        .servers
+        .iter()
+        .filter_map(|server| props.known(server.id));
+    let (leader, _) = known.next()?;
+    let [matched, next] = if props.view.protocol.runs_raft() {
+        ["● matchIndex", "▲ nextIndex"]
+    } else {
+        ["● acknowledged", "▲ next"]
+    };
+    Some(html! {
+        <><b>{ matched }</b>{ format!(": {leader} knows that the log matches up to here. ") }<b>{ next }</b>{ format!(": {leader} sends this next.") }</>
+    })
+}
+
+fn place(view: &View, index: u64) -> Option<Html> {
+    let (versions, is_paxos) = (versions(view, index), view.servers.iter().any(has_slots));
+    let name = match versions.first()?.entry.zxid {
+        Some(zxid) => format!("Transaction {}", Pair(zxid)),
+        None if is_paxos => format!("Slot {index}"),
+        None => format!("Entry {index}"),
+    };
+    let version = |Version {
+                       entry,
+                       servers,
+                       committed,
+                   }: &Version<'_>| {
+        let operation = match view.labels.slot(servers[0], index) {
+            Some(slot) => format!("{}, of ballot {}", slot.value, slot.ballot),
+            None if entry.zxid.is_some() => entry.label.clone(),
+            None => format!("{}, of term {}", entry.label, entry.term),
+        };
+        let holders = if servers.len() == view.servers.len() {
+            "Every server".to_owned()
+        } else {
+            named(servers)
+        };
+        let progress = match (committed.len(), committed_word(view)) {
+            (0, _) if entry.committed => String::new(),
+            (0, word) => format!(", not known to be {word}"),
+            (_, word) => format!(", {word}"),
+        };
+        format!(" {holders}: {operation}{progress}.")
+    };
+    let failure = heads::refusal(view, index)
+        .map(|error| format!(" The committed operation failed with {error}."));
+    Some(
+        html! { <><b>{ name }{ if versions.len() > 1 { " differs." } else { "." } }</b>{ for versions.iter().map(version) }{ failure }</> },
+    )
+}
