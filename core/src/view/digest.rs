@@ -22,14 +22,15 @@ pub fn digest_of(world: &World) -> Digest {
         details: false,
         ..Scope::default()
     };
-    let view = View::of(world, &scope);
+    let mut view = View::of(world, &scope);
     let mut hasher = Hasher(Sha1::new());
     hasher.line(format_args!(
         "{} {}",
         view.protocol.name(),
         view.time.as_micros()
     ));
-    for server in &view.servers {
+    for server in &mut view.servers {
+        super::zab::count_as_recorded(world, server);
         hasher.server(server);
         if let Some(service) = view.protocol.service()
             && let Some(state) = world.node(server.id).and_then(service.observable)

@@ -30,11 +30,7 @@ struct Places {
 impl Places {
     fn of(world: &World) -> Self {
         let mut ends: SortedMap<Zxid, u32> = SortedMap::new();
-        let disks = world.nodes().iter().filter_map(|node| {
-            let running = node.server().and_then(Server::zab).map(Replica::disk);
-            running.or_else(|| node.disk().image().zab())
-        });
-        for disk in disks {
+        for disk in world.nodes().iter().filter_map(known_disk) {
             for end in disk.log.ends_of_epochs() {
                 let epoch = ends.get_or_default(end);
                 *epoch = (*epoch).max(disk.current_epoch.number());
@@ -66,6 +62,33 @@ impl Places {
         };
         place.unwrap_or(0)
     }
+}
+
+/// Gives a server the places that the digests of stored recordings cover. There, an epoch starts after all earlier
+/// transactions of any log, and at 0 if no log has reached it.
+pub(super) fn count_as_recorded(world: &World, server: &mut ServerView) {
+    let Some((zab, disk)) = server
+        .zab
+        .as_ref()
+        .zip(world.node(server.id).and_then(known_disk))
+    else {
+        return;
+    };
+    let starts = Places::of(world).starts;
+    let at = |zxid: Zxid| match starts.iter().find(|(epoch, _)| **epoch >= zxid.epoch()) {
+        Some((epoch, start)) if *epoch == zxid.epoch() => start + u64::from(zxid.counter()),
+        later => later.map_or(0, |(_, start)| *start),
+    };
+    [server.commit, server.durable, server.last] =
+        [zab.committed, zab.durable, disk.log.last()].map(at);
+    server.applied = if server.up { at(zab.last_zxid) } else { 0 };
+    server.snapshot.index = disk.snapshots.last().map_or(0, |taken| at(taken.zxid));
+}
+
+/// What a running server has asked its disk to store, or the disk of a crashed server.
+fn known_disk(node: &Node) -> Option<&Durable<ZabTxn>> {
+    let running = node.server().and_then(Server::zab).map(Replica::disk);
+    running.or_else(|| node.disk().image().zab())
 }
 
 /// The place of a transaction in the log, as a screen counts it.

@@ -342,7 +342,7 @@ fn a_stale_leader_is_no_reason_why_a_committed_write_has_no_answer_yet() {
     let mut player = play(
         "seed 5; wait 500ms; client B open S4; wait 400ms; partition S1 S2 | S3 S4 S5 B; wait 1s",
     );
-    for line in ["client B create /b", "until znode /b"] {
+    for line in ["client B create /b", "until znode /b on leader"] {
         player.run(line).unwrap();
     }
     for _ in 0..12 {

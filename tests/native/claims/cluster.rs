@@ -493,8 +493,9 @@ fn catches_up(now: &Experiment<'_>, id: ServerId, leader: ServerId, way: CatchUp
     }
     let has_caught_up = |later: &World| later.outline(id).unwrap().applied >= theirs.committed;
     let has_left = |later: &World| !later.configuration_of(leader).unwrap().contains(id);
+    // Small batches over a slow link can take half a minute.
     ensure!(
-        now.eventually(|later| has_caught_up(later)
+        now.within(Duration::from_secs(60), |later| has_caught_up(later)
             || now.is_over(leader, later)
             || has_left(later))
     );

@@ -75,6 +75,10 @@ impl Sides {
             (ClientId::from_letter('A')?, Some(near)),
             (ClientId::from_letter('B')?, Some(far)),
         ];
+        let majority: Vec<_> = self.voters[minority.len()..]
+            .iter()
+            .map(ToString::to_string)
+            .collect();
         let later = Self {
             clients,
             ..self.clone()
@@ -82,6 +86,8 @@ impl Sides {
         Some(vec![
             format!("client A open {near}"),
             format!("client B open {far}"),
+            // Otherwise B would try the minority after the election, and its session might expire meanwhile.
+            format!("client B servers {}", majority.join(" ")),
             "until client A connected and client B connected and caught up".to_owned(),
             later.line(&later.with_clients(minority))?,
         ])

@@ -194,12 +194,14 @@ fn rules(world: &World, step: &Handled) -> (Vec<RuleView>, usize) {
             .position(|answer| answer.bearing() == bearing)
     };
     let deciding = match step.lie {
-        // A leader that a reply has deposed then ignores that reply, which matters less. So does the wait for the disk.
+        // A newer term is the cause of what follows it, and the wait for the disk is only a consequence.
         Lie::None => first(Bearing::Decides)
             .or_else(|| {
+                first(Bearing::Acts).filter(|place| answers[*place].name() == raft::NEWER_TERM.name)
+            })
+            .or_else(|| {
                 answers.iter().rposition(|answer| {
-                    answer.bearing() == Bearing::Acts
-                        && ![raft::NOT_LEADER.name, raft::UNCONFIRMED.name].contains(&answer.name())
+                    answer.bearing() == Bearing::Acts && answer.name() != raft::UNCONFIRMED.name
                 })
             })
             .or_else(|| first(Bearing::Acts)),

@@ -342,13 +342,16 @@ impl Teller<'_> {
             ),
         };
         let mut state = state_of(self.world);
-        // The cluster's trouble is no reason why the answer to a committed write has not come.
+        // Trouble elsewhere holds up neither a committed write, nor an unsent one while a leader can commit.
         let is_committed = self
             .route
             .entries
             .last()
             .is_some_and(|entry| entry.commit().is_some());
-        state.retain(|said| !is_committed || said.names(client.into()));
+        let ground = crate::sim::ground::Ground { world: self.world };
+        let works = || crate::view::leader_of(self.world).is_some_and(|id| ground.is_backed(id));
+        let is_local = is_committed || self.route.moments.is_empty() && works();
+        state.retain(|said| !is_local || said.names(client.into()));
         state.retain(|said| {
             let is_near =
                 said.names(at) || said.names(client.into()) || said.topic == Topic::Leadership;

@@ -233,7 +233,14 @@ fn next_to_stand(ground: Ground<'_>) -> Vec<(Duration, ServerId)> {
                 && ballot(ground, peer, id) == Some(Ballot::Unanswered)
                 && ground.carries(peer, id)
         };
-        ground.has_backlog(id)
+        // An etcd server stops campaigning when a peer tells it of its removal.
+        let has_removed_it = |peer| {
+            ground
+                .raft(peer)
+                .is_some_and(|peer| !peer.configuration().contains(id))
+        };
+        ground.protocol().service().is_some() && ground.awake().any(has_removed_it)
+            || ground.has_backlog(id)
             || ground.hears_leader(id)
             || can_still_win(ground, id)
             || ground.awake().any(asks)

@@ -189,14 +189,14 @@ fn impossible(ground: Ground<'_>) -> Option<Vec<Claim>> {
             // Even a server without a vote could bridge the links, as a candidate or with a newer configuration.
             let outsiders = all().filter(|id| {
                 let own = ground.world.configuration_of(*id);
-                let was_removed =
-                    own.is_some_and(|own| !own.voters().is_empty() && !own.contains(*id));
+                // A former Raft voter may stand again, because it forgets that the change is committed.
+                let may_stand = own.is_some_and(|own| !own.voters().is_empty());
                 !is_voter(id)
                     && !ground.world.is_retired(*id)
                     && if ground.has_connections() {
                         configurations.len() > 1
                     } else {
-                        was_removed
+                        may_stand
                     }
             });
             cause.obstacles.extend(outsiders.filter_map(failure));

@@ -53,15 +53,13 @@ pub(super) fn slanted(view: &View, index: u64, sheet: &Sheet) -> Option<Html> {
         // Half a list of members would mislead.
         _ if first.content() == EntryKind::Configuration => "members".to_owned(),
         Some((verb, object)) if width(operation, size) > room && object.starts_with('/') => {
-            let name = object.rsplit('/').next().unwrap_or_default();
-            format!(
-                "{verb} {}",
-                elide(
-                    &abbreviate(name),
-                    room - width(verb, size) - 0.4 * size,
-                    size
-                )
-            )
+            let path = object.split(' ').next().unwrap_or_default();
+            let name = abbreviate(path.rsplit('/').next().unwrap_or_default());
+            let shorter = [format!("{verb} {path}"), format!("{verb} {name}")];
+            shorter
+                .into_iter()
+                .find(|text| width(text, size) <= room)
+                .unwrap_or(verb.to_owned())
         }
         _ => operation.to_owned(),
     };
@@ -74,7 +72,7 @@ pub(super) fn slanted(view: &View, index: u64, sheet: &Sheet) -> Option<Html> {
         <>
             <title>{ title }</title>
             <text class={classes!("object", differs.then_some("differs"))} data-refused={refusal.filter(|_| !differs)} font-size={num(size).to_string()}
-                transform={format!("translate({} {})rotate(-45)", num(x), num(y))}>{ " " }{ fitted(&text, room, size) }</text>
+                transform={format!("translate({} {})rotate(-45)", num(x), num(y))}>{ " " }{ fitted(&text, room, size).or_else(|| (room > 2.0 * size).then(|| elide(&text, room, size))) }</text>
         </>
     })
 }

@@ -188,7 +188,7 @@ fn arrange(props: &LogGridProps, room: Size, is_fitted: bool) -> (Sheet, Vec<usi
         (None, false) => (sheet, Sheet::columns(room.width, props.end())),
         (Some(_), true) => (
             sheet.squeezed(rows.len(), room.height),
-            Sheet::worded_columns(room.width, props.end()),
+            sheet.wide_columns(),
         ),
         (Some(_), false) => (sheet, Sheet::worded_columns(room.width, props.end())),
     };

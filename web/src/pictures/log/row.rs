@@ -349,7 +349,7 @@ fn joint_phases(view: &View, server: &ServerView, sheet: &Sheet) -> Html {
 /// next one to be sent, and their names where there is room.
 fn pointers(known: PeerView, server: &ServerView, sheet: &Sheet) -> Html {
     let (matched, next) = (known.match_index, known.next_index);
-    let under = sheet.cell + 1.5;
+    let under = sheet.cell + if sheet.is_grid { -3.0 } else { 1.5 };
     let dot =
         (sheet.shows(matched) || sheet.shows(matched + 1)).then(|| sheet.left(matched + 1) - 1.5);
     let arrow = sheet

@@ -103,7 +103,7 @@ impl Sheet {
         let letters = (0.44 * column).max(11.0).round();
         let (head, rows) = (3.9 * letters, rows.max(1) as f64);
         // The slanted heads give way before the rows get too thin for their numbers.
-        let slant = (room.height - 1.5 * letters - rows * 1.35 * letters).min(5.2 * letters);
+        let slant = (room.height - 1.5 * letters - rows * 1.25 * letters).min(5.2 * letters);
         let top = 1.5 * letters + if slant < 2.5 * letters { 0.0 } else { slant };
         let pitch = ((room.height - top) / rows).min(column).max(letters);
         let sheet = Self {
@@ -121,7 +121,7 @@ impl Sheet {
         };
         (
             sheet,
-            (((room.width - head) / column - 1.0) as u64).max(PINNED + 3),
+            (((room.width - head) / column - 0.5) as u64).max(PINNED + 3),
         )
     }
 
@@ -168,6 +168,11 @@ impl Sheet {
     /// The same for a small system, whose records mean nothing without their words.
     pub(crate) fn worded_columns(width: f64, end: u64) -> u64 {
         Self::columns(width, if width >= NARROW { end } else { 0 })
+    }
+
+    /// How many columns fit that have room for a whole record.
+    pub(crate) fn wide_columns(&self) -> u64 {
+        (((self.width - self.head) / WORDED[1]) as u64).max(3)
     }
 
     /// The height of a picture with so many rows.

@@ -125,6 +125,11 @@ fn of_server(view: &View, server: &ServerView) -> String {
 
 fn crown(server: &ServerView) -> String {
     let (id, term) = (server.id, server.term);
+    if crate::inspector::slots::has_slots(server) {
+        return format!(
+            "{id} is the master. It orders the writes, and needs a majority to choose them."
+        );
+    }
     let Some(zab) = &server.zab else {
         return format!(
             "{id} leads term {term}. It orders the writes, and needs a majority to commit them."

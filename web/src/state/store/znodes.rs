@@ -12,7 +12,6 @@ use quorumscope_core::view::{
 use super::{Node, Session, Store, Tag, Watcher, indent};
 use crate::inspector::watches::server_of;
 use crate::menus::offers;
-use crate::pictures::ring::apart::named;
 use crate::state::snapshot::Snapshot;
 
 const MAX_NODES: usize = 2_000;
@@ -130,10 +129,10 @@ fn disagreement(value: Option<&str>, servers: &[ServerId]) -> Tag {
         ["have", "lack"]
     };
     // A long list would wrap, and move the znodes below it during every write.
-    let names = if servers.len() > 2 {
-        format!("{} servers", servers.len())
-    } else {
-        named(servers)
+    let names = match servers {
+        [one] => one.to_string(),
+        [one, other] => format!("{one} and {other}"),
+        _ => format!("{} servers", servers.len()),
     };
     (
         Tone::Warning,

@@ -168,8 +168,15 @@ fn waits(world: &World, id: ClientId, client: &Client) -> Option<Said> {
     }
     let outline = world.client_outline(id)?;
     let (at, is_connected) = (outline.server?, outline.state == ClientState::Connected);
+    // A server that was added again may not have heard of that yet.
+    let replicas = world
+        .nodes()
+        .iter()
+        .filter_map(|node| world.replica(node.id()));
+    let newest = replicas.max_by_key(|replica| replica.configured_at());
+    let is_member = newest.is_some_and(|replica| replica.configuration().contains(at));
     let unready = server(world, at).and_then(|server| match () {
-        () if server.is_outside() => Some(Obstacle::NoMember),
+        () if server.is_outside() => (!is_member).then_some(Obstacle::NoMember),
         () if !is_connected => None,
         () if server.is_starting() => Some(Obstacle::Starting),
         () => server

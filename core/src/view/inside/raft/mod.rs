@@ -30,7 +30,7 @@ pub(super) fn paper_name(key: &'static str) -> &'static str {
     }
 }
 
-const NEWER_TERM: Rule = question(
+pub(super) const NEWER_TERM: Rule = question(
     "newer_term",
     "Is its term newer than mine?",
     TERMS,
@@ -118,7 +118,7 @@ const LOST_QUORUM: Rule = step(
     Decides,
 );
 const SEND_HEARTBEATS: Rule = step("send_heartbeats", "Send heartbeats.", ELECTION, Acts);
-pub(super) const NOT_LEADER: Rule = step("not_leader", "Is this meant for a leader?", TERMS, Acts);
+const NOT_LEADER: Rule = step("not_leader", "Is this meant for a leader?", TERMS, Acts);
 const HANDS_OVER: Rule = step(
     "hands_over",
     "Am I handing over my leadership?",
