@@ -158,10 +158,12 @@ fn split_offers_the_usual_partitions_and_sides_of_ones_own() {
 }
 
 #[test]
-fn three_keys_crash_a_chosen_server() {
+fn four_keys_crash_a_chosen_server() {
     let (page, _) = Page::led();
     page.press("4");
     page.press("Shift+F10");
+    page.see("[role=menuitem]:focus");
+    page.press("ArrowDown");
     page.see("[role=menu] [data-command='crash S4']:focus");
     page.press("Enter");
     page.see("[data-server=S4][data-up=false]");

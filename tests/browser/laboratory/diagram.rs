@@ -76,7 +76,7 @@ fn a_click_leaves_what_led_to_a_moment_and_fades_the_rest() {
 #[test]
 fn what_led_to_now_can_be_asked_for_by_keyboard() {
     let page = with_diagram();
-    page.click(".time .now");
+    page.eval("$('.time .now').focus()");
     page.press("ArrowDown");
     page.press("Enter");
     page.see(".time .veil");

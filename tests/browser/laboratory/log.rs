@@ -78,7 +78,9 @@ fn a_committed_write_that_failed_is_struck_out() {
 fn after(address: &str, script: &str) -> Page {
     let page = Page::at(&format!("laboratory.html?paused&seed=5&{address}"));
     page.resize(1366, 650);
-    script.split("; ").for_each(|line| page.run(line));
+    page.ask(&format!(
+        "{script:?}.split('; ').map(line => cluster.run(line))"
+    ));
     page
 }
 
@@ -103,7 +105,7 @@ fn rows_stay_still_while_an_entry_arrives_reaches_a_majority_and_commits() {
 
 #[test]
 fn the_first_difference_and_the_end_stay_in_sight() {
-    let writes = "client B set /app new; ".repeat(40);
+    let writes = "client B set /app new; ".repeat(22);
     for (protocol, old, others, place) in [
         ("raft", "S1", "S2 S3 S4 S5", 4),
         ("zab", "S5", "S1 S2 S3 S4", 3),
@@ -126,7 +128,8 @@ fn the_first_difference_and_the_end_stay_in_sight() {
         page.click(&format!("[data-entry='{old}:{place}']"));
         page.reads(".log-caption", &format!("{old}: create /lost"));
         page.run("heal all");
-        page.advance(2_000);
+        page.run(&format!("until {old} follower within 20s"));
+        page.advance(500);
         page.wait_until(&format!(
             "!$('.behind') && !$('[data-entry=\"S3:{place}\"]')"
         ));

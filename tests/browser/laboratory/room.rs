@@ -68,11 +68,12 @@ fn every_screen_has_its_rows_and_entries_in_sight() {
     for (servers, width, height, entries) in
         [(5, 1366, 650, 14), (9, 1920, 1080, 20), (5, 390, 844, 10)]
     {
-        let writes = "client A set /app x; ".repeat(27);
         let page = laptop(
             &format!("servers={servers}"),
-            &format!("wait 500ms; client A create /app; {writes}wait 1s"),
+            "wait 500ms; client A create /app",
         );
+        page.ask("Array.from({ length: 27 }, () => cluster.run('client A set /app x'))");
+        page.advance(1_000);
         page.resize(width, height);
         for (server, index) in [(1, 31 - entries), (servers, 31 - entries), (servers, 30)] {
             see_whole(&page, &format!("[data-entry='S{server}:{index}']"));
@@ -208,7 +209,7 @@ fn an_unknown_protocol_in_the_address_gets_a_notice() {
 #[test]
 fn a_headline_of_two_lines_leaves_the_status_line_in_sight() {
     let page = laptop("", "wait 500ms");
-    let path = "/a-name-that-is-so-long".repeat(4);
+    let path = "/a-name-that-is-so-long".repeat(5);
     page.run(&format!("client A create {path}"));
     page.advance(300);
     page.reads(".news p", &path);

@@ -143,7 +143,9 @@ mod tests {
         let [s2, s3] = [2, 3].map(ServerId::new);
         let begun = view_when(RUN, |view| !transfers(view).is_empty());
         assert_eq!(transfers(&begun)[0], (s3, s2, SyncMode::Diff));
-        let done = |view: &View| running(view).all(|(_, zab)| zab.phase == Some(Phase::Broadcast));
+        let done = |view: &View| {
+            running(view).all(|(_, zab)| zab.phase == Some(quorumscope_core::zab::Phase::Broadcast))
+        };
         assert_eq!(transfers(&view_when(RUN, done)), []);
     }
 }
