@@ -265,6 +265,8 @@ fn the_diagram_calls_no_timer_an_election_timer() {
     pass_until_all_serve(&page);
     page.advance(50);
     page.show("Messages");
+    // The name is drawn only where it fits.
+    page.resize(2560, 1440);
     page.see(".timer-name");
     assert_eq!(page.text(".timer-name"), "timer for its leader");
 }
