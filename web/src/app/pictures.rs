@@ -1,4 +1,4 @@
-//! The pictures beside the ring and the log, in a figure or in the laboratory's lower pane.
+//! The pictures beside the ring and the log, in a figure or in the laboratory's pane.
 
 use quorumscope_core::view::form::Form;
 use yew::prelude::*;

@@ -81,7 +81,7 @@ impl App {
             Some(Target::Server(server)) => Some(server),
             _ => None,
         };
-        self.room.sides = Rc::new(Sides::of(&self.view));
+        self.room.sides = Rc::new(Sides::of(&self.view, model.follows()));
         self.room.acts = cluster::acts(
             model.player().world(),
             &self.view,

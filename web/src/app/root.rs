@@ -84,7 +84,7 @@ pub struct App {
     pub(crate) beside: Option<Box<Beside>>,
     pub(crate) following: Following,
     pub(super) inside: Inside,
-    /// The tabs of the lower pane.
+    /// The tabs of the pane.
     pub(crate) tabs: Vec<Pane>,
     /// The main parameters with their values, and the run and branch that they were read from.
     pub(crate) parameters: Rc<[(Parameter, String)]>,

@@ -16,10 +16,12 @@ pub(crate) struct Sides {
     voters: Vec<ServerId>,
     /// Whether ZooKeeper's clients A and B could open sessions now.
     can_add_clients: bool,
+    is_cut: bool,
 }
 
 impl Sides {
-    pub(crate) fn of(view: &View) -> Self {
+    /// `is_live` says that the run happens in `quorumscope serve`, where no line can wait for another.
+    pub(crate) fn of(view: &View, is_live: bool) -> Self {
         let leader = view.leader().filter(|_| !offers::is_system(view));
         let voters = leader.and_then(|leader| {
             let mut voters = leader.configuration.voters.clone();
@@ -33,7 +35,9 @@ impl Sides {
             clients: clients.map(|client| (client.id, client.server)).collect(),
             leader: leader.map(|leader| leader.id),
             voters: voters.unwrap_or_default(),
-            can_add_clients: offers::has_znodes(view)
+            is_cut: super::cluster::has_cut_link(view),
+            can_add_clients: !is_live
+                && offers::has_znodes(view)
                 && view.clients.is_empty()
                 && !super::cluster::has_stopped_server(view)
                 && !super::cluster::has_cut_link(view),
@@ -42,8 +46,12 @@ impl Sides {
 
     /// The usual partitions, each with its name and its lines. The last line splits.
     pub(crate) fn usual(&self) -> Vec<(&'static str, Vec<String>)> {
-        let split =
-            |name, side: &[ServerId]| Some((name, vec![self.line(&self.with_clients(side))?]));
+        let split = |name, side: &[ServerId]| {
+            // A partition only adds cuts, so earlier cuts would make its name false.
+            let mut lines = Vec::from_iter(self.is_cut.then(|| "heal all".to_owned()));
+            lines.push(self.line(&self.with_clients(side))?);
+            Some((name, lines))
+        };
         let few = self.voters.len().saturating_sub(1) / 2;
         let (first, last) = (&self.voters[..few], &self.voters[self.voters.len() - few..]);
         let is_even = self.servers.len().is_multiple_of(2);

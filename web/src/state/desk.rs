@@ -58,7 +58,7 @@ pub struct Desk {
     pub console_asked: u32,
     /// The starting state with which editing began, while the log grid is being edited.
     pub editing: Option<StartingState>,
-    /// The picture that the reader or the scenario has chosen for the lower pane.
+    /// The picture that the reader or the scenario has chosen for the pane.
     pub(crate) pane: Option<Pane>,
     /// The picture that is beside the ring now.
     pub(crate) shown_pane: Option<Pane>,

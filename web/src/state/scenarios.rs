@@ -24,7 +24,7 @@ pub struct Scenario {
     pub file: &'static str,
     /// The protocol that its header names, if it names one.
     pub protocol: Option<&'static str>,
-    /// The picture that it shows below the ring.
+    /// The picture that it shows beside the ring.
     pub(crate) pane: Option<Pane>,
     /// How many times slower than real time it plays, unless the speed adapts.
     pub(crate) slowdown: Option<u16>,

@@ -22,9 +22,7 @@ pub(super) fn caption(props: &LogGridProps, sheet: &Sheet) -> Html {
         .or_else(|| {
             place(
                 view,
-                sheet
-                    .indices()
-                    .find(|index| versions(view, *index).len() > 1)?,
+                sheet.indices().find(|index| heads::differs(view, *index))?,
             )
         })
         .unwrap_or_else(|| legend(view));
@@ -92,6 +90,9 @@ fn place(view: &View, index: u64) -> Option<Html> {
         let progress = match (committed.len(), committed_word(view)) {
             (0, _) if entry.committed => String::new(),
             (0, word) => format!(", not known to be {word}"),
+            (count, word) if count < servers.len() => {
+                format!(", known by {} to be {word}", named(committed))
+            }
             (_, word) => format!(", {word}"),
         };
         format!(" {holders}: {operation}{progress}.")
@@ -99,6 +100,6 @@ fn place(view: &View, index: u64) -> Option<Html> {
     let failure = heads::refusal(view, index)
         .map(|error| format!(" The committed operation failed with {error}."));
     Some(
-        html! { <><b>{ name }{ if versions.len() > 1 { " differs." } else { "." } }</b>{ for versions.iter().map(version) }{ failure }</> },
+        html! { <><b>{ name }{ if heads::differs(view, index) { " differs." } else { "." } }</b>{ for versions.iter().map(version) }{ failure }</> },
     )
 }

@@ -35,15 +35,7 @@ pub(super) fn refusal(view: &View, index: u64) -> Option<&'static str> {
 pub(super) fn slanted(view: &View, index: u64, sheet: &Sheet) -> Option<Html> {
     let (versions, refusal) = (versions(view, index), refusal(view, index));
     let first = versions.first()?.entry;
-    // A value that Multi-Paxos has proposed again is still the same operation.
-    let value = |version: &Version<'_>| {
-        view.labels
-            .slot(version.servers[0], index)
-            .map(|slot| &slot.value)
-    };
-    let differs = versions[1..]
-        .iter()
-        .any(|other| value(other).is_none() || value(other) != value(&versions[0]));
+    let differs = differs(view, index);
     let operation = of_column(view, index)?;
     let (size, y) = (0.92 * sheet.letters, sheet.top - 1.8 * sheet.letters);
     let x = sheet.left(index) + 0.4 * sheet.entry();
@@ -75,4 +67,12 @@ pub(super) fn slanted(view: &View, index: u64, sheet: &Sheet) -> Option<Html> {
                 transform={format!("translate({} {})rotate(-45)", num(x), num(y))}>{ " " }{ fitted(&text, room, size).or_else(|| (room > 2.0 * size).then(|| elide(&text, room, size))) }</text>
         </>
     })
+}
+
+/// Whether the logs have different entries at a place. A value that Multi-Paxos has proposed again is still the same.
+pub(super) fn differs(view: &View, index: u64) -> bool {
+    let value = |version: &Version<'_>| Some(&view.labels.slot(version.servers[0], index)?.value);
+    versions(view, index)
+        .windows(2)
+        .any(|pair| value(&pair[0]).is_none() || value(&pair[0]) != value(&pair[1]))
 }

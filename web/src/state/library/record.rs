@@ -49,7 +49,7 @@ pub(crate) struct Record {
     #[serde(flatten)]
     pub(crate) head: Head,
     pub(crate) watching: Watching,
-    /// The word of the lower pane, if the reader or the scenario has chosen one.
+    /// The word of the pane, if the reader or the scenario has chosen one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) pane: Option<String>,
     pub(crate) run: Archive,

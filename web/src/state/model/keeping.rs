@@ -14,7 +14,7 @@ pub(crate) struct Keeping {
     pub(crate) library: Library,
     /// The title of the scenario that runs.
     pub(crate) scenario: Option<&'static str>,
-    /// The picture that was chosen for the lower pane.
+    /// The picture that was chosen for the pane.
     pub(crate) pane: Option<Pane>,
     /// Whether the page's address has led to this run.
     pub(crate) is_addressed: bool,

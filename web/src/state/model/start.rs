@@ -59,7 +59,12 @@ mod tests {
         for start in ["until leader", "until leader for 20ms", "500ms"] {
             let model = met(ASK, start);
             let view = model.whole_view().view;
-            assert!(view.servers.iter().any(|server| server.leads()), "{start}");
+            assert!(
+                view.servers
+                    .iter()
+                    .any(quorumscope_core::view::ServerView::leads),
+                "{start}"
+            );
             assert!(
                 matches!(model.player().waiting(), Some(Waiting::Answer { .. })),
                 "{start}"
