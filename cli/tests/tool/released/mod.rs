@@ -195,9 +195,14 @@ fn the_json_of_a_run_holds_all_that_it_held() {
     for release in [AC2CF1B, V0_1_1, V0_1_2, V0_1_3] {
         for file in release.files("callers", ".json") {
             let script = file.replace("callers", "links").replace(".json", ".scope");
+            let mut then = json(&release.read(&file));
+            // A corrected result: this leader's two entries are marked as applied, but their count was 0.
+            if file == "callers/05-zab-write-crash.json" {
+                then["servers"][3]["applied"] = 2.into();
+            }
             assert_extends(
                 &json(&release.tool(&format!("run {script} --json"))),
-                &json(&release.read(&file)),
+                &then,
                 &file,
             );
         }
