@@ -308,7 +308,7 @@ fn the_theme_the_dividers_and_the_pane_survive_a_reload() {
     page.execute("$('[data-divider=data]').focus()", &[]);
     page.press("End");
     page.pick("more-menu", "Theme: light");
-    let is_set = "$('.scope').dataset.theme === 'dark' && $('.qs').style.getPropertyValue('--dragged-data') === '45cqw'
+    let is_set = "$('.scope').dataset.theme === 'dark' && $('.qs').style.getPropertyValue('--dragged-data') === '60cqw'
         && $$('.lower [aria-selected=true]').some(tab => tab.textContent === 'Disks')";
     page.wait_until(is_set);
     reload(&page);
