@@ -340,9 +340,9 @@ fn a_removed_zab_server_is_in_no_quorum_and_has_no_vote() {
 #[test]
 fn a_stale_leader_is_no_reason_why_a_committed_write_has_no_answer_yet() {
     let mut player = play(
-        "seed 5; wait 500ms; partition S1 S2 | S3 S4 S5; wait 1s; client B open S5; wait 200ms",
+        "seed 5; wait 500ms; partition S1 S2 | S3 S4 S5; wait 1s; client A open S5; wait 200ms",
     );
-    for line in ["client B create /b", "until znode /b on leader"] {
+    for line in ["client A create /b", "until znode /b on leader"] {
         player.run(line).unwrap();
     }
     for _ in 0..12 {
