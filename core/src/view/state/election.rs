@@ -180,26 +180,27 @@ fn impossible(ground: Ground<'_>) -> Option<Vec<Claim>> {
                     .filter(|fault| *fault >= Obstacle::Cut)?,
             ))
         };
-        if eligible().any(|id| {
+        let is_cut = eligible().any(|id| {
             ground
                 .voters(id)
                 .into_iter()
                 .any(|voter| link((id, voter)).is_some())
-        }) {
-            // Even a server without a vote could bridge the links, as a candidate or with a newer configuration.
-            let outsiders = all().filter(|id| {
-                let own = ground.world.configuration_of(*id);
-                // A former Raft voter may stand again, because it forgets that the change is committed.
-                let may_stand = own.is_some_and(|own| !own.voters().is_empty());
-                !is_voter(id)
-                    && !ground.world.is_retired(*id)
-                    && if ground.has_connections() {
-                        configurations.len() > 1
-                    } else {
-                        may_stand
-                    }
-            });
-            cause.obstacles.extend(outsiders.filter_map(failure));
+        });
+        // Even a server without a vote could bridge the links, as a candidate or with a newer configuration.
+        let outsiders = all().filter(|id| {
+            let own = ground.world.configuration_of(*id);
+            // A former Raft voter may stand again, because it forgets that the change is committed.
+            let may_stand = own.is_some_and(|own| !own.voters().is_empty());
+            !is_voter(id)
+                && !ground.world.is_retired(*id)
+                && if ground.has_connections() {
+                    configurations.len() > 1
+                } else {
+                    may_stand && is_cut
+                }
+        });
+        cause.obstacles.extend(outsiders.filter_map(failure));
+        if is_cut {
             let pairs = ground
                 .awake()
                 .flat_map(|from| ground.awake().map(move |to| (from, to)));
