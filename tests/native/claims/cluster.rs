@@ -29,7 +29,7 @@ pub(super) fn check(now: &Experiment<'_>, claim: &Claim) -> Verdict {
     };
     match *claim {
         Claim::NoLeader => ensure!(!has_leader(world)),
-        Claim::NoLeaderYet => ensure!(!has_leader(world), now.eventually(has_leader)),
+        Claim::NoLeaderYet => ensure!(!has_leader(world), elects(now)),
         Claim::LeaderDown(id) => ensure!(!has_leader(world), !now.node(id).is_up()),
         Claim::Unnoticed(leader) => {
             ensure!(awake().all(|id| now.outline(id).leader == Some(leader)));
@@ -111,7 +111,7 @@ pub(super) fn check(now: &Experiment<'_>, claim: &Claim) -> Verdict {
                     later.outline(id).unwrap().term > term
                 }));
             }
-            ensure!(now.eventually(has_leader));
+            ensure!(elects(now));
             // Together they have a majority, so a single candidate would have won.
             let votes: usize = rivals.iter().map(|id| possible_votes(now, *id)).sum();
             ensure!(votes * 2 > groups(world, rivals[0])[0].len());
@@ -351,6 +351,13 @@ pub(super) fn check(now: &Experiment<'_>, claim: &Claim) -> Verdict {
 
 fn zab(world: &World, id: ServerId) -> &Replica<ZabTxn> {
     world.server(id).unwrap().zab().unwrap()
+}
+
+/// Election timeouts that are nearly equal can split the votes for hundreds of terms before one candidate wins.
+fn elects(now: &Experiment<'_>) -> bool {
+    let (least, most) = now.world.settings().raft.election_timeout;
+    now.eventually(has_leader)
+        || most * 5 < least * 6 && now.within(Duration::from_secs(120), has_leader)
 }
 
 fn number(position: Position) -> u64 {
