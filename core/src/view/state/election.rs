@@ -180,12 +180,8 @@ fn impossible(ground: Ground<'_>) -> Option<Vec<Claim>> {
                     .filter(|fault| *fault >= Obstacle::Cut)?,
             ))
         };
-        let is_cut = eligible().any(|id| {
-            ground
-                .voters(id)
-                .into_iter()
-                .any(|voter| link((id, voter)).is_some())
-        });
+        let is_cut =
+            eligible().any(|id| helpers(ground, id).any(|peer| link((id, peer)).is_some()));
         // Even a server without a vote could bridge the links, as a candidate or with a newer configuration.
         let outsiders = all().filter(|id| {
             let own = ground.world.configuration_of(*id);
@@ -265,4 +261,13 @@ fn has_helped(ground: Ground<'_>, id: ServerId, voter: ServerId) -> bool {
             .zab(id)
             .is_some_and(|replica| replica.phase() == Phase::Synchronisation),
     }
+}
+
+/// A server's voters, and under Zab the servers that could tell it a newer configuration.
+fn helpers(ground: Ground<'_>, id: ServerId) -> impl Iterator<Item = ServerId> {
+    let version = move |id| Some(ground.zab(id)?.membership().active.version());
+    let informed = ground
+        .awake()
+        .filter(move |peer| version(*peer) > version(id));
+    ground.voters(id).into_iter().chain(informed)
 }
