@@ -5,48 +5,7 @@
 
 use pulldown_cmark::{Event, TagEnd};
 
-use crate::glossary::{Piece, Reader, meaning_of};
-
-/// The beginnings of the glossary's forms that have only one sense. A capital letter must be one in the text, too.
-const UNAMBIGUOUS: [&str; 37] = [
-    "BFT",
-    "Byzantine",
-    "CAP",
-    "commit index",
-    "commitIndex",
-    "consistency model",
-    "CRDT",
-    "DIFF",
-    "election time",
-    "ensemble",
-    "ephemeral znode",
-    "eventual",
-    "fencing token",
-    "FLP",
-    "follower",
-    "heartbeat",
-    "herd effect",
-    "joint configuration",
-    "KeepAlive",
-    "lineariz",
-    "liveness",
-    "lock-delay",
-    "log entr",
-    "majorit",
-    "matchIndex",
-    "network partition",
-    "nextIndex",
-    "no-op",
-    "PBFT",
-    "pre-vote",
-    "sequential znode",
-    "SNAP",
-    "split vote",
-    "stale read",
-    "TRUNC",
-    "znode",
-    "zxid",
-];
+use crate::glossary::{Piece, Reader, is_unambiguous, meaning_of};
 
 /// A text with a tip on each marked word, and on the first use of each unambiguous word outside headings, links and code.
 pub(crate) fn explained<'a>(
@@ -102,13 +61,6 @@ fn with_tips(text: &str, meanings: &mut Vec<&'static str>) -> Vec<Event<'static>
         Piece::Word(text, _) | Piece::Plain(text) => Event::Text(text.to_owned().into()),
     });
     events.collect()
-}
-
-fn is_unambiguous(word: &str) -> bool {
-    let lower = word.to_lowercase();
-    UNAMBIGUOUS
-        .iter()
-        .any(|stem| word.starts_with(stem) || lower.starts_with(stem))
 }
 
 /// The meaning is no part of the text, so that neither a copy nor a reader without styles has it there.

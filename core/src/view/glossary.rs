@@ -6,6 +6,47 @@ const TEXT: &str = include_str!("glossary.md");
 /// As many words as the longest entry has: `linearizable read`, `election timer`.
 const LONGEST: usize = 2;
 
+/// The beginnings of the glossary's forms that have only one sense. A capital letter must be one in the text, too.
+const UNAMBIGUOUS: [&str; 37] = [
+    "BFT",
+    "Byzantine",
+    "CAP",
+    "commit index",
+    "commitIndex",
+    "consistency model",
+    "CRDT",
+    "DIFF",
+    "election time",
+    "ensemble",
+    "ephemeral znode",
+    "eventual",
+    "fencing token",
+    "FLP",
+    "follower",
+    "heartbeat",
+    "herd effect",
+    "joint configuration",
+    "KeepAlive",
+    "lineariz",
+    "liveness",
+    "lock-delay",
+    "log entr",
+    "majorit",
+    "matchIndex",
+    "network partition",
+    "nextIndex",
+    "no-op",
+    "PBFT",
+    "pre-vote",
+    "sequential znode",
+    "SNAP",
+    "split vote",
+    "stale read",
+    "TRUNC",
+    "znode",
+    "zxid",
+];
+
 /// A word with its explanation.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Word {
@@ -119,6 +160,15 @@ pub fn meaning_of(word: &str) -> Option<&'static str> {
     let lower = || word.bytes().map(|byte| byte.to_ascii_lowercase());
     let place = forms.binary_search_by(|(form, _)| form.bytes().cmp(lower()));
     place.ok().map(|place| forms[place].1)
+}
+
+/// Whether a word of the glossary has only one sense, so that its explanation is right in any text.
+#[doc(hidden)]
+pub fn is_unambiguous(word: &str) -> bool {
+    let lower = word.to_lowercase();
+    UNAMBIGUOUS
+        .iter()
+        .any(|stem| word.starts_with(stem) || lower.starts_with(stem))
 }
 
 #[cfg(test)]

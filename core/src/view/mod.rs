@@ -82,7 +82,7 @@ pub use digest::digest_of;
 pub use episode::{Episode, Outcome};
 pub use fields::details_of_message;
 pub use file_server::FileServerView;
-pub use glossary::{Piece, Reader, Word, glossary, meaning_of};
+pub use glossary::{Piece, Reader, Word, glossary, is_unambiguous, meaning_of};
 pub use labels::{Joint, Labels, RecipeGoal, RequestLabel, SlotLabel};
 pub use lines::{LineView, Tone, line_of};
 pub use message::{CommitView, DeathView, MessageView};

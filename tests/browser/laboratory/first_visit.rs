@@ -105,6 +105,32 @@ fn a_message_says_each_thing_once() {
     assert!(names.contains(&"arrives in"), "{names:?}");
 }
 
+/// The words with a tip in the first element of a selector that contains a text.
+fn tips_in(page: &Page, selector: &str, text: &str) -> Value {
+    let element = format!("$$({selector:?}).find(one => one.textContent.includes({text:?}))");
+    page.wait_until(&format!("{element} !== undefined"));
+    page.eval(&format!(
+        "[...{element}.querySelectorAll('dfn')].map(word => word.textContent)"
+    ))
+}
+
+#[test]
+fn a_lesson_explains_only_the_words_that_have_one_sense() {
+    let page = Page::still();
+    let script = "servers 3\npause \"Watch the znode in the next version.\"";
+    page.ask(&format!("cluster.load({})", json!(script)));
+    assert_eq!(tips_in(&page, ".lesson p", "Watch"), json!(["znode"]));
+}
+
+#[test]
+fn an_election_among_clients_is_not_explained_as_one_among_servers() {
+    let (page, _) = with_client();
+    page.run("client A recipe election /jobs");
+    page.advance(500);
+    assert_eq!(tips_in(&page, ".told b", "A leads at /jobs"), json!([]));
+    assert_eq!(tips_in(&page, ".told b", "becomes leader")[0], "leader");
+}
+
 #[test]
 fn a_word_of_the_field_explains_itself_to_mouse_and_keyboard() {
     let (page, _) = Page::led();

@@ -10,7 +10,7 @@ use crate::menus::{offers, operators};
 use crate::panels::offer;
 use crate::state::action::Action;
 use crate::state::desk::Refusal;
-use crate::widgets::words::worded;
+use crate::widgets::words::free_text;
 
 /// A part for each server, the way there, the command that does it, and what stands against it.
 pub fn dialog(
@@ -59,7 +59,7 @@ pub fn dialog(
                     { ways(draft, on) }
                 }
                 <p class="command"><code>{ &line }</code></p>
-                <p class="refusal" role="status">{ objection.filter(|_| !fresh).or(refused.map(|refused| &refused.text)).map(|text| worded(text)) }</p>
+                <p class="refusal" role="status">{ objection.filter(|_| !fresh).or(refused.map(|refused| &refused.text)).map(|text| free_text(text)) }</p>
                 if protocol.traits().configuration_files {
                     { files(view, draft, on) }
                 }

@@ -10,7 +10,7 @@ use crate::input::completion::{self, Place};
 use crate::state::action::Action;
 use crate::state::model::Exchange;
 use crate::state::snapshot::Snapshot;
-use crate::widgets::words::worded;
+use crate::widgets::words::free_text;
 
 /// Lines of the transcript that stand over the field.
 const LINES_SHOWN: usize = 4;
@@ -271,7 +271,7 @@ fn exchange_line(place: usize, exchange: &Exchange) -> Html {
                 if let Some(column) = complaint.column {
                     <code class="caret" aria-hidden="true">{ format!("{}^", " ".repeat(column - 1)) }</code>
                 }
-                <p role="alert">{ worded(&complaint.text) }</p>
+                <p role="alert">{ free_text(&complaint.text) }</p>
             </li>
         },
     }

@@ -10,7 +10,7 @@ use super::parts::typed;
 use crate::pictures::ring::term_class;
 use crate::state::action::Action;
 use crate::state::given::{Cell, StartingState};
-use crate::widgets::words::worded;
+use crate::widgets::words::free_text;
 
 /// Properties of [`EditableLogs`].
 #[derive(Properties, PartialEq)]
@@ -126,7 +126,7 @@ fn Editor(props: &EditorProps) -> Html {
             <div class="done">
                 <p id="given-verdict" role="status" class={objection.map_or("hint", |_| "refusal")}>
                     { match objection {
-                        Some(objection) => worded(&sentence(&objection.reason)),
+                        Some(objection) => free_text(&sentence(&objection.reason)),
                         None => format!("Type the {unit} of each entry. Space moves on, and Backspace removes an entry.").into(),
                     } }
                 </p>

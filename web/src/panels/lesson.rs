@@ -8,7 +8,7 @@ use crate::fixed::Fixed;
 use crate::state::action::Action;
 use crate::state::scenarios;
 use crate::state::snapshot::Snapshot;
-use crate::widgets::words::worded;
+use crate::widgets::words::free_text;
 
 /// Properties of [`Lesson`].
 #[derive(Properties, PartialEq)]
@@ -99,12 +99,12 @@ pub fn Lesson(props: &LessonProps) -> Html {
         }
         (Some(question), _) => html! {
             <>
-                <p class="card">{ worded(question.text) }</p>
+                <p class="card">{ free_text(question.text) }</p>
                 { for question.result().map(|text| html! { <p class="result">{ text }</p> }) }
             </>
         },
         (None, Some(Waiting::Reader(text))) => {
-            html! { <p class="card">{ worded(text.as_deref().unwrap_or_default()) }</p> }
+            html! { <p class="card">{ free_text(text.as_deref().unwrap_or_default()) }</p> }
         }
         _ => sentence(&shown.notes),
     };
@@ -164,7 +164,7 @@ fn sentence(notes: &[Note]) -> Html {
     let last = notes.last().filter(|note| !note.is_title);
     last.map_or_else(
         Html::default,
-        |note| html! { <p>{ worded(&note.text) }</p> },
+        |note| html! { <p>{ free_text(&note.text) }</p> },
     )
 }
 

@@ -6,7 +6,7 @@ use yew::prelude::*;
 use super::parts::clock;
 use crate::state::action::Action;
 use crate::state::model::Notice;
-use crate::widgets::words::worded;
+use crate::widgets::words::free_text;
 
 /// Properties of [`NoticeBar`].
 #[derive(Properties, PartialEq)]
@@ -48,7 +48,7 @@ pub(crate) fn warning_bar(lines: &[String], on: &Callback<Action>) -> Html {
     html! {
         for line in lines {
             <div class="notice calm" role="status">
-                <p>{ worded(line) }</p>
+                <p>{ free_text(line) }</p>
                 <button type="button" class="square" aria-label="Dismiss" onclick={on.reform(|_| Action::Dismiss)}>{ "×" }</button>
             </div>
         }
@@ -62,15 +62,15 @@ fn failure(failure: &Failure) -> Html {
         clock(failure.time),
         failure.what
     );
-    html! { <li>{ worded(&text) }</li> }
+    html! { <li>{ free_text(&text) }</li> }
 }
 
 fn given(notice: &Notice, on: &Callback<Action>) -> Html {
     let on = on.clone();
     html! {
         <div class="notice" role="alert">
-            <p>{ worded(&notice.title) }</p>
-            <ul>{ for notice.errors.iter().map(|error| html! { <li>{ worded(error) }</li> }) }</ul>
+            <p>{ free_text(&notice.title) }</p>
+            <ul>{ for notice.errors.iter().map(|error| html! { <li>{ free_text(error) }</li> }) }</ul>
             <button type="button" class="square" aria-label="Dismiss" onclick={move |_| on.emit(Action::Dismiss)}>{ "×" }</button>
         </div>
     }

@@ -2,7 +2,7 @@
 
 use yew::prelude::*;
 
-use crate::widgets::words::worded;
+use crate::widgets::words::free_text;
 
 use crate::input::intent::Intent;
 use crate::menus::offers::Offer;
@@ -47,7 +47,7 @@ pub(crate) fn button(
 /// Why the last line that was asked for here was refused.
 pub(crate) fn refusal(refused: Option<&Refusal>) -> Html {
     match refused {
-        Some(refused) => html! { <p class="refusal" role="alert">{ worded(&refused.text) }</p> },
+        Some(refused) => html! { <p class="refusal" role="alert">{ free_text(&refused.text) }</p> },
         None => Html::default(),
     }
 }

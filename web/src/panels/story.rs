@@ -5,6 +5,7 @@ use std::rc::Rc;
 
 use quorumscope_core::explain::{Rule, Weight};
 use quorumscope_core::history::MAX_KEY_MOMENTS;
+use quorumscope_core::ids::Endpoint;
 use quorumscope_core::view::{
     About, Episode, LineView, Outcome, PathView, Subject, Tone, sentence,
 };
@@ -18,7 +19,7 @@ use crate::fixed::Fixed;
 use crate::state::action::Action;
 use crate::state::desk::Filter;
 use crate::state::snapshot::Snapshot;
-use crate::widgets::words::{Words, worded};
+use crate::widgets::words::{Domain, Words};
 
 /// Properties of [`Story`].
 #[derive(Properties, PartialEq)]
@@ -209,7 +210,7 @@ fn Row(props: &RowProps) -> Html {
             }
         }
     });
-    let mut words = Words::in_button();
+    let mut words = Words::in_button().about(domain_of(line));
     let took = episode.request().filter(|_| {
         episode.is_asked && episode.effect.is_none() && episode.outcome != Some(Outcome::Pending)
     });
@@ -303,7 +304,7 @@ fn explanation(
             <summary>{ "Rule and causes" }</summary>
             { for episode.inside.iter().map(|inner| html! { <p>{ sentence(&inner.text) }{ " " }{ inner.why.as_deref().map(sentence) }{ format!(" ({})", clock(inner.time)) }</p> }) }
             { for row.exact.iter().map(|exact| html! { <p class="exact"><code>{ exact }</code></p> }) }
-            { for line.rule.iter().map(rule) }
+            { for line.rule.iter().map(|applied| rule(applied, domain_of(line))) }
             <button type="button" class="go" onclick={go(line)}>{ "Go to this instant" }</button>
             if !causes.is_empty() {
                 <h2>{ "Its causal past" }</h2>
@@ -323,8 +324,16 @@ fn explanation(
     }
 }
 
-fn rule(rule: &Rule) -> Html {
-    html! { <p class="rule">{ worded(rule.text) }{ ". " }<cite>{ rule.source }</cite></p> }
+fn domain_of(line: &LineView) -> Domain {
+    match line.who {
+        Some(Endpoint::Client(_)) => Domain::Client,
+        _ => Domain::Cluster,
+    }
+}
+
+fn rule(rule: &Rule, domain: Domain) -> Html {
+    let text = Words::default().about(domain).html(rule.text);
+    html! { <p class="rule">{ text }{ ". " }<cite>{ rule.source }</cite></p> }
 }
 
 #[derive(Properties, PartialEq)]

@@ -3,7 +3,7 @@
 
 use quorumscope_core::script::Protocol;
 use quorumscope_core::spec::Ability;
-use quorumscope_core::view::{Piece, Reader, meaning_of};
+use quorumscope_core::view::{Piece, Reader, is_unambiguous, meaning_of};
 use web_sys::HtmlElement;
 use yew::prelude::*;
 
@@ -12,12 +12,35 @@ use crate::svg::number::num;
 /// Room that is kept between an explanation and its word, and the edges of the window, in pixels.
 const GAP: f64 = 6.0;
 
+/// What a text is about, which decides whether its words have the glossary's senses.
+#[derive(Clone, Copy, Default)]
+pub(crate) enum Domain {
+    /// The servers and their data, as the glossary describes them.
+    #[default]
+    Cluster,
+    /// A client. Clients hold elections of their own, which have no votes and no log.
+    Client,
+    /// Anything, because an author wrote the text or an error quotes it.
+    Unknown,
+}
+
+impl Domain {
+    fn explains(self, word: &str, meaning: &str) -> bool {
+        match self {
+            Self::Cluster => true,
+            Self::Client => !is_among(meaning, &["candidate", "election", "leader"]),
+            Self::Unknown => is_unambiguous(word),
+        }
+    }
+}
+
 /// Texts that stand together: each word of the field is explained once, where it first stands.
 #[derive(Default)]
 pub(crate) struct Words {
     reader: Reader,
     /// Whether the texts are part of a button, which takes the focus itself.
     in_button: bool,
+    domain: Domain,
 }
 
 impl Words {
@@ -29,6 +52,11 @@ impl Words {
         }
     }
 
+    /// The same texts, about something other than the cluster.
+    pub(crate) fn about(self, domain: Domain) -> Self {
+        Self { domain, ..self }
+    }
+
     /// A text as it is shown. What stands between backticks is code, and not explained.
     pub(crate) fn html(&mut self, text: &str) -> Html {
         let parts = text.split('`').enumerate().map(|(place, part)| {
@@ -36,10 +64,10 @@ impl Words {
                 return html! { <code>{ part }</code> };
             }
             let pieces = self.reader.read(part).into_iter().map(|piece| match piece {
-                Piece::Plain(text) => html! { { text } },
-                Piece::Word(word, meaning) => html! {
+                Piece::Word(word, meaning) if self.domain.explains(word, meaning) => html! {
                     <GlossaryTerm word={word.to_owned()} {meaning} in_button={self.in_button} />
                 },
+                Piece::Word(text, _) | Piece::Plain(text) => html! { { text } },
             });
             pieces.collect::<Html>()
         });
@@ -61,6 +89,11 @@ pub(crate) fn worded(text: &str) -> Html {
     Words::default().html(text)
 }
 
+/// A lesson's text or an error, in which "watch" or "cell" may have its everyday sense.
+pub(crate) fn free_text(text: &str) -> Html {
+    Words::default().about(Domain::Unknown).html(text)
+}
+
 /// Properties of [`Term`].
 #[derive(Clone, Properties, PartialEq)]
 pub(crate) struct TermProps {
@@ -78,9 +111,14 @@ pub(crate) fn under(protocol: Protocol, content: Html) -> Html {
     html! { <ContextProvider<Protocol> context={protocol}>{ content }</ContextProvider<Protocol>> }
 }
 
+/// Whether a meaning is that of one of the words.
+fn is_among(meaning: &str, words: &[&str]) -> bool {
+    words.iter().any(|word| meaning_of(word) == Some(meaning))
+}
+
 /// Whether the glossary's sense of a word is the protocol's. Systems without a leader use even "commit" in another sense.
 fn is_meant(protocol: Protocol, meaning: &str) -> bool {
-    let is_among = |words: &[&str]| words.iter().any(|word| meaning_of(word) == Some(meaning));
+    let is_among = |words: &[&str]| is_among(meaning, words);
     if is_among(&["proposal"]) {
         protocol.has(Ability::Epochs)
     } else if is_among(&["container", "ephemeral", "sequential", "sync", "version"]) {
