@@ -51,8 +51,8 @@ defaults! {
         pub step_down_on_removal: bool = true,
         /// Whether a server asks who would vote for it before it raises its term (dissertation §9.6).
         pub pre_vote: PreVote = PreVote::Off,
-        /// Whether a leader steps down that no majority answers, and voters that hear a leader ignore
-        /// candidates (dissertation §6.2, §4.2.3).
+        /// Whether a leader steps down when it loses its majority, and voters ignore candidates while
+        /// they hear a leader (dissertation §6.2, §4.2.3).
         pub check_quorum: bool = false,
         /// Whether a leader reads under a lease while it has one (dissertation §6.4.1).
         pub lease_reads: bool = false,

@@ -178,7 +178,7 @@ settings! {
     PreVote "pre-vote" under Raft: PreVote in raft.pre_vote,
         "Whether a server asks if a majority would vote for it before it raises its term: on, off, or strict, with which a server that hears a leader refuses";
     CheckQuorum "check-quorum" under Raft: Switch in raft.check_quorum,
-        "Whether a leader steps down that no majority answers, and voters that hear a leader ignore candidates";
+        "Whether a leader steps down when it loses its majority, and voters ignore candidates while they hear a leader";
     LeaseReads "lease-reads" under Raft: Switch in raft.lease_reads,
         "Whether a leader answers linearizable reads under a lease; it needs check-quorum";
     MaxDrift "max-drift" under Campaigns: Percent in raft.max_drift_ppm,
