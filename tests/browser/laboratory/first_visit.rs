@@ -119,6 +119,7 @@ fn a_lesson_explains_only_the_words_that_have_one_sense() {
     let page = Page::still();
     let script = "servers 3\npause \"Watch the znode in the next version.\"";
     page.ask(&format!("cluster.load({})", json!(script)));
+    page.advance(10);
     assert_eq!(tips_in(&page, ".lesson p", "Watch"), json!(["znode"]));
 }
 
