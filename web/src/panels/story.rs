@@ -324,10 +324,11 @@ fn explanation(
     }
 }
 
+/// An act of the reader has no actor, so it is judged by whom it addresses. Without a server, "election" may be a client's.
 fn domain_of(line: &LineView) -> Domain {
-    match line.who {
-        Some(Endpoint::Client(_)) => Domain::Client,
-        _ => Domain::Cluster,
+    match line.who.or(line.about.endpoints.first().copied()) {
+        Some(Endpoint::Server(_)) => Domain::Cluster,
+        _ => Domain::Client,
     }
 }
 
