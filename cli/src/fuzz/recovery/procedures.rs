@@ -187,9 +187,20 @@ impl Operator<'_> {
         wait_until(self.trial, &wanted, PATIENCE)
     }
 
+    /// Waits until no write is under way, such as the end of a lease. A leader would count the acknowledgement of a disk
+    /// that has since been wiped, and Raft does not survive that (dissertation §3.8).
     fn settle(&mut self) -> Result<(), Failed> {
-        self.trial.pass(PAUSE);
-        calm::catch_up(self.trial)
+        let deadline = self.trial.world.now() + PATIENCE;
+        loop {
+            self.trial.pass(PAUSE);
+            calm::catch_up(self.trial)?;
+            let world = &self.trial.world;
+            let leader = leader_of(world).and_then(|leader| world.outline(leader));
+            let is_writing = leader.is_some_and(|leader| leader.committed < leader.last);
+            if !is_writing || !self.trial.is_safe() || world.now() >= deadline {
+                return Ok(());
+            }
+        }
     }
 
     fn write(&mut self) -> Result<(), Failed> {
