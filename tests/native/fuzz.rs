@@ -105,6 +105,26 @@ fn two_processes_of_one_session_may_give_their_requests_the_same_number() {
     assert_eq!(outcome.finding.map(|finding| finding.what), None);
 }
 
+#[test]
+fn linearizability_is_decided_when_only_a_snapshot_has_delivered_a_write() {
+    let options = Options {
+        protocol: Protocol::Zab,
+        ..Options::default()
+    };
+    let outcome = quorumscope_cli::fuzz::run_seed(925, &options);
+    assert_eq!((outcome.finding, outcome.tally.undecided), (None, 0));
+}
+
+#[test]
+fn the_operator_wipes_no_disk_while_the_end_of_a_lease_is_being_replicated() {
+    let options = Options {
+        protocol: Protocol::of_name("etcd").unwrap(),
+        ..Options::default()
+    };
+    let outcome = quorumscope_cli::fuzz::run_seed(1_047, &options);
+    assert_eq!(outcome.finding.map(|finding| finding.what), None);
+}
+
 /// The first of so many runs without a rule that violates each of the invariants that are said to
 /// be lost with it, before it violates any other.
 fn violations_without(rule: &str, protocol: Protocol, within: u64) -> Vec<Finding> {

@@ -96,6 +96,12 @@ impl ZabPast {
         self.delivered.values()
     }
 
+    /// The proposals that a snapshot may have delivered before any log did. Some of them may have been lost instead.
+    pub(in crate::check) fn hidden_proposals(&self) -> impl Iterator<Item = &Seen> {
+        let is_hidden = |seen: &&Seen| self.never_saw(seen.entry.zxid);
+        self.proposed.values().filter(is_hidden)
+    }
+
     /// The last zxid that anyone has delivered.
     pub(in crate::check) fn last(&self) -> Option<(Zxid, &Seen)> {
         self.delivered.get_max().map(|(zxid, seen)| (*zxid, seen))
