@@ -77,7 +77,7 @@ pub fn claims_of(world: &World) -> Vec<Said> {
 /// The running servers that turn clients away.
 fn outsiders(world: &World, newest: &Server) -> Option<Said> {
     let is_outside = |id: &ServerId| {
-        !newest.members().contains(*id) && server(world, *id).is_some_and(Server::is_outside)
+        !newest.counts_on(*id) && server(world, *id).is_some_and(Server::is_outside)
     };
     let ids = world.nodes().iter().map(Node::id).filter(is_outside);
     // A server that was never added has an empty log, and knows of no members.
