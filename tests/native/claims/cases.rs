@@ -123,6 +123,14 @@ const CASES: &[(&str, &str)] = &[
         "protocol etcd; until leader; client A lock l; until client A holds l; link A latency 5s; clock leader drift 400000ppm; wait 10ms",
         "link is too slow for a lease",
     ),
+    (
+        "protocol etcd; servers 3; timeout S3; wait 1s; crash S1; configure S1 voters S1; restart S1; crash S3; wait 1s; reconfigure S1 S2 via S1",
+        "S2 becomes a voter when it has caught up with S1.",
+    ),
+    (
+        "protocol zab; until S5 leader; wait 500ms; reconfigure S3 S4 S5; crash S4; wait 2ms; pause S5",
+        "S5 is paused.",
+    ),
 ];
 
 /// Stops exactly where the last line does.

@@ -88,8 +88,15 @@ pub(super) fn check(now: &Experiment<'_>, claim: &Claim) -> Verdict {
 
 /// The newest tree that a serving server has had. A running server must still have it.
 fn committed_tree<'a>(now: &Experiment<'a>) -> Result<&'a DataTree, &'static str> {
-    let mut services = servers(now.world).filter_map(|id| Some(now.world.server(id)?.service()));
-    let service = services.find(|service| service.last_zxid() == now.past.applied);
+    // A leader of Zab applies what it has committed in a second event of the same instant.
+    let (mut later, mut past) = (now.world.clone(), now.past.clone());
+    while later.step_until(later.now()).is_some() {
+        past.note(&later);
+    }
+    let service = servers(now.world)
+        .filter_map(|id| Some(now.world.server(id)?.service()))
+        .filter(|service| [now.past.applied, past.applied].contains(&service.last_zxid()))
+        .max_by_key(|service| service.last_zxid());
     Ok(service
         .ok_or("no running server has the committed tree")?
         .tree())

@@ -126,10 +126,15 @@ pub(super) fn is_certain(ground: Ground<'_>, without: Option<ServerId>) -> bool 
                 .all(|peer| delays::is_prompt(ground, *member, *peer))
             && others.iter().all(|other| !ground.carries(*other, *member))
     };
+    let may_change = if ground.protocol().runs_raft() {
+        campaigns::may_change_logs(ground, winner)
+    } else {
+        gated!("zab", zab_election::may_change_voters(ground, &group))
+    };
     // Equal timeouts can split the votes for ever.
     least < most
         && !ground.world.network().flying().any(|message| message.held)
-        && !(ground.protocol().runs_raft() && campaigns::may_change_logs(ground, winner))
+        && !may_change
         && group.iter().all(is_sound)
 }
 

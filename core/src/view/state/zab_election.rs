@@ -5,7 +5,8 @@ use super::delays;
 use super::election::{chance, could_win};
 use super::ground::{Ground, Obstacle};
 use crate::ids::ServerId;
-use crate::zab::{Phase, Replica, ServerState, Vote};
+use crate::server::PeerMessage;
+use crate::zab::{Message, Phase, Replica, ServerState, ToLearner, Vote};
 
 /// An election that goes on and can end.
 pub(super) fn under_way(ground: Ground<'_>) -> Option<Claim> {
@@ -68,6 +69,15 @@ fn favourite(ground: Ground<'_>, server: ServerId) -> Option<ServerId> {
         .into_iter()
         .filter(|id| ground.may_stand(*id))
         .max_by_key(rank)
+}
+
+/// Whether a proposed configuration is on its way to one of `servers`, which would then need a quorum of it, too.
+pub(super) fn may_change_voters(ground: Ground<'_>, servers: &[ServerId]) -> bool {
+    let mut arriving = servers.iter().flat_map(|id| ground.arriving(*id));
+    arriving.any(|(_, message)| {
+        matches!(message, PeerMessage::Zab(message)
+            if matches!(&**message, Message::ToLearner(ToLearner::Proposal { entry }) if entry.configuration.is_some()))
+    })
 }
 
 /// Whether a server is about to get its last acknowledgements, or to learn of other voters.
