@@ -106,13 +106,19 @@ fn two_processes_of_one_session_may_give_their_requests_the_same_number() {
 }
 
 #[test]
-fn linearizability_is_decided_when_only_a_snapshot_has_delivered_a_write() {
+fn linearizability_is_decided_among_many_requests_without_an_answer() {
     let options = Options {
         protocol: Protocol::Zab,
         ..Options::default()
     };
-    let outcome = quorumscope_cli::fuzz::run_seed(925, &options);
-    assert_eq!((outcome.finding, outcome.tally.undecided), (None, 0));
+    for (seed, reason) in [
+        (925, "only a snapshot has delivered a write"),
+        (468, "a request does not fit the place of its hint"),
+    ] {
+        let outcome = quorumscope_cli::fuzz::run_seed(seed, &options);
+        assert_eq!(outcome.finding.map(|finding| finding.what), None);
+        assert_eq!(outcome.tally.undecided, 0, "{reason}");
+    }
 }
 
 #[test]

@@ -37,6 +37,14 @@ pub(crate) struct Interval<S> {
     pub(crate) step: S,
 }
 
+impl<S> Interval<S> {
+    /// An unanswered operation loses its hint once the search has passed that place, or it would be tried first everywhere.
+    fn hint_after(&self, reached: Option<u64>) -> Option<u64> {
+        self.hint
+            .filter(|_| self.answered.is_some() || self.hint >= reached)
+    }
+}
+
 /// What came of a search.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(crate) enum Outcome {
@@ -87,6 +95,8 @@ struct Frame<O> {
     by: Option<usize>,
     /// How many operations without answer and hint were placed last, one after another.
     row: usize,
+    /// The highest hint among the placed operations.
+    reached: Option<u64>,
     candidates: std::vec::IntoIter<usize>,
 }
 
@@ -126,7 +136,7 @@ impl<O: Object> Attempt<'_, O> {
     fn run(&mut self, object: &O) -> Option<bool> {
         self.placed.0.fill(0);
         let mut order = Vec::new();
-        let mut frames = vec![self.frame(object.clone(), None, 0)];
+        let mut frames = vec![self.frame(object.clone(), None, 0, None)];
         while let Some(frame) = frames.last_mut() {
             if self.is_done(order.len()) {
                 self.longest = order;
@@ -140,14 +150,10 @@ impl<O: Object> Attempt<'_, O> {
                 frames.pop();
                 continue;
             };
-            let row = match self.calls[next] {
-                Interval {
-                    answered: None,
-                    hint: None,
-                    ..
-                } => frame.row + 1,
-                _ => 0,
-            };
+            let call = &self.calls[next];
+            let is_guess = call.answered.is_none() && call.hint_after(frame.reached).is_none();
+            let row = if is_guess { frame.row + 1 } else { 0 };
+            let reached = frame.reached.max(call.hint);
             let Some(state) = frame.state.after(&self.calls[next].step) else {
                 continue;
             };
@@ -165,7 +171,7 @@ impl<O: Object> Attempt<'_, O> {
             if order.len() > self.longest.len() {
                 self.longest.clone_from(&order);
             }
-            frames.push(self.frame(state, Some(next), row));
+            frames.push(self.frame(state, Some(next), row, reached));
         }
         Some(false)
     }
@@ -180,7 +186,7 @@ impl<O: Object> Attempt<'_, O> {
     }
 
     /// A place with all that could come next, as their hints say: nothing unplaced precedes them.
-    fn frame(&self, state: O, by: Option<usize>, row: usize) -> Frame<O> {
+    fn frame(&self, state: O, by: Option<usize>, row: usize, reached: Option<u64>) -> Frame<O> {
         let unplaced = |place: &&usize| !self.placed.contains(**place);
         let mut bound = u64::MAX;
         let mut candidates: Vec<usize> = Vec::new();
@@ -199,12 +205,16 @@ impl<O: Object> Attempt<'_, O> {
         candidates.shared_sort_by_key(|place| {
             let call = &self.calls[*place];
             let last = u64::MAX;
-            (call.hint.unwrap_or(last), call.answered.unwrap_or(last))
+            (
+                call.hint_after(reached).unwrap_or(last),
+                call.answered.unwrap_or(last),
+            )
         });
         Frame {
             state,
             by,
             row,
+            reached,
             candidates: candidates.into_iter(),
         }
     }

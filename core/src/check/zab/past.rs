@@ -96,10 +96,14 @@ impl ZabPast {
         self.delivered.values()
     }
 
-    /// The proposals that a snapshot may have delivered before any log did. Some of them may have been lost instead.
-    pub(in crate::check) fn hidden_proposals(&self) -> impl Iterator<Item = &Seen> {
-        let is_hidden = |seen: &&Seen| self.never_saw(seen.entry.zxid);
-        self.proposed.values().filter(is_hidden)
+    /// Proposals that a snapshot has delivered before any log did. Only those of the snapshot's own epoch are certain,
+    /// because the last proposals of an earlier epoch may have been lost.
+    pub(in crate::check) fn hidden_deliveries(&self) -> impl Iterator<Item = &Seen> {
+        self.unseen.iter().flat_map(|(last, after)| {
+            let stretch = self.proposed.range(*after..=*last).map(|(_, seen)| seen);
+            stretch
+                .filter(|seen| seen.entry.zxid > *after && seen.entry.zxid.epoch() == last.epoch())
+        })
     }
 
     /// The last zxid that anyone has delivered.

@@ -62,7 +62,7 @@ impl<'a> Hints<'a> {
 
     /// Under Zab a transaction says what it does.
     fn follow_transactions(&mut self, past: &ZabPast) {
-        for seen in past.deliveries().chain(past.hidden_proposals()) {
+        for seen in past.deliveries().chain(past.hidden_deliveries()) {
             let (zxid, txn) = (seen.entry.zxid, &seen.entry.txn);
             self.take_in(zxid, txn);
         }
