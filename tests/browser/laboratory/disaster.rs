@@ -24,6 +24,19 @@ const LONGEST_FRAME: &str = "
     return longest;
 ";
 
+/// The search takes as long as the machine needs, so the timeout applies to each report of its progress.
+fn wait_for_the_result(browser: &Browser) {
+    const MAX_REPORTS: usize = 300;
+    for _ in 0..MAX_REPORTS {
+        let report = browser.eval(SAYS);
+        if report == "This is the shortest disaster that was found." {
+            return;
+        }
+        browser.wait_until(&format!("{SAYS} !== {report}"));
+    }
+    panic!("the search does not end: {}", browser.eval(SAYS));
+}
+
 #[test]
 fn a_disaster_without_a_rule_is_found_played_and_prevented_by_the_rule() {
     let site = Site::dist();
@@ -35,9 +48,7 @@ fn a_disaster_without_a_rule_is_found_played_and_prevented_by_the_rule() {
     browser.wait_until(&format!("{SAYS}?.startsWith('Searching for a disaster: ')"));
     let longest = browser.execute(LONGEST_FRAME, &[]);
     println!("the longest frame while it searches: {longest} ms");
-    browser.wait_until(&format!(
-        "{SAYS} === 'This is the shortest disaster that was found.'"
-    ));
+    wait_for_the_result(&browser);
     // It is played in some ten seconds.
     browser.eval("$('#vote').advance(5000)");
     browser.wait_until("$('#vote').shadowRoot.querySelector('.violated') !== null");
