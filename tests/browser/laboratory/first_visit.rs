@@ -131,6 +131,10 @@ fn an_election_among_clients_is_not_explained_as_one_among_servers() {
     assert_eq!(tips_in(&page, ".told b", "A to follow"), json!(["recipe"]));
     assert_eq!(tips_in(&page, ".told b", "A leads at /jobs"), json!([]));
     assert_eq!(tips_in(&page, ".told b", "becomes leader")[0], "leader");
+    assert_eq!(tips_in(&page, ".state p", "A leads at /jobs"), json!([]));
+    assert_eq!(tips_in(&page, ".state p", "leads, and")[0], "leads");
+    let rule = tips_in(&page, ".lamps li", "holds a lock, or leads");
+    assert_eq!(rule, json!(["lock", "session"]));
 }
 
 #[test]

@@ -7,7 +7,7 @@ use yew::prelude::*;
 
 use super::parts::clock;
 use crate::state::action::Action;
-use crate::widgets::words::worded;
+use crate::widgets::words::{Domain, Words};
 
 /// Properties of [`Lamps`].
 #[derive(Properties)]
@@ -72,10 +72,12 @@ fn line(lamp: &InvariantView) -> Html {
     } else {
         ("✗", "violated")
     };
+    // Some invariants judge the elections that clients hold.
+    let rule = Words::default().about(Domain::Client).html(lamp.rule.text);
     html! {
         <li key={lamp.name} class={(!lamp.holds).then_some("broken")} data-invariant={lamp.name} data-holds={lamp.holds.to_string()}>
             <span aria-hidden="true">{ sign }</span>
-            <p><b>{ lamp.title }</b><span class="unseen">{ format!(" {state}") }</span>{ ": " }{ worded(lamp.rule.text) }{ " " }<cite>{ lamp.rule.source }</cite></p>
+            <p><b>{ lamp.title }</b><span class="unseen">{ format!(" {state}") }</span>{ ": " }{ rule }{ " " }<cite>{ lamp.rule.source }</cite></p>
         </li>
     }
 }

@@ -11,7 +11,7 @@ use crate::input::intent::{Intent, Target};
 use crate::pictures::ring::client_class;
 use crate::state::action::Action;
 use crate::state::snapshot::Snapshot;
-use crate::widgets::words::{Words, coded};
+use crate::widgets::words::{Domain, Words, coded};
 
 /// Sentences that are shown at once; their room is reserved, so that nothing below them moves.
 const SHOWN: usize = 2;
@@ -42,14 +42,19 @@ pub fn StateLine(props: &StateProps) -> Html {
 pub(crate) fn line(state: &[Sentence], shown: usize, on: &Callback<Action>) -> Html {
     let leave = on.reform(|_: PointerEvent| Action::Light(Rc::default()));
     let others = state.get(shown..).unwrap_or_default();
-    let mut words = Words::default();
+    let (mut of_cluster, mut of_client) =
+        (Words::default(), Words::default().about(Domain::Client));
+    let mut draw = |one: &Sentence| match one.topic {
+        Topic::Client | Topic::Session | Topic::Lock => sentence(one, &mut of_client, on),
+        _ => sentence(one, &mut of_cluster, on),
+    };
     html! {
         <div class="state" data-urgency={state.first().map(|first| format!("{:?}", first.urgency).to_lowercase())} onpointerleave={leave}>
-            <div class="news">{ for state.iter().take(shown).map(|one| html! { <p>{ sentence(one, &mut words, on) }</p> }) }</div>
+            <div class="news">{ for state.iter().take(shown).map(|one| html! { <p>{ draw(one) }</p> }) }</div>
             if !others.is_empty() {
                 <details>
                     <summary>{ format!("{} more", others.len()) }</summary>
-                    <ul>{ for others.iter().map(|one| html! { <li>{ sentence(one, &mut words, on) }</li> }) }</ul>
+                    <ul>{ for others.iter().map(|one| html! { <li>{ draw(one) }</li> }) }</ul>
                 </details>
             }
         </div>
