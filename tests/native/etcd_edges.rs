@@ -131,6 +131,22 @@ fn the_state_line_names_the_cause_of_each_trouble() {
     }
 }
 
+#[test]
+fn a_member_is_called_removed_unless_a_leader_is_adding_it_again() {
+    let adding = "reconfigure S1 S2; wait 1s; reconfigure S1 S2 S3";
+    for (lines, is_removed) in [
+        (adding.to_owned(), false),
+        (format!("{adding}; isolate S1; wait 5s"), true),
+        (
+            "transfer S1 -> S3; wait 1s; reconfigure S2 S3; wait 1s; reconfigure S1 S2 S3; isolate S3; wait 5s".into(),
+            true,
+        ),
+    ] {
+        let said = state_line(play(&lines).world());
+        assert_eq!(said.contains("was removed"), is_removed, "{lines}: {said}");
+    }
+}
+
 /// The number that follows each occurrence of a phrase.
 fn numbers_after<'a>(text: &'a str, phrase: &'a str) -> impl Iterator<Item = u64> {
     let rests = text.split(phrase).skip(1);

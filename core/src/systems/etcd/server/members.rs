@@ -27,11 +27,6 @@ impl Server {
         self.replica.configuration_at(self.applied)
     }
 
-    /// Whether `id` is a member, or the latest configuration in this server's log adds it.
-    pub(crate) fn counts_on(&self, id: ServerId) -> bool {
-        self.members().contains(id) || self.replica.configuration().contains(id)
-    }
-
     /// Answers a request from this server's own state.
     pub(super) fn read_alone(&self, request: &Request) -> Result<Reply, Error> {
         let response = match request {

@@ -76,8 +76,12 @@ pub fn claims_of(world: &World) -> Vec<Said> {
 
 /// The running servers that turn clients away.
 fn outsiders(world: &World, newest: &Server) -> Option<Said> {
+    // Raft's sentences tell of a server that the leader is adding again.
+    let planned = leader_of(world).and_then(|leader| world.configuration_of(leader));
     let is_outside = |id: &ServerId| {
-        !newest.counts_on(*id) && server(world, *id).is_some_and(Server::is_outside)
+        !newest.members().contains(*id)
+            && !planned.as_ref().is_some_and(|next| next.contains(*id))
+            && server(world, *id).is_some_and(Server::is_outside)
     };
     let ids = world.nodes().iter().map(Node::id).filter(is_outside);
     // A server that was never added has an empty log, and knows of no members.
