@@ -128,6 +128,10 @@ const CASES: &[(&str, &str)] = &[
         "S2 becomes a voter when it has caught up with S1.",
     ),
     (
+        "protocol etcd; servers 3; timeout S1; wait 1s; cut S1 -> S3; reconfigure S1 S2; wait 2s; reconfigure S1 S2 S3; cut S2 -> S1; wait 50ms; crash S1",
+        "S3 was removed from the cluster and serves no clients.",
+    ),
+    (
         "protocol zab; until S5 leader; wait 500ms; reconfigure S3 S4 S5; crash S4; wait 2ms; pause S5",
         "S5 is paused.",
     ),

@@ -7,7 +7,7 @@ use quorumscope_core::sim::World;
 use quorumscope_core::time::Duration;
 use quorumscope_core::view::ClientView;
 
-use super::experiment::{Experiment, has_leader, leaders, order, servers};
+use super::experiment::{Experiment, has_leader, leaders, order, servers, write};
 use super::{Verdict, clients};
 
 /// The time that a leader has to commit the revocation of a lease.
@@ -36,7 +36,9 @@ pub(super) fn check(now: &Experiment<'_>, claim: &Claim) -> Verdict {
         }
         Claim::LostWatch(id, ..) => ensure!(!client(now, *id).operations.is_empty()),
         Claim::Removed(ids) => ensure!(ids.iter().all(|id| {
+            // An entry that adds the server again can be in every log, while no leader is there to commit it.
             servers(world).any(|other| !world.configuration_of(other).unwrap().contains(*id))
+                || !has_leader(world) && refuses_clients(now, *id)
         })),
         Claim::Failed(id, _, error, _) => ensure!(is!("client {id} answered {error}")),
         Claim::Read(id, ..) => ensure!(is!("client {id} answered ok")),
@@ -114,6 +116,17 @@ pub(super) fn check(now: &Experiment<'_>, claim: &Claim) -> Verdict {
         Claim::ForeignKey(name, key, _) => ensure!(key.starts_with(name), is!("key {key}")),
     }
     Ok(())
+}
+
+/// Whether a new client cannot connect to a server before there is a leader.
+fn refuses_clients(now: &Experiment<'_>, id: ServerId) -> bool {
+    now.after(
+        |copy| write(copy, id),
+        |copy| {
+            let connected = copy.condition(&format!("client P connected and client P at {id}"));
+            copy.never_before(&|later| holds(&connected, later), &has_leader)
+        },
+    )
 }
 
 fn client(now: &Experiment<'_>, id: ClientId) -> ClientView {
