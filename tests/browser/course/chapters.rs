@@ -151,6 +151,9 @@ fn an_answer_brings_the_figure_into_view_and_its_verdict_is_read_there() {
         )
     };
     browser.click("quorum-question >>> li button");
+    browser.wait_until(&is_seen("#split >>> .room-stage"));
+    // The steps play for almost as long as a wait may last.
+    browser.execute("await $('#split').skip()", &[]);
     browser.wait_until(&is_seen("#split"));
     browser.wait_until("$('#split >>> .echo') !== null");
     browser.wait_until(&is_seen("#split >>> .echo"));

@@ -50,6 +50,7 @@ until leader for 1s
 </code></pre>"#,
     );
     page.eval("$('quorum-question >>> li button').click()");
+    page.until("figure.time >= 500");
     page.wait_until("$('quorum-question >>> .right') !== null");
     assert_eq!(page.ask("figure.time >= 1000"), true);
 }

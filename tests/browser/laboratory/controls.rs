@@ -2,6 +2,7 @@
 
 use quorumscope_core::script::Protocol;
 
+use super::disaster::wait_for_disaster;
 use crate::course::chapters;
 use crate::page::{Page, znode};
 
@@ -81,7 +82,7 @@ fn a_disaster_leaves_the_answered_question_alone() {
     chapters::open(&page, "rules");
     page.execute(chapters::ANSWER, &[1.into()]);
     page.eval("$('#behind').act('find disaster')");
-    page.see("#behind >>> .disaster ol");
+    wait_for_disaster(&page, "#behind");
     assert_eq!(page.eval("$$('quorum-question >>> .right').length"), 1);
     page.eval("$('quorum-question >>> .retry').click()");
     page.wait_until("!$('#behind >>> .disaster') && !$('quorum-question >>> .right')");

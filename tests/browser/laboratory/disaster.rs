@@ -25,16 +25,18 @@ const LONGEST_FRAME: &str = "
 ";
 
 /// The search takes as long as the machine needs, so the timeout applies to each report of its progress.
-fn wait_for_the_result(browser: &Browser) {
+pub(super) fn wait_for_disaster(browser: &Browser, figure: &str) {
     const MAX_REPORTS: usize = 300;
+    let says = format!("$('{figure} >>> .disaster p')?.textContent");
+    browser.wait_until(&says);
     for _ in 0..MAX_REPORTS {
-        let report = browser.eval(SAYS);
+        let report = browser.eval(&says);
         if report == "This is the shortest disaster that was found." {
             return;
         }
-        browser.wait_until(&format!("{SAYS} !== {report}"));
+        browser.wait_until(&format!("{says} !== {report}"));
     }
-    panic!("the search does not end: {}", browser.eval(SAYS));
+    panic!("the search does not end: {}", browser.eval(&says));
 }
 
 #[test]
@@ -48,7 +50,7 @@ fn a_disaster_without_a_rule_is_found_played_and_prevented_by_the_rule() {
     browser.wait_until(&format!("{SAYS}?.startsWith('Searching for a disaster: ')"));
     let longest = browser.execute(LONGEST_FRAME, &[]);
     println!("the longest frame while it searches: {longest} ms");
-    wait_for_the_result(&browser);
+    wait_for_disaster(&browser, "#vote");
     // It is played in some ten seconds.
     browser.eval("$('#vote').advance(5000)");
     browser.wait_until("$('#vote').shadowRoot.querySelector('.violated') !== null");
