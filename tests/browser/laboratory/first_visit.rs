@@ -135,6 +135,9 @@ fn an_election_among_clients_is_not_explained_as_one_among_servers() {
     assert_eq!(tips_in(&page, ".state p", "leads, and")[0], "leads");
     let rule = tips_in(&page, ".lamps li", "holds a lock, or leads");
     assert_eq!(rule, json!(["lock", "session"]));
+    page.show("Clients");
+    page.click(".one-client h2 button");
+    assert_eq!(tips_in(&page, ".facts dt", "election"), json!(["recipe"]));
 }
 
 #[test]

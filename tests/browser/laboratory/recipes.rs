@@ -45,6 +45,22 @@ fn of_two_clients_that_want_a_lock_one_holds_it_and_the_other_waits() {
 }
 
 #[test]
+fn a_killed_client_is_not_said_to_lead() {
+    let page = with_clients(&["A"]);
+    page.run("client A recipe election /jobs");
+    page.advance(500);
+    page.show("Clients");
+    page.reads(".recipe", "leads");
+    page.run("client A kill");
+    page.see(".one-client[data-state=killed]");
+    assert_eq!(page.eval("$$('.recipe').length"), 0);
+    let name = page.eval("$('[data-client=A]').getAttribute('aria-label')");
+    assert!(!name.as_str().unwrap().contains("leads"), "{name}");
+    page.click(".one-client h2 button");
+    assert!(!page.text(".inspector .facts").contains("leads"));
+}
+
+#[test]
 fn a_sessions_time_runs_down_at_the_leader_after_its_client_is_killed() {
     let page = with_clients(&["A"]);
     let left = || -> f64 {

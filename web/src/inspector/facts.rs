@@ -6,8 +6,8 @@ use quorumscope_core::spec::Ability;
 use quorumscope_core::spec::Replication;
 use quorumscope_core::time::Duration;
 use quorumscope_core::view::{
-    ClientView, LinkView, MessageView, OperationView, RecipeStatus, RecipeView, ServerView,
-    SessionView, SystemView, TimerView, TransferView, View, ZnodeView,
+    ClientStatus, ClientView, LinkView, MessageView, OperationView, RecipeStatus, RecipeView,
+    ServerView, SessionView, SystemView, TimerView, TransferView, View, ZnodeView,
 };
 use quorumscope_core::zab::Pair;
 
@@ -287,6 +287,14 @@ pub fn is_alive(recipe: &RecipeView) -> bool {
     !matches!(recipe.status(), RecipeStatus::Done | RecipeStatus::Failed)
 }
 
+/// The recipes that may be shown. A killed client pursues nothing, though its session may go on for a while.
+pub(crate) fn recipes(client: &ClientView) -> &[RecipeView] {
+    match client.status() {
+        ClientStatus::Killed => &[],
+        _ => &client.recipes,
+    }
+}
+
 /// How a recipe stands, in its own words.
 pub fn standing(recipe: &RecipeView) -> String {
     match recipe.status() {
@@ -392,7 +400,7 @@ fn of_client(view: &View, client: &ClientView) -> Vec<Fact> {
             view.labels.waiting_linearizable_reads(client.id),
         ),
     ];
-    facts.extend(client.recipes.iter().rev().map(of_recipe));
+    facts.extend(recipes(client).iter().rev().map(of_recipe));
     facts
 }
 

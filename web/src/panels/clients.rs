@@ -97,7 +97,7 @@ fn of_client(props: &ClientsProps, client: &ClientView, programs: &Programs) -> 
             if let Some(watches) = watches::fact_of(&props.shown.view, &Target::Client(client.id), &props.shown.watches) {
                 <p class="session">{ "watches " }{ watches.value }</p>
             }
-            { for client.recipes.iter().rev().map(|one| recipe(props, client, one)) }
+            { for facts::recipes(client).iter().rev().map(|one| recipe(props, client, one)) }
             <ol class="operations">{ for client.operations.iter().rev().map(operation) }</ol>
         </article>
     }

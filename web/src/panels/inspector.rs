@@ -14,7 +14,7 @@ use crate::state::action::Action;
 use crate::state::desk::Refusal;
 use crate::state::inside::Shown;
 use crate::state::snapshot::Snapshot;
-use crate::widgets::words::{Words, worded};
+use crate::widgets::words::{Domain, Words, worded};
 
 /// Properties of [`Inspector`].
 #[derive(Properties, PartialEq)]
@@ -51,6 +51,10 @@ pub fn Inspector(props: &InspectorProps) -> Html {
     if let Some(server) = inside.server.filter(|_| !shown.facts.is_empty()) {
         return of_server(props, server, &inside);
     }
+    let domain = match target {
+        Target::Client(_) => Domain::Client,
+        _ => Domain::Cluster,
+    };
     html! {
         <div class="inspector" data-target={target.name()}>
             <div class="title">
@@ -62,7 +66,7 @@ pub fn Inspector(props: &InspectorProps) -> Html {
             if shown.facts.is_empty() {
                 <p class="empty">{ gone(target) }</p>
             } else {
-                { facts(&shown.facts) }
+                { facts(&shown.facts, domain) }
             }
         </div>
     }
@@ -111,7 +115,7 @@ fn of_server(props: &InspectorProps, server: ServerId, inside: &Shown) -> Html {
             <Inside shown={inside.clone()} on={on.clone()}>
                 <details class="more">
                     <summary>{ "All of its state" }</summary>
-                    { facts(&shown.facts) }
+                    { facts(&shown.facts, Domain::Cluster) }
                 </details>
                 { buttons(&grouped, on) }
             </Inside>
@@ -131,8 +135,8 @@ const fn gone(target: &Target) -> &'static str {
     }
 }
 
-fn facts(facts: &[Fact]) -> Html {
-    let mut words = Words::default();
+fn facts(facts: &[Fact], domain: Domain) -> Html {
+    let mut words = Words::default().about(domain);
     let row = |fact: &Fact| html! { <div><dt>{ words.html(&fact.name) }</dt><dd>{ &fact.value }</dd></div> };
     html! { <dl class="facts">{ for facts.iter().map(row) }</dl> }
 }

@@ -45,10 +45,8 @@ impl Guest {
     /// What is drawn of `client`, with room for `spare` more characters than usual below it.
     pub(crate) fn of(client: &ClientView, labels: &Labels, spare: usize) -> Self {
         let last = client.operations.last();
-        let mut recipes = client.recipes.iter().enumerate().rev();
-        // A dead program pursues nothing, though its session may go on for a while.
-        let recipe = recipes
-            .find(|(_, recipe)| client.status() != ClientStatus::Killed && facts::is_alive(recipe));
+        let mut recipes = facts::recipes(client).iter().enumerate().rev();
+        let recipe = recipes.find(|(_, recipe)| facts::is_alive(recipe));
         let (below, trouble) = match (client.status(), recipe) {
             _ if client.paused => ("paused".to_owned(), false),
             (ClientStatus::Connected, Some((place, recipe))) => {
@@ -81,7 +79,7 @@ impl Guest {
             let outcome = last.outcome.as_deref().unwrap_or("waiting");
             name = format!("{name}; {}: {outcome}", last.text);
         }
-        for recipe in &client.recipes {
+        for recipe in facts::recipes(client) {
             name = format!("{name}; {}: {}", recipe.text, facts::standing(recipe));
         }
         Self {

@@ -279,7 +279,7 @@ fn of_client(client: &ClientView) -> String {
         }
         _ => format!("Client {id} is {state}."),
     };
-    let mut recipes = client.recipes.iter().rev();
+    let mut recipes = facts::recipes(client).iter().rev();
     let pursues = recipes.find(|one| facts::is_alive(one));
     let pursues = pursues.map(|one| format!(" It {}: {}.", facts::standing(one), one.text));
     state + &pursues.or(asks).unwrap_or_default()

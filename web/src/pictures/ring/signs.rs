@@ -192,7 +192,7 @@ pub(crate) static SIGNS: [Sign; 24] = [
         class: "pursuit",
         name: "lock",
         meaning: "With a tick, the client holds the lock, or has whatever else it asked for. With three dots, it waits for it.",
-        is_on: |view| clients(view).any(|it| it.recipes.iter().any(facts::is_alive)),
+        is_on: |view| clients(view).flat_map(facts::recipes).any(facts::is_alive),
         drawn: || {
             html! { <g class="client c0" data-recipe="holds"><g class="pursuit"><circle r="7" /><path d={HELD} /></g></g> }
         },
