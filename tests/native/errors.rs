@@ -20,6 +20,7 @@ fn a_failed_condition_says_what_is_so() {
         (WRITTEN, "expect S1 entry 1 term 4", "but entry 1 of S1 has term 1"),
         (WRITTEN, "expect no leader", "but S1 leads"),
         (WRITTEN, "expect client A answered NONODE", "but `create /a` of A was answered with /a"),
+        (&format!("{WRITTEN}; client A get /a; client A kill"), "expect client A connected", "but A is killed, and has no answer to `get /a`"),
         (WRITTEN, "expect client A holds /l", "but A follows no recipe at /l"),
         (WRITTEN, "expect client A notified /a deleted", "but A has been told of no event"),
         (WRITTEN, "expect client B connected", "but client B has not started"),

@@ -158,11 +158,10 @@ impl Onlooker<'_> {
                         .iter()
                         .find(|operation| operation.answered.is_none());
                     let place = client.server.map(|server| format!(" to {server}"));
-                    let waits = open.map(|operation| {
-                        format!(", and waits for the answer to `{}`", operation.text)
-                    });
-                    let [place, waits] = [place, waits].map(Option::unwrap_or_default);
-                    Some(format!("{} is {}{place}{waits}", client.id, client.state))
+                    let open = open
+                        .map(|operation| format!(", and has no answer to `{}`", operation.text));
+                    let [place, open] = [place, open].map(Option::unwrap_or_default);
+                    Some(format!("{} is {}{place}{open}", client.id, client.state))
                 })
             }
             Fact::Answered { client, .. } => {
@@ -384,12 +383,12 @@ fn last_answer(client: &ClientView) -> String {
         ) {
             (_, Some(outcome)) => format!("`{}` of {id} was answered with {outcome}", last.text),
             (Some(earlier), None) => format!(
-                "{id} waits for the answer to `{}`, and `{}` was answered with {}",
+                "{id} has no answer to `{}`, and `{}` was answered with {}",
                 last.text,
                 earlier.text,
                 earlier.outcome.as_deref().unwrap_or_default()
             ),
-            (None, None) => format!("{id} still waits for the answer to `{}`", last.text),
+            (None, None) => format!("{id} has no answer to `{}`", last.text),
         },
     }
 }

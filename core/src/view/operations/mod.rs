@@ -11,7 +11,7 @@ mod zookeeper;
 
 use serde::Serialize;
 
-use super::{ClientView, Pictures, Sentence, state_of};
+use super::{ClientStatus, ClientView, Pictures, Sentence, state_of};
 use crate::check::History;
 use crate::ids::{ClientId, ServerId};
 use crate::sim::World;
@@ -212,13 +212,13 @@ fn subject(observed: &[Observed]) -> Option<usize> {
 fn unjudged(clients: &[ClientView]) -> (Vec<Observed>, bool) {
     let all = clients
         .iter()
-        .flat_map(|client| client.operations.iter().map(move |it| (client.id, it)));
+        .flat_map(|client| client.operations.iter().map(move |it| (client, it)));
     let mut all: Vec<_> = all.collect();
     all.shared_sort_by_key(|(_, it)| it.invoked);
     let first = all.len().saturating_sub(MAX_OPERATIONS);
     let observed = all[first..].iter().map(|(client, it)| Observed {
         bar: BarView {
-            client: *client,
+            client: client.id,
             number: it.number,
             server: None,
             text: it.text.clone(),
@@ -226,9 +226,11 @@ fn unjudged(clients: &[ClientView]) -> (Vec<Observed>, bool) {
             result: it.outcome.clone(),
             invoked: it.invoked,
             ended: it.answered,
-            judgement: it
-                .answered
-                .map_or(Judgement::Pending, |_| Judgement::Answered),
+            judgement: match (it.answered, client.status()) {
+                (Some(_), _) => Judgement::Answered,
+                (None, ClientStatus::Killed) => Judgement::Unknown,
+                (None, _) => Judgement::Pending,
+            },
             point: None,
             misses: None,
             why: String::new(),

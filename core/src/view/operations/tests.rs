@@ -122,6 +122,14 @@ fn a_write_of_a_killed_client_has_no_point() {
 }
 
 #[test]
+fn a_killed_client_of_a_small_system_waits_for_nothing() {
+    let mut player = Player::open("protocol rpc\n").unwrap();
+    run(&mut player, "client A deposit alice 10; client A kill");
+    let call = history(&player).operations.pop().unwrap();
+    assert_eq!(call.judgement, Judgement::Unknown);
+}
+
+#[test]
 fn the_missed_write_stays_when_the_history_is_cut() {
     let (mut player, leader, follower) = shop("protocol raft");
     let lines = format!(
