@@ -61,6 +61,53 @@ fn a_killed_client_is_not_said_to_lead() {
 }
 
 #[test]
+fn a_killed_client_is_not_said_to_wait() {
+    let page = with_clients(&["A"]);
+    page.run("client A create /app");
+    page.run("client A kill");
+    page.see("[data-client=A][aria-label$='create /app: no answer']");
+    page.show("Clients");
+    page.click(".one-client h2 button");
+    let facts = page.text(".inspector .facts");
+    assert!(!facts.contains("waiting"), "{facts}");
+}
+
+#[test]
+fn a_waiter_without_a_connection_is_not_said_to_hold_the_lock() {
+    let page = with_clients(&["A", "B"]);
+    for client in ["A", "B"] {
+        page.run(&format!("client {client} recipe lock /l"));
+        page.advance(500);
+    }
+    page.run("isolate B");
+    page.advance(450);
+    page.show("Clients");
+    let standing = page.text(".recipe[data-state=unsure] b");
+    assert_eq!(standing, "cannot tell what has changed");
+}
+
+#[test]
+fn a_deleted_znode_on_a_lagging_server_is_not_said_to_lead() {
+    for fault in ["client A kill", "pause A"] {
+        let (page, leader) = Page::led();
+        let lagging = if leader == "S1" { "S2" } else { "S1" };
+        for client in ["A", "B"] {
+            page.run(&format!("client {client} open {leader}"));
+            page.run(&format!("client {client} recipe election /jobs"));
+            page.advance(500);
+        }
+        page.run(&format!("isolate {lagging}"));
+        page.run(fault);
+        page.advance(2_000);
+        page.choose("select[aria-label=Server]", lagging);
+        page.see(".tree li:nth-child(2) .gone");
+        page.reads(".tree li:nth-child(3)", "leads");
+        let deleted = page.text(".tree li:nth-child(2)");
+        assert!(!deleted.contains("leads"), "{fault}: {deleted}");
+    }
+}
+
+#[test]
 fn a_sessions_time_runs_down_at_the_leader_after_its_client_is_killed() {
     let page = with_clients(&["A"]);
     let left = || -> f64 {

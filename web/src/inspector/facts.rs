@@ -300,7 +300,8 @@ pub fn standing(recipe: &RecipeView) -> String {
     match recipe.status() {
         RecipeStatus::Holds => recipe.held.to_owned(),
         RecipeStatus::Running => "waits".to_owned(),
-        RecipeStatus::Unsure => format!("{}, unless its session has expired", recipe.held),
+        // A recipe that only waited is unsure, too, so these words claim nothing that it held.
+        RecipeStatus::Unsure => "cannot tell what has changed".to_owned(),
         RecipeStatus::Failed => format!("failed: {}", recipe.error.unwrap_or("its session ended")),
         RecipeStatus::Done => recipe.state.to_owned(),
     }
@@ -374,11 +375,12 @@ fn of_client(view: &View, client: &ClientView) -> Vec<Fact> {
     if let Some(system) = &client.system {
         return of_system(system, client.timer);
     }
+    let unanswered = fact("unanswered operations", unanswered(client).count());
     if !offers::has_znodes(view) {
         return vec![
             fact("state", client_state(client)),
             fact("server", or_none(client.server)),
-            fact("operations waiting", waiting(client).count()),
+            unanswered,
             fact("events received", client.told),
         ];
     }
@@ -394,9 +396,9 @@ fn of_client(view: &View, client: &ClientView) -> Vec<Fact> {
                 .map_or_else(|| "none".to_owned(), |timer| millis(timer.remaining)),
         ),
         fact("last zxid seen", &client.last_zxid),
-        fact("operations waiting", waiting(client).count()),
+        unanswered,
         fact(
-            "linearizable reads waiting",
+            "unanswered linearizable reads",
             view.labels.waiting_linearizable_reads(client.id),
         ),
     ];
@@ -404,7 +406,7 @@ fn of_client(view: &View, client: &ClientView) -> Vec<Fact> {
     facts
 }
 
-fn waiting(client: &ClientView) -> impl Iterator<Item = &OperationView> {
+fn unanswered(client: &ClientView) -> impl Iterator<Item = &OperationView> {
     let operations = client.operations.iter();
     operations.filter(|operation| operation.answered.is_none())
 }

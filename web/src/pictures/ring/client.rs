@@ -76,7 +76,7 @@ impl Guest {
             name += &server.to_string();
         }
         if let Some(last) = last {
-            let outcome = last.outcome.as_deref().unwrap_or("waiting");
+            let outcome = last.outcome.as_deref().unwrap_or("no answer");
             name = format!("{name}; {}: {outcome}", last.text);
         }
         for recipe in facts::recipes(client) {

@@ -247,7 +247,7 @@ fn answer(view: &View, server: &ServerView, by: ServerId) -> Option<String> {
 fn of_client(client: &ClientView) -> String {
     let ClientView { id, state, .. } = client;
     let asks = client.operations.last().and_then(|last| match last.ok {
-        None => Some(format!(" It waits for the answer to: {}.", last.text)),
+        None => Some(format!(" It has no answer to: {}.", last.text)),
         Some(true) => None,
         Some(false) => {
             let why = last.outcome.as_deref().unwrap_or_default();
@@ -269,9 +269,9 @@ fn of_client(client: &ClientView) -> String {
         (ClientStatus::Expired, _) => {
             format!("Client {id}'s session has expired: its ephemeral znodes are gone.")
         }
-        (ClientStatus::Killed, _) => {
+        (ClientStatus::Killed, _) if client.session.is_some() => {
             format!(
-                "Client {id} has crashed and sends no more pings. Without pings, a session expires."
+                "Client {id} was killed and sends no more pings. Without pings, a session expires."
             )
         }
         (ClientStatus::Denied, _) => {
@@ -439,6 +439,16 @@ mod tests {
         assert!(
             refused.contains(" has already voted for itself. "),
             "{refused}"
+        );
+    }
+
+    #[test]
+    fn a_killed_client_without_a_session_neither_pings_nor_waits() {
+        let script = "protocol rpc\n\nclient A deposit alice 10\nclient A kill\n";
+        let subject = Subject::Thing(Target::Client(ClientId::from_letter('A').unwrap()));
+        assert_eq!(
+            said(script, &subject, |text| text.contains("killed")),
+            "Client A is killed. It has no answer to: deposit alice 10."
         );
     }
 

@@ -6,7 +6,8 @@ use quorumscope_core::sim::World;
 use quorumscope_core::time::Duration;
 use quorumscope_core::view::logs::other_copies;
 use quorumscope_core::view::{
-    ClientView, RecipeGoal, RecipeStatus, SessionStatus, View, ZnodeView, session_status,
+    ClientStatus, ClientView, Difference, RecipeGoal, RecipeStatus, SessionStatus, ZnodeView,
+    session_status,
 };
 
 use super::{Node, Session, Store, Tag, Watcher, indent};
@@ -24,7 +25,7 @@ const DIGITS: usize = 10;
 pub(crate) fn of_znodes(world: &World, shown: &Snapshot, followed: Option<&str>) -> Store {
     let view = &*shown.view;
     let listed = shown.tree.iter().take(MAX_NODES);
-    let mut nodes: Vec<Node> = listed.map(|znode| node(view, &shown.tree, znode)).collect();
+    let mut nodes: Vec<Node> = listed.map(|znode| node(world, shown, znode)).collect();
     for node in nodes.iter_mut().filter(|node| node.difference.is_none()) {
         node.tags.extend(
             other_copies(world, shown.tree_of, &node.path)
@@ -146,9 +147,9 @@ fn sequence_number(name: &str) -> Option<u64> {
     name.get(name.len().checked_sub(DIGITS)?..)?.parse().ok()
 }
 
-fn node(view: &View, tree: &[ZnodeView], znode: &ZnodeView) -> Node {
+fn node(world: &World, shown: &Snapshot, znode: &ZnodeView) -> Node {
     let kind = (znode.kind != "persistent").then(|| (Tone::Quiet, znode.kind.to_owned()));
-    let queued = place_in_queue(view, tree, znode);
+    let queued = place_in_queue(world, shown, znode);
     let data = znode
         .data
         .as_ref()
@@ -165,7 +166,8 @@ fn node(view: &View, tree: &[ZnodeView], znode: &ZnodeView) -> Node {
 }
 
 /// What a znode gives its owner in the queue of a lock or an election.
-fn place_in_queue(view: &View, tree: &[ZnodeView], znode: &ZnodeView) -> Option<Tag> {
+fn place_in_queue(world: &World, shown: &Snapshot, znode: &ZnodeView) -> Option<Tag> {
+    let (view, tree) = (&shown.view, &shown.tree);
     let (parent, name) = znode.path.rsplit_once('/')?;
     let owner = view
         .clients
@@ -184,11 +186,16 @@ fn place_in_queue(view: &View, tree: &[ZnodeView], znode: &ZnodeView) -> Option<
         .filter_map(sequence_number)
         .filter(|number| *number < own)
         .count();
-    Some(match (recipe.status(), ahead) {
-        (RecipeStatus::Holds, _) if view.labels.goal(owner.id, place) == RecipeGoal::Lock => {
+    // A recipe says what its client last heard, and a server that lags can keep a znode that has been deleted.
+    let holds = recipe.status() == RecipeStatus::Holds
+        && owner.status() != ClientStatus::Killed
+        && session_status(world, owner.id) != SessionStatus::Ended
+        && znode.difference != Some(Difference::Gone);
+    Some(match (holds, ahead) {
+        (true, _) if view.labels.goal(owner.id, place) == RecipeGoal::Lock => {
             (Tone::Good, "holds".to_owned())
         }
-        (RecipeStatus::Holds, _) => (Tone::Good, recipe.held.to_owned()),
+        (true, _) => (Tone::Good, recipe.held.to_owned()),
         (_, 0) => (Tone::Plain, "first".to_owned()),
         (_, 1) => (Tone::Plain, "next".to_owned()),
         _ => (Tone::Plain, format!("no. {}", ahead + 1)),
