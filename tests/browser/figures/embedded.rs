@@ -245,6 +245,23 @@ client A recipe lock /lock
 }
 
 #[test]
+fn the_bars_of_two_holders_are_called_beliefs() {
+    let page = Course::with(
+        r#"<quorum-scope seed="5" start="until client B holds /lock" show="spans" height="400"><script type="text/plain">
+until leader
+client A recipe lock /lock
+until client A holds /lock
+client B recipe lock /lock
+pause A
+</script></quorum-scope>"#,
+    );
+    page.see("quorum-scope >>> .form .fo-inverse");
+    let picture = page.text("quorum-scope >>> .form");
+    assert_eq!(picture.matches("holds the lock").count(), 2, "{picture}");
+    assert!(picture.contains("its client believes"), "{picture}");
+}
+
+#[test]
 fn a_tip_goes_when_the_pointer_leaves_or_the_page_is_scrolled() {
     let page = Course::with(
         r#"<p id="above">Text</p><quorum-scope show="ring log" start="until leader committed 1"></quorum-scope><p style="height: 200vh"></p>"#,

@@ -331,6 +331,13 @@ pub(super) fn draw(pen: &mut Pen<'_>, axis: &Axis) -> &'static str {
     let (mut y, bottom) = (22.0, 22.0 + headings + rows * row + 4.0);
     pen.size.height = pen.size.height.max(bottom + 22.0);
     scale(pen, axis, bottom, &x);
+    // A paused holder's bar goes on after its session has ended, so the picture must not claim that it is true.
+    let clients = axis.runs.iter().flat_map(|run| &run.rows);
+    let mut bars = clients.flat_map(|(_, bars)| bars);
+    if bars.any(|bar| bar.phrase.1 == Tone::Good) {
+        let key = "A solid bar shows what its client believes.";
+        pen.text("fo-small", "", Point::new(edge, 9.0), key, wide);
+    }
     for (place, run) in axis.runs.iter().enumerate() {
         pen.text("fo-large", "", Point::new(edge, y + 11.0), &run.name, wide);
         let top = y;
