@@ -344,7 +344,7 @@ fn a_menu_says_what_its_thing_is_now() {
     page.context_click("[data-client=A]");
     page.see("[role=menu] [data-command='client A kill']");
     let says = page.text("[role=menu] .heading p");
-    assert!(says.contains("It holds the lock"), "{says}");
+    assert!(says.contains("lock /lock: holds the lock"), "{says}");
     // What is wanted less often is folded by what one wants.
     assert_eq!(page.eval("$$('[role=menu] .fold').length"), json!(3));
     page.push("Take a lock or wait for others");

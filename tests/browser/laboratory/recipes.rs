@@ -61,6 +61,31 @@ fn a_killed_client_is_not_said_to_lead() {
 }
 
 #[test]
+fn a_paused_client_whose_session_has_ended_is_not_said_to_lead() {
+    let page = with_clients(&["A", "B"]);
+    for client in ["A", "B"] {
+        page.run(&format!("client {client} recipe election /jobs"));
+        page.advance(500);
+    }
+    page.run("pause A");
+    page.advance(2_000);
+    page.show("Clients");
+    page.see("[data-client=B][data-recipe=holds]");
+    let cards = page.eval("$$('.recipe b').map(standing => standing.textContent).join('; ')");
+    let label = page.eval("$('[data-client=A][aria-label]').getAttribute('aria-label')");
+    page.click(".one-client h2 button");
+    let facts = page.text(".inspector .facts");
+    page.context_click("[data-client=A]");
+    let heading = page.text("[role=menu] .heading p");
+
+    assert_eq!(cards, "believes nothing has changed; leads");
+    for text in [label.to_string(), facts, heading] {
+        assert!(text.contains("believes nothing has changed"), "{text}");
+        assert!(!text.contains("leads"), "{text}");
+    }
+}
+
+#[test]
 fn a_killed_client_is_not_said_to_wait() {
     let page = with_clients(&["A"]);
     page.run("client A create /app");

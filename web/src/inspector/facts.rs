@@ -296,8 +296,10 @@ pub(crate) fn recipes(client: &ClientView) -> &[RecipeView] {
 }
 
 /// How a recipe stands, in its own words.
-pub fn standing(recipe: &RecipeView) -> String {
+pub fn standing(client: &ClientView, recipe: &RecipeView) -> String {
     match recipe.status() {
+        // A paused client keeps its belief even after its session has ended and another client has taken over.
+        RecipeStatus::Holds if client.paused => "believes nothing has changed".to_owned(),
         RecipeStatus::Holds => recipe.held.to_owned(),
         RecipeStatus::Running => "waits".to_owned(),
         // A recipe that only waited is unsure, too, so these words claim nothing that it held.
@@ -325,8 +327,8 @@ pub fn found(recipe: &RecipeView) -> String {
     found.join(" · ")
 }
 
-fn of_recipe(recipe: &RecipeView) -> Fact {
-    let mut value = standing(recipe);
+fn of_recipe(client: &ClientView, recipe: &RecipeView) -> Fact {
+    let mut value = standing(client, recipe);
     if is_alive(recipe)
         && let Some(step) = recipe.steps.get(recipe.step)
     {
@@ -402,7 +404,8 @@ fn of_client(view: &View, client: &ClientView) -> Vec<Fact> {
             view.labels.waiting_linearizable_reads(client.id),
         ),
     ];
-    facts.extend(recipes(client).iter().rev().map(of_recipe));
+    let newest_first = recipes(client).iter().rev();
+    facts.extend(newest_first.map(|recipe| of_recipe(client, recipe)));
     facts
 }
 

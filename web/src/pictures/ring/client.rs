@@ -80,7 +80,8 @@ impl Guest {
             name = format!("{name}; {}: {outcome}", last.text);
         }
         for recipe in facts::recipes(client) {
-            name = format!("{name}; {}: {}", recipe.text, facts::standing(recipe));
+            let standing = facts::standing(client, recipe);
+            name = format!("{name}; {}: {standing}", recipe.text);
         }
         Self {
             id: client.id,
@@ -99,7 +100,7 @@ impl Guest {
 /// How a recipe stands, in a few characters: `holds the lock`, `wants the lock`.
 fn pursues(recipe: &RecipeView, goal: RecipeGoal) -> String {
     let text = match goal {
-        _ if recipe.status() == RecipeStatus::Holds => facts::standing(recipe),
+        _ if recipe.status() == RecipeStatus::Holds => recipe.held.to_owned(),
         RecipeGoal::Unlock => "releases the lock".to_owned(),
         RecipeGoal::Lock => "wants the lock".to_owned(),
         RecipeGoal::Leadership => "wants to lead".to_owned(),

@@ -191,7 +191,7 @@ pub(crate) static SIGNS: [Sign; 24] = [
     Sign {
         class: "pursuit",
         name: "lock",
-        meaning: "With a tick, the client holds the lock, or has whatever else it asked for. With three dots, it waits for it.",
+        meaning: "With a tick, the client believes that it holds the lock, or has whatever else it asked for. With three dots, the client is waiting.",
         is_on: |view| clients(view).flat_map(facts::recipes).any(facts::is_alive),
         drawn: || {
             html! { <g class="client c0" data-recipe="holds"><g class="pursuit"><circle r="7" /><path d={HELD} /></g></g> }
