@@ -296,16 +296,22 @@ pub(crate) fn recipes(client: &ClientView) -> &[RecipeView] {
 }
 
 /// How a recipe stands, in its own words.
-pub fn standing(client: &ClientView, recipe: &RecipeView) -> String {
+pub fn standing(recipe: &RecipeView) -> String {
     match recipe.status() {
-        // A paused client keeps its belief even after its session has ended and another client has taken over.
-        RecipeStatus::Holds if client.paused => "believes nothing has changed".to_owned(),
         RecipeStatus::Holds => recipe.held.to_owned(),
         RecipeStatus::Running => "waits".to_owned(),
         // A recipe that only waited is unsure, too, so these words claim nothing that it held.
         RecipeStatus::Unsure => "cannot tell what has changed".to_owned(),
         RecipeStatus::Failed => format!("failed: {}", recipe.error.unwrap_or("its session ended")),
         RecipeStatus::Done => recipe.state.to_owned(),
+    }
+}
+
+/// How a recipe of `client` stands. A paused client keeps its belief even after its session has ended.
+pub(crate) fn standing_of(client: &ClientView, recipe: &RecipeView) -> String {
+    match recipe.status() {
+        RecipeStatus::Holds if client.paused => "believes nothing has changed".to_owned(),
+        _ => standing(recipe),
     }
 }
 
@@ -328,7 +334,7 @@ pub fn found(recipe: &RecipeView) -> String {
 }
 
 fn of_recipe(client: &ClientView, recipe: &RecipeView) -> Fact {
-    let mut value = standing(client, recipe);
+    let mut value = standing_of(client, recipe);
     if is_alive(recipe)
         && let Some(step) = recipe.steps.get(recipe.step)
     {

@@ -116,7 +116,7 @@ fn recipe(props: &ClientsProps, client: &ClientView, recipe: &RecipeView) -> Htm
     };
     html! {
         <section key={recipe.text.clone()} class="recipe" data-recipe={recipe.kind} data-state={recipe.state}>
-            <p><code>{ &recipe.text }</code><b>{ facts::standing(client, recipe) }</b>{ for lives.then_some(release) }</p>
+            <p><code>{ &recipe.text }</code><b>{ facts::standing_of(client, recipe) }</b>{ for lives.then_some(release) }</p>
             if lives {
                 <details>
                     <summary>{ recipe.steps.get(recipe.step).copied() }</summary>

@@ -80,7 +80,7 @@ impl Guest {
             name = format!("{name}; {}: {outcome}", last.text);
         }
         for recipe in facts::recipes(client) {
-            let standing = facts::standing(client, recipe);
+            let standing = facts::standing_of(client, recipe);
             name = format!("{name}; {}: {standing}", recipe.text);
         }
         Self {
@@ -100,7 +100,7 @@ impl Guest {
 /// How a recipe stands, in a few characters: `holds the lock`, `wants the lock`.
 fn pursues(recipe: &RecipeView, goal: RecipeGoal) -> String {
     let text = match goal {
-        _ if recipe.status() == RecipeStatus::Holds => recipe.held.to_owned(),
+        _ if recipe.status() == RecipeStatus::Holds => facts::standing(recipe),
         RecipeGoal::Unlock => "releases the lock".to_owned(),
         RecipeGoal::Lock => "wants the lock".to_owned(),
         RecipeGoal::Leadership => "wants to lead".to_owned(),

@@ -282,7 +282,7 @@ fn of_client(client: &ClientView) -> String {
     let mut recipes = facts::recipes(client).iter().rev();
     let pursues = recipes.find(|one| facts::is_alive(one));
     let pursues =
-        pursues.map(|one| format!(" Recipe {}: {}.", one.text, facts::standing(client, one)));
+        pursues.map(|one| format!(" Recipe {}: {}.", one.text, facts::standing_of(client, one)));
     state + &pursues.or(asks).unwrap_or_default()
 }
 
