@@ -19,6 +19,9 @@
 //! floating point in any state, so one seed and one list of commands give one run, to the bit,
 //! natively and in a web page.
 //!
+//! An item that is marked `#[doc(hidden)]`, and that no release has documented, is internal. It is public only for
+//! QuorumScope's other crates, and may change in any release.
+//!
 //! The source has thirteen folders, and each imports only those above it in this table. `ARCHITECTURE.md` says what holds
 //! in each.
 //!

@@ -5,7 +5,9 @@ use quorumscope_core::history::{BEHAVIOUR, Player, RELEASE, Recording, Replay, r
 use quorumscope_core::script::{link, parse_duration};
 use quorumscope_core::time::Time;
 use quorumscope_core::view::digest_of;
-use quorumscope_tests::released::{assert_state, assert_view, links, read, read_json, runs};
+use quorumscope_tests::released::{
+    assert_state, assert_view, links, read, read_json, release_folder, runs, scripts,
+};
 
 fn replayed(script: &str) -> Player {
     let mut player = Player::open(script).unwrap();
@@ -38,8 +40,9 @@ fn released_links_replay_to_their_state() {
 
 #[test]
 fn saved_runs_and_their_stored_branches_replay_to_their_end() {
-    let storage = read_json("85eebbd2/browser/localStorage-runs.json");
     for run in runs() {
+        let release = release_folder(&run);
+        let storage = read_json(&format!("{release}/browser/localStorage-runs.json"));
         let state = read_json(&format!("{run}.state.json"));
         let view = replayed(&read(&format!("{run}.scope"))).whole_view();
         assert_view(&run, &serde_json::to_value(view).unwrap(), &state["end"]);
@@ -50,6 +53,22 @@ fn saved_runs_and_their_stored_branches_replay_to_their_end() {
             let replay = replayed(branch["script"].as_str().unwrap()).replay();
             assert_eq!(replay, Some(Replay::Same), "{run}: {}", branch["name"]);
         }
+    }
+}
+
+#[test]
+fn released_scripts_end_in_their_state() {
+    for name in scripts() {
+        let script = read(&format!("{name}.scope"));
+        // As in `quorumscope run`, time stops after the last line of a script that has no `end`.
+        let stop = if script.contains("\nend ") {
+            ""
+        } else {
+            "pause"
+        };
+        let player = replayed(&(script + stop));
+        assert!(player.failures().is_empty(), "{name}");
+        assert_state(&name, &serde_json::to_value(player.whole_view()).unwrap());
     }
 }
 

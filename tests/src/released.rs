@@ -34,18 +34,34 @@ fn samples(subfolder: &str, extension: &str) -> Vec<String> {
 
 /// The shared links of all releases, the oldest first. Each is its path without an extension.
 pub fn links() -> Vec<String> {
-    let links = ["ac2cf1b", "7384e89", "f1b7b890", "85eebbd2"]
+    let links = ["ac2cf1b", "7384e89", "f1b7b890", "85eebbd2", "b96f713a"]
         .map(|release| samples(&format!("{release}/links"), ".url"))
         .concat();
-    assert_eq!(links.len(), 30);
+    assert_eq!(links.len(), 35);
     links
 }
 
 /// The runs that the laboratory saved as files. Each is its path without an extension.
 pub fn runs() -> Vec<String> {
-    let runs = samples("85eebbd2/runs", ".scope");
-    assert_eq!(runs.len(), 5);
+    let runs = ["85eebbd2/runs", "b96f713a/runs"]
+        .map(|folder| samples(folder, ".scope"))
+        .concat();
+    assert_eq!(runs.len(), 8);
     runs
+}
+
+/// The scripts that no page has written, and that have a `*.state.json`. Each is its path without an extension.
+pub fn scripts() -> Vec<String> {
+    let scripts = ["b96f713a/scripts", "b96f713a/serve"]
+        .map(|folder| samples(folder, ".scope"))
+        .concat();
+    assert_eq!(scripts.len(), 4);
+    scripts
+}
+
+/// The folder of the release that a sample belongs to.
+pub fn release_folder(sample: &str) -> &str {
+    sample.split_once('/').map_or(sample, |(folder, _)| folder)
 }
 
 /// Asserts that a view shows the state in which a link was shared.
@@ -87,6 +103,9 @@ pub fn assert_view(link: &str, view: &Value, state: &Value) {
                 "{link}: {key}"
             );
         }
+    }
+    if let Some(data) = state["data"].as_array() {
+        assert_eq!(column(view, "znodes", &"data"), *data, "{link}");
     }
     for client in state["clients"].as_array().into_iter().flatten() {
         if let Some(outcomes) = client["outcomes"].as_array() {

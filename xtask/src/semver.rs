@@ -4,7 +4,7 @@ use anyhow::{Context, Result, ensure};
 use xtask::shell::{command, find, run};
 
 /// The last release.
-const BASELINE: &str = "85eebbd2";
+const BASELINE: &str = "b96f713a";
 
 /// Every library of the product. The modules of the workshop and of `trace.html` are each a `cdylib`, which no Rust program can import.
 const LIBRARIES: [&str; 7] = [

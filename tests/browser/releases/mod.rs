@@ -5,3 +5,4 @@ pub(crate) mod packages;
 pub(crate) mod released;
 mod upgrade;
 mod v0_1_3;
+mod v0_1_4;

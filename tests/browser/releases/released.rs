@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 /// The host in the samples.
 pub(super) const HOST: &str = "https://course.example/quorumscope";
 
-fn assert_opens(browser: &Browser, link: &str) {
+pub(super) fn assert_opens(browser: &Browser, link: &str) {
     // Not every system opens on the ring.
     browser.see("quorum-scope[data-ready] >>> svg");
     assert_state(link, &view(browser));
@@ -66,7 +66,12 @@ fn assert_snippets_open(link: &str) {
 
 #[test]
 fn a_page_written_for_the_released_api_works() {
-    for (release, count) in [("ac2cf1b", 17), ("f1b7b890", 8), ("85eebbd2", 6)] {
+    for (release, count) in [
+        ("ac2cf1b", 17),
+        ("f1b7b890", 8),
+        ("85eebbd2", 6),
+        ("b96f713a", 4),
+    ] {
         let page = read(&format!("{release}/callers/api.html"));
         let site = Site::dist_below("", &[("/api.html", &page)]);
         let browser = Browser::start(&site);

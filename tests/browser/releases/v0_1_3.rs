@@ -1,7 +1,7 @@
-//! The runs, homework and traces that users stored with release 0.1.3 (85eebbd2).
+//! The runs, homework and traces that users stored with release 0.1.3 (85eebbd2), and the runs of later releases.
 
 use quorumscope_tests::browser::{Browser, Site, workspace};
-use quorumscope_tests::released::{assert_view, read, read_json, runs};
+use quorumscope_tests::released::{assert_view, read, read_json, release_folder, runs};
 use serde_json::{Value, json};
 
 use super::released::{Course, HOST, restore_storage};
@@ -19,13 +19,16 @@ const CONTROLS: &str = "{
 
 /// Waits until a run has replaced the blank one, and compares it with its sample.
 #[track_caller]
-fn assert_run_opens(page: &Page, run: &str) {
+pub(super) fn assert_run_opens(page: &Page, run: &str) {
     let state = read_json(&format!("{run}.state.json"));
     page.wait_until("$('quorum-scope').time > 0 && !$('.opening')");
     page.next_frame();
     assert_view(run, &page.view(), &state["shown"]);
     for (key, value) in page.ask(CONTROLS).as_object().unwrap() {
         assert_eq!(*value, state[key], "{run}: {key}");
+    }
+    if let Some(pane) = state["pane"].as_str() {
+        assert_eq!(page.text(".lower [aria-selected=true]"), pane, "{run}");
     }
     assert_eq!(page.eval("$$('.notice').length"), 0, "{run}");
 }
@@ -43,7 +46,7 @@ fn saved_files_open_with_their_branches() {
 fn stored_runs_are_listed_and_open_with_their_branches() {
     for run in runs() {
         let page = Page::still();
-        restore_storage(&page, "85eebbd2", "runs");
+        restore_storage(&page, release_folder(&run), "runs");
         reload(&page);
         page.click(".runs-menu > summary");
         let id = &read_json(&format!("{run}.state.json"))["id"];
@@ -73,17 +76,24 @@ fn a_tab_reloads_its_run_and_can_redo() {
 }
 
 /// Opens each hand-in of a paper, by its link and from the browser's storage.
-fn assert_results(browser: &Browser, folder: &str, paper: &str, numbers: &[u32]) {
+pub(super) fn assert_results(
+    browser: &Browser,
+    release: &str,
+    folder: &str,
+    paper: &str,
+    numbers: &[u32],
+) {
     // A choice may be reworded. As long as a question offers the released words, they must be the chosen ones.
     const IS_CHOSEN: &str = "((place, words) => {
         const root = $$('quorum-question')[place].shadowRoot;
         const chosen = root.querySelector('.chosen button')?.textContent ?? null;
         return chosen === words || Boolean(chosen && words && !root.textContent.includes(words));
     })";
-    let links = read(&format!("85eebbd2/homework/{paper}.txt"));
+    let links = read(&format!("{release}/homework/{paper}.txt"));
     assert_eq!(links.lines().count(), numbers.len());
     for (link, number) in links.lines().zip(numbers) {
-        let said = &read_json("85eebbd2/homework/page-said.json")[format!("{paper}#{number}")];
+        let said =
+            &read_json(&format!("{release}/homework/page-said.json"))[format!("{paper}#{number}")];
         let has_result = format!("$('.foot h2')?.textContent === {}", said["result"]);
         browser.open(&format!("{folder}/index.html"));
         browser.eval("localStorage.clear()");
@@ -94,7 +104,7 @@ fn assert_results(browser: &Browser, folder: &str, paper: &str, numbers: &[u32])
         }
 
         browser.open(&format!("{folder}/index.html"));
-        restore_storage(browser, "85eebbd2", "finished");
+        restore_storage(browser, release, "finished");
         browser.open(&format!("{folder}/{paper}.html#{number}"));
         browser.wait_until(&has_result);
     }
@@ -103,15 +113,27 @@ fn assert_results(browser: &Browser, folder: &str, paper: &str, numbers: &[u32])
 #[test]
 fn homework_keeps_its_results_and_its_choices() {
     let harbour = Course::build("85eebbd2", "harbour");
-    assert_results(&harbour.browser, "harbour", "sheet", &[502, 503]);
-    assert_results(&harbour.browser, "harbour", "revision", &[504]);
+    assert_results(
+        &harbour.browser,
+        "85eebbd2",
+        "harbour",
+        "sheet",
+        &[502, 503],
+    );
+    assert_results(&harbour.browser, "85eebbd2", "harbour", "revision", &[504]);
 }
 
 #[test]
 fn the_second_examination_keeps_its_result_and_its_unfinished_answers() {
     let site = Site::dist_below("/quorumscope", &[]);
     let browser = Browser::start(&site);
-    assert_results(&browser, "quorumscope", "second-examination", &[501]);
+    assert_results(
+        &browser,
+        "85eebbd2",
+        "quorumscope",
+        "second-examination",
+        &[501],
+    );
     browser.open("quorumscope/index.html");
     restore_storage(&browser, "85eebbd2", "unfinished");
     browser.open("quorumscope/second-examination.html#501");

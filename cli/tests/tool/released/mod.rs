@@ -5,6 +5,7 @@ mod serve;
 mod v0_1_1;
 mod v0_1_2;
 mod v0_1_3;
+mod v0_1_4;
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -20,6 +21,7 @@ const AC2CF1B: Release = Release("ac2cf1b");
 const V0_1_1: Release = Release("7384e89");
 const V0_1_2: Release = Release("f1b7b890");
 const V0_1_3: Release = Release("85eebbd2");
+const V0_1_4: Release = Release("b96f713a");
 
 fn scratch(name: &str) -> PathBuf {
     Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("released-{name}"))
@@ -87,6 +89,7 @@ impl Release {
         fs::create_dir_all(&page).unwrap();
         for file in [
             "quorum-scope.js",
+            "quorum-scope.loader.js",
             "present.js",
             "laboratory.html",
             "embed.html",
@@ -98,6 +101,19 @@ impl Release {
         let output = course.output().unwrap();
         assert!(output.status.success(), "{output:?}");
         site
+    }
+
+    /// Asserts that a site has each page and anchor of `NAME-addresses.txt`.
+    fn assert_addresses(self, site: &Path, name: &str) {
+        for address in self.read(&format!("{name}-addresses.txt")).lines() {
+            let mut parts = address.split('#');
+            let page = fs::read(site.join(parts.next().unwrap())).expect(address);
+            let page = String::from_utf8_lossy(&page);
+            assert!(
+                parts.all(|anchor| page.contains(&format!("id=\"{anchor}\""))),
+                "{address}"
+            );
+        }
     }
 
     /// Asserts that all scenarios pass, and that only the `corrected` ones end in another state.
@@ -151,6 +167,32 @@ fn assert_extends(now: &Value, then: &Value, path: &str) {
     }
 }
 
+/// Asserts that a path, a verdict or a comparison has every released field and value. Only its prose and its steps may change.
+fn assert_keeps(now: &Value, then: &Value, key: &str) {
+    match (key, then) {
+        ("text" | "title" | "headline" | "advice" | "source" | "left_out", Value::String(_)) => {
+            assert!(now.is_string(), "{key}: {now}");
+        }
+        ("steps", Value::Array(_)) => {
+            for (field, _) in then[0].as_object().into_iter().flatten() {
+                assert!(now[0].get(field).is_some(), "{field}: {now}");
+            }
+        }
+        (_, Value::Array(items)) => {
+            assert_eq!(now.as_array().map(Vec::len), Some(items.len()), "{key}");
+            for (place, item) in items.iter().enumerate() {
+                assert_keeps(&now[place], item, key);
+            }
+        }
+        (_, Value::Object(fields)) => {
+            for (key, value) in fields {
+                assert_keeps(now.get(key).expect(key), value, key);
+            }
+        }
+        _ => assert_eq!(now, then, "{key}"),
+    }
+}
+
 fn json(text: &str) -> Value {
     serde_json::from_str(text).unwrap()
 }
@@ -171,7 +213,7 @@ fn released_examinations_keep_their_scores() {
 
 #[test]
 fn released_flags_and_rules_still_exist() {
-    for release in [AC2CF1B, V0_1_1, V0_1_2, V0_1_3] {
+    for release in [AC2CF1B, V0_1_1, V0_1_2, V0_1_3, V0_1_4] {
         for (file, query) in [
             ("callers/flags.txt", "{} -h"),
             ("callers/rules.txt", "rules {} --names"),
@@ -192,7 +234,7 @@ fn released_flags_and_rules_still_exist() {
 
 #[test]
 fn the_json_of_a_run_holds_all_that_it_held() {
-    for release in [AC2CF1B, V0_1_1, V0_1_2, V0_1_3] {
+    for release in [AC2CF1B, V0_1_1, V0_1_2, V0_1_3, V0_1_4] {
         for file in release.files("callers", ".json") {
             let script = file.replace("callers", "links").replace(".json", ".scope");
             let mut then = json(&release.read(&file));

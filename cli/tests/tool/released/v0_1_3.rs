@@ -5,33 +5,7 @@ use std::path::Path;
 
 use serde_json::Value;
 
-use super::{V0_1_3, json, scratch};
-
-/// Asserts that a path or a verdict has every released field and value. Only its prose and its steps may change.
-fn assert_keeps(now: &Value, then: &Value, key: &str) {
-    match (key, then) {
-        ("text" | "headline" | "advice" | "source", Value::String(_)) => {
-            assert!(now.is_string(), "{key}: {now}");
-        }
-        ("steps", Value::Array(_)) => {
-            for (field, _) in then[0].as_object().into_iter().flatten() {
-                assert!(now[0].get(field).is_some(), "{field}: {now}");
-            }
-        }
-        (_, Value::Array(items)) => {
-            assert_eq!(now.as_array().map(Vec::len), Some(items.len()), "{key}");
-            for (place, item) in items.iter().enumerate() {
-                assert_keeps(&now[place], item, key);
-            }
-        }
-        (_, Value::Object(fields)) => {
-            for (key, value) in fields {
-                assert_keeps(now.get(key).expect(key), value, key);
-            }
-        }
-        _ => assert_eq!(now, then, "{key}"),
-    }
-}
+use super::{V0_1_3, assert_keeps, json, scratch};
 
 #[test]
 fn links_hold_their_scripts() {
@@ -114,15 +88,7 @@ fn all_text(path: &Path) -> String {
 fn sites_keep_their_addresses_and_publish_nothing_private() {
     for folder in ["course", "notes"] {
         let site = V0_1_3.build_site(folder);
-        for address in V0_1_3.read(&format!("{folder}-addresses.txt")).lines() {
-            let mut parts = address.split('#');
-            let page = fs::read(site.join(parts.next().unwrap())).expect(address);
-            let page = String::from_utf8_lossy(&page);
-            assert!(
-                parts.all(|anchor| page.contains(&format!("id=\"{anchor}\""))),
-                "{address}"
-            );
-        }
+        V0_1_3.assert_addresses(&site, folder);
         let published = all_text(&site);
         for private in ["unpublished words", "private remark"] {
             assert!(!published.contains(private), "{folder}: {private}");
