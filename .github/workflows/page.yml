@@ -13,12 +13,15 @@ concurrency:
   group: ${{ github.workflow }}-${{ github.ref }}
   cancel-in-progress: true
 
+# A pull request from one of this repository's branches is tested by its push, so each check skips that pull request.
 jobs:
   test:
+    if: github.event.pull_request.head.repo.full_name != github.repository
     runs-on: ubuntu-24.04
     steps:
       - uses: actions/checkout@v5
-      - run: cargo xtask test --all
+      - run: cargo xtask test
+      - run: cargo xtask test --only published
       - uses: actions/upload-artifact@v6
         with:
           name: page
@@ -26,7 +29,22 @@ jobs:
             dist
             target/package
 
+  searches:
+    if: github.event.pull_request.head.repo.full_name != github.repository
+    runs-on: ubuntu-24.04
+    steps:
+      - uses: actions/checkout@v5
+      - run: cargo xtask test --only searches
+
+  slow:
+    if: github.event.pull_request.head.repo.full_name != github.repository
+    runs-on: ubuntu-24.04
+    steps:
+      - uses: actions/checkout@v5
+      - run: cargo xtask test --only doc --only etcd --only java --only go --only wasm --only windows --only hosts
+
   semver:
+    if: github.event.pull_request.head.repo.full_name != github.repository
     runs-on: ubuntu-24.04
     steps:
       - uses: actions/checkout@v5
@@ -35,6 +53,7 @@ jobs:
       - run: cargo xtask test --only semver
 
   trunk:
+    if: github.event.pull_request.head.repo.full_name != github.repository
     runs-on: ubuntu-24.04
     steps:
       - uses: actions/checkout@v5
@@ -66,7 +85,8 @@ jobs:
           if-no-files-found: error
 
   publish:
-    needs: [test, semver, trunk, program]
+    if: github.event_name == 'push' && github.ref_name == github.event.repository.default_branch
+    needs: test
     runs-on: ubuntu-24.04
     permissions:
       contents: write
@@ -78,13 +98,25 @@ jobs:
       - uses: actions/download-artifact@v7
         with:
           name: page
-      - if: github.ref_type == 'branch'
-        run: cargo xtask publish
-      - if: github.ref_type == 'tag'
-        uses: actions/download-artifact@v7
+      - run: cargo xtask publish
+
+  # Users keep a release for a whole course, so it waits for every check.
+  release:
+    if: github.ref_type == 'tag'
+    needs: [test, searches, slow, semver, trunk, program]
+    runs-on: ubuntu-24.04
+    permissions:
+      contents: write
+    env:
+      GH_TOKEN: ${{ github.token }}
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/download-artifact@v7
+        with:
+          name: page
+      - uses: actions/download-artifact@v7
         with:
           pattern: program-*
           merge-multiple: true
           path: target/package
-      - if: github.ref_type == 'tag'
-        run: cargo xtask release "$GITHUB_REF_NAME"
+      - run: cargo xtask release "$GITHUB_REF_NAME"
