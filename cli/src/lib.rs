@@ -15,6 +15,9 @@ mod grading;
 mod narration;
 mod raft_trace;
 mod run;
+#[cfg(test)]
+#[path = "../../core/src/base/sample.rs"]
+mod sample;
 mod source;
 
 use std::io::Write;

@@ -1,5 +1,8 @@
 //! Disasters are found, become short, and do not happen with the rule.
 
+#[path = "../src/base/sample.rs"]
+mod sample;
+
 use quorumscope_core::check::lost_without;
 use quorumscope_core::history::Player;
 use quorumscope_core::history::{Attempt, Ended};
@@ -39,7 +42,7 @@ fn violated(script: &Script) -> Option<&'static str> {
 
 #[test]
 fn a_short_disaster_is_found_without_each_rule_of_the_course_and_the_rule_prevents_it() {
-    for (rule, servers) in [
+    let rules = [
         ("majority_quorum", 5),
         ("persist_vote", 3),
         ("up_to_date_vote", 3),
@@ -47,7 +50,8 @@ fn a_short_disaster_is_found_without_each_rule_of_the_course_and_the_rule_preven
         ("read_fresh_acks", 3),
         ("deduplicate", 3),
         ("close_deletes_ephemerals", 3),
-    ] {
+    ];
+    for (rule, servers) in rules.into_iter().take(sample::size(1, usize::MAX)) {
         let (runs, script) = disaster(rule, servers);
         println!("{rule}: after {runs} runs\n{script}");
         assert!(violated(&script).is_some(), "{rule}");
@@ -60,16 +64,14 @@ fn a_short_disaster_is_found_without_each_rule_of_the_course_and_the_rule_preven
 
 #[test]
 fn the_same_search_finds_the_same() {
-    assert_eq!(
-        disaster("up_to_date_vote", 3),
-        disaster("up_to_date_vote", 3)
-    );
+    let (rule, servers) = sample::size(("majority_quorum", 5), ("up_to_date_vote", 3));
+    assert_eq!(disaster(rule, servers), disaster(rule, servers));
 }
 
 #[test]
 fn what_is_not_needed_is_left_out_and_what_is_left_violates_the_same() {
-    let rule = "persist_vote";
-    let (_, found) = disaster(rule, 3);
+    let (rule, servers) = sample::size(("majority_quorum", 5), ("persist_vote", 3));
+    let (_, found) = disaster(rule, servers);
     let property = violated(&found).unwrap();
     assert!(lost_without(rule).contains(&property));
     // The same among lines that have nothing to do with it.

@@ -1,5 +1,8 @@
 //! A follower catches up over a narrow link in at most twice the time that the link allows.
 
+#[path = "../src/base/sample.rs"]
+mod sample;
+
 use std::collections::BTreeMap;
 
 use quorumscope_core::ids::{ClientId, ServerId};
@@ -97,7 +100,7 @@ fn log_and_snapshot(settings: &str, count: usize, size: usize) -> [(&'static str
 #[test]
 fn raft_catches_up_in_twice_the_ideal_time_without_an_election() {
     let mut failures = Vec::new();
-    for (count, size) in [(6, 20), (24, 20), (16, 200), (100, 10), (100, 200)] {
+    for (count, size) in sample::every(3, [(6, 20), (24, 20), (16, 200), (100, 10), (100, 200)]) {
         for (source, world) in log_and_snapshot("", count, size) {
             let (term, bytes) = term_and_bytes(&world);
             for rate in [3, 5, 10, 30, 100] {

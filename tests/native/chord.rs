@@ -5,6 +5,7 @@ use quorumscope_core::check::lost_without;
 use quorumscope_core::systems::System;
 
 use crate::play::assert_passes;
+use crate::sample;
 
 fn options(servers: Option<u16>, off: &[&str]) -> Options {
     Options {
@@ -17,7 +18,8 @@ fn options(servers: Option<u16>, off: &[&str]) -> Options {
 
 #[test]
 fn random_runs_are_clean_and_recover() {
-    for (servers, seeds) in [(None, 0..16), (Some(16), 16..20)] {
+    let runs = [(None, 0..sample::size(4, 16)), (Some(16), 16..20)];
+    for (servers, seeds) in runs.into_iter().take(sample::size(1, 2)) {
         let summary = run_seeds(seeds, &options(servers, &[]), false, |_| {});
         assert_eq!(summary.findings.values().next(), None);
         assert!(summary.tally.answers > 150, "{:?}", summary.tally);

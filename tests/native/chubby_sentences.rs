@@ -7,6 +7,7 @@ use quorumscope_core::time::{Duration, Time};
 use quorumscope_core::view::state_of;
 
 use crate::play::run;
+use crate::sample;
 
 const HOLDS: &str = "client A acquire /l; until client A holds /l";
 
@@ -194,6 +195,7 @@ fn watch_a_storm(seed: u64) -> bool {
 
 #[test]
 fn in_random_runs_the_state_line_denies_no_lock_and_no_file_that_a_client_has() {
-    let watched = (0..60).filter(|seed| watch_a_storm(*seed)).count();
-    assert!(watched >= 50, "{watched}");
+    let (runs, least) = sample::size((2, 1), (60, 50));
+    let watched = (0..runs).filter(|seed| watch_a_storm(*seed)).count();
+    assert!(watched >= least, "{watched}");
 }

@@ -3,6 +3,8 @@
 use quorumscope_core::history::Player;
 use quorumscope_core::view::leader_of;
 
+use crate::sample;
+
 /// The faults, each as what happens to the link between the victim and one peer, or to the victim alone.
 const FAULTS: [&str; 8] = [
     "pause VICTIM",
@@ -124,7 +126,7 @@ impl Cell {
 
 fn sweep(moments: u64) {
     let (mut losses, mut seed) = (Vec::new(), 0);
-    for cell in CELLS {
+    for cell in sample::every(3, CELLS) {
         for moment in 0..moments {
             seed += 1;
             // The master answers a KeepAlive after three quarters of a lease. The fault is worst just after that.
@@ -153,7 +155,7 @@ fn sweep(moments: u64) {
 
 #[test]
 fn a_client_keeps_its_lock_when_a_server_falls_silent() {
-    sweep(3);
+    sweep(sample::size(1, 3));
 }
 
 #[test]

@@ -3,6 +3,8 @@
 use quorumscope_cli::conform::{Scenario, difference, etcd, parse, replay};
 use quorumscope_core::server::Protocol;
 
+use crate::sample;
+
 /// Recorded from a real server.
 const SAMPLES: &str = include_str!("../data/conformance/samples.jsonl");
 /// Written down from what ZooKeeper's documentation and sources say, where no sample shows it.
@@ -37,7 +39,7 @@ fn every_strict_scenario_is_answered_as_it_was_recorded() {
 
 #[test]
 fn the_answers_do_not_depend_on_the_protocol() {
-    for servers in [None, Some(3), Some(5)] {
+    for servers in sample::every(3, [None, Some(3), Some(5)]) {
         assert_eq!(failures(servers, Protocol::Zab), Vec::<String>::new());
     }
 }

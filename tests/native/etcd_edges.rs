@@ -8,6 +8,7 @@ use quorumscope_core::time::{Duration, Time};
 use quorumscope_core::view::{Scope, View};
 
 use crate::play::{run, state_line};
+use crate::sample;
 
 /// Runs lines that are separated by semicolons. S1 leads when they begin.
 #[track_caller]
@@ -28,7 +29,8 @@ fn holders_of_the_shortest_lease_keep_their_locks_whenever_one_server_falls_sile
          until client A holds a and client B holds b and client C holds c",
     );
     let (mut lost, mut split_votes) = (Vec::new(), 0);
-    for _ in 0..40 {
+    let (moments, limit) = sample::size((3, 6), (40, 30));
+    for _ in 0..moments {
         run(&mut healthy, "wait 37ms");
         for (victim, peers) in [("S1", ["S2", "S3"]), ("S2", ["S1", "S3"])] {
             let each_link = |verb, rest| {
@@ -66,8 +68,9 @@ fn holders_of_the_shortest_lease_keep_their_locks_whenever_one_server_falls_sile
     }
     assert_eq!(lost, [""; 0]);
     assert!(
-        split_votes < 30,
-        "{split_votes} of 480 runs had no leader in time"
+        split_votes < limit,
+        "{split_votes} of {} runs had no leader in time",
+        moments * 12
     );
 }
 
@@ -170,8 +173,8 @@ fn highest_answer(world: &World) -> u64 {
 #[test]
 fn in_random_runs_the_state_line_is_never_behind_a_client_or_its_own_past() {
     let header = script::parse("protocol etcd").unwrap().header;
-    let mut unapplied = 0;
-    for seed in 0..40 {
+    let (runs, mut unapplied) = (sample::size(2, 40), 0);
+    for seed in 0..runs {
         let script = storm(&header, seed, Duration::from_secs(6));
         let mut world = World::new(script.header.world().unwrap());
         world.observe(false);
@@ -197,7 +200,7 @@ fn in_random_runs_the_state_line_is_never_behind_a_client_or_its_own_past() {
         }
     }
     assert!(
-        unapplied > 20,
+        u64::from(unapplied) > runs / 2,
         "only {unapplied} samples had every running server behind"
     );
 }

@@ -9,8 +9,10 @@ use quorumscope_core::sim;
 use quorumscope_core::time::Duration;
 use quorumscope_core::view::Scope;
 
+use crate::sample;
+
 /// How many seeds are run before one looks whether that was enough.
-const STRIDE: usize = 8;
+const STRIDE: usize = 2;
 
 #[test]
 #[ignore = "a long search: cargo xtask test --all"]
@@ -71,16 +73,17 @@ fn in_a_few_random_runs_every_promise_is_kept_and_a_rule_is_missed() {
             duration: Duration::from_secs(5),
             ..Options::default()
         };
-        let summary = run_seeds(0..60, &options, false, |_| {});
+        let (runs, least) = sample::size((2, 10), (60, 1_000));
+        let summary = run_seeds(0..runs, &options, false, |_| {});
         assert_eq!(summary.findings.into_values().next(), None);
-        assert!(summary.tally.entries > 1_000, "{:?}", summary.tally);
+        assert!(summary.tally.entries > least, "{:?}", summary.tally);
         assert_missed(rule, protocol, 100);
     }
 }
 
 #[test]
 fn a_cluster_that_recovers_slowly_for_a_good_reason_is_not_called_stuck() {
-    for (seed, reason) in [
+    let runs = [
         (
             500_349,
             "nothing is committed until the followers have caught up",
@@ -89,7 +92,8 @@ fn a_cluster_that_recovers_slowly_for_a_good_reason_is_not_called_stuck() {
         (2_013_207, "followers catch up by one entry a message"),
         (2_014_035, "a session expires at a paused leader"),
         (3_000_889, "the retries of one client overload slow disks"),
-    ] {
+    ];
+    for (seed, reason) in runs.into_iter().take(sample::size(1, usize::MAX)) {
         let outcome = quorumscope_cli::fuzz::run_seed(seed, &Options::default());
         assert_eq!(outcome.finding.map(|it| it.what), None, "{reason}");
     }
@@ -111,10 +115,13 @@ fn linearizability_is_decided_among_many_requests_without_an_answer() {
         protocol: Protocol::Zab,
         ..Options::default()
     };
-    for (seed, reason) in [
-        (925, "only a snapshot has delivered a write"),
-        (468, "a request does not fit the place of its hint"),
-    ] {
+    for (seed, reason) in sample::every(
+        2,
+        [
+            (925, "only a snapshot has delivered a write"),
+            (468, "a request does not fit the place of its hint"),
+        ],
+    ) {
         let outcome = quorumscope_cli::fuzz::run_seed(seed, &options);
         assert_eq!(outcome.finding.map(|finding| finding.what), None);
         assert_eq!(outcome.tally.undecided, 0, "{reason}");

@@ -3,6 +3,7 @@
 use quorumscope_core::check_script;
 
 use crate::play::{assert_passes, run};
+use crate::sample;
 
 const LIE: &str = "crash S3; lie S2 acks; create /x; wait 1s";
 const LED: &str = "servers 3\ntimeout S1\nuntil S1 leader\nclient A open S1\nwait 200ms\n";
@@ -31,7 +32,7 @@ fn a_violation_among_single_lines_fails_the_next_check() {
 #[test]
 fn a_burst_of_writes_is_answered_within_a_second() {
     let burst = "create -s /n; ".repeat(700);
-    for (protocol, server) in [("raft", 1), ("raft", 2), ("zab", 1)] {
+    for (protocol, server) in sample::every(2, [("raft", 1), ("raft", 2), ("zab", 1)]) {
         assert_passes(&format!(
             "protocol {protocol}; servers 2; until leader; wait 300ms; client A open S{server}; until client A idle; \
              {burst}until client A idle within 1s; expect znode /n0000000699"

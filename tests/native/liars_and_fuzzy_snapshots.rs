@@ -36,6 +36,9 @@ fn a_liar_is_caught_by_an_invariant_about_votes_or_commits() {
         let mut player = Player::open(&format!("servers 3\nseed {seed}")).unwrap();
         play_randomly(&mut player, seed, 80, &commands);
         first.extend(violated(&player).into_iter().take(1));
+        if first.len() == 3 && !crate::sample::is_full() {
+            break;
+        }
     }
     assert_eq!(
         Vec::from_iter(first),
@@ -52,8 +55,8 @@ fn a_restart_repairs_any_fuzzy_snapshot() {
         "client A create /a/n- sequential", "client A multi [ delete /a/b | create /a/b z ]", "client A set /a 1",
         "client B create /e ephemeral", "client B close", "client B open S1",
     ];
-    let mut torn = 0;
-    for seed in 0..60 {
+    let (runs, mut torn) = (crate::sample::size(6, 60), 0);
+    for seed in 0..runs {
         let header = format!("protocol zab\nservers 3\nseed {seed}");
         let mut player = Player::open(&header).unwrap();
         for line in [
@@ -89,5 +92,5 @@ fn a_restart_repairs_any_fuzzy_snapshot() {
         // After `/end`, `prefix_consistency` has compared the whole tree of S2 with that of the others.
         assert_eq!(violated(&player), [""; 0], "seed {seed}");
     }
-    assert!(torn >= 20, "{torn}");
+    assert!(torn as u64 >= runs / 3, "{torn}");
 }

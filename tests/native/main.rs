@@ -26,6 +26,8 @@ mod protocol_pages;
 mod readme;
 mod released;
 mod repairs;
+#[path = "../../core/src/base/sample.rs"]
+mod sample;
 mod scenarios;
 mod small_edges;
 mod strangers;

@@ -3,6 +3,7 @@
 use quorumscope_core::{CheckError, check_script};
 
 use crate::play::assert_passes;
+use crate::sample;
 
 /// Each protocol with a write that waits for its answer.
 const WRITES: [(&str, &str); 3] = [
@@ -39,11 +40,14 @@ fn assert_halts(script: &str) {
 
 #[test]
 fn all_founders_are_replaced_whenever_their_disks_are_erased() {
-    for (before, after) in [
-        ("crash OLD; wipe OLD", "wait 1ms"),
-        ("wait 1ms", "crash OLD; wipe OLD"),
-        ("crash OLD", "wait 1ms"),
-    ] {
+    for (before, after) in sample::every(
+        3,
+        [
+            ("crash OLD; wipe OLD", "wait 1ms"),
+            ("wait 1ms", "crash OLD; wipe OLD"),
+            ("crash OLD", "wait 1ms"),
+        ],
+    ) {
         let step = |old: u16| {
             let (stay, new) = (format!("S{} S{}", old + 1, old + 2), old + 3);
             format!("{before}; wait 3s; reconfigure {stay}; wait 3s; {after}; add S{new}; wait 3s; reconfigure {stay} S{new}; write")

@@ -9,19 +9,19 @@ use quorumscope_core::systems::System;
 /// A seed that shows each rule. Any change of timing moves these, so the search goes on from there.
 const SEEDS: [(&str, u64); 14] = [
     ("promise_on_disk", 0),
-    ("acceptance_on_disk", 0),
-    ("accept_raises_promise", 1),
+    ("acceptance_on_disk", 1),
+    ("accept_raises_promise", 3),
     ("adopt_reported_values", 1),
-    ("adopt_highest_ballot", 36),
+    ("adopt_highest_ballot", 45),
     ("fresh_ballot", 0),
     ("execute_in_order", 0),
-    ("prepare_before_accept", 3),
+    ("prepare_before_accept", 4),
     ("chosen_only_own_ballot", 3),
-    ("lost_disk_abstains", 30),
-    ("master_lease_margin", 12),
+    ("lost_disk_abstains", 64),
+    ("master_lease_margin", 14),
     ("read_within_lease", 3),
     ("lease_survives_restart", 60),
-    ("members_change_after_alpha", 4),
+    ("members_change_after_alpha", 8),
 ];
 
 #[test]

@@ -1,6 +1,7 @@
 //! A repair takes effect at once, also for what is already waiting.
 
 use crate::play::{assert_passes, play};
+use crate::sample;
 
 /// Each fault would hold a write up for half a minute or more.
 #[rustfmt::skip]
@@ -26,7 +27,7 @@ const FAULTS: [(&str, &str); 15] = [
 fn the_service_is_back_soon_after_every_repair() {
     for protocol in ["raft", "zab"] {
         for (fault, repair) in FAULTS {
-            for (seed, outage) in [(1, "150ms"), (2, "4s")] {
+            for (seed, outage) in sample::every(2, [(1, "150ms"), (2, "4s")]) {
                 assert_passes(&format!(
                     "protocol {protocol}; servers 3; seed {seed}; until leader; client A open timeout 2s; \
                      until client A connected; client A create /before size 300kB; wait 8ms; {fault}; \

@@ -8,6 +8,8 @@ use quorumscope_core::history::Player;
 use quorumscope_core::script::limits::FORMAT_VERSION;
 use quorumscope_tests::scripts::scenarios;
 
+use crate::sample;
+
 /// Runs a script to its end; what was told, and what did not come out as it says.
 fn told(text: &str) -> (Finished, String, Vec<String>) {
     let mut player = Player::open(&format!("{text}\npause\n")).unwrap();
@@ -51,7 +53,7 @@ fn every_scenario_has_a_title_and_claims_something() {
 
 #[test]
 fn a_false_claim_in_a_scenario_is_found() {
-    for (name, text) in scenarios() {
+    for (name, text) in sample::every(10, scenarios()) {
         let (_, _, failures) = told(&format!("{text}expect S1 up and S1 crashed\n"));
         assert_eq!(failures.len(), 1, "{name}");
     }

@@ -115,7 +115,8 @@ fn the_history_blames_a_fast_clock_and_not_sloppy_quorums() {
 /// has compared, so that a reworded sentence cannot make the test empty.
 fn sample(protocol: &str, judge: impl Fn(&str, &View) -> usize) {
     let (start, mut claims) = (format!("protocol {protocol}\n"), 0);
-    for seed in 0..6 {
+    let (runs, least) = crate::sample::size((1, 10), (6, 100));
+    for seed in 0..runs {
         let script = storm(&parse(&start).unwrap().header, seed, Duration::from_secs(8));
         let mut player = Player::open(&format!("{start}seed {seed}\n")).unwrap();
         for step in script.steps {
@@ -141,7 +142,7 @@ fn sample(protocol: &str, judge: impl Fn(&str, &View) -> usize) {
             claims += judge(&state_line(player.world()), &player.view(&Scope::default()));
         }
     }
-    assert!(claims > 100, "{claims}");
+    assert!(claims > least, "{claims}");
 }
 
 /// The operations that have succeeded, each with its answer.

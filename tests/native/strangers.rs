@@ -8,6 +8,7 @@ use quorumscope_core::search::Dice;
 use quorumscope_core::view::state_of;
 
 use crate::play::{assert_passes, play};
+use crate::sample;
 
 const KINDS: [&str; 7] = [
     "lock",
@@ -66,7 +67,7 @@ fn contenders_of_kazoo_and_curator_are_respected() {
 
 #[test]
 fn a_parent_that_is_deleted_at_any_moment_is_created_again() {
-    for kind in ["lock", "readlock", "election", "simplelock"] {
+    for kind in sample::every(4, ["lock", "readlock", "election", "simplelock"]) {
         for delay in (0..160).step_by(8) {
             assert_passes(&format!(
                 "{START}; client A; until client A connected; client A recipe {kind} /l/m; wait {delay}ms; \
@@ -78,7 +79,7 @@ fn a_parent_that_is_deleted_at_any_moment_is_created_again() {
 
 #[test]
 fn everybody_gets_a_turn_among_random_strangers() {
-    for seed in 0..40 {
+    for seed in 0..sample::size(4, 40) {
         let mut dice = Dice::new(seed);
         let protocol = dice.one(&["raft", "zab"]);
         let mut script = format!("protocol {protocol}; seed {seed}; {START}");

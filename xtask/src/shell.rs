@@ -75,7 +75,7 @@ pub const EVERYTHING: [&str; 5] = [
 ];
 
 /// What is left out by default because it takes long to compile.
-pub const FEATURES: &str = "quorumscope-tests/browser,quorumscope/picture";
+pub const FEATURES: &str = "quorumscope-tests/browser,quorumscope-tests/picture";
 
 /// The command that compiles the program which draws still pictures. It asks for that program's test, too. Without a test,
 /// Cargo ignores the features that tests need, and compiles the page's crate a second time.

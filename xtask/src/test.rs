@@ -49,7 +49,7 @@ enum Tier {
     OnRequest,
 }
 
-const STEPS: [Step; 18] = [
+const STEPS: [Step; 19] = [
     Step {
         name: "format",
         holds: "rustfmt has nothing to change",
@@ -70,9 +70,15 @@ const STEPS: [Step; 18] = [
     },
     Step {
         name: "native",
-        holds: "the tests that need no set-up",
+        holds: "`cargo test` passes, as the README has it",
         tier: Tier::Always,
-        check: Check::Call(native),
+        check: Check::Call(|tests| cargo_test(&[], tests)),
+    },
+    Step {
+        name: "native/others",
+        holds: "the native tests that `cargo test` leaves out: the page's logic, pictures, sites, the manual and these tasks",
+        tier: Tier::Always,
+        check: Check::Call(other_native_tests),
     },
     Step {
         name: "kazoo",
@@ -106,7 +112,7 @@ const STEPS: [Step; 18] = [
     },
     Step {
         name: "doc",
-        holds: "the documentation builds without a warning",
+        holds: "the documentation builds without a warning, and its examples pass",
         tier: Tier::Slow,
         check: Check::Call(doc),
     },
@@ -159,7 +165,7 @@ const STEPS: [Step; 18] = [
     },
     Step {
         name: "searches/seeds",
-        holds: "the core's tests pass with all seeds, of which the gate tries a sample",
+        holds: "the tests of `cargo test` pass at their full sizes, in a release build",
         tier: Tier::Slow,
         check: Check::Call(searches::all_seeds),
     },
@@ -312,18 +318,48 @@ fn lint(_: &mut Tests) -> Result<()> {
         .args(["--lib", "--test=*", "--", "-Dwarnings"]))
 }
 
-fn doc(_: &mut Tests) -> Result<()> {
+fn doc(tests: &mut Tests) -> Result<()> {
     let mut cargo = command("cargo", &["doc", "--locked", "--no-deps", "--workspace"]);
     cargo.args(["--features", FEATURES]);
-    run(cargo.env("RUSTDOCFLAGS", "-D warnings"))
+    run(cargo.env("RUSTDOCFLAGS", "-D warnings"))?;
+    // `cargo test` leaves out the examples that need a feature.
+    cargo_test(&[&EVERYTHING[..], &["--doc"]].concat(), tests)
 }
 
-fn native(tests: &mut Tests) -> Result<()> {
-    // Of the page these are the tests that need no browser: geometry, playback, what is offered and said.
-    let results = [&EVERYTHING, build::PAGE].map(|packages| {
-        let mut cargo = command("cargo", &["test", "--locked", "--no-fail-fast"]);
-        run_and_read(cargo.args(packages), |line| tests.read(line))
-    });
+fn cargo_test(options: &[&str], tests: &mut Tests) -> Result<()> {
+    let mut cargo = command("cargo", &["test", "--locked", "--no-fail-fast"]);
+    run_and_read(cargo.args(options), |line| tests.read(line))
+}
+
+/// Takes the workspace's default members, which `cargo test` has tested, out of a selection.
+const WITHOUT_DEFAULT_MEMBERS: [&str; 5] = [
+    "--exclude=quorumscope",
+    "--exclude=quorumscope-core",
+    "--exclude=quorumscope-gateway",
+    "--exclude=quorumscope-tests",
+    "--exclude=quorumscope-trace",
+];
+
+/// Selects more of the tool's tests, by parts of their names. The first three parts name the tests that use the feature
+/// `picture`. The others name the tests that `cargo test` ignores, because they are slow and have no small size.
+const OTHER_TOOL_TESTS: [&str; 8] = [
+    "--test=tool",
+    "--",
+    "--include-ignored",
+    "picture",
+    "slides",
+    "a_site_has_the_lecturers_chapters",
+    "every_question",
+    "every_page_of_the_documentation",
+];
+
+fn other_native_tests(tests: &mut Tests) -> Result<()> {
+    let selections = [
+        [&EVERYTHING[..], &WITHOUT_DEFAULT_MEMBERS].concat(),
+        [&EVERYTHING[..], &OTHER_TOOL_TESTS].concat(),
+        build::PAGE.to_vec(),
+    ];
+    let results = selections.map(|selection| cargo_test(&selection, tests));
     results.into_iter().collect()
 }
 
@@ -363,11 +399,6 @@ fn wasm(tests: &mut Tests) -> Result<()> {
     let mut runner = command("cargo", &["build", "--locked", "--features", "test-runner"]);
     run(runner.args(build::PAGE))?;
     let mut cargo = command("cargo", &["test", "--locked"]);
-    // These few tests take longer to compile than to run.
-    for package in ["core", "tests", "web"] {
-        let plain = format!("profile.dev.package.quorumscope-{package}.opt-level=0");
-        cargo.args(["--config", &plain]);
-    }
     cargo
         .args(["--test", "digests", "--test", "page"])
         .args(PAGE);
@@ -433,7 +464,7 @@ mod tests {
     fn slow_steps_run_with_all_or_by_name() {
         assert_eq!(
             names(false, &[]).join(" "),
-            "format scripts lint native kazoo page browser"
+            "format scripts lint native native/others kazoo page browser"
         );
         assert_eq!(
             names(false, &["hosts", "lint"]),
@@ -442,6 +473,20 @@ mod tests {
         assert_eq!(names(true, &["semver"]).len(), steps().count());
         assert_eq!(names(false, &["searches"]).len(), SEARCHES.len() + 1);
         assert_eq!(names(false, &["searches/load"]), ["searches/load"]);
+    }
+
+    #[test]
+    fn the_workflow_runs_every_step() {
+        let mut covered = Vec::new();
+        for line in include_str!("../../.github/workflows/page.yml").lines() {
+            if let Some((_, options)) = line.split_once("run: cargo xtask test") {
+                let only: Vec<_> = options.split(" --only ").skip(1).collect();
+                covered.extend(names(false, &only));
+            }
+        }
+        for step in steps() {
+            assert!(covered.contains(&step.name), "{}", step.name);
+        }
     }
 
     #[test]

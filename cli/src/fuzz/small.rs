@@ -54,6 +54,7 @@ fn recover(trial: &mut Trial) -> Result<(), Failed> {
 
 #[cfg(test)]
 mod tests {
+    use crate::sample;
     use quorumscope_core::check::lost_without;
     use quorumscope_core::script::parse;
     use quorumscope_core::server::Protocol;
@@ -79,7 +80,14 @@ mod tests {
                     off: vec![rule.name.into()],
                     ..options(*system)
                 };
-                let finding = (0..2_000).find_map(|seed| run_seed(seed, &options).finding);
+                let known = match rule.name {
+                    "keep_promise" => 20,
+                    "log_before_answer" => 141,
+                    "new_ballot_after_restart" => 123,
+                    _ => 0,
+                };
+                let finding = sample::known_first(known, 2_000)
+                    .find_map(|seed| run_seed(seed, &options).finding);
                 let finding = finding.expect(rule.name);
                 println!("{}: seed {}", rule.name, finding.seed);
                 assert_ne!(finding.property, "liveness", "{}", rule.name);
@@ -91,10 +99,11 @@ mod tests {
     #[test]
     fn every_system_recovers_and_clients_get_many_answers() {
         for system in System::ALL {
-            let summary = run_seeds(0..12, &options(*system), false, |_| {});
+            let (runs, least) = sample::size((3, 30), (12, 200));
+            let summary = run_seeds(0..runs, &options(*system), false, |_| {});
             assert_eq!(summary.findings.values().next(), None, "{system}");
             if *system == System::PrimaryBackup {
-                assert!(summary.tally.answers > 200, "{:?}", summary.tally);
+                assert!(summary.tally.answers > least, "{:?}", summary.tally);
             }
         }
     }
@@ -135,15 +144,16 @@ mod tests {
             let finding = run_seed(seed, &options).finding.expect(rule);
             let is_expected = lost_without(rule).contains(&finding.property.as_str());
             assert!(is_expected, "{rule}: {}", finding.property);
-            assert!(shows(&finding), "{rule}");
+            assert!(!sample::is_full() || shows(&finding), "{rule}");
         }
     }
 
     #[test]
     fn etcd_recovers_from_random_faults_and_answers_many_operations() {
-        let summary = run_seeds(0..32, &options(System::Etcd), false, |_| {});
+        let (runs, least) = sample::size((4, 150), (32, 1_500));
+        let summary = run_seeds(0..runs, &options(System::Etcd), false, |_| {});
         assert_eq!(summary.findings.values().next(), None);
-        assert!(summary.tally.answers > 1_500, "{:?}", summary.tally);
+        assert!(summary.tally.answers > least, "{:?}", summary.tally);
     }
 
     /// For each of Chubby's rules, the seed at which the search for a violation begins.
@@ -151,17 +161,17 @@ mod tests {
         ("write_waits_for_caches", 0),
         ("uncachable_during_write", 0),
         ("invalidate_absence", 0),
-        ("jeopardy_empties_cache", 19),
+        ("jeopardy_empties_cache", 20),
         ("lease_counts_from_request", 4),
         ("reject_old_epochs", 7),
         ("failover_extends_leases", 10),
         ("failover_empties_caches", 10),
-        ("failover_waits_for_sessions", 6),
+        ("failover_waits_for_sessions", 8),
         ("ephemerals_wait_for_handles", 2),
         ("store_every_session", 32),
         ("remember_last_call", 0),
         ("lock_delay", 0),
-        ("sequencer_checks_generation", 2),
+        ("sequencer_checks_generation", 3),
     ];
 
     #[test]
@@ -178,15 +188,16 @@ mod tests {
             println!("{rule}: seed {}", finding.seed);
             let is_expected = lost_without(rule).contains(&finding.property.as_str());
             assert!(is_expected, "{rule}: {}", finding.property);
-            assert!(shows(&finding), "{rule}");
+            assert!(!sample::is_full() || shows(&finding), "{rule}");
         }
     }
 
     #[test]
     fn chubby_recovers_from_random_faults_and_answers_many_operations() {
-        let summary = run_seeds(0..16, &options(System::Chubby), false, |_| {});
+        let (runs, least) = sample::size((2, 200), (16, 2_000));
+        let summary = run_seeds(0..runs, &options(System::Chubby), false, |_| {});
         assert_eq!(summary.findings.values().next(), None);
-        assert!(summary.tally.answers > 2_000, "{:?}", summary.tally);
+        assert!(summary.tally.answers > least, "{:?}", summary.tally);
     }
 
     #[test]

@@ -279,6 +279,7 @@ pub(crate) fn shows(finding: &Finding) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::sample;
     use quorumscope_core::server::Protocol;
 
     /// Tries a random command at each of many random moments. Returns how many were refused.
@@ -309,8 +310,9 @@ mod tests {
     #[test]
     fn a_command_that_is_refused_changes_nothing() {
         for protocol in [Protocol::Raft, Protocol::Zab] {
-            let refused: usize = (0..4).map(|seed| refused(protocol, seed)).sum();
-            assert!(refused > 100, "{refused}");
+            let (runs, least) = sample::size((1, 20), (4, 100));
+            let refused: usize = (0..runs).map(|seed| refused(protocol, seed)).sum();
+            assert!(refused > least, "{refused}");
         }
     }
 }

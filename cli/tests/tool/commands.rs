@@ -1,6 +1,7 @@
 //! The tool as a person or a script uses it: what it prints, and its exit code.
 
 use crate::process::{Output, command, output};
+use crate::sample;
 
 const SCENARIO: &str = concat!(
     env!("CARGO_MANIFEST_DIR"),
@@ -130,7 +131,16 @@ fn every_case_from_the_field_comes_out_as_in_the_real_system() {
     let mut cases: Vec<_> = cases.map(|case| case.unwrap().path()).collect();
     cases.sort();
     assert!(!cases.is_empty());
-    let cases: Vec<_> = cases.iter().filter_map(|case| case.to_str()).collect();
+    let mut cases: Vec<_> = cases.iter().filter_map(|case| case.to_str()).collect();
+    // The cases about overload take ten times as long as all others together.
+    cases.retain(|case| {
+        sample::is_full()
+            || !case
+                .rsplit(['/', '\\'])
+                .next()
+                .unwrap()
+                .starts_with("load-")
+    });
     let checked = tool(&[&["check"], &cases[..]].concat(), "");
     assert_eq!(checked.code, 0, "{}", checked.out);
 }
@@ -282,10 +292,12 @@ fn the_shares_of_a_range_add_up_to_what_one_machine_finds() {
 #[test]
 fn a_run_that_was_stopped_goes_on_where_it_was_and_comes_to_the_same() {
     let file = fresh("resumed.json");
+    let runs = sample::size(4, 60);
+    let seeds = format!("0..{runs}");
     let fuzz = [
         "fuzz",
         "--seeds",
-        "0..60",
+        &seeds,
         "--off",
         "up_to_date_vote",
         "--json",
@@ -296,7 +308,7 @@ fn a_run_that_was_stopped_goes_on_where_it_was_and_comes_to_the_same() {
     let done = result(stopped.out.as_bytes())["parts"][0]["done"]
         .as_u64()
         .unwrap();
-    assert!(done < 60, "{done}");
+    assert!(done < runs, "{done}");
     let went_on = tool(&[&fuzz[..], &kept, &["--keep-going"]].concat(), "");
     let at_once = tool(&[&fuzz[..], &["--keep-going"]].concat(), "");
     assert_eq!(
@@ -307,7 +319,7 @@ fn a_run_that_was_stopped_goes_on_where_it_was_and_comes_to_the_same() {
         result(&std::fs::read(&file).unwrap()),
         result(at_once.out.as_bytes())
     );
-    let other = tool(&["fuzz", "--seeds", "0..60", "--resume", &file], "");
+    let other = tool(&["fuzz", "--seeds", &seeds, "--resume", &file], "");
     assert_eq!(other.code, 2);
     assert!(other.err.contains("other runs"), "{}", other.err);
 }

@@ -12,6 +12,7 @@ use zip::write::SimpleFileOptions;
 
 use crate::course::{build, folder, placed};
 use crate::own_course::tool;
+use crate::sample;
 
 const SCRIPT: &str = "servers 3\ntimeout S1\nuntil S1 committed 1 and caught up\n";
 
@@ -151,7 +152,7 @@ fn a_task_counts_only_if_it_is_solved_from_the_assigned_start() {
 #[test]
 fn rewording_keeps_the_version_and_another_version_is_named_but_not_scored() {
     let (_, version) = course("version", "", QUESTIONS);
-    for (old, new, is_same) in [
+    let edits = [
         ("Who leads?", "Which server leads?", true),
         ("\"Nobody\"", "\"None\"", true),
         ("It was down.", "Well done.", true),
@@ -170,7 +171,8 @@ fn rewording_keeps_the_version_and_another_version_is_named_but_not_scored() {
             "choice \"S2\" if S2 leader\nchoice \"Nobody\" if no leader",
             false,
         ),
-    ] {
+    ];
+    for (old, new, is_same) in sample::every(4, edits) {
         assert!(QUESTIONS.contains(old), "{old}");
         let (folder, _) = course("version", "", &QUESTIONS.replace(old, new));
         let (said, code) = grade(

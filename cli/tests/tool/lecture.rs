@@ -13,6 +13,8 @@ use quorumscope_core::systems::System;
 use quorumscope_core::time::{Duration, Time};
 use quorumscope_core::view::{acts_of, board_of, details_of, state_of, suggestions_of};
 
+use crate::sample;
+
 const SYSTEMS: [(System, &str); 4] = [
     (
         System::QuorumStore,
@@ -94,11 +96,10 @@ fn random_runs_find_each_rule_that_is_off() {
                 "{rule}: {}",
                 finding.property
             );
-            assert_eq!(
-                run_seed(*seed, &options(system, &[])).finding,
-                None,
-                "{rule}"
-            );
+            if sample::is_full() {
+                let control = run_seed(*seed, &options(system, &[]));
+                assert_eq!(control.finding, None, "{rule}");
+            }
         }
     }
 }
@@ -106,9 +107,14 @@ fn random_runs_find_each_rule_that_is_off() {
 #[test]
 fn random_runs_are_clean_and_recover() {
     for (system, _) in SYSTEMS {
-        let summary = run_seeds(100..112, &options(system, &[]), false, |_| {});
+        let (seeds, least) = sample::size((100..102, 3), (100..112, 40));
+        let summary = run_seeds(seeds, &options(system, &[]), false, |_| {});
         assert_eq!(summary.findings.values().next(), None, "{system}");
-        assert!(summary.tally.answers > 40, "{system}: {:?}", summary.tally);
+        assert!(
+            summary.tally.answers > least,
+            "{system}: {:?}",
+            summary.tally
+        );
     }
 }
 

@@ -9,6 +9,7 @@ use serde_json::{Value, json};
 use crate::course::{build, folder, placed};
 use crate::own_course::tool;
 use crate::process::{command, output};
+use crate::sample;
 
 fn case(name: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR"))
@@ -19,7 +20,11 @@ fn case(name: &str) -> PathBuf {
 /// A built course whose only page is the sheet of a case, and that page.
 fn built(name: &str) -> (PathBuf, String) {
     let sheet = fs::read_to_string(case(name).join("sheet.md")).unwrap();
-    let folder = folder(&format!("lecturer-{name}"), &[("sheet.md", &sheet)]);
+    built_from(name, &sheet)
+}
+
+fn built_from(name: &str, sheet: &str) -> (PathBuf, String) {
+    let folder = folder(&format!("lecturer-{name}"), &[("sheet.md", sheet)]);
     let (said, code) = build(&folder);
     assert_eq!(code, Some(0), "{said}");
     let page = fs::read_to_string(folder.join("site/sheet.html")).unwrap();
@@ -37,8 +42,10 @@ fn variants(page: &str) -> Vec<Vec<Value>> {
 
 #[test]
 fn a_built_in_question_has_one_key_and_a_false_key_in_an_old_link_is_corrected() {
-    let (folder, page) = built("seeds");
-    let questions = variants(&page);
+    let sheet = fs::read_to_string(case("seeds").join("sheet.md")).unwrap();
+    // Grading needs the sheet as it was, but the keys of today's page can be tried with fewer seeds.
+    let tried = sheet.replace("seeds: 8", sample::size("seeds: 2", "seeds: 8"));
+    let questions = variants(&built_from("seeds", &tried).1);
     assert_eq!(questions.len(), 3);
     for (runs, key) in questions.iter().zip([1, 2, 1]) {
         assert!(
@@ -47,23 +54,28 @@ fn a_built_in_question_has_one_key_and_a_false_key_in_an_old_link_is_corrected()
         );
     }
     // Release 0.1.2 gave number 7 these seeds, and called the second answers right.
-    for (answers, score) in [
-        ([1, 2, 1], "3 of 3"),
-        ([0, 0, 2], "3 of 3"),
-        ([1, 2, 0], "2 of 3"),
-    ] {
+    let links = [("A", [1, 2, 1]), ("B", [0, 0, 2]), ("C", [1, 2, 0])].map(|(name, answers)| {
         let hand_in = json!({
-            "assignment": "sheet", "edition": "9e8dcf02", "behaviour": 11, "number": 7, "name": "A", "seeds": [1, 8, 43], "answers": answers,
+            "assignment": "sheet", "edition": "9e8dcf02", "behaviour": 11, "number": 7, "name": name, "seeds": [1, 8, 43], "answers": answers,
         });
-        fs::write(
-            folder.join("class.txt"),
-            format!("sheet.html#hand-in={}", encode(&hand_in.to_string())),
-        )
-        .unwrap();
-        let (said, code) = tool(&folder, "grade class.txt --course lectures");
-        assert!(said.contains(score) && code == 0, "{said}");
-        assert!(said.contains("question 3 had the false key “All keys are spread anew”. It is corrected to “Cherry”"), "{said}");
+        format!("sheet.html#hand-in={}\n", encode(&hand_in.to_string()))
+    });
+    let folder = folder("lecturer-old-seeds", &[("sheet.md", &sheet)]);
+    fs::write(folder.join("class.txt"), links.concat()).unwrap();
+    let (said, code) = tool(&folder, "grade class.txt --course lectures --csv");
+    assert_eq!(code, 0, "{said}");
+    for (name, right) in [("A", 3), ("B", 3), ("C", 2)] {
+        assert!(
+            said.contains(&format!("\"{name}\",\"sheet#7\",{right},")),
+            "{said}"
+        );
     }
+    assert!(
+        said.contains(
+            "question 3 had the false key “All keys are spread anew”. It is corrected to “Cherry”"
+        ),
+        "{said}"
+    );
 }
 
 #[test]

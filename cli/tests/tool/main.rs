@@ -14,6 +14,8 @@ mod path;
 mod process;
 mod questions;
 mod released;
+#[path = "../../../core/src/base/sample.rs"]
+mod sample;
 mod serve;
 #[cfg(feature = "picture")]
 mod slides;

@@ -5,6 +5,7 @@ use std::path::Path;
 
 use crate::course::{build, chapter, folder, placed};
 use crate::process::{command, output};
+use crate::sample;
 
 /// What the tool says on both of its outputs, and its exit code.
 pub(crate) fn tool(folder: &Path, arguments: &str) -> (String, i32) {
@@ -226,6 +227,10 @@ fn a_list_mixes_built_in_and_own_chapters() {
 fn a_new_course_builds_and_replaces_nothing() {
     let folder = folder("new", &[]);
     assert_eq!(tool(&folder, "new lectures").1, 0);
+    let homework = folder.join("lectures/homework.md");
+    let text = fs::read_to_string(&homework).unwrap();
+    let seeds = sample::size("seeds: 2", "seeds: 8");
+    fs::write(homework, text.replace("seeds: 8", seeds)).unwrap();
     let said = built(&folder, 0);
     // The first question of the sample homework is meant to vary.
     let is_fine = |line: &str| {

@@ -59,6 +59,7 @@ fn manual() -> Vec<String> {
 }
 
 #[test]
+#[ignore = "runs all figures of the manual: cargo xtask test --only native/others"]
 fn every_page_of_the_documentation_and_the_example_hold() {
     let pages = [
         manual(),

@@ -4,6 +4,7 @@ use std::fmt::Write as _;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::LazyLock;
+use std::thread;
 
 use quorumscope_cli::document::question::Question;
 use quorumscope_cli::document::{Document, Format, chapter};
@@ -37,10 +38,17 @@ static SITE: LazyLock<Files> = LazyLock::new(|| {
 /// The course is checked once for all tests.
 static COURSE: LazyLock<Vec<Checked>> = LazyLock::new(|| {
     let pages = site::addresses(&path("course")).unwrap();
-    pages
-        .iter()
-        .flat_map(|(page, file)| check(page, file))
-        .collect()
+    // Other tests wait for this value, so each page gets a thread that can use their cores.
+    thread::scope(|scope| {
+        let checks: Vec<_> = pages
+            .iter()
+            .map(|(page, file)| scope.spawn(move || check(page, file)))
+            .collect();
+        checks
+            .into_iter()
+            .flat_map(|check| check.join().unwrap())
+            .collect()
+    })
 });
 
 fn html(page: &str) -> &'static str {
@@ -226,6 +234,7 @@ fn scores(options: &str, hand_ins: &[Value]) -> Vec<String> {
 
 /// The link comes from a page that was built before any question of 0.1.2 was edited. Never make it anew.
 #[test]
+#[ignore = "runs all built-in questions: cargo xtask test --only native/others"]
 fn every_question_and_task_of_release_0_1_2_keeps_its_score() {
     let link = fs::read_to_string(path("tests/data/authors/all-questions/link.txt")).unwrap();
     let code = link.trim().split_once('=').unwrap().1;

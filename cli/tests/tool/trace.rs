@@ -404,7 +404,7 @@ fn assert_no_alarm(runs: usize) {
 
 #[test]
 fn a_few_random_runs_raise_no_alarm() {
-    assert_no_alarm(12);
+    assert_no_alarm(crate::sample::size(2, 12));
 }
 
 #[test]

@@ -8,6 +8,7 @@ use quorumscope_cli::document::question::Question;
 use quorumscope_cli::document::{Document, Figure, Format, chapter};
 
 use crate::process::{command, joined};
+use crate::sample;
 
 /// A question with its figure, as one block.
 fn block(figure: &Figure, question: &Question) -> String {
@@ -79,7 +80,7 @@ fn is_about_zookeeper(figure: &Figure, question: &Question) -> bool {
 fn a_question_about_zookeeper_has_the_same_answer_under_zab_unless_its_caption_names_raft() {
     let course = Path::new(env!("CARGO_MANIFEST_DIR")).with_file_name("course");
     let (mut same, mut refuted) = (0, Vec::new());
-    for (page, file) in &quorumscope_site::addresses(&course).unwrap() {
+    for (page, file) in sample::every(4, &quorumscope_site::addresses(&course).unwrap()) {
         let text = fs::read_to_string(file).unwrap();
         if text.contains("\npart: Consensus with Raft\n") {
             continue;
@@ -106,7 +107,7 @@ fn a_question_about_zookeeper_has_the_same_answer_under_zab_unless_its_caption_n
     }
     assert!(refuted.is_empty(), "{refuted:#?}");
     assert!(
-        same >= 30,
+        same >= sample::size(3, 30),
         "only {same} questions have run under both protocols"
     );
 }

@@ -8,6 +8,7 @@ mod paths;
 mod variations;
 
 use super::*;
+use crate::base::sample;
 use crate::digest::Digest;
 use crate::explain::Weight;
 use crate::ids::ServerId;
@@ -536,7 +537,7 @@ wait 100ms
 fn memory_for_the_past_stays_bounded_and_old_times_can_still_be_told() {
     let mut player = Player::open("quorumscope 1\nuntil leader\nclient A create /n\n").unwrap();
     player.advance(Duration::from_secs(1));
-    for _ in 0..6_000 {
+    for _ in 0..sample::size(2_100, 6_000) {
         player.run("client A set /n \"x\"").unwrap();
         player.advance(Duration::from_millis(60));
     }

@@ -1,6 +1,7 @@
 //! What every small system must have. Its folder has its own tests.
 
 use super::*;
+use crate::base::sample;
 use crate::history::{Attempt, Ended, Player};
 use crate::ids::{ClientId, Endpoint, ServerId};
 use crate::rules::Switches;
@@ -15,11 +16,16 @@ pub(super) fn a() -> Endpoint {
     Endpoint::Client(ClientId::from_letter('A').expect("a letter"))
 }
 
-/// Explores what `plan` says, with all rules and then without each of them.
+/// Explores what `plan` says, with all rules and then without each of them. The small size visits only the nearest
+/// states, and leaves the rules to the random runs of `quorumscope fuzz`.
 pub(super) fn every_rule_is_needed<P: Program>(plan: impl Fn(Option<&str>) -> Plan<P>) {
-    let found = explore(&plan(None));
+    let most = sample::size(1_000, plan(None).most);
+    let found = explore(&Plan { most, ..plan(None) });
     println!("{}: {} states", P::MANUAL.title, found.states);
     assert_eq!(found.violation, None, "with all rules");
+    if !sample::is_full() {
+        return;
+    }
     assert!(
         found.is_complete,
         "there are more than {} states",
@@ -145,7 +151,7 @@ fn random_runs_of_every_system_hold() {
             servers: protocol.usual_servers(),
             ..Header::default()
         };
-        for seed in 0..60 {
+        for seed in 0..sample::size(10, 60) {
             let length = Duration::from_secs(2);
             let ended = attempt(storm(&header, seed, length), 2);
             assert_eq!(ended, Ended::Held, "{system}, seed {seed}");

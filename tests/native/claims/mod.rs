@@ -29,6 +29,8 @@ use quorumscope_core::server::Protocol;
 use quorumscope_core::systems::System;
 use survey::Survey;
 
+use crate::sample;
+
 type Verdict = Result<(), &'static str>;
 
 const ETCD: Protocol = Protocol::Of(System::Etcd);
@@ -60,9 +62,21 @@ fn survey(protocol: Protocol, seeds: Range<u64>) -> Survey {
 
 #[test]
 fn every_kind_of_claim_occurs_and_is_true() {
-    let surveys = [Protocol::Raft, Protocol::Zab, ETCD].map(|protocol| survey(protocol, 0..6));
+    let surveys = [Protocol::Raft, Protocol::Zab, ETCD]
+        .map(|protocol| survey(protocol, 0..sample::size(1, 6)));
     let survey = surveys.into_iter().fold(cases::survey(), Survey::merge);
     survey.assert_true();
+    // Some of etcd's claims are too rare for the small size.
+    let may_be_unseen = sample::size(
+        &[
+            "Firing",
+            "Compacted",
+            "Unapplied",
+            "LostWatch",
+            "MissingKey",
+        ][..],
+        &[],
+    );
     let mut unseen = Vec::new();
     for (family, source) in [
         (
@@ -97,6 +111,7 @@ fn every_kind_of_claim_occurs_and_is_true() {
                 .any(|shape| shape.split(' ').take(2).eq([family, name]))
         }));
     }
+    unseen.retain(|name| !may_be_unseen.contains(name));
     assert_eq!(unseen, [""; 0]);
 }
 

@@ -17,11 +17,13 @@ use quorumscope_core::view::{Progress, Scope, Subject, View, coordination_of, pr
 use super::cases::{client_a, play};
 use super::workload::few_acts;
 
+use crate::sample;
+
 #[test]
 fn a_place_that_was_decided_is_never_drawn_as_open() {
     for protocol in [Protocol::Raft, Protocol::Zab, Protocol::Of(System::Chubby)] {
-        let mut open = 0;
-        for seed in 0..40 {
+        let (runs, mut open) = (sample::size(4, 40), 0);
+        for seed in 0..runs {
             let recording = few_acts(protocol, seed);
             let (mut world, mut decided) = (
                 World::new(recording.header.world().unwrap()),
@@ -70,7 +72,7 @@ fn a_place_that_was_decided_is_never_drawn_as_open() {
                 execute(&mut world, &timed.command).unwrap();
             }
         }
-        assert!(open > 100, "{protocol}: {open}");
+        assert!(open > runs * 5 / 2, "{protocol}: {open}");
     }
 }
 

@@ -17,6 +17,8 @@ use quorumscope_core::view::{
 use truth::{Committed, Flight, final_log, flights, light_cone, run};
 use workload::workload;
 
+use crate::sample;
+
 /// How often each kind of claim was checked, and the claims that are false.
 #[derive(Default)]
 struct Report {
@@ -361,7 +363,7 @@ fn judge(protocol: &str, seeds: Range<u64>) -> BTreeMap<&'static str, usize> {
 
 #[test]
 fn paths_through_a_log_are_true() {
-    let checked = ["raft", "zab", "etcd"].map(|protocol| judge(protocol, 0..12));
+    let checked = ["raft", "zab", "etcd"].map(|protocol| judge(protocol, 0..sample::size(1, 12)));
     for claim in [
         "a write took effect after its client gave up",
         "a write was committed and refused",
@@ -379,7 +381,8 @@ fn paths_through_a_log_are_true() {
 /// A request that is overtaken, a read beside an expiry, a leader that has caught up by SNAP, and two reads in one round.
 #[test]
 fn paths_are_true_in_rare_runs() {
-    for (protocol, seed) in [("raft", 36), ("raft", 575), ("zab", 18), ("etcd", 475)] {
+    let runs = [("zab", 18), ("raft", 36), ("raft", 575), ("etcd", 475)];
+    for (protocol, seed) in runs.into_iter().take(sample::size(1, usize::MAX)) {
         assert!(!judge(protocol, seed..seed + 1).is_empty());
     }
 }
@@ -388,8 +391,9 @@ const OTHERS: [&str; 6] = ["chubby", "rpc", "quorum-store", "chord", "cdn", "map
 
 #[test]
 fn paths_of_the_other_services_are_true() {
-    for protocol in OTHERS {
-        assert!(judge(protocol, 0..3)["a step follows from the request"] > 20);
+    let (runs, least) = sample::size((1, 5), (3, 20));
+    for protocol in OTHERS.into_iter().skip(sample::size(1, 0)) {
+        assert!(judge(protocol, 0..runs)["a step follows from the request"] > least);
     }
 }
 

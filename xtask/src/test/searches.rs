@@ -70,7 +70,7 @@ impl Search {
 }
 
 pub(super) fn all_seeds(tests: &mut Tests) -> Result<()> {
-    let mut cargo = release_tests("--lib");
+    let mut cargo = release_tests("--tests");
     run_and_read(cargo.env(ALL_SEEDS, "1"), |line| tests.read(line))
 }
 

@@ -66,6 +66,7 @@ impl Release {
 mod tests {
     use super::super::Draft;
     use super::*;
+    use crate::sample;
 
     #[test]
     fn a_new_archive_asks_the_questions_of_the_chapters() {
@@ -84,7 +85,7 @@ mod tests {
             parts.collect()
         };
         assert!(release.chapters.len() >= 40);
-        for source in &contents.left_out {
+        for source in sample::every(4, &contents.left_out) {
             let archived = release.chapter(source).unwrap_or_default();
             assert_eq!(asked(&archived), asked(source), "{}", source.name);
         }

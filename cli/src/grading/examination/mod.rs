@@ -73,13 +73,18 @@ pub(crate) fn draw_some(all: usize, count: usize, seeds: u64, number: u64) -> Ve
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::sample;
     use quorumscope_core::script::link::encode;
     use quorumscope_core::time::Duration;
     use quorumscope_core::view::Scope;
 
-    /// A question with every seed that can be drawn.
-    fn every(edition: &Edition, question: usize) -> impl Iterator<Item = (Drawn, Situation)> {
-        let drawn = (1..=SEEDS).map(move |seed| Drawn { question, seed });
+    /// A question with the first of the seeds that can be drawn.
+    fn situations(
+        edition: &Edition,
+        question: usize,
+        seeds: u64,
+    ) -> impl Iterator<Item = (Drawn, Situation)> {
+        let drawn = (1..=seeds).map(move |seed| Drawn { question, seed });
         drawn.map(|drawn| (drawn, Situation::of(edition, drawn)))
     }
 
@@ -88,7 +93,7 @@ mod tests {
     }
 
     /// The key as the simulator has it now. Every question must have exactly one right choice.
-    fn simulated_key(edition: &Edition) -> Vec<String> {
+    fn simulated_key(edition: &Edition, seeds: u64) -> Vec<String> {
         let digit = |(drawn, situation): (Drawn, Situation)| {
             let choices = situation.right();
             let right: Vec<_> = (0..choices.len()).filter(|at| choices[*at]).collect();
@@ -99,7 +104,7 @@ mod tests {
             if is_task(edition, question) {
                 String::new()
             } else {
-                every(edition, question).map(digit).collect()
+                situations(edition, question, seeds).map(digit).collect()
             }
         };
         (0..edition.count()).map(digits).collect()
@@ -108,12 +113,21 @@ mod tests {
     #[test]
     fn the_current_edition_is_archived_with_the_choices_that_the_simulator_finds_right() {
         let mut current = EDITIONS[0].clone();
-        let key = simulated_key(&current);
-        if key == current.key {
+        let is_archiving = std::env::var_os("ARCHIVE_EDITION").is_some();
+        let seeds = if is_archiving {
+            SEEDS
+        } else {
+            sample::size(1, SEEDS)
+        };
+        let key = simulated_key(&current, seeds);
+        let mut questions = current.key.iter().zip(&key);
+        if key.len() == current.key.len()
+            && questions.all(|(archived, found)| archived.starts_with(found))
+        {
             return;
         }
         assert!(
-            std::env::var_os("ARCHIVE_EDITION").is_some(),
+            is_archiving,
             "The questions of course/examination.md, or their right choices, have changed. That makes a new edition. \
              Leave the entries of course/examination.json as they are, because students' links need them. \
              Append the new edition with `ARCHIVE_EDITION=1 cargo test -p quorumscope --lib is_archived`."
@@ -208,7 +222,7 @@ mod tests {
     /// The first question asks which timer runs out first, so the arcs of its figure have to tell the answer.
     #[test]
     fn the_server_with_the_shortest_timer_is_elected() {
-        for (drawn, situation) in every(&EDITIONS[0], 0) {
+        for (drawn, situation) in situations(&EDITIONS[0], 0, sample::size(4, SEEDS)) {
             let servers = situation.start().view(&Scope::default()).servers;
             let timers = servers[1..]
                 .iter()
@@ -220,20 +234,20 @@ mod tests {
 
     #[test]
     fn a_task_is_solved_by_its_solution_and_not_by_doing_nothing() {
-        assert_tasks_need_their_solutions(4);
+        assert_tasks_need_their_solutions(sample::size(1, 4));
     }
 
     #[test]
     #[ignore = "a long search: cargo xtask test --all"]
     fn under_every_seed_a_task_is_solved_only_by_its_solution() {
-        assert_tasks_need_their_solutions(SEEDS as usize);
+        assert_tasks_need_their_solutions(SEEDS);
     }
 
-    fn assert_tasks_need_their_solutions(seeds: usize) {
+    fn assert_tasks_need_their_solutions(seeds: u64) {
         for edition in EDITIONS.iter() {
             let tasks = (0..edition.count()).filter(|question| is_task(edition, *question));
             for (drawn, situation) in
-                tasks.flat_map(|question| every(edition, question).take(seeds))
+                tasks.flat_map(|question| situations(edition, question, seeds))
             {
                 let solution = situation.solution().unwrap();
                 let mut idle = situation.start().clone();

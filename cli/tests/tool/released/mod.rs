@@ -13,6 +13,8 @@ use std::process::Command;
 
 use serde_json::Value;
 
+use crate::sample;
+
 /// The samples of one release, by the name of their folder.
 #[derive(Clone, Copy)]
 struct Release(&'static str);
@@ -82,6 +84,36 @@ impl Release {
         assert_eq!((found, out), (code, expected), "{arguments}: {err}");
     }
 
+    /// The folder from which a site is built. A `revision.md` draws from all built-in chapters, and runs their questions
+    /// for each release, so the small size builds a copy that draws from one. The browser tests build the whole folder.
+    fn chapters(self, folder: &str) -> PathBuf {
+        let original = self.folder().join(folder);
+        if sample::is_full() || !original.join("revision.md").exists() {
+            return original;
+        }
+        let copy = scratch(&format!("{}-{folder}", self.0));
+        fs::create_dir_all(&copy).unwrap();
+        for file in fs::read_dir(original).unwrap().map(Result::unwrap) {
+            let mut text = fs::read_to_string(file.path()).unwrap();
+            if file.file_name() == "revision.md" {
+                let from = text.lines().find(|line| line.starts_with("from:")).unwrap();
+                text = text
+                    .replace(from, "from: [writes]")
+                    .replace("draw: 6", "draw: 1");
+            }
+            fs::write(copy.join(file.file_name()), text).unwrap();
+        }
+        copy
+    }
+
+    /// What `check` takes for all figures of the folder `course`. The small size leaves out `revision.md`, which has no
+    /// figure of its own.
+    fn course_figures(self) -> String {
+        let mut pages = self.files("course", ".md");
+        pages.retain(|page| page != "course/revision.md");
+        sample::size(pages.join(" "), "course".to_owned())
+    }
+
     /// Writes the site of a folder of chapters, and returns the site's folder.
     fn build_site(self, folder: &str) -> PathBuf {
         let [page, site] = ["page", "site"].map(|name| scratch(&format!("{}-{name}", self.0)));
@@ -96,7 +128,8 @@ impl Release {
         ] {
             fs::write(page.join(file), "a stand-in for the built page").unwrap();
         }
-        let mut course = self.command(&format!("course {folder} --page"));
+        let mut course = self.command("course");
+        course.arg(self.chapters(folder)).arg("--page");
         course.arg(&page).arg("--output").arg(&site);
         let output = course.output().unwrap();
         assert!(output.status.success(), "{output:?}");
@@ -208,6 +241,14 @@ fn released_examinations_keep_their_scores() {
             release.tool("grade examination/class.txt --csv"),
             release.read("examination/grade.csv")
         );
+    }
+}
+
+#[test]
+#[ignore = "runs all built-in questions: cargo xtask test --only native/others"]
+fn hand_ins_that_draw_from_every_question_keep_their_scores() {
+    for release in [V0_1_3, V0_1_4] {
+        release.assert_grades("revision.txt --course course --csv", 0, "revision.csv");
     }
 }
 

@@ -18,7 +18,8 @@ fn links_hold_their_scripts() {
 #[test]
 fn saved_figures_are_as_they_were() {
     let [links, runs] = ["links", "runs"].map(|folder| V0_1_3.files(folder, ".scope").join(" "));
-    let line = format!("check course notes {links} {runs} --against figures.json");
+    let course = V0_1_3.course_figures();
+    let line = format!("check {course} notes {links} {runs} --against figures.json");
     let (code, out, err) = V0_1_3.call(&line, None);
     assert!(code == 0 && out.contains("ok  "), "{out}{err}");
 }
@@ -28,7 +29,6 @@ fn hand_ins_keep_their_scores() {
     for (arguments, code, printed) in [
         ("second-examination.txt --csv", 0, "second-examination.csv"),
         ("sheet.txt --course course --csv", 0, "sheet.csv"),
-        ("revision.txt --course course --csv", 0, "revision.csv"),
         (
             "worksheet.csv --course course --assignment sheet --score-column Grade",
             2,

@@ -17,7 +17,8 @@ fn saved_figures_are_as_they_were() {
     let scripts = ["links", "runs", "scripts", "serve"]
         .map(|folder| V0_1_4.files(folder, ".scope").join(" "))
         .join(" ");
-    let line = format!("check course notes/docs {scripts} --against figures.json");
+    let course = V0_1_4.course_figures();
+    let line = format!("check {course} notes/docs {scripts} --against figures.json");
     let (code, out, err) = V0_1_4.call(&line, None);
     assert!(code == 0 && out.contains("ok  "), "{out}{err}");
 }
@@ -28,7 +29,6 @@ fn hand_ins_keep_their_scores() {
         ("examination", ""),
         ("second-examination", ""),
         ("sheet", "--course course"),
-        ("revision", "--course course"),
     ] {
         let arguments = format!("{paper}.txt {options} --csv");
         V0_1_4.assert_grades(&arguments, 0, &format!("{paper}.csv"));

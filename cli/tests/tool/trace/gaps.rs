@@ -137,7 +137,9 @@ fn assert_no_accusation(seed: u64) {
 #[test]
 fn gaps_in_a_few_random_runs_raise_no_alarm() {
     // In seed 102, the only duplicated reply loses its first arrival.
-    (0..4).chain([102]).for_each(assert_no_accusation);
+    (0..crate::sample::size(0, 4))
+        .chain([102])
+        .for_each(assert_no_accusation);
 }
 
 #[test]

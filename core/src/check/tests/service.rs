@@ -195,11 +195,11 @@ impl Storm {
     }
 }
 
-/// The first of a thousand runs without a rule in which an invariant goes red.
-fn first_red(protocol: Protocol, rule: &str, invariant: &str) -> Option<u64> {
+/// One of a thousand runs without a rule in which an invariant goes red.
+fn first_red(protocol: Protocol, rule: &str, invariant: &str, known: u64) -> Option<u64> {
     let mut rules = Rules::default();
     rules.switch(rule, false).unwrap();
-    (0..1_000).find(|seed| {
+    sample::known_first(known, 1_000).find(|seed| {
         let mut storm = Storm::new(protocol, *seed, rules);
         storm.rage_while(|monitor| monitor.holds(invariant));
         !storm.monitor.holds(invariant)
@@ -208,15 +208,16 @@ fn first_red(protocol: Protocol, rule: &str, invariant: &str) -> Option<u64> {
 
 #[test]
 fn each_rule_of_the_service_switched_off_turns_its_invariant_red() {
+    // Each rule has a seed that shows it under Raft, and a seed for Zab.
     let missed_by = [
-        ("event_before_reply", "watch_before_state"),
-        ("one_shot_watches", "expected_events"),
-        ("close_deletes_ephemerals", "ephemeral_owners"),
-        ("check_before_apply", "failed_writes"),
-        ("count_every_create", "sequential_names"),
-        ("refuse_moved_session", "moved_sessions"),
-        ("all_or_nothing", "failed_writes"),
-        ("refuse_client_ahead", "monotonic_reads"),
+        ("event_before_reply", "watch_before_state", [0, 0]),
+        ("one_shot_watches", "expected_events", [0, 0]),
+        ("close_deletes_ephemerals", "ephemeral_owners", [3, 3]),
+        ("check_before_apply", "failed_writes", [0, 1]),
+        ("count_every_create", "sequential_names", [21, 21]),
+        ("refuse_moved_session", "moved_sessions", [3, 0]),
+        ("all_or_nothing", "failed_writes", [0, 1]),
+        ("refuse_client_ahead", "monotonic_reads", [90, 11]),
     ];
     assert!(
         missed_by
@@ -224,14 +225,14 @@ fn each_rule_of_the_service_switched_off_turns_its_invariant_red() {
             .map(|it| it.0)
             .eq(Rules::list().iter().map(|rule| rule.name))
     );
-    for (rule, invariant) in missed_by {
-        for (name, protocol) in Protocol::OF_SERVICE {
+    for (rule, invariant, seeds) in missed_by {
+        for ((name, protocol), known) in Protocol::OF_SERVICE.into_iter().zip(seeds) {
             // Under Zab a session moves before what was sent earlier can be late, in runs as short
             // as these; `sim::zab_session_tests` has one that is made for it.
             if (rule, protocol) == ("refuse_moved_session", Protocol::Zab) {
                 continue;
             }
-            let found = first_red(protocol, rule, invariant);
+            let found = first_red(protocol, rule, invariant, known);
             println!("{rule}, {name}: {invariant} is red at {found:?}");
             assert!(
                 found.is_some(),
@@ -243,7 +244,7 @@ fn each_rule_of_the_service_switched_off_turns_its_invariant_red() {
 
 #[test]
 fn with_all_rules_of_the_service_on_nothing_is_ever_red() {
-    let runs = sample::seeds(1_000);
+    let runs = sample::size(25, 1_000);
     let (mut answered, mut told, mut read_only) = (0, 0, 0);
     for seed in (0..runs).chain(1_000..1_000 + runs / 5) {
         let zab = seed >= 1_000;

@@ -264,9 +264,9 @@ const SEEN_IN_ANSWERS: [&str; 5] = [
     "sticky_voters_under_lease",
 ];
 
-/// The first of a thousand runs without a rule in which an invariant goes red.
-fn first_red(rule: &str, invariant: &str) -> Option<u64> {
-    (0..6_000).find(|seed| {
+/// A run without a rule in which an invariant goes red.
+fn first_red(rule: &str, invariant: &str, known: u64) -> Option<u64> {
+    sample::known_first(known, 6_000).find(|seed| {
         let mut storm = if CONCERNS_MEMBERSHIP.contains(&rule) {
             Storm::with_changes(*seed, without(rule))
         } else {
@@ -280,35 +280,36 @@ fn first_red(rule: &str, invariant: &str) -> Option<u64> {
 #[test]
 fn each_rule_switched_off_turns_its_invariant_red() {
     let missed_by = [
-        ("majority_quorum", "election_safety"),
-        ("up_to_date_vote", "leader_completeness"),
-        ("commit_only_own_term", "leader_completeness"),
-        ("sync_before_reply", "committed_stays_committed"),
-        ("truncate_only_on_conflict", "committed_stays_committed"),
-        ("commit_bound_by_new_entries", "state_machine_safety"),
-        ("persist_vote", "one_vote_per_term"),
-        ("term_and_vote_together", "one_vote_per_term"),
+        ("majority_quorum", "election_safety", 0),
+        ("up_to_date_vote", "leader_completeness", 2),
+        ("commit_only_own_term", "leader_completeness", 202),
+        ("sync_before_reply", "committed_stays_committed", 2),
+        ("truncate_only_on_conflict", "committed_stays_committed", 0),
+        ("commit_bound_by_new_entries", "state_machine_safety", 8),
+        ("persist_vote", "one_vote_per_term", 0),
+        ("term_and_vote_together", "one_vote_per_term", 24),
         (
             "count_own_entries_when_durable",
             "committed_stays_committed",
+            384,
         ),
-        ("snapshot_only_applied", "snapshots_agree"),
-        ("deduplicate", "exactly_once"),
-        ("snapshot_carries_configuration", "quorums_overlap"),
-        ("own_term_commit_before_change", "quorums_overlap"),
-        ("joint_majorities", "quorum_commits"),
-        ("one_change_at_a_time", "one_uncommitted_configuration"),
-        ("configuration_at_append", "quorums_overlap"),
+        ("snapshot_only_applied", "snapshots_agree", 0),
+        ("deduplicate", "exactly_once", 25),
+        ("snapshot_carries_configuration", "quorums_overlap", 2),
+        ("own_term_commit_before_change", "quorums_overlap", 185),
+        ("joint_majorities", "quorum_commits", 1),
+        ("one_change_at_a_time", "one_uncommitted_configuration", 5),
+        ("configuration_at_append", "quorums_overlap", 5),
     ];
     let elsewhere = |rule: &&&str| SEEN_IN_ANSWERS.contains(rule);
-    let mut tested: Vec<&str> = missed_by.map(|(rule, _)| rule).to_vec();
+    let mut tested: Vec<&str> = missed_by.map(|(rule, ..)| rule).to_vec();
     tested.extend(Rules::NAMES.iter().filter(elsewhere));
     tested.sort_unstable();
     let mut all = Rules::NAMES.to_vec();
     all.sort_unstable();
     assert_eq!(tested, all);
-    for (rule, invariant) in missed_by {
-        let found = first_red(rule, invariant);
+    for (rule, invariant, known) in missed_by {
+        let found = first_red(rule, invariant, known);
         println!("{rule}: {invariant} is red at {found:?}");
         assert!(found.is_some(), "{invariant} stays green without {rule}");
     }
@@ -316,21 +317,21 @@ fn each_rule_switched_off_turns_its_invariant_red() {
 
 #[test]
 fn what_a_missing_rule_leads_to_in_the_end_is_red_too() {
-    for (rule, invariant) in [
-        ("persist_vote", "election_safety"),
-        ("sync_before_reply", "log_matching"),
-        ("sync_before_reply", "one_vote_per_term"),
-        ("up_to_date_vote", "acknowledged_writes"),
-        ("up_to_date_vote", "replicas_agree"),
+    for (rule, invariant, known) in [
+        ("persist_vote", "election_safety", 58),
+        ("sync_before_reply", "log_matching", 5_360),
+        ("sync_before_reply", "one_vote_per_term", 5),
+        ("up_to_date_vote", "acknowledged_writes", 4),
+        ("up_to_date_vote", "replicas_agree", 5),
     ] {
-        let found = first_red(rule, invariant);
+        let found = first_red(rule, invariant, known);
         assert!(found.is_some(), "{invariant} stays green without {rule}");
     }
 }
 
 #[test]
 fn with_all_rules_on_nothing_is_ever_red() {
-    let runs = sample::seeds(400);
+    let runs = sample::size(8, 400);
     let mut committed = 0;
     for seed in 0..runs {
         let mut storm = Storm::new(seed, Rules::default());
@@ -343,7 +344,7 @@ fn with_all_rules_on_nothing_is_ever_red() {
 
 #[test]
 fn with_all_rules_on_nothing_is_ever_red_while_the_membership_changes() {
-    let runs = sample::seeds(400);
+    let runs = sample::size(8, 400);
     let (mut committed, mut changed) = (0, 0);
     for seed in 0..runs {
         let mut storm = Storm::with_changes(seed, Rules::default());
@@ -366,7 +367,7 @@ fn with_all_rules_on_nothing_is_ever_red_while_the_membership_changes() {
 
 #[test]
 fn a_monitor_may_begin_to_watch_at_any_moment() {
-    for seed in 0..50 {
+    for seed in 0..sample::size(3, 50) {
         let mut storm = Storm::new(seed, Rules::default());
         storm.rage_while(|_| false);
         let newcomer = Monitor::new(&storm.world);

@@ -99,7 +99,7 @@ fn count(syncs: &mut BTreeMap<&'static str, usize>, records: &[Record]) {
 
 #[test]
 fn servers_agree_and_serve_after_the_faults_of_each_of_many_runs() {
-    let runs = sample::seeds(1_000);
+    let runs = sample::size(20, 1_000);
     let (mut syncs, mut slowest) = (BTreeMap::new(), Duration::ZERO);
     for seed in 0..runs {
         let mut storm = Storm::zab(seed, Rules::default());

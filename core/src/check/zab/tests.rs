@@ -16,7 +16,7 @@ fn without(rule: &str) -> Rules {
 
 #[test]
 fn with_all_rules_on_nothing_is_ever_red_under_zab() {
-    let runs = sample::seeds(300);
+    let runs = sample::size(8, 300);
     let mut delivered = 0;
     for seed in 0..runs {
         let mut storm = Storm::zab(seed, Rules::default());
@@ -31,25 +31,31 @@ fn with_all_rules_on_nothing_is_ever_red_under_zab() {
     );
 }
 
-/// A rule, the invariant that goes red without it, and within how many random runs.
-const MISSED: [(&str, &str, u64); 7] = [
-    ("accepted_epoch_first", "leadership", 400),
-    ("sync_before_ack", "committed_log_durability", 100),
+/// A rule, the invariant that goes red without it, within how many random runs, and a seed that shows it.
+const MISSED: [(&str, &str, u64, u64); 7] = [
+    ("accepted_epoch_first", "leadership", 400, 252),
+    ("sync_before_ack", "committed_log_durability", 100, 2),
     (
         "replay_log_before_election",
         "committed_log_durability",
         100,
+        4,
     ),
-    ("newleader_after_payload", "prefix_consistency", 100),
-    ("log_before_newleader_ack", "committed_log_durability", 100),
-    ("contiguous_committed_log", "total_order", 400),
-    ("full_stop_on_step_down", "local_primary_order", 400),
+    ("newleader_after_payload", "prefix_consistency", 100, 1),
+    (
+        "log_before_newleader_ack",
+        "committed_log_durability",
+        100,
+        4,
+    ),
+    ("contiguous_committed_log", "total_order", 400, 15),
+    ("full_stop_on_step_down", "local_primary_order", 400, 168),
 ];
 
 #[test]
 fn each_rule_switched_off_turns_its_invariant_red_under_zab() {
-    for (rule, invariant, runs) in MISSED {
-        let found = (0..runs).find(|seed| {
+    for (rule, invariant, runs, known) in MISSED {
+        let found = sample::known_first(known, runs).find(|seed| {
             let mut storm = Storm::zab(*seed, without(rule));
             storm.rage_while(|monitor| monitor.holds(invariant));
             !storm.monitor.holds(invariant)
@@ -62,9 +68,9 @@ fn each_rule_switched_off_turns_its_invariant_red_under_zab() {
 #[test]
 fn what_a_missing_rule_leads_to_in_the_end_is_red_too_under_zab() {
     let mut red = BTreeSet::new();
-    for (rule, ..) in MISSED {
-        // Two leaders of one epoch are rare, and the last seed is the first that has them.
-        for seed in (0..100).chain([252]) {
+    for (rule, _, _, known) in MISSED {
+        // An ephemeral znode without its owner is rare, and seed 42 is the first that has one.
+        for seed in sample::size(42..43, 0..100).chain([known]) {
             let mut storm = Storm::zab(seed, without(rule));
             storm.rage_while(|_| true);
             let violations = storm.monitor.violations().iter();

@@ -94,7 +94,7 @@ fn assert_safe_and_live(seeds: Range<u64>) {
 
 #[test]
 fn random_faults_break_no_invariant_and_the_cluster_recovers() {
-    assert_safe_and_live(0..20);
+    assert_safe_and_live(0..crate::base::sample::size(10, 20));
 }
 
 #[test]

@@ -212,6 +212,7 @@ impl fmt::Display for Configuration {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::base::sample;
     use crate::raft::tests::testing::s;
 
     fn servers(numbers: &[u16]) -> impl Iterator<Item = ServerId> {
@@ -298,7 +299,7 @@ mod tests {
         let apart = |one: &Configuration, other: &Configuration| {
             (0..32_u16).any(|set| agrees(one, set) && agrees(other, !set & 31))
         };
-        for one in every_configuration() {
+        for one in sample::every(37, every_configuration()) {
             for other in every_configuration() {
                 if one.overlaps(&other) {
                     assert!(!apart(&one, &other), "{one} and {other}");

@@ -1,5 +1,6 @@
 //! Runs that start from a given state, and states that are refused.
 
+use crate::base::sample;
 use crate::compare::{Comparison, under};
 use crate::dice::Dice;
 use crate::history::{Attempt, Player};
@@ -222,7 +223,7 @@ fn no_accepted_state_leads_to_a_violation_or_keeps_the_cluster_from_working() {
         "request S1 propose-green\nwait 300ms\nheal all\nrequest S3 propose-blue\nuntil S3 learned";
     for (protocol, work) in [("raft", write), ("zab", write), ("paxos-one", propose)] {
         let (mut dice, mut accepted) = (Dice::new(7), 0);
-        while accepted < 60 {
+        while accepted < sample::size(10, 60) {
             let state = random_state(protocol, &mut dice);
             let away = 1 + accepted % 3;
             let text = format!(

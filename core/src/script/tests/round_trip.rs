@@ -6,6 +6,7 @@ use super::super::limits::{
 };
 use super::super::*;
 use crate::bandwidth::Bandwidth;
+use crate::base::sample;
 use crate::client::recipes::Kind;
 use crate::digest::Digest;
 use crate::ids::{ClientId, MessageId, ServerId};
@@ -631,7 +632,7 @@ impl Generator {
 
 #[test]
 fn a_printed_script_parses_to_the_same_script() {
-    for seed in 0..3_000 {
+    for seed in 0..sample::size(300, 3_000) {
         let script = Generator::new(seed).script();
         let printed = script.to_string();
         match parse(&printed) {
@@ -656,7 +657,7 @@ fn a_broken_line_is_an_error_and_nothing_worse() {
         header: true,
         ..Names::default()
     };
-    for seed in 0..1_000 {
+    for seed in 0..sample::size(50, 1_000) {
         let mut generator = Generator::new(seed);
         let mut line: Vec<char> = generator.script().to_string().chars().collect();
         for _ in 0..5 {

@@ -3,6 +3,7 @@
 mod random;
 
 use super::*;
+use crate::base::sample;
 use crate::history::Player;
 use crate::script::Script;
 use crate::sim::World;
@@ -73,12 +74,15 @@ fn retries_keep_the_service_down_after_the_fault_and_each_remedy_cures_that() {
     assert_eq!(served(STORM, "protocol raft zab"), [0, 0]);
     let without_fault = STORM.replace("pause S", "# ").replace("restart all", "");
     assert!(served(&without_fault, "retry-backoff 0ms")[0] >= 95);
-    for remedy in [
-        "retry-backoff 2s",
-        "retry-budget 10%",
-        "queue-limit 20",
-        "drop-abandoned on",
-    ] {
+    for remedy in sample::every(
+        4,
+        [
+            "retry-backoff 2s",
+            "retry-budget 10%",
+            "queue-limit 20",
+            "drop-abandoned on",
+        ],
+    ) {
         let share = served(STORM, remedy)[0];
         assert!(share >= 90, "{remedy}: {share}%");
     }

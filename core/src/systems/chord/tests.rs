@@ -4,6 +4,7 @@ use super::circle::{Key, number_of};
 use super::survey::Survey;
 use super::wire::{Operation, Verb};
 use super::*;
+use crate::base::sample;
 use crate::check::Monitor;
 use crate::history::Player;
 use crate::ids::ServerId;
@@ -73,7 +74,7 @@ fn mean_path(servers: u16, more: &str) -> u64 {
 
 #[test]
 fn the_mean_path_is_within_half_a_hop_of_half_the_logarithm() {
-    for servers in [8, 16, 32, 64] {
+    for servers in [8, 16, 32, 64].into_iter().take(sample::size(2, 4)) {
         // With one successor, there is nothing to route by but fingers.
         let mean = mean_path(servers, "set successors 1");
         println!("{servers} nodes: {mean} hundredths of a hop");

@@ -2,6 +2,7 @@
 //! it must not contradict what else is shown.
 
 use super::*;
+use crate::base::sample;
 use crate::history::{Player, Stop};
 use crate::sentence::Part;
 use crate::time::Duration;
@@ -383,7 +384,7 @@ fn contradiction(view: &View, sentence: &Sentence) -> Option<String> {
 #[test]
 fn in_no_scenario_does_a_sentence_contradict_the_view() {
     let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../scenarios");
-    let mut sentences = 0;
+    let (step, mut sentences) = (sample::size(49, 7), 0);
     for file in std::fs::read_dir(folder).unwrap() {
         let file = file.unwrap().path();
         if file.extension().is_none_or(|it| it != "scope") {
@@ -391,7 +392,7 @@ fn in_no_scenario_does_a_sentence_contradict_the_view() {
         }
         let mut player = Player::open(&std::fs::read_to_string(&file).unwrap()).unwrap();
         loop {
-            let stop = player.advance(Duration::from_millis(7)).stop;
+            let stop = player.advance(Duration::from_millis(step)).stop;
             let view = player.view(&Scope::default());
             for sentence in state_of(player.world()) {
                 let wrong = contradiction(&view, &sentence);
@@ -407,7 +408,7 @@ fn in_no_scenario_does_a_sentence_contradict_the_view() {
             }
         }
     }
-    assert!(sentences > 5_000, "only {sentences} sentences");
+    assert!(sentences > 35_000 / step, "only {sentences} sentences");
 }
 
 #[test]

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use super::*;
+use crate::base::sample;
 use crate::history::Player;
 use crate::server::Protocol;
 use crate::view::state::wander::Wander;
@@ -25,9 +26,9 @@ fn said(world: &World) -> BTreeSet<(bool, String)> {
 fn every_suggestion_is_possible_and_soon_makes_news() {
     let mut counts = [0; MOST + 1];
     for protocol in [Protocol::Raft, Protocol::Zab] {
-        for seed in 0..3 {
+        for seed in 0..sample::size(1, 3) {
             let mut wander = Wander::new(protocol, seed);
-            for step in 0..4 {
+            for step in 0..sample::size(1, 4) {
                 (0..6).for_each(|_| wander.go_on());
                 let world = &wander.world;
                 let suggestions = tried_suggestions(world);

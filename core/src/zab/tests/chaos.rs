@@ -223,7 +223,7 @@ fn assert_exercised(syncs: &BTreeMap<&str, usize>, times: usize) {
 
 #[test]
 fn no_disconnection_loss_or_crash_breaks_safety_and_calm_brings_agreement() {
-    let runs = sample::seeds(250);
+    let runs = sample::size(10, 250);
     for servers in [1, 2, 5] {
         agree_after_faults(&Run::of(servers), runs);
     }
@@ -231,13 +231,13 @@ fn no_disconnection_loss_or_crash_breaks_safety_and_calm_brings_agreement() {
 
 #[test]
 fn three_servers_agree_after_the_faults_of_each_of_many_runs() {
-    let runs = sample::seeds(1_000);
+    let runs = sample::size(20, 1_000);
     assert_exercised(&agree_after_faults(&Run::of(3), runs), runs as usize / 2);
 }
 
 #[test]
 fn voters_and_observers_agree_after_the_faults_of_each_of_many_runs() {
-    let runs = sample::seeds(1_000);
+    let runs = sample::size(20, 1_000);
     assert_exercised(&agree_after_faults(&observed(), runs), runs as usize / 2);
 }
 
@@ -248,24 +248,24 @@ fn observed() -> Run {
     run
 }
 
-/// A rule, the property that breaks without it, and within how many random runs.
+/// A rule, the property that breaks without it, within how many random runs, and a seed that shows it.
 #[rustfmt::skip]
-const MISSED: [(&str, &str, u64); 15] = [
-    ("abort_when_behind", "durability", 500),
-    ("accepted_epoch_first", "leadership", 3_000),
-    ("sync_before_ack", "durability", 20),
-    ("replay_log_before_election", "log order", 20),
-    ("discard_interrupted_snapshot", "log order", 1_000),
-    ("cut_only_uncommitted", "durability", 500),
-    ("newleader_after_payload", "durability", 50),
-    ("log_before_newleader_ack", "durability", 500),
-    ("fsync_before_newleader_ack", "durability", 100),
-    ("epoch_after_transactions", "leader completeness", 1_500),
-    ("keep_uncommitted_staged", "legal messages", 50),
-    ("contiguous_committed_log", "prefix consistency", 500),
-    ("full_stop_on_step_down", "log order", 20),
-    ("retract_lost_acks", "durability", 500),
-    ("old_and_new_quorum", "leadership", 3_000),
+const MISSED: [(&str, &str, u64, u64); 15] = [
+    ("abort_when_behind", "durability", 500, 21),
+    ("accepted_epoch_first", "leadership", 3_000, 774),
+    ("sync_before_ack", "durability", 20, 1),
+    ("replay_log_before_election", "log order", 20, 0),
+    ("discard_interrupted_snapshot", "log order", 1_000, 57),
+    ("cut_only_uncommitted", "durability", 500, 10),
+    ("newleader_after_payload", "durability", 50, 2),
+    ("log_before_newleader_ack", "durability", 500, 19),
+    ("fsync_before_newleader_ack", "durability", 100, 5),
+    ("epoch_after_transactions", "leader completeness", 1_500, 2),
+    ("keep_uncommitted_staged", "legal messages", 50, 0),
+    ("contiguous_committed_log", "prefix consistency", 500, 5),
+    ("full_stop_on_step_down", "log order", 20, 5),
+    ("retract_lost_acks", "durability", 500, 23),
+    ("old_and_new_quorum", "leadership", 3_000, 123),
 ];
 
 /// Rules that other tests are about: the rest of this file, `scenarios`, and the random runs of whole
@@ -278,12 +278,12 @@ const MISSED_ELSEWHERE: [&str; 3] = [
 
 #[test]
 fn each_rule_switched_off_is_missed_within_its_number_of_runs() {
-    for (name, property, seeds) in MISSED {
+    for (name, property, seeds, known) in MISSED {
         let mut run = Run::of(3).without(name);
         if name == "old_and_new_quorum" {
             run = reconfiguring().without(name);
         }
-        let found = (0..seeds).find_map(|seed| {
+        let found = sample::known_first(known, seeds).find_map(|seed| {
             let violation = run.wander(seed).invariants.violation?;
             Some((seed, violation))
         });
@@ -330,7 +330,8 @@ fn an_interrupted_truncation_that_is_not_discarded_leaves_a_hole_in_the_log() {
     ];
     let holes = |run: &Run| {
         let violation = |seed| run.wander(seed).invariants.violation;
-        (0..1_000).find_map(|seed| violation(seed).filter(|v| v.starts_with("log order")))
+        let mut seeds = sample::size(126..127, 0..1_000);
+        seeds.find_map(|seed| violation(seed).filter(|v| v.starts_with("log order")))
     };
     assert_eq!(holes(&run), None);
     let found = holes(&run.without("discard_interrupted_truncation"));
@@ -349,14 +350,14 @@ fn reconfiguring() -> Run {
 #[test]
 fn no_change_of_the_ensemble_breaks_safety() {
     let run = reconfiguring();
-    let mut changes = 0;
-    for seed in 0..250 {
+    let (runs, mut changes) = (sample::size(25, 250), 0);
+    for seed in 0..runs {
         let bench = run.wander(seed);
         assert_eq!(bench.invariants.violation, None, "seed {seed}");
         changes += bench.reconfigurations();
     }
     println!("{changes} changes");
-    assert!(changes > 100, "{changes}");
+    assert!(changes as u64 > runs * 2 / 5, "{changes}");
 }
 
 #[test]

@@ -2,6 +2,7 @@
 
 use std::ops::Range;
 
+use crate::base::sample;
 use crate::history::{Attempt, Ended};
 use crate::script::{self, Located, Script, Step};
 use crate::search::{Dice, storm};
@@ -126,19 +127,19 @@ fn check_all(seeds: Range<u64>) {
     }
     let headlines: Vec<_> = findings.iter().filter_map(|it| it.lines().next()).collect();
     assert!(findings.is_empty(), "{headlines:#?}\n{}", findings[0]);
-    assert!(writes > 100, "{writes}");
+    assert!(writes > sample::size(10, 100), "{writes}");
 }
 
 #[test]
 fn random_runs_under_load_are_clean_and_recover() {
-    check_all(0..6);
+    check_all(0..sample::size(2, 6));
 }
 
 /// When the faults end, the leader of 13 servers is behind with its proposals in seed 419. In seed 475, clients with a
 /// letter keep a single server busy.
 #[test]
 fn a_storm_that_no_remedy_ends_is_over_once_the_operator_has_paused_the_load() {
-    for seed in [419, 475] {
+    for &seed in sample::size(&[475][..], &[419, 475]) {
         assert!(may_stay_down(&header(seed)) && check(seed, "").is_err());
         assert!(check(seed, DRAIN).unwrap() > 0);
     }
@@ -148,13 +149,16 @@ fn a_storm_that_no_remedy_ends_is_over_once_the_operator_has_paused_the_load() {
 fn each_remedy_ends_the_storm_of_chapter_27_without_a_pause() {
     let storm = "until load served\nwait 1s\npause S1\npause S2\npause S3\nwait 2s\nrestart all\n\
                  until load served for 1s within 20s";
-    for remedy in [
-        "retry-backoff 2s",
-        "retry-budget 10%",
-        "queue-limit 10",
-        "drop-abandoned on",
-    ] {
-        for writes in ["0%", "50%", "100%"] {
+    for remedy in sample::every(
+        2,
+        [
+            "retry-backoff 2s",
+            "retry-budget 10%",
+            "queue-limit 10",
+            "drop-abandoned on",
+        ],
+    ) {
+        for writes in sample::size(&["50%"][..], &["0%", "50%", "100%"]) {
             let header = "servers 3\nset request-cost 5ms\nset load 300\nset load-clients 500";
             let text = format!("{header}\nset {remedy}\nset load-writes {writes}\n{storm}");
             let mut attempt = Attempt::new(script::parse(&text).unwrap(), Time::MAX).unwrap();

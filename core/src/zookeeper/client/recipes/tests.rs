@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use super::contender::number;
 use super::*;
+use crate::base::sample;
 use crate::client::{Input, State};
 use crate::ids::{ClientId, ServerId};
 use crate::random::{Bits, Random, Stream};
@@ -17,6 +18,11 @@ pub(super) const PLACE: &str = "/app/place";
 
 /// What happens in a run.
 const ACTS: usize = 120;
+
+/// How many crowds a test of a lock watches.
+fn runs() -> u64 {
+    sample::size(2, 50)
+}
 
 pub(super) fn ms(millis: u64) -> Duration {
     Duration::from_millis(millis)
@@ -209,7 +215,7 @@ fn is_first(town: &Town, running: &Running) -> bool {
 fn a_lock_has_one_holder_and_is_handed_on_in_order() {
     for kind in [Kind::Lock, Kind::RevocableLock, Kind::Election] {
         let mut turns = 0;
-        for seed in 0..50 {
+        for seed in 0..runs() {
             let mut last = Zxid::ZERO;
             turns += crowd(seed, &[kind], |town| {
                 for (who, running) in town.holders(5) {
@@ -228,14 +234,14 @@ fn a_lock_has_one_holder_and_is_handed_on_in_order() {
                 }
             });
         }
-        assert!(turns > 50 * 3, "{kind:?}: only {turns} turns");
+        assert!(turns as u64 > runs() * 3, "{kind:?}: only {turns} turns");
     }
 }
 
 #[test]
 fn readers_share_a_lock_and_a_writer_has_it_alone() {
     let (mut turns, mut together) = (0, 0);
-    for seed in 0..50 {
+    for seed in 0..runs() {
         let kinds = match seed % 2 {
             0 => [Kind::ReadLock, Kind::WriteLock],
             _ => [Kind::RevocableReadLock, Kind::RevocableWriteLock],
@@ -260,7 +266,7 @@ fn readers_share_a_lock_and_a_writer_has_it_alone() {
             together = together.max(holders.len());
         });
     }
-    assert!(turns > 50 * 3, "only {turns} turns");
+    assert!(turns as u64 > runs() * 3, "only {turns} turns");
     assert!(together > 1, "readers never share");
 }
 
@@ -372,7 +378,7 @@ fn a_holder_without_connection_is_sure_of_nothing() {
 #[test]
 fn a_simple_lock_has_one_holder_and_wakes_everybody() {
     let mut turns = 0;
-    for seed in 0..50 {
+    for seed in 0..runs() {
         turns += crowd(seed, &[Kind::SimpleLock], |town| {
             let node = town.latest.tree().get(&format!("{PLACE}/lock"));
             let now = node.map(|node| node.stat().czxid);
@@ -386,7 +392,7 @@ fn a_simple_lock_has_one_holder_and_wakes_everybody() {
             }
         });
     }
-    assert!(turns > 50 * 3, "only {turns} turns");
+    assert!(turns as u64 > runs() * 3, "only {turns} turns");
     let mut town = queue_up(Kind::SimpleLock, 5);
     town.tell(client(0), Input::Release(PLACE.into()));
     town.pass(ms(300), |_| {});

@@ -2,6 +2,7 @@
 
 use super::tests::{client, ms};
 use super::*;
+use crate::base::sample;
 use crate::check::Monitor;
 use crate::client::{Client, Input, State};
 use crate::ids::ServerId;
@@ -129,13 +130,14 @@ impl Cluster {
     }
 }
 
-/// Plays `story` under both protocols with each kind of loss at each request of A, and without a fault.
+/// Plays `story` under both protocols with each kind of loss at each request of A, and without a fault. The small size
+/// takes every fifth request.
 fn with_each_fault(meanwhile: Option<&'static str>, story: impl Fn(&mut Cluster)) {
     for protocol in [Protocol::Zab, Protocol::Raft] {
         let start = Cluster::new(protocol);
         let mut faultless = start.clone();
         story(&mut faultless);
-        for request in 1..=faultless.client('A').invoked {
+        for request in sample::every(5, 1..=faultless.client('A').invoked) {
             for loss in [Loss::Request, Loss::InFlight, Loss::Reply] {
                 let mut cluster = start.clone();
                 cluster.fault = Some(Fault {

@@ -3,6 +3,7 @@
 
 use super::tests::{PLACE, Town, call, client, ms};
 use super::*;
+use crate::base::sample;
 use crate::client::Input;
 use crate::ids::ClientId;
 
@@ -46,7 +47,8 @@ fn found(town: &Town, who: ClientId) -> Vec<String> {
 #[test]
 fn nobody_passes_a_barrier_before_it_is_gone() {
     let mut passed = 0;
-    for seed in 0..50 {
+    let runs = sample::size(8, 50);
+    for seed in 0..runs {
         let mut town = settled(seed, 4);
         town.tell(
             client(3),
@@ -85,13 +87,14 @@ fn nobody_passes_a_barrier_before_it_is_gone() {
             }
         }
     }
-    assert!(passed > 50, "only {passed} have passed");
+    assert!(passed as u64 > runs, "only {passed} have passed");
 }
 
 #[test]
 fn all_enter_a_double_barrier_together_and_leave_it_together() {
     let (mut entered, mut left) = (0, 0);
-    for seed in 0..60 {
+    let runs = sample::size(20, 60);
+    for seed in 0..runs {
         let mut town = settled(seed, 3);
         for who in (0..3).map(client) {
             town.tell(who, with(Kind::DoubleBarrier, "", 3));
@@ -136,7 +139,7 @@ fn all_enter_a_double_barrier_together_and_leave_it_together() {
         }
     }
     assert!(
-        entered > 30 && left > 15,
+        entered > sample::size(5, 30) && left > sample::size(0, 15),
         "{entered} have entered, {left} left"
     );
 }
@@ -144,7 +147,8 @@ fn all_enter_a_double_barrier_together_and_leave_it_together() {
 #[test]
 fn no_element_of_a_queue_is_lost_and_none_is_taken_twice() {
     let (mut total, mut unsure) = (0, 0);
-    for seed in 0..60 {
+    let runs = sample::size(8, 60);
+    for seed in 0..runs {
         let mut town = settled(seed, 5);
         for who in [3, 4].map(client) {
             town.tell(who, with(Kind::Consume, "", 0));
@@ -190,7 +194,10 @@ fn no_element_of_a_queue_is_lost_and_none_is_taken_twice() {
         total += taken;
         unsure += doubtful;
     }
-    assert!(total > 60 * 6, "only {total} taken, {unsure} doubtful");
+    assert!(
+        total as u64 > runs * 6,
+        "only {total} taken, {unsure} doubtful"
+    );
 }
 
 #[test]
@@ -236,7 +243,8 @@ fn members_of_a_group_come_to_know_the_same_members() {
 #[test]
 fn who_goes_by_a_configuration_comes_to_know_the_last() {
     let mut up_to_date = 0;
-    for seed in 0..50 {
+    let runs = sample::size(8, 50);
+    for seed in 0..runs {
         let mut town = settled(seed, 4);
         for who in (0..3).map(client) {
             town.tell(who, with(Kind::Configuration, "", 0));
@@ -265,13 +273,14 @@ fn who_goes_by_a_configuration_comes_to_know_the_last() {
             up_to_date += 1;
         }
     }
-    assert!(up_to_date > 50, "only {up_to_date}");
+    assert!(up_to_date > sample::size(5, 50), "only {up_to_date}");
 }
 
 #[test]
 fn all_who_learn_a_decision_learn_the_same_and_somebody_proposed_it() {
     let mut decided = 0;
-    for seed in 0..60 {
+    let runs = sample::size(8, 60);
+    for seed in 0..runs {
         let mut town = settled(seed, 4);
         for who in 0..4 {
             town.tell(
@@ -290,7 +299,7 @@ fn all_who_learn_a_decision_learn_the_same_and_somebody_proposed_it() {
         assert!(values.len() <= 1, "seed {seed}: {values:?}");
         assert!(values.iter().all(|value| value.starts_with("value-")));
     }
-    assert!(decided > 60, "only {decided}");
+    assert!(decided as u64 > runs, "only {decided}");
 }
 
 #[test]
@@ -330,7 +339,8 @@ fn all_sites_go_by_one_decision_and_commit_only_if_all_voted_for_it() {
 #[test]
 fn who_follows_the_ready_flag_never_goes_by_half_a_configuration() {
     let mut seen = 0;
-    for seed in 0..60 {
+    let runs = sample::size(8, 60);
+    for seed in 0..runs {
         let mut town = settled(seed, 4);
         for who in (1..4).map(client) {
             town.tell(who, with(Kind::Follow, "", 0));
@@ -360,5 +370,5 @@ fn who_follows_the_ready_flag_never_goes_by_half_a_configuration() {
         }
         stormy(&mut town, 4, &mut judge);
     }
-    assert!(seen > 1_000, "nothing was seen");
+    assert!(seen as u64 > runs * 1_000 / 60, "nothing was seen");
 }

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use crate::base::sample;
 use crate::dice::Dice;
 use crate::etcd::api::{
     Bytes, Compare, Delete, Error, Event, KeyRange, KeyValue, LeaseId, Op, Put, Range,
@@ -377,7 +378,7 @@ impl Requests {
 
 #[test]
 fn random_histories_are_answered_as_a_naive_store_answers_them() {
-    for seed in 0..60 {
+    for seed in 0..sample::size(10, 60) {
         let mut make = Requests {
             dice: Dice::new(seed),
             now: 1,
