@@ -12,6 +12,8 @@ mod laboratory;
 mod manual;
 mod page;
 mod releases;
+#[path = "../../core/src/base/sample.rs"]
+mod sample;
 mod smoke;
 mod trace;
 mod workshop;

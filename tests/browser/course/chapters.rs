@@ -6,6 +6,8 @@ use quorumscope_cli::document::{Document, Format, chapter};
 use quorumscope_tests::browser::{Browser, Site};
 use serde_json::{Value, json};
 
+use crate::sample;
+
 /// The pages of all chapters, by the names of their files, which begin with a number.
 pub(crate) fn chapters() -> Vec<String> {
     let files = std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../course"))
@@ -20,6 +22,12 @@ pub(crate) fn chapters() -> Vec<String> {
         .collect();
     names.sort();
     names
+}
+
+/// All chapters at the full size. The small size has every sixth chapter, beginning with the one at `first`.
+pub(crate) fn sampled_chapters(first: usize) -> impl Iterator<Item = String> {
+    let (first, step) = sample::size((first, 6), (0, 1));
+    chapters().into_iter().skip(first).step_by(step)
 }
 
 /// Opens a chapter, with all figures in real time.
@@ -80,7 +88,7 @@ fn every_figure_runs_and_every_question_has_steps_and_then_one_right_answer() {
 fn a_task_is_not_solved_by_doing_nothing() {
     let site = Site::dist();
     let browser = Browser::start(&site);
-    for chapter in chapters() {
+    for chapter in sampled_chapters(0) {
         open(&browser, &chapter);
         browser.eval("Promise.all($$('quorum-scope').map(figure => figure.advance(3000)))");
         let done = browser.eval("$$('quorum-question >>> .done').length");
@@ -94,7 +102,7 @@ fn each_task_can_be_solved() {
     let site = Site::dist();
     let browser = Browser::start(&site);
     let figure = "$$('quorum-question').find(one => one.question.kind === 'task').figure";
-    for chapter in chapters() {
+    for chapter in sampled_chapters(1) {
         open(&browser, &chapter);
         // Time stands still in a figure that nobody sees. It goes by steps here, and not by this machine's clock.
         browser.execute(
@@ -292,8 +300,10 @@ fn the_check_reads_blocks_as_the_page_does() {
     let site = Site::dist();
     let browser = Browser::start(&site);
     let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../course");
-    for file in std::fs::read_dir(folder).unwrap() {
-        let file = file.unwrap().path();
+    let files = std::fs::read_dir(folder).unwrap();
+    let mut files: Vec<_> = files.map(|file| file.unwrap().path()).collect();
+    files.sort();
+    for file in sample::every(6, files) {
         if file.extension().is_none_or(|ending| ending != "md") {
             continue;
         }

@@ -10,7 +10,7 @@ use serde_json::json;
 #[track_caller]
 fn open(browser: &Browser, address: &str) {
     // A change of the fragment alone would leave the previous page in sight for a moment.
-    browser.open("about:blank");
+    browser.leave();
     browser.open(address);
     browser.wait_until(
         "$$('quorum-scope').length === 10 && $$('quorum-scope').every(one => one.dataset.ready !== undefined)",

@@ -21,7 +21,7 @@ fn a_link_or_setting_of_no_use_is_named_and_the_default_cluster_runs() {
         ("laboratory.html?sevrers=3", "sevrers"),
         ("laboratory.html?src=missing.scope", "missing.scope"),
     ] {
-        page.open("about:blank");
+        page.leave();
         page.open(address);
         page.ready();
         let said = page.text(NOTICE);

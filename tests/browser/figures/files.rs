@@ -112,7 +112,7 @@ fn tracking_parameters_change_no_page() {
         (format!("embed.html{run}&{TRACKING}"), "embed", 3),
         (format!("embed.html?servers=3?{TRACKING}"), "embed", 3),
     ] {
-        page.open("about:blank");
+        page.leave();
         page.open(&address);
         page.ready();
         let found = page.ask(&format!(

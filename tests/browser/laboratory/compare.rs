@@ -75,7 +75,7 @@ fn a_link_opens_side_by_side_with_the_same_figures() {
     let link = link.as_str().unwrap();
     assert!(link.contains("?compare#run="), "{link}");
 
-    page.open("about:blank");
+    page.leave();
     page.open(link);
     page.see("[data-half=zab] [data-server=S3]");
     page.see(".differences li");

@@ -27,6 +27,8 @@ fn a_cut_link_has_a_wall_and_one_way_of_it_half_a_wall() {
 #[test]
 fn a_candidate_shows_its_term_inside_and_answers_only_when_it_has_them() {
     let page = Page::still();
+    // No election timer runs out before 150 ms.
+    page.advance(140);
     let mut answered = 0;
     for _ in 0..100 {
         page.advance(2);

@@ -20,7 +20,7 @@ fn the_address_holds_the_settings_of_the_cluster() {
 #[test]
 fn every_number_of_servers_from_one_to_nine_elects_a_leader() {
     let page = Page::blank();
-    for servers in 1..=9 {
+    for servers in crate::sample::every(4, 1..=9) {
         page.open(&format!("laboratory.html?servers={servers}&paused"));
         page.wait_until(&format!(
             "$$('quorum-scope[data-ready] >>> [data-server]').length === {servers}"

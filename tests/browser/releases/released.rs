@@ -25,9 +25,7 @@ fn released_links_open_in_their_state_without_a_notice() {
     // Another server of the page, such as `trunk serve`, can be tried with this variable.
     let address = std::env::var("QUORUMSCOPE_PAGE").unwrap_or_else(|_| page.address().to_owned());
     for link in links() {
-        // A new fragment alone would not load the page again.
-        page.open("embed.html");
-        page.ready();
+        page.leave();
         page.open(&read(&format!("{link}.url")).trim().replace(HOST, &address));
         assert_opens(&page, &link);
         let state: Value = serde_json::from_str(&read(&format!("{link}.state.json"))).unwrap();
@@ -114,10 +112,10 @@ impl Course {
         }
     }
 
-    /// Opens an address of the samples. A new fragment alone would not load the page again.
+    /// Opens an address of the samples anew.
     pub(crate) fn open(&self, address: &str) {
         let path = self.path;
-        self.browser.open(&format!("{path}/index.html"));
+        self.browser.leave();
         let page = address
             .trim()
             .trim_start_matches(&format!("https://course.example/{path}/"));

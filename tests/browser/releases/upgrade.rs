@@ -38,7 +38,7 @@ fn a_returning_reader_gets_the_new_release() {
         let browser = Browser::start(&site);
         browser.open(page);
         browser.wait_until(&runs_on(EARLIER));
-        browser.open("about:blank");
+        browser.leave();
         host(&site, |_| false);
         browser.open(page);
         browser.wait_until(&runs_on(RELEASE));

@@ -7,7 +7,7 @@ use http::HeaderValue;
 use quorumscope_tests::browser::{Browser, Site};
 use serde_json::json;
 
-use super::{CHAPTER, Workshop};
+use super::{BUSY_LIMIT, CHAPTER, GREETING_LIMIT, Workshop};
 use crate::page::Page;
 
 fn lock(body: &str) -> String {
@@ -69,17 +69,20 @@ fn endless_loops_and_floods_end_with_a_message() {
     let page = Page::blank();
     page.open(CHAPTER);
     let workshop = Workshop::of(&page, "lock");
-    for (body, message) in [
-        ("while (true);", "computed for 3 seconds"),
-        ("while (true) await null;", "computed for 3 seconds"),
-        ("while (true) zk.exists('/');", "beyond 5,000 calls"),
-        ("while (true) console.log(1);", "beyond 5,000 calls"),
-        ("while (true) sleep(1);", "beyond 20,000 timers"),
+    let busy = Some(BUSY_LIMIT);
+    for (body, limit, message) in [
+        ("while (true);", busy, "computed for 3 seconds"),
+        ("while (true) await null;", busy, "computed for 3 seconds"),
+        ("while (true) zk.exists('/');", None, "beyond 5,000 calls"),
+        ("while (true) console.log(1);", None, "beyond 5,000 calls"),
+        ("while (true) sleep(1);", None, "beyond 20,000 timers"),
         (
             "await zk.create('/a', 'x'.repeat(2e6));",
+            None,
             "1,000,000 characters",
         ),
     ] {
+        workshop.apply_limit(limit);
         workshop.run(&lock(body)).assert_fails_with(message);
         let frames = json!(workshop.part("iframe"));
         assert_eq!(
@@ -221,8 +224,10 @@ fn a_host_that_forbids_the_sandbox_is_named_and_the_cure_works() {
         });
         let browser = Browser::start(&site);
         browser.open(CHAPTER);
-        let verdict = Workshop::of(&browser, "lock").try_to_break();
-        verdict.assert_fails_with(if works {
+        let workshop = Workshop::of(&browser, "lock");
+        // A frame that may not load never greets, so only this limit ends the wait for it.
+        workshop.apply_limit((!works).then_some(GREETING_LIMIT));
+        workshop.try_to_break().assert_fails_with(if works {
             "Nobody holds"
         } else {
             "forbids the sandbox"

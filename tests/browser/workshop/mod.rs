@@ -17,6 +17,18 @@ pub(crate) const CHAPTER: &str = "your-own-election.html";
 /// A search of 200 runs takes seconds, but the other tests share the machine.
 const TIMEOUT: Duration = Duration::from_mins(3);
 
+/// The sandbox's limits of real time, in milliseconds, as `static/workshop/sandbox.js` sets them.
+const GREETING_LIMIT: u32 = 2_000;
+const BUSY_LIMIT: u32 = 3_000;
+const START_LIMIT: u32 = 30_000;
+
+/// Keeps the timers of the given delays from ringing, except for the delay in `window.appliedLimit`.
+const LIFT_LIMITS: &str = "
+    const limits = arguments[0];
+    window.realTimeout ??= setTimeout.bind(window);
+    window.setTimeout = (task, delay) => limits.includes(delay) && delay !== window.appliedLimit ? 0 : realTimeout(task, delay);
+";
+
 /// One exercise in an open page.
 pub(crate) struct Workshop<'a> {
     browser: &'a Browser,
@@ -40,12 +52,22 @@ impl Verdict {
 }
 
 impl<'a> Workshop<'a> {
-    /// Waits for the exercise and its editor.
+    /// Waits for the exercise and its editor. The sandbox's timers are lifted, because a busy machine would reach them
+    /// with any program.
     #[track_caller]
     pub(crate) fn of(browser: &'a Browser, exercise: &str) -> Self {
         let element = format!("#workshop-{exercise}");
         browser.see(&format!("{element} >>> .editor"));
+        let limits = json!([GREETING_LIMIT, BUSY_LIMIT, START_LIMIT]);
+        browser.execute(LIFT_LIMITS, &[limits]);
         Self { browser, element }
+    }
+
+    /// Puts one of the sandbox's limits of real time back, or none.
+    #[track_caller]
+    fn apply_limit(&self, limit: Option<u32>) {
+        let apply = "window.appliedLimit = arguments[0];";
+        self.browser.execute(apply, &[json!(limit)]);
     }
 
     fn part(&self, selector: &str) -> String {

@@ -73,7 +73,7 @@ fn a_draft_outlasts_a_reload_the_solution_and_a_link() {
     workshop.press("Back to my draft");
     assert_eq!(code(), "// mine");
 
-    page.open("about:blank");
+    page.leave();
     page.requests();
     page.open(&link);
     assert_eq!(code(), "while (true); // théirs ✓");
@@ -85,10 +85,10 @@ fn a_draft_outlasts_a_reload_the_solution_and_a_link() {
     let is_for_running = |url: &String| url.ends_with("engine.js") || url.ends_with("sandbox.html");
     assert!(!page.requests().iter().any(is_for_running));
 
-    page.open("about:blank");
+    page.leave();
     page.open(&link[..link.len() - 12]);
     assert!(workshop.text(".notice").contains("cut short"));
-    page.open("about:blank");
+    page.leave();
     page.open(CHAPTER);
     assert_eq!(code(), "// mine");
 }

@@ -5,13 +5,9 @@ use serde_json::json;
 
 use super::{CHAPTER, Workshop, programs};
 use crate::page::Page;
+use crate::sample;
 
 const EXERCISES: [&str; 4] = ["lock", "election", "counter", "configuration"];
-
-/// A right program takes all 200 runs. So the gate tries one for each exercise, and only one exercise under Raft.
-fn is_sample() -> bool {
-    std::env::var_os("QUORUMSCOPE_ALL_SEEDS").is_none()
-}
 
 /// Tries the chapter's draft and solution, and the exercise's programs. The first line of a wrong program is a comment
 /// that starts with words of its verdict, up to a colon. The line that the explanation must name ends with `// blamed`.
@@ -23,9 +19,10 @@ fn judge(exercise: &str, protocol: &str) {
     page.execute("$(arguments[0]).value = arguments[1];", &arguments);
     workshop.try_to_break().assert_fails_with("of 200 failed");
 
-    let (wrong, mut right) = (programs(exercise, "wrong"), programs(exercise, "right"));
+    let (mut wrong, mut right) = (programs(exercise, "wrong"), programs(exercise, "right"));
+    wrong.sort();
     assert!(wrong.len() >= 5 && right.len() >= 3);
-    for (name, source) in wrong {
+    for (name, source) in sample::every(3, wrong) {
         let (words, _) = source[3..].split_once(':').unwrap();
         workshop.write(&source);
         let verdict = workshop.try_to_break();
@@ -48,8 +45,12 @@ fn judge(exercise: &str, protocol: &str) {
             );
         }
     }
-    if is_sample() {
+    // A right program takes every run, so the small size tries only the solution, and in fewer runs.
+    if !sample::is_full() {
         right.clear();
+        page.eval(&format!(
+            "$('#workshop-{exercise}').setAttribute('runs', 40)"
+        ));
     }
     right.push(("the solution".to_owned(), workshop.given("solution")));
     for (name, source) in right {
@@ -87,7 +88,7 @@ fn configurations_are_judged_rightly() {
 
 #[test]
 fn the_verdicts_are_the_same_under_raft() {
-    let count = if is_sample() { 1 } else { EXERCISES.len() };
+    let count = sample::size(1, EXERCISES.len());
     for exercise in &EXERCISES[..count] {
         judge(exercise, "raft");
     }

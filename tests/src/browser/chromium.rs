@@ -1,18 +1,19 @@
 //! Chromium, running, for one test after the other.
 //!
-//! To start one takes longer than most tests, so that a browser that was left tidy waits for the
-//! next test. What a test can leave behind belongs to a window or to the port of its site, and
-//! both are its own.
+//! Starting a browser takes longer than most tests, and opening a window takes longer than loading the page. So a
+//! passed test hands both to the next test. Storage belongs to the port of a site, and no two sites share a port.
 
+use super::Site;
 use super::driver::Driver;
+use super::log::Extension;
 use fantoccini::error::CmdError;
 use fantoccini::wd::WindowHandle;
 use fantoccini::{Client, ClientBuilder};
 use hyper_util::client::legacy::connect::HttpConnector;
 use serde_json::{Value, json};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::Command;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, LazyLock, Mutex, MutexGuard, PoisonError};
 use tokio::runtime::{self, Runtime};
 
 /// Flags with which Chromium runs without a screen, and talks to nobody on its own.
@@ -35,6 +36,13 @@ const FLAGS: [&str; 12] = [
 /// Those that wait for a test.
 static IDLE: Mutex<Vec<Arc<Chromium>>> = Mutex::new(Vec::new());
 
+/// The page that a window shows between two tests. On `about:blank`, the window would lose its process, and with it
+/// the compiled WebAssembly.
+pub(super) static BLANK: LazyLock<Site> = LazyLock::new(|| {
+    let page = r#"<!doctype html><link rel="icon" href="data:,">"#;
+    Site::folder(PathBuf::new(), "/no-files", &[("/", page)])
+});
+
 /// A running Chromium. The driver is dropped last: it ends what the session did not.
 pub(super) struct Chromium {
     pub(super) client: Client,
@@ -45,19 +53,27 @@ pub(super) struct Chromium {
 }
 
 impl Chromium {
-    /// One with a fresh window: one that waits, or a new one.
+    /// A browser with an empty window: one that waits, or a new one.
     #[track_caller]
     pub(super) fn take() -> Arc<Self> {
-        let waiting = idle().pop();
-        let chromium = waiting.unwrap_or_else(|| Arc::new(Self::start()));
+        if let Some(waiting) = idle().pop() {
+            return waiting;
+        }
+        let chromium = Self::start();
         let opened = chromium.runtime.block_on(chromium.open_window());
         opened.unwrap_or_else(|error| panic!("Chromium opens no window: {error}"));
-        chromium
+        Arc::new(chromium)
     }
 
-    /// Closes the window; the next test may have the browser if that succeeds.
-    pub(super) fn give_back(self: &Arc<Self>) {
-        if self.runtime.block_on(self.close_window()).is_ok() {
+    /// Empties or replaces the window. The next test may have the browser if that succeeds.
+    pub(super) fn give_back(self: &Arc<Self>, needs_new_window: bool) {
+        let emptied = if needs_new_window {
+            self.runtime.block_on(self.replace_window())
+        } else {
+            let blank = BLANK.address();
+            self.runtime.block_on(self.empty_window(blank))
+        };
+        if emptied.is_ok() {
             idle().push(self.clone());
         }
     }
@@ -94,9 +110,16 @@ impl Chromium {
         self.client.switch_to_window(window.handle).await
     }
 
-    async fn close_window(&self) -> Result<(), CmdError> {
+    async fn replace_window(&self) -> Result<(), CmdError> {
         self.client.close_window().await?;
-        self.client.switch_to_window(self.home.clone()).await
+        self.client.switch_to_window(self.home.clone()).await?;
+        self.open_window().await
+    }
+
+    async fn empty_window(&self, blank: &str) -> Result<(), CmdError> {
+        self.client.goto(blank).await?;
+        let forget = Extension::devtools("Page.resetNavigationHistory", &json!({}));
+        self.client.issue_cmd(forget).await.map(drop)
     }
 }
 
@@ -126,6 +149,8 @@ fn capabilities(profile: &Path) -> fantoccini::wd::Capabilities {
     }
     [
         ("goog:chromeOptions".to_owned(), options),
+        // The driver would end a script after 30 seconds, which a busy machine can need. `Browser::ask` has a longer limit.
+        ("timeouts".to_owned(), json!({ "script": null })),
         (
             "goog:loggingPrefs".to_owned(),
             json!({ "browser": "ALL", "performance": "ALL" }),

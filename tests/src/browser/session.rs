@@ -1,6 +1,6 @@
 //! One page in Chromium, and what can be seen in it.
 
-use super::chromium::Chromium;
+use super::chromium::{BLANK, Chromium};
 use super::log::Extension;
 use super::{Scheme, Screen, Site, workspace};
 use fantoccini::Client;
@@ -11,11 +11,12 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
-/// How long a call waits for what it acts on.
-pub const PATIENCE: Duration = Duration::from_secs(10);
+/// How long a call waits for what it acts on. The limit only ends a test that hangs, so it lies far beyond the delays of a
+/// busy machine.
+pub const PATIENCE: Duration = Duration::from_mins(1);
 
 /// How long the driver may take to answer, and a browser to start.
-pub(super) const ANSWER: Duration = Duration::from_mins(1);
+pub(super) const ANSWER: Duration = Duration::from_mins(3);
 
 const POLL: Duration = Duration::from_millis(25);
 
@@ -25,6 +26,8 @@ pub struct Browser {
     address: String,
     /// Whether a click or a key has come since the last script.
     pub(super) has_new_input: AtomicBool,
+    /// Whether the test has used DevTools, whose settings would outlast it in the window.
+    has_used_devtools: AtomicBool,
 }
 
 /// What every script of a test may use: `$` finds the first element of a selector, `$$` all of them,
@@ -53,19 +56,20 @@ impl Browser {
             chromium: Chromium::take(),
             address: site.address().to_owned(),
             has_new_input: AtomicBool::new(false),
+            has_used_devtools: AtomicBool::new(false),
         };
         // What was asked for and logged before is nobody's concern.
         browser.requests();
         browser.errors();
         browser.show_on(Screen::DESKTOP, Scheme::Light);
         // Only one browser of a machine has the focus; the page shall behave as if it were this one.
-        browser.devtools(
+        browser.configure(
             "Emulation.setFocusEmulationEnabled",
             &json!({ "enabled": true }),
         );
         let permissions =
             json!({ "permissions": ["clipboardReadWrite", "clipboardSanitizedWrite"] });
-        browser.devtools("Browser.grantPermissions", &permissions);
+        browser.configure("Browser.grantPermissions", &permissions);
         browser
     }
 
@@ -81,11 +85,11 @@ impl Browser {
             height,
             touch,
         } = screen;
-        self.devtools(
+        self.configure(
             "Emulation.setDeviceMetricsOverride",
             &json!({ "width": width, "height": height, "deviceScaleFactor": 1, "mobile": touch }),
         );
-        self.devtools(
+        self.configure(
             "Emulation.setTouchEmulationEnabled",
             &json!({ "enabled": touch }),
         );
@@ -110,7 +114,7 @@ impl Browser {
         let features: Vec<_> = features
             .map(|(name, value)| json!({ "name": name, "value": value }))
             .collect();
-        self.devtools(
+        self.configure(
             "Emulation.setEmulatedMedia",
             &json!({ "features": features }),
         );
@@ -128,6 +132,12 @@ impl Browser {
             format!("{}/{}", self.address, path.trim_start_matches('/'))
         };
         self.ask(&format!("opening {url}"), self.client().goto(&url));
+    }
+
+    /// Leaves the page, so that the next address loads anew even if only its fragment differs.
+    #[track_caller]
+    pub fn leave(&self) {
+        self.open(BLANK.address());
     }
 
     /// The value of a JavaScript expression, which may `await`.
@@ -202,7 +212,14 @@ impl Browser {
     /// Calls a method of the Chrome DevTools Protocol.
     #[track_caller]
     pub fn devtools(&self, method: &str, parameters: &Value) -> Value {
+        self.has_used_devtools.store(true, Ordering::Relaxed);
         self.extension(Extension::devtools(method, parameters))
+    }
+
+    /// Changes a setting of DevTools that [`Self::start`] sets anew for each test.
+    #[track_caller]
+    fn configure(&self, method: &str, parameters: &Value) {
+        self.extension(Extension::devtools(method, parameters));
     }
 
     #[track_caller]
@@ -235,7 +252,7 @@ impl Drop for Browser {
             return;
         }
         let errors = self.errors();
-        self.chromium.give_back();
+        self.chromium.give_back(*self.has_used_devtools.get_mut());
         assert!(errors.is_empty(), "the page logged errors: {errors:#?}");
     }
 }
