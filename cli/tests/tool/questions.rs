@@ -38,15 +38,17 @@ static SITE: LazyLock<Files> = LazyLock::new(|| {
 /// The course is checked once for all tests.
 static COURSE: LazyLock<Vec<Checked>> = LazyLock::new(|| {
     let pages = site::addresses(&path("course")).unwrap();
-    // Other tests wait for this value, so each page gets a thread that can use their cores.
+    let pages: Vec<_> = pages.iter().collect();
+    // Other tests wait for this value, so a few threads use their cores.
     thread::scope(|scope| {
-        let checks: Vec<_> = pages
-            .iter()
-            .map(|(page, file)| scope.spawn(move || check(page, file)))
-            .collect();
-        checks
+        let shares = pages.chunks(pages.len().div_ceil(4)).map(|share| {
+            let checks = share.iter().flat_map(|(page, file)| check(page, file));
+            scope.spawn(|| checks.collect::<Vec<_>>())
+        });
+        let shares: Vec<_> = shares.collect();
+        shares
             .into_iter()
-            .flat_map(|check| check.join().unwrap())
+            .flat_map(|share| share.join().unwrap())
             .collect()
     })
 });
