@@ -41,7 +41,7 @@ fn assert_halts(script: &str) {
 #[test]
 fn all_founders_are_replaced_whenever_their_disks_are_erased() {
     for (before, after) in sample::every(
-        3,
+        2,
         [
             ("crash OLD; wipe OLD", "wait 1ms"),
             ("wait 1ms", "crash OLD; wipe OLD"),

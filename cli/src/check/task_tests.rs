@@ -12,7 +12,6 @@ use super::condition::{names_of, pass};
 use crate::document::passage::Passage;
 use crate::document::question::Question;
 use crate::document::{Document, Format, chapter};
-use crate::sample;
 
 /// The time between two clicks of a reader.
 const BETWEEN_COMMANDS: Duration = Duration::from_millis(150);
@@ -22,10 +21,8 @@ const TIMEOUT: Duration = Duration::from_secs(4);
 /// The chapters and the examination, by the stems of their files.
 fn course() -> Vec<(String, Document)> {
     let files = fs::read_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join("../course")).unwrap();
-    let mut files: Vec<_> = files.map(|it| it.unwrap().path()).collect();
-    files.sort();
+    let files = files.map(|it| it.unwrap().path());
     let pages = files
-        .into_iter()
         .filter(|it| it.extension().is_some_and(|it| it == "md"))
         .map(|file| {
             let text = fs::read_to_string(&file).unwrap();
@@ -70,7 +67,7 @@ fn solves(task: &Question, mut run: Player, way: &str) -> Result<bool, String> {
 #[test]
 fn every_task_accepts_its_right_ways_and_no_wrong_one() {
     let mut failures = Vec::new();
-    for (name, document) in sample::every(4, course()) {
+    for (name, document) in course() {
         let file = format!("tests/data/tasks/{name}.txt");
         let table = fs::read_to_string(format!("{}/../{file}", env!("CARGO_MANIFEST_DIR")))
             .unwrap_or_default();

@@ -4,7 +4,6 @@ use quorumscope_cli::examination::{Answer, HandIn};
 use quorumscope_core::script::link::encode;
 
 use crate::process::{FILES, Output, command, output};
-use crate::sample;
 
 const CLASS: &str = include_str!("../../../tests/released/ac2cf1b/examination/class.txt");
 
@@ -178,7 +177,7 @@ fn recordings_count_by_what_the_student_did_in_any_release() {
     let cases: Vec<(String, usize, String, String)> = serde_json::from_str(cases).unwrap();
     let (mut hand_in, _) = HandIn::find(link(0)).unwrap().unwrap();
     hand_in.behaviour = 999;
-    for (name, question, mark, recording) in sample::every(3, cases) {
+    for (name, question, mark, recording) in cases {
         let mut hand_in = hand_in.clone();
         hand_in.answers[question - 1] = Some(Answer::Acts(recording));
         let (right, wrong) = (

@@ -62,20 +62,16 @@ fn a_built_in_question_has_one_key_and_a_false_key_in_an_old_link_is_corrected()
     });
     let folder = folder("lecturer-old-seeds", &[("sheet.md", &sheet)]);
     fs::write(folder.join("class.txt"), links.concat()).unwrap();
-    let (said, code) = tool(&folder, "grade class.txt --course lectures --csv");
+    let (said, code) = tool(&folder, "grade class.txt --course lectures");
     assert_eq!(code, 0, "{said}");
-    for (name, right) in [("A", 3), ("B", 3), ("C", 2)] {
-        assert!(
-            said.contains(&format!("\"{name}\",\"sheet#7\",{right},")),
-            "{said}"
-        );
+    let scores = [("A", "3 of 3"), ("B", "3 of 3"), ("C", "2 of 3")];
+    for (name, score) in scores {
+        let is_score = |line: &str| line.starts_with(name) && line.contains(score);
+        assert!(said.lines().any(is_score), "{said}");
     }
-    assert!(
-        said.contains(
-            "question 3 had the false key “All keys are spread anew”. It is corrected to “Cherry”"
-        ),
-        "{said}"
-    );
+    let note =
+        "question 3 had the false key “All keys are spread anew”. It is corrected to “Cherry”";
+    assert_eq!(said.matches(note).count(), 3, "{said}");
 }
 
 #[test]

@@ -11,7 +11,7 @@ const PROBLEMS: &str = "
     const question = $$('quorum-question')[arguments[0]];
     const { figure, question: { kind, text, choices, runs } } = question;
     const inside = (host, selector) => [...host.shadowRoot.querySelectorAll(selector)];
-    const until = async (holds, turns) => { while (!holds() && turns-- > 0) await new Promise(done => setTimeout(done, 50)); return holds(); };
+    const until = async holds => { for (let turns = 1200; !holds() && turns > 0; turns--) await new Promise(done => setTimeout(done, 50)); return holds(); };
     const isClear = part => {
         const { top, bottom, left, right } = part.getBoundingClientRect();
         const isOnTop = y => part.contains(part.getRootNode().elementFromPoint((left + right) / 2, y));
@@ -21,8 +21,8 @@ const PROBLEMS: &str = "
     const hidden = () => parts().filter(part => part.offsetHeight > 0 && !isClear(part)).map(part => part.className);
     const problems = [];
     const check = async verdict => {
-        if (!await until(() => inside(question, verdict).length, 2400)) problems.push(`${text}: no verdict`);
-        if (!await until(() => !hidden().length, 60)) problems.push(`${text}: ${hidden()}`);
+        if (!await until(() => inside(question, verdict).length)) problems.push(`${text}: no verdict`);
+        if (!await until(() => !hidden().length)) problems.push(`${text}: ${hidden()}`);
     };
     await figure.ready;
     question.scrollIntoView({ block: 'end' });
@@ -36,7 +36,7 @@ const PROBLEMS: &str = "
     for (const choice of choices.toSorted((a, b) => b.because.length - a.because.length).slice(0, 2)) {
         question.begin();
         choice.item.querySelector('button').click();
-        await until(() => inside(question, '.skip').length && inside(figure, '.cues').length, 2400);
+        await until(() => inside(question, '.right').length || inside(question, '.skip').length && inside(figure, '.cues').length);
         await figure.skip();
         await check('.right');
     }

@@ -299,7 +299,9 @@ mod tests {
         let apart = |one: &Configuration, other: &Configuration| {
             (0..32_u16).any(|set| agrees(one, set) && agrees(other, !set & 31))
         };
-        for one in sample::every(37, every_configuration()) {
+        let (joint, simple): (Vec<_>, Vec<_>) =
+            every_configuration().partition(Configuration::is_joint);
+        for one in simple.into_iter().chain(sample::every(37, joint)) {
             for other in every_configuration() {
                 if one.overlaps(&other) {
                     assert!(!apart(&one, &other), "{one} and {other}");

@@ -75,7 +75,7 @@ fn retries_keep_the_service_down_after_the_fault_and_each_remedy_cures_that() {
     let without_fault = STORM.replace("pause S", "# ").replace("restart all", "");
     assert!(served(&without_fault, "retry-backoff 0ms")[0] >= 95);
     for remedy in sample::every(
-        4,
+        2,
         [
             "retry-backoff 2s",
             "retry-budget 10%",

@@ -149,15 +149,14 @@ fn a_storm_that_no_remedy_ends_is_over_once_the_operator_has_paused_the_load() {
 fn each_remedy_ends_the_storm_of_chapter_27_without_a_pause() {
     let storm = "until load served\nwait 1s\npause S1\npause S2\npause S3\nwait 2s\nrestart all\n\
                  until load served for 1s within 20s";
-    for remedy in sample::every(
-        2,
-        [
-            "retry-backoff 2s",
-            "retry-budget 10%",
-            "queue-limit 10",
-            "drop-abandoned on",
-        ],
-    ) {
+    // The small size of `retries_keep_the_service_down…` tries the other two remedies.
+    let remedies = [
+        "retry-budget 10%",
+        "retry-backoff 2s",
+        "drop-abandoned on",
+        "queue-limit 10",
+    ];
+    for remedy in sample::every(2, remedies) {
         for writes in sample::size(&["50%"][..], &["0%", "50%", "100%"]) {
             let header = "servers 3\nset request-cost 5ms\nset load 300\nset load-clients 500";
             let text = format!("{header}\nset {remedy}\nset load-writes {writes}\n{storm}");
