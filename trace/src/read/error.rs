@@ -1,6 +1,6 @@
 //! Why a file cannot be judged.
 
-use super::{MAX_BYTES, MAX_LINE_BYTES, MAX_LINES, MAX_SERVERS};
+use super::{MAX_BYTES, MAX_LINE_BYTES, MAX_LINE_ITEMS, MAX_LINES, MAX_SERVERS};
 use crate::Line;
 
 /// A fault of the file or of the tracer, for which no server is to blame.
@@ -30,6 +30,8 @@ pub(crate) enum Problem {
     TooManyLines,
     #[error("This line is longer than the limit of {} MiB. Write a hash in place of a long command.", MAX_LINE_BYTES >> 20)]
     LongLine,
+    #[error("This line has more than the limit of {} million items in its lists and objects. Write the entries of a term as one run, and a hash in place of a long command.", MAX_LINE_ITEMS / 1_000_000)]
+    TooManyItems,
     #[error("The header is missing. A Raft trace begins with a line such as {HEADER}.")]
     NoHeader,
     #[error(

@@ -1,6 +1,6 @@
 //! The JSON of one line, and how it is told from the program's own output.
 
-use super::Problem;
+use super::{MAX_LINE_ITEMS, Problem};
 use crate::{Index, Position};
 use serde::{Deserialize, de::IgnoredAny};
 use serde_json::{Deserializer, Value};
@@ -42,6 +42,7 @@ pub(super) enum NoEvent {
     Output,
     CutOff,
     Damaged,
+    TooManyItems,
 }
 
 const EVENTS: [&str; 7] = ["send", "recv", "start", "crash", "apply", "link", "state"];
@@ -61,6 +62,13 @@ impl Fields {
             };
             if resembles_event(before) {
                 break;
+            }
+            if has_too_many_items(&line[start..]) {
+                return Err(if resembles_event(&line[start..]) {
+                    NoEvent::TooManyItems
+                } else {
+                    NoEvent::Output
+                });
             }
             let mut objects = Deserializer::from_str(&line[start..]).into_iter::<Fields>();
             if let Some(Ok(fields)) = objects.next() {
@@ -91,6 +99,17 @@ impl Fields {
                 && self.t.is_number()
                 && !(self.e.is_null() && self.id.is_null())
     }
+}
+
+/// Counts without parsing: outside strings, each item of a list or an object follows a bracket, a brace or a comma.
+fn has_too_many_items(json: &str) -> bool {
+    let (mut is_in_string, mut is_escaped) = (false, false);
+    let mut items = json.bytes().filter(|byte| {
+        is_in_string ^= *byte == b'"' && !is_escaped;
+        is_escaped = *byte == b'\\' && !is_escaped;
+        !is_in_string && matches!(byte, b'[' | b'{' | b',')
+    });
+    json.len() > MAX_LINE_ITEMS && items.nth(MAX_LINE_ITEMS).is_some()
 }
 
 /// Whether broken text holds a piece of an event. Skipping such a line could hide a vote, and so accuse its receiver.

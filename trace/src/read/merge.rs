@@ -3,9 +3,8 @@
 //! The rules hold in every order that keeps each server's own order, and puts each `recv` after its `send`. So the clocks
 //! only choose among such orders.
 
-use super::fields::Fields;
 use super::source::Source;
-use super::{Builder, MAX_LINES, MAX_SERVERS, Problem, header, id};
+use super::{Builder, Id, MAX_LINES, MAX_SERVERS, Problem, header, id};
 use crate::{EventKind, Line, ReadError, Trace};
 use std::io::Read;
 
@@ -24,10 +23,17 @@ pub struct Merger<'a> {
 struct Part<'a> {
     source: Source<'a>,
     /// The file's next event, which is in the source's present line.
-    next: Option<Fields>,
+    next: Option<Next>,
     has_ended: bool,
     /// What turns the file's times into the trace's. It grows whenever an event would precede its cause, like a Lamport clock.
     offset: Option<f64>,
+}
+
+/// What decides an event's turn. The rest stays text until then, because the parsed lines of all files could fill the memory.
+struct Next {
+    time: f64,
+    /// The message that a `recv` names.
+    received: Option<Id>,
 }
 
 impl<'a> Merger<'a> {
@@ -90,7 +96,12 @@ impl<'a> Merger<'a> {
         part.has_ended = !part.source.lines.advance()?;
         part.source.parse(|fields| {
             if fields.raft_trace.is_null() {
-                part.next = Some(std::mem::take(fields));
+                part.next = Some(Next {
+                    time: fields.t.as_f64().unwrap_or_default(),
+                    received: (fields.e == "recv")
+                        .then(|| id("id", &fields.id).ok())
+                        .flatten(),
+                });
                 return Ok(());
             }
             // Each process may write the header, also when it restarts, and may list itself first.
@@ -111,10 +122,10 @@ impl<'a> Merger<'a> {
             .iter_mut()
             .enumerate()
             .filter_map(|(file, part)| {
-                let fields = part.next.as_ref()?;
-                let time = fields.t.as_f64().unwrap_or_default();
-                let waits = fields.e == "recv"
-                    && id("id", &fields.id).is_ok_and(|id| !self.builder.ids.contains_key(&id));
+                let Next { time, received } = part.next.as_ref()?;
+                let waits = received
+                    .as_ref()
+                    .is_some_and(|id| !self.builder.ids.contains_key(id));
                 (!waits).then(|| (file, time + *part.offset.get_or_insert(-time)))
             });
         ready.min_by(|one, other| one.1.total_cmp(&other.1))
@@ -122,20 +133,20 @@ impl<'a> Merger<'a> {
 
     fn merge_event(&mut self, file: usize, time: f64) -> Result<(), ReadError> {
         let part = &mut self.parts[file];
-        let (mut fields, line) = (
-            part.next.take().unwrap_or_default(),
-            part.source.lines.number,
-        );
+        let line = part.source.lines.number;
+        part.next = None;
         self.now = self.now.max(time);
-        if let Some(own) = fields.t.as_f64() {
-            part.offset = Some(self.now - own);
-            fields.t = self.now.into();
-        }
         self.builder.trace.origins.push((file, line));
-        let pushed = self.builder.push(&fields, self.builder.trace.origins.len());
-        pushed.map_err(|problem| match problem {
-            Problem::RepeatedId(first) => Problem::SharedId(first).at(line),
-            _ => problem.at(line),
+        part.source.parse(|fields| {
+            if let Some(own) = fields.t.as_f64() {
+                part.offset = Some(self.now - own);
+                fields.t = self.now.into();
+            }
+            let pushed = self.builder.push(fields, self.builder.trace.origins.len());
+            pushed.map_err(|problem| match problem {
+                Problem::RepeatedId(first) => Problem::SharedId(first),
+                _ => problem,
+            })
         })?;
         // No message orders the lines of one server in two files, and a wrong order could accuse that server.
         let trace = &self.builder.trace;

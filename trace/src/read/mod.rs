@@ -26,6 +26,8 @@ pub const MAX_LINES: usize = 4_000_000;
 /// The most servers of a cluster.
 pub const MAX_SERVERS: usize = 15;
 const MAX_LINE_BYTES: u64 = 16 << 20;
+/// The most items in all lists and objects of a line. A parsed item can take a hundred times the bytes of its text.
+const MAX_LINE_ITEMS: usize = 1_000_000;
 
 /// Reads a trace, which may be compressed with gzip.
 pub fn read(input: impl Read) -> Result<Trace, ReadError> {

@@ -43,6 +43,7 @@ impl<'a> Source<'a> {
             }
             _ if self.cut_off.is_some() => return Err(Problem::Syntax.at(self.cut_off.take())),
             Err(NoEvent::Damaged) => return Err(Problem::Syntax.at(number)),
+            Err(NoEvent::TooManyItems) => return Err(Problem::TooManyItems.at(number)),
             Err(NoEvent::CutOff) => self.cut_off = Some(number),
             Ok(fields) => take(fields).map_err(|problem| problem.at(number))?,
         }

@@ -191,6 +191,14 @@ fn any_number_in_any_field_gets_a_verdict_in_the_order_of_the_lines() {
     }
 }
 
+#[test]
+fn commas_in_a_command_or_in_the_programs_output_are_not_limited() {
+    let commas = ",0".repeat(1_100_000);
+    let mut run = Run::replicated();
+    let text = run.apply(0, 2, &format!("\\\"{commas}")).text();
+    assert!(judge(format!("{text}{{\"log\":[0{commas}]}}\n")).is_ok());
+}
+
 /// Repeats its bytes for ever.
 struct Endless(io::Cursor<Vec<u8>>);
 

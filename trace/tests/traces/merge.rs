@@ -70,3 +70,13 @@ fn a_send_that_is_missing_in_the_middle_of_a_file_is_no_unflushed_end() {
         "{error}"
     );
 }
+
+#[test]
+fn a_line_with_too_many_items_is_refused_with_its_file() {
+    let entries = format!("[{}[1,1]]", "[1,1],".repeat(400_000));
+    let text = Run::replicated().text().replace("[[1,2]]", &entries);
+    let merger = Merger::new([("f0".to_owned(), text.as_bytes())]).unwrap();
+    let error = check(&merger.finish().unwrap()).err().unwrap().to_string();
+    let start = "f0: Line 6: This line has more than the limit of 1 million items";
+    assert!(error.starts_with(start), "{error}");
+}
