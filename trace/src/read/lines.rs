@@ -22,8 +22,8 @@ impl<'a> Lines<'a> {
         }
         // Windows PowerShell writes redirected output as UTF-16.
         match head[..] {
-            [0xff, 0xfe, ..] | [b'{', 0, ..] => input = from_utf16(input, u16::from_le_bytes)?,
-            [0xfe, 0xff, ..] | [0, b'{', ..] => input = from_utf16(input, u16::from_be_bytes)?,
+            [0xff, 0xfe, ..] | [b'{', 0, ..] => input = from_utf16(input, u16::from_le_bytes),
+            [0xfe, 0xff, ..] | [0, b'{', ..] => input = from_utf16(input, u16::from_be_bytes),
             _ => {}
         }
         let has_only_returns = head.contains(&b'\r') && !head.contains(&b'\n');
@@ -62,13 +62,38 @@ fn peek(mut input: Input<'_>) -> io::Result<(Vec<u8>, Input<'_>)> {
     Ok((head.clone(), Box::new(Cursor::new(head).chain(input))))
 }
 
-fn from_utf16(input: Input<'_>, unit: fn([u8; 2]) -> u16) -> Result<Input<'_>, ReadError> {
-    let mut bytes = Vec::new();
-    if input.take(MAX_BYTES + 1).read_to_end(&mut bytes)? as u64 > MAX_BYTES {
-        return Err(Problem::TooLarge.at(None));
+fn from_utf16(input: Input<'_>, unit: fn([u8; 2]) -> u16) -> Input<'_> {
+    Box::new(Utf16 {
+        input,
+        unit,
+        surrogate: None,
+        text: Cursor::default(),
+    })
+}
+
+/// Turns UTF-16 into UTF-8 piece by piece, so that a merge does not hold all of its files.
+struct Utf16<'a> {
+    input: Input<'a>,
+    unit: fn([u8; 2]) -> u16,
+    /// The first half of a pair whose second half is in the next piece.
+    surrogate: Option<u16>,
+    text: Cursor<String>,
+}
+
+impl Read for Utf16<'_> {
+    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
+        const PIECE_BYTES: u64 = 1 << 16;
+        if self.text.fill_buf()?.is_empty() {
+            let (mut piece, mut bytes) = (self.input.by_ref().take(PIECE_BYTES), Vec::new());
+            piece.read_to_end(&mut bytes)?;
+            let mut units = Vec::from_iter(self.surrogate);
+            units.extend(bytes.as_chunks().0.iter().copied().map(self.unit));
+            let is_whole = piece.limit() == 0;
+            self.surrogate = units.pop_if(|unit| is_whole && (0xd800..0xdc00).contains(unit));
+            self.text = Cursor::new(String::from_utf16_lossy(&units));
+        }
+        self.text.read(buffer)
     }
-    let units: Vec<u16> = bytes.as_chunks().0.iter().copied().map(unit).collect();
-    Ok(Box::new(Cursor::new(String::from_utf16_lossy(&units))))
 }
 
 /// Inflates as far as the data goes, because a killed test leaves its gzip stream without an end.

@@ -2,7 +2,7 @@
 
 use crate::run::{Run, judge};
 use flate2::{Compression, write::GzEncoder};
-use quorumscope_trace::{MAX_LINES, read};
+use quorumscope_trace::{EventKind, MAX_LINES, Reader, read};
 use serde_json::json;
 use std::io::{self, Read, Write};
 
@@ -197,6 +197,19 @@ fn commas_in_a_command_or_in_the_programs_output_are_not_limited() {
     let mut run = Run::replicated();
     let text = run.apply(0, 2, &format!("\\\"{commas}")).text();
     assert!(judge(format!("{text}{{\"log\":[0{commas}]}}\n")).is_ok());
+}
+
+#[test]
+fn utf16_is_decoded_as_it_is_read() {
+    // A piece of the file ends within some of these surrogate pairs.
+    let command = "🦀x".repeat(100_000);
+    let text = Run::replicated().apply(0, 2, &command).text();
+    let bytes: Vec<_> = text.encode_utf16().flat_map(u16::to_be_bytes).collect();
+    let mut unread = &bytes[..];
+    Reader::new(&mut unread).unwrap().advance(1).unwrap();
+    assert!(unread.len() > bytes.len() / 2);
+    let last = read(&bytes[..]).unwrap().events.pop().unwrap();
+    assert!(matches!(last.kind, EventKind::Apply { value, .. } if *value == command));
 }
 
 /// Repeats its bytes for ever.
