@@ -79,7 +79,7 @@ impl<'a> Checker<'a> {
 
     /// Judges a message's commit. A deposed leader may repeat a later term's commit index, which names no entry of its old log.
     pub(super) fn announce(&mut self, message: &Message, index: Index) {
-        if self.servers[message.from].met > message.term {
+        if self.servers[message.from].met.now().value > message.term {
             return self.check_claim(message.term, index, Term::MAX);
         }
         self.check_claim(message.term, index, message.term);

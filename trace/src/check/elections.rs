@@ -8,6 +8,7 @@ impl<'a> Checker<'a> {
         self.check_vote(request.from, request);
         // The request may have been made before the server acknowledged entries of this term or a later one.
         self.check_last(request.from, last, request.term);
+        self.note_candidacy(request.from, request.term, last);
         let campaigns = &mut self.servers[request.from].campaigns;
         campaigns.entry(request.term).or_insert(Campaign {
             request,
@@ -15,6 +16,11 @@ impl<'a> Checker<'a> {
             heard: 1 << request.from,
             elected: None,
         });
+    }
+
+    pub(super) fn note_candidacy(&mut self, server: Server, term: Term, last: Position) {
+        let candidacies = &mut self.servers[server].candidacies;
+        candidacies.entry(term).or_insert((self.line, last));
     }
 
     pub(super) fn handle_grant(&mut self, request: &'a Message, last: Position) {

@@ -14,8 +14,8 @@ pub(crate) use progress::{Progress, Refusal, Stretch};
 
 use crate::explain::{Proof, Words};
 use crate::{
-    Body, EventKind, Finding, Index, Line, Message, Position, ReadError, Report, Rule, Server,
-    Term, Trace, explain,
+    Body, EventKind, Finding, Index, Line, Message, Position, ReadError, Report, Role, Rule,
+    Server, Term, Trace, explain,
 };
 use bounds::{Commits, Maximum, Promises};
 use std::collections::BTreeMap;
@@ -84,13 +84,16 @@ pub(crate) struct ServerState<'a> {
     pub(crate) term: Maximum,
     term_at_crash: Shown,
     /// The highest term that it may have met.
-    met: Term,
+    pub(crate) met: Maximum,
     /// The line of its last `start`, or 0.
     pub(crate) started: Line,
     /// The arrivals of the appends and snapshots that it does not refuse.
     taken: Vec<(Line, &'a Message)>,
     pub(crate) votes: BTreeMap<Term, Vote>,
     pub(crate) campaigns: BTreeMap<Term, Campaign<'a>>,
+    /// The terms in which a vote request or a `state` line shows it as a candidate, each with the first such line and
+    /// the end of its log. No rule may use these, because a crash can undo the vote of a `state` line.
+    pub(crate) candidacies: BTreeMap<Term, (Line, Position)>,
     pub(crate) last_led: Term,
     promises: Promises,
     /// The ends of the runs of entries that it may have stored, with the number of appends that brought each.
@@ -178,10 +181,13 @@ impl<'a> Checker<'a> {
             EventKind::State {
                 server,
                 term,
+                role,
                 last,
                 commit,
-                ..
             } => {
+                if role == Role::Candidate {
+                    self.note_candidacy(server, term, last);
+                }
                 self.check_term(term, self.servers[server].term.now());
                 self.check_last(server, last, Term::MAX);
                 self.check_claim(term, commit, Term::MAX);
@@ -192,7 +198,7 @@ impl<'a> Checker<'a> {
     }
 
     fn meet(&mut self, server: Server, term: Term) {
-        self.servers[server].met = self.servers[server].met.max(term);
+        self.servers[server].met.raise(term, self.line);
     }
 
     fn handle_send(&mut self, message: &'a Message) {

@@ -112,6 +112,81 @@ fn failed_elections_are_told_apart_by_their_answers() {
     });
 }
 
+/// A `state` line of a candidate whose requests still wait for its disk.
+fn stand(run: &mut Run, server: u64, term: u64) -> &mut Run {
+    run.state(server, term, [2, 1]).with("role", "candidate")
+}
+
+#[test]
+fn a_candidate_has_voted_for_itself_before_its_requests_leave() {
+    suspects("drawn anew", |run, turn| {
+        stand(run, 2, turn + 2)
+            .vote([1, 2], turn + 2, [2, 1])
+            .answer(false)
+    });
+}
+
+#[test]
+fn a_groundless_refusal_has_a_second_reading_only_without_state_lines() {
+    for has_states in [false, true] {
+        let run = repeating(|run, turn| {
+            if has_states {
+                stand(run, 1, turn + 2).state(2, turn + 1, [2, 1]);
+            }
+            run.vote([1, 2], turn + 2, [2, 1]).answer(false)
+        });
+        let advice = run.is_clean().stuck.unwrap().explanation.advice;
+        assert!(advice.contains("clear votedFor"), "{advice}");
+        assert_eq!(advice.contains("slow disk"), !has_states, "{advice}");
+    }
+}
+
+#[test]
+fn a_vote_is_late_even_if_its_candidate_has_sent_nothing_in_the_next_term() {
+    suspects("round trip", |run, turn| {
+        let vote = run.vote([1, 2], turn + 2, [2, 1]).answer(true).line();
+        stand(run, 1, turn + 3).receive(vote)
+    });
+    suspects("round trip", |run, turn| {
+        let vote = run.vote([1, 2], turn + 2, [2, 1]).answer(true).line();
+        let rival = run.vote([0, 1], turn + 3, [2, 1]).line();
+        run.receive(rival).receive(vote).reply(rival, false)
+    });
+}
+
+#[test]
+fn split_votes_and_late_requests_count_together() {
+    suspects("disk writes", |run, turn| {
+        stand(run, 2, turn + 2 + turn % 2)
+            .vote([1, 2], turn + 2, [2, 1])
+            .answer(false)
+            .with("term", turn + 2 + turn % 2)
+    });
+}
+
+#[test]
+fn a_server_whose_requests_never_leave_still_starts_elections() {
+    suspects("requests wait", |run, turn| stand(run, 1, turn + 2));
+    suspects("no part of the code", |run, turn| {
+        stand(run, 2, 2 * turn + 2)
+            .vote([0, 2], 2 * turn + 3, [1, 1])
+            .answer(false)
+    });
+}
+
+#[test]
+fn a_wait_that_a_slow_disk_explains_has_both_readings() {
+    suspects("slow disk", split_vote);
+    suspects("slow disk", |run, turn| elect(run, [1, 2], turn + 2));
+    suspects("slow disk", |run, _| run.append([0, 1], 1, [2, 1]).arrive());
+    suspects("slow disk", |run, _| {
+        run.append([0, 1], 1, [2, 1])
+            .with("entries", [[1, 1]])
+            .answer(true)
+            .arrive()
+    });
+}
+
 #[test]
 fn timers_are_suspected_only_if_a_connected_majority_is_silent() {
     suspects("a candidate tries again", |run, turn| match turn {

@@ -15,8 +15,7 @@ const LONG: u64 = 1_000_000;
 /// A headline, advice, and the lines that show what repeats.
 type Symptom = (String, &'static str, Vec<Line>);
 
-const NO_SUSPECT: &str =
-    "The lines point to no part of the code. Lost or late messages delay a correct Raft, too.";
+const NO_SUSPECT: &str = "The lines point to no part of the code. Slow disks and lost or late messages delay a correct Raft, too.";
 
 /// The stretch after the last fault.
 struct Calm<'a> {
@@ -147,7 +146,8 @@ impl<'a> Calm<'a> {
             "For the last {}, no line shows server {name} answering the requests that reach it.",
             duration(wait)
         );
-        let advice = "If the server runs and its replies are traced, does a handler wait for a lock? Is that lock held during an RPC or a send on a channel, or not released before a return?";
+        let advice = "If the server runs and its replies are traced, does a handler wait for a lock? Is that lock held during an RPC or a send on a channel, or not released before a return? \
+            A slow disk has the same effect, because a reply waits for its write.";
         let limit = if lines.len() < OFTEN { 2 * LONG } else { LONG };
         (wait >= limit).then(|| (headline, advice, vec![first, lines[0]]))
     }

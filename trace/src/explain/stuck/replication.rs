@@ -49,7 +49,8 @@ impl<'a> Calm<'a> {
                 "A majority has confirmed entry {} to server {name}, the leader, but no line shows its commit.",
                 due.value
             );
-            let advice = "Does the leader raise matchIndex, count itself, raise commitIndex as soon as more than half of all servers have an entry of its term, and send leaderCommit?";
+            let advice = "Does the leader raise matchIndex, count itself, raise commitIndex as soon as more than half of all servers have an entry of its term, and send leaderCommit? \
+                A slow disk has the same effect, because the leader counts itself only once it has stored the entry.";
             return Some((headline, advice, vec![due.line, last]));
         }
         for peer in self.peers(first.from) {
