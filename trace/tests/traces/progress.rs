@@ -188,6 +188,19 @@ fn a_wait_that_a_slow_disk_explains_has_both_readings() {
 }
 
 #[test]
+fn requests_that_are_still_on_their_way_cut_no_link() {
+    let mut run = repeating(split_vote);
+    let end = run.lines[run.line() - 1]["t"].clone();
+    for _ in 0..5 {
+        for route in [[0, 1], [0, 2], [1, 2]] {
+            run.vote(route, 31, [2, 1]).with("t", &end);
+        }
+    }
+    let advice = run.is_clean().stuck.unwrap().explanation.advice;
+    assert!(advice.contains("drawn anew"), "{advice}");
+}
+
+#[test]
 fn timers_are_suspected_only_if_a_connected_majority_is_silent() {
     suspects("a candidate tries again", |run, turn| match turn {
         0 | 1 => run.event(json!({"e": "link", "from": 0, "to": turn + 1, "up": false})),

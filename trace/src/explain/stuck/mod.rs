@@ -89,10 +89,18 @@ impl<'a> Calm<'a> {
             calm.from = event.line;
         }
         // Faults need not be traced, so a link also counts as cut if its last requests are all lost.
+        let arrived = calm
+            .requests(calm.from)
+            .rfind(|request| request.received.is_some());
+        let transit = arrived.map_or(0, |request| calm.micros(request.sent, request.arrival()));
         let mut lost = [[0; MAX_SERVERS]; MAX_SERVERS];
         for message @ &Message { from, to, .. } in trace.sent(calm.from..to + 1) {
             if trace.answer(message).is_none() && calm.reaches[from][to] && is_up[to] {
-                lost[from][to] = message.received.map_or(lost[from][to] + 1, |_| 0);
+                // A request that left just before the end may still be on its way.
+                let is_overdue = || usize::from(calm.micros(message.sent, calm.to) >= transit);
+                lost[from][to] = message
+                    .received
+                    .map_or_else(|| lost[from][to] + is_overdue(), |_| 0);
                 calm.is_silent[to] |= lost[from][to] == OFTEN;
             }
             calm.is_silent[to] &= message.received.is_none();
