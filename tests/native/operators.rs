@@ -22,8 +22,9 @@ fn under_all(servers: u16, lines: &str) -> [String; 3] {
     })
 }
 
+/// The invariant that ends a run.
 #[track_caller]
-fn assert_halts(script: &str) {
+fn violation(script: &str) -> String {
     let Err(CheckError::Failed {
         failures,
         violations,
@@ -32,10 +33,8 @@ fn assert_halts(script: &str) {
     else {
         panic!("no alarm: {script}");
     };
-    assert!(
-        failures.is_empty() && !violations.is_empty(),
-        "{script}: {failures:?}"
-    );
+    assert!(failures.is_empty(), "{script}: {failures:?}");
+    violations[0].invariant.to_string()
 }
 
 #[test]
@@ -97,16 +96,31 @@ fn of_two_survivors_the_one_with_the_longer_log_leads() {
 
 #[test]
 fn procedures_that_lose_a_committed_write_halt() {
-    for lines in [
-        "crash S1; write; crash S2; crash S3; configure S1 voters S1; restart S1; wait 3s",
-        "write; crash S1; crash S2; wipe S1; wipe S2",
-        "crash S1; write; crash S2; wipe S2",
-        "reconfigure S1 S2; wait 1s; crash S3; write; crash S1; crash S2; wipe S1; wipe S2",
-        "write; crash S1; crash S2; crash S3; configure S1 voters S1; restart S1; write; crash S1; restart S2; restart S3; write",
+    for (lines, under_zab) in [
+        (
+            "crash S1; write; crash S2; crash S3; configure S1 voters S1; restart S1; wait 3s",
+            "primary_integrity",
+        ),
+        (
+            "write; crash S1; crash S2; wipe S1; wipe S2",
+            "committed_log_durability",
+        ),
+        (
+            "crash S1; write; crash S2; wipe S2",
+            "committed_log_durability",
+        ),
+        (
+            "reconfigure S1 S2; wait 1s; crash S3; write; crash S1; crash S2; wipe S1; wipe S2",
+            "committed_log_durability",
+        ),
+        (
+            "write; crash S1; crash S2; crash S3; configure S1 voters S1; restart S1; write; crash S1; restart S2; restart S3; write",
+            "leadership",
+        ),
     ] {
-        for script in under_all(3, lines) {
-            assert_halts(&script);
-        }
+        let lost = "committed_stays_committed";
+        let found = under_all(3, lines).map(|script| violation(&script));
+        assert_eq!(found, [lost, under_zab, lost], "{lines}");
     }
 }
 

@@ -76,6 +76,16 @@ fn is_about_zookeeper(figure: &Figure, question: &Question) -> bool {
     }) && !lines.any(|line| line.starts_with("protocol ") || line.starts_with("off "))
 }
 
+/// The beginnings of the questions that need a linearizable read or an election timer, or whose answer depends on a
+/// leader that goes on without a majority.
+const OF_RAFT: [&str; 5] = [
+    "A has no answer yet. B asks for a linearizable read.",
+    "Now B asks for a linearizable read.",
+    "A asks for a linearizable read of the cart.",
+    "S1 was the leader. It sent a new entry, create /order, to S2 only.",
+    "The new leader has changed /seats from 1 to 0.",
+];
+
 #[test]
 fn a_question_about_zookeeper_has_the_same_answer_under_zab_unless_its_caption_names_raft() {
     let course = Path::new(env!("CARGO_MANIFEST_DIR")).with_file_name("course");
@@ -99,7 +109,11 @@ fn a_question_about_zookeeper_has_the_same_answer_under_zab_unless_its_caption_n
             let caption = figure.setting("caption").map_or("", Passage::text);
             if zab.as_ref() == Ok(&raft) {
                 same += 1;
-            } else if !caption.contains("Raft") {
+            } else if !(caption.contains("Raft")
+                && OF_RAFT
+                    .iter()
+                    .any(|start| question.text.text().starts_with(start)))
+            {
                 let asked = question.text.text();
                 refuted.push(format!("{page}: {asked} Raft: {raft}. Zab: {zab:?}"));
             }

@@ -223,7 +223,7 @@ fn a_chapter_is_presented_beat_by_beat_and_returns_to_its_page() {
     };
     assert_eq!(seen()[0], "h1");
     // On to the first question, which stands beside the figure that it is about.
-    while !seen().to_string().contains("question") {
+    for _ in (0..50).take_while(|_| !seen().to_string().contains("question")) {
         browser.press("PageDown");
     }
     assert_eq!(seen(), json!(["quorum-scope", "quorum-question"]));

@@ -86,7 +86,10 @@ fn gotcha_1_a_leader_that_has_committed_nothing_of_its_own_term_may_not_change_t
     assert_eq!(bench.at(s(1)).role(), Role::Leader);
     bench.beat(s(1));
     settle_without(&mut bench, &[2, 3]);
-    let violation = bench.violation.expect("two majorities that do not meet");
+    let violation = bench
+        .violation
+        .take()
+        .expect("two majorities that do not meet");
     assert!(violation.starts_with("state machine safety"), "{violation}");
 }
 
@@ -326,6 +329,8 @@ fn gotcha_17_a_joint_configuration_commits_with_both_halves_and_from_durable_mat
         assert_eq!(bench.goes_by(s(4)), "S1 S2 S3 → S1 S4 S5");
         let (_, index) = bench.propose(s(1), 7).unwrap();
         settle_without(&mut bench, absent);
+        let is_unsafe = bench.violation.take().is_some();
+        assert_eq!(is_unsafe, !rules.joint_majorities);
         bench.at(s(1)).commit_index() >= index
     };
     let joint = Rules::default();
@@ -392,7 +397,6 @@ fn gotcha_20_a_joint_change_may_replace_everybody() {
     let (_, index) = bench.propose(s(5), 9).unwrap();
     bench.settle();
     assert_eq!(bench.at(s(5)).commit_index(), index);
-    assert_eq!(bench.violation, None);
     assert_eq!(bench.leaders.len(), 2);
 }
 
@@ -505,7 +509,6 @@ fn a_removed_server_that_does_not_know_it_disturbs_and_cannot_win() {
     assert_eq!(bench.at(s(4)).role(), Role::Candidate);
     assert_eq!(bench.at(s(1)).role(), Role::Follower, "disturbed");
     bench.elect(s(1));
-    assert_eq!(bench.violation, None);
 }
 
 /// A server that leaves hears that it did, if the message gets through, and disturbs nobody.
@@ -632,7 +635,6 @@ fn a_cluster_grows_to_nine_and_shrinks_to_one() {
     }
     change(&mut bench, &all);
     change(&mut bench, &all[..1]);
-    assert_eq!(bench.violation, None);
 }
 
 #[test]

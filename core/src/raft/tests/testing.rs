@@ -574,3 +574,12 @@ impl Bench {
         }
     }
 }
+
+/// A test that expects a violation takes it. Any other test fails, even if it never looks.
+impl Drop for Bench {
+    fn drop(&mut self) {
+        if !std::thread::panicking() {
+            assert_eq!(self.violation, None);
+        }
+    }
+}

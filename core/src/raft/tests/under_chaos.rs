@@ -90,13 +90,17 @@ fn a_cluster_that_broke_a_rule_goes_on_without_a_panic() {
         all_off.switch(name, false).unwrap();
         for seed in 0..sample::size(1, 50) {
             for features in [Features::NONE, CHANGES, HASTY_CHANGES] {
-                wander_while(features, seed, 3, one_off, 2_000, |_| true);
+                wander_while(features, seed, 3, one_off, 2_000, |_| true)
+                    .violation
+                    .take();
             }
         }
     }
     for seed in 0..sample::size(5, 200) {
         for features in [Features::NONE, CHANGES] {
-            wander_while(features, seed, 4, all_off, 2_000, |_| true);
+            wander_while(features, seed, 4, all_off, 2_000, |_| true)
+                .violation
+                .take();
         }
     }
 }
@@ -150,12 +154,12 @@ fn each_rule_switched_off_is_missed_within_a_thousand_runs() {
             _ => (features_of(name), 3),
         };
         let goes_wrong = |seed: &u64| {
-            let bench = if name == "lease_bounds_drift" {
+            let mut bench = if name == "lease_bounds_drift" {
                 lose_the_leader_under_lease(*seed, rules)
             } else {
                 wander_with(features, *seed, servers, rules, 3_000)
             };
-            bench.violation.is_some()
+            bench.violation.take().is_some()
         };
         let known = match name {
             "commit_only_own_term" => 558,
@@ -387,7 +391,7 @@ fn gotcha_16_what_a_leader_commits_is_on_the_disks_of_a_quorum_counted_from_noth
     );
     let mut off = Rules::default();
     off.switch("joint_majorities", false).unwrap();
-    let miscounted = |seed| wander_with(CHANGES, seed, 3, off, 2_000).violation;
+    let miscounted = |seed| wander_with(CHANGES, seed, 3, off, 2_000).violation.take();
     let found = (0..200)
         .find_map(miscounted)
         .expect("one half alone commits");

@@ -203,7 +203,7 @@ fn agree_after_faults(run: &Run, seeds: u64) -> BTreeMap<&'static str, usize> {
         calm_down(&mut bench);
         assert_agreement(&mut bench, &context);
         committed += bench.invariants.committed.len();
-        for (plan, count) in bench.invariants.syncs {
+        for (plan, count) in bench.invariants.syncs.clone() {
             *syncs.entry(plan).or_default() += count;
         }
     }
@@ -284,7 +284,7 @@ fn each_rule_switched_off_is_missed_within_its_number_of_runs() {
             run = reconfiguring().without(name);
         }
         let found = sample::known_first(known, seeds).find_map(|seed| {
-            let violation = run.wander(seed).invariants.violation?;
+            let violation = run.wander(seed).invariants.violation.take()?;
             Some((seed, violation))
         });
         println!("{name}: {found:?}");
@@ -329,7 +329,7 @@ fn an_interrupted_truncation_that_is_not_discarded_leaves_a_hole_in_the_log() {
         "agreement",
     ];
     let holes = |run: &Run| {
-        let violation = |seed| run.wander(seed).invariants.violation;
+        let violation = |seed| run.wander(seed).invariants.violation.take();
         let mut seeds = sample::size(126..127, 0..1_000);
         seeds.find_map(|seed| violation(seed).filter(|v| v.starts_with("log order")))
     };
@@ -365,7 +365,7 @@ fn no_change_of_the_ensemble_breaks_safety() {
 fn with_all_rules_on_nothing_goes_wrong_in_ten_thousand_runs() {
     for run in [Run::of(3), Run::of(5), observed(), reconfiguring()] {
         for seed in 0..10_000 {
-            let violation = run.wander(seed).invariants.violation;
+            let violation = run.wander(seed).invariants.violation.take();
             assert_eq!(violation, None, "{}, seed {seed}", run.ensemble());
         }
     }

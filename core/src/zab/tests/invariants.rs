@@ -32,6 +32,15 @@ pub(in crate::zab) struct Invariants {
     pub(in crate::zab) reconfigures: bool,
 }
 
+/// A test that expects a violation takes it. Any other test fails, even if it never looks.
+impl Drop for Invariants {
+    fn drop(&mut self) {
+        if !std::thread::panicking() {
+            assert_eq!(self.violation, None);
+        }
+    }
+}
+
 impl Invariants {
     pub(in crate::zab) fn violated(&mut self, property: &str, how: &impl Display) {
         if !self.overlooks.contains(&property) {

@@ -48,7 +48,6 @@ fn in_the_papers_run_of_paxos_nobody_delivers_a_change_without_the_one_it_builds
                 "{id} of {quorum:?}"
             );
         }
-        assert_eq!(bench.invariants.violation, None);
     }
 }
 
@@ -84,7 +83,6 @@ fn what_one_server_has_delivered_is_delivered_by_all_after_it_fails() {
             "{id} under {leader}"
         );
     }
-    assert_eq!(bench.invariants.violation, None);
 }
 
 /// The same paper: what nobody has delivered, and only a failed leader proposed, must be skipped
@@ -111,5 +109,4 @@ fn what_only_a_failed_leader_had_proposed_is_skipped_by_all_even_by_itself() {
         assert_eq!(*bench.at(id).database(), expected, "{id}");
     }
     assert_eq!(bench.at(s(3)).log().last(), z(2, 2));
-    assert_eq!(bench.invariants.violation, None);
 }

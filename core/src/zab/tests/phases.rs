@@ -295,6 +295,7 @@ fn a_snapshot_is_on_disk_before_the_epoch_with_all_that_was_committed_after_it()
 #[test]
 fn a_learner_refuses_a_transaction_that_does_not_follow_its_last() {
     let mut bench = syncing();
+    bench.invariants.overlooks = &["legal messages"];
     hear(&mut bench, [proposal(z(2, 3))]);
     let reason = looks_because(&bench);
     assert!(
@@ -320,10 +321,11 @@ fn a_commit_right_after_newleader_finds_the_staged_proposal() {
 /// S1 follows S3 in epoch 3 and is up to date.
 fn up_to_date_follower() -> Bench {
     let mut bench = syncing();
+    // The test plays the leader, so the bench sees no commits.
+    bench.invariants.overlooks = &["agreement", "prefix consistency"];
     hear(&mut bench, [new_leader(3), up_to_date()]);
     write_all(&mut bench);
     bench.clear_records();
-    bench.invariants.overlooks = &["agreement", "prefix consistency"];
     bench
 }
 
@@ -341,6 +343,7 @@ fn a_commit_must_match_the_proposal_that_has_waited_longest() {
     let mut bench = up_to_date_follower();
     let zxid = z(3, 2);
     let commit = ToLearner::Commit { zxid };
+    bench.invariants.overlooks = &["legal messages", "prefix consistency"];
     hear(&mut bench, [proposal(z(3, 1)), proposal(zxid), commit]);
     let reason = looks_because(&bench);
     assert!(
@@ -482,7 +485,6 @@ fn an_epoch_ends_before_its_counter_overflows() {
     let leader = bench.elect();
     assert_eq!(bench.propose(leader, 3), Ok(z(2, 1)));
     bench.run_for(Duration::from_millis(1));
-    assert_eq!(bench.invariants.violation, None);
     assert_eq!(bench.invariants.committed.len(), 3);
 }
 

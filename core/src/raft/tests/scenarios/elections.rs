@@ -233,7 +233,6 @@ fn gotcha_15_no_entry_gets_a_term_that_its_leader_was_not_elected_in() {
     let log = bench.at(s(1)).log();
     assert!(log.range(Index::ZERO, log.last_index()).all(leads));
     assert_eq!(terms_of(log), [1, 2, 2, 2, 2]);
-    assert_eq!(bench.violation, None);
 }
 
 #[test]

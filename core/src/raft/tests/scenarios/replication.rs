@@ -92,7 +92,6 @@ fn an_old_term_on_a_majority_is_not_committed_and_may_be_overwritten_figure_8() 
     assert_eq!(bench.at(s(1)).commit_index(), Index::ZERO);
     overwrite(&mut bench);
     assert_eq!(bench.logs_of([2, 3]), [[1, 3, 5], [1, 3, 5]]);
-    assert_eq!(bench.violation, None);
 }
 
 #[test]
@@ -100,7 +99,13 @@ fn committing_an_old_term_by_counting_loses_a_committed_entry_figure_8() {
     let mut bench = figure_8(off("commit_only_own_term"));
     assert_eq!(bench.at(s(1)).commit_index(), Index::new(2));
     overwrite(&mut bench);
-    assert!(bench.violation.unwrap().starts_with("state machine safety"));
+    assert!(
+        bench
+            .violation
+            .take()
+            .unwrap()
+            .starts_with("state machine safety")
+    );
 }
 
 /// Figure 8 (e): with an entry of term 4 on a majority, S5 cannot win.
@@ -315,7 +320,6 @@ fn an_isolated_leaders_entries_are_overwritten_when_it_returns() {
         _ => None,
     });
     assert_eq!(truncated, [(2, 4)]);
-    assert_eq!(bench.violation, None);
 }
 
 #[test]

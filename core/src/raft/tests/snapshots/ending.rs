@@ -58,16 +58,10 @@ fn gotcha_18_a_follower_that_catches_up_behind_the_pending_snapshot_gets_entries
 fn gotcha_12_a_follower_that_has_the_last_entry_keeps_what_follows_it() {
     let mut bench = lagging(5, 0);
     let snapshot = bench.machines[0].disk.snapshot.clone().unwrap();
-    bench.machines[2].disk = disk(1, &[1, 1, 1, 1, 1, 1, 1, 1]);
-    for number in 2..=6 {
-        let log = &mut bench.machines[2].disk.log;
-        log.truncate(index(number));
-        log.append([entry(1, number, number - 1)]);
-    }
-    bench.machines[2]
-        .disk
-        .log
-        .append([entry(1, 7, 6), entry(1, 8, 7)]);
+    bench.machines[2].disk = disk(1, &[]);
+    let log = &mut bench.machines[2].disk.log;
+    log.append(bench.committed.values().cloned().map(std::sync::Arc::new));
+    log.append([entry(1, 7, 6), entry(1, 8, 7)]);
     bench.restart(s(3));
     let message = Message::InstallSnapshot {
         term: Term::new(1),

@@ -71,7 +71,6 @@ fn beat(bench: &mut Bench, times: usize) {
 }
 
 fn assert_caught_up(bench: &Bench) {
-    assert_eq!(bench.violation, None);
     for id in bench.members() {
         let (own, first) = (&bench.machines[id.position()], &bench.machines[0]);
         assert_eq!(own.state, first.state, "{id}");

@@ -161,7 +161,6 @@ fn the_next_leader_goes_on_where_the_last_one_stopped() {
     assert_eq!(resumed, [32]);
     assert_eq!(installed(&bench, s(3)), 1);
     assert_eq!(bench.machines[2].state, bench.machines[1].state);
-    assert_eq!(bench.violation, None);
 }
 
 #[test]
