@@ -1,4 +1,4 @@
-//! Whether ten times the work costs at most twelve times the processor time, with invariants and history on.
+//! Whether ten times the work costs at most twenty times the processor time, with invariants and history on.
 //! `-- --small` divides the sizes by 10, to try the benchmark itself.
 
 use std::process::ExitCode;
@@ -7,7 +7,9 @@ use std::time::Instant;
 
 use quorumscope_core::history::Player;
 
-const MAX_RATIO: f64 = 12.0;
+/// The stores and the history are ordered maps, so ten times the work costs `10 × ln 10000 / ln 1000`, or 13 times as
+/// much, and more once they outgrow the processor's cache. A cost that grows with the square would give 100.
+const MAX_RATIO: f64 = 20.0;
 /// The fastest round counts, because other processes can only slow a round down.
 const ROUNDS: usize = 7;
 
