@@ -12,6 +12,8 @@ mod errors;
 mod etcd_edges;
 mod etcd_real;
 mod explanations;
+mod field;
+mod forms;
 mod fuzz;
 mod goals;
 mod headless;

@@ -214,6 +214,7 @@ impl Run {
         self.settle();
         if let Command::Client { client, .. }
         | Command::ListAll { client, .. }
+        | Command::RemoveWatchesLocally { client, .. }
         | Command::DeleteAll { client, .. } = command
             && self.names.reserved().any(|name| name == *client)
             && !self.world.client(*client).is_some_and(names::is_running)

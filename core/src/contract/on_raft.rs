@@ -1,5 +1,6 @@
 //! Raft's messages and disks meet the contract of services, whatever their payload is.
 
+use crate::contract::service::Lane;
 use std::fmt::Display;
 
 use super::service::{DiskWrite, Kind, Message, Storage};
@@ -99,6 +100,14 @@ impl<P: Payload> DiskWrite for raft::Write<P> {
 
     fn snapshot_bytes(&self) -> u64 {
         self.snapshot_bytes()
+    }
+
+    fn lane(&self) -> Lane {
+        match self {
+            Self::HardState(_) | Self::Append { .. } | Self::Truncate { .. } => Lane::Log,
+            Self::Snapshot { .. } => Lane::Background,
+            Self::Chunk { .. } | Self::Install { .. } => Lane::Ordered,
+        }
     }
 
     fn first_index(&self) -> Option<Index> {

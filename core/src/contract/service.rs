@@ -64,6 +64,21 @@ pub(crate) trait DiskWrite {
     fn snapshot_bytes(&self) -> u64;
     /// The lowest index of the log that it changes.
     fn first_index(&self) -> Option<raft::Index>;
+    /// Its order among the writes of its server.
+    fn lane(&self) -> Lane {
+        Lane::Ordered
+    }
+}
+
+/// A server writes its own snapshots in the background, so they do not hold up its log.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Lane {
+    /// The write changes nothing that a snapshot needs, so it may pass writes in the background.
+    Log,
+    /// A server's own snapshot, or the purge of what the snapshot replaces.
+    Background,
+    /// The write waits for all writes before it.
+    Ordered,
 }
 
 /// [`Storage`] without its types.

@@ -259,6 +259,8 @@ impl<P: Payload> Replica<P> {
             return;
         }
         self.note_questions(turn);
+        // After a change of voters, the answers that have come may be enough, and a sole voter gets no more.
+        self.confirm_rounds(turn.now);
         if self.needs_another_round() {
             self.begin_round(turn.now);
             self.send_round(turn.out);

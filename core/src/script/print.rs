@@ -17,6 +17,7 @@ use crate::contract::gated;
 use crate::raft::Transition;
 use crate::sim::Lie;
 use crate::zookeeper::ErrorCode;
+use crate::zookeeper::{AddWatchMode, WatchKind};
 
 impl Header {
     /// How many lines `Display` writes.
@@ -235,6 +236,20 @@ impl Display for Command {
                     f,
                     "client {client} ls -R {}{}",
                     if *watch { "-w " } else { "" },
+                    Path(path)
+                )
+            }
+            Self::RemoveWatchesLocally { client, path, kind } => {
+                let (path, option) = match (kind, AddWatchMode::unmark(path)) {
+                    (WatchKind::Children, _) => (&**path, "-c"),
+                    (WatchKind::Data, _) => (&**path, "-d"),
+                    (_, Some((path, AddWatchMode::Persistent))) => (path, "-p"),
+                    (_, Some((path, AddWatchMode::PersistentRecursive))) => (path, "-r"),
+                    (_, None) => (&**path, "-a"),
+                };
+                write!(
+                    f,
+                    "client {client} removewatches {option} -l {}",
                     Path(path)
                 )
             }

@@ -47,6 +47,8 @@ pub(crate) struct Past {
     pub(crate) commit: (u64, u64),
     /// The clients' sessions whose expiry a server has applied. A tree does not show how a session has ended.
     pub(super) expired: Vec<crate::ids::SessionId>,
+    /// The latest sessions that owned a znode when a leader found them silent.
+    pub(crate) silent_owners: std::collections::VecDeque<crate::ids::SessionId>,
     /// Whether an operator has written a configuration file, which can split the cluster in two.
     pub(crate) has_files: bool,
     /// Under Raft: what each follower has missed while it was down or cut off.
@@ -517,7 +519,7 @@ impl World {
     /// Records what a server reports, and notes what an onlooker remembers of it.
     fn take_fact(&mut self, id: ServerId, fact: machine::Fact) {
         self.note_stale(&fact);
-        self.note_expiry(&fact);
+        self.note_expiry(id, &fact);
         self.past.commit = self
             .past
             .commit

@@ -332,9 +332,11 @@ impl Onlooker<'_> {
                 } else {
                     "plain"
                 };
+                let part = configuration.part;
+                let article = if part.starts_with('o') { "an" } else { "a" };
                 format!(
-                    "{} is a {} in its {kind} configuration",
-                    server.id, configuration.part
+                    "{} is {article} {part} in its {kind} configuration",
+                    server.id
                 )
             }
             ServerState::Serving

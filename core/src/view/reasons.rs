@@ -1,4 +1,4 @@
-//! Reasons that are true only under certain rules and settings, or while no server lies. A fact does not know those.
+//! Reasons that are true only under certain rules and settings, of some sessions, or while no server lies. A fact does not know those.
 
 use super::{LineView, List};
 use crate::ids::{Endpoint, EventId, ServerId};
@@ -14,14 +14,21 @@ pub(crate) fn amend(world: &World, record: &Record, line: &mut LineView) {
     if let Some(why) = reason(world, &record.fact) {
         line.why = Some(why);
     }
-    if matches!(record.fact, Fact::Server(ServerFact::SessionExpired { .. }))
-        && !settings.service_rules.close_deletes_ephemerals
+    if let (Fact::Server(ServerFact::SessionExpired { session }), Some(who)) =
+        (&record.fact, record.who)
     {
-        let who = record.who.map(|who| who.to_string()).unwrap_or_default();
-        (line.text, line.rule) = (
-            format!("{who} ends an expired session, but its ephemeral znodes stay"),
-            None,
-        );
+        if !world.past.silent_owners.contains(session) {
+            let client = world.clients_by_session().get(session).copied();
+            line.text = match client {
+                Some(client) => format!("{who} ends {client}'s session"),
+                None => format!("{who} ends session {session}"),
+            };
+        } else if !settings.service_rules.close_deletes_ephemerals {
+            (line.text, line.rule) = (
+                format!("{who} ends an expired session, but its ephemeral znodes stay"),
+                None,
+            );
+        }
     }
     if let (Fact::Zab(ZabFact::AckCounted { zxid, from, .. }), Some(who)) =
         (&record.fact, record.who)

@@ -159,6 +159,10 @@ impl<T: Payload> Replica<T> {
         match learning.stage {
             LearnerStage::Connecting(attempt) | LearnerStage::Registered(attempt) => {
                 if attempt.number < attempts && turn.now + retry < attempt.until {
+                    // All attempts share one deadline (`Learner.LeaderConnector`), and registering has moved it.
+                    if matches!(learning.stage, LearnerStage::Registered(_)) {
+                        turn.set_timer(Timer::Silence, attempt.until.since(turn.now));
+                    }
                     learning.stage = LearnerStage::Connecting(attempt);
                     turn.set_timer(Timer::Reconnect, retry);
                 } else {

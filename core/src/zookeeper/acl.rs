@@ -252,7 +252,7 @@ impl Acl {
             let (scheme, rest) = text.split_once(':')?;
             let (id, perms) = rest.rsplit_once(':')?;
             Some(AclEntry {
-                perms: Perms::from_letters(perms)?,
+                perms: Perms::from_letters(perms).or(perms.is_empty().then_some(Perms(0)))?,
                 identity: Identity::new(scheme, id),
             })
         };
@@ -585,14 +585,7 @@ mod tests {
         assert_eq!(list.to_string(), "world:anyone:r,digest:bob:h=:cdrwa");
         assert_eq!(Acl::parse(&list.to_string()), Some(list));
         assert_eq!(Acl::parse("auth::cdrwa"), Some(acl(&[(31, "auth", "")])));
-        for bad in [
-            "",
-            "world",
-            "world:anyone",
-            "world:anyone:",
-            "world:anyone:x",
-            "a:b:r,",
-        ] {
+        for bad in ["", "world", "world:anyone", "world:anyone:x", "a:b:r,"] {
             assert_eq!(Acl::parse(bad), None, "{bad}");
         }
     }

@@ -338,6 +338,11 @@ impl Request {
             }
             // Any text may be how a path begins.
             Self::Ephemerals { .. } => Ok(()),
+            Self::CheckWatches { path, .. } | Self::RemoveWatches { path, .. }
+                if let Some((path, _)) = AddWatchMode::unmark(path) =>
+            {
+                path::validate(path)
+            }
             _ => self.path().map_or(Ok(()), |path| path::validate(path)),
         }
     }

@@ -1,9 +1,8 @@
 //! Answers in the words of ZooKeeper's shell, `zkCli.sh`.
 
-use std::sync::Arc;
-
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD as BASE64;
 use quorumscope_core::ids::ClientId;
-use quorumscope_core::sorting::SharedSort;
 use quorumscope_core::zookeeper::{
     AddWatchMode, ErrorCode, Reply, Request, Response, SessionId, Stat, WatchEvent,
 };
@@ -14,8 +13,20 @@ pub(crate) const DONE: &str = "OK";
 /// The most characters of data that are printed.
 const DATA_SHOWN: usize = 500;
 
-/// The answer to a request. `with_stat` is the option `-s`.
-pub(crate) fn answer(request: &Request, reply: &Reply, with_stat: bool) -> String {
+/// The answer to a request. `options` are the words of its line that begin with a dash.
+pub(crate) fn answer(request: &Request, reply: &Reply, options: &[String]) -> String {
+    let has = |option| options.iter().any(|given| given == option);
+    let with_stat = has("-s");
+    let encoded = |bytes: &[u8]| match (has("-b"), has("-x")) {
+        (_, true) => shortened(
+            Vec::from_iter(bytes.iter().map(|byte| format!("{byte:02x}")))
+                .join(" ")
+                .as_bytes(),
+            bytes.len(),
+        ),
+        (true, _) => shortened(BASE64.encode(bytes).as_bytes(), bytes.len()),
+        _ => shortened(bytes, bytes.len()),
+    };
     let (text, own) = match reply {
         Err(code) => return error(*code, request.path().map_or("", |path| path)),
         Ok(Response::Created { path, .. }) => return format!("Created {path}"),
@@ -26,7 +37,7 @@ pub(crate) fn answer(request: &Request, reply: &Reply, with_stat: bool) -> Strin
         Ok(Response::Synced { .. }) => return "Sync is OK".to_owned(),
         Ok(Response::Data { data, stat }) => (
             data.as_ref()
-                .map_or("null".to_owned(), |it| shortened(it.bytes())),
+                .map_or("null".to_owned(), |data| encoded(data.bytes())),
             stat,
         ),
         Ok(response @ (Response::Children { stat, .. } | Response::Acl { stat, .. })) => {
@@ -41,10 +52,10 @@ pub(crate) fn answer(request: &Request, reply: &Reply, with_stat: bool) -> Strin
     }
 }
 
-fn shortened(data: &[u8]) -> String {
+fn shortened(data: &[u8], size: usize) -> String {
     let text = String::from_utf8_lossy(data);
     match text.char_indices().nth(DATA_SHOWN) {
-        Some((end, _)) => format!("{}… ({} bytes)", &text[..end], data.len()),
+        Some((end, _)) => format!("{}… ({size} bytes)", &text[..end]),
         None => text.into_owned(),
     }
 }
@@ -58,6 +69,9 @@ pub(crate) fn error(code: ErrorCode, path: &str) -> String {
         ErrorCode::BadVersion => "version No is not valid :",
         ErrorCode::NoAuth => "Insufficient permission :",
         ErrorCode::NoChildrenForEphemerals => "Ephemerals cannot have children:",
+        ErrorCode::InvalidAcl => "Acl is not valid :",
+        ErrorCode::BadArguments => "Arguments are not valid :",
+        ErrorCode::NotReadOnly => "Not a read-only call:",
         _ if path.is_empty() => return format!("KeeperErrorCode = {code}"),
         _ => return format!("KeeperErrorCode = {code} for {path}"),
     };
@@ -81,13 +95,6 @@ fn stat(stat: &Stat) -> String {
         stat.data_length,
         stat.num_children
     )
-}
-
-/// One path a line, each znode before its descendants.
-pub(crate) fn subtree(paths: &[Arc<str>]) -> String {
-    let mut paths = paths.to_vec();
-    paths.shared_sort_by(|one, other| one.split('/').cmp(other.split('/')));
-    paths.join("\n")
 }
 
 pub(crate) fn event(client: ClientId, WatchEvent { kind, path }: &WatchEvent) -> String {

@@ -7,6 +7,7 @@ use serde::{Serialize, Serializer};
 
 use super::ZabTxn;
 use crate::contract::service::DiskWrite;
+use crate::contract::service::Lane;
 use crate::contract::{self, Protocol, Record, gated};
 use crate::spec::Ability;
 use crate::zookeeper::Command;
@@ -204,6 +205,24 @@ impl Durable {
 }
 
 impl Write {
+    /// Its order among the writes of its server. `next` is the write after it.
+    pub(crate) fn lane(&self, next: Option<&Self>) -> Lane {
+        match self {
+            Self::Raft(write) => write.lane(),
+            Self::Zab(write) => match &**write {
+                zab::Write::Purge { .. } => Lane::Background,
+                // Only a server's own snapshot has a purge after it. One that ends a synchronisation has none.
+                zab::Write::Snapshot { .. } if matches!(next, Some(Self::Zab(next)) if matches!(**next, zab::Write::Purge { .. })) => {
+                    Lane::Background
+                }
+                zab::Write::Snapshot { .. } | zab::Write::Truncate { .. } => Lane::Ordered,
+                _ => Lane::Log,
+            },
+            Self::System(Record::Service(write)) => write.get().lane(),
+            Self::System(_) => Lane::Ordered,
+        }
+    }
+
     /// Bytes of a snapshot that it writes.
     pub fn snapshot_bytes(&self) -> u64 {
         match self {

@@ -325,6 +325,16 @@ pub enum Command {
         /// The server that is asked.
         server: ServerRef,
     },
+    /// Removes watches, and forgets them even if no server answers.
+    #[non_exhaustive]
+    RemoveWatchesLocally {
+        /// The client that asks.
+        client: ClientId,
+        /// The watched znode.
+        path: String,
+        /// Which of its watches are meant.
+        kind: crate::zookeeper::WatchKind,
+    },
 }
 
 /// The sides of [`Command::Split`].

@@ -63,38 +63,54 @@ impl<'a> Cursor<'a> {
         names: &Names,
         parse: impl Fn(&mut Cursor<'_>) -> Parsed<T>,
     ) -> Result<T, Error> {
+        Self::read_without_guess(text, line, names, parse)
+            .map_err(|error| Self::with_guess(error, text, names))
+    }
+
+    /// Like [`Self::read_line`], for a line whose error is only counted. A guess parses the line many times.
+    pub(super) fn read_without_guess<T>(
+        text: &str,
+        line: u32,
+        names: &Names,
+        parse: impl Fn(&mut Cursor<'_>) -> Parsed<T>,
+    ) -> Result<T, Error> {
         let typed = Place {
             text,
             line,
             normalized: None,
         };
-        Self::read_place(typed, names, &parse)
-            .or_else(|_| {
-                let normalized = Some(&Normalized::new(text));
-                Self::read_place(
-                    Place {
-                        normalized,
-                        ..typed
-                    },
-                    names,
-                    &parse,
-                )
+        Self::read_place(typed, names, &parse).or_else(|_| {
+            let normalized = Some(&Normalized::new(text));
+            let plain = Place {
+                normalized,
+                ..typed
+            };
+            Self::read_place(plain, names, &parse).or_else(|error| {
+                let cut = [typed, plain].into_iter().find_map(|place| {
+                    let tokens = lexer::shell_tokens(place.read())?;
+                    (names.allows(Ability::Znodes) && shell::is_shell_line(&tokens))
+                        .then(|| Self::read_tokens(place, &tokens, names, &parse))
+                });
+                match cut {
+                    Some(Ok(value)) => Ok(value),
+                    // A refusal with a reason says more than an unexpected word after it.
+                    Some(Err(other))
+                        if other.column > error.column
+                            || matches!(
+                                (&error.problem, &other.problem),
+                                (Problem::Unexpected(_), Problem::TooMuch { .. })
+                            ) =>
+                    {
+                        Err(other)
+                    }
+                    _ => Err(error),
+                }
             })
-            .or_else(|error| {
-                let tokens = lexer::shell_tokens(text)
-                    .filter(|tokens| names.allows(Ability::Znodes) && shell::is_shell_line(tokens));
-                let parsed = tokens.map(|tokens| Self::read_tokens(typed, &tokens, names, &parse));
-                let error = match parsed {
-                    Some(Ok(value)) => return Ok(value),
-                    Some(Err(later)) if later.column > error.column => later,
-                    _ => error,
-                };
-                Err(Self::with_guess(error, text, names))
-            })
+        })
     }
 
     /// Adds the first guess at the line's meaning that can be read.
-    fn with_guess(mut error: Error, text: &str, names: &Names) -> Error {
+    pub(super) fn with_guess(mut error: Error, text: &str, names: &Names) -> Error {
         let is_right = |lines: &Vec<String>| {
             let mut names = names.clone();
             lines.iter().all(|text| {

@@ -120,8 +120,13 @@ pub(super) fn shell_tokens(line: &str) -> Option<Vec<Token<'_>>> {
     Some(tokens)
 }
 
-/// `-es` as `-e` and `-s`.
-fn joined_options(word: &str) -> Option<Vec<Kind<'static>>> {
+/// `-es` as `-e` and `-s`, and `-v0` as `-v` and `0`.
+fn joined_options(word: &str) -> Option<Vec<Kind<'_>>> {
+    if let Some((option @ ("-v" | "-t"), number)) = word.split_at_checked(2)
+        && number.parse::<u64>().is_ok()
+    {
+        return Some(vec![Kind::Word(option), Kind::Word(number)]);
+    }
     let letters = word.strip_prefix('-').filter(|letters| letters.len() > 1)?;
     let option = |letter| {
         ["-e", "-s", "-c", "-w", "-R"]

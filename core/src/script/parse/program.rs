@@ -42,8 +42,8 @@ const REQUESTS: [(&str, Parse); 19] = [
     ("addauth", |c| Ok(Request::AddAuth { scheme: text(c)?, credential: text(c)? })),
     ("whoami", |_| Ok(Request::WhoAmI)),
     ("addwatch", |c| Ok(Request::AddWatch { path: text(c)?, mode: watch_mode(c) })),
-    ("checkwatch", |c| Ok(Request::CheckWatches { path: text(c)?, kind: watch_kind(c)? })),
-    ("removewatch", |c| Ok(Request::RemoveWatches { path: text(c)?, kind: watch_kind(c)? })),
+    ("checkwatch", |c| watches(c).map(|(path, kind)| Request::CheckWatches { path, kind })),
+    ("removewatch", |c| watches(c).map(|(path, kind)| Request::RemoveWatches { path, kind })),
     ("setwatches", set_watches),
     ("reconfig", reconfig),
 ];
@@ -219,12 +219,18 @@ fn watch_mode(c: &mut Cursor<'_>) -> AddWatchMode {
     }
 }
 
-fn watch_kind(c: &mut Cursor<'_>) -> Parsed<WatchKind> {
-    needed(c.one_of(&[
+/// A path, and which of its watches are meant. Recordings of 0.1.4 have the mode inside the path, before `any`.
+fn watches(c: &mut Cursor<'_>) -> Parsed<(Arc<str>, WatchKind)> {
+    let path = text(c)?;
+    if let Some(mode) = c.one_of(&AddWatchMode::WORDS) {
+        return Ok((mode.mark(&path).into(), WatchKind::Any));
+    }
+    let kinds = [
         ("children", WatchKind::Children),
         ("data", WatchKind::Data),
         ("any", WatchKind::Any),
-    ]))
+    ];
+    Ok((path, needed(c.one_of(&kinds))?))
 }
 
 /// The items after a word, if the word stands here.

@@ -111,6 +111,7 @@ impl Command {
             | Self::DropNone
             | Self::ClientLatency { .. }
             | Self::ListAll { .. }
+            | Self::RemoveWatchesLocally { .. }
             | Self::DeleteAll { .. }
             | Self::Program { .. }
             | Self::Network { .. }

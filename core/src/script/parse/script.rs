@@ -345,7 +345,7 @@ impl Reader {
     }
 
     fn read(&self, line: u32, text: &str) -> Result<Line, Error> {
-        Cursor::read_line(text, line, &self.names, |c| {
+        Cursor::read_without_guess(text, line, &self.names, |c| {
             if self.in_steps {
                 refuse_header_line(c)?;
             }
@@ -360,6 +360,10 @@ impl Reader {
             Ok(Line::Step(step(c, self.now)?, c.warnings()))
         })
         .map_err(|error| {
+            if self.errors.errors.len() == MAX_ERRORS {
+                return error;
+            }
+            let error = Cursor::with_guess(error, text, &self.names);
             let given = self.header.world().map(|settings| settings.given.0);
             super::guess::name_node(error, text, &given.unwrap_or_default())
         })

@@ -1,5 +1,8 @@
 //! The lines of ZooKeeper's own shell, `zkCli.sh`. They are recorded as the `client` commands that they stand for.
 
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD as BASE64;
+
 use super::cursor::{Cursor, Parsed, needed};
 use super::error::Problem;
 use super::expected::Expected;
@@ -16,8 +19,8 @@ use crate::zookeeper::{AddWatchMode, CreateMode, Version, WatchKind};
 const EVERYDAY: [(&str, &[&str]); 7] = [
     ("create", &["-e", "-s", "-c", "-t"]),
     ("ls", &["-w", "-R", "-s"]),
-    ("get", &["-w", "-s"]),
-    ("set", &["-v", "-s"]),
+    ("get", &["-w", "-s", "-b", "-x"]),
+    ("set", &["-v", "-s", "-b"]),
     ("stat", &["-w"]),
     ("delete", &["-v"]),
     ("deleteall", &[]),
@@ -98,7 +101,13 @@ impl Options {
                 }
                 "-m" => {
                     let modes = [("PERSISTENT", true), ("PERSISTENT_RECURSIVE", false)];
-                    self.is_persistent = c.unquoted(|c| needed(c.one_of(&modes)))?;
+                    let small = [("persistent", true), ("persistent_recursive", false)];
+                    self.is_persistent = c.unquoted(|c| {
+                        needed(
+                            c.one_of(&modes)
+                                .or_else(|| c.unlisted(|c| c.one_of(&small))),
+                        )
+                    })?;
                 }
                 _ => {}
             }
@@ -221,7 +230,13 @@ pub(super) fn shell_line(c: &mut Cursor<'_>, client: ClientId) -> Parsed<Option<
                     watch,
                 }));
             }
-            on_path(c, verb, path, options)?
+            let is_local = options.has("-l");
+            match on_path(c, verb, path, options)? {
+                Operation::RemoveWatch { path, kind } if is_local => {
+                    return Ok(Some(Command::RemoveWatchesLocally { client, path, kind }));
+                }
+                operation => operation,
+            }
         }
     };
     let action = ClientAction::Request(operation);
@@ -253,11 +268,22 @@ fn on_path(
                 acl,
             }
         }
-        "set" => Operation::Set {
-            path,
-            data: Some(needed(options.after(c, data)?)?),
-            version: options.version,
-        },
+        "set" => {
+            let mut data = needed(options.after(c, data)?)?;
+            if options.has("-b") {
+                let bytes = BASE64.decode(&data).ok();
+                let Some(text) = bytes.and_then(|bytes| String::from_utf8(bytes).ok()) else {
+                    let reason = "after -b, the data must be Base64 that stands for UTF-8 text";
+                    return c.refuse_at(0, Problem::because(reason));
+                };
+                data = text;
+            }
+            Operation::Set {
+                path,
+                data: Some(data),
+                version: options.version,
+            }
+        }
         "setAcl" => Operation::SetAcl {
             path,
             acl: options.after(c, Cursor::acl)?,

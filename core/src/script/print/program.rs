@@ -45,6 +45,16 @@ fn request(f: &mut Formatter<'_>, it: &Request) -> Result {
         return request(f, read);
     }
     f.write_str(it.verb())?;
+    if let Request::CheckWatches { path, kind } | Request::RemoveWatches { path, kind } = it {
+        let (path, word) = match (kind, AddWatchMode::unmark(path)) {
+            (WatchKind::Children, _) => (&**path, "children"),
+            (WatchKind::Data, _) => (&**path, "data"),
+            (WatchKind::Any, Some((path, mode))) => (path, mode.word()),
+            (WatchKind::Any, None) => (&**path, "any"),
+        };
+        text(f, path)?;
+        return write!(f, " {word}");
+    }
     it.path().into_iter().try_for_each(|path| text(f, path))?;
     match it {
         Request::Create {
@@ -75,13 +85,6 @@ fn request(f: &mut Formatter<'_>, it: &Request) -> Result {
         }
         Request::AddWatch { mode, .. } => {
             flag(f, *mode == AddWatchMode::PersistentRecursive, " recursive")?;
-        }
-        Request::CheckWatches { kind, .. } | Request::RemoveWatches { kind, .. } => {
-            f.write_str(match kind {
-                WatchKind::Children => " children",
-                WatchKind::Data => " data",
-                WatchKind::Any => " any",
-            })?;
         }
         Request::SetWatches(lists) => {
             write!(f, " {}", lists.seen)?;

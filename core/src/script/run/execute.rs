@@ -42,6 +42,7 @@ pub fn execute(world: &mut World, command: &Command) -> Result<Command, Refused>
     if let Command::Client { client, .. }
     | Command::Call { client, .. }
     | Command::ListAll { client, .. }
+    | Command::RemoveWatchesLocally { client, .. }
     | Command::DeleteAll { client, .. } = &command
     {
         world.check_not_file_server(*client)?;
@@ -167,6 +168,13 @@ pub fn execute(world: &mut World, command: &Command) -> Result<Command, Refused>
             watch,
         } => walk(world, *client, path, Purpose::List { watch: *watch })?,
         Command::DeleteAll { client, path } => walk(world, *client, path, Purpose::Delete)?,
+        Command::RemoveWatchesLocally { client, path, kind } => {
+            world.check_ability(Ability::Znodes, "this operation")?;
+            let (path, kind) = (path.as_str().into(), *kind);
+            let request = Request::RemoveWatches { path, kind };
+            request.validate()?;
+            world.remove_watches_locally(*client, request)?;
+        }
         Command::Program { client, action } => {
             gated!("zab", super::program::execute(world, *client, action)?);
         }
@@ -232,7 +240,7 @@ fn heal_all(world: &mut World) -> Result<(), sim::Impossible> {
 fn walk(world: &mut World, client: ClientId, path: &str, purpose: Purpose) -> Result<(), Refused> {
     world.check_ability(Ability::Znodes, "this operation")?;
     let root = path.into();
-    purpose.request(&root).validate()?;
+    purpose.first_request(&root).validate()?;
     Ok(world.begin_walk(client, root, purpose)?)
 }
 

@@ -44,6 +44,11 @@ fn a_line_is_recorded_as_the_command_that_it_stands_for() {
         (r"set /a 'C:\temp'", r#"client A set /a "C:\\temp""#),
         ("addauth digest a:p@ss!", "client A addauth digest \"a:p@ss!\""),
         ("removewatches /a -r", "client A removewatch /a recursive"),
+        ("removewatches /a -l -p", "client A removewatches -p -l /a"),
+        ("create \u{2013}e /a k=v", "client A create /a \"k=v\" ephemeral"),
+        ("set -v0 /a x", "client A set /a \"x\" version 0"),
+        ("set -b /a aGk=", "client A set /a \"hi\""),
+        ("setAcl /a world:anyone:", "client A setacl /a world:anyone:"),
         ("set /a size 3B", "client A set /a \"xxx\""),
     ];
     for (typed, recorded) in cases {
@@ -51,6 +56,13 @@ fn a_line_is_recorded_as_the_command_that_it_stands_for() {
         assert_eq!(command.to_string(), recorded);
         assert_eq!(parse_command(recorded), Ok(command));
     }
+}
+
+#[test]
+fn unquoted_data_beyond_the_limit_names_the_limit() {
+    let line = format!("create /a k={}", "v".repeat(2_000_000));
+    let error = parse_command(&line).unwrap_err().to_string();
+    assert!(error.contains("the data of a znode"), "{error:.200}");
 }
 
 #[test]

@@ -82,7 +82,7 @@ use Group::{Clients, Header, Lesson, Membership, Messages, Network, Servers, Tim
 pub static FORMS: &[Form] = &[
     form(Header, "quorumscope 1", "Says which version of the language the script is written in; 1 if it is not said. It is the first line.", "quorumscope 1"),
     form(Header, "protocol PROTOCOL", "Chooses what the servers run: raft, zab, another service or a small system; raft if it is not said. It comes before every set, off and given.", "protocol zab"),
-    form(Header, "servers COUNT", "Says how many servers there are; 5 if it is not said.", "servers 3"),
+    form(Header, "servers COUNT", "Says how many servers there are. If it is not said, Raft and Zab have 5, and each other system has its own number, such as 3 for etcd.", "servers 3"),
     form(Header, "seed NUMBER", "Chooses every random choice of the run; 1 if it is not said.", "seed 42"),
     form(Header, "behaviour NUMBER", "Notes the behaviour number of the release that made a recording. If the digest at its end differs, this number tells an older release from an edited recording.", "behaviour 1"),
     form(Header, "set SETTING VALUE", "Changes a setting.", "set latency 20ms..40ms"),

@@ -5,6 +5,7 @@ use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
 use crate::bandwidth::Bandwidth;
+use crate::contract::service::Lane;
 use crate::ids::{EventId, Zxid};
 use crate::machine::{Durable, Token, Write};
 use crate::time::{Duration, Time};
@@ -21,7 +22,8 @@ struct Pending {
 
 /// A disk. Writes become durable in the order in which they were made, each `latency` after it was
 /// made, and a snapshot `latency` after it was made for each `block` of its bytes. With a bandwidth, every
-/// write takes the time that its bytes need instead, after those before it. A crash keeps
+/// write takes the time that its bytes need instead, after those before it. Only a server's own snapshot is
+/// written in the background, where the writes of the log pass it. A crash keeps
 /// what is durable and, as the fault asks, some of the oldest of what is not: the device may have
 /// written it without having said so.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -79,19 +81,45 @@ impl Disk {
         write: Write,
         cause: Option<EventId>,
     ) -> Option<Time> {
-        let earliest = now + self.latency_of(&write);
-        let after_others = self
-            .pending
-            .back()
-            .map_or(earliest, |last| earliest.max(last.due));
-        let due = after_others + self.bandwidth.time_for(write.bytes());
-        self.pending.push_back(Pending {
+        let due_after = |count: usize| {
+            let earliest = now + self.latency_of(&write);
+            let last = count.checked_sub(1).map(|last| self.pending[last].due);
+            earliest.max(last.unwrap_or(now)) + self.bandwidth.time_for(write.bytes())
+        };
+        let first = match write.lane(None) {
+            Lane::Log => self.foreground(),
+            Lane::Background | Lane::Ordered => self.pending.len(),
+        };
+        let place = (first..self.pending.len())
+            .find(|place| due_after(first) < self.pending[*place].due)
+            .unwrap_or(self.pending.len());
+        let due = due_after(if place < self.pending.len() {
+            first
+        } else {
+            place
+        });
+        // Confirming a token confirms all below it, so the tokens must not fall.
+        for passed in self.pending.range_mut(place..) {
+            passed.token = token;
+        }
+        let pending = Pending {
             token,
             write,
             due,
             cause,
-        });
+        };
+        self.pending.insert(place, pending);
         (!self.full).then_some(due)
+    }
+
+    /// How many writes wait, without those at the end that are written in the background.
+    fn foreground(&self) -> usize {
+        let is_in_foreground = |place: &usize| {
+            let next = self.pending.get(place + 1).map(|next| &next.write);
+            self.pending[*place].write.lane(next) != Lane::Background
+        };
+        let last = (0..self.pending.len()).rfind(is_in_foreground);
+        last.map_or(0, |last| last + 1)
     }
 
     /// How long a write takes, apart from the time for its bytes.
@@ -114,9 +142,9 @@ impl Disk {
         Some((pending.token, pending.cause))
     }
 
-    /// When its last write will be durable, unless it is full.
+    /// When the last write that holds up the log will be durable, unless the disk is full.
     pub(crate) fn busy_until(&self) -> Option<Time> {
-        self.pending.back().map(|write| write.due)
+        Some(self.pending[self.foreground().checked_sub(1)?].due)
     }
 
     /// Whether a write is due by `at`.

@@ -1,5 +1,6 @@
 //! ZooKeeper's clients in the world: how they start, what they can be asked, and what an onlooker sees of them.
 
+use crate::server::ServerFact;
 use std::sync::Arc;
 
 use std::collections::BTreeMap;
@@ -316,11 +317,28 @@ impl World {
             .client(id)
             .and_then(|it| it.process().operations().next_back());
         let after = last.map_or(0, |operation| operation.number);
-        self.ask_client(id, purpose.request(&root).into())?;
+        self.ask_client(id, purpose.first_request(&root).into())?;
         if let Some(ClientProgram::Service { client, .. }) =
             self.clients.get_mut(&id).map(|it| &mut it.program)
         {
             client.begin_walk(root, purpose, after);
+        }
+        Ok(())
+    }
+
+    /// Has a client ask to remove watches, which it forgets even if the request fails.
+    pub(crate) fn remove_watches_locally(
+        &mut self,
+        id: ClientId,
+        request: Request,
+    ) -> Result<(), Impossible> {
+        self.ask_client(id, request.clone().into())?;
+        if let Some(ClientProgram::Service { client, .. }) = self
+            .clients
+            .get_mut(&id)
+            .map(|machine| &mut machine.program)
+        {
+            client.note_local_removal(request);
         }
         Ok(())
     }
@@ -378,9 +396,26 @@ impl World {
         all
     }
 
-    pub(in crate::sim) fn note_expiry(&mut self, fact: &crate::machine::Fact) {
-        if let crate::machine::Fact::Server(crate::server::ServerFact::SessionExpired { session }) =
-            fact
+    pub(in crate::sim) fn note_expiry(&mut self, server: ServerId, fact: &crate::machine::Fact) {
+        /// The story shows far fewer rows than this.
+        const REMEMBERED: usize = 256;
+        let crate::machine::Fact::Server(fact) = fact else {
+            return;
+        };
+        if let ServerFact::SessionSilent { session } = fact
+            && let Some(leader) = self.server(server)
+            && leader
+                .service()
+                .tree()
+                .ephemerals(*session)
+                .next()
+                .is_some()
+        {
+            self.past.silent_owners.push_front(*session);
+            if self.past.silent_owners.len() > REMEMBERED {
+                self.past.silent_owners.pop_back();
+            }
+        } else if let ServerFact::SessionExpired { session } = fact
             && !self.has_expired(*session)
         {
             let known = self.clients_by_session();

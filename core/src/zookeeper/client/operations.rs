@@ -98,7 +98,7 @@ impl Client {
         now: Time,
         number: u64,
         zxid: Option<Zxid>,
-        reply: Reply,
+        mut reply: Reply,
         out: &mut Vec<Output>,
     ) {
         let operation = self
@@ -106,6 +106,7 @@ impl Client {
             .and_then(|place| self.operations.get_mut(place));
         let Some(operation) = operation else { return };
         if let Some(request) = &operation.request {
+            reply = self.watches.settle_removal(request, reply);
             self.watches.note(request, &reply);
             // The Java client keeps a credential from the call on (`ClientCnxn.addAuthInfo`).
             if let (

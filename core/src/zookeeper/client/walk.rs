@@ -2,6 +2,7 @@
 //!
 //! Neither is atomic: another client may change the subtree between two requests.
 
+use std::collections::VecDeque;
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
@@ -15,15 +16,18 @@ const BATCH: usize = 1_000;
 /// How many finished walks a client remembers for display.
 const REMEMBERED_WALKS: usize = 8;
 
-/// A walk through a subtree, breadth first, which may then delete the subtree from its leaves up.
+/// A walk through a subtree. A listing goes depth first (`ZKUtil.visitSubTreeDFS`). A deletion goes breadth first, and then
+/// deletes the subtree from its leaves up.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Walk {
     number: u64,
     purpose: Purpose,
-    /// The root, and the znodes that were found below it.
+    /// The root, and the znodes below it in the order in which they were found.
     paths: Vec<Arc<str>>,
-    /// How many of `paths` have been asked for their children.
-    listed: usize,
+    /// The znode that the latest request is about.
+    current: Arc<str>,
+    /// The znodes that are still to be asked for their children, the next one first.
+    unlisted: VecDeque<Arc<str>>,
     /// How many of `paths`, from the end, have been asked to be deleted.
     deleted: usize,
     /// The operation that it waits for. A paused client has not numbered the first one yet.
@@ -53,8 +57,19 @@ impl Hash for Walks {
 }
 
 impl Purpose {
+    /// A listing with watches also watches the data of its root.
+    pub(crate) fn first_request(self, root: &Arc<str>) -> Request {
+        match self {
+            Self::List { watch: true } => Request::Get {
+                path: root.clone(),
+                watch: true,
+            },
+            _ => self.request(root),
+        }
+    }
+
     /// The request for the children of a znode on the way.
-    pub(crate) fn request(self, path: &Arc<str>) -> Request {
+    fn request(self, path: &Arc<str>) -> Request {
         Request::Children {
             path: path.clone(),
             watch: self == Self::List { watch: true },
@@ -73,10 +88,17 @@ impl Walk {
         Some(self.outcome?.map(|()| &*self.paths))
     }
 
+    /// The znode whose request has ended the walk with an error, and the paths that were found until then.
+    #[doc(hidden)]
+    pub fn failure(&self) -> (&str, &[Arc<str>]) {
+        let is_root = self.current == self.paths[0];
+        (&self.current, if is_root { &[] } else { &self.paths })
+    }
+
     fn is_answered_by(&self, number: u64, request: &Request) -> bool {
         self.outcome.is_none()
             && self.waits_for.map_or_else(
-                || number > self.after && *request == self.purpose.request(&self.paths[0]),
+                || number > self.after && *request == self.purpose.first_request(&self.paths[0]),
                 |awaited| awaited == number,
             )
     }
@@ -84,15 +106,19 @@ impl Walk {
     /// Takes in a reply, and returns the next request.
     fn advance(&mut self, reply: &Reply) -> Option<Request> {
         if let Ok(Response::Children { names, .. }) = reply {
-            let parent = self.paths[self.listed - 1].trim_end_matches('/').to_owned();
+            let parent = self.current.trim_end_matches('/');
+            let known = self.paths.len();
             self.paths
                 .extend(names.iter().map(|name| format!("{parent}/{name}").into()));
+            self.unlisted.extend(self.paths[known..].iter().cloned());
+            if self.purpose != Purpose::Delete {
+                self.unlisted.rotate_right(names.len());
+            }
         }
         match ErrorCode::reported(reply) {
             // Another client has deleted this descendant since its parent was listed.
-            Some(ErrorCode::NoNode) if self.listed > 1 && self.deleted == 0 => {
-                self.listed -= 1;
-                self.paths.remove(self.listed);
+            Some(ErrorCode::NoNode) if self.current != self.paths[0] => {
+                self.paths.retain(|path| *path != self.current);
             }
             Some(code) => {
                 self.outcome = Some(Err(code));
@@ -100,9 +126,11 @@ impl Walk {
             }
             None => {}
         }
-        if let Some(path) = self.paths.get(self.listed) {
-            self.listed += 1;
-            return Some(self.purpose.request(path));
+        // A `multi` has many znodes, so the root stands for them.
+        let next = self.unlisted.pop_front();
+        self.current = next.clone().unwrap_or_else(|| self.paths[0].clone());
+        if let Some(path) = next {
+            return Some(self.purpose.request(&path));
         }
         if self.purpose != Purpose::Delete || self.deleted == self.paths.len() {
             self.outcome = Some(Ok(()));
@@ -130,8 +158,11 @@ impl Client {
         walks.push(Walk {
             number,
             purpose,
-            paths: vec![root],
-            listed: 1,
+            paths: vec![root.clone()],
+            unlisted: VecDeque::from_iter(
+                (purpose == Purpose::List { watch: true }).then(|| root.clone()),
+            ),
+            current: root,
             deleted: 0,
             waits_for: None,
             after,

@@ -4,10 +4,11 @@ use std::sync::Arc;
 
 use imbl::OrdSet;
 
+use crate::digest::HashedIfSet;
 use crate::zookeeper::watch::Kinds;
 use crate::zookeeper::{
-    AddWatchMode, ErrorCode, EventKind, Reply, Request, WatchEvent, WatchKind, WatchLists, Zxid,
-    path,
+    AddWatchMode, ErrorCode, EventKind, Reply, Request, Response, WatchEvent, WatchKind,
+    WatchLists, Zxid, path,
 };
 
 /// A request takes no further path once it has so many bytes of paths (`ClientCnxn.SET_WATCHES_MAX_LENGTH`).
@@ -21,6 +22,8 @@ pub(super) struct Watches {
     child: OrdSet<Arc<str>>,
     persistent: OrdSet<Arc<str>>,
     recursive: OrdSet<Arc<str>>,
+    /// The unanswered removals that succeed even without a server.
+    local_removals: HashedIfSet<Vec<Request>>,
 }
 
 impl Watches {
@@ -42,10 +45,32 @@ impl Watches {
                 AddWatchMode::Persistent => (&mut self.persistent, path),
                 AddWatchMode::PersistentRecursive => (&mut self.recursive, path),
             },
-            (Request::RemoveWatches { path, kind }, Ok(_)) => return self.remove(path, *kind),
+            (Request::RemoveWatches { path, kind }, Ok(_)) => {
+                self.remove(path, *kind);
+                return;
+            }
             _ => return,
         };
         set.insert(path.clone());
+    }
+
+    /// The answer that the application gets. A local removal of a watch that exists succeeds, although the connection
+    /// is lost (`ClientCnxn.finishPacket`).
+    pub(super) fn settle_removal(&mut self, request: &Request, reply: Reply) -> Reply {
+        let removals = &mut self.local_removals.0;
+        let Some(place) = removals.iter().position(|removal| removal == request) else {
+            return reply;
+        };
+        match (removals.remove(place), &reply) {
+            (Request::RemoveWatches { path, kind }, Err(ErrorCode::ConnectionLoss)) => {
+                if self.remove(&path, kind) {
+                    Ok(Response::Done)
+                } else {
+                    Err(ErrorCode::NoWatcher)
+                }
+            }
+            _ => reply,
+        }
     }
 
     /// An event uses up the one-shot watches that it answers; whether it answers any watch.
@@ -64,8 +89,10 @@ impl Watches {
         expected
     }
 
-    fn remove(&mut self, path: &str, kind: WatchKind) {
+    /// Returns whether there was such a watch.
+    fn remove(&mut self, path: &str, kind: WatchKind) -> bool {
         let (path, meant) = Kinds::meant(path, kind);
+        let mut existed = false;
         for (set, kind) in [
             (&mut self.data, Kinds::DATA),
             (&mut self.exist, Kinds::DATA),
@@ -73,10 +100,9 @@ impl Watches {
             (&mut self.persistent, Kinds::PERSISTENT),
             (&mut self.recursive, Kinds::RECURSIVE),
         ] {
-            if meant & kind != 0 {
-                set.remove(path);
-            }
+            existed |= meant & kind != 0 && set.remove(path).is_some();
         }
+        existed
     }
 
     /// Takes note of the watches that a program registers anew.
@@ -139,6 +165,11 @@ impl super::Client {
     /// The paths of the watches that the client counts on.
     pub(crate) fn watched_paths(&self) -> impl Iterator<Item = &Arc<str>> {
         self.watches.sets().into_iter().flatten()
+    }
+
+    /// Marks a request that has just been given to the client as a local removal.
+    pub(crate) fn note_local_removal(&mut self, request: Request) {
+        self.watches.local_removals.0.push(request);
     }
 
     /// Whether the client has a watch that outlasts its events.

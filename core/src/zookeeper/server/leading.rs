@@ -7,7 +7,7 @@ use crate::random::Bits;
 use crate::sorted::SortedMap;
 use crate::time::{Duration, Time};
 use crate::zookeeper::{
-    Command, Ending, Identities, Pending, Service, SessionId, SessionTracker, Update, Xid,
+    Command, Ending, Identities, Password, Pending, Service, SessionId, SessionTracker, Update, Xid,
 };
 
 /// A leader's volatile duties.
@@ -91,6 +91,20 @@ impl Leading {
             pending.move_session(session, server);
         }
         is_alive
+    }
+
+    /// Under Raft: a client asks to continue its session. Only the right password restarts the session's timer.
+    pub(super) fn hear_handshake(
+        &mut self,
+        now: Time,
+        service: &Service,
+        id: SessionId,
+        password: Password,
+    ) {
+        let known = service.session(id);
+        if let Some(session) = known.filter(|session| session.password() == password) {
+            self.tracker.touch(id, now, session.timeout());
+        }
     }
 
     /// When a session expires if nothing more is heard of its client.

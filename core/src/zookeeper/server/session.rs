@@ -235,7 +235,10 @@ impl Server {
                 }
             }
             Kind::Opens | Kind::Resumes => {
-                self.track_session(now, session);
+                // A wrong password gets this answer, and must not keep another client's session alive.
+                if applied.reply != Err(ErrorCode::SessionExpired) {
+                    self.track_session(now, session);
+                }
                 return self.after_open(&applied, out);
             }
         }

@@ -31,11 +31,19 @@ struct Awaited {
     /// Its place in the transcript.
     place: usize,
     client: ClientId,
-    command: Command,
+    asked: Asked,
     since: Time,
     /// The number of the client's last operation or walk before the line.
     after: u64,
-    shows_stat: bool,
+    /// The words of the line that begin with a dash.
+    options: Vec<String>,
+}
+
+/// What a line waits for.
+enum Asked {
+    Request(Request),
+    Listing,
+    Deletion,
 }
 
 impl Console {
@@ -48,35 +56,27 @@ impl Console {
 
 impl Awaited {
     fn answer(&self, client: &Client) -> Option<String> {
-        match &self.command {
-            Command::ListAll { path, .. } | Command::DeleteAll { path, .. } => {
-                let outcome = client
-                    .walks()
-                    .find(|it| it.number() == self.after + 1)?
-                    .outcome()?;
-                Some(match (outcome, &self.command) {
-                    (Err(code), _) => zkcli::error(code, path),
-                    (Ok(paths), Command::ListAll { .. }) => zkcli::subtree(paths),
-                    (Ok(_), _) => zkcli::DONE.to_owned(),
-                })
-            }
-            Command::Client {
-                action: ClientAction::Request(operation),
-                ..
-            } => {
-                let request = Request::from(operation);
-                let mut later = client
-                    .operations()
-                    .filter(|it| it.number > self.after && it.invoked >= self.since);
-                let asked = later.find(|it| it.request.as_ref() == Some(&request))?;
-                Some(zkcli::answer(
-                    &request,
-                    &asked.answer.as_ref()?.1,
-                    self.shows_stat,
-                ))
-            }
-            _ => None,
+        if let Asked::Request(request) = &self.asked {
+            let mut later = client
+                .operations()
+                .filter(|it| it.number > self.after && it.invoked >= self.since);
+            let asked = later.find(|it| it.request.as_ref() == Some(request))?;
+            return Some(zkcli::answer(
+                request,
+                &asked.answer.as_ref()?.1,
+                &self.options,
+            ));
         }
+        let walk = client.walks().find(|it| it.number() == self.after + 1)?;
+        let (path, found) = walk.failure();
+        Some(match (walk.outcome()?, &self.asked) {
+            (Ok(paths), Asked::Listing) => paths.join("\n"),
+            (Ok(_), _) => zkcli::DONE.to_owned(),
+            (Err(code), Asked::Listing) if !found.is_empty() => {
+                format!("{}\n{}", found.join("\n"), zkcli::error(code, path))
+            }
+            (Err(code), _) => zkcli::error(code, path),
+        })
     }
 }
 
@@ -101,6 +101,7 @@ impl Model {
             Command::Client { client, .. }
             | Command::Call { client, .. }
             | Command::ListAll { client, .. }
+            | Command::RemoveWatchesLocally { client, .. }
             | Command::DeleteAll { client, .. },
         ) = &mut command
         else {
@@ -114,25 +115,28 @@ impl Model {
             return self.turn_to(client, line);
         }
         let process = self.process(client);
-        let after = match command {
-            Command::ListAll { .. } | Command::DeleteAll { .. } => process
-                .and_then(|it| it.walks().next_back())
-                .map(Walk::number),
-            Command::Client {
-                action: ClientAction::Request(_),
-                ..
-            } => process
-                .and_then(|it| it.operations().next_back())
-                .map(|it| it.number),
-            _ => {
-                let _ = self.run(&other.map_or_else(|| line.to_owned(), |_| command.to_string()));
-                return;
+        let asked = match &command {
+            Command::ListAll { .. } => Some(Asked::Listing),
+            Command::DeleteAll { .. } => Some(Asked::Deletion),
+            Command::RemoveWatchesLocally { path, kind, .. } => {
+                let (path, kind) = (path.as_str().into(), *kind);
+                Some(Asked::Request(Request::RemoveWatches { path, kind }))
             }
+            Command::Client {
+                action: ClientAction::Request(operation),
+                ..
+            } => Some(Asked::Request(operation.into())),
+            _ => None,
         };
+        let after = process.and_then(|process| match asked {
+            Some(Asked::Request(_)) => Some(process.operations().next_back()?.number),
+            _ => process.walks().next_back().map(Walk::number),
+        });
         let done = self.run(&other.map_or_else(|| line.to_owned(), |_| command.to_string()));
-        if done.is_err() {
+        let Some(asked) = asked.filter(|_| done.is_ok()) else {
             return;
-        }
+        };
+        let options = words.iter().filter(|word| word.starts_with('-'));
         let (place, since) = (self.transcript.len() - 1, self.player.now());
         line.clone_into(&mut self.transcript[place].line);
         self.console
@@ -142,10 +146,10 @@ impl Model {
         self.console.awaited.push(Awaited {
             place,
             client,
-            command,
+            asked,
             since,
             after: after.unwrap_or(0),
-            shows_stat: words.contains(&"-s") && !words.contains(&"create"),
+            options: options.map(|word| (*word).to_owned()).collect(),
         });
         if is_bare && !self.playback.playing {
             self.play();

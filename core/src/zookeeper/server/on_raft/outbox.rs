@@ -250,6 +250,10 @@ impl Server {
             if !leading.is_news((origin, forward.boot), number) {
                 continue;
             }
+            // A handshake shows that its client lives, however long its entry then waits for a majority.
+            if let Update::AttachSession { password, .. } = command.update {
+                leading.hear_handshake(now, side.service(), command.session, password);
+            }
             // The leader's clock decides, so that every replica computes the same state
             // (dissertation §6.3).
             let in_step = match command.update {
