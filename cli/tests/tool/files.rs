@@ -194,9 +194,9 @@ fn scripts_of_709ade7_pass_and_do_what_they_say() {
         (
             "slow-disks-under-zab",
             "--state",
-            "The disk of S5 takes 2000 ms.",
+            "The disks of S1, S2, S3, S4 and S5 take 2000 ms.",
         ),
-        ("slow-votes", "--state", "The link S2 → S1 takes 200 ms."),
+        ("slow-votes", "--state", "more take 200 ms."),
     ] {
         let file = format!("../../released/709ade7/{name}.scope");
         assert_output(&["check", &file], 0, "ok");

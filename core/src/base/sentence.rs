@@ -234,7 +234,10 @@ impl fmt::Display for Part {
             Self::Client(client) => client.fmt(f),
             Self::Link(from, to) => write!(f, "{from} → {to}"),
             Self::Span(span) if span.as_millis() >= 1_000 => {
-                write!(f, "{} s", span.as_millis() / 1_000)
+                match (span.as_millis() / 1_000, span.as_millis() % 1_000 / 100) {
+                    (seconds, 0) => write!(f, "{seconds} s"),
+                    (seconds, tenths) => write!(f, "{seconds}.{tenths} s"),
+                }
             }
             Self::Span(span) => write!(f, "{} ms", span.as_millis()),
         }
@@ -403,11 +406,12 @@ pub(crate) const fn verb(subjects: usize, one: &'static str, many: &'static str)
     if subjects == 1 { one } else { many }
 }
 
-/// The next whole step: 10 ms, then 50 ms, then a second.
+/// The next whole step: 10 ms, then 50 ms, then 100 ms, then a second.
 fn in_steps(span: Duration) -> Duration {
     let step = match span.as_micros() {
         0..=100_000 => 10_000,
         100_001..=1_000_000 => 50_000,
+        1_000_001..=10_000_000 => 100_000,
         _ => 1_000_000,
     };
     Duration::from_micros(span.as_micros().div_ceil(step).max(1) * step)
@@ -441,7 +445,8 @@ mod tests {
             (100_000, "100 ms"),
             (100_001, "150 ms"),
             (999_999, "1 s"),
-            (1_000_001, "2 s"),
+            (1_000_001, "1.1 s"),
+            (10_000_001, "11 s"),
         ] {
             assert_eq!(shown(micros), expected);
         }

@@ -8,7 +8,7 @@
 //! | `machine` | the inputs and outputs of every program |
 //! | `file_server` | the resource outside the cluster that a lock protects |
 //! | `program`, `hosted` | what a small system has to say of itself, and its program on a machine of the world |
-//! | `named`, `timeouts`, `log_cursor` | tables of names, settings, and a helper for the invariants of small systems |
+//! | `timeouts`, `log_cursor` | settings, and a helper for the invariants of small systems |
 //! | `explore` | visits every state that a small system can get into |
 //! | `service`, `on_raft`, `on_paxos` | the messages, disks and facts of services, such as etcd |
 
@@ -18,7 +18,6 @@ mod hosted;
 mod list;
 mod log_cursor;
 pub mod machine;
-mod named;
 mod on_paxos;
 mod on_raft;
 mod program;
@@ -26,6 +25,8 @@ pub(crate) mod service;
 pub mod spec;
 mod timeouts;
 
+pub use crate::base::named::Named;
+pub(crate) use crate::base::named::named;
 pub use explore::{Found, Plan, explore};
 pub(crate) use hosted::{Boot, Effect, Event, Hosted, Operation};
 pub use list::{
@@ -33,8 +34,6 @@ pub use list::{
 };
 pub(crate) use list::{gated, of_service, small_feeds};
 pub use log_cursor::LogCursor;
-pub use named::Named;
-pub(crate) use named::named;
 pub use program::{
     Clients, Cluster, Idea, Input, Invariant, Outline, Output, Program, Seat, Speech, Stance,
     Start, Turn,

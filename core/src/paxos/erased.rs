@@ -1,5 +1,7 @@
 //! Replicas and logs for code that does not look into commands, such as views.
 
+use crate::base::entry_kind::EntryKind;
+use crate::base::named::Named;
 use std::fmt::Display;
 
 use super::{Ballot, Configuration, Log, Payload, Replica, Role, Settings, Slot, Value};
@@ -30,13 +32,13 @@ impl<P: Clone + Display> AnyLog for Log<P> {
     fn describe(&self, slot: Slot) -> Option<(&'static str, &dyn Display)> {
         let value = &*self.get(slot)?.value;
         let kind = match value {
-            Value::Noop => "no-op",
-            Value::Command { .. } => "command",
-            Value::Epoch { .. } => "epoch",
-            Value::Members(members) => return Some(("configuration", members)),
-            Value::Rejoin { .. } => "rejoin",
+            Value::Noop => EntryKind::NoOp,
+            Value::Command { .. } => EntryKind::Command,
+            Value::Epoch { .. } => EntryKind::Epoch,
+            Value::Members(members) => return Some((EntryKind::Configuration.name(), members)),
+            Value::Rejoin { .. } => EntryKind::Rejoin,
         };
-        Some((kind, value))
+        Some((kind.name(), value))
     }
 }
 

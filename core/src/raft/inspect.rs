@@ -2,6 +2,8 @@
 //!
 //! Views and conditions use these trait objects, so their code exists once for all services.
 
+use crate::base::entry_kind::EntryKind;
+use crate::base::named::Named;
 use std::any::Any;
 use std::borrow::Cow;
 use std::fmt::{self, Display};
@@ -82,6 +84,7 @@ erase_payload! {
         fn configuration(&self) -> &Configuration;
         fn configuration_in_force(&self, through: Index) -> &Configuration;
         fn configured_at(&self) -> Index;
+        fn configuration_at(&self, index: Index) -> &Configuration;
         fn deciders(&self) -> Cow<'_, Configuration>;
         fn may_stand(&self) -> bool;
         fn next_campaign(&self) -> Option<Time>;
@@ -118,11 +121,11 @@ erase_payload! {
         fn describe(&self, index: Index) -> Option<(Term, &'static str, &dyn Display)> {
             let entry = self.get(index)?;
             let kind = match entry.content {
-                Content::Noop => "no-op",
-                Content::Command(_) => "command",
-                Content::Configuration(_) => "configuration",
+                Content::Noop => EntryKind::NoOp,
+                Content::Command(_) => EntryKind::Command,
+                Content::Configuration(_) => EntryKind::Configuration,
             };
-            Some((entry.term, kind, &entry.content))
+            Some((entry.term, kind.name(), &entry.content))
         }
         /// The command of an entry, for a view that knows the service.
         fn command(&self, index: Index) -> Option<&dyn Any> {

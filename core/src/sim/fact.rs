@@ -305,7 +305,7 @@ impl WorldFact {
                 server,
                 full: false,
             } => {
-                format!("{actor} made room on the disk of {server}")
+                format!("{actor} repaired the disk of {server}")
             }
             Self::ClockSet { server, ahead_us } => {
                 let off = Duration::from_micros(ahead_us.unsigned_abs());

@@ -2,10 +2,11 @@
 
 use serde::Serialize;
 
-use super::state::is_deleted;
-use super::{SystemView, TimerView};
+use super::standing::{Loss, RecipeStanding};
+use super::{ClientStatus, RecipeStatus, SystemView, TimerView};
 use crate::client::recipes::{Progress, Running};
 use crate::client::{self, Operation};
+use crate::contract::Named;
 use crate::ids::{ClientId, ServerId};
 use crate::sim::host::OperationOutline;
 use crate::sim::{ClientNode, World};
@@ -102,11 +103,11 @@ pub struct VerdictView {
 /// A client of ZooKeeper's service.
 pub(super) fn client(world: &World, id: ClientId, node: ClientNode<'_>) -> ClientView {
     let process = node.process();
-    let state = state_name(node);
-    let reaches = matches!(state, "connecting" | "connected");
+    let status = status(node);
+    let reaches = matches!(status, ClientStatus::Connecting | ClientStatus::Connected);
     ClientView {
         id,
-        state,
+        state: status.name(),
         paused: node.is_paused(),
         server: reaches.then(|| process.server()),
         session: process
@@ -128,7 +129,7 @@ pub(super) fn client(world: &World, id: ClientId, node: ClientNode<'_>) -> Clien
             .collect(),
         recipes: process
             .recipes()
-            .map(|running| recipe(running, is_deleted(world, process, running)))
+            .map(|running| recipe(running, &RecipeStanding::of(world, node, running)))
             .collect(),
         system: None,
     }
@@ -183,19 +184,19 @@ fn key_of(request: &Request) -> Option<(String, bool)> {
     }
 }
 
-pub(super) fn state_name(node: ClientNode<'_>) -> &'static str {
+pub(super) fn status(node: ClientNode<'_>) -> ClientStatus {
     match node.process().state() {
-        _ if node.is_killed() => "killed",
-        client::State::Disconnected => "disconnected",
-        client::State::Connecting => "connecting",
-        client::State::Connected => "connected",
-        client::State::Expired => "expired",
-        client::State::Closed => "closed",
-        client::State::AuthFailed => "denied",
+        _ if node.is_killed() => ClientStatus::Killed,
+        client::State::Disconnected => ClientStatus::Disconnected,
+        client::State::Connecting => ClientStatus::Connecting,
+        client::State::Connected => ClientStatus::Connected,
+        client::State::Expired => ClientStatus::Expired,
+        client::State::Closed => ClientStatus::Closed,
+        client::State::AuthFailed => ClientStatus::Denied,
     }
 }
 
-fn recipe(running: &Running, is_deleted: bool) -> RecipeView {
+fn recipe(running: &Running, standing: &RecipeStanding) -> RecipeView {
     let call = running.call();
     let progress = running.progress();
     RecipeView {
@@ -203,18 +204,19 @@ fn recipe(running: &Running, is_deleted: bool) -> RecipeView {
         kind: call.name(),
         path: call.path.to_string(),
         state: match progress {
-            Progress::Running => "running",
-            Progress::Holds => "holds",
-            Progress::Unsure => "unsure",
-            Progress::Done => "done",
-            Progress::Failed(_) => "failed",
-        },
+            Progress::Running => RecipeStatus::Running,
+            Progress::Holds => RecipeStatus::Holds,
+            Progress::Unsure => RecipeStatus::Unsure,
+            Progress::Done => RecipeStatus::Done,
+            Progress::Failed(_) => RecipeStatus::Failed,
+        }
+        .name(),
         error: match progress {
             Progress::Failed(code) => Some(code.name()),
             _ => None,
         },
-        held: if is_deleted {
-            "znode deleted"
+        held: if *standing == RecipeStanding::Mistaken(Loss::Deleted) {
+            super::recipe::DELETED
         } else {
             call.held()
         },

@@ -70,6 +70,10 @@ impl Outcome {
             (Some(Judgement::Violation), ..) | (_, Some(Judgement::Violation), _) => {
                 Self::Violation
             }
+            // A read that has failed has changed nothing, so nothing is in doubt.
+            (.., Some(false)) if matches!(fact, Some(Fact::Client(ClientFact::Answered { request: Some(request), reply: Err(ErrorCode::ConnectionLoss), .. })) if !request.is_write()) => {
+                Self::Failed
+            }
             (Some(Judgement::Unknown), ..) | (_, Some(Judgement::Unknown), _) => Self::Unknown,
             (.., None) if client.status() == ClientStatus::Killed => Self::Unknown,
             (.., None) => Self::Pending,

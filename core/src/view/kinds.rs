@@ -1,6 +1,10 @@
 //! The states and kinds that the JSON of a view names by words, as types for the logic that depends on them.
+//!
+//! Every such word is the name of a variant. The views are released structs and cannot gain a typed field, so the
+//! functions here look the variant up again.
 
 use super::{CardView, ClientView, EntryView, Judgement, OperationView, RecipeView};
+pub use crate::base::entry_kind::EntryKind;
 use crate::contract::{Named, named};
 
 named! {
@@ -26,19 +30,6 @@ named! {
         Unsure "unsure" "Its client has lost the connection";
         Done "done" "It has ended";
         Failed "failed" "It has ended with an error";
-    }
-}
-
-named! {
-    /// What a place of a log holds.
-    EntryKind {
-        Command "command" "A request to the service";
-        NoOp "no-op" "An entry that changes nothing";
-        Configuration "configuration" "New members";
-        Epoch "epoch" "A Paxos master's first value";
-        Rejoin "rejoin" "The return of a Paxos replica that has lost its disk";
-        Hole "hole" "No value";
-        Record "record" "A record on the disk of a small system";
     }
 }
 

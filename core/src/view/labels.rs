@@ -1,7 +1,7 @@
 //! The parts that labels are made of, so that a screen which shortens or splits a label need not read it.
 
-use super::{ServerView, operations_of};
-use crate::client::recipes::{Kind, Running};
+use super::standing::RecipeStanding;
+use super::{ClientView, RecipeLabel, RecipeView, ServerView, operations_of};
 use crate::client::{Client, Operation};
 use crate::ids::{ClientId, ServerId};
 use crate::paxos::{AnyReplica, Slot};
@@ -33,7 +33,7 @@ pub struct Labels {
     requests: Vec<(ClientId, RequestLabel)>,
     /// The key of the latest write by a client of a service, with the time of that request.
     written: Option<(Time, String)>,
-    goals: Vec<(ClientId, Vec<RecipeGoal>)>,
+    recipes: Vec<(ClientId, Vec<RecipeLabel>)>,
     /// The client of each linearizable read that has no answer yet.
     linearizable_reads: Vec<ClientId>,
 }
@@ -102,8 +102,10 @@ impl Labels {
             labels
                 .requests
                 .extend(latest.map(|operation| (id, request(operation))));
-            let goals = client.recipes().map(|recipe| goal(world, client, recipe));
-            labels.goals.push((id, goals.collect()));
+            let recipes = client
+                .recipes()
+                .map(|recipe| RecipeLabel::of(world, node, recipe));
+            labels.recipes.push((id, recipes.collect()));
             let reads = client.operations().filter(|operation| {
                 operation.answer.is_none()
                     && matches!(operation.request, Some(Request::Linearizable(_)))
@@ -224,9 +226,33 @@ impl Labels {
 
     /// The goal of the recipe at `place` in [`super::ClientView::recipes`].
     pub fn goal(&self, client: ClientId, place: usize) -> RecipeGoal {
-        let goals = self.goals.iter().find(|(id, _)| *id == client);
-        let goal = goals.and_then(|(_, goals)| goals.get(place));
-        goal.copied().unwrap_or(RecipeGoal::Other)
+        let label = self.recipes_of(client).get(place);
+        label.map_or(RecipeGoal::Other, RecipeLabel::goal)
+    }
+
+    /// A client's recipes, newest first, each with how it stands. A killed client has none.
+    #[doc(hidden)]
+    pub fn recipes<'a>(
+        &'a self,
+        client: &'a ClientView,
+    ) -> impl Iterator<Item = (&'a RecipeView, &'a RecipeLabel)> {
+        let all = client.recipes.iter().zip(self.recipes_of(client.id)).rev();
+        all.filter(|(_, label)| label.standing != RecipeStanding::Killed)
+    }
+
+    /// Those of [`Self::recipes`] that have not ended.
+    #[doc(hidden)]
+    pub fn active_recipes<'a>(
+        &'a self,
+        client: &'a ClientView,
+    ) -> impl Iterator<Item = (&'a RecipeView, &'a RecipeLabel)> {
+        self.recipes(client)
+            .filter(|(_, label)| label.standing.is_active())
+    }
+
+    fn recipes_of(&self, client: ClientId) -> &[RecipeLabel] {
+        let own = self.recipes.iter().find(|(id, _)| *id == client);
+        own.map_or(&[], |(_, recipes)| recipes)
     }
 }
 
@@ -276,20 +302,4 @@ fn request(operation: &Operation) -> RequestLabel {
         _ => None,
     };
     RequestLabel { action, data }
-}
-
-fn goal(world: &World, client: &Client, recipe: &Running) -> RecipeGoal {
-    match recipe.call().kind {
-        _ if super::state::is_deleted(world, client, recipe) => RecipeGoal::Other,
-        // The last step of every lock deletes its znode.
-        Kind::Lock | Kind::SimpleLock | Kind::RevocableLock => {
-            if recipe.step() + 1 == recipe.steps().len() {
-                RecipeGoal::Unlock
-            } else {
-                RecipeGoal::Lock
-            }
-        }
-        Kind::Election => RecipeGoal::Leadership,
-        _ => RecipeGoal::Other,
-    }
 }

@@ -354,3 +354,23 @@ pub fn other_copies(
     }
     groups
 }
+
+/// Of a server that is down: the last entry of its log that all its running holders know to be committed.
+/// So a crashed server never seems to know more than a running one.
+pub fn settled(view: &View, server: &ServerView) -> u64 {
+    // Under Multi-Paxos a chosen slot says nothing about the values before it.
+    if server.up || server.protocol.has(crate::spec::Ability::Slots) {
+        return 0;
+    }
+    let is_settled = |index: u64, term: u64| {
+        let running = view.servers.iter().filter(|other| other.up);
+        let entries = running.flat_map(|other| &other.log);
+        let mut copies = entries
+            .filter(|copy| (copy.index, copy.term) == (index, term))
+            .peekable();
+        copies.peek().is_some() && copies.all(|copy| copy.committed)
+    };
+    let mut log = server.log.iter().rev();
+    let last = log.find(|entry| is_settled(entry.index, entry.term));
+    last.map_or(0, |entry| entry.index)
+}

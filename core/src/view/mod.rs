@@ -39,6 +39,7 @@ mod pictures;
 pub mod poll;
 mod progress;
 pub(crate) mod reasons;
+mod recipe;
 mod revisions;
 mod server;
 mod service;
@@ -92,6 +93,8 @@ pub use path::{Answer, Effect, Ending, Hop, PathView, RequestId, StepKind, StepV
 pub use pictures::Extent;
 pub use pictures::Parameter;
 pub(crate) use pictures::Pictures;
+#[doc(hidden)]
+pub use recipe::RecipeLabel;
 pub use revisions::{
     CursorView, KeyView, LeaseView, NoteView, ReaderView, RevisionsView, VersionView, revisions_of,
     revisions_with,
@@ -103,7 +106,7 @@ pub use server::{
 pub use service::{MAX_MESH, acts_of, board_of, details_of, parameters_of};
 pub(crate) use state::hitch;
 #[doc(hidden)]
-pub use state::{claim, session_status};
+pub use state::{claim, session_status, standing};
 pub use state::{clients_first, has_left, state_of};
 pub use storage::{CompartmentView, MachineView, RecordView, StorageView, storage_of};
 pub(crate) use story::partition_words;

@@ -6,6 +6,8 @@
 use super::{
     BallotView, EntryView, Scope, ServerView, SnapshotView, TimerView, Vote, build::configuration,
 };
+use crate::base::entry_kind::EntryKind;
+use crate::base::named::Named;
 use crate::paxos::{AnyLog, AnyReplica, Role, Slot, slots};
 use crate::quorum::Quorum;
 use crate::sim::host::paxos::PaxosDisk;
@@ -90,7 +92,7 @@ fn entries(
             index: slot.number(),
             term: held.map_or(0, |(ballot, _)| ballot.round),
             zxid: None,
-            kind: held.map_or("hole", |(_, (kind, _))| kind),
+            kind: held.map_or(EntryKind::Hole.name(), |(_, (kind, _))| kind),
             label: held.map_or_else(String::new, |(ballot, (_, label))| {
                 format!("{ballot} {label}")
             }),

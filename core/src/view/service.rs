@@ -1,6 +1,8 @@
 //! What a screen may know of a service other than ZooKeeper: its clients, and what it says about its own picture.
 
+use super::ClientStatus;
 use super::{ClientView, OperationView, Parameter, Pictures, ServerView, Suggestion, SystemView};
+use crate::contract::Named;
 use crate::ids::{Endpoint, ServerId};
 use crate::scene::{Look, Place, Scene, Table};
 use crate::script::Setting;
@@ -111,12 +113,13 @@ pub(super) fn clients(world: &World) -> impl Iterator<Item = ClientView> {
         Some(ClientView {
             id,
             state: match outline.state {
-                _ if world.is_client_killed(id) => "killed",
-                ClientState::Connecting => "connecting",
-                ClientState::Connected => "connected",
-                ClientState::Disconnected => "disconnected",
-                ClientState::Closed => "closed",
-            },
+                _ if world.is_client_killed(id) => ClientStatus::Killed,
+                ClientState::Connecting => ClientStatus::Connecting,
+                ClientState::Connected => ClientStatus::Connected,
+                ClientState::Disconnected => ClientStatus::Disconnected,
+                ClientState::Closed => ClientStatus::Closed,
+            }
+            .name(),
             paused: world.is_client_paused(id),
             server: outline.server,
             session: None,

@@ -1,5 +1,6 @@
 //! What a screen may know of a server or client of a small system.
 
+use crate::base::entry_kind::EntryKind;
 use serde::Serialize;
 
 use super::{
@@ -124,7 +125,7 @@ impl Visitor for Fill<'_> {
                     index,
                     term: P::number_of(record),
                     zxid: None,
-                    kind: "record",
+                    kind: EntryKind::Record.name(),
                     label: record.to_string(),
                     committed: durable,
                     applied: durable,

@@ -10,6 +10,8 @@ use super::{
     SnapshotView, TimerView, TransferView, Vote, ZabView, ZabVoteView,
 };
 use crate::base::direct::Label;
+use crate::base::entry_kind::EntryKind;
+use crate::base::named::Named;
 use crate::concern::CallKey;
 use crate::ids::ServerId;
 use crate::quorum::{Quorum, is_weighted_majority};
@@ -340,8 +342,8 @@ fn entries(
             term: entry.zxid.epoch().into(),
             zxid: Some(entry.zxid),
             kind: match entry.configuration {
-                Some(_) => "configuration",
-                None => "command",
+                Some(_) => EntryKind::Configuration.name(),
+                None => EntryKind::Command.name(),
             },
             label: match entry.txn.call().and_then(CallKey::direct_number) {
                 Some(number) => Label(number).to_string(),

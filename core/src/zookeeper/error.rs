@@ -42,13 +42,13 @@ error_codes! {
     DataInconsistency = -3, "DATAINCONSISTENCY",
         "the server found stored data that contradict each other";
     ConnectionLoss = -4, "CONNECTIONLOSS",
-        "the connection broke before the answer came: the operation may have happened or not";
+        "the connection broke before the answer came, so the client cannot know whether the operation has happened";
     MarshallingError = -5, "MARSHALLINGERROR",
         "a message could not be encoded or decoded";
     Unimplemented = -6, "UNIMPLEMENTED",
         "the server does not offer this operation";
     OperationTimeout = -7, "OPERATIONTIMEOUT",
-        "no answer came in time: the operation may have happened or not";
+        "no answer came in time, so the client cannot know whether the operation has happened";
     BadArguments = -8, "BADARGUMENTS",
         "an argument is not acceptable: most often a malformed or a reserved path";
     UnknownSession = -12, "UNKNOWNSESSION",

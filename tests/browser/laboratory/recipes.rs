@@ -78,10 +78,12 @@ fn a_paused_client_whose_session_has_ended_is_not_said_to_lead() {
     page.context_click("[data-client=A]");
     let heading = page.text("[role=menu] .heading p");
 
-    assert_eq!(cards, "believes nothing has changed; leads");
+    let belief = "believes that it leads, but its session has expired";
+    assert_eq!(cards, format!("{belief}; leads"));
+    page.see("[data-client=A][data-recipe=mistaken]");
     for text in [label.to_string(), facts, heading] {
-        assert!(text.contains("believes nothing has changed"), "{text}");
-        assert!(!text.contains("leads"), "{text}");
+        assert!(text.contains(belief), "{text}");
+        assert!(!text.replace(belief, "").contains("leads"), "{text}");
     }
 }
 
@@ -107,8 +109,8 @@ fn a_waiter_without_a_connection_is_not_said_to_hold_the_lock() {
     page.run("isolate B");
     page.advance(450);
     page.show("Clients");
-    let standing = page.text(".recipe[data-state=unsure] b");
-    assert_eq!(standing, "cannot tell what has changed");
+    page.see("[data-client=B][data-state=disconnected], [data-client=B][data-state=connecting]");
+    assert_eq!(page.text(".recipe[data-state=running] b"), "waits");
 }
 
 #[test]

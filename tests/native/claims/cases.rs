@@ -1,5 +1,6 @@
-//! Runs in which the screen has misled a reader, and runs for the claims that random runs seldom make.
+//! Runs in which a sentence is easy to get wrong, and runs for the claims that random runs seldom make.
 
+use quorumscope_core::explain::Weight;
 use quorumscope_core::history::{Follower, Player, Recording};
 use quorumscope_core::ids::ClientId;
 use quorumscope_core::script::parse;
@@ -11,6 +12,7 @@ use super::survey::Survey;
 
 /// A script, and what the state line says at its end.
 const CASES: &[(&str, &str)] = &[
+    ("servers 1; until leader; crash S1", "No server is running."),
     (
         "wait 1s; request leader; request leader",
         "S5 has appended x = 2 as entry 3. No other server has it yet.",
@@ -37,11 +39,11 @@ const CASES: &[(&str, &str)] = &[
     ),
     (
         "servers 3; wait 1s; client A; wait 200ms; disk S2 bandwidth 1kB/s; disk S3 bandwidth 1kB/s; client A create /a size 100kB; wait 1s; crash S1; wait 3s",
-        "manages only 1kB/s, and has a backlog.",
+        "The disks of S2 and S3 manage only 1kB/s, and have a backlog.",
     ),
     (
         "servers 3; wait 1s; client A; wait 200ms; network bandwidth 10kB/s; client A create /a size 100kB; wait 100ms",
-        "manages only 10kB/s, and has a backlog.",
+        "S1 → S3 manage only 10kB/s, and have a backlog.",
     ),
     (
         "servers 3; wait 1s; drop all RequestVote; crash S1; wait 2s",
@@ -145,6 +147,105 @@ const CASES: &[(&str, &str)] = &[
     ),
 ];
 
+/// A script, what the state line says at its end, and a false sentence that is near at hand.
+const TRAPS: &[(&str, &str, &str)] = &[
+    (
+        "protocol raft; servers 5; timeout S5; until S5 committed 1; client A open S5 timeout 2s; until client A connected; disk S1 100ms; disk S2 3s; disk S3 3s; disk S4 3s; create /a; wait 500ms",
+        "So far, S1 and S5 have. The disks of S2, S3 and S4 take 3000 ms.",
+        "100 ms",
+    ),
+    (
+        "protocol zab; servers 3; until leader; wait 200ms; client A open S1; client A recipe lock /l; until client A holds /l; client B open S3; client B recipe lock /l; wait 300ms; link A latency 100ms; client A close; until client B holds /l",
+        "B holds the lock /l.",
+        "believes",
+    ),
+    (
+        "protocol raft; servers 3; timeout S1; until S1 committed 1; client A open S1 timeout 2s; until client A connected; link A latency 100ms; create /x; until znode /x; crash S2; crash S3",
+        "A waits for an answer to create /x. The answer is on its way.",
+        "no leader has",
+    ),
+    (
+        "protocol etcd; servers 3; timeout S1; until S1 committed 1; client A open S3; put a 1; wait 200ms; crash S1; crash S2; wait 1s; link A latency 100ms; get a --consistency s; wait 50ms",
+        "A waits for S3 to answer `get a --consistency s`.",
+        "knows no leader",
+    ),
+    (
+        "protocol zab; servers 3; until leader; wait 200ms; client A recipe lock /l; until client A holds /l; client B recipe lock /l; wait 300ms; isolate B; wait 1500ms; client A release /l; wait 2s",
+        "B's session has expired",
+        "B waits for the lock",
+    ),
+    (
+        "protocol etcd; servers 3; timeout S1; until S1 leader; add S4; wait 200ms; member add S4 --learner; until S1 log 2",
+        "S4 is now a learner. This is final once entry 2 is committed.",
+        "The voters",
+    ),
+    (
+        "protocol zab; servers 3; set sync-limit 20; until S3 leader; wait 300ms; client A open S1 timeout 2s; until client A connected and caught up; link S3 -> S1 latency 500ms; client B open S3; until client B connected",
+        "S3 leads",
+        "old data",
+    ),
+    (
+        "protocol zab; servers 3; until S3 leader; wait 300ms; isolate S3; wait 3s; heal all; wait 2500ms",
+        "S3 has had no answer to its vote. It sends the vote again within",
+        "cut off",
+    ),
+    (
+        "servers 3; until leader; wait 200ms; client A recipe lock /l; until client A holds /l; client B recipe lock /l; wait 200ms; pause A; until client B holds /l",
+        "A still believes that it holds the lock /l, but its session has expired. B holds it now.",
+        "does not know it yet",
+    ),
+    (
+        "servers 3; until leader; wait 200ms; client A recipe lock /l; until client A holds /l; client B recipe lock /l; wait 1ms",
+        "A holds the lock /l.",
+        "B waits for it",
+    ),
+    (
+        "servers 3; until leader; client A create /l; client A create /l/lock- sequential; until client A idle; client B recipe lock /l; wait 400ms",
+        "/l/lock-0000000000 is persistent, so it stays ahead of B until a client deletes it.",
+        "holds",
+    ),
+    (
+        "servers 3; until leader; client A recipe doublebarrier /b size 3; client B recipe doublebarrier /b size 3; wait 600ms",
+        "A and B wait at the barrier /b: 2 of 3 clients have arrived.",
+        "lock",
+    ),
+    (
+        "protocol zab; set observers 2; until leader; wait 300ms; partition S5 | S1 S2 S3 S4; wait 1s; client A open S5 read-only; client A servers S5; wait 300ms; crash S1",
+        "A is connected to S5 in read-only mode",
+        "of 3 servers",
+    ),
+    (
+        "protocol zab; set observers 2; until leader; wait 300ms; isolate S5; wait 100ms",
+        "S5 is cut off from S3.",
+        "majority",
+    ),
+    (
+        "protocol zab; set observers 2; until leader; wait 300ms; disk S1 1s; disk S2 1s; request leader; wait 100ms",
+        "when 2 of 3 voters have confirmed it",
+        "3 servers",
+    ),
+    (
+        "servers 4; timeout S1; until S1 committed 1; wait 100ms; cut S1 -> S4; reconfigure S1 S2 S3; wait 60ms; heal all; until S4 candidate",
+        "because it has been removed and the leader S1 no longer sends it heartbeats",
+        "although",
+    ),
+    (
+        "protocol zab; servers 3; until S3 leader",
+        "no transaction",
+        "missing transactions",
+    ),
+    (
+        "servers 3; timeout S1; until S1 committed 1; client A open S1 timeout 2s; until client A connected; client A kill",
+        "within 2.",
+        "within 3 s",
+    ),
+    (
+        "servers 3; timeout S1; until S1 committed 1; client A open S2 timeout 2s; until client A connected; link S1 -> S2 latency 100ms; create /x; until znode /x; wait 60ms; crash S3; cut S2 -> S1",
+        "A waits for an answer to create /x.",
+        "is cut off from the leader",
+    ),
+];
+
 /// Stops exactly where the last line does.
 pub(super) fn play(script: &str) -> Player {
     let is_header = |line: &&str| {
@@ -165,7 +266,8 @@ pub(super) fn play(script: &str) -> Player {
 
 pub(super) fn survey() -> Survey {
     let mut survey = Survey::default();
-    for (script, _) in CASES {
+    let traps = TRAPS.iter().map(|(script, ..)| script);
+    for script in CASES.iter().map(|(script, _)| script).chain(traps) {
         let (player, header) = (
             play(script),
             parse(&script.replace("; ", "\n")).unwrap().header,
@@ -183,15 +285,48 @@ pub(super) fn survey() -> Survey {
 
 #[test]
 fn each_case_names_its_own_obstacle() {
-    let wrong = CASES.iter().filter_map(|(script, expected)| {
-        let state: Vec<_> = state_of(play(script).world())
-            .iter()
-            .map(ToString::to_string)
-            .collect();
-        (!state.join(" ").contains(expected)).then_some((expected, state))
+    let cases = CASES.iter().map(|(script, right)| (script, right, None));
+    let traps = TRAPS
+        .iter()
+        .map(|(script, right, wrong)| (script, right, Some(wrong)));
+    let wrong = cases.chain(traps).filter_map(|(script, right, wrong)| {
+        let state = state_of(play(script).world());
+        let state = Vec::from_iter(state.iter().map(ToString::to_string)).join(" ");
+        (!state.contains(right) || wrong.is_some_and(|wrong| state.contains(wrong)))
+            .then_some((right, state))
     });
     let wrong: Vec<_> = wrong.collect();
     assert!(wrong.is_empty(), "{wrong:#?}");
+}
+
+#[test]
+fn the_story_tells_only_what_has_happened() {
+    for (script, right, wrong) in [
+        (
+            "protocol etcd; servers 3; timeout S1; until S1 leader; client A lock j --ttl 10; until client A holds j; client B lock j; wait 300ms; crash S2; crash S3; until client B answered SESSION_EXPIRED",
+            "no renewal of its lease was confirmed in time",
+            "lease or key ended",
+        ),
+        (
+            "servers 3; disk S1 700ms; wait 100ms; disk S1 ok",
+            "repaired the disk of S1",
+            "made room",
+        ),
+        (
+            "until leader; client A; until client A connected; client A kill; wait 2s",
+            "ends A's session",
+            "ephemeral",
+        ),
+        (
+            "until leader; client A create /e ephemeral; until client A idle; client A kill; wait 2s",
+            "its ephemeral znodes",
+            "ends A's session",
+        ),
+    ] {
+        let rows = play(script).story(Weight::Turn, 100);
+        let story = Vec::from_iter(rows.iter().map(ToString::to_string)).join(" ");
+        assert!(story.contains(right) && !story.contains(wrong), "{story}");
+    }
 }
 
 pub(super) fn client_a() -> ClientId {

@@ -5,8 +5,9 @@ use quorumscope_core::client::{Client, State};
 use quorumscope_core::ids::{ClientId, ServerId, SessionId};
 use quorumscope_core::sim::World;
 use quorumscope_core::time::Duration;
-use quorumscope_core::view::claim::{Cause, Contenders, Hitch, SessionEnd, Silence};
+use quorumscope_core::view::claim::{Cause, Contenders, Hitch, Obstacle, SessionEnd, Silence};
 
+use quorumscope_core::view::standing::OperationStanding;
 use quorumscope_core::zookeeper::Request;
 
 use super::Verdict;
@@ -62,7 +63,11 @@ pub(super) fn has_hitch(
         Hitch::Behind => ensure!(
             world.server(server).unwrap().service().last_zxid() < client(world, id).last_zxid()
         ),
-        Hitch::CutFromLeader(leader) => ensure!(world.leads(leader), !now.reaches(server, leader)),
+        Hitch::CutFromLeader { leader, is_new } => ensure!(
+            world.leads(leader),
+            is_new == world.leads(server),
+            !now.reaches(server, leader)
+        ),
         Hitch::NoQuorum => {
             for leader in leaders(world) {
                 let commits = |later: &World| {
@@ -86,7 +91,48 @@ pub(super) fn connects(
         client(now.world, id).state() != State::Connected,
         client(now.world, id).server() == server
     );
-    hitch.map_or(Ok(()), |hitch| has_hitch(now, id, server, hitch))
+    let is_served = |later: &World| client(later, id).state() == State::Connected;
+    hitch.map_or(Ok(()), |hitch| obstructs(now, id, hitch, &is_served))
+}
+
+/// "But X": X is so, the client waits in vain at this server even without the other faults, and the repair of X helps.
+fn obstructs(
+    now: &Experiment<'_>,
+    id: ClientId,
+    hitch: Hitch,
+    is_answered: &dyn Fn(&World) -> bool,
+) -> Verdict {
+    let (own, server) = (client(now.world, id), client(now.world, id).server());
+    has_hitch(now, id, server, hitch)?;
+    let has_left = |later: &World| client(later, id).connection() != own.connection();
+    // A new leader ends the lack of a majority by itself.
+    let is_new = |later: &World, id| {
+        !now.world.leads(id) || later.outline(id).unwrap().term > now.outline(id).term
+    };
+    let is_over = |later: &World| {
+        has_left(later) || hitch == Hitch::NoQuorum && leaders(later).any(|id| is_new(later, id))
+    };
+    ensure!(now.never_before(is_answered, &is_over));
+    // The faults behind the other hitches have their own claims, which `Experiment::blocks` tries.
+    let kept = match hitch {
+        Hitch::Down => Some((server, server, Obstacle::Down)),
+        Hitch::Paused => Some((server, server, Obstacle::Paused)),
+        Hitch::Cut => None,
+        _ => return Ok(()),
+    };
+    let kept = Cause {
+        obstacles: Vec::from_iter(kept),
+        reached: None,
+    };
+    ensure!(now.repaired(&kept, |copy| copy.never_before(is_answered, &has_left)));
+    let goes_on = |later: &World| is_answered(later) || has_left(later);
+    ensure!(now.repaired(&Cause::default(), |copy| {
+        copy.after(
+            |copy| order(copy, &format!("heal {id}")),
+            |copy| copy.eventually(goes_on),
+        )
+    }));
+    Ok(())
 }
 
 pub(super) fn tries_another(now: &Experiment<'_>, id: ClientId) -> Verdict {
@@ -99,21 +145,69 @@ pub(super) fn waits(
     id: ClientId,
     server: ServerId,
     (verb, path): (&str, Option<&str>),
-    hitch: Option<Hitch>,
+    standing: OperationStanding,
 ) -> Verdict {
     let own = client(now.world, id);
-    let mut open = own
+    let open = own
         .operations()
-        .filter(|operation| operation.answer.is_none());
+        .find(|operation| operation.answer.is_none())
+        .ok_or("no operation is open")?;
+    let request = open.request.as_ref();
     ensure!(
         own.server() == server,
-        open.any(|operation| operation
-            .request
-            .as_ref()
-            .map_or(verb == "close", |request| request.verb() == verb
-                && request.path().map(|path| &**path) == path))
+        request.map_or("close", Request::verb) == verb,
+        request.and_then(Request::path).map(|path| &**path) == path
     );
-    hitch.map_or(Ok(()), |hitch| has_hitch(now, id, server, hitch))
+    // The library's own answers, such as a lost connection, have no zxid.
+    let is_answered = |later: &World| {
+        let mut operations = client(later, id).operations();
+        operations.any(|later| later.number == open.number && later.zxid.is_some())
+    };
+    match standing {
+        OperationStanding::Unsent => ensure!(own.state() != State::Connected),
+        OperationStanding::Sent(None) => {}
+        OperationStanding::Sent(Some(hitch)) => obstructs(now, id, hitch, &is_answered)?,
+        // The answer needs no server any more. A cut link or the client's own timeout can still stop it.
+        OperationStanding::AnswerOnItsWay => {
+            let goes_on = |later: &World| {
+                is_answered(later) || client(later, id).connection() != own.connection()
+            };
+            let stop = |copy: &mut World| {
+                servers(now.world).for_each(|id| order(copy, &format!("pause {id}")))
+            };
+            let flying = now.world.network().flying();
+            let arrivals = flying
+                .filter(|message| message.to == id.into())
+                .map(|message| message.arrives);
+            let wait = arrivals
+                .max()
+                .ok_or("nothing is on its way")?
+                .since(now.world.now());
+            ensure!(
+                now.is_cut(server, id)
+                    || now.is_cut(id, server)
+                    || now.after(stop, |copy| copy.within(wait, goes_on))
+            );
+        }
+    }
+    Ok(())
+}
+
+pub(super) fn reads_only(now: &Experiment<'_>, id: ClientId, server: ServerId) -> Verdict {
+    ensure!(now.is(&format!("client {id} at {server}")));
+    let own = client(now.world, id);
+    let has_written = |later: &World| {
+        let last = client(later, id).operations().next_back();
+        last.is_some_and(|last| {
+            last.invoked >= now.world.now() && matches!(last.answer, Some((_, Ok(_))))
+        })
+    };
+    let has_left = |later: &World| client(later, id).connection() != own.connection();
+    ensure!(now.after(
+        |copy| order(copy, &format!("client {id} create /probe- sequential")),
+        |copy| copy.never_before(&has_written, &has_left)
+    ));
+    Ok(())
 }
 
 /// No later leader has the session, whether the faults are repaired or not.
@@ -227,67 +321,29 @@ pub(super) fn owns(now: &Experiment<'_>, id: ClientId, paths: &[String]) -> Verd
     Ok(())
 }
 
+/// The lists of a lock name the clients by what they believe. `recipes` checks each client's standing.
 pub(super) fn contend(now: &Experiment<'_>, path: &str, contenders: &Contenders) -> Verdict {
-    let world = now.world;
-    let recipes = |id: ClientId, progress| {
-        client(world, id)
-            .recipes()
-            .filter(move |recipe| *recipe.call().path == *path && recipe.progress() == progress)
+    let has = |id: &ClientId, progress| {
+        let mut recipes = client(now.world, *id).recipes();
+        recipes.any(|recipe| *recipe.call().path == *path && recipe.progress() == progress)
     };
-    let has = |id: &ClientId, progress| recipes(*id, progress).count() > 0;
-    let mut believers = contenders
-        .holds
-        .iter()
-        .chain(&contenders.lost)
-        .chain(&contenders.deleted);
+    let mistaken = contenders.mistaken.iter().map(|(id, _)| id);
     ensure!(
-        believers.all(|id| has(id, Progress::Holds)),
-        contenders.unsure.iter().all(|id| has(id, Progress::Unsure))
-    );
-    ensure!(
+        contenders
+            .holds
+            .iter()
+            .chain(mistaken)
+            .all(|id| has(id, Progress::Holds)),
+        contenders.unsure.iter().all(|id| has(id, Progress::Unsure)),
         contenders
             .waits
             .iter()
             .all(|id| has(id, Progress::Running) || has(id, Progress::Unsure))
     );
-    // Some server's tree has no sibling with a lower sequence number than the first client's znode.
-    if let Some(first) = contenders.first {
-        let heads = servers(world).filter_map(|id| {
-            let tree = world.server(id)?.service().tree();
-            let names = tree.get(path)?.children();
-            let head = names.min_by_key(|name| &name[name.len().saturating_sub(10)..])?;
-            tree.get(&format!("{path}/{head}"))?.owner().session()
-        });
-        ensure!(heads.collect::<Vec<_>>().contains(&session(world, first)));
+    for &id in &contenders.waits {
+        super::recipes::is_alive(now, id)?;
     }
     let writers = contenders.holds.len() - contenders.readers.len() - contenders.simple.len();
     ensure!(contenders.is_belief || writers <= 1 && contenders.simple.len() <= 1);
-    for &id in &contenders.lost {
-        has_ended_by(
-            now,
-            id,
-            if contenders.may_be_closed {
-                SessionEnd::Unknown
-            } else {
-                SessionEnd::Expired
-            },
-        )?;
-    }
-    for &id in &contenders.deleted {
-        let lacks = |server, name: &str| {
-            world.server(server).is_some_and(|server| {
-                server
-                    .service()
-                    .tree()
-                    .get(&format!("{path}/{name}"))
-                    .is_none_or(|znode| znode.owner().session() != Some(session(world, id)))
-            })
-        };
-        ensure!(
-            recipes(id, Progress::Holds)
-                .filter_map(quorumscope_core::client::recipes::Running::own)
-                .any(|name| servers(world).any(|server| lacks(server, &name)))
-        );
-    }
     Ok(())
 }

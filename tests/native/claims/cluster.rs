@@ -6,10 +6,11 @@ use quorumscope_core::server::{ServerRole, Timer, ZabTxn};
 use quorumscope_core::sim::World;
 use quorumscope_core::time::Duration;
 use quorumscope_core::view::claim::{
-    Bottleneck, CatchUp, Cause, Chance, Claim, Position, Power, Sequel,
+    Bottleneck, CatchUp, Cause, Chance, Claim, Count, Leader, Position, Power, Sequel, Settled,
 };
 use quorumscope_core::view::{Scope, View};
 use quorumscope_core::zab::{Phase, Replica};
+use quorumscope_core::zookeeper::Stat;
 
 use super::experiment::{
     Experiment, groups, has_leader, has_open_entry, leaders, order, servers, write,
@@ -77,8 +78,13 @@ pub(super) fn check(now: &Experiment<'_>, claim: &Claim) -> Verdict {
             };
             ensure!(awake().any(|id| delay(id) * 3 > limit));
         }
-        Claim::Slow(bottleneck) => is_slow(now, bottleneck)?,
-        Claim::Stands(id, term, ref chance) => {
+        Claim::Slow(ref all) => all.iter().try_for_each(|slow| is_slow(now, *slow))?,
+        Claim::Stands {
+            candidate: id,
+            term,
+            is_pre_vote,
+            ref chance,
+        } => {
             let own = now.outline(id);
             ensure!(
                 [
@@ -87,6 +93,7 @@ pub(super) fn check(now: &Experiment<'_>, claim: &Claim) -> Verdict {
                 ]
                 .contains(&(own.role, own.term))
             );
+            ensure!(is_pre_vote == (own.role == ServerRole::PreCandidate));
             has_chance(now, id, term, chance)?;
         }
         Claim::Rivals(ref rivals, need) => {
@@ -122,7 +129,13 @@ pub(super) fn check(now: &Experiment<'_>, claim: &Claim) -> Verdict {
                     .all(|id| has_majority(world, *id, |voter| now.reaches(*id, voter)))
             );
         }
-        Claim::WillStand(ref candidates, wait, ref chance) => {
+        Claim::WillStand {
+            servers: ref candidates,
+            within: wait,
+            is_retry,
+            ref chance,
+        } => {
+            ensure!(is_retry == (now.outline(candidates[0]).role != ServerRole::Follower));
             for &id in candidates {
                 let own = now.outline(id);
                 let timer =
@@ -168,13 +181,24 @@ pub(super) fn check(now: &Experiment<'_>, claim: &Claim) -> Verdict {
             };
             ensure!(now.counted(id, count)?.iter().filter(votes).count() == count.have);
         }
-        Claim::Elected(id, has_epoch) => ensure!(
+        Claim::Elected {
+            leader: id,
+            has_epoch,
+        } => ensure!(
             now.outline(id).leader == Some(id),
             !world.leads(id),
             has_epoch != (zab(world, id).phase() == Phase::Discovery)
         ),
         Claim::Leads(id) => ensure!(world.leads(id)),
-        Claim::Ready(id) => {
+        Claim::Ready(id, settled) => {
+            let last = now.outline(id).last;
+            // Only Raft numbers the entries of all logs alike.
+            let has_stray = |other| world.outline(other).is_some_and(|own| own.last > last);
+            ensure!(
+                settled != Settled::AllLogs
+                    || !world.settings().protocol.runs_raft()
+                    || !servers(world).any(has_stray)
+            );
             ensure!(!has_open_entry(world, id));
             commits_write(now, id)?;
         }
@@ -186,7 +210,11 @@ pub(super) fn check(now: &Experiment<'_>, claim: &Claim) -> Verdict {
                 |copy| copy.never_before(&commits_more(world, id), &|later| !later.leads(id))
             ));
         }
-        Claim::Powerless(id, count, ref cause) => {
+        Claim::Powerless {
+            leader: id,
+            count,
+            ref cause,
+        } => {
             now.counted(id, count)?;
             commits_nothing(now, id, cause)?;
         }
@@ -195,7 +223,7 @@ pub(super) fn check(now: &Experiment<'_>, claim: &Claim) -> Verdict {
         }
         Claim::Leaders(ref all) => {
             ensure!(all.len() == leaders(world).count());
-            for (id, term, power) in all {
+            for Leader { id, term, power } in all {
                 ensure!(world.leads(*id), now.outline(*id).term == *term);
                 match power {
                     Power::Unknown => {}
@@ -204,7 +232,13 @@ pub(super) fn check(now: &Experiment<'_>, claim: &Claim) -> Verdict {
                 }
             }
         }
-        Claim::Superseded(id, latest, entry) => {
+        Claim::Superseded {
+            leader: id,
+            latest,
+            entry,
+            has_later,
+        } => {
+            ensure!(has_later == entry.is_some_and(|entry| number(entry) < now.outline(id).last));
             ensure!(now.outline(id).term < now.outline(latest).term);
             ensure!(now.repaired(&Cause::default(), |copy| {
                 copy.eventually(|later| !later.leads(id))
@@ -248,7 +282,7 @@ pub(super) fn check(now: &Experiment<'_>, claim: &Claim) -> Verdict {
             );
             commits_write(now, id)?;
         }
-        Claim::Minority(ref few, voters) => {
+        Claim::Minority(ref few, Count { of: voters, .. }) => {
             ensure!(
                 few.len() * 2 <= voters,
                 groups(world, few[0])[0].len() == voters
@@ -266,7 +300,21 @@ pub(super) fn check(now: &Experiment<'_>, claim: &Claim) -> Verdict {
             all.iter()
                 .all(|id| now.is(&format!("{id} up and not {id} serving")))
         ),
-        Claim::Unsent(id, entry, value) => {
+        Claim::RepeatsVote(id, wait) => {
+            let has_voted = |later: &World| {
+                let mut flying = later.network().flying();
+                flying.any(|message| message.from == id.into() && message.sent > world.now())
+            };
+            ensure!(
+                now.is(&format!("{id} looking")),
+                now.within(wait, has_voted)
+            );
+        }
+        Claim::Unsent {
+            leader: id,
+            entry,
+            number: value,
+        } => {
             let label = format!("x = {value}");
             let logs = View::of(world, &Scope::default()).servers;
             let holders = logs
@@ -275,11 +323,19 @@ pub(super) fn check(now: &Experiment<'_>, claim: &Claim) -> Verdict {
             ensure!(
                 world.leads(id),
                 now.outline(id).committed < number(entry),
-                now.outline(id).last >= number(entry),
+                now.outline(id).last >= number(entry)
+                    || zab(world, id)
+                        .queued()
+                        .any(|queued| queued.zxid.number() == number(entry)),
                 holders.map(|server| server.id).eq([id])
             );
         }
-        Claim::Awaits(id, entry, ref confirmed, count) => {
+        Claim::Awaits {
+            leader: id,
+            entry,
+            ref confirmed,
+            count,
+        } => {
             ensure!(world.leads(id), now.outline(id).committed < number(entry));
             ensure!(
                 now.counted(id, count)?
@@ -297,7 +353,13 @@ pub(super) fn check(now: &Experiment<'_>, claim: &Claim) -> Verdict {
             };
             ensure!(confirmed.iter().all(has_it));
         }
-        Claim::CannotCommit(id, entry, count, ref cause, sequel) => {
+        Claim::CannotCommit {
+            leader: id,
+            entry,
+            count,
+            ref cause,
+            sequel,
+        } => {
             now.counted(id, count)?;
             ensure!(count.have < count.need || !now.is_awake(id));
             let is_committed =
@@ -323,7 +385,13 @@ pub(super) fn check(now: &Experiment<'_>, claim: &Claim) -> Verdict {
                     .all(|newcomer| !members.is_voter(*newcomer))
             );
         }
-        Claim::Joint(id, ref old, ref new) => ensure!(
+        Claim::Joint {
+            leader: id,
+            ref old,
+            ref new,
+            needs_both,
+        } => ensure!(
+            needs_both == world.settings().rules.joint_majorities,
             world.leads(id),
             groups(world, id) == [old.clone(), new.clone()]
         ),
@@ -331,40 +399,114 @@ pub(super) fn check(now: &Experiment<'_>, claim: &Claim) -> Verdict {
             now.never_before(&|later| groups(later, id).len() == 1, &|later| !later
                 .leads(id))
         ),
-        Claim::NewVoters(id, ref voters, entry) => ensure!(
+        Claim::NewVoters {
+            leader: id,
+            ref voters,
+            entry,
+        } => ensure!(
             groups(world, id).last() == Some(voters),
-            now.outline(id).committed < number(entry)
+            now.outline(id).committed < number(entry),
+            now.past.voters != [voters.clone()]
         ),
+        Claim::NewLearners {
+            leader,
+            ref added,
+            ref removed,
+            entry,
+        } => {
+            ensure!(now.outline(leader).committed < number(entry));
+            let is_done = |later: &World| later.outline(leader).unwrap().applied >= number(entry);
+            let is_wrong = |later: &World| {
+                let members = later.configuration_of(leader).unwrap();
+                is_done(later)
+                    && (groups(later, leader).last() != groups(world, leader).first()
+                        || added.iter().any(|id| !members.learners().contains(id))
+                        || removed.iter().any(|id| members.contains(*id)))
+            };
+            // The next change may begin in the very event that ends this one.
+            let is_over = |later: &World| {
+                !later.leads(leader)
+                    || later.outline(leader).unwrap().last > now.outline(leader).last
+            };
+            ensure!(
+                !added.is_empty() || !removed.is_empty(),
+                now.never_before(&is_wrong, &is_over)
+            );
+        }
         Claim::Transfer(id, to) => {
             ensure!(now.fields().servers[id.position()].transfer == Some(to));
         }
-        Claim::CatchesUp(ref all, leader, way) => all
+        Claim::CatchesUp {
+            servers: ref all,
+            leader,
+            way,
+        } => all
             .iter()
             .try_for_each(|id| catches_up(now, *id, leader, way))?,
         Claim::Paused(id) => ensure!(world.client(id).unwrap().is_paused()),
         Claim::Disconnected(id, next) => clients::is_disconnected(now, id, next)?,
-        Claim::Connecting(id, server, hitch) => clients::connects(now, id, server, hitch)?,
+        Claim::Connecting {
+            client: id,
+            server,
+            hitch,
+        } => clients::connects(now, id, server, hitch)?,
         Claim::TriesAnother(id) => clients::tries_another(now, id)?,
-        Claim::Waiting(id, server, verb, ref path, hitch) => {
-            clients::waits(now, id, server, (verb, path.as_deref()), hitch)?;
+        Claim::Waiting {
+            client: id,
+            server,
+            verb,
+            ref path,
+            standing,
+        } => {
+            clients::waits(now, id, server, (verb, path.as_deref()), standing)?;
         }
+        Claim::ReadOnly(id, server) => clients::reads_only(now, id, server)?,
         Claim::SessionEnded(id, end) => clients::has_ended_by(now, id, end)?,
-        Claim::Expires(id, silence, left) => clients::expires(now, id, silence, left)?,
+        Claim::Expires {
+            client: id,
+            silence,
+            within: left,
+        } => clients::expires(now, id, silence, left)?,
         Claim::Ephemerals(id, ref paths) => clients::owns(now, id, paths)?,
-        Claim::StaleRead(id, server, entry) => {
+        Claim::StaleRead {
+            client: id,
+            server,
+            entry,
+        } => {
             ensure!(
                 now.is(&format!("client {id} at {server}")),
                 now.outline(server).applied < number(entry)
             );
-            ensure!(leaders(world).any(|leader| now.outline(leader).committed >= number(entry)));
+            ensure!(leaders(world).any(|leader| {
+                now.outline(leader).committed >= number(entry)
+                    && znodes(world, leader) != znodes(world, server)
+            }));
         }
         Claim::Lock(ref path, ref contenders) => clients::contend(now, path, contenders)?,
+        Claim::Barrier {
+            ref path,
+            ref clients,
+            have,
+            need,
+        } => {
+            for id in clients {
+                super::recipes::waits_at_barrier(now, *id, path, (have, need))?;
+            }
+        }
     }
     Ok(())
 }
 
 fn zab(world: &World, id: ServerId) -> &Replica<ZabTxn> {
     world.server(id).unwrap().zab().unwrap()
+}
+
+/// Every znode of a server, with the numbers that any change raises.
+fn znodes(world: &World, id: ServerId) -> Vec<(String, Stat)> {
+    let tree = world.server(id).unwrap().service().tree();
+    let all = tree.iter();
+    all.map(|(path, znode)| (path.to_string(), znode.stat()))
+        .collect()
 }
 
 /// Election timeouts that are nearly equal can split the votes for hundreds of terms before one candidate wins.
@@ -374,7 +516,7 @@ fn elects(now: &Experiment<'_>) -> bool {
         || most * 5 < least * 6 && now.within(Duration::from_secs(120), has_leader)
 }
 
-fn number(position: Position) -> u64 {
+pub(super) fn number(position: Position) -> u64 {
     match position {
         Position::Entry(index) => index.number(),
         Position::Transaction(zxid) => zxid.number(),
@@ -411,6 +553,10 @@ fn has_chance(now: &Experiment<'_>, id: ServerId, term: u64, chance: &Chance) ->
             now.world.leads(leader),
             !now.is_awake(leader) || now.is_cut(leader, id) || now.loses_all(leader, id)
         ),
+        Chance::Removed(leader) => ensure!(
+            now.world.leads(leader),
+            !now.world.configuration_of(leader).unwrap().contains(id)
+        ),
         Chance::Despite(leader) => ensure!(now.world.leads(leader)),
     }
     Ok(())
@@ -427,7 +573,7 @@ fn cannot_win(now: &Experiment<'_>, id: ServerId, term: u64, cause: &Cause) -> V
 }
 
 /// Under Zab, a leader applies what it has committed a moment later.
-fn commits_more(world: &World, id: ServerId) -> impl Fn(&World) -> bool {
+pub(super) fn commits_more(world: &World, id: ServerId) -> impl Fn(&World) -> bool + use<> {
     let own = world.outline(id).unwrap();
     let replica = world.server(id).and_then(|server| server.zab());
     let open = replica.map(|replica| {
@@ -481,16 +627,16 @@ fn commits_nothing(now: &Experiment<'_>, id: ServerId, cause: &Cause) -> Verdict
 fn is_slow(now: &Experiment<'_>, bottleneck: Bottleneck) -> Verdict {
     let link = |from: ServerId, to: ServerId| now.world.network().link(from.into(), to.into());
     match bottleneck {
-        Bottleneck::Link(from, to, delay) => ensure!(
-            now.reaches(from, to),
-            link(from, to).latency.0 == delay || !link(from, to).bandwidth.is_unlimited()
-        ),
+        Bottleneck::Link(from, to, latency) => {
+            ensure!(!now.is_cut(from, to), link(from, to).latency == latency);
+        }
         Bottleneck::Disk(id, delay) => ensure!(now.node(id).disk().latency() == delay),
         Bottleneck::DiskBacklog(id, bandwidth) => ensure!(
             now.node(id).disk().bandwidth() == bandwidth,
             now.node(id).disk().pending() > 0
         ),
         Bottleneck::LinkBacklog(from, to, bandwidth)
+        | Bottleneck::Narrow(from, to, bandwidth)
         | Bottleneck::Bandwidth(from, to, bandwidth) => {
             ensure!(link(from, to).bandwidth == bandwidth);
         }
@@ -508,6 +654,10 @@ fn catches_up(now: &Experiment<'_>, id: ServerId, leader: ServerId, way: CatchUp
         ),
         CatchUp::Snapshot(_) => ensure!(own.snapshot < theirs.snapshot),
         CatchUp::Entries(entries) => ensure!(own.last + entries == theirs.committed),
+        CatchUp::Joins => {
+            let last = |id| zab(world, id).log().last();
+            ensure!(own.leader == Some(leader), last(id) >= last(leader));
+        }
         CatchUp::Synchronised(_) => {
             ensure!(own.leader == Some(leader), !zab(world, id).is_serving());
         }

@@ -19,14 +19,16 @@ pub(super) fn check(now: &Experiment<'_>, claim: &Claim) -> Verdict {
     }
     let world = now.world;
     match claim {
-        Claim::Store(revision, keys, _) => {
+        Claim::Store { revision, keys, .. } => {
             ensure!(is!("revision = {revision} and keys \"\" = {keys}"));
         }
         Claim::Compacted(revision) => ensure!(is!("compacted = {revision}")),
         Claim::Unapplied(revision) => {
             ensure!(servers(world).all(|id| !is!("revision = {revision} on {id}")));
         }
-        Claim::Watch(id, _, last) => ensure!(
+        Claim::Watch {
+            client: id, last, ..
+        } => ensure!(
             is!("client {id} watching = 1"),
             last.is_none() || is!("client {id} events > 0")
         ),
@@ -34,27 +36,47 @@ pub(super) fn check(now: &Experiment<'_>, claim: &Claim) -> Verdict {
             let count = |id| (1..=*watches).find(|count| is!("client {id} watching = {count}"));
             ensure!(ids.iter().map(count).sum::<Option<usize>>() == Some(*watches));
         }
-        Claim::LostWatch(id, ..) => ensure!(!client(now, *id).operations.is_empty()),
+        Claim::LostWatch { client: id, .. } => ensure!(!client(now, *id).operations.is_empty()),
         Claim::Removed(ids) => ensure!(ids.iter().all(|id| {
             // An entry that adds the server again can be in every log, while no leader is there to commit it.
             servers(world).any(|other| !world.configuration_of(other).unwrap().contains(*id))
                 || !has_leader(world) && refuses_clients(now, *id)
         })),
-        Claim::Failed(id, _, error, _) => ensure!(is!("client {id} answered {error}")),
-        Claim::Read(id, ..) => ensure!(is!("client {id} answered ok")),
+        Claim::Failed {
+            client: id, error, ..
+        } => ensure!(is!("client {id} answered {error}")),
+        Claim::Read { client: id, .. } => ensure!(is!("client {id} answered ok")),
         Claim::MissingKey(id, key) => {
             ensure!(is!("client {id} answered FAILURE and not key {key}"));
         }
-        Claim::Paused(id, _) => ensure!(client(now, *id).paused),
-        Claim::Connecting(id, at, obstacle) => {
+        Claim::Paused { client: id, .. } => ensure!(client(now, *id).paused),
+        Claim::Connecting {
+            client: id,
+            server: at,
+            obstacle,
+        } => {
             ensure!(is!("client {id} disconnected"));
             has_obstacle(now, *id, *at, *obstacle)?;
         }
-        Claim::Waiting(id, at, _, obstacle) => {
+        Claim::Waiting {
+            client: id,
+            server: at,
+            obstacle,
+            ..
+        } => {
             ensure!(is!("client {id} at {at} and not client {id} idle"));
             has_obstacle(now, *id, *at, *obstacle)?;
+            if let Some(obstacle) = *obstacle {
+                waits_in_vain(now, *id, *at, obstacle)?;
+            }
         }
-        Claim::Lags(id, at, own, latest, has_watches) => {
+        Claim::Lags {
+            client: id,
+            server: at,
+            own,
+            latest,
+            has_watches,
+        } => {
             ensure!(
                 own < latest,
                 is!("client {id} at {at} and revision = {own} on {at} and revision = {latest}")
@@ -63,14 +85,22 @@ pub(super) fn check(now: &Experiment<'_>, claim: &Claim) -> Verdict {
         }
         Claim::LeasesWait => ensure!(!has_leader(world)),
         Claim::FastClock(id, _) => ensure!(world.leads(*id), now.node(*id).clock().drift_ppm() > 0),
-        Claim::SlowClient(id, ttl, round_trip) => {
+        Claim::SlowClient {
+            client: id,
+            ttl,
+            round_trip,
+        } => {
             let server = client(now, *id).server.unwrap();
             ensure!(
                 world.network().link((*id).into(), server.into()).latency.0 * 2 == *round_trip,
                 *round_trip * 2 > *ttl
             );
         }
-        Claim::Revoking(id, lease, keys) => {
+        Claim::Revoking {
+            leader: id,
+            lease,
+            keys,
+        } => {
             ensure!(
                 world.leads(*id),
                 now.outline(*id).last > now.outline(*id).applied,
@@ -78,7 +108,11 @@ pub(super) fn check(now: &Experiment<'_>, claim: &Claim) -> Verdict {
             );
             ensure!(keys.iter().all(|key| is!("key {key}")));
         }
-        Claim::Expires(lease, _, left, _) if now.runs_on => {
+        Claim::Expires {
+            lease,
+            within: left,
+            ..
+        } if now.runs_on => {
             let leader = leaders(world)
                 .max_by_key(|id| now.outline(*id).term)
                 .unwrap();
@@ -97,7 +131,7 @@ pub(super) fn check(now: &Experiment<'_>, claim: &Claim) -> Verdict {
                 })
             }));
         }
-        Claim::Expires(lease, ..) => ensure!(is!("lease {lease}")),
+        Claim::Expires { lease, .. } => ensure!(is!("lease {lease}")),
         Claim::Lock(name, line) => {
             ensure!(
                 line.holds.len() <= 1,
@@ -113,8 +147,32 @@ pub(super) fn check(now: &Experiment<'_>, claim: &Claim) -> Verdict {
             );
             ensure!(line.holds.is_empty() || is!("keys {name}/ > 0"));
         }
-        Claim::ForeignKey(name, key, _) => ensure!(key.starts_with(name), is!("key {key}")),
+        Claim::ForeignKey { name, key, .. } => ensure!(key.starts_with(name), is!("key {key}")),
     }
+    Ok(())
+}
+
+/// The client's operation does not succeed at this server while the obstacle lasts.
+fn waits_in_vain(now: &Experiment<'_>, id: ClientId, at: ServerId, obstacle: Obstacle) -> Verdict {
+    if !now.runs_on {
+        return Ok(());
+    }
+    let operations = |world: &World| client(&Experiment { world, ..*now }, id).operations;
+    let first = operations(now.world)
+        .into_iter()
+        .find(|operation| operation.answered.is_none())
+        .ok_or("no operation is open")?;
+    let is_there = now.condition(&format!("client {id} at {at}"));
+    let is_serving = now.condition(&format!("{at} serving"));
+    let has_succeeded = |later: &World| {
+        let mut all = operations(later).into_iter();
+        all.any(|later| later.number == first.number && later.ok == Some(true))
+    };
+    let is_over = |later: &World| {
+        !holds(&is_there, later)
+            || !matches!(obstacle, Obstacle::Unreachable(_)) && holds(&is_serving, later)
+    };
+    ensure!(now.never_before(&has_succeeded, &is_over));
     Ok(())
 }
 

@@ -27,6 +27,8 @@ pub(super) struct Past {
     pub(super) closed: BTreeSet<SessionId>,
     /// The last change that a server has applied while it served.
     pub(super) applied: Zxid,
+    /// The voters of the last leader that had committed its whole log.
+    pub(super) voters: Vec<Vec<ServerId>>,
 }
 
 impl Past {
@@ -36,6 +38,12 @@ impl Past {
             .and_then(|touched| world.server(touched.server));
         if let Some(server) = server.filter(|server| server.zab().is_none_or(Replica::is_serving)) {
             self.applied = self.applied.max(server.service().last_zxid());
+        }
+        if let Some(id) = world.touched().map(|touched| touched.server)
+            && world.leads(id)
+            && !has_open_entry(world, id)
+        {
+            self.voters = groups(world, id);
         }
     }
 }
@@ -179,6 +187,7 @@ impl Experiment<'_> {
         let mut groups = groups(self.world, id);
         ensure!(count.group == Group::All || groups.len() == 2);
         let voters = groups.swap_remove(usize::from(count.group == Group::New));
+        ensure!(count.has_others == servers(self.world).any(|id| !voters.contains(&id)));
         ensure!(count.of > 0, count.of == voters.len());
         ensure!(count.need == count.of / 2 + 1 || !self.world.settings().rules.majority_quorum);
         Ok(voters)

@@ -1,4 +1,4 @@
-//! Tries every claim of the state line on a copy of the world, in random runs and in the cases that readers have met.
+//! Tries every claim of the state line on a copy of the world, in random runs and in scripted cases.
 //!
 //! The checks match the claims exhaustively, so a new kind does not compile without one. They read disks, logs, links and
 //! clients, and use none of the code that decides on a claim.
@@ -16,9 +16,11 @@ macro_rules! ensure {
 mod cases;
 mod clients;
 mod cluster;
+mod delays;
 mod etcd;
 mod experiment;
 mod pictures;
+mod recipes;
 mod remarks;
 mod survey;
 mod workload;
@@ -99,7 +101,7 @@ fn every_kind_of_claim_occurs_and_is_true() {
         let variants = body.filter_map(|line| {
             line.strip_prefix("    ")
                 .filter(|rest| rest.starts_with(char::is_uppercase))?
-                .split(['(', ','])
+                .split(['(', ',', ' '])
                 .next()
         });
         let variants: Vec<_> = variants.collect();

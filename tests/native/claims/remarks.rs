@@ -25,10 +25,18 @@ pub(super) fn check(now: &Experiment<'_>, claim: &Claim) -> Verdict {
         znode.is_some_and(|znode| znode.owner().session() == Some(session(world, id)))
     };
     match claim {
-        Claim::Refused(id, _, code) => {
+        Claim::Refused {
+            client: id,
+            error: code,
+            ..
+        } => {
             ensure!(now.is(&format!("client {id} answered {}", code.name())));
         }
-        Claim::Next(id, holder, path) => {
+        Claim::Next {
+            client: id,
+            holder,
+            path,
+        } => {
             let tree = committed_tree(now)?;
             let mut queue: Vec<_> = tree.get(path).unwrap().children().collect();
             queue.sort_by_key(|name| name.rsplit('-').next());
@@ -52,7 +60,11 @@ pub(super) fn check(now: &Experiment<'_>, claim: &Claim) -> Verdict {
             ));
         }
         Claim::LostWatch(id, path) => ensure!(!is_held(*id, path)),
-        Claim::HeldWatch(id, path, server) => {
+        Claim::HeldWatch {
+            client: id,
+            path,
+            server,
+        } => {
             ensure!(is_held(*id, path), client(world, *id).server() == *server);
         }
         Claim::Mistaken(id, belief) => {
@@ -65,6 +77,18 @@ pub(super) fn check(now: &Experiment<'_>, claim: &Claim) -> Verdict {
                         .and_then(Znode::data)
                         .is_none_or(|data| data.bytes() != value.trim_matches('"').as_bytes())
                 ),
+                [path, "has", "only", "the", "child", name] => ensure!(
+                    tree.get(path)
+                        .is_none_or(|znode| !znode.children().map(|child| &**child).eq([name]))
+                ),
+                [path, "has", "no", "children"] => {
+                    ensure!(tree.get(path).is_none_or(|znode| znode.num_children() > 0))
+                }
+                // The belief does not name the children, so only a znode that is gone or has changed is checked.
+                ["it", "knows", "all", count, "children", "of", path] => ensure!(
+                    tree.get(path)
+                        .is_none_or(|znode| znode.stat().cversion.to_string() != count)
+                ),
                 ["it", .., "at", path] => ensure!(
                     tree.ephemerals(session(world, *id))
                         .all(|own| !own.starts_with(path))
@@ -72,7 +96,9 @@ pub(super) fn check(now: &Experiment<'_>, claim: &Claim) -> Verdict {
                 _ => return Err("the workload has no such belief"),
             }
         }
-        Claim::Notified(ids, path, _) => ensure!(
+        Claim::Notified {
+            clients: ids, path, ..
+        } => ensure!(
             ids.iter()
                 .all(|id| now.is(&format!("client {id} notified {path}")))
         ),

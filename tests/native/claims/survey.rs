@@ -4,11 +4,13 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use quorumscope_core::check::Monitor;
 use quorumscope_core::history::Recording;
+use quorumscope_core::ids::ClientId;
 use quorumscope_core::random::{Bits, Random, Stream};
 use quorumscope_core::script::{Command, execute};
 use quorumscope_core::sim::World;
 use quorumscope_core::time::{Duration, Time};
-use quorumscope_core::view::claim::{Claim, statements_of};
+use quorumscope_core::view::claim::{Bottleneck, Claim, statements_of};
+use quorumscope_core::view::standing::RecipeStanding;
 use quorumscope_core::view::{
     SessionStatus, complete_suggestions, coordination_of, digest_of, remarks, session_status,
     state_of,
@@ -28,25 +30,37 @@ const AFTERMATH: Duration = Duration::from_millis(1_200);
 #[derive(Clone, PartialEq, Debug)]
 enum Shown {
     Cluster(Claim),
+    /// A wait, and the links and disks that the same statement names as slow.
+    Delay(Claim, Vec<Bottleneck>),
     Etcd(quorumscope_core::etcd::claim::Claim),
     Remark(remarks::Claim),
-    EndedSession(quorumscope_core::ids::ClientId),
+    EndedSession(ClientId),
+    /// A client's recipe at this place among its recipes.
+    Recipe(ClientId, usize, RecipeStanding),
 }
 
 impl Shown {
     /// The picture of the clients is made only in short runs, because its cards are costly.
     fn all(world: &World, is_short: bool) -> Vec<Self> {
-        let mut all: Vec<_> = statements_of(world)
-            .into_iter()
-            .flat_map(|statement| statement.claims)
-            .map(Self::Cluster)
-            .collect();
+        let mut all = Vec::new();
+        for statement in statements_of(world) {
+            if let [wait, Claim::Slow(named)] = &statement.claims[..] {
+                all.push(Self::Delay(wait.clone(), named.clone()));
+            }
+            all.extend(statement.claims.into_iter().map(Self::Cluster));
+        }
         if world.settings().protocol == ETCD {
             let claims = quorumscope_core::etcd::claim::claims_of(world).into_iter();
             all.extend(claims.flat_map(|(_, claims)| claims).map(Self::Etcd));
         } else if is_short && world.clients().next().is_some() {
             let claims = remarks::claims_of(world, &coordination_of(world));
             all.extend(claims.into_iter().map(Self::Remark));
+        }
+        for (id, node) in world.clients() {
+            let recipes = node.process().recipes().enumerate();
+            all.extend(recipes.map(|(place, recipe)| {
+                Self::Recipe(id, place, RecipeStanding::of(world, node, recipe))
+            }));
         }
         let ended = world
             .clients()
@@ -58,8 +72,12 @@ impl Shown {
     fn check(&self, experiment: &Experiment<'_>) -> Verdict {
         match self {
             Self::Cluster(claim) => cluster::check(experiment, claim),
+            Self::Delay(wait, named) => super::delays::holds_up(experiment, wait, named),
             Self::Etcd(claim) => etcd::check(experiment, claim),
             Self::Remark(claim) => super::remarks::check(experiment, claim),
+            Self::Recipe(id, place, standing) => {
+                super::recipes::check(experiment, *id, *place, standing)
+            }
             Self::EndedSession(id) => clients::has_ended(experiment, *id),
         }
     }
@@ -197,6 +215,7 @@ impl Survey {
             .iter()
             .filter(|_| end.is_some())
         {
+            self.shapes.insert(shown.shape());
             self.check(recording, &moment, shown, true);
         }
         self.note_standstill(recording, moment);

@@ -54,6 +54,15 @@ const ACTS: &[&str] = &[
     "client C? exists /e watch; client C? get /x watch",
     "client A create /x old; client B set /x new",
     "isolate leader; client C? delete /e",
+    "disk S? 120ms; disk S? 2s; disk S? 2s; client C? create /d- sequential; client C? put d 1",
+    "link S? S? latency 400ms; link leader S? latency 200ms; disk S? 1s; request leader",
+    "link C? latency 100ms; client C? create /s- sequential; client C? put s 1",
+    "link C? latency 100ms; client C? get x --consistency s; client C? close",
+    "cut C? -> S?; cut S? -> leader",
+    "client C? release /l; client C? unlock l",
+    "client C recipe lock /l; client C lock l",
+    "client C? recipe doublebarrier /b size 2; client C? recipe group /g",
+    "add S4; add S6; reconfigure S1 S2 S3 learner S4",
 ];
 
 const OPENING: &str = "client A create /e ephemeral; client A recipe lock /l; client B recipe lock /l; client A lock l; client B lock l; client B watch x";

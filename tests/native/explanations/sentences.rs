@@ -302,7 +302,7 @@ fn the_state_line_names_the_cause() {
         ),
         (
             "protocol zab; servers 3; until leader; network latency 400ms; wait 3s; until no leader for 20s within 30s",
-            "takes 400 ms",
+            "take 400 ms",
             "It wins",
         ),
         (

@@ -6,7 +6,7 @@ use quorumscope_core::spec::Ability;
 use quorumscope_core::spec::Replication;
 use quorumscope_core::time::Duration;
 use quorumscope_core::view::{
-    ClientStatus, ClientView, LinkView, MessageView, OperationView, RecipeStatus, RecipeView,
+    ClientView, LinkView, MessageView, OperationView, RecipeLabel, RecipeStatus, RecipeView,
     ServerView, SessionView, SystemView, TimerView, TransferView, View, ZnodeView,
 };
 use quorumscope_core::zab::Pair;
@@ -87,17 +87,26 @@ pub fn changed_first(mut now: Vec<Fact>, before: &[Fact]) -> Vec<Fact> {
     now
 }
 
+/// The names of the facts that count down.
+const TIMERS: [&str; 6] = [
+    ELECTION_TIMER,
+    LEASE,
+    LEADER_TIMER,
+    WAITS_FOR,
+    GIVES_UP,
+    ARRIVES,
+];
+pub(super) const ELECTION_TIMER: &str = "election timer";
+pub(super) const LEASE: &str = "lease";
+pub(super) const LEADER_TIMER: &str = "waits for its leader";
+const WAITS_FOR: &str = "waits for";
+const GIVES_UP: &str = "gives up in";
+const EXPIRES: &str = " expires in";
+const ARRIVES: &str = "arrives in";
+
 /// Whether a fact changes with time alone: it says nothing about the last event.
 pub fn runs_down(name: &str) -> bool {
-    matches!(
-        name,
-        "election timer"
-            | "waits for"
-            | "waits for its leader"
-            | "lease"
-            | "gives up in"
-            | "arrives in"
-    ) || name.starts_with("expires ")
+    TIMERS.contains(&name) || name.ends_with(EXPIRES)
 }
 
 fn of_server(server: &ServerView) -> Vec<Fact> {
@@ -178,7 +187,7 @@ fn of_system(system: &SystemView, timer: Option<TimerView>) -> Vec<Fact> {
         fact("state", states),
         fact("that means", system.meaning),
     ];
-    facts.extend(timer.map(|timer| fact("waits for", millis(timer.remaining))));
+    facts.extend(timer.map(|timer| fact(WAITS_FOR, millis(timer.remaining))));
     facts
 }
 
@@ -203,7 +212,7 @@ fn of_replica(server: &ServerView) -> Vec<Fact> {
         fact("priority", server.priority),
         fact("linearizable reads waiting", server.pending_reads),
         fact(
-            "election timer",
+            ELECTION_TIMER,
             server
                 .timer
                 .map_or_else(|| "none".to_owned(), |timer| millis(timer.remaining)),
@@ -212,7 +221,7 @@ fn of_replica(server: &ServerView) -> Vec<Fact> {
     facts.extend(
         server
             .lease
-            .map(|lease| fact("lease", millis(lease.remaining))),
+            .map(|lease| fact(LEASE, millis(lease.remaining))),
     );
     let receives = server.snapshot.partial;
     facts.extend(receives.map(|partial| fact("receives a snapshot", way(partial))));
@@ -287,32 +296,9 @@ pub fn is_alive(recipe: &RecipeView) -> bool {
     !matches!(recipe.status(), RecipeStatus::Done | RecipeStatus::Failed)
 }
 
-/// The recipes that may be shown. A killed client pursues nothing, though its session may go on for a while.
-pub(crate) fn recipes(client: &ClientView) -> &[RecipeView] {
-    match client.status() {
-        ClientStatus::Killed => &[],
-        _ => &client.recipes,
-    }
-}
-
-/// How a recipe stands, in its own words.
+/// What the client believes of a recipe. The page itself words [`RecipeLabel`], which also knows the cluster.
 pub fn standing(recipe: &RecipeView) -> String {
-    match recipe.status() {
-        RecipeStatus::Holds => recipe.held.to_owned(),
-        RecipeStatus::Running => "waits".to_owned(),
-        // A recipe that only waited is unsure, too, so these words claim nothing that it held.
-        RecipeStatus::Unsure => "cannot tell what has changed".to_owned(),
-        RecipeStatus::Failed => format!("failed: {}", recipe.error.unwrap_or("its session ended")),
-        RecipeStatus::Done => recipe.state.to_owned(),
-    }
-}
-
-/// How a recipe of `client` stands. A paused client keeps its belief even after its session has ended.
-pub(crate) fn standing_of(client: &ClientView, recipe: &RecipeView) -> String {
-    match recipe.status() {
-        RecipeStatus::Holds if client.paused => "believes nothing has changed".to_owned(),
-        _ => standing(recipe),
-    }
+    recipe.belief()
 }
 
 /// What a recipe has found out and made: its own znode, its fencing token, elements.
@@ -333,9 +319,9 @@ pub fn found(recipe: &RecipeView) -> String {
     found.join(" · ")
 }
 
-fn of_recipe(client: &ClientView, recipe: &RecipeView) -> Fact {
-    let mut value = standing_of(client, recipe);
-    if is_alive(recipe)
+fn of_recipe((recipe, label): (&RecipeView, &RecipeLabel)) -> Fact {
+    let mut value = label.text();
+    if label.standing.is_active()
         && let Some(step) = recipe.steps.get(recipe.step)
     {
         value = format!(
@@ -363,7 +349,7 @@ pub fn of_sessions(view: &View, target: &Target, sessions: &[SessionView]) -> Ve
             .map_or_else(|| session.id.clone(), |client| format!("client {client}"));
         match session.left {
             Some(left) => fact(
-                format!("session of {holder} expires in"),
+                format!("session of {holder}{EXPIRES}"),
                 // The leader rounds each deadline up to a tick, so more than the timeout can be left.
                 format!("{} (timeout {})", millis(left), session.timeout),
             ),
@@ -398,7 +384,7 @@ fn of_client(view: &View, client: &ClientView) -> Vec<Fact> {
         fact("session", or_none(client.session.as_ref())),
         fact("session timeout", client.timeout),
         fact(
-            "gives up in",
+            GIVES_UP,
             client
                 .timer
                 .map_or_else(|| "none".to_owned(), |timer| millis(timer.remaining)),
@@ -410,8 +396,7 @@ fn of_client(view: &View, client: &ClientView) -> Vec<Fact> {
             view.labels.waiting_linearizable_reads(client.id),
         ),
     ];
-    let newest_first = recipes(client).iter().rev();
-    facts.extend(newest_first.map(|recipe| of_recipe(client, recipe)));
+    facts.extend(view.labels.recipes(client).map(of_recipe));
     facts
 }
 
@@ -443,7 +428,7 @@ fn of_message(view: &View, message: &MessageView, details: &Details) -> Vec<Fact
         fact("from", message.from),
         fact("to", message.to),
         fact("sent at", message.sent),
-        fact("arrives in", arrives),
+        fact(ARRIVES, arrives),
     ];
     facts.extend(details.iter().map(|(name, value)| fact(*name, value)));
     facts

@@ -67,11 +67,15 @@ pub(crate) fn of_server(server: &ServerView) -> Vec<Fact> {
         fact("voters", listed(&members.voters)),
         fact("votes", votes),
         fact(
-            "election timer",
+            super::facts::ELECTION_TIMER,
             server.timer.map_or_else(none, |it| millis(it.remaining)),
         ),
     ];
-    facts.extend(server.lease.map(|it| fact("lease", millis(it.remaining))));
+    facts.extend(
+        server
+            .lease
+            .map(|it| fact(super::facts::LEASE, millis(it.remaining))),
+    );
     facts.extend(server.ballots.iter().map(|it| {
         let promise = match it.vote {
             Vote::Have => "received",

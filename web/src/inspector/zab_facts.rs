@@ -62,7 +62,7 @@ pub fn of_server(server: &ServerView, zab: &ZabView) -> Vec<Fact> {
     ]);
     facts.extend(broadcast(server, zab));
     facts.push(fact(
-        "waits for its leader",
+        super::facts::LEADER_TIMER,
         server
             .timer
             .map_or_else(|| "no".to_owned(), |timer| millis(timer.remaining)),

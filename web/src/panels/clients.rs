@@ -2,7 +2,9 @@
 
 use std::rc::Rc;
 
-use quorumscope_core::view::{About, ClientView, Judgement, OperationView, RecipeView};
+use quorumscope_core::view::{
+    About, ClientView, Judgement, OperationView, RecipeLabel, RecipeView,
+};
 use yew::prelude::*;
 
 use super::call_form::CallForm;
@@ -97,15 +99,20 @@ fn of_client(props: &ClientsProps, client: &ClientView, programs: &Programs) -> 
             if let Some(watches) = watches::fact_of(&props.shown.view, &Target::Client(client.id), &props.shown.watches) {
                 <p class="session">{ "watches " }{ watches.value }</p>
             }
-            { for facts::recipes(client).iter().rev().map(|one| recipe(props, client, one)) }
+            { for props.shown.view.labels.recipes(client).map(|(one, label)| recipe(props, client, one, label)) }
             <ol class="operations">{ for client.operations.iter().rev().map(operation) }</ol>
         </article>
     }
 }
 
 /// A recipe: what it has, and where it is among its steps.
-fn recipe(props: &ClientsProps, client: &ClientView, recipe: &RecipeView) -> Html {
-    let lives = facts::is_alive(recipe);
+fn recipe(
+    props: &ClientsProps,
+    client: &ClientView,
+    recipe: &RecipeView,
+    label: &RecipeLabel,
+) -> Html {
+    let lives = label.standing.is_active();
     let release = {
         let line = format!("client {} release {}", client.id, recipe.path);
         let shown = line.clone();
@@ -115,8 +122,8 @@ fn recipe(props: &ClientsProps, client: &ClientView, recipe: &RecipeView) -> Htm
         html! { <button type="button" title={shown.clone()} data-command={shown} {onclick}>{ "Release" }</button> }
     };
     html! {
-        <section key={recipe.text.clone()} class="recipe" data-recipe={recipe.kind} data-state={recipe.state}>
-            <p><code>{ &recipe.text }</code><b>{ facts::standing_of(client, recipe) }</b>{ for lives.then_some(release) }</p>
+        <section key={recipe.text.clone()} class="recipe" data-recipe={recipe.kind} data-state={label.class()}>
+            <p><code>{ &recipe.text }</code><b>{ label.text() }</b>{ for lives.then_some(release) }</p>
             if lives {
                 <details>
                     <summary>{ recipe.steps.get(recipe.step).copied() }</summary>

@@ -449,12 +449,12 @@ pub fn for_both(act: &mut Suggestion, view: &View) {
     let Some(leader) = offers::leader(view) else {
         return;
     };
-    let (id, said) = (leader.id.to_string(), format!("{}, the leader", leader.id));
+    let id = leader.id;
     if act.line == format!("crash {id}") {
         (act.label, act.line) = ("crash each leader".into(), "crash leader".into());
-    } else if act.label.contains(&said) {
-        act.label = act.label.replace(&said, "each leader");
-        act.line = act.line.replace(&id, "leader");
+    } else if act.line == format!("isolate {id}") || act.line == "partition leader-alone" {
+        act.label = "cut off each leader".into();
+        act.line = act.line.replace(&id.to_string(), "leader");
     }
 }
 

@@ -140,8 +140,10 @@ impl Promises {
         Self {
             // Zab's leader answers a sync alone, even if it has been replaced (ZOOKEEPER-1675).
             sync_is_linearizable: has_read_index || settings.zab.quorum_sync,
-            expiry_is_committed: has_read_index,
-            read_only_is_committed: has_read_index,
+            // A client that comes back learns the fate of its session from the entry that moves the session.
+            expiry_is_committed: settings.protocol.traits().logs_session_moves,
+            // A Zab server without a leader replays its whole log.
+            read_only_is_committed: settings.protocol.runs_raft(),
         }
     }
 }

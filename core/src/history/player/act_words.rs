@@ -53,10 +53,10 @@ fn verb(request: &Request) -> Option<&'static str> {
     })
 }
 
-/// What any command has done, without a subject: `moved A to S1`.
-pub(super) fn done(command: &Command) -> String {
+/// What any command has done: `you asked A to move to S1`.
+pub(super) fn done(actor: &str, command: &Command) -> String {
     let asked_to = |who: &dyn std::fmt::Display, wish: &str| format!("asked {who} to {wish}");
-    match command {
+    let deed = match command {
         Command::Client {
             client,
             action: ClientAction::Connect { server },
@@ -70,7 +70,8 @@ pub(super) fn done(command: &Command) -> String {
             action: ClientAction::Servers(servers),
         } => {
             let servers: Vec<_> = servers.iter().map(ToString::to_string).collect();
-            asked_to(client, &format!("use only {}", servers.join(", ")))
+            // The examples give this command by themselves, so the sentence names no actor.
+            return format!("{client} now connects only to {}", servers.join(" or "));
         }
         Command::ListAll { client, path, .. } => asked_to(
             client,
@@ -87,7 +88,8 @@ pub(super) fn done(command: &Command) -> String {
         Command::ForgetLeader { server } => format!("made {server} forget its leader"),
         Command::Priority { server, priority } => format!("gave {server} the priority {priority}"),
         _ => asked(command).unwrap_or_else(|| format!("gave the command `{command}`")),
-    }
+    };
+    format!("{actor} {deed}")
 }
 
 /// A command without the name of its client.

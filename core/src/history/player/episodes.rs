@@ -9,7 +9,7 @@ use crate::history::Timed;
 use crate::ids::{ClientId, Endpoint, EventId};
 use crate::raft::{ElectionReason, RaftFact};
 use crate::script::{ClientAction, Command};
-use crate::sim::{Fact, Record, WorldFact};
+use crate::sim::{ClientNode, Fact, Record, WorldFact};
 use crate::sorting::SharedSort;
 use crate::spec::Ability;
 use crate::time::{Duration, Time};
@@ -17,6 +17,7 @@ use crate::view::{
     About, ClientView, Episode, HistoryView, LineView, OperationView, Outcome, RequestId, RowView,
     Subject, Tone, View, effect_words, is_heard, line_of, operations_of, partition_words,
 };
+use crate::view::{ClientStatus, standing::OperationStanding};
 use crate::zookeeper::Response;
 
 /// A row stands for so many facts at most, as a rule.
@@ -340,8 +341,11 @@ impl Player {
             let text = match &operation.outcome {
                 _ if place.is_none() && !is_late => return None,
                 Some(outcome) => format!("{id} gets the answer to `{text}`: {outcome}"),
-                None if client.state == "killed" => {
+                None if client.status() == ClientStatus::Killed => {
                     format!("{id} never gets an answer to `{text}`")
+                }
+                None if self.is_unsent(id, operation.number) => {
+                    format!("{id} waits for a connection, to send `{text}`")
                 }
                 None => format!("{id} waits for an answer to `{text}`"),
             };
@@ -383,6 +387,19 @@ impl Player {
             episodes
                 .retain(|other| other.row.line.who.is_some() || !deed.covers(other.row.line.event));
         }
+    }
+
+    fn is_unsent(&self, id: ClientId, number: u64) -> bool {
+        let client = self.world().client(id).map(ClientNode::process);
+        let standing = client.and_then(|client| {
+            Some(OperationStanding::of(
+                self.world(),
+                id,
+                client,
+                client.operation(number)?,
+            ))
+        });
+        standing == Some(OperationStanding::Unsent)
     }
 
     /// Says who gave the commands at `places`, in the rows that tell of them.
@@ -439,7 +456,7 @@ impl Player {
             (Some(_), _) => return,
             (None, _) => episodes.len(),
         };
-        let text = format!("{actor} {}", act_words::done(command));
+        let text = act_words::done(actor, command);
         let act = Episode {
             undo: Some(place),
             is_asked: true,

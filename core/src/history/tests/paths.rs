@@ -52,7 +52,7 @@ fn a_write_leads_from_its_client_through_the_commit_to_the_watcher() {
         texts(&path),
         [
             "A sends `set /app` to S2.",
-            "S2 passes the request of a client on to S1.",
+            "S2 passes A's request on to S1.",
             "S1 appends entry 5 of term 1.",
             "S2, S4 and S5 append entry 5 of term 1.",
             "S1 commits entry 5.",

@@ -8,6 +8,7 @@ use crate::chubby::language::Verb;
 use crate::chubby::master::Master;
 use crate::chubby::settings::Timing;
 use crate::chubby::{Chubby, chosen_database, has_given_up, master};
+use crate::contract::Named;
 use crate::ids::{ClientId, ServerId};
 use crate::scene::Tone;
 use crate::sentence::{Topic, Urgency, join, words};
@@ -15,6 +16,7 @@ use crate::sim::World;
 use crate::sim::host::ClientState;
 use crate::sorting::SharedSort;
 use crate::time::{Duration, Time};
+use crate::view::ClientStatus;
 use crate::view::coordination::{
     BeliefView, CallEnd, CallView, CardView, CoordinationView, EventView, MAX_CALLS, MAX_CLIENTS,
     MAX_NODES, NodeView, SessionStatus, StatementView, TieView,
@@ -219,13 +221,13 @@ impl Cell<'_> {
             world.network().is_cut(a, b) || world.network().is_cut(b, a)
         };
         let state = match outline.map(|it| it.state) {
-            _ if world.is_client_killed(id) => "killed",
-            Some(ClientState::Closed) | None => "closed",
-            _ if world.is_client_paused(id) => "paused",
-            Some(ClientState::Connected) => "connected",
-            Some(ClientState::Connecting | ClientState::Disconnected) => "connecting",
+            _ if world.is_client_killed(id) => ClientStatus::Killed,
+            Some(ClientState::Closed) | None => ClientStatus::Closed,
+            _ if world.is_client_paused(id) => ClientStatus::Paused,
+            Some(ClientState::Connected) => ClientStatus::Connected,
+            Some(ClientState::Connecting | ClientState::Disconnected) => ClientStatus::Connecting,
         };
-        let runs = !matches!(state, "killed" | "closed");
+        let (runs, state) = (!state.has_ended(), state.name());
         let phase = match client.phase() {
             _ if !runs => ("not running", Tone::Quiet),
             Phase::None => ("no session", Tone::Quiet),

@@ -1,5 +1,6 @@
 //! Fills the view from etcd's servers and clients.
 
+use crate::view::standing::RecipeStanding;
 use std::cmp::Reverse;
 
 use super::bytes::KeyRange;
@@ -307,10 +308,17 @@ pub(super) fn standing(world: &World, id: ClientId) -> Option<Phrase> {
     let client = super::client_of(world, id)?;
     let is_connected = world.client_outline(id)?.state == ClientState::Connected;
     let words = |text: &str, tone| Some((text.to_owned(), tone));
-    match client.locks().next().map(|(_, lock)| lock) {
-        Some(lock) if lock.is_held() && is_connected => return words("holds the lock", Tone::Good),
-        Some(lock) if lock.is_held() => return words("in doubt", Tone::Warning),
-        Some(lock) if lock.is_awaited() => return words("waits for its turn", Tone::Busy),
+    let lock = client.locks().next().zip(super::committed(world));
+    match lock.map(|((_, lock), newest)| super::state_line::locks::standing(newest.store(), lock)) {
+        Some(RecipeStanding::Holds | RecipeStanding::Mistaken(_)) if !is_connected => {
+            return words("in doubt", Tone::Warning);
+        }
+        Some(RecipeStanding::Holds) => return words("holds the lock", Tone::Good),
+        Some(RecipeStanding::Mistaken(_)) => {
+            return words("thinks it holds the lock", Tone::Warning);
+        }
+        Some(RecipeStanding::Waits(_)) => return words("waits for its turn", Tone::Busy),
+        Some(RecipeStanding::Stranded) => return words("has lost its place", Tone::Bad),
         _ if !is_connected && client.records().next().is_some() => {
             return words("disconnected", Tone::Warning);
         }

@@ -3,11 +3,13 @@
 use std::sync::Arc;
 
 use super::BeliefView;
-use super::nodes::{hue, own_path, quoted};
+use super::nodes::{hue, quoted};
 use crate::client::Client;
-use crate::client::recipes::{Kind, Progress, Running};
+use crate::client::recipes::{Kind, Running};
+use crate::sim::{ClientNode, World};
 use crate::sorting::SharedSort;
 use crate::view::form::hue_of;
+use crate::view::standing::RecipeStanding;
 use crate::view::state::is_exclusive;
 use crate::zookeeper::{
     Data, DataTree, ErrorCode, EventKind, Request, Response, Service, Zxid, path,
@@ -57,7 +59,12 @@ impl Claim<'_> {
     }
 }
 
-pub(super) fn beliefs(client: &Client, service: Option<&Service>) -> Vec<BeliefView> {
+pub(super) fn beliefs(
+    world: &World,
+    node: ClientNode<'_>,
+    service: Option<&Service>,
+) -> Vec<BeliefView> {
+    let client = node.process();
     // After a crash, the running servers may know less than the client. They cannot contradict it then.
     let tree_since = |zxid| {
         service
@@ -66,11 +73,12 @@ pub(super) fn beliefs(client: &Client, service: Option<&Service>) -> Vec<BeliefV
     };
     let mut beliefs = Vec::new();
     for recipe in client.recipes().filter(|it| is_exclusive(it.call().kind)) {
-        if recipe.progress() == Progress::Holds {
-            let own = own_path(recipe).zip(tree_since(client.last_zxid()));
+        let standing = RecipeStanding::of(world, node, recipe);
+        let stale = matches!(standing, RecipeStanding::Mistaken(_));
+        if standing.holds() || stale {
             beliefs.push(BeliefView {
                 text: format!("it {} at {}", recipe.call().kind.held(), recipe.call().path),
-                stale: own.is_some_and(|(own, tree)| tree.get(&own).is_none()),
+                stale,
                 hue: 0,
                 is_refusal: false,
             });

@@ -3,17 +3,19 @@
 use super::beliefs::beliefs;
 use super::requests::{calls, failure, is_handled, trigger};
 use super::{CardView, ClientWatchView, EventView, StatementView, WatchStatus};
-use crate::client::recipes::{Kind, Progress};
+use crate::client::recipes::{Kind, Running};
 use crate::client::{Client, State};
+use crate::contract::Named;
 use crate::ids::{ClientId, ServerId};
 use crate::scene::Tone;
 use crate::sim::{Body, ClientNode, Node, World};
 use crate::sorted::SortedMap;
 use crate::time::Duration;
-use crate::view::client::state_name;
+use crate::view::standing::{Awaited, RecipeStanding};
 use crate::view::state::{is_exclusive, session_status};
+use crate::view::{ClientStatus, client::status};
 use crate::zookeeper::frame::ToClient;
-use crate::zookeeper::{EventKind, Service, path};
+use crate::zookeeper::{EventKind, Service};
 
 /// The most events that an inbox lists.
 const MAX_EVENTS: usize = 3;
@@ -49,7 +51,7 @@ pub(super) fn card(
     });
     let mut card = CardView {
         id,
-        state: state_name(node),
+        state: status(node).name(),
         server: None,
         cut_from: world.nodes().iter().map(Node::id).filter(is_cut).collect(),
         session: session_status(world, id),
@@ -67,10 +69,10 @@ pub(super) fn card(
     };
     if !has_ended(node) {
         card.server = client.connection().map(|_| client.server());
-        card.beliefs = beliefs(client, service);
+        card.beliefs = beliefs(world, node, service);
         card.failure = failure(client);
         card.watches = watches(world, node);
-        card.waits_for = waits_for(world, service, client, &card.watches);
+        card.waits_for = waits_for(world, service, node, &card.watches);
         card.missed = service.and_then(|service| missed(client, service));
         if card.missed.is_some() {
             card.statements.push(StatementView {
@@ -83,7 +85,7 @@ pub(super) fn card(
             });
         }
         if node.is_paused() {
-            card.state = "paused";
+            card.state = ClientStatus::Paused.name();
         }
     }
     card
@@ -140,18 +142,24 @@ fn watches(world: &World, node: ClientNode<'_>) -> Vec<ClientWatchView> {
 fn waits_for(
     world: &World,
     service: Option<&Service>,
-    client: &Client,
+    node: ClientNode<'_>,
     watches: &[ClientWatchView],
 ) -> Option<String> {
+    let client = node.process();
     if client.state() != State::Connected {
         return Some("a connection".to_owned());
     }
     let mut watches = watches.iter().filter(|it| it.status != WatchStatus::Fired);
     let mut locks = client.recipes().filter(|it| is_exclusive(it.call().kind));
-    if let Some(lock) = locks.find(|it| it.progress() == Progress::Running && !it.is_leaving()) {
+    let is_in_line = |lock: &&Running| {
+        let standing = RecipeStanding::of(world, node, lock);
+        matches!(standing, RecipeStanding::Waits(awaited) if awaited != Awaited::Session)
+    };
+    if let Some(lock) = locks.find(is_in_line) {
         let call = lock.call();
-        let watch = watches.find(|it| path::parent(&it.path) == Some(&call.path));
-        let session = watch.and_then(|it| service?.tree().get(&it.path)?.owner().session());
+        let session = lock
+            .ahead()
+            .and_then(|path| service?.tree().get(&path)?.owner().session());
         let ahead = session.and_then(|it| world.clients_by_session().get(&it).copied());
         let goal = if call.kind == Kind::Election {
             "the leadership"

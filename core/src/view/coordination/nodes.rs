@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use super::{CardView, NodeView};
-use crate::client::recipes::{Progress, Running};
+use crate::client::recipes::Running;
 use crate::sim::World;
 use crate::sorting::SharedSort;
 use crate::view::form::hue_of;
@@ -60,8 +60,8 @@ fn node(world: &World, tree: &DataTree, path: &str) -> NodeView {
     });
     let holder = owner.and_then(|id| world.client(id)).and_then(|client| {
         client.process().recipes().filter(is_lock).find(|it| {
-            let holds = it.progress() == Progress::Holds || it.had_it();
-            holds && own_path(it).as_deref() == Some(path)
+            // The znode keeps its place, even when its owner is dead or has lost the connection.
+            it.had_it() && it.own().is_some_and(|name| *it.child(&name) == *path)
         })
     });
     NodeView {
@@ -81,12 +81,6 @@ fn node(world: &World, tree: &DataTree, path: &str) -> NodeView {
 pub(super) fn hue(znode: &Znode) -> u8 {
     let turn = znode.version().unsigned_abs().into();
     znode.data().map_or(0, |data| hue_of(data.bytes(), turn))
-}
-
-/// The path of the znode that a recipe has created for itself.
-pub(super) fn own_path(recipe: &Running) -> Option<String> {
-    let parent = recipe.call().path.trim_end_matches('/');
-    recipe.own().map(|name| format!("{parent}/{name}"))
 }
 
 fn sequence_number(name: &str) -> Option<&str> {

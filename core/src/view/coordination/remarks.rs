@@ -14,9 +14,17 @@ use crate::zookeeper::path::parent;
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Claim {
     /// The client's last request had this verb, and the tree refused it.
-    Refused(ClientId, String, ErrorCode),
+    Refused {
+        client: ClientId,
+        verb: String,
+        error: ErrorCode,
+    },
     /// The client's znode follows the holder's in the queue below this path.
-    Next(ClientId, ClientId, String),
+    Next {
+        client: ClientId,
+        holder: ClientId,
+        path: String,
+    },
     /// The event about this path is on its way to the client.
     Firing(ClientId, String),
     /// No server holds the client's watch on this path for its connection.
@@ -24,9 +32,17 @@ pub enum Claim {
     /// The committed tree contradicts this belief.
     Mistaken(ClientId, String),
     /// This server holds the client's watch on a path.
-    HeldWatch(ClientId, String, ServerId),
+    HeldWatch {
+        client: ClientId,
+        path: String,
+        server: ServerId,
+    },
     /// The clients have received an event about a path and its change.
-    Notified(Vec<ClientId>, String, &'static str),
+    Notified {
+        clients: Vec<ClientId>,
+        path: String,
+        change: &'static str,
+    },
     Ended(ClientId),
     Owns(ClientId, String),
     Connected(Vec<ClientId>),
@@ -35,16 +51,22 @@ pub enum Claim {
 impl Claim {
     fn sentence(self) -> Sentence {
         let urgency = match self {
-            Self::Refused(..) => Urgency::Notable,
+            Self::Refused { .. } => Urgency::Notable,
             _ => Urgency::Calm,
         };
         let watch = |id: ClientId, path| words![id, "'s watch on ", Part::Znode(path)];
         let parts = match self {
-            Self::Refused(id, verb, code) => words![
+            Self::Refused {
+                client: id,
+                verb,
+                error: code,
+            } => words![
                 id,
                 format!("'s last request, a {verb}, failed with {}.", code.name())
             ],
-            Self::Next(id, holder, _) => {
+            Self::Next {
+                client: id, holder, ..
+            } => {
                 let next = " is next, because its znode has the lowest number after ";
                 words![id, next, holder, "'s."]
             }
@@ -59,12 +81,20 @@ impl Claim {
             Self::Mistaken(id, text) => {
                 words![id, " believes that ", text, ", but that is no longer true."]
             }
-            Self::HeldWatch(id, path, server) => {
+            Self::HeldWatch {
+                client: id,
+                path,
+                server,
+            } => {
                 let holds = words![server, " holds ", watch(id, path)];
                 let again = words![id, " sets the watch again when it reconnects."];
                 words![holds, ". If ", server, " crashes, ", again]
             }
-            Self::Notified(ids, path, change) => {
+            Self::Notified {
+                clients: ids,
+                path,
+                change,
+            } => {
                 let have = words![&ids[..], verb(ids.len(), " has", " have")];
                 let news = words![Part::Znode(path), " ", change];
                 words![have, " received the event that ", news, "."]
@@ -108,7 +138,11 @@ pub fn claims_of(world: &World, view: &CoordinationView) -> Vec<Claim> {
         .filter(|(_, node)| !super::cards::has_ended(*node));
     let refusals = running.filter_map(|(id, node)| {
         let (verb, code) = super::beliefs::refusal(node.process())?;
-        Some(Claim::Refused(id, verb.to_owned(), code))
+        Some(Claim::Refused {
+            client: id,
+            verb: verb.to_owned(),
+            error: code,
+        })
     });
     // After a crash, the tree of the running servers may be older than what is committed.
     let is_current = super::newest(world).is_some_and(|(server, is_committed)| {
@@ -128,9 +162,11 @@ pub fn claims_of(world: &World, view: &CoordinationView) -> Vec<Claim> {
         }),
         cards().filter(|_| is_current).find_map(mistake),
         watches().find_map(|(card, watch)| match watch.status {
-            WatchStatus::Held(server) => {
-                Some(Claim::HeldWatch(card.id, watch.path.clone(), server))
-            }
+            WatchStatus::Held(server) => Some(Claim::HeldWatch {
+                client: card.id,
+                path: watch.path.clone(),
+                server,
+            }),
             _ => None,
         }),
         last_event(view),
@@ -149,8 +185,11 @@ fn next_in_queue(ahead: &NodeView, node: &NodeView) -> Option<Claim> {
     let queue = parent(&node.path)?;
     let follows = parent(&ahead.path) == Some(queue) && node.position? == ahead.position? + 1;
     let (next, holder) = (node.owner?, ahead.owner?);
-    (follows && ahead.grant.is_some() && node.grant.is_none())
-        .then(|| Claim::Next(next, holder, queue.to_owned()))
+    (follows && ahead.grant.is_some() && node.grant.is_none()).then(|| Claim::Next {
+        client: next,
+        holder,
+        path: queue.to_owned(),
+    })
 }
 
 fn mistake(card: &CardView) -> Option<Claim> {
@@ -166,7 +205,11 @@ fn last_event(view: &CoordinationView) -> Option<Claim> {
     let (_, event) = events.clone().max_by_key(|(_, event)| event.time)?;
     let alike = events.filter(|(_, it)| it.path == event.path && it.change == event.change);
     let ids: Vec<_> = alike.map(|(id, _)| id).collect();
-    Some(Claim::Notified(ids, event.path.clone(), event.change))
+    Some(Claim::Notified {
+        clients: ids,
+        path: event.path.clone(),
+        change: event.change,
+    })
 }
 
 fn connections(view: &CoordinationView) -> Option<Claim> {

@@ -1,14 +1,15 @@
 //! What each client holds, waits for or knows, in a few words.
 
 use super::{Feeds, Held, Phrase};
-use crate::client::recipes::{Progress, Running};
+use crate::client::recipes::Running;
 use crate::file_server;
 use crate::ids::ClientId;
 use crate::scene::Tone;
 use crate::sim::World;
 use crate::view::coordination::quoted;
+use crate::view::standing::RecipeStanding;
 use crate::view::state::has_session_ended;
-use crate::view::{ClientStatus, ClientView, client, service};
+use crate::view::{ClientStatus, ClientView, RecipeLabel, client, service};
 use crate::zookeeper::Data;
 
 /// The clients of any system. The file server is none.
@@ -54,12 +55,12 @@ fn standing(world: &World, client: &ClientView) -> Phrase {
         (Some((_, Tone::Good)), Some(open)) => (open.text.clone(), Tone::Good),
         (None, Some(open)) => (format!("waits: {}", open.text), Tone::Busy),
         // Beside a file server, the order of the holders' tokens decides which upload is stored.
-        (Some((held, Tone::Good)), None)
+        (Some((held, tone)), None)
             if world.file_server().is_some()
                 && let [token] = &world.tokens_of(client.id)[..] =>
         {
             let word = crate::view::Pictures::of(world).token_word;
-            (format!("{held}, {word}\u{a0}{}", token.text), Tone::Good)
+            (format!("{held}, {word}\u{a0}{}", token.text), tone)
         }
         (Some(own), _) => own,
         (None, None) => {
@@ -115,18 +116,26 @@ fn cache(world: &World, recipe: &Running) -> Option<Phrase> {
 
 /// The progress of a client's recipe, or else its watches.
 pub(super) fn of_zookeeper(world: &World, id: ClientId) -> Option<Phrase> {
-    let process = world.client(id)?.process();
+    let node = world.client(id)?;
+    let process = node.process();
     let words = |text: &str, tone| Some((text.to_owned(), tone));
     if let Some(recipe) = process.recipes().last() {
         if recipe.call().is_cache() {
             return cache(world, recipe);
         }
-        return match recipe.progress() {
-            Progress::Holds => words(recipe.call().kind.held(), Tone::Good),
-            Progress::Unsure if recipe.had_it() => words("in doubt", Tone::Warning),
-            Progress::Unsure | Progress::Running => words("waits for its turn", Tone::Busy),
-            Progress::Failed(_) => words("has lost its place", Tone::Bad),
-            Progress::Done => None,
+        let label = RecipeLabel::of(world, node, recipe);
+        return match label.standing {
+            RecipeStanding::Holds | RecipeStanding::Unconfirmed => Some((label.text(), Tone::Good)),
+            RecipeStanding::Mistaken(_) => {
+                Some((format!("thinks it {}", recipe.call().held()), Tone::Warning))
+            }
+            RecipeStanding::Unsure => words("in doubt", Tone::Warning),
+            RecipeStanding::Waits(_) => words("waits for its turn", Tone::Busy),
+            RecipeStanding::Leaves => Some((label.text(), Tone::Busy)),
+            RecipeStanding::Stranded | RecipeStanding::Failed(_) => {
+                words("has lost its place", Tone::Bad)
+            }
+            RecipeStanding::Killed | RecipeStanding::Done | RecipeStanding::Closed => None,
         };
     }
     match process.notices().last() {

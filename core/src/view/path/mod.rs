@@ -151,14 +151,6 @@ impl PathView {
             route: &route,
         };
         let mut path = teller.path();
-        // The error's general meaning, that the operation may have happened, is false of a request that never left.
-        if let Some(last) = path
-            .steps
-            .last_mut()
-            .filter(|_| request.calls.is_empty() && request.ended.is_some())
-        {
-            last.notes.clear();
-        }
         path.steps.extend(teller.obstacle().filter(|_| !is_cut));
         path.about.znode = request.operation.key.clone().map(|(key, _)| key);
         Self {

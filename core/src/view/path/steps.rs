@@ -7,6 +7,7 @@ use crate::concern::Concern;
 use crate::explain::{Explain, Weight};
 use crate::gist::FactKind;
 use crate::ids::Endpoint;
+use crate::message_kinds::Family;
 use crate::sentence::{Topic, Urgency};
 use crate::sim::{Record, World};
 use crate::sorting::SharedSort;
@@ -106,6 +107,14 @@ impl Teller<'_> {
                 ),
                 None,
             ),
+            (None, Some(request), Some(first))
+                if self.route.is_logged
+                    && first.kind.row().family == Family::Forward
+                    && !first.is_reply() =>
+            {
+                let (client, to) = (request.id.client, first.to);
+                (format!("{at} passes {client}'s request on to {to}"), None)
+            }
             (None, _, first) => (message_words(first?), None),
         };
         let stage = if answer.is_some() || applies.is_some() {
@@ -304,6 +313,8 @@ impl Teller<'_> {
                     .because(line.and_then(|line| line.why))
                     .stops()
             }
+            // The error's general meaning, that the operation may have happened, is false of a request that never left.
+            Some((_, Err(error))) => step(&format!("{client} gives up with {error}")).stops(),
             Some(_) => line.map(|line| step(&line.text).because(line.why))?,
         };
         Some(((end, Stage::Answer), step))

@@ -1,7 +1,7 @@
 //! Under Raft: the servers that stand for election or soon will, with or without a leader.
 
+use super::bottlenecks::is_prompt;
 use super::claim::{Chance, Claim, Count, Group, Statement};
-use super::delays::is_prompt;
 use super::election::{chance, could_win, objection};
 use super::ground::{Ground, Obstacle};
 use crate::ids::ServerId;
@@ -66,7 +66,7 @@ pub(super) fn without_leader(ground: Ground<'_>) -> Vec<Claim> {
     };
     let again = next_to_stand(ground)
         .first()
-        .map(|(wait, id)| Claim::WillStand(vec![*id], *wait, Chance::Unknown));
+        .map(|(wait, id)| will_stand(ground, vec![*id], *wait, Chance::Unknown));
     [failure].into_iter().chain(again).collect()
 }
 
@@ -80,12 +80,23 @@ pub(super) fn against(ground: Ground<'_>, leader: ServerId) -> Option<Statement>
                 .awake()
                 .any(|peer| peer != id && ground.carries(id, peer) && !is_deaf(peer))
     };
+    let members = ground.world.configuration_of(leader);
+    let is_removed = |id| {
+        disturbs(id)
+            && members
+                .as_ref()
+                .is_some_and(|members| !members.contains(id))
+    };
     // A candidate of an earlier term will hear of the leader.
     let candidates = ground.awake().filter(|id| {
         ground.is_pre_candidate(*id)
             || ground.campaigns(*id) && ground.term(*id) > ground.term(leader)
     });
     let (urgency, claim) = match candidates.max_by_key(|id| ground.term(*id)) {
+        Some(id) if is_removed(id) => (
+            Urgency::Deciding,
+            stands(ground, id, Chance::Removed(leader)),
+        ),
         Some(id) if !disturbs(id) => (Urgency::Notable, stands(ground, id, chance(ground, id))),
         Some(id) if is_deaf(id) => (Urgency::Deciding, stands(ground, id, Chance::Deaf(leader))),
         Some(id) => (
@@ -99,7 +110,7 @@ pub(super) fn against(ground: Ground<'_>, leader: ServerId) -> Option<Statement>
                 .filter(|(_, id)| is_deaf(*id) && disturbs(*id))?;
             (
                 Urgency::Deciding,
-                Claim::WillStand(vec![id], wait, Chance::Deaf(leader)),
+                will_stand(ground, vec![id], wait, Chance::Deaf(leader)),
             )
         }
     };
@@ -107,8 +118,28 @@ pub(super) fn against(ground: Ground<'_>, leader: ServerId) -> Option<Statement>
 }
 
 fn stands(ground: Ground<'_>, candidate: ServerId, chance: Chance) -> Claim {
-    let term = ground.term(candidate) + u64::from(ground.is_pre_candidate(candidate));
-    Claim::Stands(candidate, term, chance)
+    let is_pre_vote = ground.is_pre_candidate(candidate);
+    let term = ground.term(candidate) + u64::from(is_pre_vote);
+    Claim::Stands {
+        candidate,
+        term,
+        is_pre_vote,
+        chance,
+    }
+}
+
+fn will_stand(
+    ground: Ground<'_>,
+    servers: Vec<ServerId>,
+    within: Duration,
+    chance: Chance,
+) -> Claim {
+    Claim::WillStand {
+        is_retry: ground.campaigns(servers[0]),
+        servers,
+        within,
+        chance,
+    }
 }
 
 /// How many votes a candidate has. It has cast its own, even while that is on its way to the disk.
@@ -205,7 +236,7 @@ fn next(ground: Ground<'_>) -> Option<Claim> {
     }
     let mut servers: Vec<_> = standing.iter().map(|(_, id)| *id).collect();
     servers.shared_sort();
-    Some(Claim::WillStand(servers, standing.last()?.0, chance))
+    Some(will_stand(ground, servers, standing.last()?.0, chance))
 }
 
 /// The first server whose election timer runs out, and those that follow before it can ask for their votes, each with

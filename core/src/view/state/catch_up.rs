@@ -1,13 +1,14 @@
 //! Servers that lack something, and how they get it.
 
+use super::bottlenecks::{is_prompt, round_trip, slow};
 use super::claim::{CatchUp, Claim, Statement};
-use super::delays::{bottleneck, is_prompt};
 use super::ground::Ground;
 use crate::ids::ServerId;
 use crate::raft::{AnyLog, Index, ProgressState};
 use crate::sentence::{Topic, Urgency};
 use crate::sim::Node;
 use crate::sorted::SortedMap;
+use crate::zab::SyncMode;
 
 /// So few entries are on their way as a matter of course.
 const USUAL: u64 = 2;
@@ -31,11 +32,16 @@ pub(super) fn tell(ground: Ground<'_>, out: &mut Vec<Statement>) {
             CatchUp::Entries(..=USUAL) => Urgency::Passing,
             _ => Urgency::Notable,
         };
-        let slow = learners
+        let late = learners
             .iter()
-            .find(|id| !is_prompt(ground, leader, **id))
-            .map(|id| bottleneck(ground, leader, *id));
-        let claims = [Claim::CatchesUp(learners, leader, way)].into_iter();
+            .filter(|id| !is_prompt(ground, leader, **id));
+        let slow = slow(ground, late.flat_map(|id| round_trip(leader, *id)));
+        let claims = [Claim::CatchesUp {
+            servers: learners,
+            leader,
+            way,
+        }]
+        .into_iter();
         Topic::CatchUp.state(urgency, claims.chain(slow).collect())
     }));
 }
@@ -48,7 +54,14 @@ fn way(ground: Ground<'_>, leader: ServerId, learner: ServerId) -> Option<CatchU
         // The leader may not have noticed yet that the learner has left.
         return mode
             .filter(|_| ground.follows(learner, leader) && disk.bandwidth().is_unlimited())
-            .map(CatchUp::Synchronised);
+            .map(|mode| {
+                let last = ground.zab(learner).map(|there| there.log().last());
+                if mode == SyncMode::Diff && last >= Some(replica.log().last()) {
+                    CatchUp::Joins
+                } else {
+                    CatchUp::Synchronised(mode)
+                }
+            });
     }
     let (replica, there) = (ground.raft(leader)?, ground.raft(learner)?);
     let progress = replica.progress(learner)?;

@@ -3,6 +3,7 @@
 //! A claim about the future holds while nobody intervenes, and for the present members. A claim about a leader's work
 //! holds for as long as that server leads. `tests/native/claims` tries each kind on a copy of the world.
 
+use super::standing::{Loss, OperationStanding};
 use crate::bandwidth::Bandwidth;
 use crate::ids::{ClientId, ServerId, Zxid};
 use crate::sentence::{Topic, Urgency};
@@ -51,39 +52,60 @@ pub enum Claim {
     VotesTooLate(Duration),
     /// Under Zab: a step of joining the best candidate takes longer than this `init-limit`.
     EpochTooLate(Duration),
-    /// The link or disk that holds things up most.
-    Slow(Bottleneck),
+    /// The slow links and disks that the claim before this one waits for.
+    Slow(Vec<Bottleneck>),
     /// A server campaigns for this term.
-    Stands(ServerId, u64, Chance),
+    Stands {
+        candidate: ServerId,
+        term: u64,
+        is_pre_vote: bool,
+        chance: Chance,
+    },
     /// Candidates of one term with their votes, and the votes that each needs.
     Rivals(Vec<(ServerId, usize)>, usize),
     /// Nothing but their rivals keeps these candidates from winning their term.
     SplitVote(Vec<ServerId>),
     /// The servers begin to campaign within this time.
-    WillStand(Vec<ServerId>, Duration, Chance),
+    WillStand {
+        servers: Vec<ServerId>,
+        within: Duration,
+        /// Whether the first of them campaigns already.
+        is_retry: bool,
+        chance: Chance,
+    },
     /// Under Raft: the server reaches a majority, but their logs keep it from winning.
     Outdated(ServerId, Cause),
     /// Under Zab: the server beats all that it reaches, but cannot become leader.
     Favourite(ServerId, Cause),
     /// Under Zab: so many servers vote for this server.
     Votes(ServerId, Count),
-    /// Under Zab: the server is elected. The flag says whether a majority has accepted its epoch.
-    Elected(ServerId, bool),
+    /// Under Zab: the server is elected. A majority may have accepted its epoch already.
+    Elected { leader: ServerId, has_epoch: bool },
 
     /// The only thing to say of a leader.
     Leads(ServerId),
     /// A leader has committed its whole log, and would commit a write.
-    Ready(ServerId),
+    Ready(ServerId, Settled),
     /// Under Zab: a leader that is no longer a voter, and its successor.
     Replaced(ServerId, ServerId),
     /// A leader can commit nothing.
-    Powerless(ServerId, Count, Cause),
+    Powerless {
+        leader: ServerId,
+        count: Count,
+        cause: Cause,
+    },
     /// A leader gives up by itself.
     StepsDown(ServerId),
     /// All leaders, each with its term and its power to commit.
-    Leaders(Vec<(ServerId, u64, Power)>),
+    Leaders(Vec<Leader>),
     /// A leader steps down when it hears of the later leader, and then loses this entry.
-    Superseded(ServerId, ServerId, Option<Position>),
+    Superseded {
+        leader: ServerId,
+        latest: ServerId,
+        entry: Option<Position>,
+        /// Whether the leader's log goes on after that entry.
+        has_later: bool,
+    },
     /// Two leaders have different configurations, and neither deposes the other.
     Apart(ServerId, ServerId),
     /// Two leaders share a term, which takes a rule that is off.
@@ -92,58 +114,116 @@ pub enum Claim {
     Faults(Cause),
     /// A leader commits with so many working voters.
     Reserve(ServerId, Count),
-    /// The servers reach only each other, and are a minority of so many voters.
-    Minority(Vec<ServerId>, usize),
+    /// The servers reach only each other, and are a minority of the voters.
+    Minority(Vec<ServerId>, Count),
     /// A majority follows this leader.
     Followed(ServerId),
     /// The servers turn clients away, because they have not joined this leader.
     NotServing(Vec<ServerId>, ServerId),
+    /// Under Zab: a looking server has no answer to its vote, and sends it again within this time.
+    RepeatsVote(ServerId, Duration),
 
     /// A leader has appended the direct write with this number, and no other server has that entry.
-    Unsent(ServerId, Position, u32),
+    Unsent {
+        leader: ServerId,
+        entry: Position,
+        number: u32,
+    },
     /// A leader's next entry, the voters that have confirmed it, and their count in the group that lacks most.
-    Awaits(ServerId, Position, Vec<ServerId>, Count),
+    Awaits {
+        leader: ServerId,
+        entry: Position,
+        confirmed: Vec<ServerId>,
+        count: Count,
+    },
     /// A leader cannot commit its next entry. The count is of the voters that can still confirm it.
-    CannotCommit(ServerId, Position, Count, Cause, Sequel),
+    CannotCommit {
+        leader: ServerId,
+        entry: Position,
+        count: Count,
+        cause: Cause,
+        sequel: Sequel,
+    },
     /// The servers become voters once they have caught up with this leader.
     Joining(Vec<ServerId>, ServerId),
     /// A leader goes by the old and the new voters.
-    Joint(ServerId, Vec<ServerId>, Vec<ServerId>),
+    Joint {
+        leader: ServerId,
+        old: Vec<ServerId>,
+        new: Vec<ServerId>,
+        needs_both: bool,
+    },
     /// A leader keeps its joint configuration until an operator ends it.
     StaysJoint(ServerId),
     /// A leader has proposed these voters in an entry that is not committed.
-    NewVoters(ServerId, Vec<ServerId>, Position),
+    NewVoters {
+        leader: ServerId,
+        voters: Vec<ServerId>,
+        entry: Position,
+    },
+    /// A leader has proposed to add and to remove members without a vote, in an entry that is not committed.
+    NewLearners {
+        leader: ServerId,
+        added: Vec<ServerId>,
+        removed: Vec<ServerId>,
+        entry: Position,
+    },
     /// A leader hands over to the second server.
     Transfer(ServerId, ServerId),
     /// The servers get what they lack from this leader.
-    CatchesUp(Vec<ServerId>, ServerId, CatchUp),
+    CatchesUp {
+        servers: Vec<ServerId>,
+        leader: ServerId,
+        way: CatchUp,
+    },
 
     /// The client's process stands still.
     Paused(ClientId),
     /// The client has no connection, and tries this server next.
     Disconnected(ClientId, Option<ServerId>),
     /// The client tries to connect to this server.
-    Connecting(ClientId, ServerId, Option<Hitch>),
+    Connecting {
+        client: ClientId,
+        server: ServerId,
+        hitch: Option<Hitch>,
+    },
     /// The client turns to another server of its list.
     TriesAnother(ClientId),
     /// The client waits at this server for the answer to a verb with a path.
-    Waiting(
-        ClientId,
-        ServerId,
-        &'static str,
-        Option<String>,
-        Option<Hitch>,
-    ),
+    Waiting {
+        client: ClientId,
+        server: ServerId,
+        verb: &'static str,
+        path: Option<String>,
+        standing: OperationStanding,
+    },
+    /// A server without a leader answers the client's reads, and refuses its writes.
+    ReadOnly(ClientId, ServerId),
     /// The client's session has ended, but the client has not been told.
     SessionEnded(ClientId, SessionEnd),
     /// The leader expires the session of a silent client, within this time if that is known.
-    Expires(ClientId, Silence, Option<Duration>),
+    Expires {
+        client: ClientId,
+        silence: Silence,
+        within: Option<Duration>,
+    },
     /// The end of the client's session deletes these znodes.
     Ephemerals(ClientId, Vec<String>),
-    /// The client's server has not applied this committed entry.
-    StaleRead(ClientId, ServerId, Position),
+    /// The client's server has not applied this committed entry, and its tree is not the leader's.
+    StaleRead {
+        client: ClientId,
+        server: ServerId,
+        entry: Position,
+    },
     /// The clients of the lock or election at this path.
     Lock(String, Box<Contenders>),
+    /// The clients wait at a double barrier, which too few have reached.
+    Barrier {
+        path: String,
+        clients: Vec<ClientId>,
+        have: usize,
+        need: usize,
+    },
 }
 
 impl Claim {
@@ -153,10 +233,10 @@ impl Claim {
             Self::NoneRunning(cause)
             | Self::NoElection(_, cause)
             | Self::Favourite(_, cause)
-            | Self::Powerless(.., cause)
-            | Self::CannotCommit(.., cause, _)
+            | Self::Powerless { cause, .. }
+            | Self::CannotCommit { cause, .. }
             | Self::Faults(cause) => Some(cause),
-            Self::Leaders(leaders) => leaders.iter().rev().find_map(|(.., power)| match power {
+            Self::Leaders(leaders) => leaders.iter().rev().find_map(|leader| match &leader.power {
                 Power::Blocked(cause) => Some(cause),
                 Power::Commits | Power::Unknown => None,
             }),
@@ -181,6 +261,26 @@ pub struct Count {
     pub need: usize,
     pub of: usize,
     pub group: Group,
+    /// Whether the cluster also has servers that are not in the group.
+    pub has_others: bool,
+}
+
+/// What a leader without open entries is said to have committed.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Settled {
+    /// The log is left out, because a reader meets a cluster without clients before it has been explained.
+    Unsaid,
+    AllLogs,
+    /// Another server has entries that the leader lacks.
+    OwnLog,
+}
+
+/// One of several leaders.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Leader {
+    pub id: ServerId,
+    pub term: u64,
+    pub power: Power,
 }
 
 /// While the members change, the old voters and the new voters each need a majority.
@@ -201,6 +301,8 @@ pub enum Chance {
     Deaf(ServerId),
     /// This server leads meanwhile.
     Despite(ServerId),
+    /// This leader does not count the candidate as a member.
+    Removed(ServerId),
 }
 
 /// Whether one of several leaders can commit.
@@ -222,7 +324,10 @@ pub enum Sequel {
 /// A link, from its first server to its second, or a disk.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Bottleneck {
-    Link(ServerId, ServerId, Duration),
+    /// The link has this least and greatest latency.
+    Link(ServerId, ServerId, (Duration, Duration)),
+    /// At this bandwidth, even a small message is slow.
+    Narrow(ServerId, ServerId, Bandwidth),
     Disk(ServerId, Duration),
     /// A snapshot takes longer than `init-limit` at this bandwidth.
     Bandwidth(ServerId, ServerId, Bandwidth),
@@ -231,6 +336,20 @@ pub enum Bottleneck {
     DiskBacklog(ServerId, Bandwidth),
     /// The link loses so many messages of a million.
     Loss(ServerId, ServerId, u32),
+}
+
+impl Bottleneck {
+    /// The two ends of the link. A disk has its server at both.
+    pub const fn ends(self) -> (ServerId, ServerId) {
+        match self {
+            Self::Disk(id, _) | Self::DiskBacklog(id, _) => (id, id),
+            Self::Link(from, to, _)
+            | Self::Narrow(from, to, _)
+            | Self::Bandwidth(from, to, _)
+            | Self::LinkBacklog(from, to, _)
+            | Self::Loss(from, to, _) => (from, to),
+        }
+    }
 }
 
 /// An entry of Raft, or a transaction of Zab.
@@ -250,6 +369,8 @@ pub enum CatchUp {
     /// It lacks so many committed entries.
     Entries(u64),
     Synchronised(SyncMode),
+    /// Under Zab: it has the leader's whole log, and only has to end its synchronisation.
+    Joins,
 }
 
 /// Why a client gets no answer from its server.
@@ -261,8 +382,11 @@ pub enum Hitch {
     /// The server lacks a state that the client has seen.
     Behind,
     NoQuorum,
-    /// The server is cut off from this leader.
-    CutFromLeader(ServerId),
+    /// The server is cut off from a leader, which is new if the server still leads itself.
+    CutFromLeader {
+        leader: ServerId,
+        is_new: bool,
+    },
 }
 
 /// What is known about the end of a session.
@@ -292,12 +416,10 @@ pub struct Contenders {
     pub waits: Vec<ClientId>,
     /// In an election without a holder: the waiting client whose znode is the first of the line.
     pub first: Option<ClientId>,
-    /// They believe that they hold it, and their sessions have ended.
-    pub lost: Vec<ClientId>,
-    /// Whether one of those sessions may have been closed, and has not expired.
-    pub may_be_closed: bool,
-    /// They believe that they hold it, and another client has deleted their znodes.
-    pub deleted: Vec<ClientId>,
+    /// The first waiting client that stands behind a persistent znode, with the path of that znode.
+    pub blocked: Option<(ClientId, String)>,
+    /// They believe that they hold it, and are wrong.
+    pub mistaken: Vec<(ClientId, Loss)>,
     /// They held it, and have lost their connection.
     pub unsure: Vec<ClientId>,
     /// Whether any of them asks for a lock, and not for the leadership.

@@ -2,7 +2,7 @@
 
 use super::claim::{Cause, Claim, Count, Position, Sequel, Statement};
 use super::ground::{Ground, Obstacle};
-use super::{campaigns, delays, election};
+use super::{bottlenecks, campaigns, election};
 use crate::ids::{ServerId, Zxid};
 use crate::raft::{AnyMessage, Index, Progress};
 use crate::sentence::{Topic, Urgency};
@@ -15,20 +15,18 @@ pub(super) fn tell(ground: Ground<'_>, leader: ServerId) -> Option<Statement> {
     if is_possible(ground, leader) {
         // Its own disk takes no time worth telling, unless it is slow or full.
         let has_confirmed = |voter| {
-            voter == leader && delays::is_prompt(ground, leader, leader)
+            voter == leader && bottlenecks::is_prompt(ground, leader, leader)
                 || entry.is_held_by(ground, leader, voter)
         };
         let mut confirmed = ground.voters(leader);
         confirmed.retain(|voter| has_confirmed(*voter));
-        let mut claims = vec![Claim::Awaits(
+        let mut claims = vec![Claim::Awaits {
             leader,
             entry,
             confirmed,
-            entry.count(ground, leader, &has_confirmed),
-        )];
-        if !ground.is_backed(leader) {
-            claims.extend(delays::worst(ground));
-        }
+            count: entry.count(ground, leader, &has_confirmed),
+        }];
+        claims.extend(entry.delay(ground, leader, &has_confirmed));
         return Some(Topic::Commit.state(Urgency::Deciding, claims));
     }
     let can = |voter| entry.may_reach(ground, leader, voter);
@@ -47,13 +45,13 @@ pub(super) fn tell(ground: Ground<'_>, leader: ServerId) -> Option<Statement> {
     } else {
         Sequel::Standstill
     };
-    let claim = Claim::CannotCommit(
+    let claim = Claim::CannotCommit {
         leader,
         entry,
-        entry.count(ground, leader, &can),
+        count: entry.count(ground, leader, &can),
         cause,
         sequel,
-    );
+    };
     Some(Topic::Commit.state(Urgency::Stuck, vec![claim]))
 }
 
@@ -64,7 +62,11 @@ pub(super) fn unsent(ground: Ground<'_>, leader: ServerId) -> Option<Statement> 
         Some(_) => Position::Entry(Index::new(write.entry.position)),
         None => Position::Transaction(Zxid::of_number(write.entry.position)),
     };
-    let claim = Claim::Unsent(leader, entry, write.number);
+    let claim = Claim::Unsent {
+        leader,
+        entry,
+        number: write.number,
+    };
     Some(Topic::Commit.state(Urgency::Deciding, vec![claim]))
 }
 
@@ -146,6 +148,33 @@ impl Position {
             groups.truncate(1);
         }
         ground.count_in(&groups, agrees)
+    }
+
+    /// The slow links and disks that it has yet to pass, unless enough other voters confirm it soon.
+    fn delay(
+        self,
+        ground: Ground<'_>,
+        leader: ServerId,
+        has_confirmed: &dyn Fn(ServerId) -> bool,
+    ) -> Option<Claim> {
+        let ahead = |voter| {
+            let parts = bottlenecks::round_trip(leader, voter);
+            let passed = usize::from(self.is_at(ground, leader, voter))
+                + usize::from(self.is_on_disk(ground, leader, voter));
+            parts.into_iter().skip(passed)
+        };
+        let is_open = |voter| !has_confirmed(voter) && self.may_reach(ground, leader, voter);
+        let is_slow = |voter| {
+            !bottlenecks::is_prompt(ground, leader, voter)
+                && bottlenecks::slow(ground, ahead(voter)).is_some()
+        };
+        let quick = self.count(ground, leader, &|voter| {
+            has_confirmed(voter) || is_open(voter) && !is_slow(voter)
+        });
+        let voters = ground.voters(leader).into_iter();
+        let late =
+            voters.filter(|voter| quick.have < quick.need && is_open(*voter) && is_slow(*voter));
+        bottlenecks::slow(ground, late.flat_map(ahead))
     }
 
     /// Whether the leader knows that a voter has it on disk.

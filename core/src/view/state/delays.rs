@@ -1,132 +1,35 @@
-//! The slow link or disk that holds up an election or a member, and the members that serve no clients.
+//! The elections and members that slow links or disks hold up, and the members that serve no clients.
 
+use super::bottlenecks::{among_voters, congestion, disk, is_prompt, latency, round_trip, slow};
 use super::campaigns::may_be_led;
-use super::claim::{Bottleneck, Claim, Statement};
+use super::claim::{Claim, Statement};
 use super::election::{could_win, lasting_obstacle};
 use super::ground::Ground;
-use crate::ids::ServerId;
+use super::words::delays::sentences;
+use crate::ids::{Endpoint, ServerId};
+use crate::machine::Timer;
 use crate::script::serves_under;
 use crate::sentence::{Sentence, Topic, Urgency, words};
-use crate::sim::HEADER_BYTES;
 use crate::time::Duration;
+use crate::zab;
 
-/// Nothing is predicted of a link that loses more messages of a million.
-const MAX_LOSS_PPM: u32 = 150_000;
+/// A vote that is repeated sooner than this is part of any election.
+const LONG_PAUSE: Duration = Duration::from_millis(200);
 
-/// Whether a request and its answer pass two servers' links and disks well within every timeout.
-pub(super) fn is_prompt(ground: Ground<'_>, from: ServerId, to: ServerId) -> bool {
-    let network = ground.world.network();
-    let mut round_trip = disk(ground, from) + disk(ground, to);
-    for (from, to) in [(from, to), (to, from)].into_iter().filter(|_| from != to) {
-        let link = network.link(from.into(), to.into());
-
-        round_trip = round_trip + link.latency.1 + link.bandwidth.time_for(HEADER_BYTES * 4);
-    }
-    round_trip < timeout(ground, from)
-        && congestion(ground, from, to).is_none()
-        && ground.fault(from, to).is_none()
-        && (from == to || network.dropped_kinds().is_empty())
-}
-
-/// A working link or disk that is too slow or lossy to count on.
-pub(super) fn worst(ground: Ground<'_>) -> Option<Claim> {
-    let network = ground.world.network();
-    let mut pairs = ground
-        .awake()
-        .flat_map(|from| ground.awake().map(move |to| (from, to)));
-    let (from, to) = pairs.find(|(from, to)| {
-        network.dropped_kinds().is_empty()
-            && ground.fault(*from, *to).is_none()
-            && !is_prompt(ground, *from, *to)
-    })?;
-    Some(bottleneck(ground, from, to))
-}
-
-/// What holds two servers up most.
-pub(super) fn bottleneck(ground: Ground<'_>, from: ServerId, to: ServerId) -> Claim {
-    Claim::Slow(congestion(ground, from, to).unwrap_or_else(|| slowest(ground, from, &[to])))
-}
-
-/// The shortest time after which a server gives up on another.
-fn timeout(ground: Ground<'_>, id: ServerId) -> Duration {
-    ground
-        .zab(id)
-        .map_or(ground.world.settings().raft.election_timeout.0, |replica| {
-            replica.settings().sync_time()
+/// What slows the servers down, if none of them has a majority of prompt voters.
+pub(super) fn of_majority(ground: Ground<'_>, servers: &[ServerId]) -> Option<Claim> {
+    let is_quick = |id: &ServerId| {
+        ground.decide(*id, |voter| {
+            is_prompt(ground, *id, voter)
+                && if ground.world.leads(*id) {
+                    ground.obstacle(*id, voter).is_none()
+                } else {
+                    lasting_obstacle(ground, *id, voter).is_none()
+                }
         })
-}
-
-/// Heavy loss or too little bandwidth, at two servers or between them.
-fn congestion(ground: Ground<'_>, one: ServerId, other: ServerId) -> Option<Bottleneck> {
-    let (world, limit) = (ground.world, ground.world.now() + timeout(ground, one));
-    [(one, other), (other, one)]
-        .into_iter()
-        .find_map(|(from, to)| {
-            let (disk, link) = (
-                world.node(to)?.disk(),
-                world.network().link(from.into(), to.into()),
-            );
-            let is_queued = || {
-                world
-                    .network()
-                    .free_at(world.now(), (from.into(), to.into()))
-                    > limit
-            };
-            if !disk.bandwidth().is_unlimited() && disk.busy_until() > Some(limit + disk.latency())
-            {
-                Some(Bottleneck::DiskBacklog(to, disk.bandwidth()))
-            } else if from == to {
-                None
-            } else if link.loss_ppm > MAX_LOSS_PPM {
-                Some(Bottleneck::Loss(from, to, link.loss_ppm))
-            } else if is_narrow(ground, from, to) {
-                Some(Bottleneck::Bandwidth(from, to, link.bandwidth))
-            } else {
-                (!link.bandwidth.is_unlimited() && is_queued()).then_some(Bottleneck::LinkBacklog(
-                    from,
-                    to,
-                    link.bandwidth,
-                ))
-            }
-        })
-}
-
-/// The slowest link or disk between a server and the peers that it reaches.
-fn slowest(ground: Ground<'_>, server: ServerId, peers: &[ServerId]) -> Bottleneck {
-    let of_link = |from, to| {
-        (
-            latency(ground, from, to),
-            Bottleneck::Link(from, to, latency(ground, from, to)),
-        )
     };
-    let of_disk = |id| (disk(ground, id), Bottleneck::Disk(id, disk(ground, id)));
-    let reached = peers
-        .iter()
-        .filter(|peer| **peer != server && ground.fault(server, **peer).is_none());
-    let all = reached.flat_map(|peer| {
-        [
-            of_link(*peer, server),
-            of_link(server, *peer),
-            of_disk(*peer),
-        ]
-    });
-    all.fold(of_disk(server), |slowest, next| {
-        if next.0 > slowest.0 { next } else { slowest }
-    })
-    .1
-}
-
-/// Under Zab: whether a server's snapshot takes longer than `init-limit` on a link.
-fn is_narrow(ground: Ground<'_>, from: ServerId, to: ServerId) -> bool {
-    let bandwidth = ground
-        .world
-        .network()
-        .link(from.into(), to.into())
-        .bandwidth;
-    !bandwidth.is_unlimited()
-        && ground.zab(from).is_some_and(|replica| {
-            bandwidth.time_for(replica.database().size()) > replica.settings().init_time()
-        })
+    let parts = servers.iter().flat_map(|id| among_voters(ground, *id));
+    slow(ground, parts).filter(|_| !servers.iter().any(is_quick))
 }
 
 /// Under Raft: servers could win, but links and disks are too slow for any of them to collect its votes in time.
@@ -152,26 +55,13 @@ pub(super) fn votes_too_late(ground: Ground<'_>) -> Option<Vec<Claim>> {
         })
     };
     let able = || ground.awake().filter(|id| could_win(ground, *id));
-    let first = able().next().filter(|_| {
+    able().next().filter(|_| {
         !able().any(wins_in_time) && !ground.awake().any(|id| may_be_led(ground, id))
     })?;
-    Some(vec![
-        Claim::VotesTooLate(timeout),
-        Claim::Slow(slowest(ground, first, &ground.voters(first))),
-    ])
-}
-
-/// How long the smallest message takes.
-fn latency(ground: Ground<'_>, from: ServerId, to: ServerId) -> Duration {
-    let link = ground.world.network().link(from.into(), to.into());
-    link.latency.0 + link.bandwidth.time_for(HEADER_BYTES)
-}
-
-fn disk(ground: Ground<'_>, id: ServerId) -> Duration {
-    ground
-        .world
-        .node(id)
-        .map_or(Duration::ZERO, |node| node.disk().latency())
+    let parts = able().flat_map(|id| among_voters(ground, id));
+    let mut claims = vec![Claim::VotesTooLate(timeout)];
+    claims.extend(slow(ground, parts));
+    Some(claims)
 }
 
 /// Whether a step of joining a leader under Zab takes longer than `init-limit`. Connecting takes three messages, and
@@ -193,13 +83,11 @@ pub(super) fn epoch_too_late(ground: Ground<'_>, leader: ServerId) -> Option<Vec
     let limit = ground.zab(leader)?.settings().init_time();
     let is_in_time =
         |voter| ground.fault(leader, voter).is_none() && !is_late(ground, leader, voter);
-    (ground.reaches_quorum(leader) && !ground.decide(leader, is_in_time)).then(|| {
-        vec![
-            Claim::NoLeader,
-            Claim::Slow(slowest(ground, leader, &ground.voters(leader))),
-            Claim::EpochTooLate(limit),
-        ]
-    })
+    if !ground.reaches_quorum(leader) || ground.decide(leader, is_in_time) {
+        return None;
+    }
+    let slow = slow(ground, among_voters(ground, leader))?;
+    Some(vec![Claim::NoLeader, slow, Claim::EpochTooLate(limit)])
 }
 
 /// Under Multi-Paxos: no master, and no majority can send a promise before the next ballot begins.
@@ -229,10 +117,16 @@ pub(super) fn promises_too_late(ground: Ground<'_>) -> Option<Sentence> {
         " So the promises of a majority take longer than the election timeout, {} ms.",
         timeout.as_millis()
     );
-    is_slow.then(|| Sentence {
+    let parts = awake
+        .iter()
+        .flat_map(|peer| super::bottlenecks::round_trip(awake[0], *peer));
+    let Some(Claim::Slow(slow)) = slow(ground, parts.filter(|_| is_slow)) else {
+        return None;
+    };
+    Some(Sentence {
         topic: Topic::Servers,
         urgency: Urgency::Deciding,
-        parts: words![slowest(ground, awake[0], &awake), late],
+        parts: words![sentences(&slow), late],
     })
 }
 
@@ -248,18 +142,40 @@ pub(super) fn not_serving(ground: Ground<'_>, leader: ServerId) -> Option<Statem
     };
     let out: Vec<_> = members.members().iter().copied().filter(is_out).collect();
     out.first()?;
-    let bottleneck = out
-        .iter()
-        .filter(|id| ground.fault(leader, **id).is_none())
-        .find_map(|&id| {
-            if is_late(ground, leader, id) {
-                return Some(slowest(ground, leader, &[id]));
-            }
-            congestion(ground, leader, id)
-        });
+    let reached = || {
+        out.iter()
+            .copied()
+            .filter(|id| ground.fault(leader, *id).is_none())
+    };
+    let parts = reached().flat_map(|id| {
+        let is_late = is_late(ground, leader, id);
+        let parts = [(leader, leader)].into_iter().chain(round_trip(leader, id));
+        parts.filter(move |part| is_late || congestion(ground, *part).is_some())
+    });
+    let reason = slow(ground, parts).or_else(|| reached().find_map(|id| repeats_vote(ground, id)));
     // Every member passes through this state for a moment after an election.
-    let urgency = bottleneck.map_or(Urgency::Passing, |_| Urgency::Notable);
+    let urgency = reason
+        .as_ref()
+        .map_or(Urgency::Passing, |_| Urgency::Notable);
     let mut claims = vec![Claim::NotServing(out, leader)];
-    claims.extend(bottleneck.map(Claim::Slow));
+    claims.extend(reason);
     Some(Topic::Servers.state(urgency, claims))
+}
+
+/// Under Zab: a looking server learns of the leader only from the answers to its vote, which it repeats ever more rarely.
+fn repeats_vote(ground: Ground<'_>, id: ServerId) -> Option<Claim> {
+    let due = ground
+        .world
+        .node(id)?
+        .rings_at(Timer::Zab(zab::Timer::Resend))?;
+    let is_quiet = !ground.has_backlog(id)
+        && !ground.moving().any(|message| {
+            [message.from, message.to].contains(&id.into())
+                && matches!(
+                    (message.from, message.to),
+                    (Endpoint::Server(_), Endpoint::Server(_))
+                )
+        });
+    let wait = due.since(ground.world.now());
+    (is_quiet && wait >= LONG_PAUSE).then_some(Claim::RepeatsVote(id, wait))
 }

@@ -2,7 +2,7 @@
 
 use super::claim::{Cause, Chance, Claim, Statement};
 use super::ground::{Ground, Obstacle};
-use super::{campaigns, delays, zab_election};
+use super::{bottlenecks, campaigns, delays, zab_election};
 use crate::contract::gated;
 use crate::ids::ServerId;
 use crate::sentence::{Topic, Urgency};
@@ -27,7 +27,7 @@ pub(super) fn tell(ground: Ground<'_>) -> Statement {
     } else {
         gated!("zab", Vec::from_iter(zab_election::under_way(ground)))
     };
-    let has_begun = !matches!(claims.first(), None | Some(Claim::WillStand(..)));
+    let has_begun = !matches!(claims.first(), None | Some(Claim::WillStand { .. }));
     let followed = || ground.awake().map(|id| ground.world.outline(id)?.leader);
     let crashed = followed()
         .flatten()
@@ -41,7 +41,12 @@ pub(super) fn tell(ground: Ground<'_>) -> Statement {
         claims.insert(0, Claim::NoLeaderYet);
     } else {
         claims.insert(0, Claim::NoLeader);
-        claims.extend(delays::worst(ground));
+        let mut able: Vec<_> = ground.awake().filter(|id| could_win(ground, *id)).collect();
+        // Under Zab, every voter adopts the best vote, so a quick server cannot win in place of a slow one.
+        if !runs_raft && let Some(first) = able.first() {
+            able = Vec::from_iter(gated!("zab", zab_election::favourite(ground, *first)));
+        }
+        claims.extend(delays::of_majority(ground, &able));
     }
     Topic::Leadership.state(Urgency::Deciding, claims)
 }
@@ -123,7 +128,7 @@ pub(super) fn is_certain(ground: Ground<'_>, without: Option<ServerId>) -> bool 
                 || ground.groups(*member) == voters)
             && group
                 .iter()
-                .all(|peer| delays::is_prompt(ground, *member, *peer))
+                .all(|peer| bottlenecks::is_prompt(ground, *member, *peer))
             && others.iter().all(|other| !ground.carries(*other, *member))
     };
     let may_change = if ground.protocol().runs_raft() {

@@ -1,8 +1,8 @@
 //! The facts behind every sentence about one instant, beyond those that `sim` knows. The interface is the same for Raft
 //! and Zab.
 
+use super::bottlenecks::is_prompt;
 use super::claim::{Cause, Count, Group};
-use super::delays::is_prompt;
 use crate::ids::{Endpoint, ServerId};
 use crate::raft::AnyMessage;
 use crate::server::{PeerMessage, ServerRole};
@@ -90,6 +90,7 @@ impl<'a> Ground<'a> {
             need: self.quorum().least(voters.len()),
             of: voters.len(),
             group,
+            has_others: self.nodes().count() > voters.len(),
         };
         match groups {
             [old, new] if old != new => {
@@ -178,7 +179,7 @@ impl<'a> Ground<'a> {
     }
 
     /// Whether a message may still get from one end to the other.
-    pub(super) fn is_arriving(self, from: impl Into<Endpoint>, to: impl Into<Endpoint>) -> bool {
+    pub(crate) fn is_arriving(self, from: impl Into<Endpoint>, to: impl Into<Endpoint>) -> bool {
         let ends = (from.into(), to.into());
         self.moving()
             .any(|message| (message.from, message.to) == ends)

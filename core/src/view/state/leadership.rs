@@ -1,6 +1,6 @@
 //! The leaders, whether each of them can commit anything, and the servers that are cut off from them.
 
-use super::claim::{Cause, Claim, Power, Statement};
+use super::claim::{Cause, Claim, Leader, Position, Power, Settled, Statement};
 use super::ground::{Ground, Obstacle};
 use super::{campaigns, commit, delays, election};
 use crate::ids::ServerId;
@@ -14,9 +14,11 @@ pub(super) fn tell(ground: Ground<'_>, out: &mut Vec<Statement>) {
     out.extend(leaders.iter().filter_map(|id| commit::unsent(ground, *id)));
     let mut state = |urgency, claims| out.push(Topic::Leadership.state(urgency, claims));
     if !former.is_empty() {
-        let all = leaders
-            .iter()
-            .map(|leader| (*leader, ground.term(*leader), power(ground, *leader)));
+        let all = leaders.iter().map(|&id| Leader {
+            id,
+            term: ground.term(id),
+            power: power(ground, id),
+        });
         state(Urgency::Stuck, vec![Claim::Leaders(all.collect())]);
     }
     for claim in former
@@ -31,18 +33,25 @@ pub(super) fn tell(ground: Ground<'_>, out: &mut Vec<Statement>) {
     match (commit::tell(ground, latest), power(ground, latest)) {
         (Some(entry), _) => out.push(entry),
         (None, _) if former.iter().any(|leader| ground.can_commit(*leader)) => {}
-        (None, Power::Commits) => state(Urgency::Calm, vec![Claim::Ready(latest)]),
+        (None, Power::Commits) => state(
+            Urgency::Calm,
+            vec![Claim::Ready(latest, settled(ground, latest))],
+        ),
         (None, _) if !former.is_empty() => {}
         (None, Power::Unknown) => state(
             Urgency::Calm,
             [Claim::Leads(latest)]
                 .into_iter()
-                .chain(delays::worst(ground))
+                .chain(delays::of_majority(ground, &[latest]))
                 .collect(),
         ),
         (None, Power::Blocked(cause)) => {
             let count = ground.count(latest, |voter| ground.obstacle(latest, voter).is_none());
-            let mut claims = vec![Claim::Powerless(latest, count, cause)];
+            let mut claims = vec![Claim::Powerless {
+                leader: latest,
+                count,
+                cause,
+            }];
             claims.extend(steps_down(ground, latest).then_some(Claim::StepsDown(latest)));
             state(Urgency::Stuck, claims);
         }
@@ -50,9 +59,20 @@ pub(super) fn tell(ground: Ground<'_>, out: &mut Vec<Statement>) {
     if ground.can_commit(latest) {
         out.extend(reserve(ground, latest));
         out.extend(cut_off(ground, latest));
+        out.extend(cut_off_learners(ground, latest));
         out.extend(delays::not_serving(ground, latest));
     }
     out.extend(campaigns::against(ground, latest));
+}
+
+fn settled(ground: Ground<'_>, leader: ServerId) -> Settled {
+    if ground.world.clients().next().is_none() {
+        Settled::Unsaid
+    } else if crate::view::logs::has_stray_entries(ground.world, leader) {
+        Settled::OwnLog
+    } else {
+        Settled::AllLogs
+    }
 }
 
 fn power(ground: Ground<'_>, leader: ServerId) -> Power {
@@ -96,8 +116,19 @@ fn superseded(ground: Ground<'_>, leader: ServerId, latest: ServerId) -> Option<
         Some(Claim::SameTerm(leader, latest))
     } else {
         // A leader that keeps its own majority may never hear of the other.
-        (!ground.can_commit(leader))
-            .then(|| Claim::Superseded(leader, latest, commit::doomed(ground, leader, latest)))
+        (!ground.can_commit(leader)).then(|| {
+            let entry = commit::doomed(ground, leader, latest);
+            let last = ground
+                .raft(leader)
+                .map(|replica| replica.log().last_index());
+            let has_later = entry.is_some() && entry != last.map(Position::Entry);
+            Claim::Superseded {
+                leader,
+                latest,
+                entry,
+                has_later,
+            }
+        })
     }
 }
 
@@ -150,9 +181,27 @@ fn cut_off(ground: Ground<'_>, leader: ServerId) -> Option<Statement> {
         ..cause
     })];
     if groups.len() == 1 && lost.iter().all(is_walled_off) {
-        claims.push(Claim::Minority(lost, groups[0].len()));
+        let count = ground.count(leader, |voter| lost.contains(&voter));
+        claims.push(Claim::Minority(lost, count));
     } else if ground.decide(leader, |voter| ground.follows(voter, leader)) {
         claims.push(Claim::Followed(leader));
     }
     Some(Topic::Servers.state(Urgency::Notable, claims))
+}
+
+/// The running members without a vote that a link keeps from the leader.
+fn cut_off_learners(ground: Ground<'_>, leader: ServerId) -> Option<Statement> {
+    let members = ground.world.configuration_of(leader)?;
+    let obstacle = |id: &ServerId| {
+        let fault = ground
+            .fault(leader, *id)
+            .filter(|fault| *fault >= Obstacle::Cut)?;
+        (!members.is_voter(*id)).then_some((leader, *id, fault))
+    };
+    let cause = Cause {
+        obstacles: members.learners().iter().filter_map(obstacle).collect(),
+        reached: None,
+    };
+    (!cause.obstacles.is_empty())
+        .then(|| Topic::Servers.state(Urgency::Notable, vec![Claim::Faults(cause)]))
 }

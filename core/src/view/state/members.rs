@@ -24,7 +24,7 @@ pub(super) fn tell(ground: Ground<'_>, out: &mut Vec<Statement>) {
 /// What keeps a change from ending by itself.
 fn obstacle(ground: Ground<'_>, change: &Claim) -> Option<Claim> {
     let (servers, leader) = match change {
-        Claim::Joint(leader, ..) => {
+        Claim::Joint { leader, .. } => {
             let waits = !ground.raft(*leader)?.configuration().leaves_by_itself()
                 && ground.world.is_configuration_committed(*leader);
             return waits.then_some(Claim::StaysJoint(*leader));
@@ -47,27 +47,59 @@ fn obstacle(ground: Ground<'_>, change: &Claim) -> Option<Claim> {
 fn change(ground: Ground<'_>, leader: ServerId) -> Option<Claim> {
     if let Some(replica) = ground.zab(leader) {
         let pending = replica.membership().pending()?;
-        let voters = pending.voters().map(|(voter, _)| voter).collect();
-        return Some(Claim::NewVoters(
-            leader,
-            voters,
-            Position::Transaction(pending.version()),
-        ));
+        let [old, new] = [&replica.membership().active, pending].map(|members| {
+            let voters = members.voters().map(|(voter, _)| voter);
+            (voters.collect(), members.observers().collect())
+        });
+        return difference(leader, &old, new, Position::Transaction(pending.version()));
     }
     let replica = ground.raft(leader)?;
     if let Some((_, newcomers @ [_, ..])) = replica.staged_change() {
         return Some(Claim::Joining(newcomers.to_vec(), leader));
     }
-    let (voters, index) = (
-        replica.configuration().voters().to_vec(),
-        replica.configured_at(),
-    );
-    match replica.configuration().outgoing() {
-        Some(outgoing) => Some(Claim::Joint(leader, outgoing.to_vec(), voters)),
-        None => (index > replica.commit_index()).then_some(Claim::NewVoters(
+    let (new, index) = (replica.configuration(), replica.configured_at());
+    if let Some(old) = new.outgoing() {
+        return Some(Claim::Joint {
+            leader,
+            old: old.to_vec(),
+            new: new.voters().to_vec(),
+            needs_both: replica.rules().joint_majorities,
+        });
+    }
+    // A new leader may not know yet that its predecessor has committed the change.
+    let (term, committed) = ground.world.past.commit;
+    if index <= replica.commit_index()
+        || term <= replica.term().number() && index.number() <= committed
+    {
+        return None;
+    }
+    let [old, new] = [replica.configuration_at(index.prev()), new]
+        .map(|members| (members.electorate().collect(), members.learners().to_vec()));
+    difference(leader, &old, new, Position::Entry(index))
+}
+
+/// The voters of a configuration, and its members without a vote.
+type Members = (Vec<ServerId>, Vec<ServerId>);
+
+fn difference(leader: ServerId, old: &Members, new: Members, entry: Position) -> Option<Claim> {
+    let (voters, learners) = new;
+    if voters != old.0 {
+        return Some(Claim::NewVoters {
             leader,
             voters,
-            Position::Entry(index),
-        )),
+            entry,
+        });
     }
+    let without = |all: &[ServerId], others: &[ServerId]| {
+        all.iter()
+            .copied()
+            .filter(|id| !others.contains(id))
+            .collect()
+    };
+    (learners != old.1).then(|| Claim::NewLearners {
+        leader,
+        added: without(&learners, &old.1),
+        removed: without(&old.1, &learners),
+        entry,
+    })
 }

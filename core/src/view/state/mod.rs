@@ -5,6 +5,7 @@
 //! *cannot* happen only if crashes, pauses, disks and links rule it out until somebody changes
 //! them. Under Raft and Zab, the modules here decide on [`claim`]s, and `words` alone words them.
 
+mod bottlenecks;
 mod campaigns;
 mod catch_up;
 #[doc(hidden)]
@@ -16,6 +17,7 @@ mod commit;
 mod delays;
 mod election;
 mod ground;
+mod hitches;
 mod leadership;
 mod lies;
 mod locks;
@@ -25,6 +27,8 @@ mod reads;
 mod session;
 #[cfg(test)]
 mod situations;
+#[doc(hidden)]
+pub mod standing;
 #[cfg(test)]
 mod tests;
 #[cfg(test)]
@@ -40,11 +44,11 @@ use crate::spec::Replication;
 
 use claim::Statement;
 pub use client::has_left;
-pub(crate) use client::hitch;
 use ground::Ground;
-pub(super) use locks::{is_deleted, is_exclusive};
+pub(crate) use hitches::hitch;
 pub(super) use session::has_session_ended;
 pub use session::session_status;
+pub(super) use standing::is_exclusive;
 
 /// How many sentences a screen shows at once; the others are there for those who ask.
 pub(super) const SHOWN: usize = 2;

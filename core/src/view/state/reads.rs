@@ -3,6 +3,7 @@
 use super::claim::{Claim, Position, Statement};
 use super::ground::Ground;
 use crate::client::State;
+use crate::digest::Digest;
 use crate::ids::ServerId;
 use crate::raft::{Content, Index};
 use crate::sentence::{Topic, Urgency};
@@ -16,7 +17,11 @@ pub(super) fn tell(ground: Ground<'_>, out: &mut Vec<Statement>) {
     for (id, node) in ground.world.clients() {
         let client = node.process();
         let server = client.server();
-        if node.is_killed() || client.state() != State::Connected || server == leader {
+        if node.is_killed()
+            || client.state() != State::Connected
+            || client.is_read_only()
+            || server == leader
+        {
             continue;
         }
         // A read waits for the client's own write or sync, and so for everything before it.
@@ -32,13 +37,22 @@ pub(super) fn tell(ground: Ground<'_>, out: &mut Vec<Statement>) {
         } else {
             Urgency::Notable
         };
-        out.push(Topic::Read.state(urgency, vec![Claim::StaleRead(id, server, lacks)]));
+        out.push(Topic::Read.state(
+            urgency,
+            vec![Claim::StaleRead {
+                client: id,
+                server,
+                entry: lacks,
+            }],
+        ));
     }
 }
 
 /// The last committed change of the tree that a server has not applied.
 fn missing(ground: Ground<'_>, leader: ServerId, server: ServerId) -> Option<Position> {
-    if ground.are_apart(leader, server) {
+    // Many entries change no znode. A tree knows its digest, so the comparison takes no longer for a large one.
+    let tree = |id| Some(Digest::of(ground.server(id)?.service().tree()));
+    if ground.are_apart(leader, server) || tree(leader) == tree(server) {
         return None;
     }
     let (there, applied) = (ground.server(leader)?, ground.server(server)?.applied());

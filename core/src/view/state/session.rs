@@ -2,6 +2,7 @@
 
 use super::claim::{Claim, SessionEnd, Silence, Statement};
 use super::ground::Ground;
+use super::standing::{RecipeStanding, is_exclusive};
 use crate::client::{Client, State};
 use crate::ids::{ClientId, ServerId, SessionId};
 
@@ -122,7 +123,12 @@ pub(super) fn tell(ground: Ground<'_>, id: ClientId, node: ClientNode<'_>) -> Op
         } else {
             Urgency::Notable
         };
-        return (!client.state().is_over() && !node.is_killed())
+        // The sentence about a lock says that its holder's session has ended.
+        let is_told = client.recipes().any(|recipe| {
+            let standing = RecipeStanding::of(ground.world, node, recipe);
+            is_exclusive(recipe.call().kind) && matches!(standing, RecipeStanding::Mistaken(_))
+        });
+        return (!client.state().is_over() && !node.is_killed() && !is_told)
             .then(|| Topic::Session.state(urgency, vec![Claim::SessionEnded(id, end)]));
     }
     let leader = ground.leader_for(client.server())?;
@@ -167,7 +173,11 @@ pub(super) fn tell(ground: Ground<'_>, id: ClientId, node: ClientNode<'_>) -> Op
     let deleted: Vec<_> = deleted.map(ToString::to_string).collect();
     // Nobody misses a session that owns nothing, and it is a long time until it ends.
     let is_minor = deleted.is_empty() && silence != Silence::Unknown && remaining > LONG;
-    let mut claims = vec![Claim::Expires(id, silence, left)];
+    let mut claims = vec![Claim::Expires {
+        client: id,
+        silence,
+        within: left,
+    }];
     claims.extend((!deleted.is_empty()).then_some(Claim::Ephemerals(id, deleted)));
     Some(Topic::Session.state(
         if is_minor {

@@ -22,10 +22,10 @@ pub(super) fn under_way(ground: Ground<'_>) -> Option<Claim> {
             .rfind(|vote| could_win(ground, vote.leader))
     };
     if let Some(Vote { leader, .. }) = best(ServerState::Leading) {
-        return Some(Claim::Elected(
+        return Some(Claim::Elected {
             leader,
-            ground.zab(leader)?.phase() == Phase::Synchronisation,
-        ));
+            has_epoch: ground.zab(leader)?.phase() == Phase::Synchronisation,
+        });
     }
     let best = best(ServerState::Looking)?;
     let count = ground.count(best.leader, |voter| {
@@ -38,7 +38,7 @@ pub(super) fn under_way(ground: Ground<'_>) -> Option<Claim> {
 pub(super) fn standstill(ground: Ground<'_>) -> Option<Vec<Claim>> {
     let favourite = favourite(ground, ground.awake().find(|id| could_win(ground, *id))?)?;
     // A voter that has found its leader no longer adopts a better vote.
-    if matches!(under_way(ground), Some(Claim::Elected(leader, _)) if leader != favourite && ground.decide(leader, |voter| ground.follows(voter, leader)))
+    if matches!(under_way(ground), Some(Claim::Elected { leader, .. }) if leader != favourite && ground.decide(leader, |voter| ground.follows(voter, leader)))
     {
         return None;
     }
@@ -49,7 +49,7 @@ pub(super) fn standstill(ground: Ground<'_>) -> Option<Vec<Claim>> {
 }
 
 /// The best candidate among the voters whose votes can spread to `server`.
-fn favourite(ground: Ground<'_>, server: ServerId) -> Option<ServerId> {
+pub(super) fn favourite(ground: Ground<'_>, server: ServerId) -> Option<ServerId> {
     let (mut reached, mut others, mut next) = (vec![server], ground.voters(server), 0);
     while let Some(&from) = reached.get(next) {
         reached.extend(others.extract_if(.., |id| ground.is_awake(*id) && ground.talk(from, *id)));

@@ -23,6 +23,8 @@ pub(super) struct Memory {
     elected: SortedMap<Term, (ServerId, Vec<ServerId>)>,
     /// Refusals because of a log that was behind: the term, the candidate, and the voter.
     behind: Vec<(Term, ServerId, ServerId)>,
+    /// How many sessions a leader has found silent. Only the first row explains what that means.
+    silences: usize,
 }
 
 /// Whether a later moment refers to a fact that has no row of its own.
@@ -63,6 +65,7 @@ impl Memory {
             {
                 self.behind.push((*term, *to, voter));
             }
+            (Fact::Server(ServerFact::SessionSilent { .. }), _) => self.silences += 1,
             _ => {}
         }
     }
@@ -126,7 +129,9 @@ impl Memory {
         Some(match fact {
             ServerFact::SessionSilent { session } => (
                 format!("{server} proposes to end {}", whose(session)),
-                Some("it has had no news of the client for the whole session timeout".into()),
+                (self.silences <= 1).then(|| {
+                    "it has had no news of the client for the whole session timeout".into()
+                }),
             ),
             ServerFact::SessionExpired { session } => (
                 format!(

@@ -3,7 +3,6 @@
 use super::Suggestion;
 use crate::base::direct::Label;
 use crate::client::State;
-use crate::client::recipes::{Progress, Running};
 use crate::contract::{Idea, Listed, Visitor};
 use crate::ids::{ClientId, ServerId};
 use crate::raft::AnyReplica;
@@ -11,7 +10,7 @@ use crate::sentence::Urgency;
 use crate::server::{Server, ServerRole};
 use crate::sim::{Node, World};
 use crate::view::claim::{Claim, statements_of};
-use crate::view::state::is_deleted;
+use crate::view::standing::RecipeStanding;
 use crate::view::tree::shown;
 use crate::view::{Pictures, leader_of};
 
@@ -189,20 +188,19 @@ fn locks(world: &World) -> Vec<Suggestion> {
         let clients = world.clients();
         clients.filter(|(_, node)| !node.is_killed() && !node.is_paused())
     };
-    let held =
-        |running: &&Running| running.progress() == Progress::Holds && running.call().kind.is_lock();
-    let mut locks = clients().filter_map(|(id, node)| {
-        let mut locks = node.process().recipes().filter(held);
-        let lock = locks.find(|running| !is_deleted(world, node.process(), running))?;
-        Some((id, lock.call()))
-    });
-    let Some((holder, lock)) = locks.next() else {
+    let standings = || {
+        clients().flat_map(|(id, node)| {
+            let recipes = node.process().recipes();
+            recipes.map(move |recipe| (id, recipe.call(), RecipeStanding::of(world, node, recipe)))
+        })
+    };
+    let held = standings().find(|(_, call, standing)| call.kind.is_lock() && standing.holds());
+    let Some((holder, lock, _)) = held else {
         return Vec::new();
     };
-    let waits = |running: &Running| {
-        running.progress() == Progress::Running && running.call().path == lock.path
-    };
-    if clients().any(|(_, node)| node.process().recipes().any(waits)) {
+    if standings().any(|(_, call, standing)| {
+        call.path == lock.path && matches!(standing, RecipeStanding::Waits(_))
+    }) {
         let which = format!("{holder}, which holds the lock");
         return vec![
             idea(format!("pause {which}"), format!("pause {holder}")),
@@ -268,7 +266,7 @@ fn elections(world: &World) -> Vec<Suggestion> {
 }
 
 fn zab_elections(claim: &Claim) -> Vec<Suggestion> {
-    let (Claim::Votes(leader, _) | Claim::Elected(leader, _)) = claim else {
+    let (Claim::Votes(leader, _) | Claim::Elected { leader, .. }) = claim else {
         return Vec::new();
     };
     vec![

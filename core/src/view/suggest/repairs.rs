@@ -13,6 +13,18 @@ pub(super) fn of_obstacle(world: &World) -> Option<Suggestion> {
     of_claims(world).or_else(|| is_dropping.then(|| idea("stop dropping messages", "drop none")))
 }
 
+/// A repair returns to the settings, so it does not help if they are the cause.
+fn speed_up(world: &World, bottleneck: Bottleneck) -> Option<Suggestion> {
+    let ((from, to), settings) = (bottleneck.ends(), world.settings());
+    if from != to {
+        return (*world.network().link(from.into(), to.into()) != settings.link)
+            .then(|| idea("repair the links", "network normal"));
+    }
+    let disk = world.node(to)?.disk();
+    (disk.latency() > settings.storage || disk.bandwidth() != settings.disk_bandwidth)
+        .then(|| idea(format!("repair {to}'s disk"), format!("disk {to} ok")))
+}
+
 fn of_claims(world: &World) -> Option<Suggestion> {
     let statements = statements_of(world).into_iter();
     let blocked = statements.filter(|statement| statement.topic != Topic::Servers);
@@ -22,23 +34,8 @@ fn of_claims(world: &World) -> Option<Suggestion> {
             if let Claim::StaysJoint(_) = claim {
                 return Some(idea("complete the change", "leave joint"));
             }
-            if let Claim::Slow(bottleneck) = claim {
-                // A repair returns to the settings, so it does not help if they are the cause.
-                return match bottleneck {
-                    Bottleneck::Disk(id, _) | Bottleneck::DiskBacklog(id, _) => {
-                        let (disk, settings) = (world.node(id)?.disk(), world.settings());
-                        (disk.latency() > settings.storage
-                            || disk.bandwidth() != settings.disk_bandwidth)
-                            .then(|| idea(format!("repair {id}'s disk"), format!("disk {id} ok")))
-                    }
-                    Bottleneck::LinkBacklog(from, to, _)
-                    | Bottleneck::Link(from, to, _)
-                    | Bottleneck::Bandwidth(from, to, _)
-                    | Bottleneck::Loss(from, to, _) => {
-                        (*world.network().link(from.into(), to.into()) != world.settings().link)
-                            .then(|| idea("repair the links", "network normal"))
-                    }
-                };
+            if let Claim::Slow(all) = claim {
+                return all.into_iter().find_map(|slow| speed_up(world, slow));
             }
             // Cut links come first, because one act heals them all.
             let obstacles = claim

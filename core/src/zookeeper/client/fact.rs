@@ -190,7 +190,7 @@ impl Explain for ClientFact {
                 reply: Err(ErrorCode::AuthFailed),
                 ..
             } if !matches!(request, Some(Request::AddAuth { .. })) => Some(
-                "the client has given up before the answer came: the operation may have happened or not".into(),
+                "the client has given up before the answer came, so it cannot know whether the operation has happened".into(),
             ),
             Self::Answered { reply, .. } => {
                 ErrorCode::reported(reply).map(|code| code.explain().into())

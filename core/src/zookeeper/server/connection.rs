@@ -350,6 +350,12 @@ impl Server {
         owner.is_some_and(|owner| service.rules().bars(owner, self.protocol.id()))
     }
 
+    /// Whether a connection waits for the answer to its handshake or to a request.
+    pub(crate) fn owes_answer(&self, id: ConnectionId) -> bool {
+        let connection = self.connections.get(&id);
+        connection.is_some_and(|known| known.session.is_none() || !known.waiting.is_empty())
+    }
+
     /// Whether a command of the session has begun here, and is not applied yet.
     pub(crate) fn has_unapplied(&self, session: SessionId) -> bool {
         self.outbox.has_session(session)

@@ -151,26 +151,6 @@ fn is_member(server: &ServerView) -> bool {
     server.configuration.part != "outsider"
 }
 
-/// Of a server that is down: the last entry of its log that all its running holders know to be committed.
-/// So a crashed server never seems to know more than a running one.
-fn settled(view: &View, server: &ServerView) -> u64 {
-    // Under Multi-Paxos a chosen slot says nothing about the values before it.
-    if server.up || has_slots(server) {
-        return 0;
-    }
-    let is_settled = |index: u64, term: u64| {
-        let running = view.servers.iter().filter(|other| other.up);
-        let entries = running.flat_map(|other| &other.log);
-        let mut copies = entries
-            .filter(|it| (it.index, it.term) == (index, term))
-            .peekable();
-        copies.peek().is_some() && copies.all(|it| it.committed)
-    };
-    let mut log = server.log.iter().rev();
-    let last = log.find(|entry| is_settled(entry.index, entry.term));
-    last.map_or(0, |entry| entry.index)
-}
-
 /// Tells the logs that they stand in the laboratory, where the style sheet fixes their height.
 #[derive(Clone, Copy, PartialEq)]
 pub(crate) struct Fitted;
@@ -331,7 +311,7 @@ fn row(
     html! {
         <LogRow key={server.id.number()} view={Rc::clone(view)} row={position} top={sheet.top + line as f64 * sheet.pitch} sheet={*sheet}
             lit={lit_entries(&props.lit, server.id)} {selected} stop={stop.filter(|(at, _)| *at == server.id).map(|(_, index)| index)}
-            settled={settled(view, server)} known={props.known(server.id)} {majority} />
+            settled={quorumscope_core::view::logs::settled(view, server)} known={props.known(server.id)} {majority} />
     }
 }
 

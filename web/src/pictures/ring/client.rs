@@ -1,11 +1,7 @@
 //! A client: its letter, what it asks, and how its session stands.
 
 use quorumscope_core::ids::ClientId;
-use quorumscope_core::systems::Named;
-use quorumscope_core::view::{
-    ClientStatus, ClientView, Judgement, Labels, OperationView, RecipeGoal, RecipeStatus,
-    RecipeView,
-};
+use quorumscope_core::view::{ClientStatus, ClientView, Judgement, Labels, OperationView};
 use yew::prelude::*;
 
 use super::client_class;
@@ -20,8 +16,9 @@ use crate::svg::number::{fine, num};
 const FITS: usize = 13;
 const FITS_STANDING: usize = 18;
 
-/// The sign of a recipe that has what it is for, a tick, and of one that waits, three dots.
+/// The signs of a recipe: a tick if it holds, an exclamation mark if its client is mistaken, and otherwise three dots.
 pub(super) const HELD: &str = "M-3 0.2L-0.8 2.6L3.2 -2.6";
+const MISTAKEN: &str = "M0 -3.4v3.4M0 3.2h0.01";
 const AWAITED: &str = "M-3.2 0h0.01M0 0h0.01M3.2 0h0.01";
 
 /// What of a client is drawn here; its timer is not.
@@ -32,8 +29,8 @@ pub(crate) struct Guest {
     status: ClientStatus,
     paused: bool,
     below: String,
-    /// How its latest recipe stands, while there is one.
-    recipe: Option<RecipeStatus>,
+    /// How its latest recipe stands, while there is one: its class and its sign.
+    recipe: Option<(&'static str, &'static str)>,
     /// How many events of watches it was told of: it flashes at each.
     told: u64,
     /// Whether what stands below is bad news.
@@ -45,13 +42,13 @@ impl Guest {
     /// What is drawn of `client`, with room for `spare` more characters than usual below it.
     pub(crate) fn of(client: &ClientView, labels: &Labels, spare: usize) -> Self {
         let last = client.operations.last();
-        let mut recipes = facts::recipes(client).iter().enumerate().rev();
-        let recipe = recipes.find(|(_, recipe)| facts::is_alive(recipe));
+        let recipe = labels.active_recipes(client).next().map(|(_, label)| label);
         let (below, trouble) = match (client.status(), recipe) {
             _ if client.paused => ("paused".to_owned(), false),
-            (ClientStatus::Connected, Some((place, recipe))) => {
-                (pursues(recipe, labels.goal(client.id, place)), false)
-            }
+            (ClientStatus::Connected, Some(recipe)) => (
+                shortened(&recipe.caption(), FITS_STANDING),
+                recipe.standing.is_wrong(),
+            ),
             (status, None) if status == ClientStatus::Connected || client.system.is_some() => last
                 .map_or((String::new(), false), |last| {
                     let label = labels.request(client.id);
@@ -78,9 +75,8 @@ impl Guest {
             let outcome = last.outcome.as_deref().unwrap_or("no answer");
             name = format!("{name}; {}: {outcome}", last.text);
         }
-        for recipe in facts::recipes(client) {
-            let standing = facts::standing_of(client, recipe);
-            name = format!("{name}; {}: {standing}", recipe.text);
+        for (recipe, label) in labels.recipes(client) {
+            name = format!("{name}; {}: {}", recipe.text, label.text());
         }
         Self {
             id: client.id,
@@ -88,24 +84,16 @@ impl Guest {
             status: client.status(),
             paused: client.paused,
             below,
-            recipe: recipe.map(|(_, recipe)| recipe.status()),
+            recipe: recipe.map(|recipe| match &recipe.standing {
+                standing if standing.holds() => (recipe.class(), HELD),
+                standing if standing.is_wrong() => (recipe.class(), MISTAKEN),
+                _ => (recipe.class(), AWAITED),
+            }),
             told: client.told,
             trouble,
             name,
         }
     }
-}
-
-/// How a recipe stands, in a few characters: `holds the lock`, `wants the lock`.
-fn pursues(recipe: &RecipeView, goal: RecipeGoal) -> String {
-    let text = match goal {
-        _ if recipe.status() == RecipeStatus::Holds => facts::standing(recipe),
-        RecipeGoal::Unlock => "releases the lock".to_owned(),
-        RecipeGoal::Lock => "wants the lock".to_owned(),
-        RecipeGoal::Leadership => "wants to lead".to_owned(),
-        _ => format!("{} waits", recipe.kind),
-    };
-    shortened(&text, FITS_STANDING)
 }
 
 /// An operation in a few characters: what it found, or else what it does to which path, and how it
@@ -182,15 +170,15 @@ pub(crate) fn ClientNode(props: &ClientNodeProps) -> Html {
             // What it asks stays outside, so that the name of the button is what one sees in it.
             <g {class} role="button" tabindex={props.mark.tab_index()}
                 aria-label={guest.name.clone()} transform={format!("scale({})", fine(scale))}
-                data-client={guest.id.to_string()} data-state={guest.state} data-paused={guest.paused.to_string()} data-recipe={guest.recipe.map(Named::name)}>
+                data-client={guest.id.to_string()} data-state={guest.state} data-paused={guest.paused.to_string()} data-recipe={guest.recipe.map(|(class, _)| class)}>
                 <circle class="halo" r="26" />
                 { for (guest.told > 0).then(|| html! { <rect key={guest.told} class="tripped" x="-20" y="-16" width="40" height="32" rx="9" /> }) }
                 <rect class="body" x="-16" y="-12" width="32" height="24" rx="6" />
                 <text class="letter">{ guest.id.to_string() }</text>
-                if let Some(recipe) = guest.recipe {
+                if let Some((_, sign)) = guest.recipe {
                     <g class="pursuit" transform="translate(16 -11)">
                         <circle r="7" />
-                        <path d={if recipe == RecipeStatus::Holds { HELD } else { AWAITED }} />
+                        <path d={sign} />
                     </g>
                 }
                 if guest.paused {

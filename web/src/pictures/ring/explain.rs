@@ -15,7 +15,6 @@ use super::apart::{Groups, named};
 use super::subject::Subject;
 use super::{link, phrase};
 use crate::input::intent::Target;
-use crate::inspector::facts;
 use crate::menus::file_server;
 use crate::menus::offers;
 
@@ -73,7 +72,7 @@ pub(crate) fn thing(view: &View, target: &Target) -> Option<String> {
     match target {
         Target::Server(id) => offers::server(view, *id).map(|server| of_server(view, server)),
         _ if let Some(server) = file_server::at(view, target) => Some(file_server::explain(server)),
-        Target::Client(id) => offers::client(view, *id).map(of_client),
+        Target::Client(id) => offers::client(view, *id).map(|client| of_client(view, client)),
         Target::Link(a, b) => link::find(view, *a, *b).map(of_link),
         Target::Message(id) => offers::message(view, *id).map(|message| of_message(view, message)),
         Target::Entry { .. } | Target::Znode { .. } => None,
@@ -244,7 +243,7 @@ fn answer(view: &View, server: &ServerView, by: ServerId) -> Option<String> {
     })
 }
 
-fn of_client(client: &ClientView) -> String {
+fn of_client(view: &View, client: &ClientView) -> String {
     let ClientView { id, state, .. } = client;
     let asks = client.operations.last().and_then(|last| match last.ok {
         None => Some(format!(" It has no answer to: {}.", last.text)),
@@ -279,10 +278,9 @@ fn of_client(client: &ClientView) -> String {
         }
         _ => format!("Client {id} is {state}."),
     };
-    let mut recipes = facts::recipes(client).iter().rev();
-    let pursues = recipes.find(|one| facts::is_alive(one));
+    let latest = view.labels.active_recipes(client).next();
     let pursues =
-        pursues.map(|one| format!(" Recipe {}: {}.", one.text, facts::standing_of(client, one)));
+        latest.map(|(recipe, label)| format!(" Recipe {}: {}.", recipe.text, label.text()));
     state + &pursues.or(asks).unwrap_or_default()
 }
 

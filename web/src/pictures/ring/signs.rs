@@ -13,7 +13,6 @@ use super::geometry::{Point, Segment};
 use super::message::MOURNED;
 use super::server::CROWN;
 use super::{commit, election, link, message, zab};
-use crate::inspector::facts;
 use crate::menus::members;
 use crate::menus::offers::{has_znodes, is_system};
 
@@ -191,8 +190,10 @@ pub(crate) static SIGNS: [Sign; 24] = [
     Sign {
         class: "pursuit",
         name: "lock",
-        meaning: "With a tick, the client believes that it holds the lock, or has whatever else it asked for. With three dots, the client is waiting.",
-        is_on: |view| clients(view).flat_map(facts::recipes).any(facts::is_alive),
+        meaning: "With a tick, the client holds the lock, or has whatever else it asked for. With three dots, the client is waiting. With an exclamation mark, it has lost its place and does not know that yet.",
+        is_on: |view| {
+            clients(view).any(|client| view.labels.active_recipes(client).next().is_some())
+        },
         drawn: || {
             html! { <g class="client c0" data-recipe="holds"><g class="pursuit"><circle r="7" /><path d={HELD} /></g></g> }
         },

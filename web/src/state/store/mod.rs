@@ -88,9 +88,15 @@ impl Session {
     }
 
     fn timed(self, timer: TimerView) -> Self {
+        // A number above the timeout would seem to contradict the setting.
+        let over = if timer.remaining > timer.total {
+            ">"
+        } else {
+            ""
+        };
         Self {
             timer: Some(timer),
-            left: seconds_left(timer.remaining),
+            left: format!("{over}{}", seconds_left(timer.remaining.min(timer.total))),
             ..self
         }
     }

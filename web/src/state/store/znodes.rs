@@ -6,8 +6,7 @@ use quorumscope_core::sim::World;
 use quorumscope_core::time::Duration;
 use quorumscope_core::view::logs::other_copies;
 use quorumscope_core::view::{
-    ClientStatus, ClientView, Difference, RecipeGoal, RecipeStatus, SessionStatus, ToldView,
-    ZnodeView, session_status,
+    ClientView, RecipeGoal, RecipeView, SessionStatus, ToldView, ZnodeView, session_status,
 };
 
 use super::{Node, Session, Store, Tag, Watcher, indent};
@@ -25,7 +24,7 @@ const DIGITS: usize = 10;
 pub(crate) fn of_znodes(world: &World, shown: &Snapshot, followed: Option<&str>) -> Store {
     let view = &*shown.view;
     let listed = shown.tree.iter().take(MAX_NODES);
-    let mut nodes: Vec<Node> = listed.map(|znode| node(world, shown, znode)).collect();
+    let mut nodes: Vec<Node> = listed.map(|znode| node(shown, znode)).collect();
     for node in nodes.iter_mut().filter(|node| node.difference.is_none()) {
         node.tags.extend(
             other_copies(world, shown.tree_of, &node.path)
@@ -155,9 +154,9 @@ fn sequence_number(name: &str) -> Option<u64> {
     name.get(name.len().checked_sub(DIGITS)?..)?.parse().ok()
 }
 
-fn node(world: &World, shown: &Snapshot, znode: &ZnodeView) -> Node {
+fn node(shown: &Snapshot, znode: &ZnodeView) -> Node {
     let kind = (znode.kind != "persistent").then(|| (Tone::Quiet, znode.kind.to_owned()));
-    let queued = place_in_queue(world, shown, znode);
+    let queued = place_in_queue(shown, znode);
     let data = znode
         .data
         .as_ref()
@@ -174,18 +173,16 @@ fn node(world: &World, shown: &Snapshot, znode: &ZnodeView) -> Node {
 }
 
 /// What a znode gives its owner in the queue of a lock or an election.
-fn place_in_queue(world: &World, shown: &Snapshot, znode: &ZnodeView) -> Option<Tag> {
+fn place_in_queue(shown: &Snapshot, znode: &ZnodeView) -> Option<Tag> {
     let (view, tree) = (&shown.view, &shown.tree);
     let (parent, name) = znode.path.rsplit_once('/')?;
     let owner = view
         .clients
         .iter()
         .find(|client| Some(client.id) == znode.client)?;
-    let (place, recipe) = owner
-        .recipes
-        .iter()
-        .enumerate()
-        .find(|(_, recipe)| recipe.own.as_deref() == Some(name) && recipe.path == parent)?;
+    let is_owner =
+        |recipe: &RecipeView| recipe.own.as_deref() == Some(name) && recipe.path == parent;
+    owner.recipes.iter().find(|recipe| is_owner(recipe))?;
     let siblings = tree
         .iter()
         .filter_map(|other| other.path.strip_prefix(parent)?.strip_prefix('/'));
@@ -194,16 +191,13 @@ fn place_in_queue(world: &World, shown: &Snapshot, znode: &ZnodeView) -> Option<
         .filter_map(sequence_number)
         .filter(|number| *number < own)
         .count();
-    // A recipe says what its client last heard, and a server that lags can keep a znode that has been deleted.
-    let holds = recipe.status() == RecipeStatus::Holds
-        && owner.status() != ClientStatus::Killed
-        && session_status(world, owner.id) != SessionStatus::Ended
-        && znode.difference != Some(Difference::Gone);
-    Some(match (holds, ahead) {
-        (true, _) if view.labels.goal(owner.id, place) == RecipeGoal::Lock => {
+    let mut recipes = view.labels.recipes(owner);
+    let holder = recipes.find(|(recipe, label)| is_owner(recipe) && label.standing.holds());
+    Some(match (holder, ahead) {
+        (Some((_, label)), _) if label.goal() == RecipeGoal::Lock => {
             (Tone::Good, "holds".to_owned())
         }
-        (true, _) => (Tone::Good, recipe.held.to_owned()),
+        (Some((recipe, _)), _) => (Tone::Good, recipe.held.to_owned()),
         (_, 0) => (Tone::Plain, "first".to_owned()),
         (_, 1) => (Tone::Plain, "next".to_owned()),
         _ => (Tone::Plain, format!("no. {}", ahead + 1)),

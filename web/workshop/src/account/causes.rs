@@ -69,6 +69,11 @@ impl fmt::Display for Call {
 impl Facts {
     /// What has come of a call.
     pub(super) fn outcome(&self, call: &Call) -> Cause {
+        self.outcome_with(call, "")
+    }
+
+    /// The same, with a `remark` before the full stop.
+    pub(super) fn outcome_with(&self, call: &Call, remark: &str) -> Cause {
         let Call { name, answer, .. } = call;
         let effect = self.effect(call);
         let result = match (call.loss, &call.error, effect) {
@@ -93,7 +98,7 @@ impl Facts {
         };
         let end = call.loss.map(|(_, at)| at).or(call.ended);
         Cause::default()
-            .say(format!("{call} {result}."))
+            .say(format!("{call} {result}{remark}."))
             .show(effect.map(|change| change.at))
             .show(end)
     }
@@ -146,9 +151,7 @@ impl Facts {
                 .show(read.ended)
                 .blame(read.line, SYNC),
             _ if Some(change.at) < read.ended => {
-                let mut late = self.outcome(read);
-                late.sentences[0].pop();
-                late.sentences[0].push_str(", an answer from before that change.");
+                let late = self.outcome_with(read, ", an answer from before that change");
                 self.happening(change).then(late)
             }
             _ => self.outcome(read).then(self.happening(change)),

@@ -119,6 +119,11 @@ impl Client {
     fn lose_lease(&mut self, lease: LeaseId, told: bool, cx: &mut Context<'_>) {
         self.leases.remove(&lease);
         tell(cx, ClientFact::LeaseLost { lease, told });
-        self.end_session(lease, cx);
+        let failure = if told {
+            Failure::SessionExpired
+        } else {
+            Failure::Unrenewed
+        };
+        self.end_session(lease, failure, cx);
     }
 }

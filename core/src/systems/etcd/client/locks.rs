@@ -280,8 +280,8 @@ impl Client {
         }
     }
 
-    /// A lease has ended, and with it the lock that it belongs to.
-    pub(super) fn end_session(&mut self, lease: LeaseId, cx: &mut Context<'_>) {
+    /// A lease has ended, and with it the lock that it belongs to. An operation that waits for the lock fails.
+    pub(super) fn end_session(&mut self, lease: LeaseId, failure: Failure, cx: &mut Context<'_>) {
         let Some((name, lock)) = self.locks.iter_mut().find(|(_, it)| it.lease == lease) else {
             return;
         };
@@ -296,7 +296,7 @@ impl Client {
                 },
             );
         } else if lock.is_awaited() {
-            self.give_up(&name, Failure::SessionExpired, cx);
+            self.give_up(&name, failure, cx);
         }
     }
 
@@ -347,7 +347,7 @@ impl Client {
                 .map(|it| it.lease)
         {
             self.leases.remove(&lease);
-            self.end_session(lease, cx);
+            self.end_session(lease, Failure::SessionExpired, cx);
         }
     }
 }

@@ -45,6 +45,8 @@ pub(crate) enum Failure {
     Canceled,
     AlreadyWaiting,
     NotRunning,
+    /// The client assumes that its lease has ended. Scripts see the same name as for a real end.
+    Unrenewed,
 }
 
 impl Failure {
@@ -66,7 +68,7 @@ impl Failure {
             Self::Refused(_) => 0,
             Self::NotHolder => 1,
             Self::Fenced => 2,
-            Self::SessionExpired => 3,
+            Self::SessionExpired | Self::Unrenewed => 3,
             Self::Canceled => 4,
             Self::AlreadyWaiting => 5,
             Self::NotRunning => 6,
@@ -84,6 +86,9 @@ impl Failure {
                 "the client's key of the lock is gone, so another client may hold the lock"
             }
             Self::SessionExpired => "the client's lease or key ended before its turn came",
+            Self::Unrenewed => {
+                "the client has given up waiting, because no renewal of its lease was confirmed in time"
+            }
             Self::Canceled => "the client has stopped waiting",
             Self::AlreadyWaiting => "the client already waits for that lock",
             Self::NotRunning => "the client has no such watch or keep-alive",

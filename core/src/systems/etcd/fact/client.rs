@@ -241,6 +241,7 @@ impl Explain for ClientFact {
                 (_, Ok(Answer::Holds(_)))
                 | (Operation::Unlock { .. } | Operation::Resign { .. }, Ok(_)) => LOCKS,
                 (Operation::Fenced { .. }, _) => FENCE_CHECKS_REVISION.rule(),
+                (_, Err(Failure::Unrenewed)) => LEASES,
                 (_, Err(Failure::SessionExpired)) => WAITER_CHECKS_OWN_KEY.rule(),
                 (_, Err(Failure::Etcd(Error::Compacted))) => COMPACTION,
                 (Operation::Watch(_), _) => WATCHES,

@@ -100,6 +100,11 @@ impl Server {
         }
     }
 
+    /// Whether the server has a request of this client that it has not answered.
+    pub(crate) fn owes_answer(&self, client: crate::ids::ClientId) -> bool {
+        self.pending.iter().any(|(call, _)| call.client == client)
+    }
+
     fn check(&self, request: &Request) -> Result<(), Error> {
         // The list is that of etcd's `isRPCSupportedForLearner`.
         match request {

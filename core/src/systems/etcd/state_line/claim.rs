@@ -13,47 +13,100 @@ pub use super::claims_of;
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Claim {
     /// The committed revision, with its number of keys and of leases.
-    Store(i64, usize, usize),
+    Store {
+        revision: i64,
+        keys: usize,
+        leases: usize,
+    },
     /// The history before this revision is gone.
     Compacted(i64),
     /// No running server has applied this revision.
     Unapplied(i64),
     /// The only watch, with its keys and the revision of its last event.
-    Watch(ClientId, String, Option<i64>),
+    Watch {
+        client: ClientId,
+        keys: String,
+        last: Option<i64>,
+    },
     /// The clients have so many watches.
     Watches(Vec<ClientId>, usize),
     /// A watch on these keys has ended, for the reason that the server gave.
-    LostWatch(ClientId, String, String),
+    LostWatch {
+        client: ClientId,
+        keys: String,
+        reason: String,
+    },
     /// The servers are no members any more.
     Removed(Vec<ServerId>),
     /// An operation has ended with this error, which may state a limit.
-    Failed(ClientId, String, &'static str, Option<&'static str>),
+    Failed {
+        client: ClientId,
+        operation: String,
+        error: &'static str,
+        limit: Option<&'static str>,
+    },
     /// A read that may be old has had this answer.
-    Read(ClientId, String, String),
+    Read {
+        client: ClientId,
+        operation: String,
+        answer: String,
+    },
     /// A transaction has compared this key, which does not exist.
     MissingKey(ClientId, String),
     /// The flag says whether the paused client has leases.
-    Paused(ClientId, bool),
+    Paused { client: ClientId, has_leases: bool },
     /// The client has no connection, and tries this server.
-    Connecting(ClientId, ServerId, Option<Obstacle>),
+    Connecting {
+        client: ClientId,
+        server: ServerId,
+        obstacle: Option<Obstacle>,
+    },
     /// The client waits for this server's answer to an operation.
-    Waiting(ClientId, ServerId, String, Option<Obstacle>),
+    Waiting {
+        client: ClientId,
+        server: ServerId,
+        operation: String,
+        obstacle: Option<Obstacle>,
+    },
     /// The client's server has its own revision, not the latest. The flag says whether the client has watches.
-    Lags(ClientId, ServerId, i64, i64, bool),
+    Lags {
+        client: ClientId,
+        server: ServerId,
+        own: i64,
+        latest: i64,
+        has_watches: bool,
+    },
     /// Only a leader expires leases, and there is none.
     LeasesWait,
     /// The leader's clock is too fast, by this much.
     FastClock(ServerId, String),
     /// A lease of this length is too short for this round trip.
-    SlowClient(ClientId, Duration, Duration),
+    SlowClient {
+        client: ClientId,
+        ttl: Duration,
+        round_trip: Duration,
+    },
     /// The leader has proposed to revoke a lease with these keys.
-    Revoking(ServerId, String, Vec<String>),
+    Revoking {
+        leader: ServerId,
+        lease: String,
+        keys: Vec<String>,
+    },
     /// A lease with these keys expires within this time. Its keeper, if it has one, is cut off.
-    Expires(String, Vec<String>, Duration, Option<ClientId>),
+    Expires {
+        lease: String,
+        keys: Vec<String>,
+        within: Duration,
+        keeper: Option<ClientId>,
+    },
     /// The clients of a lock or an election.
     Lock(String, Line),
     /// The oldest key below a lock's name belongs to this other lock or election, or has no lease.
-    ForeignKey(String, String, Option<(String, bool)>),
+    ForeignKey {
+        name: String,
+        key: String,
+        owner: Option<(String, bool)>,
+    },
 }
 
 /// Why a client gets no answer from its server.
@@ -93,7 +146,11 @@ impl Claim {
             Some(Obstacle::NoLeader) => words![", but ", at, " knows no leader."],
         };
         match self {
-            Self::Store(revision, keys, leases) => {
+            Self::Store {
+                revision,
+                keys,
+                leases,
+            } => {
                 let keys = match keys {
                     0 => "no keys".into(),
                     _ => format!("{keys} {}", verb(keys, "key", "keys")),
@@ -110,7 +167,11 @@ impl Claim {
                 "Its history before revision {revision} is compacted."
             )],
             Self::Unapplied(_) => words!["No running server has applied that yet."],
-            Self::Watch(id, keys, last) => {
+            Self::Watch {
+                client: id,
+                keys,
+                last,
+            } => {
                 let last = last.map(|revision| format!(" and has received revision {revision}"));
                 words![id, " watches ", keys, last.unwrap_or_default(), "."]
             }
@@ -118,7 +179,11 @@ impl Claim {
                 let have = verb(ids.len(), " has ", " have ");
                 words![&ids[..], have, watches, " watches."]
             }
-            Self::LostWatch(id, keys, why) => {
+            Self::LostWatch {
+                client: id,
+                keys,
+                reason: why,
+            } => {
                 words![id, " has lost its watch on ", keys, ": ", why, "."]
             }
             Self::Removed(ids) => {
@@ -129,18 +194,30 @@ impl Claim {
                 );
                 words![&ids[..], serve, " no clients."]
             }
-            Self::Failed(id, operation, error, limit) => {
+            Self::Failed {
+                client: id,
+                operation,
+                error,
+                limit,
+            } => {
                 let limit = limit.map(|limit| format!(": {limit}")).unwrap_or_default();
                 words![id, format!(" got {error} for `{operation}`{limit}.")]
             }
-            Self::Read(id, read, answer) => {
+            Self::Read {
+                client: id,
+                operation: read,
+                answer,
+            } => {
                 words![id, format!(" read with `{read}` and got {answer}.")]
             }
             Self::MissingKey(id, key) => words![
                 id,
                 format!("'s comparison has failed, and the key {key} does not exist.")
             ],
-            Self::Paused(id, has_leases) => {
+            Self::Paused {
+                client: id,
+                has_leases,
+            } => {
                 let renews = if has_leases {
                     " It renews no lease."
                 } else {
@@ -148,15 +225,34 @@ impl Claim {
                 };
                 words![id, " is paused and does not notice what happens.", renews]
             }
-            Self::Connecting(id, at, None) => words![id, " is connecting to ", at, "."],
-            Self::Connecting(id, at, obstacle) => {
+            Self::Connecting {
+                client: id,
+                server: at,
+                obstacle: None,
+            } => words![id, " is connecting to ", at, "."],
+            Self::Connecting {
+                client: id,
+                server: at,
+                obstacle,
+            } => {
                 words![id, " tries to connect", but(id, at, obstacle)]
             }
-            Self::Waiting(id, at, operation, obstacle) => {
+            Self::Waiting {
+                client: id,
+                server: at,
+                operation,
+                obstacle,
+            } => {
                 let answer = format!(" to answer `{operation}`");
                 words![id, " waits for ", at, answer, but(id, at, obstacle)]
             }
-            Self::Lags(id, at, own, latest, has_watches) => {
+            Self::Lags {
+                client: id,
+                server: at,
+                own,
+                latest,
+                has_watches,
+            } => {
                 let lag =
                     format!(", which is at revision {own} of {latest}. A serializable read by ");
                 let end = if has_watches {
@@ -171,17 +267,30 @@ impl Claim {
                 let early = format!(" {excess}. So leases may expire early.");
                 words!["The clock of ", leader, early]
             }
-            Self::SlowClient(id, ttl, round_trip) => words![
+            Self::SlowClient {
+                client: id,
+                ttl,
+                round_trip,
+            } => words![
                 id,
                 format!(
                     "'s link is too slow for a lease of {ttl}: a renewal takes {round_trip} or more."
                 )
             ],
-            Self::Revoking(leader, lease, keys) => {
+            Self::Revoking {
+                leader,
+                lease,
+                keys,
+            } => {
                 let delete = format!(". The commit will delete {}.", list(keys.iter()));
                 words![leader, " has proposed to revoke lease ", lease, delete]
             }
-            Self::Expires(lease, keys, left, keeper) => {
+            Self::Expires {
+                lease,
+                keys,
+                within: left,
+                keeper,
+            } => {
                 let neglect = match keeper {
                     Some(id) => words![id, " is cut off and cannot renew lease ", lease, "."],
                     None => words!["No client keeps lease ", lease, " alive."],
@@ -195,7 +304,7 @@ impl Claim {
                 ]
             }
             Self::Lock(name, line) => line.words(prize(&name, line.is_election)),
-            Self::ForeignKey(name, key, owner) => {
+            Self::ForeignKey { name, key, owner } => {
                 let owner = owner.map_or("has no lease".into(), |(name, is_election)| {
                     format!("belongs to {}", prize(&name, is_election))
                 });

@@ -36,7 +36,11 @@ pub(super) fn slow_clients(world: &World) -> Vec<Said> {
             .filter(|ttl| round_trip >= ttl.fraction(2, 3))?;
         Some((
             Urgency::Notable,
-            vec![Claim::SlowClient(id, ttl, round_trip)],
+            vec![Claim::SlowClient {
+                client: id,
+                ttl,
+                round_trip,
+            }],
         ))
     });
     slow.collect()
@@ -77,7 +81,11 @@ fn next_expiry(world: &World, leader: ServerId, store: &Store) -> Option<Said> {
     if server.is_ending(id) {
         return Some((
             Urgency::Deciding,
-            vec![Claim::Revoking(leader, id.to_string(), keys)],
+            vec![Claim::Revoking {
+                leader,
+                lease: id.to_string(),
+                keys,
+            }],
         ));
     }
     let (left, keeper) = (
@@ -89,7 +97,12 @@ fn next_expiry(world: &World, leader: ServerId, store: &Store) -> Option<Said> {
     Ground { world }.is_backed(leader).then(|| {
         (
             urgency,
-            vec![Claim::Expires(id.to_string(), keys, left, keeper)],
+            vec![Claim::Expires {
+                lease: id.to_string(),
+                keys,
+                within: left,
+                keeper,
+            }],
         )
     })
 }

@@ -9,6 +9,21 @@ use crate::etcd::store::Store;
 use crate::sentence::Urgency;
 use crate::sim::World;
 use crate::sorted::SortedMap;
+use crate::view::standing::{Awaited, Loss, RecipeStanding};
+
+/// How a client's lock or election stands in the committed store.
+pub(in crate::systems::etcd) fn standing(store: &Store, lock: &Lock) -> RecipeStanding {
+    let key = store.get(&lock.fence.key);
+    let is_gone = key.is_none_or(|key| key.create_revision != lock.fence.revision);
+    match (lock.is_held(), is_gone) {
+        (true, false) => RecipeStanding::Holds,
+        (true, true) => RecipeStanding::Mistaken(Loss::Deleted),
+        _ if !lock.is_awaited() => RecipeStanding::Done,
+        // A waiter whose key is gone has left the queue, even if it does not know that.
+        (_, true) if lock.fence.revision > 0 => RecipeStanding::Stranded,
+        _ => RecipeStanding::Waits(Awaited::Turn),
+    }
+}
 
 pub(super) fn tell(world: &World, store: &Store) -> Vec<Said> {
     let mut lines: SortedMap<&Bytes, Line> = SortedMap::new();
@@ -16,16 +31,10 @@ pub(super) fn tell(world: &World, store: &Store) -> Vec<Said> {
         for (name, lock) in client.locks() {
             let line = lines.get_or_default(name);
             line.is_election |= lock.proposal.is_some();
-            let key = store
-                .get(&lock.fence.key)
-                .filter(|it| it.create_revision == lock.fence.revision);
-            match (lock.is_held(), key.is_none()) {
-                (true, false) => line.holds.push(id),
-                (true, true) => line.mistaken.push(id),
-                // A waiter whose key is gone has left the queue, even if it does not know that.
-                (_, is_gone) if lock.is_awaited() && !(is_gone && lock.fence.revision > 0) => {
-                    line.waits.push(id);
-                }
+            match standing(store, lock) {
+                RecipeStanding::Holds => line.holds.push(id),
+                RecipeStanding::Mistaken(_) => line.mistaken.push(id),
+                RecipeStanding::Waits(_) => line.waits.push(id),
                 _ => {}
             }
         }
@@ -58,9 +67,9 @@ fn obstacle(world: &World, store: &Store, name: &Bytes) -> Option<Claim> {
         None if oldest.lease.is_none() => None,
         _ => return None,
     };
-    Some(Claim::ForeignKey(
-        name.to_string(),
-        oldest.key.to_string(),
+    Some(Claim::ForeignKey {
+        name: name.to_string(),
+        key: oldest.key.to_string(),
         owner,
-    ))
+    })
 }

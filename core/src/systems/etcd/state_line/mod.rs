@@ -3,7 +3,7 @@
 #[doc(hidden)]
 pub mod claim;
 mod leases;
-mod locks;
+pub(super) mod locks;
 
 use super::api::{Error, Request, Response};
 use super::client::{Answer, Client, Failure};
@@ -58,11 +58,11 @@ pub fn claims_of(world: &World) -> Vec<Said> {
         said.extend(last_answer(world, store));
         let mut running = world.nodes().iter().filter_map(Node::server_of::<Etcd>);
         let is_applied = running.any(|server| server.store().revision() >= store.revision());
-        let mut summary = vec![Claim::Store(
-            store.revision(),
-            store.len(),
-            store.leases().count(),
-        )];
+        let mut summary = vec![Claim::Store {
+            revision: store.revision(),
+            keys: store.len(),
+            leases: store.leases().count(),
+        }];
         summary.extend((store.compacted() > 1).then(|| Claim::Compacted(store.compacted())));
         summary.extend(
             (!is_applied && store.revision() > 1).then(|| Claim::Unapplied(store.revision())),
@@ -98,7 +98,11 @@ fn lost_watch(id: ClientId, client: &Client) -> Option<Said> {
     let (keys, why) = client.lost_watch()?;
     Some((
         Urgency::Notable,
-        vec![Claim::LostWatch(id, keys.to_string(), why.to_string())],
+        vec![Claim::LostWatch {
+            client: id,
+            keys: keys.to_string(),
+            reason: why.to_string(),
+        }],
     ))
 }
 
@@ -113,7 +117,11 @@ fn watches(world: &World) -> Option<Claim> {
         [] => None,
         [(id, watcher)] => {
             let last = watcher.events.last().map(super::api::Event::revision);
-            Some(Claim::Watch(id, watcher.watch.range().to_string(), last))
+            Some(Claim::Watch {
+                client: id,
+                keys: watcher.watch.range().to_string(),
+                last,
+            })
         }
         _ => Some(Claim::Watches(clients, all.len())),
     }
@@ -135,12 +143,26 @@ fn last_answer(world: &World, store: &Store) -> Option<Said> {
             Err(Failure::Etcd(
                 error @ (Error::TooManyOps | Error::RequestTooLarge | Error::LeaseTtlTooLarge),
             )),
-        ) => Claim::Failed(id, brief(operation), error.name(), Some(error.explain())),
-        (operation, Err(failure)) => Claim::Failed(id, brief(operation), failure.name(), None),
+        ) => Claim::Failed {
+            client: id,
+            operation: brief(operation),
+            error: error.name(),
+            limit: Some(error.explain()),
+        },
+        (operation, Err(failure)) => Claim::Failed {
+            client: id,
+            operation: brief(operation),
+            error: failure.name(),
+            limit: None,
+        },
         (Operation::Request(read @ Request::Range(range)), Ok(answer))
             if range.revision > 0 || range.serializable =>
         {
-            Claim::Read(id, brief(read), brief(answer))
+            Claim::Read {
+                client: id,
+                operation: brief(read),
+                answer: brief(answer),
+            }
         }
         (Operation::Request(Request::Txn(txn)), Ok(Answer::Reply(reply)))
             if matches!(
@@ -167,7 +189,10 @@ fn waits(world: &World, id: ClientId, client: &Client) -> Option<Said> {
     if world.is_client_paused(id) {
         return Some((
             Urgency::Notable,
-            vec![Claim::Paused(id, client.leases().next().is_some())],
+            vec![Claim::Paused {
+                client: id,
+                has_leases: client.leases().next().is_some(),
+            }],
         ));
     }
     let outline = world.client_outline(id)?;
@@ -179,6 +204,11 @@ fn waits(world: &World, id: ClientId, client: &Client) -> Option<Said> {
         .filter_map(|node| world.replica(node.id()));
     let newest = replicas.max_by_key(|replica| replica.configured_at());
     let is_member = newest.is_some_and(|replica| replica.configuration().contains(at));
+    let ground = Ground { world };
+    let hears_leader = || {
+        let mut peers = world.nodes().iter().map(Node::id);
+        peers.any(|peer| world.leads(peer) && ground.is_arriving(peer, at))
+    };
     let unready = server(world, at).and_then(|server| match () {
         () if server.is_outside() => (!is_member).then_some(Obstacle::NoMember),
         () if !is_connected => None,
@@ -187,20 +217,53 @@ fn waits(world: &World, id: ClientId, client: &Client) -> Option<Said> {
             .replica()
             .leader()
             .is_none()
-            .then_some(Obstacle::NoLeader),
+            .then_some(Obstacle::NoLeader)
+            .filter(|_| needs_leader(client) && !hears_leader()),
     });
-    let obstacle = hitch(Ground { world }, id, at)
+    let is_owed = server(world, at).is_some_and(|server| server.owes_answer(id));
+    // What has left the server already may be the answer.
+    let obstacle = hitch(ground, id, at, is_owed)
         .map(Obstacle::Unreachable)
-        .or(unready);
+        .or(unready)
+        .filter(|_| !is_connected || !ground.is_arriving(at, id));
     let (urgency, claim) = if is_connected {
         (
             Urgency::Deciding,
-            Claim::Waiting(id, at, brief(&client.running()?.operation), obstacle),
+            Claim::Waiting {
+                client: id,
+                server: at,
+                operation: brief(&client.running()?.operation),
+                obstacle,
+            },
         )
     } else {
-        (Urgency::Notable, Claim::Connecting(id, at, obstacle))
+        (
+            Urgency::Notable,
+            Claim::Connecting {
+                client: id,
+                server: at,
+                obstacle,
+            },
+        )
     };
     Some((obstacle.map_or(Urgency::Passing, |_| urgency), vec![claim]))
+}
+
+/// Whether the client's operation goes on as soon as its server has a leader. A client in a lock's line waits for its turn.
+fn needs_leader(client: &Client) -> bool {
+    client
+        .running()
+        .is_some_and(|record| match &record.operation {
+            Operation::Request(request) => !request.is_local(),
+            Operation::Lock { name, .. } | Operation::Elect { name, .. } => !client
+                .locks()
+                .any(|(own, lock)| own == name && lock.fence.revision > 0),
+            Operation::KeepAlive(_)
+            | Operation::Unlock { .. }
+            | Operation::Resign { .. }
+            | Operation::Fenced { .. } => true,
+            _ => false,
+        })
 }
 
 /// A client whose server is behind.
@@ -222,7 +285,13 @@ fn lags(world: &World, id: ClientId, client: &Client, newest: &Server) -> Option
     let leader = leader_of(world).unwrap_or(ahead);
     let is_cut_off =
         world.network().is_cut(leader.into(), at.into()) || world.node(at)?.is_paused();
-    let claim = Claim::Lags(id, at, own, latest, client.watchers().next().is_some());
+    let claim = Claim::Lags {
+        client: id,
+        server: at,
+        own,
+        latest,
+        has_watches: client.watchers().next().is_some(),
+    };
     Some((
         if is_cut_off {
             Urgency::Notable

@@ -30,6 +30,10 @@ impl CatchUp {
             Self::Entries(entries) => {
                 words![catch_up, lacks, format!("{entries} committed entries.")]
             }
+            Self::Joins => {
+                let join = verb(count, " is joining ", " are joining ");
+                words![learners, join, leader, ", and ", lacks, "no transaction."]
+            }
             Self::Synchronised(SyncMode::Diff) => {
                 words![catch_up, gets, "the missing transactions (DIFF)."]
             }

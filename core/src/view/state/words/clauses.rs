@@ -2,10 +2,9 @@
 
 use crate::ids::ServerId;
 use crate::quorum::Quorum;
-use crate::script::Percent;
 use crate::sentence::{Part, Say, join, verb, words};
 use crate::sorted::SortedMap;
-use crate::view::claim::{Bottleneck, Cause, Chance, Count, Group, Obstacle, Position};
+use crate::view::claim::{Cause, Chance, Count, Group, Obstacle, Position};
 use crate::view::state::ground::Ground;
 use crate::view::zab::place_of;
 use crate::zab::Pair;
@@ -65,6 +64,13 @@ impl Ground<'_> {
                 words![", but it cannot win: ", self.because(cause, "it")]
             }
             Chance::Deaf(leader) => words![", because it does not hear ", leader],
+            Chance::Removed(leader) => {
+                words![
+                    ", because it has been removed and the leader ",
+                    leader,
+                    " no longer sends it heartbeats"
+                ]
+            }
             Chance::Despite(leader) => words![", although ", leader, " leads"],
         }
     }
@@ -77,10 +83,14 @@ impl Cause {
 }
 
 impl Count {
+    pub(super) const fn noun(self) -> &'static str {
+        if self.has_others { "voter" } else { "server" }
+    }
+
     /// `3 of 5 servers`, `2 of the 3 new voters`.
     pub(super) fn share(self, number: usize) -> String {
         match self.group {
-            Group::All => format!("{number} of {} servers", self.of),
+            Group::All => format!("{number} of {} {}s", self.of, self.noun()),
             Group::Old => format!("{number} of the {} old voters", self.of),
             Group::New => format!("{number} of the {} new voters", self.of),
         }
@@ -88,29 +98,6 @@ impl Count {
 
     pub(super) fn quorum(self) -> String {
         self.share(self.need)
-    }
-}
-
-impl Say for Bottleneck {
-    fn say(self, parts: &mut Vec<Part>) {
-        let link = |from: ServerId, to: ServerId| Part::Link(from.into(), to.into());
-        let backlog = |rate| format!(" manages only {rate}, and has a backlog.");
-        let takes = |delay: crate::time::Duration| format!(" takes {} ms.", delay.as_millis());
-        match self {
-            Self::Link(from, to, delay) => words!["The link ", link(from, to), takes(delay)],
-            Self::Disk(id, delay) => words!["The disk of ", id, takes(delay)],
-            Self::LinkBacklog(from, to, rate) => words!["The link ", link(from, to), backlog(rate)],
-            Self::DiskBacklog(id, rate) => words!["The disk of ", id, backlog(rate)],
-            Self::Loss(from, to, ppm) => {
-                let loss = format!(" loses {} of its messages.", Percent::from_ppm(ppm));
-                words!["The link ", link(from, to), loss]
-            }
-            Self::Bandwidth(from, to, rate) => {
-                let slow = format!("At {rate}, a snapshot takes longer than init-limit");
-                words![slow, " on the link ", link(from, to), "."]
-            }
-        }
-        .say(parts);
     }
 }
 

@@ -2,15 +2,11 @@
 
 use crate::sentence::{Part, verb, words};
 use crate::view::claim::Contenders;
+use crate::view::standing::Loss;
 
 impl Contenders {
     pub(super) fn words(&self, path: &str) -> Vec<Part> {
         let (holds, waits) = (&self.holds[..], &self.waits[..]);
-        let (lost, noun, fate) = match (&self.lost[..], self.may_be_closed) {
-            ([], _) => (&self.deleted[..], "znode", "been deleted"),
-            (lost, true) => (lost, "session", "ended"),
-            (lost, false) => (lost, "session", "expired"),
-        };
         let what = if self.has_lock {
             words!["the lock ", Part::Znode(path.into())]
         } else {
@@ -37,19 +33,10 @@ impl Contenders {
             " does not know whether it still holds ",
             " do not know whether they still hold ",
         );
-        let mut parts = match (holds, lost, waits) {
+        let mut parts = match (holds, &self.mistaken[..], waits) {
             ([], [], []) => return words![&self.unsure[..], doubts, what, "."],
             (_, [_, ..], _) => {
-                let still = verb(
-                    lost.len(),
-                    " still believes that it holds ",
-                    " still believe that they hold ",
-                );
-                let over = match lost {
-                    [_] => format!(", but its {noun} has {fate}."),
-                    _ => format!(", but their {noun}s have {fate}."),
-                };
-                let parts = words![lost, still, what, over];
+                let parts = self.mistakes(&what);
                 let now = match holds {
                     [] => Vec::new(),
                     _ if !mode.is_empty() => {
@@ -75,10 +62,36 @@ impl Contenders {
             (_, _, []) => words![holds, has, "."],
             _ => words![holds, has, ".", self.waiters()],
         };
+        if let Some((id, znode)) = &self.blocked {
+            let stays = " is persistent, so it stays ahead of ";
+            let end = " until a client deletes it.";
+            parts = words![parts, " ", Part::Znode(znode.clone()), stays, *id, end];
+        }
         if !self.unsure.is_empty() {
             parts = words![parts, " ", &self.unsure[..], doubts, "it."];
         }
         parts
+    }
+
+    /// A sentence for each reason why clients are wrong to believe that they hold `what`.
+    fn mistakes(&self, what: &[Part]) -> Vec<Part> {
+        let losses = [Loss::SessionExpired, Loss::SessionEnded, Loss::Deleted];
+        let sentences = losses.into_iter().filter_map(|loss| {
+            let alike = self.mistaken.iter().filter(|(_, other)| *other == loss);
+            let clients: Vec<_> = alike.map(|(id, _)| *id).collect();
+            let (noun, fate) = loss.words();
+            let (still, over) = match clients.len() {
+                0 => return None,
+                1 => ("believes that it holds", format!("its {noun} has {fate}")),
+                _ => (
+                    "believe that they hold",
+                    format!("their {noun}s have {fate}"),
+                ),
+            };
+            let (still, over) = (format!(" still {still} "), format!(", but {over}."));
+            Some(words![&clients[..], still, what.to_vec(), over])
+        });
+        sentences.collect::<Vec<_>>().join(&words![" "][..])
     }
 
     /// The sentences about the clients that wait behind the holders.

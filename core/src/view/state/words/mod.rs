@@ -1,14 +1,17 @@
-//! The one place where claims become sentences. The world supplies only names here: term or epoch, vote or pre-vote.
+//! The one place where claims become sentences. The world supplies only the protocol's own terms here, such as term or
+//! epoch. Whatever depends on the state of the cluster is in the claim, where the tests can check it.
 
 mod catch_up;
 mod clauses;
+pub(super) mod delays;
 mod locks;
 
 use super::claim::{
-    Cause, Chance, Claim, Count, Group, Hitch, Obstacle, Position, Power, Sequel, SessionEnd,
-    Silence, Statement,
+    Cause, Chance, Claim, Count, Group, Hitch, Leader, Obstacle, Position, Power, Sequel,
+    SessionEnd, Settled, Silence, Statement,
 };
 use super::ground::Ground;
+use super::standing::OperationStanding;
 use crate::base::direct::Label;
 use crate::ids::{ClientId, ServerId};
 use crate::raft::PreVote;
@@ -65,9 +68,14 @@ impl Ground<'_> {
                 "That is likely too slow to agree on an epoch within init-limit, {} ms.",
                 limit.as_millis()
             )],
-            Claim::Slow(bottleneck) => words![bottleneck],
-            Claim::Stands(id, term, ref chance) => {
-                let stands = if self.is_pre_candidate(id) {
+            Claim::Slow(ref all) => delays::sentences(all),
+            Claim::Stands {
+                candidate: id,
+                term,
+                is_pre_vote,
+                ref chance,
+            } => {
+                let stands = if is_pre_vote {
                     format!(" asks whether {majority} would vote for it in term {term}")
                 } else {
                     format!(" stands for election in term {term}")
@@ -90,9 +98,12 @@ impl Ground<'_> {
                 let none = format!(", so {none} has {majority}.");
                 words!["The votes are split between ", &rivals[..], none]
             }
-            Claim::WillStand(ref servers, wait, ref chance) => {
-                self.will_stand(servers, wait, chance)
-            }
+            Claim::WillStand {
+                ref servers,
+                within: wait,
+                is_retry,
+                ref chance,
+            } => self.will_stand(servers, wait, is_retry, chance),
             Claim::Outdated(id, ref cause) => {
                 let reaches = format!(" reaches {majority}, but it cannot win: ");
                 words![id, reaches, self.because(cause, "it"), "."]
@@ -106,7 +117,10 @@ impl Ground<'_> {
                 let need = format!(", which needs {}.", count.need);
                 words![count.share(count.have), vote, id, need]
             }
-            Claim::Elected(id, has_epoch) => {
+            Claim::Elected {
+                leader: id,
+                has_epoch,
+            } => {
                 let epoch = if has_epoch {
                     ""
                 } else {
@@ -116,13 +130,12 @@ impl Ground<'_> {
                 words![id, must, epoch, "have the same history."]
             }
             Claim::Leads(leader) => words![leader, " leads."],
-            // A reader meets a cluster without clients before the log has been explained.
-            Claim::Ready(leader) if self.world.clients().next().is_none() => {
+            Claim::Ready(leader, Settled::Unsaid) => {
                 words![leader, " leads, and the cluster is ready for writes."]
             }
-            Claim::Ready(leader) => {
+            Claim::Ready(leader, settled) => {
                 let entry = self.protocol().traits().entry;
-                let scope = if crate::view::logs::has_stray_entries(self.world, leader) {
+                let scope = if settled == Settled::OwnLog {
                     " in its log"
                 } else {
                     ""
@@ -133,29 +146,33 @@ impl Ground<'_> {
                 let named = " is no longer a voter and commits nothing more. It has named ";
                 words![leader, named, successor, " as its successor."]
             }
-            Claim::Powerless(leader, _, ref cause) if cause.is_own_pause() => {
+            Claim::Powerless {
+                leader, ref cause, ..
+            } if cause.is_own_pause() => {
                 words![leader, " leads, but it is paused and does nothing."]
             }
-            Claim::Powerless(leader, count, ref cause) => {
+            Claim::Powerless {
+                leader,
+                count,
+                ref cause,
+            } => {
                 let need = format!(". It needs {} to commit anything.", count.quorum());
                 words![leader, " leads, but ", self.because(cause, "it"), need]
             }
             Claim::StepsDown(_) => words!["It will step down soon."],
             Claim::Leaders(ref leaders) => self.several_leaders(leaders),
-            Claim::Superseded(leader, latest, entry) => {
+            Claim::Superseded {
+                leader,
+                latest,
+                entry,
+                has_later,
+            } => {
                 let then = if self.has_connections() {
                     " yet. It steps down when it notices that it has lost its majority"
                 } else {
                     " yet. When it does, it steps down"
                 };
-                let last = self
-                    .raft(leader)
-                    .map(|replica| Position::Entry(replica.log().last_index()));
-                let rest = if entry == last {
-                    ""
-                } else {
-                    " and all after it"
-                };
+                let rest = if has_later { " and all after it" } else { "" };
                 let loss = entry
                     .map(|entry| words![" and deletes its uncommitted ", self.name(entry), rest]);
                 let then = words![then, loss.unwrap_or_default(), "."];
@@ -177,17 +194,19 @@ impl Ground<'_> {
                 "The cluster still works, because {} are enough.",
                 count.quorum()
             )],
-            Claim::Reserve(leader, count) => {
-                let has_others = self.awake().count() > count.have
-                    && self.nodes().count() > self.voters(leader).len();
-                let server = if has_others { "voter" } else { "server" };
-                words!["If one more ", server, " fails, nothing can be committed."]
+            Claim::Reserve(_, count) => {
+                words![
+                    "If one more ",
+                    count.noun(),
+                    " fails, nothing can be committed."
+                ]
             }
-            Claim::Minority(ref servers, voters) => {
+            Claim::Minority(ref servers, count) => {
                 let (few, cannot) = (servers.len(), "cannot elect a leader or commit writes.");
                 let (are, they) = (verb(few, "is", "are"), verb(few, "it", "they"));
                 words![format!(
-                    "{few} of {voters} servers {are} not {majority}, so {they} {cannot}"
+                    "{} {are} not {majority}, so {they} {cannot}",
+                    count.share(few)
                 )]
             }
             Claim::Followed(leader) => words!["But ", majority, " still follows ", leader, "."],
@@ -199,7 +218,15 @@ impl Ground<'_> {
                 );
                 words![&servers[..], serve, " not joined ", leader, "."]
             }
-            Claim::Unsent(leader, entry, number) => {
+            Claim::RepeatsVote(id, wait) => {
+                let again = " has had no answer to its vote. It sends the vote again within ";
+                words![id, again, wait, "."]
+            }
+            Claim::Unsent {
+                leader,
+                entry,
+                number,
+            } => {
                 let appended = format!(" has appended {} as ", Label(number));
                 words![
                     leader,
@@ -208,13 +235,24 @@ impl Ground<'_> {
                     ". No other server has it yet."
                 ]
             }
-            Claim::Awaits(leader, entry, ref confirmed, count) => words![
+            Claim::Awaits {
+                leader,
+                entry,
+                ref confirmed,
+                count,
+            } => words![
                 leader,
                 " can commit ",
                 self.name(entry),
                 awaited(confirmed, count)
             ],
-            Claim::CannotCommit(leader, entry, count, ref cause, sequel) => {
+            Claim::CannotCommit {
+                leader,
+                entry,
+                count,
+                ref cause,
+                sequel,
+            } => {
                 let must = match (count.have, count.quorum()) {
                     _ if cause.is_own_pause() => String::new(),
                     (0, quorum) => format!("{quorum} must confirm it, and none can. "),
@@ -236,8 +274,13 @@ impl Ground<'_> {
                 );
                 words![&servers[..], join, " caught up with ", leader, "."]
             }
-            Claim::Joint(_, ref old, ref new) => {
-                let both = if self.world.settings().rules.joint_majorities {
+            Claim::Joint {
+                ref old,
+                ref new,
+                needs_both,
+                ..
+            } => {
+                let both = if needs_both {
                     ". Meanwhile, every decision needs a majority of both groups."
                 } else {
                     "."
@@ -246,7 +289,9 @@ impl Ground<'_> {
                 words!["The voters are changing from ", change, both]
             }
             Claim::StaysJoint(_) => words!["The change waits for the command `leave joint`."],
-            Claim::NewVoters(_, ref voters, entry) => {
+            Claim::NewVoters {
+                ref voters, entry, ..
+            } => {
                 let (are, once) = match entry {
                     Position::Entry(_) => (
                         verb(voters.len(), " is now ", " are now "),
@@ -258,18 +303,36 @@ impl Ground<'_> {
                 let once = words![once, self.name(entry), " is committed."];
                 words![subject, are, &voters[..], once]
             }
+            Claim::NewLearners {
+                ref added,
+                ref removed,
+                entry,
+                ..
+            } => self.new_learners(added, removed, entry),
             Claim::Transfer(leader, to) => {
                 let writes = ". Meanwhile, it accepts no writes.";
                 words![leader, " is transferring leadership to ", to, writes]
             }
-            Claim::CatchesUp(ref servers, leader, way) => way.words(servers, leader),
+            Claim::CatchesUp {
+                ref servers,
+                leader,
+                way,
+            } => way.words(servers, leader),
             Claim::Paused(id) => words![id, " is paused and does not notice what happens."],
             Claim::Disconnected(id, None) => words![id, " is not connected."],
             Claim::Disconnected(id, Some(next)) => {
                 words![id, " is not connected. It will try ", next, " next."]
             }
-            Claim::Connecting(id, server, None) => words![id, " is connecting to ", server, "."],
-            Claim::Connecting(id, server, Some(hitch)) => {
+            Claim::Connecting {
+                client: id,
+                server,
+                hitch: None,
+            } => words![id, " is connecting to ", server, "."],
+            Claim::Connecting {
+                client: id,
+                server,
+                hitch: Some(hitch),
+            } => {
                 words![
                     id,
                     " tries to connect, but ",
@@ -278,11 +341,28 @@ impl Ground<'_> {
                 ]
             }
             Claim::TriesAnother(_) => words!["It will try another server."],
-            Claim::Waiting(id, server, verb, ref path, hitch) => {
+            Claim::Waiting {
+                client: id,
+                server,
+                verb,
+                ref path,
+                standing,
+            } => {
                 let path = path.clone().map(|path| words![" ", Part::Znode(path)]);
-                let hitch = hitch.map(|hitch| words![", but ", self.hitch(id, server, hitch)]);
-                let rest = words![path.unwrap_or_default(), hitch.unwrap_or_default(), "."];
+                let end = match standing {
+                    OperationStanding::Sent(Some(hitch)) => {
+                        words![", but ", self.hitch(id, server, hitch), "."]
+                    }
+                    OperationStanding::AnswerOnItsWay => words![". The answer is on its way."],
+                    OperationStanding::Sent(None) | OperationStanding::Unsent => words!["."],
+                };
+                let rest = words![path.unwrap_or_default(), end];
                 words![id, " waits for an answer to ", verb, rest]
+            }
+            Claim::ReadOnly(id, server) => {
+                let mode =
+                    " in read-only mode, so its writes fail and its reads may return old data.";
+                words![id, " is connected to ", server, mode]
             }
             Claim::SessionEnded(id, end) => {
                 let (fate, unaware) = match end {
@@ -295,7 +375,11 @@ impl Ground<'_> {
                 };
                 words![id, fate, ", but ", id, unaware]
             }
-            Claim::Expires(id, silence, left) => {
+            Claim::Expires {
+                client: id,
+                silence,
+                within: left,
+            } => {
                 let session = match silence {
                     Silence::Killed => words![id, " was killed. Its"],
                     Silence::Paused => words![id, " is paused. Its"],
@@ -310,13 +394,64 @@ impl Ground<'_> {
                 [path] => words!["Then ", Part::Znode(path.clone()), " is deleted."],
                 _ => words!["Then its ", paths.len(), " ephemeral znodes are deleted."],
             },
-            Claim::StaleRead(id, server, entry) => {
+            Claim::StaleRead {
+                client: id,
+                server,
+                entry,
+            } => {
                 let lacks = words![", which has not applied ", self.name(entry), " yet."];
                 let read = words![" If ", id, " reads now, it may see old data."];
                 words![id, " is connected to ", server, lacks, read]
             }
             Claim::Lock(ref path, ref contenders) => contenders.words(path),
+            Claim::Barrier {
+                ref path,
+                ref clients,
+                have,
+                need,
+            } => {
+                let wait = verb(
+                    clients.len(),
+                    " waits at the barrier ",
+                    " wait at the barrier ",
+                );
+                let arrived = format!(
+                    ": {have} of {need} clients {} arrived.",
+                    verb(have, "has", "have")
+                );
+                words![&clients[..], wait, Part::Znode(path.clone()), arrived]
+            }
         }
+    }
+
+    /// Raft goes by a configuration as soon as it is in the log, and Zab only once it is committed.
+    fn new_learners(self, added: &[ServerId], removed: &[ServerId], entry: Position) -> Vec<Part> {
+        let (changes, once) = match entry {
+            Position::Entry(_) => (
+                [
+                    (" is now a learner", " are now learners"),
+                    (" is no longer a member", " are no longer members"),
+                ],
+                ". This is final once ",
+            ),
+            Position::Transaction(_) => (
+                [
+                    (" will be an observer", " will be observers"),
+                    (" will leave", " will leave"),
+                ],
+                " once ",
+            ),
+        };
+        let groups = [added, removed].into_iter().zip(changes);
+        let clauses = groups
+            .filter(|(servers, _)| !servers.is_empty())
+            .map(|(servers, (one, many))| words![servers, verb(servers.len(), one, many)]);
+        words![
+            join(clauses.collect()),
+            once,
+            self.name(entry),
+            " is committed."
+        ]
     }
 
     fn no_election(self, count: Option<Count>, cause: &Cause) -> Vec<Part> {
@@ -373,9 +508,15 @@ impl Ground<'_> {
         parts
     }
 
-    fn will_stand(self, servers: &[ServerId], wait: Duration, chance: &Chance) -> Vec<Part> {
+    fn will_stand(
+        self,
+        servers: &[ServerId],
+        wait: Duration,
+        is_retry: bool,
+        chance: &Chance,
+    ) -> Vec<Part> {
         let asks_first = self.world.settings().raft.pre_vote != PreVote::Off;
-        let stand = match (asks_first, self.campaigns(servers[0])) {
+        let stand = match (asks_first, is_retry) {
             (false, false) => " will stand for election",
             (false, true) => " will stand again",
             (true, false) => " will ask for pre-votes",
@@ -394,12 +535,12 @@ impl Ground<'_> {
         }
     }
 
-    fn several_leaders(self, leaders: &[(ServerId, u64, Power)]) -> Vec<Part> {
+    fn several_leaders(self, leaders: &[Leader]) -> Vec<Part> {
         let number = NUMBERS.get(leaders.len()).copied().unwrap_or("Many");
         let mut parts = words![number, " leaders:"];
-        for (leader, term, power) in leaders {
+        for Leader { id, term, power } in leaders {
             let power = match power {
-                Power::Unknown => words![" acts as leader"],
+                Power::Unknown => words![" believes that it leads"],
                 Power::Commits => words![" has ", self.quorum_word(), " and can commit"],
                 Power::Blocked(cause) if cause.is_own_pause() => words![" is paused"],
                 Power::Blocked(cause) if cause.reached.is_some() => {
@@ -410,7 +551,7 @@ impl Ground<'_> {
                 }
             };
             let term = format!(" ({} {term})", self.protocol().traits().term);
-            words![" ", *leader, term, power, "."].say(&mut parts);
+            words![" ", *id, term, power, "."].say(&mut parts);
         }
         parts
     }
@@ -426,8 +567,8 @@ impl Ground<'_> {
                 words!["it has seen a newer state than ", server, refusal]
             }
             Hitch::NoQuorum => words!["no leader has ", self.quorum_word()],
-            Hitch::CutFromLeader(leader) => {
-                let new = if self.world.leads(server) { "new " } else { "" };
+            Hitch::CutFromLeader { leader, is_new } => {
+                let new = if is_new { "new " } else { "" };
                 words![server, " is cut off from the ", new, "leader ", leader]
             }
         }

@@ -10,7 +10,9 @@ use std::sync::Arc;
 
 use super::{Automaton, Move, Role, ask, unexpected};
 use crate::sorting::SharedSort;
-use crate::zookeeper::{CreateMode, ErrorCode, EventKind, Reply, Response, Version, WatchEvent};
+use crate::zookeeper::{
+    CreateMode, ErrorCode, EventKind, Reply, Response, Version, WatchEvent, Znode,
+};
 
 /// The name of the znode that says that all are there.
 const READY: &str = "ready";
@@ -93,6 +95,14 @@ impl DoubleBarrier {
             leaving: false,
             round: 0,
         }
+    }
+
+    /// While it waits to enter: how many clients of its round have a znode below `barrier`, and how many must.
+    pub(super) fn arrivals(&self, barrier: &Znode) -> Option<(usize, usize)> {
+        (self.stage == DoubleBarrierStage::WaitingForReady).then(|| {
+            let names: Vec<_> = barrier.children().cloned().collect();
+            (members(&names, self.round).count(), self.size as usize)
+        })
     }
 
     fn name(&self, role: &Role) -> String {

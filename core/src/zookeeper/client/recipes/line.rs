@@ -299,6 +299,13 @@ impl Automaton for Line {
         self.own.clone()
     }
 
+    fn ahead(&self, _: &Role) -> Option<Arc<str>> {
+        match &self.stage {
+            LineStage::Waiting(ahead) => Some(ahead.clone()),
+            _ => None,
+        }
+    }
+
     fn token(&self) -> Option<Zxid> {
         self.token
     }

@@ -42,7 +42,9 @@ mod two_phase;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-use crate::zookeeper::{CreateMode, Data, ErrorCode, Reply, Request, WatchEvent, Zxid, path};
+use crate::zookeeper::{
+    CreateMode, Data, ErrorCode, Reply, Request, WatchEvent, Znode, Zxid, path,
+};
 
 use barrier::Barrier;
 use cache::Cache;
@@ -156,6 +158,11 @@ trait Automaton {
 
     /// The znode that it has created for itself.
     fn own(&self) -> Option<Arc<str>> {
+        None
+    }
+
+    /// The path of the znode whose deletion it waits for.
+    fn ahead(&self, _role: &Role) -> Option<Arc<str>> {
         None
     }
 
@@ -290,6 +297,29 @@ impl Running {
         self.leaving
     }
 
+    /// Whether it is leaving, even without a `release`, as a revoked lock does.
+    pub(crate) fn is_giving_up(&self) -> bool {
+        self.leaving || whichever!(&self.recipe, automaton => automaton.is_leaving())
+    }
+
+    /// The path of a znode below the recipe's own path.
+    pub(crate) fn child(&self, name: &str) -> Arc<str> {
+        self.role.child(name)
+    }
+
+    /// The path of the znode whose deletion it waits for.
+    pub(crate) fn ahead(&self) -> Option<Arc<str>> {
+        whichever!(&self.recipe, automaton => automaton.ahead(&self.role))
+    }
+
+    /// While it waits to enter a double barrier: how many clients of its round are there, and how many must be.
+    pub(crate) fn arrivals(&self, barrier: &Znode) -> Option<(usize, usize)> {
+        match &self.recipe {
+            Recipe::DoubleBarrier(automaton) => automaton.arrivals(barrier),
+            _ => None,
+        }
+    }
+
     /// A recipe that begins with the client's next connection, or with [`Running::connected`].
     pub(super) fn new(call: Call, guid: String) -> Self {
         Self {
@@ -416,8 +446,7 @@ impl Running {
     /// Does what the recipe wants next; one that would wait hears first what it has missed.
     fn follow(&mut self, mut next: Move) -> Option<Request> {
         while next == Move::Wait {
-            let leaves = self.leaving || whichever!(&self.recipe, it => it.is_leaving());
-            if leaves && !self.told_to_leave {
+            if self.is_giving_up() && !self.told_to_leave {
                 self.told_to_leave = true;
                 next = whichever!(&mut self.recipe, it => it.release(&self.role));
             } else if let Some(event) = self.missed.pop_front() {

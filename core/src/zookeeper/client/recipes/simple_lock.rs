@@ -190,6 +190,10 @@ impl Automaton for SimpleLock {
         self.holds().then(|| LOCK.into())
     }
 
+    fn ahead(&self, role: &Role) -> Option<Arc<str>> {
+        (self.stage == SimpleLockStage::Waiting).then(|| role.child(LOCK))
+    }
+
     fn token(&self) -> Option<Zxid> {
         self.token
     }

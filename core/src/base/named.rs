@@ -34,7 +34,7 @@ macro_rules! named {
             $(#[doc = $meaning] $variant,)*
         }
 
-        impl $crate::contract::Named for $Name {
+        impl $crate::base::named::Named for $Name {
             const ALL: &'static [Self] = &[$(Self::$variant),*];
 
             fn name(self) -> &'static str {

@@ -1,0 +1,16 @@
+//! The kinds of log entries, whose names the JSON of a view uses.
+
+use super::named::named;
+
+named! {
+    /// What a place of a log holds.
+    EntryKind {
+        Command "command" "A request to the service";
+        NoOp "no-op" "An entry that changes nothing";
+        Configuration "configuration" "New members";
+        Epoch "epoch" "A Paxos master's first value";
+        Rejoin "rejoin" "The return of a Paxos replica that has lost its disk";
+        Hole "hole" "No value";
+        Record "record" "A record on the disk of a small system";
+    }
+}

@@ -1,0 +1,127 @@
+//! The words for how a recipe stands, in the lengths that the page needs.
+
+use super::standing::{Awaited, Loss, RecipeStanding};
+use super::{RecipeGoal, RecipeStatus, RecipeView};
+use crate::client::recipes::{Kind, Running};
+use crate::sim::{ClientNode, World};
+
+/// A recipe as the cluster sees it.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct RecipeLabel {
+    /// How it stands.
+    pub standing: RecipeStanding,
+    kind: Kind,
+    name: &'static str,
+    held: &'static str,
+}
+
+impl RecipeLabel {
+    pub(super) fn of(world: &World, node: ClientNode<'_>, recipe: &Running) -> Self {
+        let call = recipe.call();
+        Self {
+            standing: RecipeStanding::of(world, node, recipe),
+            kind: call.kind,
+            name: call.name(),
+            held: call.held(),
+        }
+    }
+
+    /// What it works toward.
+    pub const fn goal(&self) -> RecipeGoal {
+        match (self.kind, &self.standing) {
+            (_, RecipeStanding::Mistaken(Loss::Deleted)) => RecipeGoal::Other,
+            (Kind::Lock | Kind::SimpleLock | Kind::RevocableLock, standing) => match standing {
+                RecipeStanding::Leaves | RecipeStanding::Done => RecipeGoal::Unlock,
+                _ => RecipeGoal::Lock,
+            },
+            (Kind::Election, _) => RecipeGoal::Leadership,
+            _ => RecipeGoal::Other,
+        }
+    }
+
+    /// What its client does, as a predicate: `holds the lock`.
+    pub fn text(&self) -> String {
+        let held = self.held;
+        match &self.standing {
+            RecipeStanding::Holds => held.to_owned(),
+            RecipeStanding::Unconfirmed => format!("believes that it {held}"),
+            RecipeStanding::Mistaken(loss) => {
+                let (noun, fate) = loss.words();
+                format!("believes that it {held}, but its {noun} has {fate}")
+            }
+            RecipeStanding::Unsure => UNSURE.to_owned(),
+            RecipeStanding::Waits(Awaited::Session) => "waits for a session".to_owned(),
+            RecipeStanding::Waits(Awaited::Persistent(path)) => {
+                format!("waits for the deletion of {path}")
+            }
+            RecipeStanding::Waits(Awaited::Arrivals { have, need }) => {
+                format!("waits: {have} of {need} have arrived")
+            }
+            RecipeStanding::Waits(Awaited::Turn | Awaited::Confirmation) => "waits".to_owned(),
+            RecipeStanding::Stranded => "still waits, but its session has ended".to_owned(),
+            RecipeStanding::Leaves if self.kind.is_lock() => "gives the lock up".to_owned(),
+            RecipeStanding::Leaves => "is leaving".to_owned(),
+            RecipeStanding::Killed => "was killed".to_owned(),
+            RecipeStanding::Done => "done".to_owned(),
+            RecipeStanding::Closed => "ended when its session was closed".to_owned(),
+            RecipeStanding::Failed(code) => format!("failed: {}", code.name()),
+        }
+    }
+
+    /// The same in the few characters that fit under a client.
+    pub fn caption(&self) -> String {
+        match (&self.standing, self.goal()) {
+            (RecipeStanding::Unconfirmed, _) => format!("{}?", self.held),
+            (RecipeStanding::Mistaken(Loss::Deleted), _) => DELETED.to_owned(),
+            (RecipeStanding::Mistaken(_) | RecipeStanding::Stranded, _) => {
+                "session ended".to_owned()
+            }
+            (RecipeStanding::Waits(_), RecipeGoal::Lock) => "wants the lock".to_owned(),
+            (RecipeStanding::Waits(_), RecipeGoal::Leadership) => "wants to lead".to_owned(),
+            (RecipeStanding::Waits(_), _) => format!("{} waits", self.name),
+            _ => self.text(),
+        }
+    }
+
+    /// One word for a style sheet.
+    pub const fn class(&self) -> &'static str {
+        match self.standing {
+            RecipeStanding::Holds | RecipeStanding::Unconfirmed => "holds",
+            RecipeStanding::Mistaken(_) | RecipeStanding::Stranded => "mistaken",
+            RecipeStanding::Unsure => "unsure",
+            RecipeStanding::Waits(_) | RecipeStanding::Leaves => "running",
+            RecipeStanding::Killed | RecipeStanding::Done | RecipeStanding::Closed => "done",
+            RecipeStanding::Failed(_) => "failed",
+        }
+    }
+}
+
+const UNSURE: &str = "cannot tell what has changed";
+pub(super) const DELETED: &str = "znode deleted";
+
+impl Loss {
+    /// What the client has lost, and what has become of it.
+    pub(super) const fn words(self) -> (&'static str, &'static str) {
+        match self {
+            Self::SessionExpired => ("session", "expired"),
+            Self::SessionEnded => ("session", "ended"),
+            Self::Deleted => ("znode", "been deleted"),
+        }
+    }
+}
+
+impl RecipeView {
+    /// What its client believes, for released functions that get no [`RecipeLabel`].
+    #[doc(hidden)]
+    pub fn belief(&self) -> String {
+        match self.status() {
+            RecipeStatus::Holds => self.held.to_owned(),
+            RecipeStatus::Running => "waits".to_owned(),
+            RecipeStatus::Unsure => UNSURE.to_owned(),
+            RecipeStatus::Failed => {
+                format!("failed: {}", self.error.unwrap_or("its session ended"))
+            }
+            RecipeStatus::Done => self.state.to_owned(),
+        }
+    }
+}

@@ -1,0 +1,126 @@
+//! Why a client gets no answer from its server. A fault is no reason while the answer can still come in spite of it.
+
+use super::claim::Hitch;
+use super::commit;
+use super::ground::Ground;
+use crate::client::{Client, Operation};
+use crate::ids::{ClientId, ServerId};
+use crate::server::Server;
+use crate::sim::{Body, Node};
+use crate::zookeeper::Request;
+use crate::zookeeper::frame::ToClient;
+
+/// Whether such a frame is on its way over the client's connection.
+pub(super) fn is_arriving(
+    ground: Ground<'_>,
+    client: &Client,
+    is_meant: impl Fn(&ToClient) -> bool,
+) -> bool {
+    ground.moving().any(|message| {
+        matches!(&message.body, Body::ToClient(connection, frame) if client.connection() == Some(*connection) && is_meant(frame))
+    })
+}
+
+/// The fault between a client and a server. `is_owed` says that the server has the client's request already.
+pub(crate) fn hitch(
+    ground: Ground<'_>,
+    client: ClientId,
+    server: ServerId,
+    is_owed: bool,
+) -> Option<Hitch> {
+    if !ground.world.node(server)?.is_up() {
+        Some(Hitch::Down)
+    } else if !ground.is_awake(server) {
+        Some(Hitch::Paused)
+    } else {
+        let has_request = is_owed
+            || ground.carries(client, server)
+            || ground.is_arriving(client, server)
+            || ground.has_backlog(server);
+        (!has_request || !ground.carries(server, client)).then_some(Hitch::Cut)
+    }
+}
+
+fn on_connection(ground: Ground<'_>, id: ClientId, client: &Client) -> Option<Hitch> {
+    let server = ground.server(client.server()).zip(client.connection());
+    let is_owed = server.is_some_and(|(server, connection)| server.owes_answer(connection));
+    hitch(ground, id, client.server(), is_owed)
+}
+
+/// Why a handshake fails.
+pub(super) fn no_session(ground: Ground<'_>, id: ClientId, client: &Client) -> Option<Hitch> {
+    if is_arriving(ground, client, |_| true) {
+        return None;
+    }
+    let is_behind = || is_turned_away(ground, client).then_some(Hitch::Behind);
+    on_connection(ground, id, client).or_else(is_behind)
+}
+
+/// Whether a client's next server has a leader, yet refuses the client because it is behind, and cannot catch up now.
+fn is_turned_away(ground: Ground<'_>, client: &Client) -> bool {
+    let next = client.server();
+    let Some(server) = ground.server(next) else {
+        return false;
+    };
+    let is_ahead = |server: &Server| server.service().last_zxid() < client.last_zxid();
+    let will_catch_up = |leader| {
+        ground.obstacle(leader, next).is_none()
+            && !ground.server(leader).is_some_and(|leader| {
+                is_ahead(leader) && leader.outline().last < client.last_zxid().number()
+            })
+    };
+    server.service().rules().refuse_client_ahead
+        && is_ahead(server)
+        && server.leader().is_some_and(|leader| !will_catch_up(leader))
+        && !may_apply_more(ground, next)
+}
+
+/// Why an operation that has been sent is not answered.
+pub(super) fn no_answer(
+    ground: Ground<'_>,
+    id: ClientId,
+    client: &Client,
+    operation: &Operation,
+) -> Option<Hitch> {
+    let needs_commit =
+        operation.request.as_ref().is_none_or(Request::is_write) && !client.is_read_only();
+    on_connection(ground, id, client).or_else(|| {
+        let hitch = no_commit(ground, client.server()).filter(|_| needs_commit);
+        hitch.filter(|_| !may_apply_more(ground, client.server()))
+    })
+}
+
+/// Why a write that a server took in cannot be committed.
+fn no_commit(ground: Ground<'_>, server: ServerId) -> Option<Hitch> {
+    if let Some(leader) = ground.leader_for(server) {
+        let is_new = ground.world.leads(server);
+        return (leader != server && !ground.talk(leader, server))
+            .then_some(Hitch::CutFromLeader { leader, is_new });
+    }
+    let may_commit = |leader| {
+        ground.can_commit(leader)
+            || ground.successor(leader).is_some()
+            || commit::is_possible(ground, leader)
+    };
+    (!ground.leaders().into_iter().any(may_commit)).then_some(Hitch::NoQuorum)
+}
+
+/// Whether a server may yet learn of a commit, although it has no working leader. That commit may be of its client's write.
+fn may_apply_more(ground: Ground<'_>, server: ServerId) -> bool {
+    let Some(own) = ground.world.outline(server) else {
+        return false;
+    };
+    let may_tell = |peer: ServerId| match ground.world.outline(peer) {
+        Some(leader) if leader.leads && ground.is_awake(peer) && ground.carries(peer, server) => {
+            let may_commit = leader.last > leader.committed || ground.is_arriving(server, peer);
+            leader.committed > own.applied
+                || peer != server && may_commit && ground.can_commit(peer)
+                || ground.has_backlog(peer)
+        }
+        _ => {
+            let is_lost = !ground.is_awake(peer) || !ground.carries(peer, server);
+            (is_lost || own.leader == Some(peer)) && ground.is_arriving(peer, server)
+        }
+    };
+    ground.has_backlog(server) || ground.nodes().map(Node::id).any(may_tell)
+}
