@@ -64,7 +64,7 @@ pub(crate) trait DiskWrite {
     fn snapshot_bytes(&self) -> u64;
     /// The lowest index of the log that it changes.
     fn first_index(&self) -> Option<raft::Index>;
-    /// Its order among the writes of its server.
+    /// Whether the write may pass earlier writes, or be passed by later ones.
     fn lane(&self) -> Lane {
         Lane::Ordered
     }

@@ -198,10 +198,13 @@ impl Episode {
                 if is_step {
                     episode.inside.push(episode.row.line.clone());
                     episode.row.line.why = None;
-                    let watches =
-                        matches!(&episode.fact, Some(Fact::Client(fact)) if fact.sets_watch());
+                    // A double barrier sets its watch first, and begins to wait only some requests later.
+                    let is_barrier = recipe.kind == Kind::DoubleBarrier;
+                    let watches = !is_barrier
+                        && matches!(&episode.fact, Some(Fact::Client(fact)) if fact.sets_watch());
                     let (name, path) = (recipe.name(), recipe.path.escape_default());
                     episode.row.line.text = match watches {
+                        _ if is_barrier => format!("{client} waits at the barrier {path}"),
                         true if recipe.kind.is_lock() => {
                             format!("{client} waits for the lock {path}")
                         }

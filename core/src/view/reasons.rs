@@ -1,4 +1,4 @@
-//! Reasons that are true only under certain rules and settings, of some sessions, or while no server lies. A fact does not know those.
+//! Corrects the words of a fact for its run. A fact does not know the rules, the settings, the liars or a session's znodes.
 
 use super::{LineView, List};
 use crate::ids::{Endpoint, EventId, ServerId};

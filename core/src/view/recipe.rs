@@ -55,11 +55,11 @@ impl RecipeLabel {
                 format!("waits for the deletion of {path}")
             }
             RecipeStanding::Waits(Awaited::Arrivals { have, need }) => {
-                format!("waits: {have} of {need} have arrived")
+                format!("waits for {} more", need - have)
             }
             RecipeStanding::Waits(Awaited::Turn | Awaited::Confirmation) => "waits".to_owned(),
             RecipeStanding::Stranded => "still waits, but its session has ended".to_owned(),
-            RecipeStanding::Leaves if self.kind.is_lock() => "gives the lock up".to_owned(),
+            RecipeStanding::Leaves if self.kind.is_lock() => "gives up its place".to_owned(),
             RecipeStanding::Leaves => "is leaving".to_owned(),
             RecipeStanding::Killed => "was killed".to_owned(),
             RecipeStanding::Done => "done".to_owned(),
@@ -76,6 +76,7 @@ impl RecipeLabel {
             (RecipeStanding::Mistaken(_) | RecipeStanding::Stranded, _) => {
                 "session ended".to_owned()
             }
+            (RecipeStanding::Waits(Awaited::Arrivals { .. }), _) => self.text(),
             (RecipeStanding::Waits(_), RecipeGoal::Lock) => "wants the lock".to_owned(),
             (RecipeStanding::Waits(_), RecipeGoal::Leadership) => "wants to lead".to_owned(),
             (RecipeStanding::Waits(_), _) => format!("{} waits", self.name),

@@ -113,8 +113,10 @@ fn a_write_in_doubt_says_what_came_of_it_and_its_old_path_is_marked() {
     }
     page.reads(".told .effect", "The write took effect as entry 6.");
     page.click("[data-znode='/app']");
-    page.reads(".conclusion", "A got no answer. The write took effect");
     page.reads(".path.dated", "Earlier path");
+    let row = page.text(".told-line.open");
+    assert_eq!(row.matches("no answer").count(), 1, "{row}");
+    assert_eq!(row.matches("took effect").count(), 1, "{row}");
 }
 
 #[test]

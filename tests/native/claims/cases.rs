@@ -186,7 +186,7 @@ const TRAPS: &[(&str, &str, &str)] = &[
     ),
     (
         "protocol zab; servers 3; until S3 leader; wait 300ms; isolate S3; wait 3s; heal all; wait 2500ms",
-        "S3 has had no answer to its vote. It sends the vote again within",
+        "S3 finds the leader only by sending its vote again, which it does within",
         "cut off",
     ),
     (
@@ -243,6 +243,41 @@ const TRAPS: &[(&str, &str, &str)] = &[
         "servers 3; timeout S1; until S1 committed 1; client A open S2 timeout 2s; until client A connected; link S1 -> S2 latency 100ms; create /x; until znode /x; wait 60ms; crash S3; cut S2 -> S1",
         "A waits for an answer to create /x.",
         "is cut off from the leader",
+    ),
+    (
+        "servers 3; timeout S1; until S1 committed 1; client A open S2 timeout 2s; until client A connected and caught up; cut S2 -> S1; create /x; wait 50ms; crash S3; wait 20ms",
+        "but S2 is cut off from the leader S1",
+        "but no leader has",
+    ),
+    (
+        "servers 3; timeout S1; until S1 committed 1; client A open S1 timeout 2s; until client A connected and caught up; create /x; until S1 log 3; link S1 -> S2 latency 2s; link S1 -> S3 latency 2s",
+        "So far, only S1 has.",
+        "2000 ms",
+    ),
+    (
+        "servers 3; timeout S1; until S1 committed 1; client A open S1 timeout 2s; until client A connected and caught up; disk S2 3s; disk S3 3s; create /x; wait 100ms; link S2 -> S1 latency 50ms",
+        "The disks of S2 and S3 take 3000 ms.",
+        "50 ms",
+    ),
+    (
+        "timeout S5; until S5 committed 1; disk S1 200ms; disk S2 3s; disk S3 3s; disk S4 3s; request S5; wait 150ms",
+        "The disks of S2, S3 and S4 take 3000 ms.",
+        "200 ms",
+    ),
+    (
+        "protocol etcd; servers 3; timeout S1; until S1 committed 1; client A open S1; client A lock j --ttl 3; until client A holds j; client B open S2; isolate B; client B lock j; wait 200ms",
+        "A holds the lock j.",
+        "B waits for it",
+    ),
+    (
+        "servers 3; until leader; client A create /l; client A create /l/lock- ttl 2s sequential; until client A idle; client B recipe lock /l; wait 400ms",
+        "B waits for the lock /l.",
+        "is persistent",
+    ),
+    (
+        "servers 3; timeout S1; until S1 committed 1; client A open S1 timeout 2s; until client A connected and caught up; client A recipe doublebarrier /b size 2; wait 300ms; pause A; client B recipe doublebarrier /b size 2; until client B holds /b; client B close; wait 100ms",
+        "A is paused",
+        "at the barrier",
     ),
 ];
 
@@ -304,13 +339,18 @@ fn the_story_tells_only_what_has_happened() {
     for (script, right, wrong) in [
         (
             "protocol etcd; servers 3; timeout S1; until S1 leader; client A lock j --ttl 10; until client A holds j; client B lock j; wait 300ms; crash S2; crash S3; until client B answered SESSION_EXPIRED",
-            "no renewal of its lease was confirmed in time",
+            "renewal of its lease was confirmed in time",
             "lease or key ended",
         ),
         (
             "servers 3; disk S1 700ms; wait 100ms; disk S1 ok",
             "repaired the disk of S1",
             "made room",
+        ),
+        (
+            "until leader; client A recipe lock /l; until client A holds /l; client A close; wait 200ms",
+            "It has closed its session.",
+            "a new session is needed",
         ),
         (
             "until leader; client A; until client A connected; client A kill; wait 2s",

@@ -6,7 +6,7 @@ use quorumscope_core::ids::ClientId;
 use quorumscope_core::sim::World;
 use quorumscope_core::view::claim::SessionEnd;
 use quorumscope_core::view::standing::{Awaited, Loss, RecipeStanding};
-use quorumscope_core::zookeeper::{DataTree, Znode};
+use quorumscope_core::zookeeper::{DataTree, Owner, Znode};
 
 use super::Verdict;
 use super::clients::{client, has_ended_by, session};
@@ -106,7 +106,7 @@ fn waits(
         Awaited::Persistent(ahead) => {
             let is_there = |world: &World| {
                 let mut znodes = trees(world).filter_map(|tree| tree.get(ahead));
-                znodes.any(|znode| znode.owner().session().is_none())
+                znodes.any(|znode| znode.owner() == Owner::None)
             };
             let is_deleted = |later: &World| {
                 leaders(later).any(|leader| {

@@ -319,7 +319,7 @@ fn the_state_line_names_the_cause() {
         ),
         (
             "protocol chubby; servers 3; disk S1 2s; disk S2 2s; wait 8s",
-            "takes 2000 ms",
+            "The disks of S1 and S2 take 2000 ms",
             "The link",
         ),
         (

@@ -1,6 +1,6 @@
 //! The numbered steps of a path, inside a row of the story.
 
-use quorumscope_core::view::{PathView, StepView};
+use quorumscope_core::view::{Episode, Outcome, PathView, StepView};
 use yew::prelude::*;
 
 use super::parts::clock;
@@ -9,8 +9,13 @@ use crate::pictures::ring::step_class;
 use crate::state::action::Action;
 use crate::widgets::words::coded;
 
-/// A button for each step. It takes the run to that instant.
-pub(super) fn steps(path: &PathView, current: Option<usize>, on: &Callback<Action>) -> Html {
+/// A button for each step. It takes the run to that instant. `row` is the row of the story above the steps.
+pub(super) fn steps(
+    row: Option<&Episode>,
+    path: &PathView,
+    current: Option<usize>,
+    on: &Callback<Action>,
+) -> Html {
     let item = |(place, step): (usize, &StepView)| {
         let onclick = on.reform(move |_: MouseEvent| Action::Intent(Intent::Step(place)));
         html! {
@@ -28,10 +33,19 @@ pub(super) fn steps(path: &PathView, current: Option<usize>, on: &Callback<Actio
             </li>
         }
     };
+    // The row of a request in doubt has told that no answer came, and perhaps what came of the request.
+    let conclusion = match row.filter(|row| row.outcome == Some(Outcome::Unknown) && !path.is_cut) {
+        Some(row) if row.effect.is_some() => None,
+        Some(_) => path
+            .ending
+            .as_ref()
+            .and_then(|ending| ending.effect_text.clone()),
+        None => path.conclusion(),
+    };
     html! {
         <>
             <ol class={classes!("steps", current.is_none().then_some("resting"))} aria-label="Steps">{ for path.steps.iter().enumerate().map(item) }</ol>
-            { for path.conclusion().map(|text| html! { <p class="conclusion">{ text }</p> }) }
+            { for conclusion.map(|text| html! { <p class="conclusion">{ text }</p> }) }
         </>
     }
 }

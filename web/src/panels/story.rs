@@ -104,7 +104,7 @@ pub fn Story(props: &StoryProps) -> Html {
             <div class="feed" tabindex="0" role="region" aria-label="What happened">
                 <ol onpointerleave={leave}>
                     { for rows }
-                    { for rowless.map(|(_, path)| html! { <li key="path" class="told-line open">{ steps(path, props.step, &props.on) }</li> }) }
+                    { for rowless.map(|(_, path)| html! { <li key="path" class="told-line open">{ steps(None, path, props.step, &props.on) }</li> }) }
                 </ol>
                 { beginning(props, controls.as_ref()) }
                 if shown.episodes.is_empty() {
@@ -250,7 +250,7 @@ fn Row(props: &RowProps) -> Html {
                     onpointerenter={light.reform(|_: PointerEvent| ())} onfocus={light.reform(|_: FocusEvent| ())}>{ content }</button>
             }
             { undo.unwrap_or_default() }
-            { for props.path.iter().map(|(path, step)| steps(path, *step, &props.on)) }
+            { for props.path.iter().map(|(path, step)| steps(Some(episode), path, *step, &props.on)) }
             { for props.causes.iter().map(|causes| explanation(episode, causes, props.path.is_none(), &props.on)) }
         </li>
     }

@@ -283,16 +283,11 @@ fn each_rule_switched_off_turns_its_invariant_red() {
         ("majority_quorum", "election_safety", 0),
         ("up_to_date_vote", "leader_completeness", 2),
         ("commit_only_own_term", "leader_completeness", 202),
-        ("sync_before_reply", "committed_stays_committed", 2),
+        ("sync_before_reply", "committed_stays_committed", 190),
         ("truncate_only_on_conflict", "committed_stays_committed", 0),
         ("commit_bound_by_new_entries", "state_machine_safety", 8),
         ("persist_vote", "one_vote_per_term", 0),
         ("term_and_vote_together", "one_vote_per_term", 24),
-        (
-            "count_own_entries_when_durable",
-            "committed_stays_committed",
-            384,
-        ),
         ("snapshot_only_applied", "snapshots_agree", 0),
         ("deduplicate", "exactly_once", 25),
         ("snapshot_carries_configuration", "quorums_overlap", 2),
@@ -304,6 +299,7 @@ fn each_rule_switched_off_turns_its_invariant_red() {
     let elsewhere = |rule: &&&str| SEEN_IN_ANSWERS.contains(rule);
     let mut tested: Vec<&str> = missed_by.map(|(rule, ..)| rule).to_vec();
     tested.extend(Rules::NAMES.iter().filter(elsewhere));
+    tested.push("count_own_entries_when_durable");
     tested.sort_unstable();
     let mut all = Rules::NAMES.to_vec();
     all.sort_unstable();
@@ -313,6 +309,15 @@ fn each_rule_switched_off_turns_its_invariant_red() {
         println!("{rule}: {invariant} is red at {found:?}");
         assert!(found.is_some(), "{invariant} stays green without {rule}");
     }
+}
+
+/// The loss takes a leader whose disk is much slower than its follower's, and the disks of a storm are all quick.
+#[test]
+fn a_leader_that_counts_its_unwritten_entry_loses_a_commit() {
+    let steps = "timeout S1\nuntil S1 committed 1 and caught up\ndisk S1 2s\ncut S1 S3\nrequest S1\nuntil S1 committed 2\n\
+                 crash S1\nuntil violated committed_stays_committed within 1s";
+    let is_red = |rule| crate::check_script(&format!("servers 3\n{rule}\n{steps}")).is_ok();
+    assert!(is_red("off count_own_entries_when_durable") && !is_red(""));
 }
 
 #[test]

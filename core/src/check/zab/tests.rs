@@ -49,7 +49,7 @@ const MISSED: [(&str, &str, u64, u64); 7] = [
         4,
     ),
     ("contiguous_committed_log", "total_order", 400, 15),
-    ("full_stop_on_step_down", "local_primary_order", 400, 168),
+    ("full_stop_on_step_down", "local_primary_order", 400, 203),
 ];
 
 #[test]

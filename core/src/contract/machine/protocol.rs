@@ -205,7 +205,7 @@ impl Durable {
 }
 
 impl Write {
-    /// Its order among the writes of its server. `next` is the write after it.
+    /// Whether the write may pass earlier writes, or be passed by later ones. `next` is the write after it.
     pub(crate) fn lane(&self, next: Option<&Self>) -> Lane {
         match self {
             Self::Raft(write) => write.lane(),

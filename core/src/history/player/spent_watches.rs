@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use super::Player;
-use crate::client::ClientFact;
+use crate::client::{Client, ClientFact};
 use crate::ids::Endpoint;
 use crate::sentence::verb;
 use crate::sim::fate::Decision;
@@ -41,7 +41,7 @@ impl Player {
                 .filter(|later| later.who == record.who);
             let process = self.world().client(client).map(ClientNode::process);
             if !later.any(|later| has_other_reason(later, &event.path))
-                && process.is_some_and(|process| !process.has_persistent_watch())
+                && process.is_some_and(|process| !may_have_lasting_watch(process))
             {
                 untold.push((row, client.into()));
             }
@@ -72,6 +72,14 @@ impl Player {
         let write = self.world().direct_write(episode.direct_write()?)?;
         (write.decision == Some(Decision::Committed)).then_some(episode.row.line.time)
     }
+}
+
+/// Whether a client has a watch that fires more than once, or may have had one until it removed watches.
+fn may_have_lasting_watch(client: &Client) -> bool {
+    let mut operations = client.operations();
+    client.has_persistent_watch()
+        || operations
+            .any(|operation| matches!(operation.request, Some(Request::RemoveWatches { .. })))
 }
 
 /// Whether a client's moment shows that another watch may tell it of a change, or that it is gone.

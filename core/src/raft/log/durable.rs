@@ -31,7 +31,7 @@ pub struct Durable<P: Payload> {
 }
 
 /// One record for the disk. It is written whole or not at all, and after all that were handed
-/// over before it.
+/// over before it. Only a server's own snapshot may become durable after later records.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Write<P: Payload> {
     /// Replaces term and vote.
@@ -69,7 +69,8 @@ pub enum Write<P: Payload> {
     },
 }
 
-/// Names a write. Tokens rise with each write of one boot; confirming one confirms all below it.
+/// Names a write. Tokens rise with each write of one boot; confirming one confirms all below it,
+/// except for an own snapshot, on which no message depends.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
 pub struct Token(u64);
 

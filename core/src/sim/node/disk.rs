@@ -11,6 +11,10 @@ use crate::machine::{Durable, Token, Write};
 use crate::time::{Duration, Time};
 use crate::zab;
 
+/// The log passes at most so many writes. A server that takes snapshots faster than its disk writes them is slowed down,
+/// because they would otherwise pile up without end.
+const MAX_BACKGROUND: usize = 4;
+
 /// A write that is not durable yet.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 struct Pending {
@@ -118,8 +122,9 @@ impl Disk {
             let next = self.pending.get(place + 1).map(|next| &next.write);
             self.pending[*place].write.lane(next) != Lane::Background
         };
-        let last = (0..self.pending.len()).rfind(is_in_foreground);
-        last.map_or(0, |last| last + 1)
+        let least = self.pending.len().saturating_sub(MAX_BACKGROUND);
+        let last = (least..self.pending.len()).rfind(is_in_foreground);
+        last.map_or(least, |last| last + 1)
     }
 
     /// How long a write takes, apart from the time for its bytes.

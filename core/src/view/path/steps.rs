@@ -308,12 +308,7 @@ impl Teller<'_> {
         let step = |clause: &str| StepView::new(self.trace, end, client.into(), clause);
         let step = match &request.operation.answer {
             None => step(&format!("{client} stops before it has an answer")).stops(),
-            Some((_, Err(error))) if !request.calls.is_empty() => {
-                step(&format!("{client} gives up with {error}"))
-                    .because(line.and_then(|line| line.why))
-                    .stops()
-            }
-            // The error's general meaning, that the operation may have happened, is false of a request that never left.
+            // The request's own row says what the error means.
             Some((_, Err(error))) => step(&format!("{client} gives up with {error}")).stops(),
             Some(_) => line.map(|line| step(&line.text).because(line.why))?,
         };

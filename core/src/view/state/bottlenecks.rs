@@ -42,16 +42,58 @@ pub(super) fn slow(ground: Ground<'_>, parts: impl IntoIterator<Item = Part>) ->
     (!all.is_empty()).then_some(Claim::Slow(all))
 }
 
-/// The slow parts between a server and those of its voters that work and are not prompt.
-pub(super) fn among_voters(ground: Ground<'_>, server: ServerId) -> impl Iterator<Item = Part> {
-    let is_slow = move |voter: &ServerId| {
-        ground.fault(server, *voter).is_none() && !is_prompt(ground, server, *voter)
+/// The parts on which it depends when a server has a majority. `route` gives the parts that a voter's answer has yet to
+/// pass, or nothing if no answer can come. A part that is much faster than the majority's last answer does not count.
+pub(super) fn critical(
+    ground: Ground<'_>,
+    server: ServerId,
+    route: impl Fn(ServerId) -> Option<Vec<Part>>,
+    is_majority: impl Fn(&dyn Fn(ServerId) -> bool) -> bool,
+) -> Vec<Part> {
+    let delay = |(from, to): Part| {
+        if from == to {
+            disk(ground, to)
+        } else {
+            longest_latency(ground, from, to)
+        }
     };
-    let voters = ground.voters(server).into_iter().filter(is_slow);
-    voters.flat_map(move |voter| {
-        [(server, server)]
-            .into_iter()
-            .chain(round_trip(server, voter))
+    let voters = ground.voters(server).into_iter();
+    let routes: Vec<_> = voters
+        .filter_map(|voter| Some((voter, route(voter)?)))
+        .collect();
+    let total = |parts: &[Part]| {
+        parts
+            .iter()
+            .fold(Duration::ZERO, |sum, part| sum + delay(*part))
+    };
+    let has_answered = |voter, wait| {
+        routes
+            .iter()
+            .any(|(own, parts)| *own == voter && total(parts) <= wait)
+    };
+    let waits = routes.iter().map(|(_, parts)| total(parts));
+    let wait = waits
+        .filter(|wait| is_majority(&|voter| has_answered(voter, *wait)))
+        .min();
+    let parts = routes.iter().flat_map(|(_, parts)| parts.iter().copied());
+    parts
+        .filter(|part| Some(delay(*part) * 4) >= wait || congestion(ground, *part).is_some())
+        .collect()
+}
+
+/// The critical parts between a server and its voters, for a round that begins now.
+pub(super) fn among_voters(ground: Ground<'_>, server: ServerId) -> Vec<Part> {
+    let route = |voter| {
+        let mut parts = vec![(server, server)];
+        parts.extend(
+            round_trip(server, voter)
+                .into_iter()
+                .filter(|_| voter != server),
+        );
+        ground.fault(server, voter).is_none().then_some(parts)
+    };
+    critical(ground, server, route, |agrees| {
+        ground.decide(server, agrees)
     })
 }
 

@@ -120,7 +120,7 @@ pub enum Claim {
     Followed(ServerId),
     /// The servers turn clients away, because they have not joined this leader.
     NotServing(Vec<ServerId>, ServerId),
-    /// Under Zab: a looking server has no answer to its vote, and sends it again within this time.
+    /// Under Zab: a looking server that reaches a majority sends its vote again within this time.
     RepeatsVote(ServerId, Duration),
 
     /// A leader has appended the direct write with this number, and no other server has that entry.

@@ -157,24 +157,42 @@ impl Position {
         leader: ServerId,
         has_confirmed: &dyn Fn(ServerId) -> bool,
     ) -> Option<Claim> {
-        let ahead = |voter| {
-            let parts = bottlenecks::round_trip(leader, voter);
+        // A message that left before its link became slow arrives at the old speed.
+        let is_ahead = |(from, to): (ServerId, ServerId)| {
+            let least = bottlenecks::latency(ground, from, to);
+            from == to
+                || !ground.moving().any(|message| {
+                    (message.from, message.to) == (from.into(), to.into())
+                        && message.arrives.since(message.sent) * 2 < least
+                })
+        };
+        let route = |voter| {
             let passed = usize::from(self.is_at(ground, leader, voter))
                 + usize::from(self.is_on_disk(ground, leader, voter));
-            parts.into_iter().skip(passed)
+            let parts = bottlenecks::round_trip(leader, voter)
+                .into_iter()
+                .skip(passed);
+            let parts = parts.filter(|part| !has_confirmed(voter) && is_ahead(*part));
+            self.may_reach(ground, leader, voter)
+                .then(|| parts.collect::<Vec<_>>())
         };
-        let is_open = |voter| !has_confirmed(voter) && self.may_reach(ground, leader, voter);
-        let is_slow = |voter| {
-            !bottlenecks::is_prompt(ground, leader, voter)
-                && bottlenecks::slow(ground, ahead(voter)).is_some()
+        let is_majority = |agrees: &dyn Fn(ServerId) -> bool| {
+            let count = self.count(ground, leader, agrees);
+            count.have >= count.need
         };
-        let quick = self.count(ground, leader, &|voter| {
-            has_confirmed(voter) || is_open(voter) && !is_slow(voter)
-        });
-        let voters = ground.voters(leader).into_iter();
-        let late =
-            voters.filter(|voter| quick.have < quick.need && is_open(*voter) && is_slow(*voter));
-        bottlenecks::slow(ground, late.flat_map(ahead))
+        let is_quick = |voter| {
+            route(voter).is_some_and(|parts| {
+                bottlenecks::is_prompt(ground, leader, voter)
+                    || bottlenecks::slow(ground, parts).is_none()
+            })
+        };
+        if is_majority(&is_quick) {
+            return None;
+        }
+        bottlenecks::slow(
+            ground,
+            bottlenecks::critical(ground, leader, route, is_majority),
+        )
     }
 
     /// Whether the leader knows that a voter has it on disk.

@@ -177,5 +177,6 @@ fn repeats_vote(ground: Ground<'_>, id: ServerId) -> Option<Claim> {
                 )
         });
     let wait = due.since(ground.world.now());
-    (is_quiet && wait >= LONG_PAUSE).then_some(Claim::RepeatsVote(id, wait))
+    (is_quiet && wait >= LONG_PAUSE && ground.reaches_quorum(id))
+        .then_some(Claim::RepeatsVote(id, wait))
 }

@@ -92,7 +92,14 @@ pub(super) fn no_answer(
 
 /// Why a write that a server took in cannot be committed.
 fn no_commit(ground: Ground<'_>, server: ServerId) -> Option<Hitch> {
-    if let Some(leader) = ground.leader_for(server) {
+    // A leader that lacks only this server for its majority would commit without the cut.
+    let followed = ground.world.outline(server)?.leader.filter(|leader| {
+        ground.world.leads(*leader) && ground.is_awake(*leader) && !ground.talk(*leader, server)
+    });
+    if let Some(leader) = ground
+        .leader_for(server)
+        .or(followed.filter(|leader| *leader != server))
+    {
         let is_new = ground.world.leads(server);
         return (leader != server && !ground.talk(leader, server))
             .then_some(Hitch::CutFromLeader { leader, is_new });

@@ -40,7 +40,17 @@ pub(super) fn tell(ground: Ground<'_>, out: &mut Vec<Statement>) {
         } else {
             Urgency::Notable
         };
-        out.push(Topic::Lock.state(urgency, vec![Claim::Lock(path.to_owned(), Box::new(line))]));
+        // A false belief is the news, and the pause or cut behind it comes second.
+        let is_of_client = |said: &Statement| matches!(said.topic, Topic::Client | Topic::Session);
+        let place = out
+            .iter()
+            .position(is_of_client)
+            .filter(|_| !line.mistaken.is_empty());
+        let claim = Claim::Lock(path.to_owned(), Box::new(line));
+        out.insert(
+            place.unwrap_or(out.len()),
+            Topic::Lock.state(urgency, vec![claim]),
+        );
     }
     for ((path, have, need), mut clients) in barriers {
         clients.dedup();

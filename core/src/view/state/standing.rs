@@ -10,7 +10,7 @@ use crate::client::{Client, Operation, State};
 use crate::ids::ClientId;
 use crate::sim::{ClientNode, World};
 use crate::zookeeper::frame::ToClient;
-use crate::zookeeper::{DataTree, ErrorCode, Service, Znode};
+use crate::zookeeper::{DataTree, ErrorCode, Owner, Service, Znode};
 
 /// How a recipe stands.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -55,7 +55,7 @@ pub enum Awaited {
     Turn,
     /// Its znode is the first of an election, and its server has not confirmed that yet.
     Confirmation,
-    /// The deletion of this znode, which no session owns.
+    /// The deletion of this znode, which is persistent.
     Persistent(String),
     /// The other clients of a double barrier.
     Arrivals { have: usize, need: usize },
@@ -170,13 +170,13 @@ fn holder(
 /// What the newest tree shows of a wait.
 fn awaited(tree: &DataTree, recipe: &Running) -> Option<Awaited> {
     let parent = tree.get(&recipe.call().path)?;
-    if let Some((have, need)) = recipe.arrivals(parent) {
+    if let Some((have, need)) = recipe.arrivals(tree) {
         return (have < need).then_some(Awaited::Arrivals { have, need });
     }
     if let Some(path) = recipe.ahead()
         && tree
             .get(&path)
-            .is_some_and(|znode| znode.owner().session().is_none())
+            .is_some_and(|znode| znode.owner() == Owner::None)
     {
         return Some(Awaited::Persistent(path.to_string()));
     }

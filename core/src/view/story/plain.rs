@@ -25,6 +25,8 @@ pub(super) struct Memory {
     behind: Vec<(Term, ServerId, ServerId)>,
     /// How many sessions a leader has found silent. Only the first row explains what that means.
     silences: usize,
+    /// The clients that have closed their latest session.
+    closed: Vec<ClientId>,
 }
 
 /// Whether a later moment refers to a fact that has no row of its own.
@@ -53,7 +55,16 @@ impl Memory {
                 Some(Endpoint::Client(client)),
             ) => {
                 self.sessions.insert(*session, client);
+                self.closed.retain(|other| *other != client);
             }
+            (
+                Fact::Client(ClientFact::Answered {
+                    request: None,
+                    reply: Ok(_),
+                    ..
+                }),
+                Some(Endpoint::Client(client)),
+            ) => self.closed.push(client),
             (
                 Fact::Raft(RaftFact::BecameLeader { term, votes, .. }),
                 Some(Endpoint::Server(winner)),
@@ -85,6 +96,12 @@ impl Memory {
                 Endpoint::Server(loser),
             ) => Some(self.defeat(loser, *leader, *term)),
             (Fact::Server(fact), server) => self.of_server(fact, server),
+            (Fact::Client(fact @ ClientFact::Recipe { .. }), Endpoint::Client(client))
+                if self.closed.contains(&client) =>
+            {
+                let (news, _) = of_client(fact, client)?;
+                Some((news, Some("it has closed its session".into())))
+            }
             (Fact::Client(fact), Endpoint::Client(client)) => of_client(fact, client),
             _ => None,
         }

@@ -41,7 +41,7 @@ pub struct Snapshot<T: Payload> {
 }
 
 /// One record for the disk. It is written whole or not at all, and after all that were handed
-/// over before it.
+/// over before it. Only a server's own snapshot and its purge may become durable after later records.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Write<T: Payload> {
     /// Replaces the accepted epoch.
@@ -76,7 +76,8 @@ pub enum Write<T: Payload> {
     Membership(Membership),
 }
 
-/// Names a write. Tokens rise with each write of one boot; confirming one confirms all below it.
+/// Names a write. Tokens rise with each write of one boot; confirming one confirms all below it,
+/// except for an own snapshot, on which no message depends.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
 pub struct Token(u64);
 

@@ -87,7 +87,7 @@ impl Failure {
             }
             Self::SessionExpired => "the client's lease or key ended before its turn came",
             Self::Unrenewed => {
-                "the client has given up waiting, because no renewal of its lease was confirmed in time"
+                "no renewal of its lease was confirmed in time, so the client has given up waiting"
             }
             Self::Canceled => "the client has stopped waiting",
             Self::AlreadyWaiting => "the client already waits for that lock",

@@ -21,6 +21,7 @@ pub(in crate::systems::etcd) fn standing(store: &Store, lock: &Lock) -> RecipeSt
         _ if !lock.is_awaited() => RecipeStanding::Done,
         // A waiter whose key is gone has left the queue, even if it does not know that.
         (_, true) if lock.fence.revision > 0 => RecipeStanding::Stranded,
+        _ if lock.lease.is_none() => RecipeStanding::Waits(Awaited::Session),
         _ => RecipeStanding::Waits(Awaited::Turn),
     }
 }
@@ -34,7 +35,7 @@ pub(super) fn tell(world: &World, store: &Store) -> Vec<Said> {
             match standing(store, lock) {
                 RecipeStanding::Holds => line.holds.push(id),
                 RecipeStanding::Mistaken(_) => line.mistaken.push(id),
-                RecipeStanding::Waits(_) => line.waits.push(id),
+                RecipeStanding::Waits(Awaited::Turn) => line.waits.push(id),
                 _ => {}
             }
         }

@@ -219,7 +219,8 @@ impl Ground<'_> {
                 words![&servers[..], serve, " not joined ", leader, "."]
             }
             Claim::RepeatsVote(id, wait) => {
-                let again = " has had no answer to its vote. It sends the vote again within ";
+                let again =
+                    " finds the leader only by sending its vote again, which it does within ";
                 words![id, again, wait, "."]
             }
             Claim::Unsent {

@@ -11,7 +11,7 @@ use std::sync::Arc;
 use super::{Automaton, Move, Role, ask, unexpected};
 use crate::sorting::SharedSort;
 use crate::zookeeper::{
-    CreateMode, ErrorCode, EventKind, Reply, Response, Version, WatchEvent, Znode,
+    CreateMode, DataTree, ErrorCode, EventKind, Reply, Response, Version, WatchEvent,
 };
 
 /// The name of the znode that says that all are there.
@@ -97,12 +97,14 @@ impl DoubleBarrier {
         }
     }
 
-    /// While it waits to enter: how many clients of its round have a znode below `barrier`, and how many must.
-    pub(super) fn arrivals(&self, barrier: &Znode) -> Option<(usize, usize)> {
-        (self.stage == DoubleBarrierStage::WaitingForReady).then(|| {
-            let names: Vec<_> = barrier.children().cloned().collect();
-            (members(&names, self.round).count(), self.size as usize)
-        })
+    /// While its round is not open: how many clients of that round have a znode, and how many must.
+    pub(super) fn arrivals(&self, role: &Role, tree: &DataTree) -> Option<(usize, usize)> {
+        let opened = tree
+            .get(&role.child(READY))
+            .map_or(0, |ready| ready.version() + 1);
+        let names: Vec<_> = tree.get(&role.path)?.children().cloned().collect();
+        (self.stage == DoubleBarrierStage::WaitingForReady && opened < self.round)
+            .then(|| (members(&names, self.round).count(), self.size as usize))
     }
 
     fn name(&self, role: &Role) -> String {

@@ -43,7 +43,7 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 use crate::zookeeper::{
-    CreateMode, Data, ErrorCode, Reply, Request, WatchEvent, Znode, Zxid, path,
+    CreateMode, Data, DataTree, ErrorCode, Reply, Request, WatchEvent, Zxid, path,
 };
 
 use barrier::Barrier;
@@ -313,9 +313,9 @@ impl Running {
     }
 
     /// While it waits to enter a double barrier: how many clients of its round are there, and how many must be.
-    pub(crate) fn arrivals(&self, barrier: &Znode) -> Option<(usize, usize)> {
+    pub(crate) fn arrivals(&self, tree: &DataTree) -> Option<(usize, usize)> {
         match &self.recipe {
-            Recipe::DoubleBarrier(automaton) => automaton.arrivals(barrier),
+            Recipe::DoubleBarrier(automaton) => automaton.arrivals(&self.role, tree),
             _ => None,
         }
     }
