@@ -44,7 +44,7 @@ fn with_options(usage: &str) -> Vec<String> {
     let line = |chosen| {
         let kept = parts.iter().enumerate();
         let kept = kept.filter(|(place, _)| place % 2 == 0 || *place == chosen);
-        Vec::from_iter(kept.map(|(_, part)| *part)).join(" ")
+        kept.map(|(_, part)| *part).collect::<Vec<_>>().join(" ")
     };
     let chosen = (0..parts.len()).filter(|place| *place == 0 || place % 2 == 1);
     chosen.map(line).collect()

@@ -452,6 +452,18 @@ impl<T: Payload> Replica<T> {
         proposals.map(|proposal| (proposal.entry.zxid, &proposal.acks))
     }
 
+    /// Whether a leader's next transaction was proposed during a change of members that has ended since. It still needs a
+    /// quorum of the old voters, too.
+    pub(crate) fn needs_former_voters(&self) -> bool {
+        let next = self
+            .leading()
+            .and_then(|leading| leading.outstanding.front());
+        next.is_some_and(|next| {
+            next.verifiers[0].version() < self.membership.active.version()
+                && next.verifiers.len() > 1
+        })
+    }
+
     /// A leader's transactions that are not committed yet, in order.
     pub fn proposals(&self) -> impl Iterator<Item = &Entry<T>> {
         let outstanding = self.leading().map(|leading| &leading.outstanding);

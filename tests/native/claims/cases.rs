@@ -186,7 +186,7 @@ const TRAPS: &[(&str, &str, &str)] = &[
     ),
     (
         "protocol zab; servers 3; until S3 leader; wait 300ms; isolate S3; wait 3s; heal all; wait 2500ms",
-        "S3 finds the leader only by sending its vote again, which it does within",
+        "S3 waits to send its vote again. Unless it hears from another server first, it does so within",
         "cut off",
     ),
     (
@@ -279,6 +279,26 @@ const TRAPS: &[(&str, &str, &str)] = &[
         "A is paused",
         "at the barrier",
     ),
+    (
+        "servers 3; timeout S1; until S1 committed 1; link S1 S2 latency 200ms; disk S1 1s; wait 10ms",
+        "S1 leads. The disk of S1 takes 1000 ms. The links S1 → S2 and S2 → S1 take 200 ms.",
+        "ready",
+    ),
+    (
+        "servers 3; timeout S1; until S1 committed 1; disk S1 1s; wait 10ms",
+        "S1 leads.",
+        "The disk of",
+    ),
+    (
+        "protocol zab; servers 3; until S3 leader; wait 300ms; disk S3 full; request S3; request S3",
+        "S3",
+        "has appended x = 2",
+    ),
+    (
+        "protocol zab; servers 5; seed 5493; wait 800ms; partition S1 S2 | S3 S4; wait 750408us; disk S4 120ms; client B create /d; wait 9482us; reconfigure S3 S4 S5; crash S2; wait 16832us; crash S1; crash S4; wait 100ms",
+        "S5 leads.",
+        "as soon as its own disk",
+    ),
 ];
 
 /// Stops exactly where the last line does.
@@ -326,7 +346,11 @@ fn each_case_names_its_own_obstacle() {
         .map(|(script, right, wrong)| (script, right, Some(wrong)));
     let wrong = cases.chain(traps).filter_map(|(script, right, wrong)| {
         let state = state_of(play(script).world());
-        let state = Vec::from_iter(state.iter().map(ToString::to_string)).join(" ");
+        let state = state
+            .iter()
+            .map(ToString::to_string)
+            .collect::<Vec<_>>()
+            .join(" ");
         (!state.contains(right) || wrong.is_some_and(|wrong| state.contains(wrong)))
             .then_some((right, state))
     });
@@ -364,7 +388,11 @@ fn the_story_tells_only_what_has_happened() {
         ),
     ] {
         let rows = play(script).story(Weight::Turn, 100);
-        let story = Vec::from_iter(rows.iter().map(ToString::to_string)).join(" ");
+        let story = rows
+            .iter()
+            .map(ToString::to_string)
+            .collect::<Vec<_>>()
+            .join(" ");
         assert!(story.contains(right) && !story.contains(wrong), "{story}");
     }
 }

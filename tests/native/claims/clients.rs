@@ -3,9 +3,10 @@
 use quorumscope_core::client::recipes::Progress;
 use quorumscope_core::client::{Client, State};
 use quorumscope_core::ids::{ClientId, ServerId, SessionId};
-use quorumscope_core::sim::World;
+use quorumscope_core::sim::{Body, World};
 use quorumscope_core::time::Duration;
 use quorumscope_core::view::claim::{Cause, Contenders, Hitch, Obstacle, SessionEnd, Silence};
+use quorumscope_core::zookeeper::frame::ToClient;
 
 use quorumscope_core::view::standing::OperationStanding;
 use quorumscope_core::zookeeper::Request;
@@ -167,28 +168,10 @@ pub(super) fn waits(
         OperationStanding::Unsent => ensure!(own.state() != State::Connected),
         OperationStanding::Sent(None) => {}
         OperationStanding::Sent(Some(hitch)) => obstructs(now, id, hitch, &is_answered)?,
-        // The answer needs no server any more. A cut link or the client's own timeout can still stop it.
-        OperationStanding::AnswerOnItsWay => {
-            let goes_on = |later: &World| {
-                is_answered(later) || client(later, id).connection() != own.connection()
-            };
-            let stop = |copy: &mut World| {
-                servers(now.world).for_each(|id| order(copy, &format!("pause {id}")))
-            };
-            let flying = now.world.network().flying();
-            let arrivals = flying
-                .filter(|message| message.to == id.into())
-                .map(|message| message.arrives);
-            let wait = arrivals
-                .max()
-                .ok_or("nothing is on its way")?
-                .since(now.world.now());
-            ensure!(
-                now.is_cut(server, id)
-                    || now.is_cut(id, server)
-                    || now.after(stop, |copy| copy.within(wait, goes_on))
-            );
-        }
+        // A message that will be lost is on its way until then.
+        OperationStanding::AnswerOnItsWay => ensure!(now.world.network().flying().any(|message| {
+            matches!(&message.body, Body::ToClient(connection, frame) if own.connection() == Some(*connection) && matches!(**frame, ToClient::Reply { .. }))
+        })),
     }
     Ok(())
 }

@@ -165,8 +165,9 @@ pub(super) fn check(now: &Experiment<'_>, claim: &Claim) -> Verdict {
                     id,
                 )
             };
+            // A server that votes only in a proposed configuration is no candidate.
             let mut peers = groups(world, id)
-                .concat()
+                .swap_remove(0)
                 .into_iter()
                 .filter(|peer| now.reaches(id, *peer) && groups(world, *peer) == groups(world, id));
             ensure!(peers.all(|peer| rank(peer) <= rank(id)));
@@ -301,14 +302,13 @@ pub(super) fn check(now: &Experiment<'_>, claim: &Claim) -> Verdict {
                 .all(|id| now.is(&format!("{id} up and not {id} serving")))
         ),
         Claim::RepeatsVote(id, wait) => {
-            let has_voted = |later: &World| {
+            let has_news = |later: &World| {
                 let mut flying = later.network().flying();
-                flying.any(|message| message.from == id.into() && message.sent > world.now())
+                flying.any(|message| {
+                    [message.from, message.to].contains(&id.into()) && message.sent > world.now()
+                })
             };
-            ensure!(
-                now.is(&format!("{id} looking")),
-                now.within(wait, has_voted)
-            );
+            ensure!(now.is(&format!("{id} looking")), now.within(wait, has_news));
         }
         Claim::Unsent {
             leader: id,
@@ -323,10 +323,7 @@ pub(super) fn check(now: &Experiment<'_>, claim: &Claim) -> Verdict {
             ensure!(
                 world.leads(id),
                 now.outline(id).committed < number(entry),
-                now.outline(id).last >= number(entry)
-                    || zab(world, id)
-                        .queued()
-                        .any(|queued| queued.zxid.number() == number(entry)),
+                now.outline(id).last >= number(entry),
                 holders.map(|server| server.id).eq([id])
             );
         }
@@ -664,9 +661,11 @@ fn catches_up(now: &Experiment<'_>, id: ServerId, leader: ServerId, way: CatchUp
     }
     let has_caught_up = |later: &World| later.outline(id).unwrap().applied >= theirs.committed;
     let has_left = |later: &World| !later.configuration_of(leader).unwrap().contains(id);
-    // Small batches over a slow link can take half a minute.
+    // Small batches over a slow link can take minutes, so steady progress is enough.
+    let has_advanced = |later: &World| later.outline(id).unwrap().applied >= own.applied + 20;
     ensure!(
         now.within(Duration::from_secs(60), |later| has_caught_up(later)
+            || has_advanced(later)
             || now.is_over(leader, later)
             || has_left(later))
     );

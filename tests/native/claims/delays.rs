@@ -16,6 +16,7 @@ const BRIEF: Duration = Duration::from_millis(300);
 
 /// A disk is a link from a server to itself.
 type Part = (ServerId, ServerId);
+type Goal = Box<dyn Fn(&World) -> bool>;
 
 /// Makes a link or disk fast. Cuts and full disks stay, because other sentences name them.
 fn speed_up(world: &mut World, (from, to): Part) {
@@ -31,7 +32,7 @@ fn speed_up(world: &mut World, (from, to): Part) {
 /// Repairing the named links and disks shortens the wait, and repairing all the others does not help as much.
 pub(super) fn holds_up(now: &Experiment<'_>, wait: &Claim, named: &[Bottleneck]) -> Verdict {
     let world = now.world;
-    let (leader, has_ended): (_, Box<dyn Fn(&World) -> bool>) = match *wait {
+    let (leader, has_ended): (_, Goal) = match *wait {
         Claim::Awaits { leader, entry, .. } => (
             leader,
             Box::new(move |later| later.outline(leader).unwrap().committed >= number(entry)),

@@ -13,6 +13,10 @@ use super::{Verdict, clients};
 /// The time that a leader has to commit the revocation of a lease.
 const COMMIT: Duration = Duration::from_secs(2);
 
+#[allow(
+    clippy::too_many_lines,
+    reason = "the table has one row for each kind of claim"
+)]
 pub(super) fn check(now: &Experiment<'_>, claim: &Claim) -> Verdict {
     macro_rules! is {
         ($($text:tt)*) => { now.is(&format!($($text)*)) };
@@ -112,13 +116,13 @@ pub(super) fn check(now: &Experiment<'_>, claim: &Claim) -> Verdict {
             lease,
             within: left,
             ..
-        } if now.runs_on => {
+        } if now.runs_on && !is!("message LeaseQuery") => {
             let leader = leaders(world)
                 .max_by_key(|id| now.outline(*id).term)
                 .unwrap();
             let lives = now.condition(&format!("lease {lease}"));
             ensure!(holds(&lives, world));
-            // A renewal on its way restarts the timer, as the sentence allows, so no client may be waiting for one.
+            // A renewal restarts the timer, as the sentence allows, so none may be on its way or come later.
             let clients = now.fields().clients;
             let silence = |copy: &mut World| {
                 for client in &clients {

@@ -151,6 +151,15 @@ pub(super) fn is_alive(now: &Experiment<'_>, id: ClientId) -> Verdict {
         .filter_map(|leader| now.world.server(leader))
         .filter(|leader| leader.knows_all_sessions())
         .filter(|leader| leader.service().last_zxid() >= now.past.applied.max(own.last_zxid()));
+    // Configuration files can make two ensembles, and the session may live on in the other one.
+    let is_split = || {
+        let all = || servers(now.world).filter_map(|id| now.world.configuration_of(id));
+        all().any(|one| {
+            all().any(|other| {
+                !one.voters().is_empty() && !other.voters().is_empty() && !one.overlaps(&other)
+            })
+        })
+    };
     // A leader of Zab applies what it has committed in a second event of the same instant.
     let is_applying = || now.world.clone().step_until(now.world.now()).is_some();
     ensure!(
@@ -158,6 +167,7 @@ pub(super) fn is_alive(now: &Experiment<'_>, id: ClientId) -> Verdict {
             || leaders(now.world).count() > 1
             || informed.all(|leader| leader.service().session(session).is_some())
             || is_applying()
+            || is_split()
     );
     Ok(())
 }

@@ -82,7 +82,7 @@ pub(super) fn check(now: &Experiment<'_>, claim: &Claim) -> Verdict {
                         .is_none_or(|znode| !znode.children().map(|child| &**child).eq([name]))
                 ),
                 [path, "has", "no", "children"] => {
-                    ensure!(tree.get(path).is_none_or(|znode| znode.num_children() > 0))
+                    ensure!(tree.get(path).is_none_or(|znode| znode.num_children() > 0));
                 }
                 // The belief does not name the children, so only a znode that is gone or has changed is checked.
                 ["it", "knows", "all", count, "children", "of", path] => ensure!(

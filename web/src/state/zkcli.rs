@@ -19,7 +19,10 @@ pub(crate) fn answer(request: &Request, reply: &Reply, options: &[String]) -> St
     let with_stat = has("-s");
     let encoded = |bytes: &[u8]| match (has("-b"), has("-x")) {
         (_, true) => shortened(
-            Vec::from_iter(bytes.iter().map(|byte| format!("{byte:02x}")))
+            bytes
+                .iter()
+                .map(|byte| format!("{byte:02x}"))
+                .collect::<Vec<_>>()
                 .join(" ")
                 .as_bytes(),
             bytes.len(),

@@ -188,6 +188,12 @@ impl World {
         self.clients.get(&id).is_some_and(ClientMachine::is_paused)
     }
 
+    /// Whether a client has yet to read what arrived while it was paused.
+    pub(crate) fn has_unread_input(&self, id: ClientId) -> bool {
+        let client = self.clients.get(&id);
+        client.is_some_and(|client| client.standstill.unread().next().is_some())
+    }
+
     /// How often the client of a service has been started again.
     pub(crate) fn client_incarnation(&self, id: ClientId) -> u64 {
         let client = self.clients.get(&id).and_then(ClientMachine::hosted);

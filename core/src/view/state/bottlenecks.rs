@@ -76,20 +76,22 @@ pub(super) fn critical(
         .filter(|wait| is_majority(&|voter| has_answered(voter, *wait)))
         .min();
     let parts = routes.iter().flat_map(|(_, parts)| parts.iter().copied());
+    let matters = |part| {
+        wait.is_none_or(|wait| wait * 2 >= timeout(ground, server) && delay(part) * 4 >= wait)
+    };
     parts
-        .filter(|part| Some(delay(*part) * 4) >= wait || congestion(ground, *part).is_some())
+        .filter(|part| matters(*part) || congestion(ground, *part).is_some())
         .collect()
 }
 
 /// The critical parts between a server and its voters, for a round that begins now.
 pub(super) fn among_voters(ground: Ground<'_>, server: ServerId) -> Vec<Part> {
     let route = |voter| {
-        let mut parts = vec![(server, server)];
-        parts.extend(
-            round_trip(server, voter)
-                .into_iter()
-                .filter(|_| voter != server),
-        );
+        // A candidate saves its vote before it asks for others. A leader writes while its followers do.
+        let is_own = voter == server;
+        let mut parts =
+            Vec::from_iter((is_own || !ground.world.leads(server)).then_some((server, server)));
+        parts.extend(round_trip(server, voter).into_iter().filter(|_| !is_own));
         ground.fault(server, voter).is_none().then_some(parts)
     };
     critical(ground, server, route, |agrees| {

@@ -7,11 +7,16 @@ use crate::ids::{ServerId, Zxid};
 use crate::raft::{AnyMessage, Index, Progress};
 use crate::sentence::{Topic, Urgency};
 use crate::server::PeerMessage;
+use crate::sim::Node;
 use crate::zab::{self, ToLeader};
 
 /// What a leader's next entry needs; nothing while every entry is committed.
 pub(super) fn tell(ground: Ground<'_>, leader: ServerId) -> Option<Statement> {
-    let entry = next(ground, leader)?;
+    // The counts below go by the present voters alone.
+    let is_countable = !ground
+        .zab(leader)
+        .is_some_and(zab::Replica::needs_former_voters);
+    let entry = next(ground, leader).filter(|_| is_countable)?;
     if is_possible(ground, leader) {
         // Its own disk takes no time worth telling, unless it is slow or full.
         let has_confirmed = |voter| {
@@ -62,6 +67,12 @@ pub(super) fn unsent(ground: Ground<'_>, leader: ServerId) -> Option<Statement> 
         Some(_) => Position::Entry(Index::new(write.entry.position)),
         None => Position::Transaction(Zxid::of_number(write.entry.position)),
     };
+    // A server that catches up can get the entry early, and a Zab leader may have only queued it for its disk.
+    let mut others = ground.nodes().map(Node::id).filter(|id| *id != leader);
+    let is_queued = matches!(entry, Position::Transaction(zxid) if ground.zab(leader).is_some_and(|replica| !replica.log().contains(zxid)));
+    if is_queued || others.any(|id| write.entry.is_in_log(ground.world, id) == Some(true)) {
+        return None;
+    }
     let claim = Claim::Unsent {
         leader,
         entry,
@@ -157,22 +168,19 @@ impl Position {
         leader: ServerId,
         has_confirmed: &dyn Fn(ServerId) -> bool,
     ) -> Option<Claim> {
-        // A message that left before its link became slow arrives at the old speed.
-        let is_ahead = |(from, to): (ServerId, ServerId)| {
-            let least = bottlenecks::latency(ground, from, to);
-            from == to
-                || !ground.moving().any(|message| {
-                    (message.from, message.to) == (from.into(), to.into())
-                        && message.arrives.since(message.sent) * 2 < least
-                })
-        };
         let route = |voter| {
-            let passed = usize::from(self.is_at(ground, leader, voter))
-                + usize::from(self.is_on_disk(ground, leader, voter));
+            let (is_there, is_stored) = (
+                self.is_at(ground, leader, voter),
+                self.is_on_disk(ground, leader, voter),
+            );
+            // A voter whose confirmation was lost repeats it only when the leader asks again.
+            let is_asked = is_there && (!is_stored || self.is_confirmed(ground, voter, leader));
             let parts = bottlenecks::round_trip(leader, voter)
                 .into_iter()
-                .skip(passed);
-            let parts = parts.filter(|part| !has_confirmed(voter) && is_ahead(*part));
+                .zip([is_asked, is_stored, false]);
+            let parts = parts.filter_map(|(part, is_passed)| (!is_passed).then_some(part));
+            let parts =
+                parts.filter(|_| !has_confirmed(voter) && ground.fault(leader, voter).is_none());
             self.may_reach(ground, leader, voter)
                 .then(|| parts.collect::<Vec<_>>())
         };
@@ -186,13 +194,20 @@ impl Position {
                     || bottlenecks::slow(ground, parts).is_none()
             })
         };
+        // A message that left before its link became slow arrives at the old speed.
+        let is_overtaken = |&(from, to): &(ServerId, ServerId)| {
+            let least = bottlenecks::latency(ground, from, to);
+            ground.moving().any(|message| {
+                (message.from, message.to) == (from.into(), to.into())
+                    && message.arrives.since(message.sent) * 2 < least
+            })
+        };
         if is_majority(&is_quick) {
             return None;
         }
-        bottlenecks::slow(
-            ground,
-            bottlenecks::critical(ground, leader, route, is_majority),
-        )
+        let parts = bottlenecks::critical(ground, leader, route, is_majority);
+        let is_known = !parts.iter().any(is_overtaken);
+        bottlenecks::slow(ground, parts).filter(|_| is_known)
     }
 
     /// Whether the leader knows that a voter has it on disk.

@@ -168,7 +168,16 @@ fn repeats_vote(ground: Ground<'_>, id: ServerId) -> Option<Claim> {
         .world
         .node(id)?
         .rings_at(Timer::Zab(zab::Timer::Resend))?;
+    // The vote of another looking server starts the timer again.
+    let is_looking = |peer| {
+        ground
+            .zab(peer)
+            .is_some_and(|peer| peer.state() == zab::ServerState::Looking)
+    };
     let is_quiet = !ground.has_backlog(id)
+        && !ground
+            .awake()
+            .any(|peer| peer != id && is_looking(peer) && ground.carries(peer, id))
         && !ground.moving().any(|message| {
             [message.from, message.to].contains(&id.into())
                 && matches!(

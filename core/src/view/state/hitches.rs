@@ -28,7 +28,14 @@ pub(crate) fn hitch(
     server: ServerId,
     is_owed: bool,
 ) -> Option<Hitch> {
-    if !ground.world.node(server)?.is_up() {
+    // The answer may be a message that is held, or one that a resumed client has yet to read.
+    let mut flying = ground.world.network().flying();
+    let is_held = flying.any(|message| {
+        message.held && (message.from, message.to) == (server.into(), client.into())
+    });
+    if is_held || ground.world.has_unread_input(client) {
+        None
+    } else if !ground.world.node(server)?.is_up() {
         Some(Hitch::Down)
     } else if !ground.is_awake(server) {
         Some(Hitch::Paused)
@@ -120,7 +127,7 @@ fn may_apply_more(ground: Ground<'_>, server: ServerId) -> bool {
     let may_tell = |peer: ServerId| match ground.world.outline(peer) {
         Some(leader) if leader.leads && ground.is_awake(peer) && ground.carries(peer, server) => {
             let may_commit = leader.last > leader.committed || ground.is_arriving(server, peer);
-            leader.committed > own.applied
+            leader.committed.max(ground.world.past.commit.1) > own.applied
                 || peer != server && may_commit && ground.can_commit(peer)
                 || ground.has_backlog(peer)
         }

@@ -45,8 +45,14 @@ fn obstacle(ground: Ground<'_>, change: &Claim) -> Option<Claim> {
 
 /// A configuration that is not final, or one that waits for new servers.
 fn change(ground: Ground<'_>, leader: ServerId) -> Option<Claim> {
+    // A leader may not know that its predecessor or its successor has committed that far.
+    let is_decided = |position: u64| position <= ground.world.past.commit.1;
     if let Some(replica) = ground.zab(leader) {
-        let pending = replica.membership().pending()?;
+        let pending = replica.membership().pending();
+        let pending = pending.filter(|pending| {
+            !is_decided(pending.version().number())
+                && ground.world.past.commit.0 <= ground.term(leader)
+        })?;
         let [old, new] = [&replica.membership().active, pending].map(|members| {
             let voters = members.voters().map(|(voter, _)| voter);
             (voters.collect(), members.observers().collect())
@@ -66,11 +72,7 @@ fn change(ground: Ground<'_>, leader: ServerId) -> Option<Claim> {
             needs_both: replica.rules().joint_majorities,
         });
     }
-    // A new leader may not know yet that its predecessor has committed the change.
-    let (term, committed) = ground.world.past.commit;
-    if index <= replica.commit_index()
-        || term <= replica.term().number() && index.number() <= committed
-    {
+    if index <= replica.commit_index() || is_decided(index.number()) {
         return None;
     }
     let [old, new] = [replica.configuration_at(index.prev()), new]

@@ -42,6 +42,12 @@ pub(super) fn standstill(ground: Ground<'_>) -> Option<Vec<Claim>> {
     {
         return None;
     }
+    // Servers whose files name other voters may elect no leader, even when every fault is repaired.
+    let voters = |id| Some(ground.world.configuration_of(id)?.voters().to_vec());
+    let mut others = ground.voters(favourite).into_iter();
+    if ground.world.past.has_files && others.any(|id| voters(id) != voters(favourite)) {
+        return None;
+    }
     match chance(ground, favourite) {
         Chance::Blocked(cause) => Some(vec![Claim::NoLeader, Claim::Favourite(favourite, cause)]),
         _ => delays::epoch_too_late(ground, favourite),

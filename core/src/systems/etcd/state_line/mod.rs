@@ -225,7 +225,7 @@ fn waits(world: &World, id: ClientId, client: &Client) -> Option<Said> {
     let obstacle = hitch(ground, id, at, is_owed)
         .map(Obstacle::Unreachable)
         .or(unready)
-        .filter(|_| !is_connected || !ground.is_arriving(at, id));
+        .filter(|_| !is_connected || !ground.is_arriving(at, id) && !world.has_unread_input(id));
     let (urgency, claim) = if is_connected {
         (
             Urgency::Deciding,

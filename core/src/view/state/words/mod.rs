@@ -219,8 +219,7 @@ impl Ground<'_> {
                 words![&servers[..], serve, " not joined ", leader, "."]
             }
             Claim::RepeatsVote(id, wait) => {
-                let again =
-                    " finds the leader only by sending its vote again, which it does within ";
+                let again = " waits to send its vote again. Unless it hears from another server first, it does so within ";
                 words![id, again, wait, "."]
             }
             Claim::Unsent {
