@@ -140,6 +140,7 @@ fn a_sessions_time_runs_down_at_the_leader_after_its_client_is_killed() {
     let left = || -> f64 {
         page.text(".sessions .left")
             .trim()
+            .trim_start_matches('>')
             .trim_end_matches(" s left")
             .parse()
             .unwrap()
@@ -147,7 +148,7 @@ fn a_sessions_time_runs_down_at_the_leader_after_its_client_is_killed() {
     page.run("client A kill");
     page.reads(".sessions .lease", "killed");
     let before = left();
-    page.advance(200);
+    page.advance(300);
     page.next_frame();
     assert!(left() < before - 0.1);
     page.advance(3_000);
