@@ -18,7 +18,6 @@ pub(crate) struct Past<P: Clone> {
     unseen: Index,
     committed: Vector<Committed<P>>,
     through: OrdMap<Term, Index>,
-    highest_term: Term,
 }
 
 /// An entry that a server has applied before any other.
@@ -36,7 +35,6 @@ impl<P: Clone> Default for Past<P> {
             unseen: Index::ZERO,
             committed: Vector::new(),
             through: OrdMap::new(),
-            highest_term: Term::ZERO,
         }
     }
 }
@@ -50,7 +48,6 @@ impl<P: Clone> Past<P> {
         before: Index,
         now: &Outline,
     ) {
-        self.highest_term = self.highest_term.max(now.term);
         let first = self.last().max(before).next();
         if now.applied < first {
             return;
@@ -118,11 +115,6 @@ impl<P: Clone> Past<P> {
         }
         self.committed(base.index)
             .is_none_or(|dropped| dropped.entry.term == base.term)
-    }
-
-    /// The highest term that any server was seen in.
-    pub(in crate::check) fn highest_term(&self) -> Term {
-        self.highest_term
     }
 }
 

@@ -7,7 +7,7 @@ use crate::check::{Clash, Glance, Invariant, Property};
 use crate::contract::gated;
 use crate::explain::Rule;
 use crate::ids::{ClientId, ServerId};
-use crate::raft::{Content, Entry, Index};
+use crate::raft::{Content, Entry, Index, Term};
 use crate::server::{Protocol, ZabTxn};
 use crate::sim::{World, ZooKeeperOnRaft};
 use crate::zab::{self, Epoch, Pair};
@@ -20,6 +20,9 @@ pub(in crate::check) struct AcknowledgedWrites {
     latest: Option<Acknowledged>,
     /// The same, where servers run Zab.
     latest_zab: Option<Done>,
+    /// The servers that entered their term or epoch after that acknowledgement. Late votes cannot explain why such a
+    /// server leads without the write. Its term alone does not show this, because a wiped server counts from zero again.
+    in_new_term: Vec<ServerId>,
 }
 
 /// A write that a client was told is done, by its zxid.
@@ -52,20 +55,20 @@ impl Invariant for AcknowledgedWrites {
     };
 
     fn check(&mut self, glance: &Glance<'_>) -> Result<(), Clash> {
-        let is_latest = glance.now.term == glance.past.highest_term();
-        match &self.latest {
-            // A leader of an earlier term may have been elected by late messages.
-            Some(latest) if glance.was_elected() && is_latest => {
+        let term = glance.now.term;
+        let is_new = self.track_term(glance.server, term != glance.before.term);
+        match self.latest.as_ref().filter(|_| glance.was_elected()) {
+            Some(latest) if is_new || latest.was_committed_by(term, glance.past) => {
                 latest.is_in_log_of(glance.world, glance.past, glance.server)
             }
             _ => Ok(()),
         }
     }
 
-    /// A leader is asked about what was done in epochs before its own.
     fn check_zab(&mut self, glance: &ZabGlance<'_>) -> Result<(), Clash> {
         let epoch = glance.now.epoch;
-        let is_over = |done: &&Done| Epoch::of(done.zxid) < epoch;
+        let is_new = self.track_term(glance.server, epoch != glance.before.epoch);
+        let is_over = |done: &&Done| is_new || Epoch::of(done.zxid) < epoch;
         match (self.latest_zab.as_ref().filter(is_over), glance.log()) {
             (Some(done), Some(log)) if glance.was_elected() && !holds(log, done.zxid) => {
                 Err(done.is_missing_at(glance.server, epoch))
@@ -95,19 +98,29 @@ impl Invariant for AcknowledgedWrites {
             server: answer.server,
         };
         for (leader, term) in leaders::<ZooKeeperOnRaft>(answer.world) {
-            if term == answer.past.highest_term() {
+            if acknowledged.was_committed_by(term, answer.past) {
                 acknowledged.is_in_log_of(answer.world, answer.past, leader)?;
             }
         }
         let known = self.latest.as_ref();
         if known.is_none_or(|latest| latest.write.entry.index < index) {
             self.latest = Some(acknowledged);
+            self.in_new_term.clear();
         }
         Ok(())
     }
 }
 
 impl AcknowledgedWrites {
+    /// Notes a change of the server's term or epoch, and returns whether there was one since the latest acknowledgement.
+    fn track_term(&mut self, server: ServerId, has_changed: bool) -> bool {
+        let is_listed = self.in_new_term.contains(&server);
+        if has_changed && !is_listed {
+            self.in_new_term.push(server);
+        }
+        is_listed || has_changed
+    }
+
     fn hear_zab(&mut self, answer: &Answer<'_>) -> Result<(), Clash> {
         let Answer {
             zxid,
@@ -139,6 +152,7 @@ impl AcknowledgedWrites {
         }
         let known = self.latest_zab.as_ref();
         if known.is_none_or(|latest| latest.zxid < zxid) {
+            self.in_new_term.clear();
             self.latest_zab = Some(Done {
                 zxid,
                 request: request.clone(),
@@ -224,6 +238,11 @@ fn told(client: ClientId, request: &Request) -> String {
 }
 
 impl Acknowledged {
+    /// Whether the write was committed in `term` or before it. A leader of an earlier term may lack the write.
+    fn was_committed_by(&self, term: Term, past: &Past) -> bool {
+        past.through_before(term.next()) >= self.write.entry.index
+    }
+
     fn is_in_log_of(&self, world: &World, past: &Past, leader: ServerId) -> Result<(), Clash> {
         let log = log_of::<ZooKeeperOnRaft>(world, leader);
         if past.is_in(&self.write, log) {

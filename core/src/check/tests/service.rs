@@ -271,3 +271,19 @@ fn with_all_rules_of_the_service_on_nothing_is_ever_red() {
         "no client is content with a server that stands alone"
     );
 }
+
+#[test]
+fn a_write_is_lost_although_the_wiped_servers_elect_a_leader_of_a_lower_term() {
+    let steps = "until leader\ncrash leader\nuntil leader\nrestart all\nwait 1s\n\
+                 client A create /x 1\nuntil client A answered ok\nwait 100ms\n\
+                 crash S1\ncrash S2\ncrash S3\nwipe S1\nwipe S2\nrestart S1\nrestart S2\nuntil leader";
+    for (protocol, first) in [
+        ("raft", "committed_stays_committed"),
+        ("zab", "committed_log_durability"),
+    ] {
+        let script = format!(
+            "protocol {protocol}\nservers 3\n{steps}\nexpect violated {first}\nexpect violated acknowledged_writes"
+        );
+        crate::check_script(&script).unwrap();
+    }
+}
