@@ -105,7 +105,7 @@ export class QuorumScope extends HTMLElement {
   addEventListener(type, ...rest) {
     if (type === "quorum-ready" || type === "ready") {
       this.#isAwaited = true;
-      // A download that begins now keeps the page from choosing the plain module as well. The figure reports a failure.
+      // A download that begins now keeps the page from choosing the small module as well. The figure reports a failure.
       load(true).catch(() => {});
     }
     super.addEventListener(type, ...rest);

@@ -5,7 +5,7 @@ import { HAS_PLAIN_MODULE, instantiate } from "./files.js";
 import { pageAwaitsReady } from "./listeners.js";
 import { normalize } from "./typography.js";
 
-// The words of `show` that the plain module can draw.
+// The words of `show` that the small module can draw.
 const PLAIN_PARTS = ["", "state", "ring", "log", "request", "wide"];
 const OTHER_PROTOCOL = /^\s*protocol\b(?!\s+raft\s*(#|$))/i;
 // A command about an outside program, or the name of one after Z.

@@ -61,7 +61,7 @@ pub struct TimeDiagramProps {
     /// From lane to lane, in pixels, where the diagram decides how high its room is.
     #[prop_or_default]
     pub pitch: Option<f64>,
-    /// Told what hands want.
+    /// Receives the actions that the reader asks for in the diagram.
     pub on: Callback<Action>,
 }
 

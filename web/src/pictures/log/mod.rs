@@ -53,7 +53,7 @@ pub struct LogGridProps {
     /// The index of the entry whose path is followed.
     #[prop_or_default]
     pub followed: Option<u64>,
-    /// Told what hands do.
+    /// Receives the reader's gestures in the picture.
     pub on: Callback<Intent>,
     /// The window: its first index,
     pub first: u64,

@@ -96,7 +96,7 @@ pub struct StageProps {
     /// The place of the step of that path at which the run stands.
     #[prop_or_default]
     pub step: Option<usize>,
-    /// Told what hands do.
+    /// Receives the reader's gestures in the picture.
     pub on: Callback<Intent>,
 }
 
