@@ -237,3 +237,10 @@ fn a_seed_is_one_run_whatever_runs_beside_it() {
     assert_eq!(once, quorumscope_cli::fuzz::run_seed(7, &options));
     assert_ne!(once, quorumscope_cli::fuzz::run_seed(8, &options));
 }
+
+#[test]
+fn linearizability_is_decided_although_one_event_commits_and_compacts_entries() {
+    let outcome = quorumscope_cli::fuzz::run_seed(2, &Options::default());
+    assert_eq!(outcome.finding.map(|finding| finding.what), None);
+    assert_eq!(outcome.tally.undecided, 0);
+}

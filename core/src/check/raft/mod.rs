@@ -106,8 +106,22 @@ impl<C: RaftCluster> Checker<C> {
         if before == now && log_from.is_none() {
             return None;
         }
-        self.past
-            .take_in(log_of::<C>(world, server), server, before.applied, &now);
+        let log = log_of::<C>(world, server);
+        // One event can commit entries and compact them away. By Log Matching, a disk that has the last of them has the same entries.
+        let (base, next) = (log.base(), self.past.last().next());
+        if (next..=now.applied).contains(&base.index) {
+            let disks = world.nodes().iter().filter_map(C::disk);
+            let stored = disks.map(|disk| &disk.log).find(|stored| {
+                stored.first_index() <= next && stored.term_at(base.index) == Some(base.term)
+            });
+            if let Some(stored) = stored {
+                let applied = base.index;
+                let compacted = Outline { applied, ..now };
+                self.past
+                    .take_in(stored, server, before.applied, &compacted);
+            }
+        }
+        self.past.take_in(log, server, before.applied, &now);
         let glance = Glance {
             world,
             past: &self.past,
