@@ -239,8 +239,13 @@ fn a_seed_is_one_run_whatever_runs_beside_it() {
 }
 
 #[test]
-fn linearizability_is_decided_although_one_event_commits_and_compacts_entries() {
-    let outcome = quorumscope_cli::fuzz::run_seed(2, &Options::default());
-    assert_eq!(outcome.finding.map(|finding| finding.what), None);
-    assert_eq!(outcome.tally.undecided, 0);
+fn linearizability_is_decided_where_the_log_is_a_poor_guide() {
+    for (seed, reason) in [
+        (2, "one event commits and compacts entries"),
+        (88, "a client asks for a session that was never opened"),
+    ] {
+        let outcome = quorumscope_cli::fuzz::run_seed(seed, &Options::default());
+        assert_eq!(outcome.finding.map(|finding| finding.what), None);
+        assert_eq!(outcome.tally.undecided, 0, "{reason}");
+    }
 }

@@ -150,10 +150,15 @@ impl Parts {
     fn take_in_end(&mut self, process: Process, life: Lifetime, hint: Hint) {
         let owned = |part: &&mut Part| part.owners.contains(&process);
         for part in self.0.values_mut().filter(owned) {
+            // If the servers created nothing for the process, its end fits anywhere, and the log may not hold that end.
+            // A known end is then tried first, because it holds back every later operation until it is placed.
+            let mut hinted = part.intervals.iter().filter(|call| call.hint.is_some());
+            let is_first =
+                life.until.is_some() && !hinted.any(|call| owner_in(&call.step) == Some(process));
             let interval = Interval {
                 asked: life.since.number(),
                 answered: life.until.map(EventId::number),
-                hint,
+                hint: if is_first { Some(0) } else { hint },
                 step: Step::EndOf(process),
             };
             part.push(None, interval);
