@@ -383,3 +383,22 @@ fn what_a_leader_has_no_room_for_is_taken_on_later_and_once() {
     let created = tree.iter().filter(|(path, _)| path.starts_with("/a"));
     assert_eq!(created.count(), 5);
 }
+
+#[test]
+fn a_write_that_a_snapshot_skips_does_not_get_the_next_answer() {
+    let steps = "client A\nuntil client A connected\ndisk S1 100ms\n\
+                 client A create /first\nwait 20ms\nsnapshot S1\nclient A create /second";
+    for (rule, outcome) in [
+        ("", "ok and znode /first"),
+        (
+            "off snapshot_only_applied",
+            "CONNECTIONLOSS and not znode /first",
+        ),
+    ] {
+        let script = format!(
+            "servers 1\n{rule}\n{steps}\nuntil client A answered {outcome}\n\
+             until znode /second and client A connected"
+        );
+        crate::check_script(&script).unwrap();
+    }
+}

@@ -393,7 +393,12 @@ impl Server {
         // Writes of one session are applied in the order in which they were taken in, so this one
         // is at the front, behind nothing but what was already answered.
         if let Some(Waiting::Write { xid: first, .. }) = connection.waiting.front() {
-            debug_assert_eq!(*first, xid, "a session's writes are answered in order");
+            // With a rule switched off, the server can skip a write, whose client would then take this answer for it.
+            // ZooKeeper's client ends such a connection too (`ClientCnxn`, "Xid out of order").
+            if *first != xid {
+                self.forget_connection(id);
+                return out.push(Output::Close(id));
+            }
             connection.waiting.pop_front();
         }
         self.reply(id, xid, zxid, reply, out);
