@@ -7,7 +7,7 @@ use quorumscope_core::view::{DeathView, Family, MessageView, View};
 use yew::prelude::*;
 
 use super::apart::Groups;
-use super::geometry::{Anchor, Area, Layout, Point, rotation};
+use super::geometry::{Anchor, Area, Layout, Point};
 use super::marks::Mark;
 use super::walls::Walls;
 use crate::svg::number::{fine, num};
@@ -123,8 +123,8 @@ pub(crate) struct MessageMarkProps {
     pub(crate) held: bool,
     /// How many messages wait on its lane, if it is one of them.
     pub(crate) stalled: usize,
-    /// Which way it flies, in degrees from 3 o'clock.
-    pub(crate) heading: i32,
+    /// Which way it flies, in radians clockwise from 12 o'clock.
+    pub(crate) heading: f64,
     /// Its radius.
     pub(crate) disc: f64,
     /// How it is marked.
@@ -152,7 +152,7 @@ impl MessageMarkProps {
             era,
             held: message.held,
             stalled: 0,
-            heading: rotation(lane.bearing()).round() as i32,
+            heading: lane.bearing(),
             disc: layout.disc,
             mark: Mark::default(),
         })
@@ -197,13 +197,14 @@ pub(crate) fn MessageMark(props: &MessageMarkProps) -> Html {
         Family::Beat => props.disc - 1.0,
         _ => props.disc,
     };
+    // The tail has no transform of its own: with one, Chromium paints the whole ring again whenever a message moves.
+    let [near, far] = [1.0, 12.0].map(|gap| Point::towards(props.heading) * -(radius + gap));
     html! {
         <g {class} role="button" tabindex={props.mark.tab_index()} aria-label={props.name()}
             data-message={props.id.to_string()} data-kind={props.kind.name()}
             data-from={props.from.to_string()} data-to={props.to.to_string()}>
             <circle class="hit" r="18" />
-            <path class="tail" d={format!("M-{} 0h-11", num(radius + 1.0))}
-                transform={format!("rotate({})", props.heading)} />
+            <path class="tail" d={format!("M{} {}L{} {}", num(near.x), num(near.y), num(far.x), num(far.y))} />
             <circle class="halo" r={num(radius + 4.0).to_string()} />
             { disc(props.family, props.sign, radius) }
             if props.stalled > 0 {

@@ -269,7 +269,7 @@ fn Ring(RingProps { stage: props, size }: &RingProps) -> Html {
             if crate::FULL {
                 <motion::Motion view={Same(Rc::clone(view))} layout={Same(Rc::clone(&layout))} marks={Same(Rc::clone(&marks))} />
             } else {
-                { motion::layer(view, Duration::ZERO, &layout, &marks) }
+                { motion::layer(view, view.time, &layout, &marks, timer::arcs(view, Duration::ZERO, &layout)) }
             }
             { path_layer(path::Layer::Arrows) }
             if crate::FULL && !props.playing {

@@ -52,17 +52,28 @@ pub(super) fn Motion(props: &MotionProps) -> Html {
         ticker.redraw.replace(Some(redraw));
         ticker.elapsed.get()
     });
-    layer(&props.view.0, elapsed, &props.layout.0, &props.marks.0)
+    let (view, layout) = (&props.view.0, &props.layout.0);
+    // A changed arc makes the browser paint the ring again, so all arcs change together, and only by a visible step.
+    let stepped = timer::in_steps(view, elapsed, layout);
+    let arcs = use_memo((Same(view.clone()), Same(layout.clone()), stepped), |_| {
+        timer::arcs(view, stepped, layout)
+    });
+    layer(
+        view,
+        view.time + elapsed,
+        layout,
+        &props.marks.0,
+        Html::clone(&arcs),
+    )
 }
 
-/// The layer, `elapsed` after the view was taken. The small module has no laboratory, and so needs no component for it.
-pub(super) fn layer(view: &View, elapsed: Duration, layout: &Layout, marks: &Marks) -> Html {
-    let now = view.time + elapsed;
+/// The layer at the time `now`. The small module has no laboratory, and so needs no component for it.
+pub(super) fn layer(view: &View, now: Time, layout: &Layout, marks: &Marks, arcs: Html) -> Html {
     html! {
         <>
             { deaths(view, now, layout) }
             { messages(view, now, layout, marks) }
-            { timer::arcs(view, elapsed, layout) }
+            { arcs }
         </>
     }
 }

@@ -3,6 +3,8 @@
 //!
 //! Each frame changes one attribute an arc: its length is always called 100.
 
+use std::f64::consts::TAU;
+
 use quorumscope_core::ids::Endpoint;
 use quorumscope_core::time::Duration;
 use quorumscope_core::view::{TimerView, View};
@@ -18,11 +20,7 @@ pub(crate) fn arcs(view: &View, elapsed: Duration, layout: &Layout) -> Html {
         let remaining = timer.remaining.saturating_sub(elapsed);
         left(TimerView { remaining, ..timer }, full)
     };
-    let timers = || {
-        let servers = view.servers.iter();
-        servers.filter_map(|server| server.timer.or(server.lease))
-    };
-    let full = scale(timers().map(|timer| timer.total.as_micros()).max());
+    let full = turn(view);
     let servers = view.servers.iter().filter_map(|server| {
         // A leader has no election timer; what runs down is its lease.
         let (timer, class) = match (server.timer, server.lease) {
@@ -52,6 +50,19 @@ pub(crate) fn arcs(view: &View, elapsed: Duration, layout: &Layout) -> Html {
         ))
     });
     html! { <g class="timers" aria-hidden="true">{ for servers.chain(clients).flatten() }</g> }
+}
+
+/// Rounds `elapsed` down to a time in which the servers' arcs move by whole units of the layout, which are about pixels.
+pub(super) fn in_steps(view: &View, elapsed: Duration, layout: &Layout) -> Duration {
+    let step = (turn(view) as f64 / (TAU * TIMER * layout.scale())).ceil() as u64;
+    Duration::from_micros(elapsed.as_micros() / step * step)
+}
+
+/// The microseconds of a whole turn of a server's arc.
+fn turn(view: &View) -> u64 {
+    let servers = view.servers.iter();
+    let timers = servers.filter_map(|server| server.timer.or(server.lease));
+    scale(timers.map(|timer| timer.total.as_micros()).max())
 }
 
 /// What a whole turn stands for: the longest timer, rounded up to one digit, so that the arcs of
