@@ -14,7 +14,11 @@ pub(crate) fn build() -> Result<()> {
     prepare()?;
     begin_pictures();
     println!("Compiling the page's four modules for size (several minutes)");
-    run(compile(&[FULL]).args(["--profile", "web", "--no-default-features"]))?;
+    let small = [
+        "--no-default-features",
+        "--features=quorumscope-core/_figure",
+    ];
+    run(compile(&[FULL]).args(["--profile", "web"]).args(small))?;
     // Cargo gives both modules the same file name.
     std::fs::copy(linked("web", FULL), linked("web", FIGURE))?;
     compile_for_size()?;

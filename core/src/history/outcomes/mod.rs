@@ -25,6 +25,8 @@ pub(super) use requests::EndedRequest;
 const MAX_ENTRIES: usize = MAX_KEY_MOMENTS / 2;
 /// A search for the beginning of an incident reads so many earlier records or entries.
 const MAX_SEARCHED: usize = 2_000;
+/// Only episodes read the outcomes of writes, elections and logs, so the small module leaves them out.
+const HAS_EPISODES: bool = cfg!(any(feature = "zab", not(feature = "_figure")));
 
 /// Entries in the order of their events. Branches share the entries of their common past.
 #[derive(Clone, Debug)]
@@ -107,11 +109,16 @@ impl Scene<'_> {
 
 impl Outcomes {
     pub(super) fn hear(&mut self, scene: &Scene<'_>) {
-        let dropped = self.writes.hear(scene);
+        let dropped = if HAS_EPISODES {
+            self.writes.hear(scene)
+        } else {
+            Vec::new()
+        };
         for record in scene.records {
             self.note_requests(scene, record);
             self.note_circumstance(scene, record);
-            if let Some(Endpoint::Server(server)) = record.who
+            if HAS_EPISODES
+                && let Some(Endpoint::Server(server)) = record.who
                 && let Some(detail) = self
                     .election_outcome(scene, record, server)
                     .or_else(|| self.log_outcome(scene, record, server, &dropped))
