@@ -1,4 +1,4 @@
-//! What the browser tests of course sites need: site generators of `PyPI`, libraries of npm, and
+//! What the browser tests of course sites need: site generators of `PyPI`, libraries of npm, Jekyll,
 //! Firefox and `WebKit`. All of it goes into `target/hosts` or comes with the system's packages.
 
 use crate::apt;
@@ -9,16 +9,22 @@ use xtask::shell::{command, find, root, run};
 
 /// Site generators, each with its own packages: their versions exclude each other. A file of this
 /// name in `tests/data/hosts` pins them.
-const GENERATORS: [&str; 4] = ["mkdocs", "sphinx", "jupyter-book", "nbconvert"];
+const GENERATORS: [&str; 5] = [
+    "mkdocs",
+    "sphinx",
+    "jupyter-book",
+    "nbconvert",
+    "jupyterlab",
+];
 
 /// What is installed, and how.
 type Part = (&'static str, fn() -> Result<()>);
 
 /// Names of a program, and of the package that holds it.
-type Engine = (&'static [&'static str], &'static [&'static str]);
+type Program = (&'static [&'static str], &'static [&'static str]);
 
 /// Programs that the tests start, and the Debian packages that hold them.
-const ENGINES: [Engine; 3] = [
+const PROGRAMS: [Program; 4] = [
     (&["firefox-esr", "firefox"], &["firefox-esr", "firefox"]),
     // Ubuntu 26.04 has only the second name.
     (
@@ -26,6 +32,7 @@ const ENGINES: [Engine; 3] = [
         &["webkit2gtk-driver", "webkitgtk-webdriver"],
     ),
     (&["Xvfb"], &["xvfb"]),
+    (&["jekyll"], &["jekyll"]),
 ];
 
 /// Installs what is missing. Goes on after a failure, so that as many tests as possible can run, and
@@ -36,7 +43,7 @@ pub(crate) fn install() -> Result<()> {
     let parts: [Part; 3] = [
         ("site generators", install_generators),
         ("npm packages", install_libraries),
-        ("Firefox and WebKit", install_engines),
+        ("Firefox, WebKit and Jekyll", install_programs),
     ];
     for (name, install) in parts {
         match install() {
@@ -111,8 +118,8 @@ pub(crate) fn install_packages(pins: &Path, into: &Path) -> Result<()> {
     })
 }
 
-fn install_engines() -> Result<()> {
-    let missing = ENGINES.iter().filter(|(programs, _)| {
+fn install_programs() -> Result<()> {
+    let missing = PROGRAMS.iter().filter(|(programs, _)| {
         // Any of them will do.
         programs.iter().all(|program| find(program).is_none())
     });

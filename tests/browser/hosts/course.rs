@@ -171,6 +171,13 @@ impl Sources {
         run(node.current_dir(&self.folder));
     }
 
+    /// Runs a program of the system in the folder of the site.
+    #[track_caller]
+    pub(crate) fn program(&self, name: &str, arguments: &[&str]) {
+        let mut program = Command::new(tools::program(&[name]));
+        run(program.args(arguments).current_dir(&self.folder));
+    }
+
     /// Puts a file of the built page into the site.
     #[track_caller]
     pub(crate) fn copy_built(&self, name: &str) {

@@ -6,6 +6,7 @@ use super::{
 };
 #[cfg(feature = "hosts")]
 use mdbook_driver::MDBook;
+use quorumscope_tests::browser::JupyterLab;
 use serde_json::json;
 
 #[cfg(feature = "hosts")]
@@ -30,6 +31,36 @@ fn a_code_block_in_mdbook_is_a_living_figure() {
     the_long_script_arrives_whole(&course, "book/book/long.html");
     course.visit("book/book/elections.html");
     it_turns_dark_with_its_host(&course, "mdbook", || darken(&course));
+}
+
+const JEKYLL_LAYOUT: &str = r#"<!doctype html><html lang="en">
+<head><meta charset="utf-8"><title>Consensus</title>RECIPE</head>
+<body>{{ content }}</body></html>"#;
+
+#[test]
+fn a_code_block_in_jekyll_is_a_living_figure_and_a_link_partitions_it() {
+    let course = Course::new(|site| {
+        let recipe = site.blocks("Jekyll");
+        let layout = JEKYLL_LAYOUT.replace("RECIPE", &recipe[0]);
+        site.write("_layouts/default.html", &layout);
+        let page = format!("---\nlayout: default\n---\n{}\n{}", site.page(), recipe[1]);
+        site.write("elections.md", &page);
+        site.write("bar.md", &page.replace("%7C", "|"));
+        site.program("jekyll", &["build", "--quiet", "--safe"]);
+    });
+    course.visit("_site/elections.html");
+    it_looks_as_everywhere(&course, "jekyll");
+    the_link_crashes_the_leader(&course);
+    // The recipe warns of this table.
+    course.visit("_site/bar.html");
+    course.see("body > table");
+    course.visit("_site/elections.html");
+    course.click("a[data-quorum='partition S1 | S2 S3']");
+    for (link, cut) in [("S1-S2", "both"), ("S1-S3", "both"), ("S2-S3", "none")] {
+        course.wait_until(&format!(
+            "$('quorum-scope >>> [data-link={link}][data-cut={cut}]') !== null"
+        ));
+    }
 }
 
 const MKDOCS: &str = "
@@ -227,4 +258,41 @@ fn a_code_block_in_an_exported_notebook_is_a_living_figure() {
     keys_stay_in_the_figure(&course);
     the_link_crashes_the_leader(&course);
     the_long_script_arrives_whole(&course, "long.html");
+}
+
+#[test]
+fn an_html_cell_in_jupyterlab_is_a_living_figure_each_time_it_runs() {
+    let course = Course::new(|site| {
+        let cell = json!({
+            "cell_type": "code", "metadata": {}, "execution_count": null, "outputs": [],
+            "source": site.recipe("JupyterLab"),
+        });
+        let notebook = json!({
+            "nbformat": 4, "nbformat_minor": 4, "cells": [cell],
+            "metadata": { "kernelspec": { "name": "python3", "display_name": "Python 3" } },
+        });
+        site.write("elections.ipynb", &notebook.to_string());
+    });
+    let lab = JupyterLab::start(&course.path(""));
+    // The whole cell fits, so no click has to wait for scrolling.
+    course.resize(1280, 1200);
+    course.open(&lab.address_of("elections.ipynb"));
+    course.wait_until("$('#jp-main-statusbar')?.textContent.includes('(ipykernel) | Idle')");
+    course.wait_until("!$('#jupyterlab-splash')");
+    for count in 1..=2 {
+        course.click(".jp-CodeCell .cm-content");
+        course.press("Control+Enter");
+        course.wait_until(&format!(
+            "$('.jp-InputPrompt').textContent === '[{count}]:'"
+        ));
+        course.see_figures();
+        assert_eq!(course.eval("$$('quorum-scope').length"), 1);
+        the_link_crashes_the_leader(&course);
+    }
+    // The notebook has another origin than the built folder, so the loader's first attempt is refused.
+    let mut errors = course.errors();
+    errors.retain(|error| {
+        error.contains("quorum") && !error.contains("CORS") && !error.contains("ERR_FAILED")
+    });
+    assert!(errors.is_empty(), "{errors:#?}");
 }

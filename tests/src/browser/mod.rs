@@ -20,6 +20,7 @@ mod chromium;
 mod driver;
 mod firefox;
 mod hands;
+mod jupyter;
 mod kept;
 mod log;
 mod screen;
@@ -31,6 +32,7 @@ mod webkit;
 use std::path::Path;
 
 pub use firefox::Firefox;
+pub use jupyter::JupyterLab;
 pub use screen::{Scheme, Screen};
 pub use session::{Browser, PATIENCE};
 pub use site::Site;
