@@ -3,7 +3,7 @@
 //! It holds no rule of any protocol: it opens scripts, lets the core run them, and prints what the
 //! core says. What a command finds is its [`Verdict`], which is also the exit code.
 //!
-//! `commands` has each command with its arguments, and the other modules never import a command. `document/syntax`
+//! `commands` has each command with its arguments, and the other modules never import a command. `document`
 //! reads Markdown and its blocks for all commands, and `raft_trace` writes the simulator's runs as Raft traces. The
 //! command `new` writes the folder `cli/template`.
 
@@ -19,15 +19,14 @@ mod grading;
 mod narration;
 mod raft_trace;
 mod run;
-#[cfg(test)]
-#[path = "../../core/src/base/sample.rs"]
-mod sample;
 mod source;
 
 use std::io::Write;
 use std::process::ExitCode;
 
 use quorumscope_core::time::Duration;
+#[cfg(test)]
+use quorumscope_sample as sample;
 
 pub use compat::*;
 pub use narration::Narration;

@@ -1,14 +1,12 @@
 //! Disasters are found, become short, and do not happen with the rule.
 
-#[path = "../src/base/sample.rs"]
-mod sample;
-
 use quorumscope_core::check::lost_without;
 use quorumscope_core::history::Player;
 use quorumscope_core::history::{Attempt, Ended};
 use quorumscope_core::script::{Header, Script, Step, parse, parse_command};
 use quorumscope_core::search::{Progress, Search, Shrinker, Unbroken};
 use quorumscope_core::time::{Duration, Time};
+use quorumscope_sample as sample;
 
 /// The first disaster of a cluster of so many servers without a rule, after so many random runs.
 fn disaster(rule: &str, servers: u16) -> (u64, Script) {

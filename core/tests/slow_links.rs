@@ -1,14 +1,12 @@
 //! A follower catches up over a narrow link in at most twice the time that the link allows.
 
-#[path = "../src/base/sample.rs"]
-mod sample;
-
 use std::collections::BTreeMap;
 
 use quorumscope_core::ids::{ClientId, ServerId};
 use quorumscope_core::script::{Step, execute, holds, parse_command, parse_line, read};
 use quorumscope_core::sim::World;
 use quorumscope_core::time::Duration;
+use quorumscope_sample as sample;
 
 const HEADER_BYTES: u64 = 80;
 const HEARTBEAT_MS: u64 = 50;

@@ -13,9 +13,9 @@ mod manual;
 mod page;
 mod panics;
 mod releases;
-#[path = "../../core/src/base/sample.rs"]
-mod sample;
 mod smoke;
 mod trace;
 mod translation;
 mod workshop;
+
+use quorumscope_sample as sample;

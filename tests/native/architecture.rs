@@ -125,3 +125,10 @@ fn no_library_of_the_tool_imports_a_command() {
         &["commands::", "clap"],
     );
 }
+
+/// A file that two crates compile has two sets of imports and of dead code. Shared code belongs in a crate.
+#[test]
+fn no_crate_of_the_product_includes_a_module_by_its_path() {
+    let folders = ["core", "cli", "trace", "web", "xtask"];
+    assert_absent(&folders, &["benches", "examples"], &["#[path"]);
+}

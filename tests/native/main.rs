@@ -32,8 +32,6 @@ mod readme;
 mod reasons;
 mod released;
 mod repairs;
-#[path = "../../core/src/base/sample.rs"]
-mod sample;
 mod scenarios;
 mod small_edges;
 mod strangers;
@@ -43,3 +41,5 @@ mod variants;
 mod verdicts;
 mod view_page;
 mod web_layers;
+
+use quorumscope_sample as sample;

@@ -40,7 +40,12 @@ pub mod said {
 /// The ring and the log.
 pub mod stage {
     pub use crate::pictures::log::{LogGrid, LogGridProps};
-    pub use crate::pictures::ring::{Stage, StageProps, term_class};
+    pub use crate::pictures::ring::{Stage, StageProps};
+
+    /// The class that sets a term's colour.
+    pub fn term_class(term: u64) -> &'static str {
+        crate::svg::shapes::term_class(term)
+    }
     pub use crate::state::log_window::LogWindow;
 }
 

@@ -88,7 +88,7 @@ const STEPS: [Step; 19] = [
     },
     Step {
         name: "page",
-        holds: "the page builds as it does for `cargo xtask serve`",
+        holds: "the page builds as it does for `cargo xtask build --quick`",
         tier: Tier::Always,
         check: Check::Call(|_| build::prepare().and_then(|()| build::quick())),
     },

@@ -3,20 +3,11 @@
 //!
 //! It also makes a course's map, routes and search index, and the pages of the manual.
 
-// These modules are compiled a second time here, because their packages take minutes to compile.
-#[path = "../../src/grading/examination/edition.rs"]
-#[expect(unreachable_pub, reason = "it is public in the command-line tool")]
-mod edition;
-#[path = "../../../core/src/view/glossary.rs"]
-#[expect(unreachable_pub, reason = "it is public in the core")]
-mod glossary;
-#[path = "../../src/document/syntax/mod.rs"]
-#[expect(
-    unreachable_pub,
-    dead_code,
-    reason = "the command-line tool exports it, and uses all of it"
-)]
-mod syntax;
+// These modules are public only for the command-line tool.
+#[doc(hidden)]
+pub mod edition;
+#[doc(hidden)]
+pub mod syntax;
 
 mod addresses;
 mod assignment;

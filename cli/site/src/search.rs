@@ -4,7 +4,6 @@ use pulldown_cmark::{Event, HeadingLevel, Tag, TagEnd};
 use serde_json::{Value, json};
 
 use crate::course::Chapter;
-use crate::glossary::glossary;
 
 /// The index is a script, because a page on a disk cannot fetch a file.
 pub(crate) const INDEX: &str = "search-index.js";
@@ -65,8 +64,8 @@ pub(crate) fn index(chapters: &[Chapter]) -> String {
         let page = format!("{}.html", chapter.name);
         entry(&page, &head.title, &about, &chapter.sections)
     });
-    let words =
-        glossary().map(|word| json!({ "name": word.name, "also": word.also, "text": word.text }));
+    let words = quorumscope_glossary::entries()
+        .map(|(name, also, text)| json!({ "name": name, "also": also, "text": text }));
     script(&chapters.collect::<Vec<_>>(), &words.collect::<Vec<_>>())
 }
 

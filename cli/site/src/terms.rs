@@ -4,8 +4,7 @@
 //! and otherwise only where the author writes `<dfn>watch</dfn>`.
 
 use pulldown_cmark::{Event, TagEnd};
-
-use crate::glossary::{Piece, Reader, is_unambiguous, meaning_of};
+use quorumscope_glossary::{find_in, is_unambiguous, meaning_of};
 
 /// A text with a tip on each marked word, and on the first use of each unambiguous word outside headings, links and code.
 pub(crate) fn explained<'a>(
@@ -52,15 +51,18 @@ pub(crate) fn explained<'a>(
 
 /// Explains the unambiguous words of a text, except those whose `meanings` the page has given already.
 fn with_tips(text: &str, meanings: &mut Vec<&'static str>) -> Vec<Event<'static>> {
-    let pieces = Reader::default().read(text).into_iter();
-    let events = pieces.map(|piece| match piece {
-        Piece::Word(word, meaning) if is_unambiguous(word) && !meanings.contains(&meaning) => {
+    let plain = |text: &str| Event::Text(text.to_owned().into());
+    let (mut events, mut done) = (Vec::new(), 0);
+    for (place, meaning) in find_in(text) {
+        let word = &text[place.clone()];
+        if is_unambiguous(word) && !meanings.contains(&meaning) {
             meanings.push(meaning);
-            tip(word, meaning)
+            events.extend([plain(&text[done..place.start]), tip(word, meaning)]);
+            done = place.end;
         }
-        Piece::Word(text, _) | Piece::Plain(text) => Event::Text(text.to_owned().into()),
-    });
-    events.collect()
+    }
+    events.push(plain(&text[done..]));
+    events
 }
 
 /// The meaning is no part of the text, so that neither a copy nor a reader without styles has it there.

@@ -246,7 +246,9 @@ impl Document {
 
     /// A fenced block becomes a figure, a question about another figure, or both.
     fn block(&mut self, at: usize, text: &Passage) {
-        let block = block::read(text);
+        let block = quorumscope_site::syntax::block::read(&text.0);
+        let (has_script, is_figure) = (block.has_script(), block.is_figure());
+        let block = block::Block::new(block);
         let question = question::read(&block.question);
         self.mistakes
             .extend(block.question.iter().filter_map(question::wrong_delay));
@@ -254,7 +256,7 @@ impl Document {
             .extend(question.iter().flat_map(question::excesses));
         if let Some(named) = question.as_ref().and_then(|asked| asked.figure.as_ref()) {
             let figure = named.text();
-            if block.has_script() {
+            if has_script {
                 let what = format!(
                     "these lines never run in the figure `{figure}`: they make a new figure. Put `run` before each line, and no empty line above them."
                 );
@@ -268,7 +270,7 @@ impl Document {
                 }
             }
         }
-        let own = block.is_figure().then_some(self.figures.len());
+        let own = is_figure.then_some(self.figures.len());
         if own.is_some() {
             let options = block.options.into_iter();
             let settings = options.map(|line| Attribute {

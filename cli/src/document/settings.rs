@@ -53,9 +53,9 @@ static OF_SERVICES: LazyLock<Vec<&'static str>> = LazyLock::new(|| {
 
 #[cfg(test)]
 mod tests {
-    use super::super::block::{self, LOST, WORDS};
     use super::*;
     use quorumscope_core::script::FORMS;
+    use quorumscope_site::syntax::block::{self, LOST, WORDS};
     use std::collections::BTreeSet;
 
     fn listed(module: &'static str, name: &str) -> BTreeSet<&'static str> {
@@ -64,7 +64,7 @@ mod tests {
 
     #[test]
     fn blocks_and_scripts_ignore_the_same_characters() {
-        use crate::document::typography::is_invisible;
+        use quorumscope_site::syntax::typography::is_invisible;
         let differs = |letter: &char| {
             is_invisible(*letter) != quorumscope_core::script::is_invisible(*letter)
         };

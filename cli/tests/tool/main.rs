@@ -16,8 +16,6 @@ mod path;
 mod process;
 mod questions;
 mod released;
-#[path = "../../../core/src/base/sample.rs"]
-mod sample;
 mod serve;
 #[cfg(feature = "picture")]
 mod slides;
@@ -25,3 +23,5 @@ mod sweep;
 mod trace;
 mod under_zab;
 mod verdicts;
+
+use quorumscope_sample as sample;

@@ -17,8 +17,6 @@ pub(crate) mod notes;
 pub mod quorum;
 pub mod random;
 pub mod rules;
-#[cfg(test)]
-pub(crate) mod sample;
 pub mod scene;
 pub mod sentence;
 pub(crate) mod sorted;
@@ -26,3 +24,6 @@ pub mod sorting;
 pub mod time;
 pub mod traits;
 pub(crate) mod word;
+
+#[cfg(test)]
+pub(crate) use quorumscope_sample as sample;

@@ -1,51 +1,7 @@
-//! The words of the field, explained. Page and course read the same file, `glossary.md`.
+//! The words of the field, explained. The entries are in `core/glossary`, which the course reads, too.
 
-use std::sync::OnceLock;
-
-const TEXT: &str = include_str!("glossary.md");
-/// As many words as the longest entry has: `linearizable read`, `election timer`.
-const LONGEST: usize = 2;
-
-/// The beginnings of the glossary's forms that have only one sense. A capital letter must be one in the text, too.
-const UNAMBIGUOUS: [&str; 37] = [
-    "BFT",
-    "Byzantine",
-    "CAP",
-    "commit index",
-    "commitIndex",
-    "consistency model",
-    "CRDT",
-    "DIFF",
-    "election time",
-    "ensemble",
-    "ephemeral znode",
-    "eventual",
-    "fencing token",
-    "FLP",
-    "follower",
-    "heartbeat",
-    "herd effect",
-    "joint configuration",
-    "KeepAlive",
-    "lineariz",
-    "liveness",
-    "lock-delay",
-    "log entr",
-    "majorit",
-    "matchIndex",
-    "network partition",
-    "nextIndex",
-    "no-op",
-    "PBFT",
-    "pre-vote",
-    "sequential znode",
-    "SNAP",
-    "split vote",
-    "stale read",
-    "TRUNC",
-    "znode",
-    "zxid",
-];
+#[doc(hidden)]
+pub use quorumscope_glossary::is_unambiguous;
 
 /// A word with its explanation.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -60,19 +16,7 @@ pub struct Word {
 
 /// Every word that is explained, by the alphabet.
 pub fn glossary() -> impl Iterator<Item = Word> {
-    TEXT.split("\n## ").skip(1).filter_map(|entry| {
-        let (name, rest) = entry.split_once('\n')?;
-        let (also, text) = match rest.strip_prefix("Also: ") {
-            Some(rest) => rest.split_once('\n')?,
-            None => ("", rest),
-        };
-        let also = also.split(", ").filter(|form| !form.is_empty());
-        Some(Word {
-            name,
-            also: also.collect(),
-            text: text.trim(),
-        })
-    })
+    quorumscope_glossary::entries().map(|(name, also, text)| Word { name, also, text })
 }
 
 /// A piece of a text.
@@ -95,28 +39,16 @@ impl Reader {
     /// Takes a text apart.
     pub fn read<'a>(&mut self, text: &'a str) -> Vec<Piece<'a>> {
         let mut pieces = Vec::new();
-        let (mut done, mut at) = (0, 0);
-        while at < text.len() {
-            let length = word(&text[at..]);
-            if length == 0 {
-                at += text[at..].chars().next().map_or(1, char::len_utf8);
-                continue;
-            }
-            let is_path = text[..at].ends_with(['/', '$', '.']);
-            let found = (!is_path).then(|| longest(&text[at..])).flatten();
-            let Some((length, meaning)) = found else {
-                at += length;
-                continue;
-            };
+        let mut done = 0;
+        for (place, meaning) in quorumscope_glossary::find_in(text) {
             if !self.met.contains(&meaning) {
                 self.met.push(meaning);
-                if done < at {
-                    pieces.push(Piece::Plain(&text[done..at]));
+                if done < place.start {
+                    pieces.push(Piece::Plain(&text[done..place.start]));
                 }
-                pieces.push(Piece::Word(&text[at..at + length], meaning));
-                done = at + length;
+                done = place.end;
+                pieces.push(Piece::Word(&text[place], meaning));
             }
-            at += length;
         }
         if done < text.len() {
             pieces.push(Piece::Plain(&text[done..]));
@@ -125,50 +57,9 @@ impl Reader {
     }
 }
 
-/// The length of the word that a text begins with.
-fn word(text: &str) -> usize {
-    let is_of_word = |letter: char| letter.is_alphanumeric() || letter == '-';
-    text.find(|letter| !is_of_word(letter))
-        .unwrap_or(text.len())
-}
-
-/// The longest entry that a text begins with: its length and its meaning.
-fn longest(text: &str) -> Option<(usize, &'static str)> {
-    let mut end = word(text);
-    let mut ends = vec![end];
-    while ends.len() < LONGEST && text[end..].starts_with(' ') {
-        end += 1 + word(&text[end + 1..]);
-        ends.push(end);
-    }
-    let mut ends = ends.into_iter().rev();
-    ends.find_map(|end| Some((end, meaning_of(&text[..end])?)))
-}
-
 /// The explanation of a word in any of its forms, with capital letters or without.
 pub fn meaning_of(word: &str) -> Option<&'static str> {
-    static FORMS: OnceLock<Vec<(String, &'static str)>> = OnceLock::new();
-    let forms = FORMS.get_or_init(|| {
-        let mut forms: Vec<_> = glossary()
-            .flat_map(|entry| {
-                let all = std::iter::once(entry.name).chain(entry.also);
-                all.map(move |form| (form.to_ascii_lowercase(), entry.text))
-            })
-            .collect();
-        forms.sort_unstable();
-        forms
-    });
-    let lower = || word.bytes().map(|byte| byte.to_ascii_lowercase());
-    let place = forms.binary_search_by(|(form, _)| form.bytes().cmp(lower()));
-    place.ok().map(|place| forms[place].1)
-}
-
-/// Whether a word of the glossary has only one sense, so that its explanation is right in any text.
-#[doc(hidden)]
-pub fn is_unambiguous(word: &str) -> bool {
-    let lower = word.to_lowercase();
-    UNAMBIGUOUS
-        .iter()
-        .any(|stem| word.starts_with(stem) || lower.starts_with(stem))
+    quorumscope_glossary::meaning_of(word)
 }
 
 #[cfg(test)]
@@ -232,7 +123,10 @@ mod tests {
     fn no_form_has_more_words_than_are_looked_for() {
         for Word { name, also, .. } in glossary() {
             for form in std::iter::once(name).chain(also) {
-                assert!(form.split(' ').count() <= LONGEST, "{form}");
+                assert!(
+                    form.split(' ').count() <= quorumscope_glossary::LONGEST,
+                    "{form}"
+                );
             }
         }
     }

@@ -7,7 +7,6 @@ use web_sys::{File, HtmlSelectElement};
 use yew::prelude::*;
 
 use crate::files::{Job, Loaded, Outcome, Source, is_trace, summary};
-use crate::fixed::Fixed;
 use crate::run::Run;
 use crate::verdict::problem;
 use crate::viewer::Viewer;
@@ -44,7 +43,7 @@ enum Screen {
     Refusal(&'static str),
     Busy(String),
     Unreadable(String),
-    Run(Fixed<Run>),
+    Run(Rc<Run>),
 }
 
 #[derive(Default)]
@@ -96,7 +95,7 @@ impl Component for App {
             Action::Progress(text) => self.screen = Screen::Busy(text),
             Action::Show(loaded) => {
                 self.screen = match *loaded {
-                    Ok(run) => Screen::Run(Fixed::new(run)),
+                    Ok(run) => Screen::Run(Rc::new(run)),
                     Err(error) => Screen::Unreadable(error.to_string()),
                 };
             }

@@ -14,9 +14,6 @@ mod activity;
 mod app;
 mod diagram;
 mod files;
-#[path = "../../src/fixed.rs"]
-#[allow(unreachable_pub, reason = "quorumscope-web exports it")]
-mod fixed;
 mod infer;
 mod log;
 mod ring;

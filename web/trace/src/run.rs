@@ -1,11 +1,12 @@
 //! A checked trace in which one can seek. A moment is the place of an event in the trace, and includes that event.
 
+use std::rc::Rc;
+
 use quorumscope_trace::{
     Body, EventKind, Explanation, Finding, Line, Message, Report, Role, Stall, Step, Stuck, Trace,
 };
 use yew::Properties;
 
-use crate::fixed::Fixed;
 use crate::infer::{Known, Standing, learn};
 
 /// The number of events between two checkpoints.
@@ -20,6 +21,13 @@ pub(crate) struct Run {
     pub(crate) elections: Vec<usize>,
     pub(crate) crashes: Vec<usize>,
     checkpoints: Vec<Vec<Known>>,
+}
+
+/// A run equals only itself, so a component need not read a whole trace to see that its properties are unchanged.
+impl PartialEq for Run {
+    fn eq(&self, other: &Self) -> bool {
+        std::ptr::eq(self, other)
+    }
 }
 
 impl Run {
@@ -138,7 +146,7 @@ impl<'a> Topic<'a> {
 /// What the reader looks at.
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct Scene {
-    pub(crate) run: Fixed<Run>,
+    pub(crate) run: Rc<Run>,
     pub(crate) moment: usize,
     /// A place in [`Run::topics`].
     pub(crate) topic: usize,
@@ -148,7 +156,7 @@ pub(crate) struct Scene {
 
 impl Scene {
     /// A topic at its last step, or the start of the run if it has no steps.
-    pub(crate) fn of_topic(run: Fixed<Run>, topic: usize) -> Self {
+    pub(crate) fn of_topic(run: Rc<Run>, topic: usize) -> Self {
         let scene = Self {
             run,
             topic,

@@ -1,25 +1,6 @@
-//! What the pictures draw with. The modules are files of `quorumscope-web`. Linking that crate would put the whole
-//! simulator into this page, because it exports the element to JavaScript.
+//! What the pictures draw with, beside the shapes that they share with the simulator's page.
 
-#![allow(
-    dead_code,
-    unreachable_pub,
-    unused_imports,
-    reason = "the simulator's pictures use more of the shared files"
-)]
-
-#[path = "../../src/svg/geometry.rs"]
-pub(crate) mod geometry;
-#[path = "../../src/svg/lettering.rs"]
-pub(crate) mod lettering;
-#[path = "../../src/svg/maths.rs"]
-pub(crate) mod maths;
-#[path = "../../src/svg/number.rs"]
-pub(crate) mod number;
-#[path = "../../src/svg/shapes.rs"]
-pub(crate) mod shapes;
-#[path = "../../src/svg/size.rs"]
-pub(crate) mod size;
+pub(crate) use quorumscope_svg::{geometry, lettering, maths, number, shapes, size};
 
 use geometry::{Point, Segment, Size};
 use number::num;

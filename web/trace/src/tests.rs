@@ -1,10 +1,11 @@
 //! The inference on small traces, mostly on the traps of the format.
 
+use std::rc::Rc;
+
 use quorumscope_trace::{Role, Rule, check, read};
 
 use crate::activity::tally;
 use crate::files::{Outcome, summary};
-use crate::fixed::Fixed;
 use crate::infer::{Known, Standing};
 use crate::log::{Grid, loss};
 use crate::run::{Run, Scene, Topic};
@@ -147,7 +148,7 @@ fn a_lost_entry_keeps_its_column_and_is_marked_only_at_the_line_that_proves_it()
     script.event(r#""crash","node":1"#);
     script.event(r#""start","node":1"#);
     script.send(1, 2, 2, r#""vote","last":[40,1]"#);
-    let mut scene = Scene::of_topic(Fixed::new(script.run()), 0);
+    let mut scene = Scene::of_topic(Rc::new(script.run()), 0);
     assert_eq!(Vec::from_iter(Grid::new(&scene, 70.0).indexes), [90]);
     assert_eq!(loss(&scene).map(|(server, _)| server), Some(1));
     scene.moment = scene.step_moments()[0];
@@ -206,7 +207,7 @@ fn the_log_shows_the_index_of_the_proof_however_high() {
         1,
         true,
     );
-    let columns = Grid::new(&Scene::of_topic(Fixed::new(script.run()), 0), 400.0).indexes;
+    let columns = Grid::new(&Scene::of_topic(Rc::new(script.run()), 0), 400.0).indexes;
     assert_eq!(Vec::from_iter(columns), [high / 2, high]);
 }
 

@@ -1,11 +1,12 @@
 //! One run: its pictures, its list of steps or events, and the controls that move through it.
 
+use std::rc::Rc;
+
 use web_sys::{HtmlElement, HtmlInputElement};
 use yew::prelude::*;
 
 use crate::activity::{Activity, clock};
 use crate::diagram::Diagram;
-use crate::fixed::Fixed;
 use crate::log::Logs;
 use crate::ring::Ring;
 use crate::run::{Run, Scene, Topic};
@@ -16,7 +17,7 @@ const ROWS: usize = 7;
 
 #[derive(PartialEq, Properties)]
 pub(crate) struct Props {
-    pub(crate) run: Fixed<Run>,
+    pub(crate) run: Rc<Run>,
 }
 
 type State = UseStateHandle<Scene>;

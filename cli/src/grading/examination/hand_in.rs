@@ -5,6 +5,7 @@ use std::collections::HashMap;
 use quorumscope_core::script::link::decode;
 use serde::{Deserialize, Serialize};
 
+use super::situation::{document, right_choice};
 use super::{Drawn, EDITIONS, Edition, Mark, QUESTIONS, Situation, draw_from, find_links};
 use crate::document::question::Question;
 
@@ -59,7 +60,7 @@ impl HandIn {
             .into_iter()
             .zip(&self.answers);
         let marks = answers.map(
-            |(drawn, answer)| match (answer, edition.right_choice(drawn)) {
+            |(drawn, answer)| match (answer, right_choice(edition, drawn)) {
                 (Some(Answer::Choice(choice)), Some(right)) if *choice == right => Mark::Right,
                 (None, _) | (_, Some(_)) => Mark::Wrong,
                 (Some(answer), None) => {
@@ -82,7 +83,7 @@ impl HandIn {
 
     /// All questions of its edition.
     pub(crate) fn questions(&self) -> Vec<Question> {
-        let questions = self.archived().document(1).questions;
+        let questions = document(self.archived(), 1).questions;
         questions
             .into_iter()
             .map(|(question, _)| question)

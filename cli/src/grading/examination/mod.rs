@@ -2,20 +2,18 @@
 //!
 //! The page draws and judges them with `static/course/examination.js`. A browser test compares both.
 
-mod edition;
 mod hand_in;
 mod links;
 mod situation;
 
 use std::sync::LazyLock;
 
-use edition::Edition;
-pub(crate) use edition::checksum;
-pub use edition::edition;
 pub(crate) use hand_in::wrong_questions;
 pub use hand_in::{Answer, HandIn, Situations};
 pub(crate) use links::{Link, find_links};
 pub(crate) use quorumscope_core::history::TaskMark as Mark;
+pub(crate) use quorumscope_site::edition::checksum;
+use quorumscope_site::edition::{self, Edition};
 pub use situation::Situation;
 
 /// All questions, each with its figure.
@@ -24,6 +22,11 @@ const TEXT: &str = include_str!("../../../../course/examination.md");
 /// All editions. The current one is the first.
 pub(crate) static EDITIONS: LazyLock<Vec<Edition>> =
     LazyLock::new(|| edition::editions(TEXT, edition::archive()));
+
+/// The id of the edition that has the questions of this text, however they are worded.
+pub fn edition(text: &str) -> String {
+    edition::edition(text)
+}
 
 /// How many questions an examination has.
 pub const QUESTIONS: usize = 10;
@@ -48,7 +51,7 @@ pub fn draw(number: u64) -> Vec<Drawn> {
 }
 
 fn draw_from(edition: &Edition, number: u64) -> Vec<Drawn> {
-    draw_some(edition.count(), QUESTIONS, SEEDS, number)
+    draw_some(situation::question_count(edition), QUESTIONS, SEEDS, number)
 }
 
 /// Draws `count` of `all` questions, each with a seed from 1 to `seeds`. Stored links depend on this, so it never changes.
@@ -89,7 +92,9 @@ mod tests {
     }
 
     fn is_task(edition: &Edition, question: usize) -> bool {
-        edition.document(1).questions[question].0.is_task
+        situation::document(edition, 1).questions[question]
+            .0
+            .is_task
     }
 
     /// The key as the simulator has it now. Every question must have exactly one right choice.
@@ -107,7 +112,9 @@ mod tests {
                 situations(edition, question, seeds).map(digit).collect()
             }
         };
-        (0..edition.count()).map(digits).collect()
+        (0..situation::question_count(edition))
+            .map(digits)
+            .collect()
     }
 
     #[test]
@@ -245,7 +252,8 @@ mod tests {
 
     fn assert_tasks_need_their_solutions(seeds: u64) {
         for edition in EDITIONS.iter() {
-            let tasks = (0..edition.count()).filter(|question| is_task(edition, *question));
+            let tasks = (0..situation::question_count(edition))
+                .filter(|question| is_task(edition, *question));
             for (drawn, situation) in
                 tasks.flat_map(|question| situations(edition, question, seeds))
             {

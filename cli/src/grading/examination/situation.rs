@@ -12,27 +12,25 @@ use crate::document::{Document, Format, chapter};
 /// The line of each script that the drawing replaces.
 const SEED: &str = "\nseed 1\n";
 
-impl Edition {
-    /// How many questions there are to draw from.
-    pub(super) fn count(&self) -> usize {
-        match self.key.len() {
-            0 => self.document(1).questions.len(),
-            count => count,
-        }
+/// How many questions there are to draw from.
+pub(super) fn question_count(edition: &Edition) -> usize {
+    match edition.key.len() {
+        0 => document(edition, 1).questions.len(),
+        count => count,
     }
+}
 
-    /// The index of the right choice, if the key has one.
-    pub(super) fn right_choice(&self, drawn: Drawn) -> Option<usize> {
-        let mut digits = self.key.get(drawn.question)?.chars();
-        Some(digits.nth(drawn.seed as usize - 1)?.to_digit(10)? as usize)
-    }
+/// The index of the right choice, if the key has one.
+pub(super) fn right_choice(edition: &Edition, drawn: Drawn) -> Option<usize> {
+    let mut digits = edition.key.get(drawn.question)?.chars();
+    Some(digits.nth(drawn.seed as usize - 1)?.to_digit(10)? as usize)
+}
 
-    /// All questions, with this seed in their scripts.
-    pub(super) fn document(&self, seed: u64) -> Document {
-        let text = self.text().replace(SEED, &format!("\nseed {seed}\n"));
-        let (_, head) = chapter::read(&text);
-        Document::read(&text[head..], head, Format::Markdown)
-    }
+/// All questions, with this seed in their scripts.
+pub(super) fn document(edition: &Edition, seed: u64) -> Document {
+    let text = edition.text().replace(SEED, &format!("\nseed {seed}\n"));
+    let (_, head) = chapter::read(&text);
+    Document::read(&text[head..], head, Format::Markdown)
 }
 
 /// A question, the run in which its reader meets it, and how that run goes on.
@@ -56,7 +54,7 @@ impl Situation {
 
     pub(super) fn of(edition: &Edition, drawn: Drawn) -> Self {
         const TRIED: &str = "a test tries every question with every seed";
-        let mut document = edition.document(drawn.seed);
+        let mut document = document(edition, drawn.seed);
         let (question, figure) = document.questions.swap_remove(drawn.question);
         let figure = &document.figures[figure.expect(TRIED)];
         let script = figure.script.text();

@@ -147,27 +147,11 @@ pub(in crate::script) fn is_slip(found: &str, word: &str) -> bool {
 /// How many letters must be inserted, deleted, replaced or swapped with their neighbour to turn
 /// one word into the other (optimal string alignment).
 fn distance(one: &str, other: &str) -> usize {
-    let (one, other): (Vec<char>, Vec<char>) = (one.chars().collect(), other.chars().collect());
     // Words of very different length are never near, and a pasted megabyte must not cost a table.
-    if one.len().abs_diff(other.len()) > 2 {
+    if one.chars().count().abs_diff(other.chars().count()) > 2 {
         return usize::MAX;
     }
-    let mut rows: Vec<Vec<usize>> = vec![(0..=other.len()).collect()];
-    for i in 1..=one.len() {
-        let mut row = vec![i];
-        for j in 1..=other.len() {
-            let replaced = rows[i - 1][j - 1] + usize::from(one[i - 1] != other[j - 1]);
-            let mut least = replaced.min(rows[i - 1][j] + 1).min(row[j - 1] + 1);
-            let swapped =
-                i > 1 && j > 1 && one[i - 1] == other[j - 2] && one[i - 2] == other[j - 1];
-            if swapped {
-                least = least.min(rows[i - 2][j - 2] + 1);
-            }
-            row.push(least);
-        }
-        rows.push(row);
-    }
-    rows[one.len()][other.len()]
+    strsim::osa_distance(one, other)
 }
 
 #[cfg(test)]

@@ -126,7 +126,7 @@ impl PartialEq for StageProps {
     }
 }
 
-pub use crate::svg::shapes::term_class;
+pub(crate) use crate::svg::shapes::term_class;
 
 /// The class that sets the colour of a client: of all that is its own.
 pub(crate) fn client_class(client: ClientId) -> &'static str {

@@ -7,10 +7,10 @@ use super::passage::Passage;
 use super::typography::{is_invisible, is_quote, normalize, unquoted};
 
 /// The page's lists of words. A test holds them against the core.
-pub(crate) const SETTINGS: &str = include_str!("../../../../static/element/settings.js");
+pub const SETTINGS: &str = include_str!("../../../../static/element/settings.js");
 
 /// The words of a list in a module of the page.
-pub(crate) fn listed(module: &'static str, name: &str) -> Vec<&'static str> {
+pub fn listed(module: &'static str, name: &str) -> Vec<&'static str> {
     let start = format!("const {name} = [");
     let (_, rest) = module.split_once(&start).expect("the page has this list");
     let (list, _) = rest.split_once(']').expect("a list ends");
@@ -21,7 +21,7 @@ pub(crate) fn listed(module: &'static str, name: &str) -> Vec<&'static str> {
 pub const WORDS: [&str; 7] = ["ask", "task", "choice", "in", "run", "until", "hint"];
 
 /// The word of a task's line that says when its goal is out of reach. The length of [`WORDS`] belongs to its type.
-pub(crate) const LOST: &str = "lost";
+pub const LOST: &str = "lost";
 
 /// A line of the head: its first word in small letters, and what follows it.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -47,7 +47,7 @@ pub struct Block {
 
 impl Block {
     /// Whether the script has a line that is no comment.
-    pub(crate) fn has_script(&self) -> bool {
+    pub fn has_script(&self) -> bool {
         let is_blank = |letter: char| letter.is_whitespace() || is_invisible(letter);
         let lines = self.script.text().lines();
         lines
@@ -56,7 +56,7 @@ impl Block {
     }
 
     /// Whether the block makes a figure. Otherwise it is a question about another one.
-    pub(crate) fn is_figure(&self) -> bool {
+    pub fn is_figure(&self) -> bool {
         let names_another = self.question.iter().any(|line| line.word == "in");
         self.question.is_empty() || self.has_script() || !(names_another || self.options.is_empty())
     }

@@ -5,7 +5,7 @@ use std::fmt;
 
 /// A number, rounded to some places after the point.
 #[derive(Clone, Copy)]
-pub(crate) struct Rounded {
+pub struct Rounded {
     /// In units of the last place.
     units: i64,
     places: u32,
@@ -19,12 +19,12 @@ impl Rounded {
 }
 
 /// `value` to a tenth.
-pub(crate) fn num(value: f64) -> Rounded {
+pub fn num(value: f64) -> Rounded {
     Rounded::new(value, 1)
 }
 
 /// `value` to a thousandth.
-pub(crate) fn fine(value: f64) -> Rounded {
+pub fn fine(value: f64) -> Rounded {
     Rounded::new(value, 3)
 }
 

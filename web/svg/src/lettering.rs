@@ -13,13 +13,13 @@ const fn em(letter: char) -> f64 {
 }
 
 /// How wide a text of this font size is, or a little less.
-pub(crate) fn width(text: &str, size: f64) -> f64 {
+pub fn width(text: &str, size: f64) -> f64 {
     text.chars().map(em).sum::<f64>() * size
 }
 
 /// As many words of a text as there is room for; nothing where those have less than three letters.
 /// A part of a word would not be found in the accessible name, by which people speak to the page.
-pub(crate) fn fitted(text: &str, room: f64, size: f64) -> Option<String> {
+pub fn fitted(text: &str, room: f64, size: f64) -> Option<String> {
     if width(text, size) <= room {
         return Some(text.to_owned());
     }
@@ -47,7 +47,7 @@ pub(crate) fn fitted(text: &str, room: f64, size: f64) -> Option<String> {
 }
 
 /// Shortens a word in its middle, because paths and numbered names differ at their end.
-pub(crate) fn elide(word: &str, room: f64, size: f64) -> String {
+pub fn elide(word: &str, room: f64, size: f64) -> String {
     if width(word, size) <= room {
         return word.to_owned();
     }
@@ -73,7 +73,7 @@ pub(crate) fn elide(word: &str, room: f64, size: f64) -> String {
 }
 
 /// Breaks a text into lines. The first line begins at `indent`, and stays empty if no word fits there.
-pub(crate) fn wrap(text: &str, indent: f64, room: f64, size: f64) -> Vec<String> {
+pub fn wrap(text: &str, indent: f64, room: f64, size: f64) -> Vec<String> {
     let (mut lines, mut line, mut left) = (Vec::new(), String::new(), room - indent);
     for word in text.split(' ').map(|word| elide(word, room, size)) {
         if width(&line, size) + width(&word, size) > left {

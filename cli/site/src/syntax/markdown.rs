@@ -5,13 +5,13 @@ use std::ops::Range;
 use pulldown_cmark::{CodeBlockKind, Event, Options, Parser, Tag, TagEnd};
 
 /// The language of a fenced block that becomes a figure.
-pub(crate) const LANGUAGE: &str = "quorumscope";
+pub const LANGUAGE: &str = "quorumscope";
 
 /// The endings of Markdown files.
-pub(crate) const ENDINGS: [&str; 7] = ["md", "markdown", "mdown", "mkd", "mdx", "qmd", "rmd"];
+pub const ENDINGS: [&str; 7] = ["md", "markdown", "mdown", "mkd", "mdx", "qmd", "rmd"];
 
 /// The extensions of Markdown that a chapter may use.
-pub(crate) const OPTIONS: Options = Options::ENABLE_TABLES
+pub const OPTIONS: Options = Options::ENABLE_TABLES
     .union(Options::ENABLE_GFM)
     .union(Options::ENABLE_TASKLISTS)
     .union(Options::ENABLE_FOOTNOTES)
@@ -19,7 +19,7 @@ pub(crate) const OPTIONS: Options = Options::ENABLE_TABLES
     .union(Options::ENABLE_HEADING_ATTRIBUTES);
 
 /// Parses a text, and leaves its formulas, quotes and dashes as they are written, as many other sites do.
-pub(crate) fn parser(text: &str) -> Parser<'_> {
+pub fn parser(text: &str) -> Parser<'_> {
     Parser::new_ext(text, OPTIONS)
 }
 
@@ -27,7 +27,7 @@ pub(crate) fn parser(text: &str) -> Parser<'_> {
 ///
 /// Sites differ in how they name it: `lang`, `lang{1,3}`, `lang:line-numbers`, `lang,ignore`, `{#id .lang}` (pandoc)
 /// and `{code-block} lang` (`MyST`).
-pub(crate) fn language<'a>(kind: &'a CodeBlockKind<'_>) -> &'a str {
+pub fn language<'a>(kind: &'a CodeBlockKind<'_>) -> &'a str {
     let CodeBlockKind::Fenced(info) = kind else {
         return "";
     };
@@ -53,7 +53,7 @@ pub(crate) fn language<'a>(kind: &'a CodeBlockKind<'_>) -> &'a str {
 }
 
 /// Takes the events of a code block that has just begun, and returns its text.
-pub(crate) fn code<'a>(events: impl Iterator<Item = Event<'a>>) -> String {
+pub fn code<'a>(events: impl Iterator<Item = Event<'a>>) -> String {
     let inner = events.take_while(|event| *event != Event::End(TagEnd::CodeBlock));
     let texts = inner.filter_map(|event| match event {
         Event::Text(text) => Some(text.into_string()),
@@ -63,7 +63,7 @@ pub(crate) fn code<'a>(events: impl Iterator<Item = Event<'a>>) -> String {
 }
 
 /// Each code block of a text: its bytes, its kind and its lines.
-pub(crate) fn code_blocks(text: &str) -> Vec<(Range<usize>, CodeBlockKind<'_>, String)> {
+pub fn code_blocks(text: &str) -> Vec<(Range<usize>, CodeBlockKind<'_>, String)> {
     let (mut events, mut blocks) = (parser(text).into_offset_iter(), Vec::new());
     while let Some((event, range)) = events.next() {
         if let Event::Start(Tag::CodeBlock(kind)) = event {

@@ -14,22 +14,22 @@ const MAX_ALIAS_BYTES: usize = 256;
 
 /// One field of a head.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(crate) struct Field {
-    pub(crate) name: String,
+pub struct Field {
+    pub name: String,
     /// The byte of the file at which its line begins.
-    pub(crate) at: usize,
+    pub at: usize,
     /// Its value, or the items of its list.
-    pub(crate) values: Vec<String>,
+    pub values: Vec<String>,
 }
 
 impl Field {
     /// The value on one line.
-    pub(crate) fn text(&self) -> String {
+    pub fn text(&self) -> String {
         self.values.join(", ").trim().replace('\n', " ")
     }
 
     /// The items of a list, which may also be a text with commas.
-    pub(crate) fn items(&self) -> impl Iterator<Item = &str> {
+    pub fn items(&self) -> impl Iterator<Item = &str> {
         let items = self.values.iter().flat_map(|value| value.split(','));
         items.map(str::trim).filter(|item| !item.is_empty())
     }

@@ -55,7 +55,7 @@ pub fn read(text: &str) -> (Result<Head, Vec<Wrong>>, usize) {
 }
 
 /// The fields that a head gives, and what is wrong with them. The others stay empty.
-pub(crate) fn read_given(text: &str) -> (Head, Vec<Wrong>) {
+pub fn read_given(text: &str) -> (Head, Vec<Wrong>) {
     let (lines, length) = extent(text).unwrap_or_default();
     let (fields, unreadable) = front_matter::fields(&text[lines.clone()], lines.start);
     let what = "This line of the head is no YAML. Write `name: value`.";
@@ -88,26 +88,26 @@ pub(crate) fn read_given(text: &str) -> (Head, Vec<Wrong>) {
 }
 
 /// Whether a text begins with the head of a chapter. Other site generators have heads with a title, too.
-pub(crate) fn has_own_fields(text: &str) -> bool {
+pub fn has_own_fields(text: &str) -> bool {
     fields(text)
         .iter()
         .any(|field| matches!(&*field.name, "part" | "minutes" | "question"))
 }
 
 /// The last field of this name in the head of a text.
-pub(crate) fn field(text: &str, name: &str) -> Option<Field> {
+pub fn field(text: &str, name: &str) -> Option<Field> {
     fields(text).into_iter().rfind(|field| field.name == name)
 }
 
 /// All fields in the head of a text.
-pub(crate) fn fields(text: &str) -> Vec<Field> {
+pub fn fields(text: &str) -> Vec<Field> {
     let read =
         |(lines, _): (Range<usize>, _)| front_matter::fields(&text[lines.clone()], lines.start).0;
     extent(text).map(read).unwrap_or_default()
 }
 
 /// A note for each ignored field whose name resembles one that the head lacks.
-pub(crate) fn typing_mistakes(text: &str) -> Vec<Wrong> {
+pub fn typing_mistakes(text: &str) -> Vec<Wrong> {
     let fields = fields(text);
     let lacks = |name: &&str| fields.iter().all(|field| field.name != *name);
     let missing: Vec<_> = FIELDS.into_iter().filter(lacks).collect();
@@ -146,7 +146,7 @@ fn extent(text: &str) -> Option<(Range<usize>, usize)> {
 }
 
 /// The name of a heading in addresses, as on GitHub: small letters, digits and hyphens.
-pub(crate) fn anchor(heading: &str) -> String {
+pub fn anchor(heading: &str) -> String {
     let letters = heading.trim().chars().filter_map(|letter| match letter {
         ' ' => Some('-'),
         '-' | '_' => Some(letter),

@@ -12,7 +12,7 @@ use super::geometry::Size;
 /// The size of the element in `host`, kept up to date; none until it is in the page. While it is
 /// hidden the last size stays, `unseen` if it never had one.
 #[hook]
-pub(crate) fn use_size(host: &NodeRef, unseen: Size) -> Option<Size> {
+pub fn use_size(host: &NodeRef, unseen: Size) -> Option<Size> {
     // No browser lays out a still picture: its size is given.
     #[cfg(not(target_family = "wasm"))]
     let paper = use_context::<Size>();
@@ -49,7 +49,7 @@ const SETTLES: u32 = 150;
 /// Whether the size has changed a moment ago. What glides from place to place does not glide then: all
 /// else is in its new place at once.
 #[hook]
-pub(crate) fn use_resizing(size: Size) -> bool {
+pub fn use_resizing(size: Size) -> bool {
     let settled = use_state_eq(|| size);
     let settle = settled.setter();
     use_effect_with(size, move |size| {

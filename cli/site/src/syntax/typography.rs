@@ -3,13 +3,13 @@
 use super::passage::Passage;
 
 /// Whether a character takes no room on the screen. A test holds this against the core's function of the same name.
-pub(crate) fn is_invisible(character: char) -> bool {
+pub fn is_invisible(character: char) -> bool {
     "\u{1a}\u{ad}\u{fe0e}\u{fe0f}\u{feff}".contains(character)
         || matches!(character, '\u{200b}'..='\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2060}'..='\u{2069}')
 }
 
 /// Whether a character is a quotation mark, straight or from a word processor.
-pub(crate) fn is_quote(character: char) -> bool {
+pub fn is_quote(character: char) -> bool {
     matches!(character, '"' | '“' | '”' | '„' | '«' | '»')
 }
 
@@ -36,7 +36,7 @@ fn quoted_lengths(text: &str) -> Vec<usize> {
 }
 
 /// Splits a value into its leading quoted text and the rest. A value without quotes is all text.
-pub(crate) fn quoted(value: &Passage) -> (Passage, Passage) {
+pub fn quoted(value: &Passage) -> (Passage, Passage) {
     let text = value.text();
     let lengths = quoted_lengths(text);
     // The words that may follow a text show which quote ends it.
@@ -57,7 +57,7 @@ pub(crate) fn quoted(value: &Passage) -> (Passage, Passage) {
 }
 
 /// The value of a setting without its quotation marks. In `«Raft» and «Zab»`, the marks belong to the value.
-pub(crate) fn unquoted(value: &Passage) -> Passage {
+pub fn unquoted(value: &Passage) -> Passage {
     const OTHER_QUOTES: [char; 3] = ['„', '«', '»'];
     let text = value.text();
     let inner = text
@@ -72,7 +72,7 @@ pub(crate) fn unquoted(value: &Passage) -> Passage {
 
 /// Removes invisible characters, and makes special spaces and hyphens plain. Quoted texts, paths and unquoted prose
 /// are the author's data, so their characters stay.
-pub(crate) fn normalize(line: &Passage) -> Passage {
+pub fn normalize(line: &Passage) -> Passage {
     let text = line.text();
     let word = text.split([' ', '\t', ':', '=']).next();
     let is_prose = matches!(word, Some("caption" | "ask" | "task")) && !text.contains(is_quote);

@@ -36,27 +36,27 @@ impl Passage {
     }
 
     /// Adds a text that stands at `from` in the file as it is.
-    pub(crate) fn push(&mut self, text: &str, from: usize) {
+    pub fn push(&mut self, text: &str, from: usize) {
         self.origins.pop();
         self.text.push_str(text);
         self.origins.extend(from..=from + text.len());
     }
 
     /// Adds a text that stands for something else at `from`.
-    pub(crate) fn push_for(&mut self, text: &str, from: usize) {
+    pub fn push_for(&mut self, text: &str, from: usize) {
         self.origins.pop();
         self.text.push_str(text);
         self.origins.extend(vec![from; text.len() + 1]);
     }
 
     /// Says where the file goes on after the text.
-    pub(crate) fn end_at(&mut self, end: usize) {
+    pub fn end_at(&mut self, end: usize) {
         self.origins.pop();
         self.origins.push(end);
     }
 
     /// Adds a byte range of another passage.
-    pub(crate) fn push_part(&mut self, other: &Self, part: Range<usize>) {
+    pub fn push_part(&mut self, other: &Self, part: Range<usize>) {
         self.origins.pop();
         self.text.push_str(&other.text[part.clone()]);
         self.origins
@@ -77,7 +77,7 @@ impl Passage {
     }
 
     /// With `\"` as a quotation mark; with every backslash taken for an escape if `escape` is one alone.
-    pub(crate) fn without_escapes(&self, escape: &str) -> Self {
+    pub fn without_escapes(&self, escape: &str) -> Self {
         let mut plain = Self::new("", self.start());
         let mut from = 0;
         while let Some(at) = self.text[from..].find(escape) {
@@ -117,7 +117,7 @@ impl Passage {
 }
 
 /// Line and column of a byte of a text, both from 1, the column in characters. A byte-order mark is none.
-pub(crate) fn place_of(text: &str, at: usize) -> (usize, usize) {
+pub fn place_of(text: &str, at: usize) -> (usize, usize) {
     let before = &text[..text.floor_char_boundary(at)];
     let start = before.rfind('\n').map_or(0, |end| end + 1);
     let letters = before[start..].chars().filter(|c| *c != '\u{feff}');

@@ -1,25 +1,24 @@
 //! Editions of the examination. An edition fixes all that a score depends on: the scripts, the conditions, their
 //! order, and the right choices. `course/examination.json` keeps every edition, so that its links stay valid.
 //!
-//! The program that builds the course compiles this file, too, so that a page and `quorumscope grade` have the same
-//! editions.
+//! The page of the examination and `quorumscope grade` both take their editions from here.
 
 use serde::{Deserialize, Serialize};
 
 /// One edition.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub(crate) struct Edition {
+pub struct Edition {
     /// The name that links and stored answers carry.
-    pub(crate) id: String,
+    pub id: String,
     /// For each question, the index of its right choice as one digit per seed. A task has an empty string.
     /// An edition that is not archived yet has no key, and the simulator judges its choices.
-    pub(crate) key: Vec<String>,
+    pub key: Vec<String>,
     /// The lines of `course/examination.md`.
-    pub(crate) lines: Vec<String>,
+    pub lines: Vec<String>,
 }
 
 impl Edition {
-    pub(crate) fn text(&self) -> String {
+    pub fn text(&self) -> String {
         self.lines.join("\n") + "\n"
     }
 }
@@ -30,13 +29,13 @@ pub fn edition(text: &str) -> String {
 }
 
 /// The archived editions, oldest first.
-pub(crate) fn archive() -> Vec<Edition> {
-    serde_json::from_str(include_str!("../../../../course/examination.json"))
+pub fn archive() -> Vec<Edition> {
+    serde_json::from_str(include_str!("../../../course/examination.json"))
         .expect("course/examination.json is a list of editions")
 }
 
 /// The edition of `text` in the wording of `text`, followed by the other editions of the archive.
-pub(crate) fn editions(text: &str, mut archive: Vec<Edition>) -> Vec<Edition> {
+pub fn editions(text: &str, mut archive: Vec<Edition>) -> Vec<Edition> {
     let is_same = |edition: &Edition| structure(&edition.text()) == structure(text);
     let archived = archive.iter().rposition(is_same);
     let (id, key) = match archived.map(|index| archive.remove(index)) {
@@ -79,7 +78,7 @@ fn after_quoted(line: &str) -> &str {
 }
 
 /// FNV-1a.
-pub(crate) fn checksum(text: &str) -> String {
+pub fn checksum(text: &str) -> String {
     const OFFSET: u32 = 0x811c_9dc5;
     const PRIME: u32 = 0x0100_0193;
     let checksum = text.bytes().fold(OFFSET, |checksum, byte| {
