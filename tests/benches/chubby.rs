@@ -5,36 +5,17 @@ mod cluster;
 
 use std::process::ExitCode;
 
-use cluster::{Cluster, fastest, resident, running};
-use quorumscope_core::time::Duration;
+use cluster::{Cluster, fastest, memory_stays_flat};
 
 const MIN_SPEED: f64 = 0.5;
 /// From 500 to 50,000 files, the logarithm grows by 1.74. The rest allows for cache misses.
 const MAX_SLOWDOWN: f64 = 2.5;
-const MAX_MEMORY_GROWTH: f64 = 1.2;
 
 fn speed(scale: usize) -> bool {
     let (mut chubby, mut etcd) = (Cluster::new("chubby", 5), Cluster::new("etcd", 5));
-    let idle = |cluster: &mut Cluster| {
-        fastest(|| {
-            let start = running();
-            cluster.wait(Duration::from_secs(1000 / scale as u64));
-            running() - start
-        })
-    };
-    let at_rest = idle(&mut etcd) / idle(&mut chubby);
+    let at_rest = etcd.idle(scale) / chubby.idle(scale);
     // Each write empties the cache, so each read asks the master.
-    let busy = |cluster: &mut Cluster, write: &str, read: &str| {
-        let operation = |turn| {
-            if turn % 2 == 0 {
-                format!("{write} /k v{turn}")
-            } else {
-                format!("{read} /k")
-            }
-        };
-        fastest(|| cluster.run(5000 / scale, operation))
-    };
-    let loaded = busy(&mut etcd, "put", "get") / busy(&mut chubby, "write", "read");
+    let loaded = etcd.busy(scale, "put", "get /k") / chubby.busy(scale, "write", "read /k");
     println!(
         "speed beside etcd: {at_rest:.2} at rest, {loaded:.2} with a client (at least {MIN_SPEED})"
     );
@@ -73,7 +54,7 @@ fn memory(scale: usize) -> bool {
     // The invariants of Paxos remember every chosen value, because they must judge the servers that forget it.
     cluster.monitor = None;
     let mut done = 0;
-    let mut after = |operations: usize| {
+    memory_stays_flat("memory", "operations", |operations: usize| {
         for _ in 0..operations / scale / BATCH {
             cluster.run(BATCH, |turn| match turn % 5 {
                 0 => format!("acquire /l{}", turn / 5),
@@ -84,26 +65,11 @@ fn memory(scale: usize) -> bool {
             });
             done += BATCH;
         }
-        Some((done, resident()?))
-    };
-    let (Some((few, early)), Some((many, late))) = (after(25_000), after(75_000)) else {
-        println!("memory: this system does not report it");
-        return true;
-    };
-    let ratio = late / early;
-    println!(
-        "memory: {early} kB after {few} operations, {late} kB after {many}, ratio {ratio:.2} (at most {MAX_MEMORY_GROWTH})"
-    );
-    ratio <= MAX_MEMORY_GROWTH
+        done
+    })
 }
 
 fn main() -> ExitCode {
-    let has = |flag| std::env::args().any(|argument| argument == flag);
-    let scale = if has("--small") { 10 } else { 1 };
     // Memory comes first, because freed memory of the other parts would hide its growth.
-    if has("--list") || [memory(scale), speed(scale), growth(scale)] == [true; 3] {
-        ExitCode::SUCCESS
-    } else {
-        ExitCode::FAILURE
-    }
+    cluster::measure([memory, speed, growth])
 }

@@ -382,6 +382,15 @@ pub(crate) fn join(items: Vec<Vec<Part>>) -> Vec<Part> {
     parts
 }
 
+/// Like [`join`], for plain text: `a, b and c`.
+pub(crate) fn listed(items: &[impl ToString]) -> String {
+    let words: Vec<_> = items.iter().map(ToString::to_string).collect();
+    match words.split_last() {
+        Some((last, rest @ [_, ..])) => format!("{} and {last}", rest.join(", ")),
+        _ => words.concat(),
+    }
+}
+
 /// Words that become a sentence.
 #[derive(Default)]
 pub(crate) struct Words(pub(crate) Vec<Part>);

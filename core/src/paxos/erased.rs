@@ -5,6 +5,7 @@ use crate::base::named::Named;
 use std::fmt::Display;
 
 use super::{Ballot, Configuration, Log, Payload, Replica, Role, Settings, Slot, Value};
+use crate::erased::erase_payload;
 use crate::ids::ServerId;
 use crate::time::{Duration, Time};
 
@@ -42,41 +43,29 @@ impl<P: Clone + Display> AnyLog for Log<P> {
     }
 }
 
-/// Declares methods of [`Replica`] again, in a trait.
-macro_rules! any_replica {
-    ($(fn $name:ident($($argument:ident: $type:ty),*) -> $result:ty;)*) => {
-        pub(crate) trait AnyReplica {
-            $(fn $name(&self, $($argument: $type),*) -> $result;)*
-        }
-
-        impl<P: Payload + Display> AnyReplica for Replica<P> {
-            $(fn $name(&self, $($argument: $type),*) -> $result {
-                self.$name($($argument),*)
-            })*
-        }
-    };
-}
-
-any_replica! {
-    fn id() -> ServerId;
-    fn settings() -> &Settings;
-    fn role() -> Role;
-    fn master() -> Option<ServerId>;
-    fn reign() -> Option<u64>;
-    fn promised() -> Ballot;
-    fn executed() -> Slot;
-    fn log() -> &dyn AnyLog;
-    fn snapshot_slot() -> Slot;
-    fn is_chosen(slot: Slot) -> bool;
-    fn members() -> &Configuration;
-    fn coming_members() -> Option<&(Slot, Configuration)>;
-    fn votes() -> bool;
-    fn may_campaign() -> bool;
-    fn has_promise(server: ServerId) -> bool;
-    fn has_acceptance(slot: Slot, server: ServerId) -> bool;
-    fn waiting() -> usize;
-    fn lease_end() -> Option<Time>;
-    fn granted_lease(now: Time) -> Option<(ServerId, Time)>;
-    fn election_deadline() -> Option<Time>;
-    fn election_timeout() -> Duration;
+erase_payload! {
+    /// A [`Replica`] of any service.
+    trait AnyReplica for Replica {
+        fn id(&self) -> ServerId;
+        fn settings(&self) -> &Settings;
+        fn role(&self) -> Role;
+        fn master(&self) -> Option<ServerId>;
+        fn reign(&self) -> Option<u64>;
+        fn promised(&self) -> Ballot;
+        fn executed(&self) -> Slot;
+        fn log(&self) -> &dyn AnyLog;
+        fn snapshot_slot(&self) -> Slot;
+        fn is_chosen(&self, slot: Slot) -> bool;
+        fn members(&self) -> &Configuration;
+        fn coming_members(&self) -> Option<&(Slot, Configuration)>;
+        fn votes(&self) -> bool;
+        fn may_campaign(&self) -> bool;
+        fn has_promise(&self, server: ServerId) -> bool;
+        fn has_acceptance(&self, slot: Slot, server: ServerId) -> bool;
+        fn waiting(&self) -> usize;
+        fn lease_end(&self) -> Option<Time>;
+        fn granted_lease(&self, now: Time) -> Option<(ServerId, Time)>;
+        fn election_deadline(&self) -> Option<Time>;
+        fn election_timeout(&self) -> Duration;
+    } and {}
 }

@@ -14,6 +14,7 @@ use super::{
     ReconfigureError, Replica, Role, Rules, Settings, Snapshot, Term, TransferError,
 };
 use crate::concern::EntryId;
+use crate::erased::erase_payload;
 use crate::ids::ServerId;
 use crate::time::{Duration, Time};
 
@@ -36,32 +37,6 @@ pub struct ReadsOutline {
     pub begun: u64,
     /// How many have not been let go.
     pub waiting: usize,
-}
-
-/// Declares a trait and implements it for a type with a payload `P`. The methods in the first block forward to the
-/// type's methods of the same name.
-macro_rules! erase_payload {
-    (
-        $(#[$doc:meta])*
-        trait $Trait:ident for $Type:ident {
-            $(fn $name:ident(&self $(, $arg:ident: $Arg:ty)*) -> $Out:ty;)*
-        } and {
-            $($(#[$own_doc:meta])* fn $own:ident(&$this:ident $(, $own_arg:ident: $OwnArg:ty)*) -> $OwnOut:ty $body:block)*
-        }
-    ) => {
-        $(#[$doc])*
-        pub(crate) trait $Trait {
-            $(fn $name(&self $(, $arg: $Arg)*) -> $Out;)*
-            $($(#[$own_doc])* fn $own(&self $(, $own_arg: $OwnArg)*) -> $OwnOut;)*
-        }
-
-        impl<P: Payload + Display + 'static> $Trait for $Type<P> {
-            $(fn $name(&self $(, $arg: $Arg)*) -> $Out {
-                Self::$name(self $(, $arg)*)
-            })*
-            $(fn $own(&$this $(, $own_arg: $OwnArg)*) -> $OwnOut $body)*
-        }
-    };
 }
 
 erase_payload! {

@@ -3,6 +3,7 @@
 use super::Player;
 use super::act_words::{request_of, wish};
 use crate::script::{ClientAction, Command, Disk, EndpointRef, Timers};
+use crate::sentence::listed;
 
 /// How many acts a recap tells. A repeated command counts once.
 const MAX_ACTS: usize = 3;
@@ -118,12 +119,4 @@ fn partition(groups: &[Vec<EndpointRef>]) -> Option<String> {
         listed(few),
         listed(many)
     ))
-}
-
-fn listed(names: &[impl ToString]) -> String {
-    let names: Vec<_> = names.iter().map(ToString::to_string).collect();
-    match names.split_last() {
-        Some((last, rest @ [_, ..])) => format!("{} and {last}", rest.join(", ")),
-        _ => names.concat(),
-    }
 }

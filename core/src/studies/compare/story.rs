@@ -3,8 +3,9 @@
 use super::figures::millis;
 use super::ledger::{Leadership, Ledger};
 use super::tail::{Loss, Uncommitted};
-use crate::ids::{EventId, ServerId};
+use crate::ids::EventId;
 use crate::script::Protocol;
+use crate::sentence::listed;
 use crate::time::Time;
 use crate::zab::{Pair, SyncPlan};
 
@@ -49,7 +50,7 @@ pub(super) fn tell(ledger: &Ledger, protocol: Protocol, now: EventId) -> Vec<Dif
 /// How a leader came.
 fn came(ledger: &Ledger, place: usize, protocol: Protocol) -> String {
     let leadership = &ledger.leaderships[place];
-    let by = list(&leadership.by);
+    let by = listed(&leadership.by);
     let how = match protocol {
         Protocol::Raft => format!("Elected by {by}"),
         Protocol::Of(_) => unreachable!("only Raft and Zab have a twin"),
@@ -148,7 +149,7 @@ fn lost(ledger: &Ledger, leadership: &Leadership, protocol: Protocol, now: Event
     };
     let fate = match first.loss(ledger, leadership, now) {
         Loss::Gone => "in no log any more".to_owned(),
-        Loss::StillOn(servers) => format!("{is} to be {goes} on {}", list(&servers)),
+        Loss::StillOn(servers) => format!("{is} to be {goes} on {}", listed(&servers)),
         Loss::Cut(server, at, true) => format!("{was} {gone} on {server} at {at}"),
         Loss::Cut(server, at, false) => {
             format!("{was} replaced by a snapshot on {server} at {at}")
@@ -185,13 +186,4 @@ fn named(entries: &[&Uncommitted], protocol: Protocol) -> String {
     }
     let (from, to, more) = (place(first), place(last), entries.len() - 1);
     format!("{many} {from} to {to} ({} and {more} more)", first.label)
-}
-
-/// `S1, S2 and S3`.
-fn list(servers: &[ServerId]) -> String {
-    let names: Vec<String> = servers.iter().map(ToString::to_string).collect();
-    match names.split_last() {
-        Some((last, rest)) if !rest.is_empty() => format!("{} and {last}", rest.join(", ")),
-        _ => names.concat(),
-    }
 }

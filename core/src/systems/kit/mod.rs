@@ -87,10 +87,7 @@ pub(crate) fn list<T: fmt::Display>(items: impl ExactSizeIterator<Item = T>) -> 
     let more = items.len().saturating_sub(SHOWN);
     let mut words: Vec<_> = items.take(SHOWN).map(|it| it.to_string()).collect();
     words.extend((more > 0).then(|| format!("{more} more")));
-    match words.split_last() {
-        Some((last, rest @ [_, ..])) => format!("{} and {last}", rest.join(", ")),
-        _ => words.concat(),
-    }
+    crate::sentence::listed(&words)
 }
 
 /// A text, cut short enough for a sentence.

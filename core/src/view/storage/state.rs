@@ -2,15 +2,13 @@
 
 use super::MachineView;
 use super::contents::Contents;
+use crate::sentence::listed;
 use crate::sentence::{Part, Sentence, Topic, Urgency, verb, words};
 use crate::sim::Node;
 
 /// `a, b and c`, or nothing for an empty list.
 pub(super) fn list(phrases: &[String]) -> Option<String> {
-    Some(match phrases.split_last()? {
-        (last, []) => last.clone(),
-        (last, rest) => format!("{} and {last}", rest.join(", ")),
-    })
+    (!phrases.is_empty()).then(|| listed(phrases))
 }
 
 pub(super) fn loss(node: &Node, contents: &Contents) -> String {
