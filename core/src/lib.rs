@@ -1,4 +1,4 @@
-//! Coordination servers one can hold in one's hand.
+//! Raft, Zab and ZooKeeper's service as pure state machines, with a deterministic simulator to run them in.
 //!
 //! A test needs one call. [`check_script`] runs a script to its end, and fails if a line or an invariant does not hold:
 //!
@@ -13,36 +13,36 @@
 //! # Ok::<(), quorumscope_core::CheckError>(())
 //! ```
 //!
-//! This crate holds complete servers of a coordination service, the clients that talk to
-//! them, and the simulated world they live in: clock, network, disks and faults. Everything in
-//! it is a deterministic value. There is no clock, no thread, no I/O, no hash order and no
-//! floating point in any state, so one seed and one list of commands give one run, to the bit,
-//! natively and in a web page.
+//! The crate uses no clock, thread or I/O. One seed and one list of commands always give the same run, natively and in
+//! WebAssembly.
+//!
+//! # Where to start
+//!
+//! | to | use |
+//! |---|---|
+//! | give commands one at a time, replay a run, or go back in time | [`history::Player`] |
+//! | read the state of a cluster as plain data | [`view::View`] |
+//! | simulate without a history, and check the invariants | [`sim::World`] and [`check::Monitor`] |
+//! | replicate your own state machine, without the simulator | [`raft::Replica`], as in `examples/raft.rs`, or [`zab::Replica`] |
+//! | host znodes, sessions and watches, without the simulator | [`server::Server`] and [`client::Client`], as in `examples/zookeeper.rs` |
+//!
+//! These types take their arguments from [`ids`], [`time`], [`random`] and [`zookeeper`]. The guide
+//! `docs/guide/library.md` goes through the table row by row.
+//!
+//! # What you can skip
+//!
+//! - The course's other systems: [`paxos`], [`systems`], [`etcd`], [`chubby`], [`chord`], [`quorum_store`], [`rpc`],
+//!   [`cdn`], [`mapreduce`] and [`file_server`].
+//! - The page's words and pictures: [`explain`], [`sentence`], [`scene`] and [`figure`].
+//! - Studies of many runs: [`compare`], [`search`] and [`experiments`].
+//! - The parts that protocols are built from: [`spec`], [`machine`], [`traits`], [`rules`], [`message_kinds`],
+//!   [`quorum`], [`bandwidth`] and [`digest`].
 //!
 //! An item that is marked `#[doc(hidden)]`, and that no release has documented, is internal. It is public only for
 //! QuorumScope's other crates, and may change in any release.
 //!
-//! The source has thirteen folders, and each imports only those above it in this table, except in the few files that
-//! `tests/native/layers.rs` lists. `ARCHITECTURE.md` maps the whole project.
-//!
-//! | folder | its modules |
-//! |---|---|
-//! | `base` | the shared vocabulary: [`time`], [`ids`], [`random`], [`digest`], [`explain`], [`sentence`], [`scene`], [`rules`], [`quorum`] |
-//! | `raft` | [`raft`], the Raft replica |
-//! | `zab` | [`zab`], the Zab replica |
-//! | `paxos` | [`paxos`], the Multi-Paxos replica |
-//! | `zookeeper` | [`zookeeper`]: znodes, sessions and transactions; its [`server`] and its [`client`] library |
-//! | `contract` | a protocol as data ([`spec`]), what a program is given ([`machine`]), and the [`file_server`] |
-//! | `sim` | [`sim`], the world: clock, network, disks, faults, event queue |
-//! | `check` | [`check`], the invariants that are evaluated after every event |
-//! | `script` | [`script`], the command language |
-//! | `view` | [`view`], what a screen may know of a cluster at one instant |
-//! | `systems` | [`systems`]: the small systems, and services such as [`etcd`] and [`chubby`] |
-//! | `history` | [`history`]: recordings, seeking and branches; a [`figure`] in a page of text |
-//! | `studies` | work over many runs: [`compare`], [`search`], [`experiments`] |
-//!
-//! The core is one crate. Splitting it would leave just as much code to compile, and `cargo-semver-checks` cannot
-//! follow a re-export into another crate.
+//! `ARCHITECTURE.md` maps the source. The core is one crate, because splitting it would leave just as much code to
+//! compile, and `cargo-semver-checks` cannot follow a re-export into another crate.
 #![forbid(unsafe_code)]
 
 mod base;

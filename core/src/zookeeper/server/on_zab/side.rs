@@ -12,7 +12,7 @@ use crate::time::{Duration, Time};
 use crate::zab::{
     self, Configuration, Durable, Message, Phase, Replica, RestartError, ServerState, ToLeader,
 };
-use crate::zookeeper::{Command, Pending, Service, SessionId, Zxid};
+use crate::zookeeper::{self, Command, Ensemble, Members, Pending, Service, SessionId, Zxid};
 
 /// What a server that runs Zab starts from.
 #[derive(Clone, Debug)]
@@ -21,6 +21,21 @@ pub struct ZabStart {
     pub rules: zab::Rules,
     /// What its disk holds.
     pub durable: Durable<ZabTxn>,
+}
+
+impl ZabStart {
+    /// The first start of a server in a new ensemble of these voters. Every rule is in force, and dynamic
+    /// reconfiguration is off.
+    pub fn new(voters: &[ServerId]) -> Result<Self, zab::ConfigurationError> {
+        let voters = voters.iter().copied();
+        let configuration = zab::Configuration::new(voters.clone(), [])?;
+        let ensemble = Ensemble::founded(Members::new(voters, []), false);
+        let service = Service::of(ensemble, zookeeper::Rules::default());
+        Ok(Self {
+            rules: zab::Rules::default(),
+            durable: Durable::with_state(configuration, service),
+        })
+    }
 }
 
 /// A replica of the state, and the sessions that came here from elsewhere.
