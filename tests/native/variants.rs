@@ -151,6 +151,103 @@ fn the_story_marks_only_real_deviations_and_draws_no_conclusion_from_a_changed_r
 }
 
 #[test]
+fn a_run_without_a_rule_marks_the_steps_that_the_rule_forbids() {
+    for (lines, expected) in [
+        (
+            "persist_vote; seed 11; at 159ms timeout S2; at 160ms timeout S3; at 170ms crash S3; at 170ms restart all",
+            &["S3 stands for election in term 2. Correct Raft would write S3's vote"][..],
+        ),
+        (
+            "sync_before_reply; seed 6; at 10ms timeout S3; at 14ms timeout S3; at 20ms cut S1 S3; at 51ms crash S2",
+            &["Correct Raft would wait for the disk, but S2 replies"],
+        ),
+        (
+            "truncate_only_on_conflict; seed 12; at 240ms client C get /b linearizable; at 256ms client B open S3 timeout 1s",
+            &[
+                "S3 deletes entry 3. Correct Raft would keep entry 3",
+                "S1 deletes entry 3",
+            ],
+        ),
+        (
+            "commit_bound_by_new_entries; seed 13; at 100ms cut S2 S1; at 200ms cut S2 S3; at 600ms client B set /b 7; at 700ms heal all",
+            &["S2 learns that entry 2 is committed. Correct Raft would not commit entry 2"],
+        ),
+        (
+            "up_to_date_vote; seed 13; at 100ms cut S2 S3",
+            &["S1 votes for S2 in term 3. Correct Raft would refuse"],
+        ),
+        (
+            "majority_quorum",
+            &[
+                "S1 becomes leader",
+                "S1 commits entry 1. Correct Raft would wait: 1 of 3",
+                "S2 becomes leader",
+            ],
+        ),
+        (
+            "commit_only_own_term; set no-op off; given S1 term 2 log 1; given S3 log 2; at 0ms crash S3; at 0ms timeout S1; at 200ms crash S1; at 200ms restart S3",
+            &["S1 commits entry 1. Correct Raft would wait: entry 1 is of an older term"],
+        ),
+        // The vote and the entry reach the disk before the crash.
+        (
+            "sync_before_reply; at 0ms timeout S1; at 200ms crash S2",
+            &[],
+        ),
+    ] {
+        let script = parse(&format!("servers 3; off {lines}").replace("; ", "\n")).unwrap();
+        let mut marked = Account::of(&script).unwrap().steps;
+        marked.retain(|step| step.is_deviation);
+        assert_eq!(marked.len(), expected.len(), "{lines}: {marked:?}");
+        for (step, words) in marked.iter().zip(expected) {
+            assert!(step.text.contains(words), "{}", step.text);
+        }
+        assert!(
+            marked.is_empty() || harm_of(&script) == Some(Harm::Unsafe),
+            "{lines}"
+        );
+    }
+}
+
+/// The mean simulated time that a script takes over 40 seeds, in milliseconds: under correct Raft, and under the variant.
+fn mean_times(variant: &str, lines: &str) -> [u64; 2] {
+    const SEEDS: u64 = 40;
+    let means = ["none", variant].map(|variant| {
+        let time = |seed| {
+            run(&format!("seed {seed}; set variant {variant}; {lines}"))
+                .now()
+                .since(Time::ZERO)
+                .as_micros()
+        };
+        (1..=SEEDS).map(time).sum::<u64>() / SEEDS / 1_000
+    });
+    println!("{variant}: {means:?} ms");
+    means
+}
+
+#[test]
+fn refusals_that_reset_the_timer_delay_the_only_candidate_that_can_win() {
+    let [correct, changed] = mean_times(
+        "refusal-resets-timer",
+        "set first-timers 0%; given S1 log 1 1; given S2 S3 log 1; crash S4; crash S5; timeout S2; until leader within 60s",
+    );
+    assert!(changed > 2 * correct);
+}
+
+#[test]
+fn next_index_from_one_costs_a_round_trip_unless_the_log_fits_in_one_message() {
+    let log = " 1".repeat(60);
+    for (batch, delay) in [(8, 20..=30), (64, 0..=0)] {
+        let [correct, changed] = mean_times(
+            "next-index-from-one",
+            &format!(
+                "servers 3; set batch {batch}; given S1 S2 S3 log{log}; timeout S1; until leader committed 61"
+            ),
+        );
+        assert!(delay.contains(&(changed - correct)), "batch {batch}");
+    }
+}
+
+#[test]
 fn a_run_can_be_watched_beyond_its_violations() {
     for (name, _) in Variant::NAMES {
         for seed in 0..sample::size(1, 20) {

@@ -1,5 +1,6 @@
 //! Tells a run that a search has found, as a list of steps.
 
+use super::switches::correction;
 use super::trial::{deadline, is_whole, with_correct_rules, works};
 use crate::explain::Explain;
 use crate::gist::FactKind;
@@ -90,13 +91,18 @@ impl Account {
 fn steps(player: &Player) -> Vec<AccountStep> {
     let mut records = Vec::new();
     player.tell_after(None, |record| records.push(record.clone()));
-    let deviates = |record: &Record| matches!(record.fact, Fact::Server(ServerFact::Deviated(_)));
-    let climax = records
-        .iter()
-        .rfind(|record| deviates(record))
-        .map_or(player.now(), |record| record.time);
-    let (_, timeout) = player.world().settings().raft.election_timeout;
-    records.retain(|record| match record.fact.gist().kind {
+    let settings = player.world().settings();
+    let correction =
+        |place: usize| correction(&settings.rules, &records[place], &records[place + 1..]);
+    let deviates = |place: usize| {
+        matches!(records[place].fact, Fact::Server(ServerFact::Deviated(_)))
+            || correction(place).is_some()
+    };
+    let climax = (0..records.len())
+        .rfind(|place| deviates(*place))
+        .map_or(player.now(), |place| records[place].time);
+    let (_, timeout) = settings.raft.election_timeout;
+    let is_news = |record: &Record| match record.fact.gist().kind {
         // Earlier elections are told only by their winners.
         FactKind::Campaign | FactKind::Vote => climax <= record.time + timeout,
         FactKind::Act
@@ -104,16 +110,24 @@ fn steps(player: &Player) -> Vec<AccountStep> {
         | FactKind::Commit
         | FactKind::Discard
         | FactKind::Answer => true,
-        _ => deviates(record),
-    });
-    let step = |record: &Record| {
+        _ => false,
+    };
+    let step = |(place, record): (usize, &Record)| {
         let mut line = line_of(record);
         player.name_actor(record, true, &mut line);
+        if let Some(correction) = correction(place) {
+            line.text = format!("{}. Correct Raft would {correction}", line.text);
+        }
         AccountStep {
             time: record.time,
             text: sentence(&line.text),
-            is_deviation: deviates(record),
+            is_deviation: deviates(place),
         }
     };
-    records.iter().map(step).collect()
+    records
+        .iter()
+        .enumerate()
+        .filter(|(place, record)| is_news(record) || deviates(*place))
+        .map(step)
+        .collect()
 }

@@ -11,10 +11,12 @@
 //! | `shrink` | a shorter script that violates the same |
 //! | `trial` | the verdict on one run; under a variant of Raft, a stuck cluster counts, too |
 //! | `account` | the run that was found, told in steps |
+//! | `switches` | the steps of that run at which a rule was missed because it is off |
 
 mod account;
 mod shrink;
 mod storm;
+mod switches;
 mod trial;
 
 use crate::dice;
