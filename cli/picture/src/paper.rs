@@ -77,6 +77,9 @@ const NAME: Type = Type {
 /// and what is said of it.
 const MORE: Type = plain(11.5, "--quiet");
 
+/// The notice of a variant of Raft.
+const NOTICE: Type = plain(13.5, "--warning");
+
 /// A picture that grows downwards.
 struct Sheet {
     paper: Paper,
@@ -102,10 +105,16 @@ pub fn draw(still: &Still, parts: Parts, paper: Paper) -> String {
     } else {
         still.state_with(parts)
     };
+    let notice = still.variant_notice();
+    if let Some(notice) = &notice {
+        sheet.y += GAP;
+        sheet.write(notice, sheet.edge(), NOTICE);
+    }
     if parts.state {
+        let top = sheet.y;
         sheet.state(&state);
         if still.headline().is_some() {
-            sheet.y = sheet.y.max(HEADLINE);
+            sheet.y = sheet.y.max(top + HEADLINE);
         }
     }
     // What stands below the ring is made first: the ring has the room that is left.
@@ -155,6 +164,9 @@ pub fn draw(still: &Still, parts: Parts, paper: Paper) -> String {
     }
     if sheet.title.is_empty() {
         sheet.title = state.into_iter().next().unwrap_or_default();
+    }
+    if let Some(notice) = notice {
+        sheet.title = format!("{notice} {}", sheet.title);
     }
     sheet.finish()
 }

@@ -54,6 +54,27 @@ fn a_picture_needs_nothing_of_the_page() {
 }
 
 #[test]
+fn a_picture_of_a_variant_says_so_in_its_text_and_its_title() {
+    let paper = Paper {
+        width: 600.0,
+        height: None,
+        colours: Colours::Light,
+    };
+    for (variant, count) in [("last-term-only", 2), ("none", 0)] {
+        let still = open(&format!("set variant {variant}"), &[], LEADER).unwrap();
+        for show in ["state ring", "log"] {
+            let picture = draw(&still, parts(show).unwrap(), paper);
+            assert_eq!(
+                picture
+                    .matches("This is not the real Raft: a voter")
+                    .count(),
+                count
+            );
+        }
+    }
+}
+
+#[test]
 fn a_leader_wears_its_crown_and_nobody_else_does() {
     let crown = crown();
     assert_eq!(drawn("", "ring", Colours::Light).matches(&crown).count(), 0);

@@ -58,9 +58,9 @@ fn a_disaster_without_a_rule_is_found_played_and_prevented_by_the_rule() {
     browser.wait_until("$('#vote').shadowRoot.querySelector('.violated') !== null");
     let steps = "$('#vote').shadowRoot.querySelectorAll('.disaster li').length";
     assert!(browser.eval(steps).as_u64().unwrap() <= 12);
-    press(&browser, "With the rule");
+    press(&browser, "Replay with the correct rule");
     browser.wait_until(&format!(
-        "{SAYS} === 'The same run with the rule: no harm is done.'"
+        "{SAYS} === 'With the correct rule, no harm is done in this run.'"
     ));
     browser.eval("$('#vote').advance(5000)");
     assert_eq!(
@@ -87,14 +87,17 @@ fn what_if_finds_a_run_marks_the_deviation_and_passes_it_on_as_a_question() {
         "an invariant is violated. You predicted that an invariant",
     );
     assert_eq!(page.view()["violations"][0]["invariant"], "quorum_commits");
+    page.wait_until(
+        "$('.clashes').getBoundingClientRect().top >= $('.room-panels > .panel').getBoundingClientRect().bottom",
+    );
 
-    page.push("With the rule");
+    page.push("Replay with the correct rule");
     page.reads(".disaster p", "no harm is done");
     assert_eq!(
         page.eval("$$('[data-variant], [data-deviation]').length"),
         0
     );
-    page.push("Without the rule");
+    page.push("Replay with the broken rule");
     page.see("[data-variant=match-own-log]");
 
     page.push("Share");
@@ -115,6 +118,19 @@ fn what_if_finds_a_run_marks_the_deviation_and_passes_it_on_as_a_question() {
     reader.click(".choices li:nth-child(2) button");
     reader.eval("void ($('quorum-scope').speed = 'max')");
     reader.see(".choices li:nth-child(2) .right");
+}
+
+#[test]
+fn a_variant_without_a_disaster_can_be_run() {
+    let page = Page::still();
+    page.push("Scenarios");
+    page.click("dialog [data-what-if]");
+    page.see("dialog.what-if");
+    page.eval("$('[data-change=next-index-from-one]').click()");
+    page.click("dialog .primary:enabled");
+    page.push("Run this cluster");
+    page.wait_until("$('quorum-scope').playing && !$('.disaster')");
+    page.see("[data-variant=next-index-from-one]");
 }
 
 #[test]

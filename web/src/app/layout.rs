@@ -23,7 +23,6 @@ use crate::panels::compare::Compare;
 use crate::panels::console::Console;
 use crate::panels::data::clients::ClientsView;
 use crate::panels::data::{self, Data};
-use crate::panels::disaster;
 use crate::panels::header::Header;
 use crate::panels::inspector::Inspector;
 use crate::panels::lesson::Lesson;
@@ -33,6 +32,7 @@ use crate::panels::state_line::{StateLine, Tries};
 use crate::panels::story::Story;
 use crate::panels::tabs::Tabs;
 use crate::panels::transport::Transport;
+use crate::panels::{disaster, lamps};
 use crate::pictures::ring::{Stage, Ticker};
 use crate::state::action::{Action, Tab};
 use crate::state::desk::{Desk, Dialog, Refusal};
@@ -102,6 +102,9 @@ pub(crate) fn page(app: &App, shell: &Rc<Shell>) -> Html {
                     </>
                 },
             } }
+            if !app.snapshot.has_open_question {
+                { lamps::clashes(&app.snapshot.view, on) }
+            }
             <Divider split={Split::PANELS} stores={app.runs.stores()} />
             if app.first_frame.is_some() {
                 <aside class="room-panels">{ quiz }</aside>

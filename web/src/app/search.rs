@@ -68,6 +68,10 @@ impl App {
                 shell.show_address(model, "");
                 outcome = begin(shell, model, Some(prediction));
             }
+            Action::WhatIf(WhatIf::Run) => {
+                model.disaster = None;
+                model.play();
+            }
             Action::Disaster(Wish::Find) => outcome = find(shell, model),
             Action::Disaster(Wish::Stop) if let Some(disaster) = model.disaster.take() => {
                 disaster.end(model);

@@ -15,6 +15,7 @@ use yew::prelude::*;
 
 use crate::fixed::Fixed;
 use crate::input::face::Parts;
+use crate::panels::disaster::{NOT_RAFT, variant_of};
 use crate::panels::parts::clock;
 use crate::pictures::diagram::{TimeDiagram, height_of};
 use crate::pictures::log::LogGrid;
@@ -55,6 +56,12 @@ impl Still {
     /// The sentences that replace the state line: those of the current step, or of [`Self::set_headline`].
     pub fn headline(&self) -> Option<&[String]> {
         self.headline.as_deref()
+    }
+
+    /// The sentence that says which variant of Raft the servers run, if they run one.
+    #[doc(hidden)]
+    pub fn variant_notice(&self) -> Option<String> {
+        variant_of(&self.model).map(|variant| format!("{NOT_RAFT}{}.", variant.text()))
     }
 
     /// Puts a text in place of the state line.

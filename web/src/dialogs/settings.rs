@@ -78,7 +78,7 @@ fn protocol(draft: &Draft, on: &Callback<Action>) -> Html {
 }
 
 fn is_basic(field: &Field) -> bool {
-    matches!(field.name(), "servers" | "seed")
+    matches!(field.name(), "servers" | "seed" | "no-op" | "variant")
 }
 
 /// A section that opens on request. Its heading counts the values that differ from the default.

@@ -8,7 +8,7 @@ use super::parts::clock;
 use crate::state::action::Action;
 use crate::state::disaster::{Disaster, Stage, Wish};
 use crate::state::model::Model;
-use crate::state::what_if::{Prediction, example};
+use crate::state::what_if::{Prediction, WhatIf, example};
 
 /// The strip above the cluster.
 pub(crate) fn strip(disaster: &Disaster, on: &Callback<Action>) -> Html {
@@ -16,6 +16,9 @@ pub(crate) fn strip(disaster: &Disaster, on: &Callback<Action>) -> Html {
         1 => "1 run".to_owned(),
         runs => format!("{runs} runs"),
     };
+    let run_instead = (disaster.prediction.is_some()
+        && matches!(disaster.stage, Stage::Searching { .. }))
+    .then(|| button("Run this cluster", Action::WhatIf(WhatIf::Run), on));
     let button = |says, wish| button(says, Action::Disaster(wish), on);
     let (says, steps, buttons) = match &disaster.stage {
         Stage::Searching { search, .. } if search.is_exhausted() => (
@@ -38,13 +41,13 @@ pub(crate) fn strip(disaster: &Disaster, on: &Callback<Action>) -> Html {
             let says = match disaster.account.as_ref().and_then(|account| account.harm) {
                 Some(Harm::Unsafe) => "In this run, an invariant is violated.",
                 Some(Harm::Stuck) => "In this run, the cluster gets stuck.",
-                None if *has_rule => "The same run with the rule: no harm is done.",
+                None if *has_rule => "With the correct rule, no harm is done in this run.",
                 None => "This is the shortest disaster that was found.",
             };
             let other = if *has_rule {
-                "Without the rule"
+                "Replay with the broken rule"
             } else {
-                "With the rule"
+                "Replay with the correct rule"
             };
             let has_rule = !has_rule;
             (
@@ -61,7 +64,7 @@ pub(crate) fn strip(disaster: &Disaster, on: &Callback<Action>) -> Html {
     html! {
         <div class="disaster" role="status">
             <p>{ says }{ for predicted.map(|(_, text)| format!(" You predicted that {text}.")) }</p>
-            <div class="buttons">{ buttons }</div>
+            <div class="buttons">{ run_instead }{ buttons }</div>
             if let Some(account) = &disaster.account {
                 <div class="account"><ol aria-label="Steps">{ for account.steps.iter().map(|one| step(one, on)) }</ol></div>
             } else if let Some(steps) = steps {
@@ -79,7 +82,10 @@ fn step(step: &AccountStep, on: &Callback<Action>) -> Html {
     html! { <li data-deviation={step.is_deviation.then_some("")} title={format!("Go to {}", clock(step.time))}>{ button(&step.text, Action::Seek(step.time), on) }</li> }
 }
 
-fn variant_of(model: &Model) -> Option<Variant> {
+/// The words before the text of a variant, in the page and in still pictures.
+pub(crate) const NOT_RAFT: &str = "This is not the real Raft: ";
+
+pub(crate) fn variant_of(model: &Model) -> Option<Variant> {
     model.player().world().settings().raft.algorithm.variant
 }
 
@@ -88,7 +94,7 @@ pub(crate) fn variant_notice(model: &Model, buttons: Html) -> Html {
     html! {
         if let Some(variant) = variant_of(model) {
             <div class="variant" data-variant={variant.name()}>
-                <p><b>{ "This is not the real Raft: " }</b>{ variant.text() }{ "." }</p>
+                <p><b>{ NOT_RAFT }</b>{ variant.text() }{ "." }</p>
                 { buttons }
             </div>
         }

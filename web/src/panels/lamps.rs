@@ -30,10 +30,10 @@ impl PartialEq for LampsProps {
     }
 }
 
-/// The lamps; one that is red stands before the others, names the clash, and a click goes there.
+/// The lamps; one that is red stands before the others.
 #[function_component]
 pub fn Lamps(props: &LampsProps) -> Html {
-    let LampsProps { view, on } = props;
+    let view = &props.view;
     // An assumption can be unmet without any violation.
     let is_violated = |lamp: &&InvariantView| {
         view.violations
@@ -66,9 +66,6 @@ pub fn Lamps(props: &LampsProps) -> Html {
                 </summary>
                 <ul aria-label="Invariants">{ for broken.iter().chain(&held).map(|lamp| line(view, lamp)) }</ul>
             </details>
-            if !broken.is_empty() {
-                <div class="clashes" role="alert">{ for broken.iter().map(|lamp| clash(view, lamp, on)) }</div>
-            }
         </div>
     }
 }
@@ -98,6 +95,15 @@ fn line(view: &View, lamp: &InvariantView) -> Html {
     }
 }
 
+/// The card that describes each violation.
+pub(crate) fn clashes(view: &View, on: &Callback<Action>) -> Html {
+    html! {
+        if !view.violations.is_empty() {
+            <div class="clashes" role="alert">{ for view.invariants.iter().map(|lamp| clash(view, lamp, on)) }</div>
+        }
+    }
+}
+
 /// What clashes, and a button that goes to where it does.
 fn clash(view: &View, lamp: &InvariantView, on: &Callback<Action>) -> Html {
     let found = view
@@ -113,7 +119,7 @@ fn clash(view: &View, lamp: &InvariantView, on: &Callback<Action>) -> Html {
         on.emit(Action::Why(Some(event)));
     };
     html! {
-        <div class="clash" key={lamp.name}>
+        <div class="clash">
             <p><b>{ lamp.title }</b>{ format!(" at {}: ", clock(time)) }{ &violation.what }</p>
             <ul>{ for violation.facts.iter().map(|(server, fact)| html! { <li><b>{ server.to_string() }</b>{ " " }{ fact }</li> }) }</ul>
             <button type="button" {onclick}>{ "Go there" }</button>

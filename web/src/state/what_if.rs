@@ -21,6 +21,8 @@ pub enum WhatIf {
     List(Option<Change>),
     /// Search for a disaster.
     Find(Change, Prediction),
+    /// End the search, and let the cluster run with its changed rule.
+    Run,
 }
 
 /// What the reader expects of a change.
@@ -99,6 +101,10 @@ impl Change {
     pub(crate) fn script(self) -> String {
         match self {
             Self::Variant(variant) => format!("servers 3\nset variant {}\n", variant.name()),
+            // Figure 8 needs an older entry to arrive without the new leader's no-op.
+            Self::Off(name, _) if name == rules::COMMIT_ONLY_OWN_TERM.name => {
+                format!("servers 3\nset batch 1\noff {name}\n")
+            }
             Self::Off(name, _) => format!("servers 3\noff {name}\n"),
         }
     }
@@ -115,6 +121,6 @@ impl Prediction {
     pub(crate) const CHOICES: [(Self, &'static str); 3] = [
         (Self::Harmful(Harm::Unsafe), "an invariant can be violated"),
         (Self::Harmful(Harm::Stuck), "the cluster can get stuck"),
-        (Self::Harmless, "the cluster is only slower"),
+        (Self::Harmless, "the cluster is at worst slower"),
     ];
 }

@@ -186,7 +186,7 @@ settings! {
     Membership "membership" under Raft: Membership in raft.membership,
         "When a change of members goes through a joint configuration: joint-when-needed, always-joint, or single-server for never";
     CatchUpFirst "catch-up-first" under Raft: Switch in raft.catch_up_first,
-        "Whether new voters get the log as learners before they have a voice: on or off";
+        "Whether new servers catch up as learners before they become voters: on or off";
     StepDownOnRemoval "step-down-on-removal" under Raft: Switch in raft.step_down_on_removal,
         "Whether a leader steps down when it is no voter any more: on or off";
     PreVote "pre-vote" under Raft: PreVote in raft.pre_vote,
