@@ -208,6 +208,17 @@ fn a_run_without_a_rule_marks_the_steps_that_the_rule_forbids() {
     }
 }
 
+#[test]
+fn the_violation_of_figure_8_names_the_server_that_can_overwrite_the_entry() {
+    let lines = "servers 3; off commit_only_own_term; set no-op off; given S1 term 2 log 1; given S3 log 2; \
+                 at 0ms crash S3; at 0ms timeout S1";
+    let account = Account::of(&parse(&lines.replace("; ", "\n")).unwrap()).unwrap();
+    assert_eq!(
+        account.steps.last().unwrap().text,
+        "Entry 1 was committed, but S3 can still be elected without it."
+    );
+}
+
 /// The mean simulated time that a script takes over 40 seeds, in milliseconds: under correct Raft, and under the variant.
 fn mean_times(variant: &str, lines: &str) -> [u64; 2] {
     const SEEDS: u64 = 40;

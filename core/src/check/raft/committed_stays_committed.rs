@@ -5,6 +5,7 @@ use super::past::{Committed, describe};
 use super::{Glance, Invariant};
 use crate::explain::{Clash, Property, Rule};
 use crate::ids::ServerId;
+use crate::quorum::is_majority;
 use crate::raft::{Configuration, Index};
 use crate::sim::RaftCluster;
 
@@ -68,8 +69,16 @@ fn is_held<C: RaftCluster>(
     };
     let configuration = world.configuration_of(threat);
     let voters = || configuration.iter().flat_map(Configuration::electorate);
-    let holders =
-        crate::check::too_few_voters(voters().filter(|id| holds(*id)).count(), voters().count());
+    let (copies, all) = (voters().filter(|id| holds(*id)).count(), voters().count());
+    // In Figure 8 of the Raft paper, a majority has the entry, so the count does not show the danger.
+    let danger = if is_majority(copies, all) && is_threat(&threat) {
+        format!("but {threat} can still be elected without it")
+    } else {
+        format!(
+            "and then {} had it",
+            crate::check::too_few_voters(copies, all)
+        )
+    };
     let entry = describe(&committed.entry);
     let index = committed.entry.index;
     // Either the server that the event happened at has lost it, or it is the one that took it for
@@ -86,7 +95,7 @@ fn is_held<C: RaftCluster>(
         .map(|own| format!(", and uses the configuration {own}"))
         .unwrap_or_default();
     Err(Clash {
-        what: format!("entry {index} was committed, and then {holders} had it"),
+        what: format!("entry {index} was committed, {danger}"),
         facts: [
             (committed.by, format!("committed {entry}")),
             (without, format!("is without entry {index}{other_members}")),
