@@ -149,3 +149,22 @@ fn a_rule_inside_a_server_leads_to_its_variant_and_to_the_prepared_example() {
     page.reads(".lesson", "S1 is cut off with two uncommitted entries");
     page.see("[data-variant=longest-log-wins]");
 }
+
+#[test]
+fn the_disaster_of_figure_8_fits_a_small_window_and_explains_its_commit() {
+    let page = Page::still();
+    page.resize(800, 580);
+    page.push("Scenarios");
+    page.click("dialog [data-what-if]");
+    page.see("dialog.what-if");
+    page.eval("$('[data-change=commit_only_own_term]').click()");
+    page.click("dialog .primary:enabled");
+    page.reads(".disaster [data-deviation]", "is of an older term");
+    page.see(".lamps[data-holds=false]");
+    assert_eq!(page.eval("$('.lower').checkVisibility()"), true);
+    page.wait_until("$('.transport .command').getBoundingClientRect().right <= innerWidth");
+
+    page.push("Panels");
+    page.push("Go there");
+    page.see(".explanation .causes li");
+}

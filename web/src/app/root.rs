@@ -465,8 +465,8 @@ impl App {
             self.snapshot = Fixed::new(taken.without_spoilers(&model, shell.is_unanswered()));
             model.fresh_violations(&self.view)
         };
-        // The run has stopped, and the lamps say why.
-        self.desk.drawer |= fresh > 0;
+        // The run has stopped, and the drawer says why. A disaster has its own steps, and needs the logs in sight.
+        self.desk.drawer |= fresh > 0 && shell.model.borrow().disaster.is_none();
         self.snapped_at = clock();
         self.narrate(ctx);
         self.tell_host(shell, fresh);

@@ -92,6 +92,15 @@ pub fn Story(props: &StoryProps) -> Html {
     });
     // An entry such as a no-op has a path, and no row.
     let rowless = props.followed.as_ref().filter(|_| followed.is_none());
+    // A violation may happen at an event without a row, such as the commit of a no-op.
+    let rowless_causes = (shown.why.as_ref()).filter(|(event, _)| {
+        open.is_none()
+            && shown
+                .view
+                .violations
+                .iter()
+                .any(|violation| violation.event == *event)
+    });
     let leave = props
         .on
         .reform(|_: PointerEvent| Action::Light(Rc::default()));
@@ -105,6 +114,11 @@ pub fn Story(props: &StoryProps) -> Html {
                 <ol onpointerleave={leave}>
                     { for rows }
                     { for rowless.map(|(_, path)| html! { <li key="path" class="told-line open">{ steps(None, path, props.step, &props.on) }</li> }) }
+                    { for rowless_causes.map(|(_, causes)| html! {
+                        <li key="causes" class="told-line open">
+                            <details class="explanation" open=true><summary>{ "The violation" }</summary>{ causal_past(&Vec::from_iter(causes), &props.on) }</details>
+                        </li>
+                    }) }
                 </ol>
                 { beginning(props, controls.as_ref()) }
                 if shown.has_open_question {
@@ -293,10 +307,6 @@ fn explanation(
     on: &Callback<Action>,
 ) -> Html {
     let (row, line) = (&episode.row, &episode.row.line);
-    let go = |event: &LineView| {
-        let (on, time) = (on.clone(), event.time);
-        move |_: MouseEvent| on.emit(Action::Seek(time))
-    };
     let causes: Vec<_> = causes
         .iter()
         .filter(|cause| cause.event != line.event)
@@ -307,23 +317,34 @@ fn explanation(
             { for episode.inside.iter().map(|inner| html! { <p>{ sentence(&inner.text) }{ " " }{ inner.why.as_deref().map(sentence) }{ format!(" ({})", clock(inner.time)) }</p> }) }
             { for row.exact.iter().map(|exact| html! { <p class="exact"><code translate="no">{ exact }</code></p> }) }
             { for line.rule.iter().map(|applied| rule(applied, domain_of(line))) }
-            <button type="button" class="go" onclick={go(line)}>{ "Go to this instant" }</button>
-            if !causes.is_empty() {
-                <h2>{ "Its causal past" }</h2>
-                <ol class="causes">
-                    { for causes.into_iter().map(|cause| html! {
-                        <li>
-                            <button type="button" onclick={go(cause)}>
-                                <time translate="no">{ clock(cause.time) }</time>
-                                <span class={classes!("dot", tone_class(cause.tone))}></span>
-                                <span>{ &cause.text }</span>
-                            </button>
-                        </li>
-                    }) }
-                </ol>
-            }
+            <button type="button" class="go" onclick={seek(line, on)}>{ "Go to this instant" }</button>
+            { causal_past(&causes, on) }
         </details>
     }
+}
+
+fn causal_past(causes: &[&LineView], on: &Callback<Action>) -> Html {
+    html! {
+        if !causes.is_empty() {
+            <h2>{ "Its causal past" }</h2>
+            <ol class="causes">
+                { for causes.iter().map(|cause| html! {
+                    <li>
+                        <button type="button" onclick={seek(cause, on)}>
+                            <time translate="no">{ clock(cause.time) }</time>
+                            <span class={classes!("dot", tone_class(cause.tone))}></span>
+                            <span>{ &cause.text }</span>
+                        </button>
+                    </li>
+                }) }
+            </ol>
+        }
+    }
+}
+
+fn seek(line: &LineView, on: &Callback<Action>) -> Callback<MouseEvent> {
+    let time = line.time;
+    on.reform(move |_| Action::Seek(time))
 }
 
 /// An act of the reader has no actor, so it is judged by whom it addresses. Without a server, "election" may be a client's.
